@@ -1,5 +1,4 @@
 import { createRequire } from "node:module";
-import { availableParallelism } from "node:os";
 import hardhatToolboxMochaEthers from "@nomicfoundation/hardhat-toolbox-mocha-ethers";
 import { defineConfig } from "hardhat/config";
 import type { HardhatPlugin } from "hardhat/types/plugins";
@@ -42,23 +41,13 @@ const mocha = isInstrumented ? { timeout: 120_000, grep: "\\b[Gg]as\\b", invert:
 /** The most that one transaction may use on a public chain (EIP-7825). */
 const TRANSACTION_GAS = 16_777_216;
 
-/** Compiles on all cores. Hardhat would leave one unused, and so take twice as long on a machine with two. */
-const allCores: HardhatPlugin = {
-  id: "rackbond-all-cores",
-  hookHandlers: {
-    solidity: () =>
-      Promise.resolve({
-        default: () =>
-          Promise.resolve({
-            build: (context, paths, options, next) =>
-              next(context, paths, { ...options, concurrency: availableParallelism() }),
-          }),
-      }),
-  },
+const compilerThreads: HardhatPlugin = {
+  id: "rackbond-compiler-threads",
+  hookHandlers: { solidity: () => import("./scripts/compiler/hooks.ts") },
 };
 
 export default defineConfig({
-  plugins: [hardhatToolboxMochaEthers, allCores],
+  plugins: [hardhatToolboxMochaEthers, compilerThreads],
   solidity: {
     profiles: { default: contracts, production: contracts },
   },
@@ -70,7 +59,7 @@ export default defineConfig({
       chainType: "l1",
       hardfork: "prague",
       allowUnlimitedContractSize: isInstrumented,
-      gas: 16_777_216,
+      gas: TRANSACTION_GAS,
       gasPrice: 2_000_000_000,
       initialDate: "2026-01-01T00:00:00Z", // no test depends on today
     },

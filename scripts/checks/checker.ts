@@ -1,9 +1,9 @@
 // Runs the compiler's model checker over one contract, in a thread: see prover.ts. The engine is CHC, the solver is the
 // z3 that is built into the compiler. There is no time limit, because that build does not support one.
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
+import { compileJson } from "../compiler/solc.ts";
 
 /** A message of the compiler about a place in a file. */
 export interface Message {
@@ -28,9 +28,6 @@ interface CompilerError {
   formattedMessage: string;
   sourceLocation?: { file: string; start: number; end: number };
 }
-interface Compiler {
-  compile(input: string, callbacks: { import: (path: string) => { contents: string } | { error: string } }): string;
-}
 
 const TARGETS = ["assert", "overflow", "underflow", "divByZero", "outOfBounds"];
 
@@ -46,7 +43,6 @@ function read({ root, overlay }: Task, path: string): string {
 }
 
 function check(task: Task): Message[] {
-  const solc = createRequire(import.meta.url)("solc") as Compiler;
   const modelChecker = {
     engine: "chc",
     solvers: ["z3"],
@@ -68,9 +64,7 @@ function check(task: Task): Message[] {
       return { error: String(error) };
     }
   };
-  const { errors = [] } = JSON.parse(solc.compile(JSON.stringify(input), { import: load })) as {
-    errors?: CompilerError[];
-  };
+  const { errors = [] } = JSON.parse(compileJson(input, load)) as { errors?: CompilerError[] };
   return errors.map(({ errorCode, message, formattedMessage, sourceLocation }) => ({
     code: errorCode,
     text: message.trim(),

@@ -1,8 +1,8 @@
 // Reads the compiler's typed syntax trees of a set of files and of everything that they import. The compiler stops
 // before it generates code, so this takes only seconds.
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
+import { compileJson } from "../compiler/solc.ts";
 
 /** The parts of a syntax tree's node that are used here. */
 export interface Node {
@@ -50,10 +50,6 @@ export interface CompilerError {
   sourceLocation?: { file: string; start: number; end: number };
 }
 
-interface Compiler {
-  compile(input: string, callbacks: { import: (path: string) => { contents: string } | { error: string } }): string;
-}
-
 interface Output {
   errors?: CompilerError[];
   sources?: Record<string, { ast?: Node }>;
@@ -62,7 +58,6 @@ interface Output {
 
 /** Compiles `files` (text by path from the root), with their imports from the project or its packages. */
 function compile(root: string, files: Map<string, string>, settings: object): Output {
-  const solc = createRequire(import.meta.url)("solc") as Compiler;
   const read = (path: string) => {
     for (const base of [root, join(root, "node_modules")]) {
       try {
@@ -78,7 +73,7 @@ function compile(root: string, files: Map<string, string>, settings: object): Ou
     sources: Object.fromEntries([...files].map(([path, content]) => [path, { content }])),
     settings: { evmVersion: "prague", ...settings },
   };
-  return JSON.parse(solc.compile(JSON.stringify(input), { import: read })) as Output;
+  return JSON.parse(compileJson(input, read)) as Output;
 }
 
 const errorsOf = ({ errors = [] }: Output) => errors.filter(({ severity }) => severity === "error");

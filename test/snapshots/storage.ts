@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import compiler from "solc";
+import { compileJson } from "../../scripts/compiler/solc.ts";
 import { read, ROOT } from "../architecture/project.ts";
 import { matchSnapshot } from "./snapshot.ts";
 
@@ -10,9 +10,6 @@ interface Layout {
   types: Record<string, { label: string; members?: Layout["storage"] }> | null;
 }
 
-const solc = compiler as {
-  compile(input: string, callbacks: { import(path: string): { contents: string } }): string;
-};
 const require = createRequire(import.meta.url);
 
 /** One line for each variable and each struct member: where it is kept. */
@@ -39,11 +36,9 @@ describe("snapshot of the storage layout", () => {
       settings: { evmVersion: "prague", outputSelection: { "*": { "*": ["storageLayout"] } } },
     };
     const output = JSON.parse(
-      solc.compile(JSON.stringify(input), {
-        import: (path) => ({
+      compileJson(input, (path) => ({
           contents: readFileSync(path.startsWith("@") ? require.resolve(path) : join(ROOT, path), "utf8"),
-        }),
-      }),
+        })),
     ) as { contracts: Record<string, Record<string, { storageLayout: Layout }>> };
     const lines = files.flatMap(({ path }) =>
       Object.entries(output.contracts[path] ?? {}).flatMap(([name, { storageLayout }]) =>

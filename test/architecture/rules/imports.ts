@@ -81,7 +81,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     ...BASE,
     ...ROLES,
   ],
-  "hardhat.config.ts": [],
+  "hardhat.config.ts": ["scripts"],
   "vite.config.ts": [],
 };
 

@@ -1,4 +1,4 @@
-import compiler from "solc";
+import { compileJson } from "../../../scripts/compiler/solc.ts";
 import type { TextFile } from "./files.ts";
 import { resolveImport, type Module } from "./imports.ts";
 
@@ -22,8 +22,6 @@ interface Node {
   typeName?: { name?: string; pathNode?: { name: string } };
 }
 
-const solc = compiler as { compile(input: string): string };
-
 export interface SourceUnit extends TextFile {
   nodes: Node[];
 }
@@ -35,7 +33,7 @@ export function parseSolidity(files: TextFile[]): SourceUnit[] {
     sources: Object.fromEntries(files.map(({ path, text }) => [path, { content: text }])),
     settings: { stopAfter: "parsing", outputSelection: { "*": { "": ["ast"] } } },
   };
-  const output = JSON.parse(solc.compile(JSON.stringify(input))) as {
+  const output = JSON.parse(compileJson(input)) as {
     errors?: { severity: string; formattedMessage: string }[];
     sources: Record<string, { ast: { nodes: Node[] } }>;
   };

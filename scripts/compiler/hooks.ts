@@ -1,0 +1,38 @@
+// Makes Hardhat compile on all cores, in threads that stay. By itself it leaves a core unused, and starts a process for
+// each job, in which Node has to optimize the compiler's WebAssembly anew. The output is the same.
+import { once } from "node:events";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { Worker } from "node:worker_threads";
+import type { SolidityHooks } from "hardhat/types/hooks";
+import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
+
+const idle: Worker[] = [];
+
+/** A thread that fails has ended, and is not used again. An idle one does not keep the program running. */
+async function compile(input: CompilerInput): Promise<CompilerOutput> {
+  const thread = idle.pop() ?? new Worker(join(import.meta.dirname, "thread.ts"));
+  thread.ref();
+  thread.postMessage(input);
+  const [output] = (await once(thread, "message")) as [string];
+  thread.unref();
+  idle.push(thread);
+  return JSON.parse(output) as CompilerOutput;
+}
+
+/** Hardhat takes a plugin's hooks from the default export. */
+export default function solidityHooks(): Promise<Partial<SolidityHooks>> {
+  return Promise.resolve({
+    async build(context, paths, options, next) {
+      try {
+        return await next(context, paths, { ...options, concurrency: availableParallelism() });
+      } finally {
+        await Promise.all(idle.splice(0).map((thread) => thread.terminate()));
+      }
+    },
+    async getCompiler(context, config, next) {
+      const { version, longVersion, compilerPath, isSolcJs } = await next(context, config);
+      return { version, longVersion, compilerPath, isSolcJs, compile };
+    },
+  });
+}
