@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 
 import { HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { INTERRUPTIONS_PER_GPU_HOUR, KALOS, type Quantile } from "./catalogue.ts";
@@ -70,13 +70,15 @@ export function generateHost(options: GeneratedHost): Exporter {
       smActive: quantile(quantiles.smActivePct, percentile) / 100,
     };
   };
-  const isDown = (hour: number) => {
+  const isInOutage = (hour: number) => {
     for (let began = Math.max(0, hour - LONGEST_OUTAGE_HOURS + 1); began <= hour; began++) {
       if (draw("fault", 0, began) >= INTERRUPTIONS_PER_GPU_HOUR * gpuCount) continue;
       if (hour < began + 1 + Math.floor(draw("repair", 0, began) * LONGEST_OUTAGE_HOURS)) return true;
     }
     return false;
   };
+  const downByHour: boolean[] = [];
+  const isDown = (hour: number) => (downByHour[hour] ??= isInOutage(hour));
   const energyAt = (gpu: number, at: number) => {
     const hour = Math.floor((at - startAt) / HOUR_SEC);
     const series = energyMJ[gpu] as bigint[];
@@ -156,11 +158,11 @@ export function quantile(points: readonly Quantile[], percentile: number): numbe
 
 /** A number in [0, 1) that depends only on the name. */
 function uniform(name: string): number {
-  return createHash("sha256").update(name).digest().readUIntBE(0, 6) / 2 ** 48;
+  return hash("sha256", name, "buffer").readUIntBE(0, 6) / 2 ** 48;
 }
 
 /** A made-up unique id of a board, in the form of a real one. It depends only on the name. */
 export function madeUpUuid(name: string): string {
-  const hex = createHash("sha256").update(name).digest("hex");
+  const hex = hash("sha256", name);
   return `GPU-${[hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join("-")}`;
 }
