@@ -18,6 +18,15 @@ const SUITE = join(import.meta.dirname, "../suite.ts");
 const LIMIT_MS = 20 * 60_000;
 
 /**
+ * A process with tests trades memory for a sixth of its time: Node collects garbage less often and on one thread, and
+ * the simulated chain keeps the memory that it has freed, because its next call needs it again.
+ */
+export const TEST_PROCESS = {
+  execArgv: ["--min-semi-space-size=32", "--single-threaded-gc"],
+  env: { MIMALLOC_PURGE_DELAY: "-1" },
+};
+
+/**
  * The counts in a runner's report. The last report counts, since a test may print something that looks like one.
  * Undefined if the runner made no report.
  */
@@ -61,9 +70,9 @@ export interface RunOptions {
 /** Runs the tests of one runner (all, or those in `files`) and shows what they print. */
 export async function runTests(runner: Runner, files: string[] = [], options: RunOptions = {}): Promise<Outcome> {
   const { env = {}, root, limitMs = LIMIT_MS, isWhole = false, shown = process.stdout } = options;
-  const child = spawn(process.execPath, [SUITE, runner, ...files], {
+  const child = spawn(process.execPath, [...TEST_PROCESS.execArgv, SUITE, runner, ...files], {
     cwd: root,
-    env: { ...process.env, ...env },
+    env: { ...process.env, ...TEST_PROCESS.env, ...env },
     stdio: ["ignore", "pipe", isWhole ? "pipe" : "inherit"],
   });
   const streams = [child.stdout, child.stderr].filter((stream) => stream !== null);

@@ -1,6 +1,7 @@
 // Keeps processes ready for the tests of a build (worker.ts). One that hangs, dies or has grown too large is replaced.
 import { fork, type ChildProcess } from "node:child_process";
 import { join } from "node:path";
+import { TEST_PROCESS } from "../checks/runner.ts";
 import { ownEnvironment } from "./build.ts";
 import type { Answer, Task } from "./worker.ts";
 
@@ -18,10 +19,11 @@ export function startWorker(copy: string): Worker {
 
   async function started(): Promise<ChildProcess> {
     if (child !== undefined) return child;
-    const env = { ...ownEnvironment(), MUTATED: "true" };
+    const env = { ...ownEnvironment(), ...TEST_PROCESS.env, MUTATED: "true" };
     const fresh = fork(WORKER, [], {
       cwd: copy,
       env,
+      execArgv: TEST_PROCESS.execArgv,
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
     child = fresh;

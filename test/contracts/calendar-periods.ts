@@ -110,13 +110,11 @@ describe("calendar of the periods", () => {
         const dates = Array.from({ length: 1213 }, (_, n) => oracleDate({ year: 2000, month: 1, day }, n));
         for (const [n, fromAt] of dates.slice(0, -1).entries()) {
           const nextAt = dates[n + 1]!;
-          let before = 0;
-          for (let toAt = fromAt; toAt < nextAt; toAt += DAY) {
-            const expected = Math.min(30, oracleDays(fromAt, toAt));
-            expect(periodDays30360(fromAt, nextAt, toAt), `${iso(fromAt)} to ${iso(toAt)}`).to.equal(BigInt(expected));
-            expect(expected).to.be.at.least(before);
-            before = expected;
-          }
+          const days = Array.from({ length: Number((nextAt - fromAt) / DAY) }, (_, i) => fromAt + BigInt(i) * DAY);
+          const expected = days.map((toAt) => Math.min(30, oracleDays(fromAt, toAt)));
+          const counted = days.map((toAt) => periodDays30360(fromAt, nextAt, toAt));
+          expect(counted.join(), `from ${iso(fromAt)}`).to.equal(expected.join());
+          expect(expected.toSorted((a, b) => a - b).join(), "days never fall").to.equal(expected.join());
           expect(periodDays30360(fromAt, nextAt, nextAt), iso(fromAt)).to.equal(30n);
           // The contract, on one day of each period: another one every month, the last one included.
           const toAt = fromAt + ((BigInt(n) * 7n) % ((nextAt - fromAt) / DAY + 1n)) * DAY;
