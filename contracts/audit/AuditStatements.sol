@@ -3,8 +3,8 @@ pragma solidity 0.8.37;
 
 import {IAccessManager} from "@openzeppelin/contracts/access/manager/IAccessManager.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
-import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 
+import {isSignedBy} from "../accounts.sol";
 import {EPOCH_SEC} from "../units.sol";
 
 /// @title A public list of signed statements by auditors about periods of a contract's history.
@@ -93,7 +93,7 @@ contract AuditStatements is EIP712 {
         (bool isAuditor, ) = accessManager.hasRole(auditorRoleId, statement.auditor);
         require(isAuditor, AuditStatements_NotAuditor(statement.auditor));
         require(
-            SignatureChecker.isValidSignatureNow(statement.auditor, statementHash, signature),
+            isSignedBy(statement.auditor, statementHash, signature),
             AuditStatements_BadSignature(statementHash, statement.auditor)
         );
         stateOf[statementHash] = State.Recorded;

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {AccessManaged} from "@openzeppelin/contracts/access/manager/AccessManaged.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
-import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
+import {isContract, isSignedBy} from "../accounts.sol";
 import {IGate} from "./IGate.sol";
 
 /// @title Who may hold a facility's shares.
@@ -155,10 +155,10 @@ contract Gate is IGate, AccessManaged, EIP712 {
         emit CountryBlocked(country, blocked);
     }
 
-    /// @notice Lists or delists a contract as a holder. Reverts with `Gate_NoCode` for an account without code. Listing
-    /// ends a freeze.
+    /// @notice Lists or delists a contract as a holder. Reverts with `Gate_NoCode` for an account that a key
+    /// controls, even if it has EIP-7702 code. Listing ends a freeze.
     function listHolder(address account, bool listed) external restricted {
-        require(!listed || account.code.length != 0, Gate_NoCode(account));
+        require(!listed || isContract(account), Gate_NoCode(account));
         Holder storage holder = _holders[account];
         if (listed && holder.frozen) _setFrozen(account, false);
         holder.listed = listed;
@@ -197,10 +197,7 @@ contract Gate is IGate, AccessManaged, EIP712 {
         uint48 voidAt = voidUntilAt[provider][account];
         require(issuedAt > voidAt, Gate_CredentialRevoked(account, provider, issuedAt, voidAt));
         bytes32 digest = _hashTypedDataV4(keccak256(abi.encode(CREDENTIAL_TYPEHASH, credential)));
-        require(
-            SignatureChecker.isValidSignatureNow(provider, digest, signature),
-            Gate_BadSignature(account, provider)
-        );
+        require(isSignedBy(provider, digest, signature), Gate_BadSignature(account, provider));
 
         lastIssuedAt[account] = issuedAt;
         Holder storage holder = _holders[account];

@@ -5,12 +5,12 @@ import {AccessManaged} from "@openzeppelin/contracts/access/manager/AccessManage
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {IERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Permit.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
-import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 
+import {isSignedBy} from "../accounts.sol";
 import {IERC7943Fungible} from "../compliance/IERC7943Fungible.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, mulDivDown, mulDivUp} from "../units.sol";
@@ -414,8 +414,7 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         if (filling.isCancelled) return Status.Cancelled;
         if (filling.filledShares >= order.shares) return Status.Filled;
         if (_isBound(signature)) return _boundStatusOf(order, signature);
-        if (!SignatureChecker.isValidSignatureNowCalldata(order.maker, orderHash, signature))
-            return Status.BadSignature;
+        if (!isSignedBy(order.maker, orderHash, signature)) return Status.BadSignature;
         return Status.Open;
     }
 
@@ -435,8 +434,7 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         uint256 size = signature.length - 64;
         uint256 maxRepaidRay = uint256(bytes32(signature[size:]));
         bytes32 digest = _hashTypedDataV4(keccak256(abi.encode(BOUND_ORDER_TYPEHASH, order, maxRepaidRay)));
-        if (!SignatureChecker.isValidSignatureNowCalldata(order.maker, digest, signature[:size]))
-            return Status.BadSignature;
+        if (!isSignedBy(order.maker, digest, signature[:size])) return Status.BadSignature;
         return _isRepaidWithin(order.shareToken, maxRepaidRay) ? Status.Open : Status.Repaid;
     }
 

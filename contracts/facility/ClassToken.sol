@@ -6,10 +6,16 @@ import {Initializable} from "@openzeppelin/contracts/proxy/utils/Initializable.s
 import {ERC20} from "@openzeppelin/contracts/token/ERC20/ERC20.sol";
 import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
 import {ERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/ERC20Permit.sol";
+import {IERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Permit.sol";
+import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
+import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
+import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 import {IERC165} from "@openzeppelin/contracts/utils/introspection/IERC165.sol";
 import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
+import {Nonces} from "@openzeppelin/contracts/utils/Nonces.sol";
+import {isContract} from "../accounts.sol";
 import {IERC7943Fungible} from "../compliance/IERC7943Fungible.sol";
 import {IGate} from "../compliance/IGate.sol";
 import {RAY, mulDivDown} from "../units.sol";
@@ -67,8 +73,11 @@ import {IPostedShares} from "./IPostedShares.sol";
 /// Limits. Below 2^96 units (79 billion of an 18-decimal token) of shares, and of income and loss since the start.
 ///
 /// A holder's state is one storage slot: the base's own balances stay unused and `balanceOf`, `totalSupply` and
-/// `_update` are replaced together. The EIP-712 domain has the fixed name "Rackbond Class" and the clone's address.
-contract ClassToken is ERC20Permit, AccessManaged, Initializable, IERC7943Fungible {
+/// `_update` are replaced together.
+/// Permits. The EIP-712 domain has the class's `name()` and the clone's address. A permit that was signed under the
+/// name "Rackbond Class" is valid too, with the same nonces. OpenZeppelin's ERC20Permit is not the base, because it
+/// gives all clones one name.
+contract ClassToken is ERC20, IERC20Permit, EIP712, Nonces, AccessManaged, Initializable, IERC7943Fungible {
     using SafeCast for uint256;
     using SafeCast for int256;
 
@@ -99,6 +108,13 @@ contract ClassToken is ERC20Permit, AccessManaged, Initializable, IERC7943Fungib
     // Converts from 27 decimals to 12.
     uint256 private constant RAY_PER_E12 = 1e15;
     uint256 private constant E12 = 1e12;
+
+    bytes32 private constant PERMIT_TYPEHASH = keccak256(
+        "Permit(address owner,address spender,uint256 value,uint256 nonce,uint256 deadline)"
+    );
+    bytes32 private constant DOMAIN_TYPEHASH = keccak256(
+        "EIP712Domain(string name,string version,uint256 chainId,address verifyingContract)"
+    );
 
     string private _className;
     string private _classSymbol;
@@ -158,7 +174,7 @@ contract ClassToken is ERC20Permit, AccessManaged, Initializable, IERC7943Fungib
         _;
     }
 
-    constructor() ERC20("", "") ERC20Permit("Rackbond Class") AccessManaged(address(0)) {
+    constructor() ERC20("", "") EIP712("Rackbond Class", "1") AccessManaged(address(0)) {
         _disableInitializers();
     }
 
@@ -297,13 +313,70 @@ contract ClassToken is ERC20Permit, AccessManaged, Initializable, IERC7943Fungib
     }
 
     /// @notice Pays a holder's unclaimed income to the holder itself; anyone may call. Reverts if the holder is a
-    /// contract: a market or a vault books what it claims, and would not notice money that was sent to it.
+    /// contract: a market or a vault books what it claims, and would not notice money that was sent to it. An
+    /// account with EIP-7702 code is no contract.
     function claimFor(address holder) external returns (uint256 assets) {
-        require(holder.code.length == 0, ClassToken_HolderIsContract(holder));
+        require(!isContract(holder), ClassToken_HolderIsContract(holder));
         return _claim(holder, holder);
     }
 
+    // Permits
+
+    /// @inheritdoc IERC20Permit
+    function permit(
+        address owner,
+        address spender,
+        uint256 value,
+        uint256 deadline,
+        uint8 v,
+        bytes32 r,
+        bytes32 s
+    ) external {
+        require(block.timestamp <= deadline, ERC20Permit.ERC2612ExpiredSignature(deadline));
+        bytes32 permitHash = keccak256(abi.encode(PERMIT_TYPEHASH, owner, spender, value, _useNonce(owner), deadline));
+        address signer = ECDSA.recover(MessageHashUtils.toTypedDataHash(DOMAIN_SEPARATOR(), permitHash), v, r, s);
+        require(
+            signer == owner || ECDSA.recover(_hashTypedDataV4(permitHash), v, r, s) == owner,
+            ERC20Permit.ERC2612InvalidSigner(signer, owner)
+        );
+        _approve(owner, spender, value);
+    }
+
     // Views
+
+    /// @inheritdoc IERC20Permit
+    function nonces(address owner) public view override(IERC20Permit, Nonces) returns (uint256) {
+        return super.nonces(owner);
+    }
+
+    /// @inheritdoc IERC20Permit
+    // solhint-disable-next-line func-name-mixedcase
+    function DOMAIN_SEPARATOR() public view returns (bytes32) {
+        return
+            keccak256(
+                abi.encode(DOMAIN_TYPEHASH, keccak256(bytes(_className)), keccak256("1"), block.chainid, address(this))
+            );
+    }
+
+    /// @notice The domain of permits (ERC-5267).
+    /// @dev The result `name` shadows the function, because clients read the results by the names in the standard.
+    function eip712Domain()
+        public
+        view
+        override
+        returns (
+            bytes1 fields,
+            string memory name,
+            string memory version,
+            uint256 chainId,
+            address verifyingContract,
+            bytes32 salt,
+            uint256[] memory extensions
+        )
+    {
+        (fields, , version, chainId, verifyingContract, salt, extensions) = super.eip712Domain();
+        name = _className;
+    }
 
     /// @notice The facility that this class belongs to.
     function facility() public view returns (address) {

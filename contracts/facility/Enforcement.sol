@@ -127,6 +127,7 @@ library Enforcement {
     /// @notice See `Facility.redeem`.
     function redeem(Book storage book, LotId[] calldata lotIds, uint256 priceAssets) external {
         require(IFacilities(book.factory).isFacility(msg.sender), IFacility.Facility_Foreign(msg.sender));
+        IFacilities(book.factory).requireSuccessor(address(this), msg.sender);
         address sponsor = IFacility(msg.sender).sponsor();
         require(sponsor == book.sponsor, IFacility.Facility_OtherSponsor(msg.sender, sponsor));
         address asset = IFacility(msg.sender).asset();

@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {AccessManaged} from "@openzeppelin/contracts/access/manager/AccessManaged.sol";
 import {Clones} from "@openzeppelin/contracts/proxy/Clones.sol";
 import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
+import {isContract} from "../accounts.sol";
 import {BPS, WAD} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
 import {Facility} from "./Facility.sol";
@@ -15,6 +16,7 @@ import {
     Covenants,
     FeeTerms,
     IFacilities,
+    IFacility,
     LettingRules,
     PrincipalKind,
     RatchetStep,
@@ -32,7 +34,10 @@ import {Step, StepKind, StepList} from "./Waterfall.sol";
 /// Pause. While the factory is paused, no facility takes subscriptions, draws or refinancings. All their other
 /// functions still work, so that everyone can get their money out. One switch pauses all facilities, because it is
 /// meant for a fault in the code or in the evidence.
-/// Roles. Access manager: creates, pauses, resumes.
+/// Versions. New facilities are clones of the newest version of the code. A facility that exists keeps its code for
+/// good. It moves to a newer version by a redemption at the full price, and only to the successor that its sponsor has
+/// named: other code could lie about its sponsor. So whoever adds a version gets no power over a facility that exists.
+/// Roles. Access manager: creates, pauses, resumes, adds versions. A facility's sponsor: names its successor.
 contract Facilities is IFacilities, AccessManaged {
     uint256 private constant MAX_CLASSES = 8;
     uint256 private constant MAX_FEES = 8;
@@ -43,22 +48,37 @@ contract Facilities is IFacilities, AccessManaged {
     uint256 private constant MAX_DSCR_PERIODS = 12;
     uint256 private constant MAX_ROWS = 32; // of the ratchet and the countries
 
-    address public immutable facilityImplementation;
-    address public immutable classTokenImplementation;
-
     /// @inheritdoc IFacilities
     mapping(address facility => bool) public isFacility;
     /// @inheritdoc IFacilities
     bool public isPaused;
     /// @notice The decimals of every facility's token; 0 until there is one.
     uint8 public decimalCount;
+    /// @notice The newest version of the code, counted from 0.
+    uint32 public versionIndex;
+    /// @notice The code of facilities in the newest version.
+    address public facilityImplementation;
+    /// @notice The code of class tokens in the newest version.
+    address public classTokenImplementation;
+    /// @notice The version that a facility was created with.
+    mapping(address facility => uint32 versionIndex) public versionOf;
+    /// @notice The facility of another version that may redeem a facility; zero if there is none.
+    mapping(address facility => address) public successorOf;
 
     event Paused();
     event Resumed();
     event FacilityCreated(address indexed facility, address[] classTokens, Settings settings);
     /// The rules for leases of a new facility's lots.
     event LettingRuled(address indexed facility, LettingRules rules);
+    /// Facilities that are created from now on have this code.
+    event VersionAdded(uint32 indexed versionIndex, address facilityImplementation, address classTokenImplementation);
+    /// A facility's sponsor named the facility that may redeem it; zero for none.
+    event SuccessorNamed(address indexed facility, address indexed successor);
 
+    /// The code of a version must be in a contract.
+    error Facilities_NoCode(address implementation);
+    /// The successor has another version of the code. The facility's sponsor has to name it first.
+    error Facilities_NotSuccessor(address facility, address successor);
     error Facilities_BadAsset(address asset, uint256 decimalCount);
     /// The token has other decimals than the lots' costs. Use another token, or a registry and a factory of its own.
     error Facilities_OtherUnit(address asset, uint256 assetDecimalCount, uint256 costDecimalCount);
@@ -114,6 +134,33 @@ contract Facilities is IFacilities, AccessManaged {
         emit Resumed();
     }
 
+    /// @notice Sets the code of the facilities and class tokens that are created from now on.
+    function addVersion(address facilityImplementation_, address classTokenImplementation_) external restricted {
+        require(isContract(facilityImplementation_), Facilities_NoCode(facilityImplementation_));
+        require(isContract(classTokenImplementation_), Facilities_NoCode(classTokenImplementation_));
+        facilityImplementation = facilityImplementation_;
+        classTokenImplementation = classTokenImplementation_;
+        emit VersionAdded(++versionIndex, facilityImplementation_, classTokenImplementation_);
+    }
+
+    /// @notice Lets a facility of another version redeem one of the caller's; zero withdraws this. Only the sponsor may
+    /// call. All other rules of a redemption still apply.
+    function nameSuccessor(address facility, address successor) external {
+        require(isFacility[facility], IFacility.Facility_Foreign(facility));
+        require(msg.sender == IFacility(facility).sponsor(), IFacility.Facility_NotSponsor(msg.sender));
+        require(successor == address(0) || isFacility[successor], IFacility.Facility_Foreign(successor));
+        successorOf[facility] = successor;
+        emit SuccessorNamed(facility, successor);
+    }
+
+    /// @inheritdoc IFacilities
+    function requireSuccessor(address facility, address successor) external view {
+        require(
+            versionOf[successor] == versionOf[facility] || successor == successorOf[facility],
+            Facilities_NotSuccessor(facility, successor)
+        );
+    }
+
     // Internal
 
     function _create(Settings calldata settings) private returns (address facility) {
@@ -121,6 +168,7 @@ contract Facilities is IFacilities, AccessManaged {
         decimalCount = IERC20Metadata(settings.asset).decimals();
         facility = Clones.clone(facilityImplementation);
         isFacility[facility] = true;
+        versionOf[facility] = versionIndex;
         address[] memory tokens = new address[](settings.classes.length);
         bytes memory bonds = abi.encode(facility, settings.gate);
         for (uint256 i = 0; i < tokens.length; ++i) {

@@ -148,6 +148,9 @@ interface IFacilities {
     /// @notice Whether this factory created the facility.
     function isFacility(address facility) external view returns (bool);
 
+    /// @notice Reverts if `successor` has another version than `facility`, and that one's sponsor has not named it.
+    function requireSuccessor(address facility, address successor) external view;
+
     /// @notice Whether subscriptions, draws and refinancings are stopped.
     function isPaused() external view returns (bool);
 }

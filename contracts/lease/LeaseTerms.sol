@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
 import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
-import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
+import {isContract, isSignedBy} from "../accounts.sol";
 import {DAY_SEC, addMonths} from "../calendar.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, LeaseId, LotId} from "../units.sol";
@@ -117,7 +117,7 @@ library LeaseTerms {
 
     /// @notice Reverts if the signature is not the lessee's (EOA or ERC-1271).
     function checkSignature(address lessee, bytes32 digest, bytes calldata signature) external view {
-        bool isValid = SignatureChecker.isValidSignatureNowCalldata(lessee, digest, signature);
+        bool isValid = isSignedBy(lessee, digest, signature);
         require(isValid, ILeases.Lease_BadSignature(lessee));
     }
 
@@ -152,7 +152,7 @@ library LeaseTerms {
         LeaseId leaseId,
         IRegistry registry
     ) external {
-        if (payee.code.length == 0 || payee != registry.lienHolder(terms.lotId)) return;
+        if (!isContract(payee) || payee != registry.lienHolder(terms.lotId)) return;
         require(
             status.settledCount == status.endCount || block.timestamp >= endAt + UNSETTLED_SEC,
             ILeases.Lease_NotEnded(leaseId, status.settledCount, status.endCount)
@@ -176,7 +176,7 @@ library LeaseTerms {
         IRegistry registry
     ) external view returns (bool isPaidAtOnce) {
         address holder = registry.lienHolder(terms.lotId);
-        if (holder.code.length == 0) return false;
+        if (!isContract(holder)) return false;
         uint256 gasUnits = gasleft();
         (bool isDone, bytes32 answer, ) = holder.staticcallReturn64Bytes(
             abi.encodeCall(ILienholder.releaseAssets, (terms.lotId, terms.asset))
@@ -289,12 +289,12 @@ library LeaseTerms {
         address expected = registry.lienHolder(lotId);
         if (expected == address(0)) expected = registry.lot(lotId).operator;
         require(payee == expected, ILeases.Lease_WrongPayee(payee, expected));
-        _ask(payee, abi.encodeCall(ILienholder.requireLet, (lotId, asset)));
+        if (isContract(payee)) _ask(payee, abi.encodeCall(ILienholder.requireLet, (lotId, asset)));
     }
 
     /// @dev Reverts if the payee is a contract that does not accept the lease.
     function _checkLetting(ILeases.Terms memory terms, address payee, IRegistry registry) private view {
-        if (payee.code.length == 0) return;
+        if (!isContract(payee)) return;
         uint256 gpuCount = registry.lot(terms.lotId).gpuCount;
         _ask(payee, abi.encodeCall(ILienholder.requireLetting, (lettingOf(terms, gpuCount))));
     }

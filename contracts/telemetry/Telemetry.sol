@@ -40,6 +40,8 @@ import {MeterWords} from "./MeterWords.sol";
 /// - A halt blocks all reports and skips, and the meters of its epoch and later ones, until it is resolved. It begins
 ///   after the newest recorded epoch at the earliest, because money has already moved on that. For reports that were
 ///   due meanwhile, the delay counts from the resolution, not from the end of their hour.
+/// - If the oracles are gone, anyone can declare their silence. The epochs that are too old for a report then have the
+///   meters that skips would give them, so that leases can end and return their deposits.
 ///
 /// Roles
 /// - A role of the AccessManager sets the signers, for a limited time. A new set voids reports that were signed for the
@@ -104,6 +106,8 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
 
     /// @notice The most lots that a report may name.
     uint256 public constant MAX_LOT_COUNT = 2000;
+    /// @notice How long the oracles must have filed nothing, beyond `maxDelaySec`, before `declareSilence` works.
+    uint256 public constant SILENCE_SEC = 30 days;
 
     IRegistry public immutable registry;
     /// @inheritdoc IReports
@@ -145,6 +149,8 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
     mapping(LotId => Noted) private _firsts;
     mapping(LotId => mapping(bytes32 commitment => Words)) private _recorded;
     mapping(LotId => uint64 epoch) private _ends; // retired lots: their meter of this epoch is valid for all later ones
+    /// @notice The epochs after `lastEpoch` up to this one count as skipped; 0 if no silence is declared.
+    uint64 public silentUntilEpoch;
 
     event Opened(uint64 indexed epoch, IRegistry registry, uint64 challengeSec, uint64 maxDelaySec);
     event ConfigSet(
@@ -171,7 +177,11 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
     event Recorded(LotId indexed lotId, uint64 indexed epoch, Meter meter);
     event Halted(uint64 indexed epoch);
     event Resolved(uint64 indexed epoch, bool rolledBack);
+    /// The oracles filed nothing after `lastEpoch`. The epochs up to `untilEpoch` count as skipped.
+    event SilenceDeclared(uint64 indexed lastEpoch, uint64 untilEpoch);
 
+    /// The oracles have not been silent for long enough.
+    error Telemetry_NotSilent(uint256 silentFromAt, uint256 nowAt);
     error Telemetry_BadConfig(uint256 signerCount, uint8 faultyCount);
     error Telemetry_ConfigExpired(uint64 expiresAt, uint256 nowAt);
     error Telemetry_Halted(uint64 fromEpoch);
@@ -261,6 +271,7 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
         uint64 from = _haltedFromEpoch;
         _isHalted = false;
         resolvedAt = uint64(block.timestamp);
+        silentUntilEpoch = 0; // late reports are possible again
         if (rolledBack) {
             configDigest = 0;
             if (from > lastEpoch + 1) from = lastEpoch + 1; // later epochs are not on-chain yet
@@ -362,6 +373,20 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
         }
     }
 
+    /// @notice Declares that the oracles are silent: every epoch that is too old for a report counts as skipped. Anyone
+    /// may call, and again later for more epochs. It decides nothing, because oracles that come back could only skip
+    /// these epochs too. The meters of `lastEpoch` still have to be recorded.
+    function declareSilence() external {
+        require(!_isHalted, Telemetry_Halted(_haltedFromEpoch));
+        uint256 sinceAt = (uint256(lastEpoch) + 1) * EPOCH_SEC;
+        if (resolvedAt > sinceAt) sinceAt = resolvedAt;
+        uint256 silentFromAt = sinceAt + maxDelaySec + SILENCE_SEC;
+        require(block.timestamp >= silentFromAt, Telemetry_NotSilent(silentFromAt, block.timestamp));
+        // A report is still accepted in the second of its deadline.
+        silentUntilEpoch = uint64((block.timestamp - maxDelaySec - 1) / EPOCH_SEC - 1);
+        emit SilenceDeclared(lastEpoch, silentUntilEpoch);
+    }
+
     // Views
 
     /// @notice The oracle signers in ascending order. The index of a signature is its signer's position here.
@@ -420,7 +445,7 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
     /// @dev For a lot that was never reported, meters are zero up to the newest epoch that was recorded for any lot.
     function meterAt(LotId lotId, uint64 epoch) public view returns (Meter memory) {
         _requireNotHalted(epoch);
-        require(epoch <= newestRecordedEpoch, Telemetry_NotRecorded(lotId, epoch));
+        if (epoch > newestRecordedEpoch) return _silentMeterAt(lotId, epoch);
         Words storage words = _recorded[lotId][_commitments[epoch]];
         if (words.timeWord == 0) {
             uint64 endEpoch = _ends[lotId];
@@ -454,6 +479,13 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
     }
 
     // Internal
+
+    /// @dev The meter of an epoch in a declared silence: the last counters that were filed, and no GPU reporting.
+    function _silentMeterAt(LotId lotId, uint64 epoch) private view returns (Meter memory meter) {
+        require(epoch > lastEpoch && epoch <= silentUntilEpoch, Telemetry_NotRecorded(lotId, epoch));
+        meter = meterAt(lotId, lastEpoch);
+        meter.reportingCount = 0;
+    }
 
     function _requireNext(bytes32 digest, uint64 epoch, bytes32 prevReportHash, Filing calldata prior) private view {
         require(!_isHalted, Telemetry_Halted(_haltedFromEpoch));

@@ -3,9 +3,9 @@ pragma solidity 0.8.37;
 
 import {AccessManaged} from "@openzeppelin/contracts/access/manager/AccessManaged.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
-import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
+import {isSignedBy} from "../accounts.sol";
 import {DAY_SEC} from "../calendar.sol";
 import {IRateIndex} from "../lease/IRateIndex.sol";
 import {BPS} from "../units.sol";
@@ -190,10 +190,7 @@ contract ComputeIndex is IRateIndex, AccessManaged, EIP712 {
         require(i == 0 || quotes[i - 1].publisher < publisher, ComputeIndex_Unsorted(publisher));
         require(isPublisher[publisher], ComputeIndex_NotListed(publisher));
         require(quote.rateWad > 0 && quote.rateWad <= MAX_RATE_WAD, ComputeIndex_BadRate(publisher, quote.rateWad));
-        require(
-            SignatureChecker.isValidSignatureNowCalldata(publisher, digestOf(quote), signature),
-            ComputeIndex_BadSignature(publisher)
-        );
+        require(isSignedBy(publisher, digestOf(quote), signature), ComputeIndex_BadSignature(publisher));
     }
 
     function _checkDeviation(bytes32 modelId, uint64 dayAt, uint256 fixedWad) private view {

@@ -70,6 +70,10 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
   const standIns: StandIns = new Map(
     system.flatMap(({ address }) => (known.has(address) ? [] : [[address, undefined] as const])),
   );
+  // The factory stores the addresses of its newest version, so its code does not show them.
+  const { facilities } = contracts;
+  standIns.set(standInOf("Facility"), await answerOr(facilities.facilityImplementation(), undefined));
+  standIns.set(standInOf("ClassToken"), await answerOr(facilities.classTokenImplementation(), undefined));
   const results: Comparison[] = [];
   const compare = async ({ name, address: given, creation, creator }: Placed) => {
     const address = standIns.has(given) ? standIns.get(given) : given;

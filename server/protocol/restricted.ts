@@ -6,7 +6,7 @@ export const RESTRICTED = {
   disputes: ["rule"],
   bonds: ["slash"],
   gate: ["listProvider", "blockCountry", "ruleClass", "listHolder", "freeze"],
-  facilities: ["create", "createWithLetting", "pause", "resume"],
+  facilities: ["create", "createWithLetting", "addVersion", "pause", "resume"],
   facility: ["cancel"],
   classToken: ["forcedTransfer", "recover", "readmit", "setFrozenTokens"],
   valuation: ["setCurve", "setHaircuts", "setDiscount", "rate"],

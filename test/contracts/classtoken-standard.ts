@@ -150,7 +150,7 @@ describe("ClassToken: standards", () => {
       changed: { deadline?: bigint; chainId?: bigint; verifyingContract?: string } = {},
     ) {
       const domain = {
-        name: "Rackbond Class",
+        name: await w.token.name(),
         version: "1",
         chainId: changed.chainId ?? (await w.ethers.provider.getNetwork()).chainId,
         verifyingContract: changed.verifyingContract ?? (await w.token.getAddress()),
@@ -193,7 +193,7 @@ describe("ClassToken: standards", () => {
 
     it("has the clone's address in its domain, not the implementation's", async () => {
       const [, name, version, , verifyingContract] = await w.token.eip712Domain();
-      expect([name, version, verifyingContract]).to.deep.equal(["Rackbond Class", "1", await w.token.getAddress()]);
+      expect([name, version, verifyingContract]).to.deep.equal([await w.token.name(), "1", await w.token.getAddress()]);
       expect(await w.token.DOMAIN_SEPARATOR()).not.to.equal(await w.implementation.DOMAIN_SEPARATOR());
     });
   });

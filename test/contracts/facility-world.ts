@@ -300,7 +300,7 @@ type Signer = Awaited<ReturnType<Ethers["getSigners"]>>[number];
 export type World = Awaited<ReturnType<typeof createWorld>>;
 
 /// The code of facilities, with the libraries it is linked to.
-async function deployFacilityCode(ethers: Ethers) {
+export async function deployFacilityCode(ethers: Ethers) {
   const place = async (name: string, libraries?: Record<string, string>) =>
     (await ethers.deployContract(name, [], { libraries })).getAddress();
   const Raise = await place("Raise");

@@ -178,6 +178,7 @@ export function samplesOf({ deployment, cast }: Pick<World, "deployment" | "cast
       args: nothing("facilities", "createWithLetting"),
       refusal: "Facilities_BadCounts",
     },
+    "facilities.addVersion": { args: [addresses.bonds, addresses.bonds] },
     "facilities.pause": { args: [] },
     "facilities.resume": { args: [] },
     "facility.cancel": { args: [], refusal: "Facility_WrongState" },

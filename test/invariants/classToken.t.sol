@@ -228,9 +228,9 @@ contract ForkTest {
     function test_M22_aPermitOfOneChainIsNoneOnTheOther() external {
         ClassToken token = new ClassPlayer().token();
         uint256 chainId = block.chainid;
-        assert(token.DOMAIN_SEPARATOR() == domainOf("Rackbond Class", chainId, address(token)));
+        assert(token.DOMAIN_SEPARATOR() == domainOf(token.name(), chainId, address(token)));
         vm.chainId(chainId + 1);
-        assert(token.DOMAIN_SEPARATOR() == domainOf("Rackbond Class", chainId + 1, address(token)));
+        assert(token.DOMAIN_SEPARATOR() == domainOf(token.name(), chainId + 1, address(token)));
         assert(!_permits(token, chainId) && token.nonces(vm.addr(KEY)) == 0);
         assert(_permits(token, chainId + 1) && token.allowance(vm.addr(KEY), address(this)) == 5);
     }
