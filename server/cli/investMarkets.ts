@@ -1,6 +1,5 @@
-import { AdaptiveRate__factory } from "../../types/factories/credit/AdaptiveRate__factory.ts";
+import { marketNow, type MarketPlace } from "../exit/marketNow.ts";
 import {
-  accrued,
   effectOf,
   healthOf,
   utilizationWad,
@@ -13,15 +12,10 @@ import {
 import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { approvals } from "./approvals.ts";
+import { approvals } from "../protocol/approvals.ts";
 import { demandHeld, type Investor, type Plan } from "./investPlans.ts";
 
 // An investor's transactions in a lending market, and the positions of an account.
-
-export interface MarketPlace {
-  readonly id: string;
-  readonly params: { loanToken: string; collateralToken: string; oracle: string; irm: string; lltv: bigint };
-}
 
 /** The market with this id, or the only one. */
 export function marketOf({ facilities }: Deployment, id: string | undefined): MarketPlace {
@@ -31,35 +25,6 @@ export function marketOf({ facilities }: Deployment, id: string | undefined): Ma
   if (only === undefined || found.length > 1) throw new Refusal("Invest_WhichMarket", { marketCount: markets.length });
   const { id: own, ...params } = only;
   return { id: own, params: { ...params, lltv: BigInt(params.lltv) } };
-}
-
-/** A market's totals with interest up to now, an account's position in it, and the price if there is one. */
-export async function marketNow({ contracts }: Investor, { id, params }: MarketPlace, account: string) {
-  const { markets } = contracts;
-  const [stored, held, block] = await Promise.all([
-    markets.market(id),
-    markets.position(id, account),
-    markets.runner!.provider!.getBlock("latest"),
-  ]);
-  const { supplyShares, borrowShares, collateralShares } = held;
-  const { totalSupplyAssets, totalSupplyShares, totalBorrowAssets, totalBorrowShares, lastUpdateAt, feeWad } = stored;
-  const rateWad = await AdaptiveRate__factory.connect(params.irm, markets.runner).borrowRateView(params, {
-    totalSupplyAssets,
-    totalSupplyShares,
-    totalBorrowAssets,
-    totalBorrowShares,
-    lastUpdateAt,
-    feeWad,
-  });
-  const elapsedSec = BigInt(block!.timestamp) - lastUpdateAt;
-  const stand = { totalSupplyAssets, totalSupplyShares, totalBorrowAssets, totalBorrowShares };
-  const totals = accrued(stand, rateWad, elapsedSec > 0n ? elapsedSec : 0n, feeWad / 10n ** 14n);
-  const price = await contracts
-    .classPrice(params.oracle)
-    .price()
-    .catch(() => null); // stale or held: shown as none, and refused if it is needed
-  const position: MarketPosition = { supplyShares, borrowShares, collateralShares };
-  return { totals, position, price: { price, lltvWad: params.lltv } };
 }
 
 /** The calls of a market verb, and their effect on the loan and the market. `all` repays or withdraws everything. */

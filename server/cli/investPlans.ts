@@ -3,7 +3,7 @@ import type { Deployment } from "../protocol/deployment.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Order } from "../protocol/order.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { approvals } from "./approvals.ts";
+import { approvals } from "../protocol/approvals.ts";
 import type { Call } from "./sender.ts";
 
 // The transactions of an investor's verbs, and their effect. Both are computed from the chain's newest block.

@@ -16,7 +16,7 @@ import { namesDomain } from "../protocol/audit/signedNames.ts";
 import { knownNames, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import type { DeviceList } from "../protocol/telemetry/deviceList.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { approvals } from "./approvals.ts";
+import { approvals } from "../protocol/approvals.ts";
 import {
   amountOf,
   printResult,

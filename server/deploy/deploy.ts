@@ -104,25 +104,7 @@ export async function placeContracts(
     "leases",
     new Leases__factory(leaseLibraries, NOBODY).getDeployTransaction(registry, telemetry),
   );
-  const payments = await place("Payments", new Payments__factory(NOBODY).getDeployTransaction());
-  const paymentsLibrary = { "project/contracts/facility/Payments.sol:Payments": payments };
-  const libraries = {
-    ...paymentsLibrary,
-    "project/contracts/facility/Raise.sol:Raise": await place(
-      "Raise",
-      new Raise__factory(NOBODY).getDeployTransaction(),
-    ),
-    "project/contracts/facility/Covenants.sol:Covenants": await place(
-      "Covenants",
-      new Covenants__factory(NOBODY).getDeployTransaction(),
-    ),
-    "project/contracts/facility/Enforcement.sol:Enforcement": await place(
-      "Enforcement",
-      new Enforcement__factory(paymentsLibrary, NOBODY).getDeployTransaction(),
-    ),
-  };
-  const facilityCode = await place("Facility", new Facility__factory(libraries, NOBODY).getDeployTransaction());
-  const classTokenCode = await place("ClassToken", new ClassToken__factory(NOBODY).getDeployTransaction());
+  const { facilityCode, classTokenCode } = await placeVersion(builder);
   const facilities = await place(
     "facilities",
     new Facilities__factory(NOBODY).getDeployTransaction(authority, facilityCode, classTokenCode),
@@ -211,6 +193,31 @@ export async function placeContracts(
     vault,
     statements,
   };
+}
+
+/** Deploys the code that facilities and class tokens are clones of, with its libraries. */
+export async function placeVersion(builder: Builder): Promise<{ facilityCode: string; classTokenCode: string }> {
+  const place = builder.place.bind(builder);
+  const payments = await place("Payments", new Payments__factory(NOBODY).getDeployTransaction());
+  const paymentsLibrary = { "project/contracts/facility/Payments.sol:Payments": payments };
+  const libraries = {
+    ...paymentsLibrary,
+    "project/contracts/facility/Raise.sol:Raise": await place(
+      "Raise",
+      new Raise__factory(NOBODY).getDeployTransaction(),
+    ),
+    "project/contracts/facility/Covenants.sol:Covenants": await place(
+      "Covenants",
+      new Covenants__factory(NOBODY).getDeployTransaction(),
+    ),
+    "project/contracts/facility/Enforcement.sol:Enforcement": await place(
+      "Enforcement",
+      new Enforcement__factory(paymentsLibrary, NOBODY).getDeployTransaction(),
+    ),
+  };
+  const facilityCode = await place("Facility", new Facility__factory(libraries, NOBODY).getDeployTransaction());
+  const classTokenCode = await place("ClassToken", new ClassToken__factory(NOBODY).getDeployTransaction());
+  return { facilityCode, classTokenCode };
 }
 
 /** Assigns the roles, names the oracles and sets the first parameters. */

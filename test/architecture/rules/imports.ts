@@ -35,6 +35,7 @@ const ROLES = [
   "server/ingest",
   "server/oracle",
   "server/keeper",
+  "server/exit",
   "server/readmodel",
   "server/api",
 ];
@@ -53,6 +54,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/chain": [...BASE, "server/store"],
   // The keeper reckons what a liquidation costs as the model does. It never touches the store.
   "server/keeper": [...BASE, "server/chain", "server/model"],
+  // What a holder does without any server, on the command line and on a page.
+  "server/exit": [...BASE, "server/chain", "server/model"],
   "server/ingest": [...BASE, "server/store", "server/chain"],
   "server/oracle": [...BASE, "server/store", "server/chain", "server/keys"],
   // The read model computes what is to come as the model does.
@@ -68,6 +71,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   scripts: [...BASE, "scripts/chaos", "server/model", "server/main.ts", "server/deploy"],
   // What is shipped by itself: a few commands of the whole program.
   packages: ["server/cli"],
+  // The page that needs no server reads the chain by itself.
+  "web/exit": [...BASE, "web", "server/exit", "server/chain"],
   web: ["server/protocol", "server/model", "types"],
   test: [
     "scripts",
@@ -82,7 +87,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     ...ROLES,
   ],
   "hardhat.config.ts": [],
-  "vite.config.ts": [],
+  "vite.config.ts": ["scripts"],
 };
 
 /** Areas that run in a browser. */

@@ -1,5 +1,4 @@
-import type { Contracts } from "../protocol/contracts.ts";
-import type { Call } from "./sender.ts";
+import type { Contracts } from "./contracts.ts";
 
 /** The account that allows a contract to take its tokens. */
 export interface Owner {
@@ -16,11 +15,11 @@ export async function approvals(
   token: string,
   spender: string,
   units: bigint,
-): Promise<Call[]> {
+): Promise<{ to: string; data: string }[]> {
   const coin = contracts.classToken(token); // only functions that every ERC-20 has are used
   const allowedUnits = await coin.allowance(account, spender);
   if (allowedUnits >= units) return [];
-  const approve = (to: bigint): Call => ({
+  const approve = (to: bigint) => ({
     to: token,
     data: coin.interface.encodeFunctionData("approve", [spender, to]),
   });
