@@ -1,6 +1,8 @@
 import { rolldown } from "rolldown";
 import { parseAst } from "rolldown/parseAst";
 
+import { withoutBytecode } from "./withoutBytecode.ts";
+
 /** A program in one file of plain JavaScript. */
 export interface Bundle {
   readonly code: string;
@@ -18,6 +20,7 @@ export async function bundle(root: string, entry: string, optional: readonly str
     input: entry,
     platform: "node",
     external: [...optional],
+    plugins: [withoutBytecode()],
     resolve: { mainFields: ["module", "main"] }, // unused parts can be left out of ES modules only
   });
   try {

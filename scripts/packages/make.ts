@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSy
 import { join } from "node:path";
 import { promisify } from "node:util";
 
+import { selfContained } from "./page.ts";
 import { bundle } from "./bundle.ts";
 
 const run = promisify(execFile);
@@ -16,12 +17,20 @@ export const PACKAGES = {
     /** Packages that the program loads only when they are needed, and that are not shipped. */
     optional: ["pkcs11js"],
   },
+  exit: {
+    program: "program.ts",
+    files: ["package.json", "README.md"],
+    optional: ["pkcs11js"],
+    page: "web/exit/page.html",
+  },
 } as const satisfies Record<string, PackagePlan>;
 
 interface PackagePlan {
   readonly program: string;
   readonly files: readonly string[];
   readonly optional: readonly string[];
+  /** A page that is shipped as one file, in the package and beside it. It uses no package that the program lacks. */
+  readonly page?: string;
 }
 
 /** A package that was made. */
@@ -48,6 +57,10 @@ export async function makePackage(name: keyof typeof PACKAGES, to: string): Prom
   rmSync(to, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const { code, packages } = await bundle(ROOT, join(from, plan.program), plan.optional);
+  if (plan.page !== undefined) {
+    const html = await selfContained(join(ROOT, plan.page), licencesOf(packages));
+    for (const place of [folder, to]) writeFileSync(join(place, `rackbond-${name}.html`), html);
+  }
   const manifest = JSON.parse(readFileSync(join(from, "package.json"), "utf8")) as Manifest;
   const program = join(folder, manifest.bin);
   writeFileSync(program, code, { mode: 0o755 });

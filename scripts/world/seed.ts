@@ -29,6 +29,7 @@ export interface SeedOptions {
   genesisAt: number;
   startAt: number;
   firstPaymentAt: number;
+  callableAt?: number;
 }
 
 /** The result of seeding. */
@@ -179,7 +180,7 @@ async function admit({ cast, genesisAt, provider, addresses }: SeedOptions, admi
 }
 
 async function createFacility(
-  { cast, addresses, genesisAt, firstPaymentAt }: SeedOptions,
+  { cast, addresses, genesisAt, firstPaymentAt, callableAt = 0 }: SeedOptions,
   admin: Contracts,
   seniorAssets: bigint,
   costAssets: bigint,
@@ -192,7 +193,7 @@ async function createFacility(
     raiseUntilAt: genesisAt + DAY_SEC,
     firstPaymentAt,
   });
-  return createdIn(await send(admin.facilities.create(settings)));
+  return createdIn(await send(admin.facilities.create({ ...settings, callableAt })));
 }
 
 async function raise(options: SeedOptions, facility: string, seniorParts: bigint[], residual: bigint): Promise<void> {

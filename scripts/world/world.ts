@@ -27,6 +27,8 @@ export interface WorldOptions {
   genesisAt: number;
   startAt: number;
   firstPaymentAt: number;
+  /** The time from which the facility can be redeemed; by default never. */
+  callableAt?: number;
   /** The first reported epoch (hours since 1970); by default the leases' first hour. */
   startEpoch?: bigint;
   /** Whether every role is given to its office, with its delay, after the world is seeded. */

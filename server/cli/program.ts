@@ -7,6 +7,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   attest: async () => (await import("./attest.ts")).attestCommand(),
   audit: async () => (await import("./audit.ts")).auditCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
+  exit: async () => (await import("./exit/command.ts")).exitCommand(),
   gateway: async () => (await import("./gateway.ts")).gatewayCommand(),
   invest: async () => (await import("./invest.ts")).investCommand(),
   keeper: async () => (await import("./keeper.ts")).keeperCommand(),

@@ -91,3 +91,8 @@ export function parseDeployment(json: unknown): Deployment {
   const [first] = validator.Errors(json);
   throw new Refusal("Deployment_Malformed", { at: first?.instancePath ?? "", rule: first?.message ?? "" });
 }
+
+/** Reads a deployment, or only its public part as the API serves it. */
+export function parsePublished(json: unknown): Deployment {
+  return parseDeployment(typeof json === "object" ? { identities: [], ...json } : json);
+}

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 
-import { wholeNumber, withKey, withPlace, type PlaceOptions } from "../commandContext.ts";
+import { wholeNumber, withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import {
   accountIn,
   accountsIn,
@@ -85,6 +85,12 @@ export function deployCommand(): Command {
     .action(async (flags: HandOverFlags, own: Command) => {
       const { handOverOffices } = await import("./handOver.ts");
       await handOverOffices(flags, own);
+    });
+  withKey(command.command("version"), "deployer", "rackbond-version.json")
+    .description("deploy this build's code for facilities, which the administrator can then add to the factory")
+    .action(async (flags: SendingOptions, own: Command) => {
+      const { deployVersion } = await import("./version.ts");
+      await deployVersion(flags, own);
     });
   return command;
 }

@@ -1,0 +1,63 @@
+import { owedAssets, suppliedAssets } from "../model/market.ts";
+import { incomeOf } from "./loans.ts";
+import { marketNow } from "./marketNow.ts";
+import { facilitiesOf, leasesOf, marketsOf, stateOf, type Choice } from "./places.ts";
+import { plainText } from "./reasons.ts";
+import type { Holder } from "./steps.ts";
+import { waitingShares } from "./vault.ts";
+
+/** Something that an account has or owes. */
+export interface Holding {
+  readonly place: string;
+  readonly what: string;
+  readonly amount: string;
+}
+
+/** All that an account has or owes in a deployment. */
+export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holding[]> {
+  const { contracts, account, deployment } = holder;
+  const { vault, leases, markets, classToken } = contracts;
+  const { asset } = deployment.addresses;
+  const holdings: Holding[] = [];
+  const add = (place: string, what: string, units: bigint, token?: string) => {
+    if (units > 0n) holdings.push({ place, what, amount: holder.amount(units, token) });
+  };
+  add("wallet", plainText(await classToken(asset).symbol()), await classToken(asset).balanceOf(account));
+  const facilities = await facilitiesOf(holder, choice);
+  for (const { address, classTokens } of facilities) {
+    const place = `facility ${address} (${await stateOf(holder, address)})`;
+    for (const token of classTokens.map(classToken)) {
+      const [shares, assets] = [await token.balanceOf(account), await token.claimableAssets(account)];
+      if (shares + assets === 0n) continue;
+      const name = plainText(await token.name());
+      add(place, `shares of ${name}`, shares);
+      add(place, `to claim from ${name}`, assets);
+    }
+    add(place, "fees or draws to claim", await contracts.facility(address).claimableAssets(account));
+  }
+  add("vault", "shares, at their last value", await vault.convertToAssets(await vault.balanceOf(account)));
+  add("vault", "requests, at their last value", await vault.convertToAssets(await waitingShares(holder)));
+  add("vault", "ready to take", await vault.maxWithdraw(account));
+  for (const market of await marketsOf(holder, choice)) {
+    const place = `market ${market.id}`;
+    const { loanToken, collateralToken } = market.params;
+    const { supplyShares, borrowShares, collateralShares } = await markets.position(market.id, account);
+    const isClass = facilities.some(({ classTokens }) => classTokens.includes(collateralToken));
+    add(place, "shares as collateral", collateralShares, isClass ? asset : collateralToken);
+    add(place, "income of the collateral", await incomeOf(holder, market));
+    if (supplyShares + borrowShares === 0n) continue;
+    const { totals } = await marketNow(holder, market, account);
+    add(place, "lent", suppliedAssets(totals, supplyShares), loanToken);
+    add(place, "you owe", owedAssets(totals, borrowShares), loanToken);
+  }
+  for (const leaseId of await leasesOf(holder, account, choice)) {
+    const { terms, status } = await leases.lease(leaseId);
+    const place = `lease ${leaseId}`;
+    const leftCount = status.endCount - status.settledCount;
+    if (leftCount > 0n) holdings.push({ place, what: "months still to invoice", amount: String(leftCount) });
+    add(place, "the lessee's deposit and escrow", status.depositAssets + status.prepaidAssets, terms.asset);
+    add(place, terms.lessee === account ? "you owe" : "the lessee owes", status.owedAssets, terms.asset);
+  }
+  add("leases", "to collect", await leases.collectableAssets(account, asset));
+  return holdings;
+}

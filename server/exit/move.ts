@@ -1,0 +1,80 @@
+import { Failure } from "../failure.ts";
+import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import { facilitiesOf, lotsOf, stateOf } from "./places.ts";
+import { reasonOf } from "./reasons.ts";
+import { attempt, type Exit } from "./steps.ts";
+import { appraise, catchUp } from "./upkeep.ts";
+
+/** The sponsor moves a facility's lots and leases to a successor, which pays its holders out (docs/adr/0012-versions.md). */
+export async function move(exit: Exit, from: string, to: string): Promise<void> {
+  const [old, successor] = [exit.contracts.facility(from), exit.contracts.facility(to)];
+  if (from === to) throw new Failure("Exit_SameFacility", "a facility cannot succeed itself; create a new one first");
+  for (const facility of [from, to]) {
+    await facilitiesOf(exit, { facility });
+    const sponsor = await exit.contracts.facility(facility).sponsor();
+    if (sponsor !== exit.account)
+      throw new Failure("Exit_NotSponsor", `the sponsor of ${facility} is ${sponsor}; only its key can make the move`);
+  }
+  if ((await old.lotCount()) > 0n && !(await redeem(exit, from, to))) return;
+  if ((await stateOf(exit, to)) === "Funding")
+    await attempt(
+      exit,
+      `end the funding of ${to}; nothing more can be drawn`,
+      successor.startPerforming.populateTransaction(),
+    );
+  if ((await stateOf(exit, from)) !== "Closed")
+    await attempt(exit, `close ${from}, which pays its residual class`, old.close.populateTransaction());
+}
+
+async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {
+  const { facilities, facility } = exit.contracts;
+  const successor = facility(to);
+  await catchUp(exit, from);
+  await appraise(exit, from);
+  const priceAssets = await answerOrRefusal(facility(from).redemptionAssets());
+  if (priceAssets instanceof Refusal) {
+    exit.note(`Cannot redeem ${from}: ${reasonOf(priceAssets)}`);
+    return false;
+  }
+  const escrowAssets = await successor.escrowAssets();
+  if (escrowAssets < priceAssets) {
+    exit.note(
+      `The price of ${from} is ${exit.amount(priceAssets)}, but ${to} has raised only ${exit.amount(escrowAssets)}`,
+    );
+    return false;
+  }
+  const isFunded =
+    (await stateOf(exit, to)) !== "Raising" ||
+    (await attempt(exit, `end the raise of ${to}`, successor.startFunding.populateTransaction()));
+  if (!isFunded) return false;
+  // The factory of an older deployment has only one version.
+  const isNamed =
+    !((await answerOrRefusal(answerOr(facilities.requireSuccessor(from, to), undefined))) instanceof Refusal) ||
+    (await attempt(
+      exit,
+      `trust the code of ${to} with the lots of ${from}`,
+      facilities.nameSuccessor.populateTransaction(from, to),
+    ));
+  if (!isNamed) return false;
+  // Interest accrues until the block. What is drawn beyond the price becomes the sponsor's claim.
+  const wantedAssets = priceAssets + priceAssets / 10_000n;
+  const draws = await drawsOf(exit, from, wantedAssets < escrowAssets ? wantedAssets : escrowAssets);
+  const text = `pay ${exit.amount(priceAssets)} to the holders of ${from}, and move its lots and leases to ${to}`;
+  return await attempt(exit, text, successor.refinance.populateTransaction(from, draws));
+}
+
+/** Divides a sum among a facility's lots by their costs, as the advance rate does. */
+async function drawsOf(exit: Exit, address: string, sumAssets: bigint) {
+  const lots = [];
+  for (const lotId of await lotsOf(exit, address))
+    lots.push({ lotId, costAssets: (await exit.contracts.registry.lot(lotId)).costAssets });
+  let leftCostAssets = lots.reduce((sum, { costAssets }) => sum + costAssets, 0n);
+  let leftAssets = sumAssets;
+  return lots.map(({ lotId, costAssets }) => {
+    const assets = costAssets === 0n ? 0n : (leftAssets * costAssets) / leftCostAssets;
+    leftAssets -= assets;
+    leftCostAssets -= costAssets;
+    return { lotId, assets };
+  });
+}

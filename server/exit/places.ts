@@ -1,0 +1,90 @@
+import { getCreateAddress, ZeroAddress } from "ethers";
+
+import { Failure } from "../failure.ts";
+import { FACILITY_STATES } from "../protocol/deal.ts";
+import type { MarketPlace } from "./marketNow.ts";
+import type { Holder } from "./steps.ts";
+
+// Finds facilities, lots, leases and markets by calls alone. Free providers give the events of as few as five blocks at a
+// time, so a search through the chain's history could take days.
+
+/** Limits a verb to one facility, lease or market. */
+export interface Choice {
+  readonly facility?: string | undefined;
+  readonly lease?: bigint | undefined;
+  readonly market?: string | undefined;
+}
+
+export interface FacilityPlace {
+  readonly address: string;
+  readonly classTokens: readonly string[];
+}
+
+/**
+ * Every facility of the factory, also those that are newer than the deployment file. The factory creates a facility and
+ * then its class tokens, so their addresses follow from its nonces.
+ */
+export async function facilitiesOf({ deployment, contracts }: Holder, choice: Choice): Promise<FacilityPlace[]> {
+  const placeOf = async (address: string, tokenAt: (classIndex: number) => Promise<string> | string) => {
+    const classTokens: string[] = [];
+    const classCount = await contracts.facility(address).classCount();
+    while (classTokens.length < classCount) classTokens.push(await tokenAt(classTokens.length));
+    return { address, classTokens };
+  };
+  const { facility } = choice;
+  if (facility !== undefined) {
+    if (!(await contracts.facilities.isFacility(facility)))
+      throw new Failure("Exit_UnknownFacility", `${facility} is no facility of this deployment; check the address`);
+    return [await placeOf(facility, (classIndex) => contracts.facility(facility).classToken(classIndex))];
+  }
+  const createdAt = (nonce: number) => getCreateAddress({ from: deployment.addresses.facilities, nonce });
+  const places: FacilityPlace[] = [];
+  for (let nonce = 1; await contracts.facilities.isFacility(createdAt(nonce));) {
+    const place = await placeOf(createdAt(nonce), (classIndex) => createdAt(nonce + 1 + classIndex));
+    places.push(place);
+    nonce += 1 + place.classTokens.length;
+  }
+  return places;
+}
+
+/** The name of a facility's state. */
+export async function stateOf({ contracts }: Holder, address: string) {
+  return FACILITY_STATES[Number(await contracts.facility(address).state())]!;
+}
+
+/** The lots that are pledged to a facility, ascending. */
+export async function lotsOf({ contracts }: Holder, address: string): Promise<bigint[]> {
+  const facility = contracts.facility(address);
+  const [pledgedCount, lastId] = [await facility.lotCount(), await contracts.registry.lotCount()];
+  const lotIds: bigint[] = [];
+  for (let lotId = 1n; lotId <= lastId && lotIds.length < pledgedCount; lotId++)
+    if (await facility.isPledged(lotId)) lotIds.push(lotId);
+  return lotIds;
+}
+
+/** The leases of which `party` is the lessee or the payee, or the chosen one. */
+export async function leasesOf({ contracts: { leases } }: Holder, party: string, { lease }: Choice): Promise<bigint[]> {
+  const leaseCount = await leases.leaseCount();
+  if (lease !== undefined) {
+    if (lease >= 1n && lease <= leaseCount) return [lease];
+    throw new Failure("Exit_UnknownLease", `there is no lease ${lease}; the newest has the number ${leaseCount}`);
+  }
+  const leaseIds: bigint[] = [];
+  for (let leaseId = 1n; leaseId <= leaseCount; leaseId++) {
+    const { terms, status } = await leases.lease(leaseId);
+    if (terms.lessee === party || status.payee === party) leaseIds.push(leaseId);
+  }
+  return leaseIds;
+}
+
+/** The markets in the deployment file, or the chosen one, which need not be in it. */
+export async function marketsOf({ deployment, contracts }: Holder, { market }: Choice): Promise<MarketPlace[]> {
+  const listed = deployment.facilities.flatMap(({ markets }) => markets);
+  if (market === undefined)
+    return listed.map(({ id, ...params }) => ({ id, params: { ...params, lltv: BigInt(params.lltv) } }));
+  const params = /^0x[0-9a-f]{64}$/i.test(market) ? await contracts.markets.idToMarketParams(market) : undefined;
+  if (params === undefined || params.loanToken === ZeroAddress)
+    throw new Failure("Exit_UnknownMarket", "no market has this id; it is 0x and 64 hex digits");
+  const { loanToken, collateralToken, oracle, irm, lltv } = params;
+  return [{ id: market, params: { loanToken, collateralToken, oracle, irm, lltv } }];
+}

@@ -1,0 +1,35 @@
+import type { Refusal, RefusalFacts } from "../protocol/refusal.ts";
+
+/** What the refusals that a holder meets on its way out mean, and what helps. */
+const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
+  ERC7943CannotReceive: () => "the account needs a valid credential to receive shares",
+  ERC7943CannotSend: () => "the account is frozen",
+  Facility_NotCallable: ({ callableAt }) =>
+    Number(callableAt) === 0 ? "its terms allow no redemption" : `its terms allow it from ${dateText(callableAt)} on`,
+  Facility_OverAdvance: () => "the successor's advance rate does not reach the price; it needs other terms",
+  Facility_RentAwaited: ({ untilAt }) => `it waits for rent, until ${dateText(untilAt)} at the latest`,
+  Facility_StaleValue: () => "the lots have no fresh value; that needs recent reports and prices",
+  Telemetry_Halted: () => "the telemetry is halted until risk governance resolves that",
+  Telemetry_NotFinal: ({ finalAt }) => `the report can still be challenged; try again after ${dateText(finalAt)}`,
+  Telemetry_NotSilent: ({ silentFromAt }) => `they may still come back; try again after ${dateText(silentFromAt)}`,
+  Vault_BatchOpen: ({ fillableAt }) => `requests are still collected; try again after ${dateText(fillableAt)}`,
+  Vault_NotEnoughCash: () => "the vault has no cash left; try again after the next payment date",
+  Vault_StaleValue: () => "a class in the vault has no fresh value; without oracles, wind its facility up first",
+};
+
+/** A contract's refusal in plain words, with its code. */
+export function reasonOf({ code, facts, message }: Refusal): string {
+  const reason = REASONS[code]?.(facts);
+  return reason === undefined ? plainText(message) : `${reason} (${code})`;
+}
+
+/** Unix seconds as a date and time. */
+export function dateText(timeAt: RefusalFacts[string] | undefined): string {
+  const date = new Date(Number(timeAt) * 1000);
+  return Number.isNaN(date.getTime()) ? "the far future" : `${date.toISOString().slice(0, 19).replace("T", " ")} UTC`;
+}
+
+/** Text from the chain, without the characters that control a terminal or the direction of writing. */
+export function plainText(text: string): string {
+  return text.replace(/\p{C}/gu, " ").slice(0, 300);
+}

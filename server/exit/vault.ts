@@ -1,0 +1,50 @@
+import { stateOf } from "./places.ts";
+import { attempt, type Exit, type Holder } from "./steps.ts";
+import { appraise, catchUp } from "./upkeep.ts";
+
+/** Asks the vault to buy all of the account's shares back, has it pay as far as it can, and takes the money. */
+export async function leaveVault(exit: Exit): Promise<void> {
+  const { account, amount } = exit;
+  const { vault } = exit.contracts;
+  const shares = await vault.balanceOf(account);
+  if (shares > 0n) {
+    const text = `ask the vault to buy all your shares back, last valued at ${amount(await vault.convertToAssets(shares))}`;
+    await attempt(exit, text, vault.requestRedeem.populateTransaction(shares, account, account));
+  }
+  if ((await waitingShares(exit)) > 0n) await prepare(exit);
+  while ((await waitingShares(exit)) > 0n)
+    if (!(await attempt(exit, "have the vault pay its oldest requests", vault.fulfil.populateTransaction()))) break;
+  const filledShares = await vault.maxRedeem(account);
+  if (filledShares === 0n) return;
+  const text = `take ${amount(await vault.maxWithdraw(account))} from the vault`;
+  await attempt(exit, text, vault.redeem.populateTransaction(filledShares, account, account));
+}
+
+/** The account's shares in requests that the vault has not paid yet. */
+export async function waitingShares({ contracts: { vault }, account }: Holder): Promise<bigint> {
+  let shares = 0n;
+  for (const requestId of await vault.requestIds(account))
+    shares += await vault.pendingRedeemRequest(requestId, account);
+  return shares;
+}
+
+/** Brings the vault all the cash that it is owed, and a value for each class that it holds. */
+async function prepare(exit: Exit): Promise<void> {
+  const { vault, classToken } = exit.contracts;
+  const tokens = await vault.classTokens();
+  const facilities = new Set<string>();
+  for (const token of tokens) {
+    const { facility, shares } = await vault.holdingOf(token);
+    if (shares > 0n) facilities.add(facility);
+  }
+  for (const address of facilities) {
+    await catchUp(exit, address);
+    if ((await stateOf(exit, address)) !== "Refunding") await appraise(exit, address);
+    else await attempt(exit, `get the vault its refund from ${address}`, vault.refund.populateTransaction(address));
+  }
+  for (const token of tokens) {
+    const assets = await classToken(token).claimableAssets(vault);
+    if (assets > 0n)
+      await attempt(exit, `claim ${exit.amount(assets)} for the vault`, vault.claimIncome.populateTransaction(token));
+  }
+}

@@ -1,0 +1,55 @@
+import { claim, refund } from "./classes.ts";
+import { settle } from "./leases.ts";
+import { close, repay } from "./loans.ts";
+import type { Choice } from "./places.ts";
+import type { Exit } from "./steps.ts";
+import { leaveVault } from "./vault.ts";
+import { windUp } from "./windUp.ts";
+
+export interface Verb {
+  readonly name: string;
+  readonly about: string;
+  /** The choices that limit it. */
+  readonly choices: readonly (keyof Choice)[];
+  readonly run: (exit: Exit, choice: Choice) => Promise<void>;
+}
+
+/** What a holder can do, on the command line and on the page. */
+export const VERBS: readonly Verb[] = [
+  {
+    name: "claim",
+    about: "run the payment dates that are due, and take what they paid you",
+    choices: ["facility", "market"],
+    run: claim,
+  },
+  {
+    name: "redeem",
+    about: "get refunds of failed raises, and sell all your vault shares back",
+    choices: ["facility"],
+    run: redeem,
+  },
+  { name: "repay", about: "repay your loans", choices: ["market"], run: repay },
+  {
+    name: "close",
+    about: "repay your loans, and take out your collateral and what you lent",
+    choices: ["market"],
+    run: close,
+  },
+  {
+    name: "settle",
+    about: "invoice your leases, pay what you owe, and collect rent or deposit",
+    choices: ["lease"],
+    run: settle,
+  },
+  {
+    name: "wind-up",
+    about: "declare defaults, start auctions and close facilities; this cannot be undone",
+    choices: ["facility"],
+    run: windUp,
+  },
+];
+
+async function redeem(exit: Exit, choice: Choice): Promise<void> {
+  await refund(exit, choice);
+  if (choice.facility === undefined) await leaveVault(exit);
+}

@@ -1,0 +1,187 @@
+import { execFile, execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+
+import { expect } from "chai";
+import type { Wallet } from "ethers";
+
+import { makePackage } from "../../scripts/packages/make.ts";
+import { gpuModel } from "../../scripts/world/catalogue.ts";
+import { startChain } from "../../scripts/world/chain.ts";
+import { generateHost } from "../../scripts/world/exporter.ts";
+import { createdIn, facilitySettings } from "../../scripts/world/facility.ts";
+import { fixDay } from "../../scripts/world/quotes.ts";
+import { fund } from "../../scripts/world/seed.ts";
+import { buildWorld } from "../../scripts/world/world.ts";
+import { connectChain } from "../../server/chain/provider.ts";
+import type { Closing } from "../../server/closing.ts";
+import { contractsAt, send, sendAppraisal } from "../../server/protocol/contracts.ts";
+import { at, DAY, USD } from "../contracts/facility-world.ts";
+import { idle, later, Pen } from "../contracts/reports.ts";
+import { installedNodes } from "../packages/firstReading.ts";
+
+// A chain without any server of the platform. The oracles' last report is that of the last hour of January. An investor
+// has a loan. All that is left is the deployment file, a free provider, and the installed package rackbond-exit.
+
+const [START_AT, GONE_AT] = [at("2026-01-01"), at("2026-02-01")];
+export const PAYMENT_AT = at("2026-02-02") + 3600;
+
+export type Deserted = Awaited<ReturnType<typeof desertedWorld>>;
+
+export async function desertedWorld(closing: Closing) {
+  const folder = mkdtempSync(join(tmpdir(), "rackbond-exit-"));
+  closing.add(() => rmSync(folder, { recursive: true, force: true }));
+  const made = await makePackage("exit", join(folder, "made"));
+  execFileSync("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", folder, made.archive]);
+  const installed = join(folder, "node_modules", "rackbond-exit", "rackbond-exit");
+
+  const genesisAt = START_AT - 2 * DAY;
+  const chain = await startChain({ genesisAt, port: 0, folder, isKept: false });
+  closing.add(() => chain.stop());
+  const provider = await connectChain(chain.url, chain.chainId);
+  closing.add(() => provider.destroy());
+  await provider.send("anvil_setBlockTimestampInterval", [1]);
+  const model = gpuModel("H100");
+  const host = { seed: "exit", hostIndex: 0, gpuCount: 1, modelName: model.name, tdpW: model.tdpW, startAt: START_AT };
+  const fleet = [0, 1].map((hostIndex) => ({ model, hosts: [generateHost({ ...host, hostIndex })], gpuCount: 1 }));
+  const startEpoch = BigInt(GONE_AT / 3600 - 1);
+  const world = await buildWorld({
+    seed: "exit",
+    provider,
+    fleet,
+    folder,
+    genesisAt,
+    startAt: START_AT,
+    firstPaymentAt: PAYMENT_AT,
+    callableAt: GONE_AT,
+    startEpoch,
+  });
+  const { cast, deployment } = world;
+  const { addresses } = deployment;
+  const { identities: _, ...published } = deployment;
+  writeFileSync(join(folder, "deployment.json"), JSON.stringify(published));
+
+  const as = (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider));
+  const contracts = as(cast.admin);
+  const reach = async (timeAt: number) => {
+    await provider.send("evm_setNextBlockTimestamp", [timeAt]);
+    await provider.send("evm_mine", []);
+  };
+  await reach(GONE_AT);
+  await provider.send("anvil_mine", [12]); // the report is not in the first range that the provider allows
+  const oracles = cast.oracles.toSorted((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
+  const pen = new Pen(contracts.telemetry, oracles, undefined as never); // it does not move this chain's clock
+  pen.epoch = startEpoch;
+  await send(pen.send(await pen.report([1n, 2n].map((lotId) => later(idle(lotId, 1n))))));
+  await fixDay(contracts.computeIndex, cast.publishers, fleet, GONE_AT - DAY);
+
+  const place = deployment.facilities[0]!;
+  const { id: marketId, ...params } = place.markets[0]!;
+  const [borrower, holder] = cast.investors as [Wallet, Wallet];
+  await sendAppraisal(contracts.valuation, place.address, [1n, 2n]);
+  await send(
+    as(borrower)
+      .classToken(params.collateralToken)
+      .approve(addresses.markets, 1000n * USD),
+  );
+  await send(as(borrower).markets.supplyCollateral(params, 1000n * USD, borrower, "0x"));
+  await send(as(borrower).markets.borrow(params, 100n * USD, 0, borrower, borrower));
+  await reach(PAYMENT_AT);
+  let snapshot: unknown = await provider.send("evm_snapshot", []);
+
+  const free = await freeProvider(chain.url, closing);
+  const oldestNode = [...installedNodes()].sort()[0]?.[1] ?? process.execPath;
+  const start = ([node, ...args]: string[], by: Wallet) => {
+    const env = {
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: free.url,
+      RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+    };
+    return new Promise<{ code: unknown; out: string; said: string }>((resolve) => {
+      execFile(node!, args, { cwd: folder, env }, (error, out, said) => resolve({ code: error?.code ?? 0, out, said }));
+    });
+  };
+  return {
+    ...world,
+    folder,
+    made,
+    provider,
+    free,
+    contracts,
+    place,
+    marketId,
+    borrower,
+    holder,
+    as,
+    reach,
+    page: `${installed}.html`,
+    /** Runs the installed program, and returns all that it printed. */
+    async exit(by: Wallet, line: string, expectedCode = 0) {
+      const { code, out, said } = await start([oldestNode, `${installed}.cjs`, ...line.split(" ")], by);
+      expect(code, out + said).to.equal(expectedCode);
+      return out + said;
+    },
+    /** Runs a command of the whole program, and returns its result. */
+    async rackbond(by: Wallet, line: string) {
+      const program = join(import.meta.dirname, "../../server/cli/rackbond.ts");
+      const { code, out, said } = await start([process.execPath, program, ...line.split(" "), "--json"], by);
+      expect(code, said).to.equal(0);
+      return JSON.parse(out) as Record<string, string>;
+    },
+    cashOf: (wallet: Wallet) => contracts.classToken(addresses.asset).balanceOf(wallet),
+    /** Gives money, and allows it to `spender`; by default to no contract. */
+    give: (wallet: Wallet, assets: bigint, spender = wallet.address) =>
+      fund({ provider, addresses }, wallet, spender, assets),
+    /** Creates a facility that is not in the deployment file. */
+    async create(name: string) {
+      const { seniorAssets, costAssets } = world;
+      const offering = {
+        name,
+        symbol: "RB2",
+        seniorAssets,
+        costAssets,
+        raiseUntilAt: PAYMENT_AT + DAY,
+        firstPaymentAt: at("2026-03-03"),
+      };
+      return createdIn(await send(contracts.facilities.create(facilitySettings(addresses, cast, offering))));
+    },
+    async reset() {
+      await provider.send("evm_revert", [snapshot]);
+      snapshot = await provider.send("evm_snapshot", []);
+    },
+  };
+}
+
+/** A provider in front of the chain that searches five blocks at a time, and refuses some calls as too many. */
+async function freeProvider(chainUrl: string, closing: Closing) {
+  const counts = { all: 0, calls: 0, ranges: 0 };
+  const answer = async (call: { id: number; method: string; params: { fromBlock?: string; toBlock?: string }[] }) => {
+    const refuse = (code: number, message: string) => ({ jsonrpc: "2.0", id: call.id, error: { code, message } });
+    counts.all++;
+    if (call.method === "eth_call" && ++counts.calls % 80 === 0) return refuse(-32_007, "request limit reached");
+    if (call.method === "eth_getLogs" && Number(call.params[0]!.toBlock) - Number(call.params[0]!.fromBlock) >= 5) {
+      counts.ranges++;
+      return refuse(-32_615, "eth_getLogs is limited to a 5 range");
+    }
+    const headers = { "content-type": "application/json" };
+    return await (await fetch(chainUrl, { method: "POST", headers, body: JSON.stringify(call) })).json();
+  };
+  const server = createServer((request, response) => {
+    text(request)
+      .then((body) => JSON.parse(body) as Parameters<typeof answer> | Parameters<typeof answer>[0])
+      .then((calls) => (Array.isArray(calls) ? Promise.all(calls.map(answer)) : answer(calls)))
+      .then(
+        (answers) => response.end(JSON.stringify(answers)),
+        () => response.destroy(),
+      );
+  });
+  server.keepAliveTimeout = 0;
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  closing.add(() => server.close().closeAllConnections());
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, counts };
+}

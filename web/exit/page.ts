@@ -1,0 +1,117 @@
+import { getAddress } from "ethers";
+
+import { holdingsOf } from "../../server/exit/holdings.ts";
+import { openHolder, type Holder, type Step } from "../../server/exit/steps.ts";
+import { VERBS, type Verb } from "../../server/exit/verbs.ts";
+import { messageOf } from "../../server/failure.ts";
+import { parsePublished, type Deployment } from "../../server/protocol/deployment.ts";
+import { jsonOf } from "../../server/protocol/files/json.ts";
+import { failureOf, openChain, type Chain } from "../chain.ts";
+import type { Eip1193Provider } from "../eip1193.ts";
+import { untilMined } from "../following.ts";
+import { switchWallet } from "../walletChain.ts";
+import { discoverWallets } from "../walletDiscovery.ts";
+import { WalletProblem } from "../walletFault.ts";
+import { ENGLISH_FAULTS } from "../words/walletFaults.ts";
+import { patientWallet } from "./patientWallet.ts";
+import { ask, button, element, part, showHoldings, showLine } from "./view.ts";
+
+// The exit page: one file that talks to a wallet and to nothing else (docs/guide/leaving.md).
+
+const AGAIN = "Start again; what is done is not repeated.";
+const FAULTS: Readonly<Record<string, string>> = {
+  ...ENGLISH_FAULTS,
+  Transaction_Cancelled: `You cancelled the transaction. ${AGAIN}`,
+  Transaction_Replaced: `Another transaction took its place. ${AGAIN}`,
+  Transaction_Reverted: `The transaction failed in its block. ${AGAIN}`,
+  Transaction_Unseen: "The chain does not answer. Wait until your wallet shows the outcome, then start again.",
+};
+
+let deployment: Deployment | undefined;
+
+part("file").addEventListener("change", () => void working(readFile));
+discoverWallets(window, (wallets) =>
+  part("wallets").replaceChildren(
+    ...wallets.map(({ info, provider }) =>
+      button(`Connect ${info.name || "the wallet"}`, () => void working(() => connect(provider))),
+    ),
+  ),
+);
+
+/** Does one thing at a time, and shows why it failed. */
+async function working(work: () => Promise<void>): Promise<void> {
+  const setBusy = (isBusy: boolean) => {
+    for (const controls of document.querySelectorAll("fieldset")) controls.disabled = isBusy;
+    part("status").textContent = isBusy ? "Working…" : "";
+  };
+  part("failure").textContent = "";
+  setBusy(true);
+  try {
+    await work();
+  } catch (error) {
+    const { code, message } = failureOf(error);
+    part("failure").textContent = FAULTS[code] ?? message;
+    part("failure").scrollIntoView({ block: "nearest" });
+  } finally {
+    setBusy(false);
+  }
+}
+
+async function readFile(): Promise<void> {
+  deployment = undefined;
+  part("connected").hidden = true;
+  part("deployment").textContent = "";
+  const file = (part("file") as HTMLInputElement).files?.[0];
+  if (file === undefined) return;
+  try {
+    deployment = parsePublished(jsonOf(new Uint8Array(await file.arrayBuffer())));
+  } catch (error) {
+    throw new Error(`${file.name} is no deployment file. Choose another. (${messageOf(error)})`, { cause: error });
+  }
+  part("deployment").textContent = `Chain ${deployment.chainId}, factory ${deployment.addresses.facilities}`;
+}
+
+async function connect(wallet: Eip1193Provider): Promise<void> {
+  if (deployment === undefined) throw new Error("Choose the deployment file first.");
+  part("connected").hidden = true;
+  part("steps").replaceChildren();
+  const [account] = (await wallet.request({ method: "eth_requestAccounts" })) as string[];
+  if (account === undefined) throw new WalletProblem("Wallet_Locked");
+  const patient = patientWallet(wallet, deployment.startBlock);
+  // The deployment file names no node, so the page cannot add the chain to a wallet.
+  if (Number(await patient.request({ method: "eth_chainId" })) !== deployment.chainId)
+    await switchWallet(wallet, deployment.chainId, () => Promise.reject(new WalletProblem("Wallet_UnknownChain")));
+  const chain = await openChain(patient, getAddress(account), deployment);
+  const holder = await openHolder(deployment, chain.provider, chain.account);
+  const rowOf = (verb: Verb) =>
+    element(
+      "p",
+      button(verb.name, () => void working(() => run(verb, holder, chain))),
+      verb.about,
+    );
+  part("verbs").replaceChildren(...VERBS.map(rowOf));
+  showHoldings(holder.account, await holdingsOf(holder, {}));
+}
+
+async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
+  part("steps").replaceChildren();
+  try {
+    await verb.run({ ...holder, offer: (step) => offer(chain, step), note: showLine }, {});
+    if (part("steps").childElementCount === 0) showLine("There is nothing to do");
+  } finally {
+    showHoldings(holder.account, await holdingsOf(holder, {}));
+  }
+}
+
+async function offer({ signer, provider, chainId }: Chain, { text, to, data }: Step): Promise<boolean> {
+  const outcome = element("small");
+  showLine(text, element("small", `To ${to}`), outcome);
+  const isAgreed = await ask(outcome);
+  outcome.textContent = isAgreed ? "Given to your wallet" : "Skipped";
+  if (!isAgreed) return false;
+  // The gas of interest and appraisals depends a little on the block's time.
+  const gasLimit = ((await signer.estimateGas({ to, data })) * 12n) / 10n;
+  const { hash } = await untilMined(provider, await signer.sendTransaction({ to, data, gasLimit, chainId }));
+  outcome.textContent = `Done: ${hash}`;
+  return true;
+}
