@@ -12,6 +12,7 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
   Telemetry_Halted: () => "the telemetry is halted until risk governance resolves that",
   Telemetry_NotFinal: ({ finalAt }) => `the report can still be challenged; try again after ${dateText(finalAt)}`,
   Telemetry_NotSilent: ({ silentFromAt }) => `they may still come back; try again after ${dateText(silentFromAt)}`,
+  Valuation_Stale: () => "that needs a fresh price while you have a loan; repay needs none, and uses this income",
   Vault_BatchOpen: ({ fillableAt }) => `requests are still collected; try again after ${dateText(fillableAt)}`,
   Vault_NotEnoughCash: () => "the vault has no cash left; try again after the next payment date",
   Vault_StaleValue: () => "a class in the vault has no fresh value; without oracles, wind its facility up first",

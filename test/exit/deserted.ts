@@ -159,10 +159,9 @@ export async function desertedWorld(closing: Closing) {
 
 /** A provider in front of the chain that searches five blocks at a time, and refuses some calls as too many. */
 async function freeProvider(chainUrl: string, closing: Closing) {
-  const counts = { all: 0, calls: 0, ranges: 0 };
+  const counts = { calls: 0, ranges: 0 };
   const answer = async (call: { id: number; method: string; params: { fromBlock?: string; toBlock?: string }[] }) => {
     const refuse = (code: number, message: string) => ({ jsonrpc: "2.0", id: call.id, error: { code, message } });
-    counts.all++;
     if (call.method === "eth_call" && ++counts.calls % 80 === 0) return refuse(-32_007, "request limit reached");
     if (call.method === "eth_getLogs" && Number(call.params[0]!.toBlock) - Number(call.params[0]!.fromBlock) >= 5) {
       counts.ranges++;

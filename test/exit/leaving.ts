@@ -167,6 +167,11 @@ describe("leaving with all servers gone", function () {
     await page.setInputFiles("#file", join(w.folder, "package.json"));
     await page.getByText("is no deployment file").waitFor();
     await page.setInputFiles("#file", join(w.folder, "deployment.json"));
+    await page.getByText("Look at only one").click();
+    await page.fill("#lease", "9");
+    await click("Connect Test Wallet");
+    await page.getByText("there is no lease 9").waitFor();
+    await page.fill("#lease", "");
     await click("Connect Test Wallet");
     await page.getByText("shares of <img src=x>").waitFor();
     await click("claim");

@@ -14,7 +14,7 @@ import { discoverWallets } from "../walletDiscovery.ts";
 import { WalletProblem } from "../walletFault.ts";
 import { ENGLISH_FAULTS } from "../words/walletFaults.ts";
 import { patientWallet } from "./patientWallet.ts";
-import { ask, button, element, part, showHoldings, showLine } from "./view.ts";
+import { ask, button, chosen, element, part, showHoldings, showLine } from "./view.ts";
 
 // The exit page: one file that talks to a wallet and to nothing else (docs/guide/leaving.md).
 
@@ -90,16 +90,16 @@ async function connect(wallet: Eip1193Provider): Promise<void> {
       verb.about,
     );
   part("verbs").replaceChildren(...VERBS.map(rowOf));
-  showHoldings(holder.account, await holdingsOf(holder, {}));
+  showHoldings(holder.account, await holdingsOf(holder, chosen()));
 }
 
 async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
   part("steps").replaceChildren();
   try {
-    await verb.run({ ...holder, offer: (step) => offer(chain, step), note: showLine }, {});
+    await verb.run({ ...holder, offer: (step) => offer(chain, step), note: showLine }, chosen());
     if (part("steps").childElementCount === 0) showLine("There is nothing to do");
   } finally {
-    showHoldings(holder.account, await holdingsOf(holder, {}));
+    showHoldings(holder.account, await holdingsOf(holder, chosen()));
   }
 }
 

@@ -1,4 +1,7 @@
+import { getAddress } from "ethers";
+
 import type { Holding } from "../../server/exit/holdings.ts";
+import type { Choice } from "../../server/exit/places.ts";
 
 // Draws the exit page. Whatever comes from a file, a wallet or the chain is added as text, never as HTML.
 
@@ -17,6 +20,17 @@ export function button(label: string, onClick: () => void): HTMLButtonElement {
   const made = element("button", label);
   made.addEventListener("click", onClick);
   return made;
+}
+
+/** The facility, lease and market that the visitor has entered, if any. */
+export function chosen(): Choice {
+  const [facility, lease, market] = ["facility", "lease", "market"].map((id) => {
+    const input = part(id) as HTMLInputElement;
+    input.value = input.value.trim().toLowerCase();
+    if (!input.checkValidity()) throw new Error(`What you entered is no ${id}. Correct the field, or empty it.`);
+    return input.value === "" ? undefined : input.value;
+  });
+  return { facility: facility && getAddress(facility), lease: lease === undefined ? undefined : BigInt(lease), market };
 }
 
 export function showHoldings(account: string, holdings: readonly Holding[]): void {
