@@ -5,18 +5,23 @@ import { loadConfig, type Config } from "../config.ts";
 import { Failure } from "../failure.ts";
 import { openSigner } from "../keys/signer.ts";
 
+/** The source of a `--gas-key` that Hardhat took from its keystore. It is plain text only in this process. */
+export const FROM_KEYSTORE = "keystore";
+
 /**
  * Opens the key that pays for a command's transactions. Refuses a plain key on the command line, because the list of
  * processes shows it.
  */
 export async function openGasKey(uri: string, command: Command): ReturnType<typeof openSigner> {
-  if (command.getOptionValueSource("gasKey") === "cli" && uri.startsWith("plain:"))
+  const source = command.getOptionValueSource("gasKey");
+  if (source === "cli" && uri.startsWith("plain:"))
     throw new Failure(
       "Config_PlainKey",
       "other users can see a key on the command line; put it in RACKBOND_GAS_KEY, or use the URI of a key file",
     );
   const { mode, passwordFile } = settings();
-  const rules = { isProduction: mode === "production", ...(passwordFile === undefined ? {} : { passwordFile }) };
+  const isProduction = mode === "production" && source !== FROM_KEYSTORE;
+  const rules = { isProduction, ...(passwordFile === undefined ? {} : { passwordFile }) };
   return await openSigner(uri, rules, "the gas key");
 }
 

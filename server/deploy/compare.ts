@@ -31,6 +31,8 @@ export interface Comparison {
   readonly name: string;
   readonly address: string;
   readonly isSame: boolean;
+  /** The data of a transaction that gives the same code; for LotValue, that of the valuation. A clone has none. */
+  readonly creation?: string;
 }
 
 interface Placed {
@@ -77,7 +79,8 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
     const { data } = await creation;
     const replayed = creator === undefined ? replay(provider, address, data) : replayCreated(provider, creator, data);
     const [expected, actual] = await Promise.all([replayed, provider.getCode(address)]);
-    results.push({ name, address, isSame: expected !== undefined && matches(expected, actual, standIns) });
+    const isSame = expected !== undefined && matches(expected, actual, standIns);
+    results.push({ name, address, isSame, creation: withAddresses(data, standIns) });
   };
   // The newest first: a contract shows the addresses of the libraries that were deployed before it.
   for (const one of system.toReversed()) await compare(one);
@@ -205,6 +208,14 @@ function matches(expected: string, actual: string, standIns: StandIns): boolean 
   if (filled !== actual.toLowerCase()) return false;
   for (const [standIn, address] of shown) standIns.set(standIn, address);
   return true;
+}
+
+/** Replaces the stand-ins whose addresses are known. */
+function withAddresses(data: string, standIns: StandIns): string {
+  let filled = data.toLowerCase();
+  for (const [standIn, address = standIn] of standIns)
+    filled = filled.replaceAll(standIn.slice(2).toLowerCase(), address.slice(2).toLowerCase());
+  return filled;
 }
 
 /** Whether code is a clone (EIP-1167) of an implementation. What follows the clone's own code are its arguments. */

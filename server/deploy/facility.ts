@@ -82,7 +82,7 @@ export interface FacilityOptions extends FacilityPlace {
   readonly terms: FacilityTerms;
   /** The chain's time. New value curves are dated with it. */
   readonly nowAt: number;
-  /** The deal's GPU models that the registry does not have yet. */
+  /** The deal's GPU models that may lack their curve or their entry in the registry. */
   readonly newModels: readonly string[];
   /** The models without a feed of their rent. */
   readonly modelsWithoutFeed: readonly string[];
@@ -106,7 +106,7 @@ export async function buildFacility(builder: Builder, options: FacilityOptions):
   for (const name of options.newModels) {
     const { tdpW, residualBps } = deal.lots.find(({ model }) => model === name)!;
     const curve = valuation.encodeFunctionData("setCurve", [id(name), nowAt, CURVE_SEC, 0, residualBps]);
-    // The registry shows that a model is known. So the curve comes first: an interruption leaves no model without one.
+    // The curve comes first, so that an interruption leaves no model without one.
     await builder.call(`curve ${name}`, addresses.valuation, curve);
     await builder.call(`model ${name}`, addresses.registry, registry.encodeFunctionData("addModel", [name, tdpW]));
   }

@@ -221,6 +221,7 @@ export function roleCalls(contract: Governed, target: string): string[] {
 /** A delay in words. */
 export function delayText(delaySec: number): string {
   if (delaySec === 0) return "none";
+  if (delaySec % DAY_SEC !== 0) return `${delaySec} s`;
   const days = delaySec / DAY_SEC;
   return days === 1 ? "a day" : `${days} days`;
 }

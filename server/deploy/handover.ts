@@ -43,6 +43,11 @@ export function facilityCalls(facility: string, classTokens: readonly string[]):
   return clonesOf(facility, classTokens).flatMap(({ contract, target }) => roleCalls(contract, target));
 }
 
+/** The call after which every change to a contract's access rules waits, even for an administrator without a delay. */
+export function adminDelayCall(target: string): string {
+  return INTERFACES.authority.encodeFunctionData("setTargetAdminDelay", [target, ROLES.ADMIN.delaySec]);
+}
+
 /** Gives every office to its new holder in one transaction, and revokes the deployer's roles. */
 export async function handOver(deployment: Place, deployer: Signer, seats: Seats): Promise<void> {
   const data = handOverCall(deployment, await deployer.getAddress(), seats);
@@ -56,10 +61,9 @@ export async function handOver(deployment: Place, deployer: Signer, seats: Seats
 export function handOverCall(deployment: Place, deployer: string, seats: Seats): string {
   const call = INTERFACES.authority.encodeFunctionData.bind(INTERFACES.authority);
   if (Object.values(seats).includes(deployer)) throw new Error("who deployed keeps no role");
-  const adminDelaySec = ROLES.ADMIN.delaySec;
   const calls = [
     ...deployment.facilities.flatMap(({ address, classTokens }) => facilityCalls(address, classTokens)),
-    ...governedTargets(deployment).map(({ target }) => call("setTargetAdminDelay", [target, adminDelaySec])),
+    ...governedTargets(deployment).map(({ target }) => adminDelayCall(target)),
     ...OFFICES.map((office) => call("grantRole", [ROLES[office].roleId, seats[office], ROLES[office].delaySec])),
     // The administrator's role is revoked last, because it is needed to revoke the others.
     ...OFFICES.toReversed().map((office) => call("revokeRole", [ROLES[office].roleId, deployer])),

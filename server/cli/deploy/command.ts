@@ -1,6 +1,6 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 
-import { wholeNumber, withKey, withPlace, type PlaceOptions } from "../commandContext.ts";
+import { wholeNumber, withKey, withPlace } from "../commandContext.ts";
 import {
   accountIn,
   accountsIn,
@@ -8,9 +8,11 @@ import {
   type FacilityFlags,
   type HandOverFlags,
   type SystemFlags,
+  type VerifyFlags,
 } from "./flags.ts";
+import { withNetwork } from "./network.ts";
 
-// `rackbond deploy`: deploys the contracts to a network (docs/operations.md). Each verb loads its code only when it runs:
+// `rackbond deploy`: deploys the contracts to a network (docs/deploy.md). Each verb loads its code only when it runs:
 // this code contains the bytecode of all contracts, and the other commands do not need it.
 
 /** `rackbond deploy` and its verbs. */
@@ -18,7 +20,7 @@ export function deployCommand(): Command {
   const command = new Command("deploy").description(
     "deploy the contracts to a network, compare their code with the build, hand the offices over",
   );
-  withKey(command.command("system", { isDefault: true }), "deployer", "rackbond-deployment.json")
+  const system = withKey(command.command("system", { isDefault: true }), "deployer", "rackbond-deployment.json")
     .description(
       "deploy all contracts and write the deployment file; `rackbond deploy` without a verb does the same. Run the same command again after an interruption",
     )
@@ -53,9 +55,29 @@ export function deployCommand(): Command {
       const { deploySystem } = await import("./system.ts");
       await deploySystem(flags, own);
     });
-  withKey(command.command("facility"), "deployer", "rackbond-facility.json")
+  withNetwork(system);
+  command.addCommand(facilityCommand());
+  withNetwork(withPlace(command.command("verify")))
+    .description("compare the code of every deployed contract with the build; the exit code is 1 if one differs")
+    .addOption(
+      new Option(
+        "--etherscan [url]",
+        "also have the sources verified by Etherscan, with the key in ETHERSCAN_API_KEY",
+      ).preset("https://api.etherscan.io/v2/api"),
+    )
+    .option("--blockscout <url>", "the same for the API of a Blockscout; a key in BLOCKSCOUT_API_KEY is optional")
+    .action(async (flags: VerifyFlags) => {
+      const { verify } = await import("./verify.ts");
+      await verify(flags);
+    });
+  return command.addCommand(handOverCommand());
+}
+
+/** `rackbond facility`, which is also a verb of `rackbond deploy`. */
+export function facilityCommand(): Command {
+  return withNetwork(withKey(new Command("facility"), "deployer", "rackbond-facility.json"))
     .description(
-      "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption",
+      "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another office",
     )
     .requiredOption("--deal <file>", "deal file, of the form that `npm run simulate` takes (docs/simulate.md)")
     .requiredOption("--sponsor <address>", "account that draws the money", accountIn)
@@ -69,22 +91,20 @@ export function deployCommand(): Command {
       "--vault-cap <amount>",
       "lets the income vault hold the senior classes up to this value; default: not at all",
     )
+    .option("--seats <file>", "JSON file with the account of each office; default: the holders that the events show")
     .action(async (flags: FacilityFlags, own: Command) => {
       const { deployFacility } = await import("./facility.ts");
       await deployFacility(flags, own);
     });
-  withPlace(command.command("verify"))
-    .description("compare the code of every deployed contract with the build; the exit code is 1 if one differs")
-    .action(async (flags: PlaceOptions) => {
-      const { verify } = await import("./verify.ts");
-      await verify(flags);
-    });
-  withKey(command.command("handover"), "deployer")
+}
+
+/** The verb `handover` of `rackbond deploy` and `rackbond govern`. */
+export function handOverCommand(): Command {
+  return withNetwork(withKey(new Command("handover"), "deployer"))
     .description("give every office to its account, with its delay, and take all offices from the deployer")
     .requiredOption("--seats <file>", "JSON file with the account of each office (docs/governance.md)")
     .action(async (flags: HandOverFlags, own: Command) => {
       const { handOverOffices } = await import("./handOver.ts");
       await handOverOffices(flags, own);
     });
-  return command;
 }

@@ -1,27 +1,40 @@
 import { basename } from "node:path";
 
 import type { Command } from "commander";
-import { Transaction, ZeroAddress, id, type JsonRpcProvider } from "ethers";
+import { ZeroAddress, id } from "ethers";
 
-import { decimalCountOf } from "../../chain/provider.ts";
-import type { Builder } from "../../deploy/builder.ts";
-import { buildFacility, type FacilityOptions } from "../../deploy/facility.ts";
-import { ROLES } from "../../deploy/governance.ts";
+import { inTurn } from "../../chain/events.ts";
 import { Failure, messageOf } from "../../failure.ts";
 import { readJsonFile } from "../../jsonFile.ts";
 import { parseDeal, type Deal } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
-import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import { amountOf, printResult, readDeployment } from "../commandContext.ts";
+import { amountOf, readDeployment } from "../commandContext.ts";
+import { governanceOf, type Governance } from "../govern/authority.ts";
+import { printOutline } from "../govern/outline.ts";
+import { assign, turnsOf, type Candidates } from "../govern/turns.ts";
+import { candidatesOf, handOut, openSteps } from "./facilityOffices.ts";
+import { demandTime, runRound, type Round, type RoundResult } from "./facilityRound.ts";
 import type { FacilityFlags } from "./flags.ts";
 import { carryOut, checkCost, stepsLeft, withRun, type Run } from "./run.ts";
-import { demandSameOptions, hasBegun, openRecord, stateToResume, type StepState } from "./state.ts";
+import { demandSameOptions, openRecord, stateToResume, type StepRecord, type StepState } from "./state.ts";
 import { resultOf, writeDeployment } from "./system.ts";
 
-type Created = Awaited<ReturnType<FacilityOptions["created"]>>;
+/** What stays the same in all rounds of a run. */
+interface Job {
+  readonly flags: FacilityFlags;
+  readonly run: Run;
+  readonly deal: Deal;
+  readonly record: StepRecord;
+  readonly candidates: Candidates;
+}
 
-/** `rackbond deploy facility`: creates a facility from a deal file, and adds it to the deployment file. */
+type Plan = Awaited<ReturnType<typeof planRound>>;
+
+/**
+ * `rackbond facility`: creates a facility from a deal file, and adds it to the deployment file. A run sends all that its
+ * key can send now, and says what is left to other offices or to a later run.
+ */
 export async function deployFacility(flags: FacilityFlags, command: Command): Promise<void> {
   const deal = readDealFile(flags.deal);
   const payees = flags.payees ?? [];
@@ -32,42 +45,85 @@ export async function deployFacility(flags: FacilityFlags, command: Command): Pr
     );
   const deployment = readDeployment(flags.deployment);
   await withRun(flags, command, deployment.chainId, async (run) => {
-    const state = await stateOf(flags, run, deployment, deal);
-    const options = await optionsOf(flags, run, deployment, deal);
-    if (options.raiseUntilAt <= options.nowAt && !hasBegun(state, "facility"))
-      throw new Failure(
-        "Deploy_DealBegan",
-        `the deal begins on ${deal.startOn}, which has passed by the chain's clock; set startOn to the first of a coming month`,
-      );
-    // Before the facility is there, any address shows what the later steps cost.
-    const unknown: Created = {
-      facility: ZeroAddress,
-      classTokens: [...deal.classes, deal.residual].map(() => ZeroAddress),
+    const record = openRecord(run.stateFile, await stateOf(flags, run, deployment, deal));
+    const candidates = candidatesOf(await governanceOf(deployment, run.provider), flags.seats);
+    const job = { flags, run, deal, record, candidates };
+    // The plan is read from the chain, so what an interrupted run sent has to be there first.
+    if (flags.dryRun !== true) await carryOut(run, record, flags, 0, () => Promise.resolve());
+    let plan = await planRound(job);
+    const facts = {
+      deal: deal.name,
+      sponsor: flags.sponsor,
+      open: openSteps(plan.round.governance, plan.assignments, true),
     };
-    const planned = { ...options, created: async () => (await createdBy(run.provider, state)) ?? unknown };
-    const steps = await stepsLeft(run, state, (builder) => buildFacility(builder, planned));
-    await checkCost(run, steps, flags, { deal: deal.name, sponsor: flags.sponsor });
-    if (flags.dryRun === true) return;
-    const record = openRecord(run.stateFile, state);
-    const created = async () => {
-      const found = await createdBy(run.provider, record.state());
-      if (found === undefined)
-        throw new Failure("Deploy_NoFacility", "the chain node does not have the new facility yet");
-      return found;
-    };
-    const work = (builder: Builder) => buildFacility(builder, { ...options, created });
-    const { facility, indexFeeds } = await carryOut(run, record, flags, steps.length, work);
-    if (!deployment.facilities.some(({ address }) => address === facility.address))
-      writeDeployment(flags.deployment, {
-        ...deployment,
-        facilities: [...deployment.facilities, facility],
-        indexFeeds: [...deployment.indexFeeds, ...indexFeeds],
-      });
-    record.complete();
-    const result = { facility: facility.address, deployment: flags.deployment, ...resultOf(record.state()) };
-    printResult(result, flags.json === true);
-    process.stderr.write("Restart the keeper and the API, so that they read the deployment file again.\n");
+    if (flags.dryRun === true) {
+      await checkCost(run, plan.steps, flags, facts);
+      return;
+    }
+    while (plan.steps.length > 0) {
+      await checkCost(run, plan.steps, flags, facts);
+      await sendRound(job, plan);
+      plan = await planRound(job);
+    }
+    await conclude(job, plan);
   });
+}
+
+/** What the key and the other offices can do now. Refuses what the chain would refuse. */
+async function planRound({ flags, run, deal, record, candidates }: Job) {
+  const governance = await governanceOf(readDeployment(flags.deployment), run.provider);
+  const options = await optionsOf(flags, governance, record.state(), deal);
+  const round: Round = { governance, options, state: () => record.state(), isPlan: true };
+  let result: RoundResult = { built: undefined, due: [] };
+  const steps = await stepsLeft(run, record.state(), async (builder) => (result = await runRound(builder, round)));
+  const assignments = await inTurn(result.due, (call) => assign(governance, call, run.signer.address, candidates));
+  for (const { name, readyAt } of assignments) if (name === "facility") demandTime(options, readyAt, true);
+  const turns = await turnsOf(governance, assignments);
+  const own = turns.find(({ holder }) => holder === run.signer.address);
+  const ownStep = own && { ...own, name: `office ${record.state().steps.length}` };
+  if (ownStep !== undefined) steps.push(ownStep);
+  return { round, built: result.built, steps, ownStep, assignments, turns };
+}
+
+async function sendRound({ flags, run, record }: Job, { round, steps, ownStep }: Plan): Promise<void> {
+  await carryOut(run, record, flags, steps.length, async (builder) => {
+    const { built } = await runRound(builder, { ...round, isPlan: false });
+    addFacility(flags.deployment, built);
+    if (ownStep !== undefined) await builder.call(ownStep.name, ownStep.to, ownStep.data);
+  });
+}
+
+function addFacility(file: string, built: RoundResult["built"]): void {
+  const deployment = readDeployment(file);
+  if (built === undefined || deployment.facilities.some(({ address }) => address === built.facility.address)) return;
+  writeDeployment(file, {
+    ...deployment,
+    facilities: [...deployment.facilities, built.facility],
+    indexFeeds: [...deployment.indexFeeds, ...built.indexFeeds],
+  });
+  process.stderr.write("Restart the keeper and the API, so that they read the deployment file again.\n");
+}
+
+/** Ends a run in which the key has nothing more to send. */
+async function conclude({ flags, record }: Job, { round, built, assignments, turns }: Plan): Promise<void> {
+  addFacility(flags.deployment, built);
+  const isComplete = assignments.length === 0;
+  if (isComplete) record.complete();
+  else record.save();
+  const result = {
+    toSign: await handOut(round.governance, flags.state, turns),
+    open: openSteps(round.governance, assignments),
+    isComplete,
+    facility: built?.facility.address ?? null,
+    deployment: flags.deployment,
+    ...resultOf(record.state()),
+  };
+  printOutline(result, flags.json === true);
+  if (isComplete) return;
+  process.stderr.write(
+    `The facility is not complete. Keep ${flags.state}, and run the same command again when a holder has sent its transaction or a delay is over.\n`,
+  );
+  process.exitCode = 1;
 }
 
 function readDealFile(file: string): Deal {
@@ -99,15 +155,6 @@ async function stateOf(flags: FacilityFlags, run: Run, deployment: Deployment, d
     demandSameOptions(flags.state, kept.options, options);
     return kept;
   }
-  const { isMember, executionDelay } = await contractsAt(deployment.addresses, provider).authority.hasRole(
-    ROLES.ISSUER.roleId,
-    signer.address,
-  );
-  if (!isMember || executionDelay > 0n)
-    throw new Failure(
-      "Deploy_NoIssuer",
-      `${signer.address} cannot create facilities at once: it has no office ISSUER, or one with a delay. After the hand-over, the issuer announces the call first (docs/governance.md)`,
-    );
   return {
     version: 1,
     ...place,
@@ -123,16 +170,17 @@ async function stateOf(flags: FacilityFlags, run: Run, deployment: Deployment, d
 
 async function optionsOf(
   flags: FacilityFlags,
-  { provider }: Run,
-  { addresses, indexFeeds }: Deployment,
+  { provider, deployment, assetDecimalCount }: Governance,
+  { startBlock }: StepState,
   deal: Deal,
-): Promise<Omit<FacilityOptions, "created">> {
+): Promise<Round["options"]> {
+  const { addresses, indexFeeds } = deployment;
   const { fundedAt } = calendarOf(deal);
-  const nowAt = (await provider.getBlock("latest"))?.timestamp ?? 0;
-  const { registry } = contractsAt(addresses, provider);
+  // Every run dates the curves with the time of the first, because a call must be executed exactly as it was proposed.
+  const nowAt = (await provider.getBlock(startBlock))?.timestamp;
+  if (nowAt === undefined)
+    throw new Failure("Chain_NodeLate", `the chain node does not have the block ${startBlock}; run the command again`);
   const models = [...new Set(deal.lots.map(({ model }) => model))];
-  const powers = await Promise.all(models.map(async (model) => (await registry.models(id(model))).tdpW));
-  const assetDecimalCount = await decimalCountOf(provider, addresses.asset);
   return {
     addresses,
     deal,
@@ -141,23 +189,9 @@ async function optionsOf(
     raiseUntilAt: fundedAt,
     assetDecimalCount,
     nowAt,
-    newModels: models.filter((_, index) => powers[index] === 0n),
+    newModels: models,
     modelsWithoutFeed: models.filter((model) => !indexFeeds.some((feed) => feed.model === model)),
     sequencer: flags.sequencer,
     vaultCapAssets: flags.vaultCap === undefined ? undefined : amountOf(flags.vaultCap, assetDecimalCount),
   };
-}
-
-/** The facility that the step "facility" created; undefined if that step is not done. */
-async function createdBy(provider: JsonRpcProvider, { steps }: StepState): Promise<Created | undefined> {
-  const step = steps.find(({ name }) => name === "facility");
-  if (step === undefined) return undefined;
-  const receipt = await provider.getTransactionReceipt(Transaction.from(step.raw).hash!);
-  for (const log of receipt?.logs ?? []) {
-    const event = INTERFACES.facilities.parseLog(log);
-    if (event?.name !== "FacilityCreated") continue;
-    const [facility, classTokens] = event.args.toArray() as [string, string[]];
-    return { facility, classTokens: [...classTokens] };
-  }
-  return undefined;
 }

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import { ZeroAddress, getAddress } from "ethers";
 
-import type { SendingOptions } from "../commandContext.ts";
+import type { PlaceOptions, SendingOptions } from "../commandContext.ts";
 
 /** The options of `rackbond deploy`. */
 export interface SystemFlags extends SendingOptions {
@@ -19,13 +19,20 @@ export interface HandOverFlags extends SendingOptions {
   readonly seats: string;
 }
 
-/** The options of `rackbond deploy facility`. */
+/** The options of `rackbond facility`. */
 export interface FacilityFlags extends SendingOptions {
   readonly deal: string;
   readonly sponsor: string;
   readonly payees?: readonly string[];
   readonly sequencer?: string;
   readonly vaultCap?: string;
+  readonly seats?: string;
+}
+
+/** The options of `rackbond deploy verify`: the addresses of the explorers' APIs. */
+export interface VerifyFlags extends PlaceOptions {
+  readonly etherscan?: string;
+  readonly blockscout?: string;
 }
 
 /** The value of `--asset` for a new test token. */

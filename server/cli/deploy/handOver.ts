@@ -7,11 +7,12 @@ import { readJsonFile } from "../../jsonFile.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { withContext } from "../commandContext.ts";
 import { accountIn, type HandOverFlags } from "./flags.ts";
+import { demandPayable, plain } from "./run.ts";
 
 /** `rackbond deploy handover`: one transaction gives every office to its account. */
 export async function handOverOffices(flags: HandOverFlags, command: Command): Promise<void> {
   const seats = readSeats(flags.seats);
-  await withContext(flags, command, async ({ deployment, contracts, signer, sender: open }) => {
+  await withContext(flags, command, async ({ deployment, provider, contracts, signer, sender: open }) => {
     const own = OFFICES.find((office) => seats[office] === signer.address);
     if (own !== undefined)
       throw new Failure("Deploy_BadSeats", `${flags.seats}: ${own} is the deployer itself, which keeps no office`);
@@ -30,8 +31,17 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
         `${signer.address} is not the administrator of this deployment, so it cannot hand the offices over`,
       );
     }
-    const data = handOverCall(deployment, signer.address, seats);
-    await sender?.send({ to: deployment.addresses.authority, data });
+    if ((await contracts.authority.hasRole(ROLES.ADMIN.roleId, signer.address)).executionDelay > 0n)
+      throw new Failure(
+        "Deploy_HandedOver",
+        "the offices have been handed over before; change their holders with `rackbond govern replace`",
+      );
+    const call = { to: deployment.addresses.authority, data: handOverCall(deployment, signer.address, seats) };
+    const gasUnits = await provider.estimateGas({ from: signer.address, ...call }).catch((error: unknown) => {
+      throw plain(error, "the chain refuses the hand-over");
+    });
+    await demandPayable(provider, signer.address, { name: "hand-over", ...call, gasUnits });
+    await sender?.send(call);
     return { handedOver: sender !== undefined, ...shown };
   });
 }
@@ -42,7 +52,7 @@ async function holds({ authority }: Contracts, office: Office, account: string):
 }
 
 /** The accounts in a file such as {"ADMIN": "0x…", …}. Each office has to be named. */
-function readSeats(file: string): Seats {
+export function readSeats(file: string): Seats {
   let json: unknown;
   try {
     json = readJsonFile(file);

@@ -15,8 +15,9 @@ import { Failure, codeOf, messageOf } from "../../failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
 import { takeLock } from "../../lock.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
-import { finalityAsked, printResult, type SendingOptions } from "../commandContext.ts";
+import { finalityAsked, type SendingOptions } from "../commandContext.ts";
 import { feeRules, openGasKey } from "../gasKey.ts";
+import { printOutline } from "../govern/outline.ts";
 import { affordableFees, lockState, startSender, type Sender } from "../sender.ts";
 import { nextNonceOf, type StepRecord, type StepState } from "./state.ts";
 
@@ -71,13 +72,14 @@ function lockKey(chainId: number, address: string): () => void {
 /** The steps that are still to be sent, with the gas that this chain counts. */
 export async function stepsLeft(
   { provider, signer }: Run,
-  { steps: done }: StepState,
+  { steps: done, signed }: StepState,
   work: (builder: Builder) => Promise<unknown>,
 ): Promise<PlannedStep[]> {
   const nonce = await provider.getTransactionCount(signer.address, "latest");
   const steps = await planSteps(signer.address, nonce, new Map(done.map((one) => [one.name, one.address])), work);
   const [first] = steps;
-  if (first === undefined) return steps;
+  // A step that is signed may be in a block already, and some calls revert the second time.
+  if (first === undefined || signed.length > 0) return steps;
   // Everything that the first step needs is there, so the chain can say whether it would accept it.
   const { to, data } = first;
   const estimate = await provider.estimateGas({ from: signer.address, to, data }).catch((error: unknown) => {
@@ -96,13 +98,7 @@ export async function checkCost(
   flags: SendingOptions,
   facts: object,
 ): Promise<void> {
-  const { maxFeePerGasWei, priorityFeePerGasWei, baseFeeWei } = await affordableFees(
-    provider,
-    feeRules().maxFeePerGasWei,
-  );
-  const presentWei = baseFeeWei + priorityFeePerGasWei;
-  const paidWei = presentWei < maxFeePerGasWei ? presentWei : maxFeePerGasWei;
-  const cost = await costOf(provider, steps, { paidWei, offeredWei: maxFeePerGasWei });
+  const { cost, paidWei } = await presentCost(provider, steps);
   const balanceWei = await provider.getBalance(signer.address);
   const isEnough = balanceWei >= cost.neededWei;
   if (flags.dryRun === true) {
@@ -122,15 +118,38 @@ export async function checkCost(
       isBalanceEnough: isEnough,
     };
     const listed = steps.map(({ name, gasUnits }) => ({ name, gasUnits: String(gasUnits) }));
-    if (flags.json === true) printResult({ ...plan, steps: listed }, true);
+    if (flags.json === true) printOutline({ ...plan, steps: listed }, true);
     else
-      printResult({ ...Object.fromEntries(listed.map((one) => [`gas of ${one.name}`, one.gasUnits])), ...plan }, false);
+      printOutline(
+        { ...Object.fromEntries(listed.map((one) => [`gas of ${one.name}`, one.gasUnits])), ...plan },
+        false,
+      );
     process.stderr.write(`${costText(cost)}\n`);
   }
-  if (!isEnough)
+  demandBalance(signer.address, balanceWei, cost);
+}
+
+/** Refuses a single transaction that an account cannot pay for, or whose fees are above the cap. */
+export async function demandPayable(provider: JsonRpcProvider, account: string, step: PlannedStep): Promise<void> {
+  const { cost } = await presentCost(provider, [step]);
+  demandBalance(account, await provider.getBalance(account), cost);
+}
+
+async function presentCost(provider: JsonRpcProvider, steps: readonly PlannedStep[]) {
+  const { maxFeePerGasWei, priorityFeePerGasWei, baseFeeWei } = await affordableFees(
+    provider,
+    feeRules().maxFeePerGasWei,
+  );
+  const presentWei = baseFeeWei + priorityFeePerGasWei;
+  const paidWei = presentWei < maxFeePerGasWei ? presentWei : maxFeePerGasWei;
+  return { paidWei, cost: await costOf(provider, steps, { paidWei, offeredWei: maxFeePerGasWei }) };
+}
+
+function demandBalance(account: string, balanceWei: bigint, { neededWei }: Cost): void {
+  if (balanceWei < neededWei)
     throw new Failure(
       "Deploy_NoBalance",
-      `${signer.address} has ${formatEther(balanceWei)} of the chain's coins and needs ${formatEther(cost.neededWei)}; send it ${formatEther(cost.neededWei - balanceWei)} or more. Nothing was sent`,
+      `${account} has ${formatEther(balanceWei)} of the chain's coins and needs ${formatEther(neededWei)}; send it ${formatEther(neededWei - balanceWei)} or more. Nothing was sent`,
     );
 }
 
@@ -213,7 +232,7 @@ function recordingBuilder(sender: Omit<Sender, "close">, record: StepRecord, onS
 }
 
 /** Errors of ethers repeat the whole transaction, with all its code. This keeps the reason only. */
-function plain(error: unknown, what: string): unknown {
+export function plain(error: unknown, what: string): unknown {
   const known = explainRevert(error);
   if (known !== undefined) return new Failure("Deploy_Refused", `${what}: ${known.message}`, { cause: error });
   const reason = error instanceof Error && "shortMessage" in error ? String(error.shortMessage) : undefined;

@@ -107,6 +107,8 @@ export interface StepRecord extends Journal {
   begin(name: string): void;
   /** The address that a step created; null if it created none, undefined if the step is not done. */
   addressOf(name: string): string | null | undefined;
+  /** Writes the state, even if nothing was signed. */
+  save(): void;
   complete(): void;
 }
 
@@ -143,6 +145,7 @@ export function openRecord(file: string, initial: StepState): StepRecord {
         : [];
       write({ steps: [...steps, ...done], openStep: null, signed: [] });
     },
+    save: () => write({}),
     complete: () => write({ isComplete: true }),
   };
 }

@@ -1,10 +1,17 @@
 import { connectFirst } from "../../chain/provider.ts";
 import { compareCode } from "../../deploy/compare.ts";
-import { printResult, readDeployment, type PlaceOptions } from "../commandContext.ts";
+import { sourcesOf, type Source } from "../../deploy/sources.ts";
+import { Failure } from "../../failure.ts";
+import { outboundUrl } from "../../outbound.ts";
+import { readDeployment } from "../commandContext.ts";
+import { printOutline } from "../govern/outline.ts";
+import { verifyOn, type Explorer } from "./explorer.ts";
+import type { VerifyFlags } from "./flags.ts";
 
-/** `rackbond deploy verify`: names the contracts whose code differs from the build. */
-export async function verify(flags: PlaceOptions): Promise<void> {
+/** `rackbond deploy verify`: names the contracts whose code differs from the build, and gives explorers the others. */
+export async function verify(flags: VerifyFlags): Promise<void> {
   const deployment = readDeployment(flags.deployment);
+  const explorers = explorersOf(flags, deployment.chainId);
   const provider = await connectFirst(flags.rpc, deployment);
   try {
     const compared = await compareCode(provider, deployment);
@@ -12,13 +19,45 @@ export async function verify(flags: PlaceOptions): Promise<void> {
     for (const { name, address } of differing)
       process.stderr.write(`${name} at ${address}: the code differs from the build\n`);
     const names = differing.map(({ name }) => name);
-    const result = {
-      comparedCount: compared.length,
-      differing: flags.json === true ? names : names.join(", ") || "none",
-    };
-    printResult(result, flags.json === true);
-    if (differing.length > 0) process.exitCode = 1;
+    const sources = explorers.size === 0 ? [] : await sourcesOf(provider, deployment, compared);
+    const published: Record<string, Published> = {};
+    for (const [name, explorer] of explorers) published[name] = await publish(explorer, sources);
+    printOutline({ comparedCount: compared.length, differing: names, ...published }, flags.json === true);
+    if (differing.length > 0 || Object.values(published).some(({ failed }) => failed.length > 0)) process.exitCode = 1;
   } finally {
     provider.destroy();
   }
+}
+
+function explorersOf(flags: VerifyFlags, chainId: number): Map<string, Explorer> {
+  const explorers = new Map<string, Explorer>();
+  for (const name of ["etherscan", "blockscout"] as const) {
+    const given = flags[name];
+    if (given === undefined) continue;
+    const url = URL.canParse(given) ? outboundUrl(given, `--${name}`) : undefined;
+    if (url === undefined) throw new Failure("Config_Explorer", `--${name} must be a URL that begins with https://`);
+    if (url.pathname === "/") url.pathname = name === "etherscan" ? "/v2/api" : "/api";
+    const apiKey = process.env[`${name.toUpperCase()}_API_KEY`]?.trim() || undefined;
+    if (name === "etherscan" && apiKey === undefined)
+      throw new Failure("Config_Explorer", "--etherscan needs an API key; put it in ETHERSCAN_API_KEY");
+    explorers.set(name, { url, chainId, apiKey });
+  }
+  return explorers;
+}
+
+interface Published {
+  verifiedCount: number;
+  alreadyVerifiedCount: number;
+  readonly failed: string[];
+}
+
+async function publish(explorer: Explorer, sources: readonly Source[]): Promise<Published> {
+  const published: Published = { verifiedCount: 0, alreadyVerifiedCount: 0, failed: [] };
+  for (const source of sources) {
+    const { status, reason } = await verifyOn(explorer, source);
+    process.stderr.write(`${explorer.url.host}: ${source.name} at ${source.address}: ${reason ?? status}\n`);
+    if (status === "failed") published.failed.push(source.name);
+    else published[status === "verified" ? "verifiedCount" : "alreadyVerifiedCount"] += 1;
+  }
+  return published;
 }

@@ -85,6 +85,9 @@ const TYPESCRIPT: Record<string, string[]> = {
   "vite.config.ts": [],
 };
 
+/** Reads the user's Hardhat configuration, and is loaded only for `--network NAME`. */
+const HARDHAT_READER = "server/cli/deploy/hardhatNetwork.ts";
+
 /** Areas that run in a browser. */
 const PURE = new Set(["server/protocol", "server/model"]);
 
@@ -165,7 +168,7 @@ function packageImport(path: string, target: string): string | undefined {
     const isNode = target.startsWith("node:") || builtinModules.includes(target);
     return isNode ? "the core is pure: no Node module" : "not among the packages that run in a browser";
   }
-  if (path.startsWith("server/") && /^hardhat$|^@nomicfoundation\//.test(name))
+  if (path.startsWith("server/") && path !== HARDHAT_READER && /^hardhat$|^@nomicfoundation\//.test(name))
     return "the server runs without Hardhat";
   return undefined;
 }

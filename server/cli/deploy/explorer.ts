@@ -1,0 +1,145 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { Failure, codeOf, messageOf } from "../../failure.ts";
+import type { Source } from "../../deploy/sources.ts";
+import { ask } from "../../outbound.ts";
+import { visible } from "../govern/outline.ts";
+
+// Has the source of a contract verified by an explorer. Blockscout offers the same three actions as Etherscan, with other
+// words in some answers. Both tell most errors with the HTTP status 200.
+
+export interface Explorer {
+  /** The address of its API. */
+  readonly url: URL;
+  readonly chainId: number;
+  readonly apiKey: string | undefined;
+  /** The pause before a question is asked again. */
+  readonly pollMs?: number;
+}
+
+export interface Verdict {
+  readonly status: "verified" | "already verified" | "failed";
+  readonly reason?: string;
+}
+
+interface Answer {
+  readonly isOk: boolean;
+  readonly result: unknown;
+  /** What the explorer said, without the API key. */
+  readonly text: string;
+}
+
+const POLL_MS = 5_000;
+/** How often a contract that is not indexed, or waits in the queue, is asked for: ten minutes. */
+const MAX_POLLS = 120;
+/** How often a request is sent to an explorer that is busy or away. */
+const MAX_TRIES = 7;
+const MAX_PAUSE_MS = 120_000;
+const LIMITS = { timeoutMs: 120_000, limitBytes: 32 * 1024 * 1024, isPrivateAllowed: true };
+
+const ALREADY = /already verified/i;
+const NOT_INDEXED = /unable to locate contractcode|not a smart.contract|contract not found/i;
+const PENDING = /pending in queue|in progress/i;
+const BUSY = /rate limit|too many requests|too busy|try again later/i;
+
+/** Throws if the explorer cannot be used at all. */
+export async function verifyOn(explorer: Explorer, source: Source): Promise<Verdict> {
+  const known = await request(explorer, { action: "getsourcecode", address: source.address });
+  if (!known.isOk && !NOT_INDEXED.test(known.text) && !/not verified/i.test(known.text))
+    throw new Failure(
+      "Explorer_Refused",
+      `${explorer.url.host} refuses: ${known.text}. Check the API key, and that it serves chain ${explorer.chainId}`,
+    );
+  const [entry] = (Array.isArray(known.result) ? known.result : []) as ({ SourceCode?: string } | null)[];
+  if ((entry?.SourceCode ?? "") !== "") return { status: "already verified" };
+  let text = "";
+  for (const input of source.inputs) {
+    text = await submit(explorer, source, input);
+    if (ALREADY.test(text)) return { status: "already verified" };
+    if (text.startsWith("Pass")) return { status: "verified" };
+    if (!text.startsWith("Fail")) break;
+  }
+  return { status: "failed", reason: text };
+}
+
+/** Sends one input of the compiler, and returns the explorer's last word on it. */
+async function submit(explorer: Explorer, source: Source, input: object): Promise<string> {
+  const form = {
+    codeformat: "solidity-standard-json-input",
+    contractaddress: source.address,
+    contractname: source.qualifiedName,
+    compilerversion: source.compilerVersion,
+    sourceCode: JSON.stringify(input),
+    constructorArguments: source.constructorArguments,
+    // Older versions of both interfaces know only this spelling.
+    constructorArguements: source.constructorArguments,
+  };
+  let guid: string | undefined;
+  let text = "";
+  for (let pollCount = 0; pollCount < MAX_POLLS; pollCount++) {
+    const answer = await (guid === undefined
+      ? request(explorer, { action: "verifysourcecode" }, form)
+      : request(explorer, { action: "checkverifystatus", guid }));
+    ({ text } = answer);
+    if (NOT_INDEXED.test(text)) guid = undefined;
+    else if (guid === undefined && answer.isOk && !ALREADY.test(text)) guid = String(answer.result);
+    else if (!PENDING.test(text)) return text;
+    await sleep(explorer.pollMs ?? POLL_MS);
+  }
+  throw new Failure(
+    "Explorer_Late",
+    `${explorer.url.host} is not done with ${source.address} (${text}); run the command again later`,
+  );
+}
+
+/** Asks until the explorer gives an answer that is not about its load. */
+async function request(
+  explorer: Explorer,
+  query: Record<string, string>,
+  form?: Record<string, string>,
+): Promise<Answer> {
+  const { chainId, apiKey, pollMs = POLL_MS } = explorer;
+  const url = new URL(explorer.url);
+  for (const [name, value] of Object.entries({ module: "contract", chainid: String(chainId), ...query }))
+    url.searchParams.set(name, value);
+  if (apiKey !== undefined) url.searchParams.set("apikey", apiKey);
+  for (let tryCount = 1; ; tryCount++) {
+    const answer = await askOnce(url, form);
+    if ("isOk" in answer) return answer;
+    if (tryCount === MAX_TRIES)
+      throw new Failure("Explorer_Busy", `${url.host} takes no requests (${answer.text}); run the command again later`);
+    await sleep(Math.min(MAX_PAUSE_MS, Math.max(answer.waitMs, (pollMs / 8) * 2 ** tryCount)));
+  }
+}
+
+async function askOnce(url: URL, form?: Record<string, string>): Promise<Answer | { text: string; waitMs: number }> {
+  const headers = { "user-agent": "rackbond", "content-type": "application/x-www-form-urlencoded" };
+  const posted = form && { method: "POST" as const, body: String(new URLSearchParams(form)) };
+  try {
+    const response = await ask(url, { ...LIMITS, headers, ...posted });
+    const waitMs = 1_000 * Number(response.headers["retry-after"]) || 0;
+    if (response.status === 429 || response.status >= 500) return { text: `HTTP ${response.status}`, waitMs };
+    const answer = answerOf(url, response.status, response.body);
+    return !answer.isOk && BUSY.test(answer.text) ? { text: answer.text, waitMs } : answer;
+  } catch (error) {
+    if (codeOf(error) !== "Url_NoAnswer") throw error;
+    return { text: messageOf(error), waitMs: 0 };
+  }
+}
+
+function answerOf(url: URL, httpStatus: number, body: Buffer): Answer {
+  let json: Record<string, unknown>;
+  try {
+    json = Object(JSON.parse(body.toString())) as Record<string, unknown>;
+  } catch {
+    throw new Failure(
+      "Explorer_NoApi",
+      `${url.host}${url.pathname} answers with HTTP ${httpStatus} and no JSON; name the address of the explorer's API, which ends in /api`,
+    );
+  }
+  const { status, result, message, error } = json;
+  const said = [result, message, error].find((one) => typeof one === "string") ?? `HTTP ${httpStatus}`;
+  const apiKey = url.searchParams.get("apikey");
+  const text = apiKey ? said.replaceAll(apiKey, "***").replaceAll(encodeURIComponent(apiKey), "***") : said;
+  return { isOk: Number(status) === 1, result, text: visible(text.slice(0, 500)) };
+}

@@ -1,0 +1,71 @@
+import { Transaction, ZeroAddress, dataSlice, id, keccak256, type Interface, type Log } from "ethers";
+
+import { inTurn } from "../../chain/events.ts";
+import type { FacilityOptions } from "../../deploy/facility.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
+import type { Governance, OfficeCall } from "../govern/authority.ts";
+import { contractBy } from "../govern/names.ts";
+import type { StepState } from "./state.ts";
+
+// Finds on the chain which steps of a facility are done. The state file cannot know those that other accounts sent.
+
+export type Created = Awaited<ReturnType<FacilityOptions["created"]>>;
+
+const FACTORY: Interface = INTERFACES.facilities;
+const CREATED = INTERFACES.facilities.getEvent("FacilityCreated");
+
+/** The facility that a call to the factory has created since the first run, whoever made the call. */
+export async function createdBy(
+  { provider, deployment }: Governance,
+  { steps, startBlock }: StepState,
+  creation: string,
+): Promise<Created | undefined> {
+  const step = steps.find(({ name }) => name === "facility");
+  const address = deployment.addresses.facilities;
+  const logs: readonly Log[] =
+    step === undefined
+      ? await provider.getLogs({ address, topics: [CREATED.topicHash], fromBlock: startBlock })
+      : ((await provider.getTransactionReceipt(Transaction.from(step.raw).hash!))?.logs ?? []);
+  for (const { topics, data, blockNumber } of logs) {
+    if (topics[0] !== CREATED.topicHash || (step === undefined && blockNumber === startBlock)) continue;
+    try {
+      const values = FACTORY.decodeEventLog(CREATED, data, topics).toArray();
+      const [facility, classTokens, settings] = values as [string, string[], unknown];
+      if (step !== undefined || FACTORY.encodeFunctionData("create", [settings]) === creation)
+        return { facility, classTokens: [...classTokens] };
+    } catch {
+      // Another facility, whose names are no text.
+    }
+  }
+  return undefined;
+}
+
+/** Whether the chain shows the effect of a call of `buildFacility` or `facilityCalls`, other than the creation. */
+export async function hasEffect(governance: Governance, { to, data }: OfficeCall, fromBlock: number): Promise<boolean> {
+  const { authority, valuation, registry, markets, vault } = governance.contracts;
+  const code: Interface = INTERFACES[contractBy(governance.deployment, to)!.kind!];
+  const { name, args } = code.parseTransaction({ data })!;
+  const subject = String(args[0]);
+  switch (name) {
+    case "setCurve":
+      return (await valuation.curve(subject)).residualBps.length > 0;
+    case "addModel":
+      return (await registry.models(id(subject))).tdpW !== 0n;
+    case "createMarket": // anyone can have done that
+      return (await markets.idToMarketParams(keccak256(dataSlice(data, 4)))).loanToken !== ZeroAddress;
+    case "list":
+      return (await vault.holdingOf(await governance.contracts.facility(subject).classToken(args[1] as bigint)))
+        .isListed;
+    case "setTargetFunctionRole": {
+      const roles = await inTurn(args[1] as string[], (one) => authority.getTargetFunctionRole(subject, one));
+      return roles.every((roleId) => roleId === args[2]);
+    }
+    case "setTargetAdminDelay": {
+      // The view shows a new delay only five days later.
+      const updates = await authority.queryFilter(authority.filters.TargetAdminDelayUpdated(subject), fromBlock);
+      return updates.length > 0;
+    }
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,108 @@
+import { ZeroAddress } from "ethers";
+
+import type { Builder } from "../../deploy/builder.ts";
+import { buildFacility, type FacilityOptions } from "../../deploy/facility.ts";
+import { ROLES } from "../../deploy/governance.ts";
+import { adminDelayCall, facilityCalls } from "../../deploy/handover.ts";
+import { Failure } from "../../failure.ts";
+import { accessOf, type Governance, type OfficeCall } from "../govern/authority.ts";
+import { contractBy, officeFunctionOf } from "../govern/names.ts";
+import { toAuthority } from "../govern/transactions.ts";
+import type { DueCall } from "../govern/turns.ts";
+import { createdBy, hasEffect, type Created } from "./facilityProgress.ts";
+import type { StepState } from "./state.ts";
+
+// One round through the steps of a facility. The builder gets the steps that its key can send at once. Those that have a
+// delay or belong to another account are put aside.
+
+export interface Round {
+  readonly governance: Governance;
+  readonly options: Omit<FacilityOptions, "created">;
+  readonly state: () => StepState;
+  /** Whether the builder only lists the steps. */
+  readonly isPlan: boolean;
+}
+
+export interface RoundResult {
+  /** What the deployment file gets; undefined while the facility waits for the issuer. */
+  readonly built: Awaited<ReturnType<typeof buildFacility>> | undefined;
+  readonly due: readonly DueCall[];
+}
+
+/** Ends a round early: all later steps need the facility's address. */
+class AwaitsIssuer extends Error {}
+
+export async function runRound(builder: Builder, round: Round): Promise<RoundResult> {
+  const { governance, options, state, isPlan } = round;
+  const due: DueCall[] = [];
+  let facility: Created | undefined;
+  const isSent = (step: DueCall) => state().steps.some(({ name }) => name === step.name);
+  const isImagined = () => facility?.facility === ZeroAddress;
+
+  const route = async (step: DueCall) => {
+    if (isSent(step) || (await isAtOnce(governance, builder.deployer, step)))
+      await builder.call(step.name, step.to, step.data);
+    else if (!isImagined()) due.push(step);
+  };
+  const create = async (step: DueCall): Promise<Created> => {
+    const found = await createdBy(governance, state(), step.data);
+    if (found !== undefined) return found;
+    demandTime(options, governance.nowAt);
+    await route(step);
+    if (due.includes(step)) throw new AwaitsIssuer();
+    // Before the facility is there, any address shows what the later steps cost.
+    if (isPlan && !isSent(step))
+      return { facility: ZeroAddress, classTokens: options.terms.classes.map(() => ZeroAddress) };
+    const created = await createdBy(governance, state(), step.data);
+    if (created === undefined)
+      throw new Failure(
+        "Deploy_NoFacility",
+        "the chain node does not have the new facility yet; run the command again",
+      );
+    return created;
+  };
+  const call = async (name: string, to: string, data: string) => {
+    const step = { name, to, data };
+    if (name === "facility") facility = await create(step);
+    else if (isImagined() || !(await hasEffect(governance, step, state().startBlock))) await route(step);
+  };
+
+  try {
+    const built = await buildFacility({ ...builder, call }, { ...options, created: () => Promise.resolve(facility!) });
+    if (!isImagined()) due.push(...(await accessRulesDue(round, builder.deployer, facility!)));
+    return { built, due };
+  } catch (error) {
+    if (!(error instanceof AwaitsIssuer)) throw error;
+    return { built: undefined, due };
+  }
+}
+
+/** Refuses a deal whose raise would be over when its facility is created. */
+export function demandTime({ deal, raiseUntilAt }: Round["options"], createdAt: number, isDelayed = false): void {
+  if (raiseUntilAt > createdAt) return;
+  const passed = isDelayed ? "is before the end of the issuer's delay" : "has passed by the chain's clock";
+  throw new Failure(
+    "Deploy_DealBegan",
+    `the deal begins on ${deal.startOn}, which ${passed}; set startOn to the first of a coming month`,
+  );
+}
+
+async function isAtOnce(governance: Governance, account: string, call: OfficeCall): Promise<boolean> {
+  if (officeFunctionOf(contractBy(governance.deployment, call.to)?.kind, call.data) === undefined) return true;
+  const { isMember, delaySec } = await accessOf(governance, account, call);
+  return isMember && delaySec === 0;
+}
+
+/** The calls that give a facility and its tokens their roles and delays. Before the hand-over, that makes them. */
+async function accessRulesDue({ governance, state }: Round, account: string, created: Created): Promise<DueCall[]> {
+  const { isMember, executionDelay } = await governance.contracts.authority.hasRole(ROLES.ADMIN.roleId, account);
+  if (isMember && executionDelay === 0n) return [];
+  const { facility, classTokens } = created;
+  const all = [...facilityCalls(facility, classTokens), ...[facility, ...classTokens].map(adminDelayCall)];
+  const due: DueCall[] = [];
+  for (const [index, data] of all.entries()) {
+    const call = toAuthority(governance, data);
+    if (!(await hasEffect(governance, call, state().startBlock))) due.push({ name: `access ${index}`, ...call });
+  }
+  return due;
+}

@@ -1,0 +1,145 @@
+import { Argument, Command, InvalidArgumentError } from "commander";
+import { isHexString } from "ethers";
+
+import { OFFICES, type Office } from "../../deploy/governance.ts";
+import { Failure } from "../../failure.ts";
+import { readDeployment, wholeNumber, withKey, withPlace, type PlaceOptions } from "../commandContext.ts";
+import { handOverCommand } from "../deploy/command.ts";
+import { accountIn } from "../deploy/flags.ts";
+import { withNetwork } from "../deploy/network.ts";
+import { act, look, type ActingFlags } from "./acting.ts";
+import { namedContracts, officeFunctions } from "./names.ts";
+import { listOffices, renunciation, seating } from "./offices.ts";
+import { printOutline } from "./outline.ts";
+import { cancellation, execution, listProposals, showProposal, type SearchFlags } from "./proposals.ts";
+import { describeActs } from "./review.ts";
+import { readSafeFile } from "./safeFile.ts";
+import { proposing } from "./transactions.ts";
+import { parametersText, timeIn, typedCall } from "./typedCall.ts";
+
+/** `rackbond govern` and its verbs (docs/govern.md). */
+export function governCommand(): Command {
+  const govern = new Command("govern").description(
+    "make, propose, read, execute and cancel the calls of the offices, with a key or for a multisig",
+  );
+  addCallVerbs(govern);
+  addProposalVerbs(govern);
+  addOfficeVerbs(govern);
+  addPreparedVerbs(govern);
+  return govern;
+}
+
+function addCallVerbs(govern: Command): void {
+  const withCall = (command: Command) =>
+    command
+      .argument("<function>", "contract and function, such as gate.listProvider")
+      .argument("[arguments...]", "its arguments in their order; lists and structures as JSON or @FILE");
+  reading(govern, "functions", "list the functions of the offices, with their arguments").action(printFunctions);
+  withCall(acting(govern, "call", "make a call that has no delay")).action(
+    (name: string, texts: string[], flags: ActingFlags, own: Command) =>
+      act(flags, own, ({ deployment }) => typedCall(deployment, name, texts)),
+  );
+  withCall(acting(govern, "propose", "announce a call that has a delay"))
+    .option("--at <time>", "earliest time of the call, in UTC; default: the end of the delay", wishedTimeIn)
+    .option("--no-rehearsal", "propose a call that would fail today, because it needs something else to happen first")
+    .action((name: string, texts: string[], flags: ActingFlags & { at?: number }, own: Command) =>
+      act(flags, own, (governance) => proposing(governance, typedCall(governance.deployment, name, texts), flags.at)),
+    );
+}
+
+function addProposalVerbs(govern: Command): void {
+  const searching = (command: Command) =>
+    command.option("--from-block <number>", "ignore proposals before this block; that saves requests", wholeNumber);
+  searching(reading(govern, "list", "list the proposals that wait or are ready"))
+    .option("--all", "also those that were executed or cancelled, or have expired")
+    .action((flags: PlaceOptions & SearchFlags) => look(flags, (governance) => listProposals(governance, flags)));
+  searching(reading(govern, "show <id>", "show one proposal")).action((id: string, flags: PlaceOptions & SearchFlags) =>
+    look(flags, (governance) => showProposal(governance, id, flags)),
+  );
+  searching(acting(govern, "execute <ids...>", "make the calls of your proposals, in one transaction")).action(
+    (ids: string[], flags: ActingFlags & SearchFlags, own: Command) => act(flags, own, execution(ids, flags)),
+  );
+  searching(acting(govern, "cancel <ids...>", "cancel proposals, as their proposer or the administrator")).action(
+    (ids: string[], flags: ActingFlags & SearchFlags, own: Command) => act(flags, own, cancellation(ids, flags)),
+  );
+}
+
+function addOfficeVerbs(govern: Command): void {
+  const changing = (name: string, description: string) =>
+    acting(govern, name, description).addArgument(new Argument("<office>", "the office").choices(OFFICES));
+  reading(govern, "offices", "list who holds which office, and with which delay").action((flags: PlaceOptions) =>
+    look(flags, listOffices),
+  );
+  changing("grant", "give an account an office with its delay; proposes that if the administrator has a delay")
+    .argument("<account>", "the new holder", accountIn)
+    .action((office: Office, coming: string, flags: ActingFlags, own: Command) =>
+      act(flags, own, seating(office, { coming })),
+    );
+  changing("revoke", "take an office from an account; proposes that if the administrator has a delay")
+    .argument("<account>", "the holder", accountIn)
+    .action((office: Office, leaving: string, flags: ActingFlags, own: Command) =>
+      act(flags, own, seating(office, { leaving })),
+    );
+  changing("replace", "grant and revoke an office in one transaction")
+    .argument("<old>", "the holder", accountIn)
+    .argument("<new>", "its successor", accountIn)
+    .action((office: Office, leaving: string, coming: string, flags: ActingFlags, own: Command) =>
+      act(flags, own, seating(office, { coming, leaving })),
+    );
+  changing("renounce", "give up an office of your own, at once").action(
+    (office: Office, flags: ActingFlags, own: Command) => act(flags, own, renunciation(office)),
+  );
+  govern.addCommand(handOverCommand());
+}
+
+/** The verbs for a transaction that somebody else prepared. */
+function addPreparedVerbs(govern: Command): void {
+  reading(govern, "decode", "say what a transaction does that a wallet asks you to sign")
+    .argument("<from>", "the account that sends it, such as the multisig", accountIn)
+    .argument("<to>", "the contract that it calls", accountIn)
+    .argument("<data>", "its calldata", calldataIn)
+    .action((from: string, to: string, data: string, flags: PlaceOptions) =>
+      look(flags, async (governance) => ({ calls: await describeActs(governance, from, { to, data }) })),
+    );
+  acting(govern, "send <file>", "send the transaction in a Safe file with a key; read it first with --dry-run").action(
+    (file: string, flags: ActingFlags, own: Command) =>
+      act(flags, own, ({ deployment }, account) => {
+        const { from, transaction } = readSafeFile(file, deployment.chainId);
+        if (from !== account)
+          throw new Failure("Config_SafeFile", `${file} is for ${from}, not for ${account}; use its key`);
+        return transaction;
+      }),
+  );
+}
+
+function reading(govern: Command, name: string, description: string): Command {
+  return withNetwork(withPlace(govern.command(name))).description(description);
+}
+
+function acting(govern: Command, name: string, description: string): Command {
+  return withNetwork(withKey(govern.command(name), "office"))
+    .description(description)
+    .option("--from <address>", "use no key: simulate from this account, and print the transaction for it", accountIn)
+    .option("--safe-file <file>", "with --from: also write the transaction for Safe's Transaction Builder");
+}
+
+function printFunctions(flags: PlaceOptions): void {
+  const functions = namedContracts(readDeployment(flags.deployment)).flatMap(({ name, kind }) =>
+    officeFunctions(kind).map(({ fragment, role, purpose }): [string, object] => [
+      `${name}.${fragment.name}`,
+      { role, purpose, arguments: parametersText(fragment.inputs) },
+    ]),
+  );
+  printOutline(Object.fromEntries(functions), flags.json === true);
+}
+
+function wishedTimeIn(text: string): number {
+  const timeAt = timeIn(text);
+  if (timeAt === undefined) throw new InvalidArgumentError("not a time in UTC, such as 2027-03-01T12:00:00Z");
+  return timeAt;
+}
+
+function calldataIn(text: string): string {
+  if (!isHexString(text, true)) throw new InvalidArgumentError("not 0x and whole bytes in hexadecimal");
+  return text.toLowerCase();
+}

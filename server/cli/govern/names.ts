@@ -1,0 +1,96 @@
+import type { FunctionFragment, Interface } from "ethers";
+
+import { RESTRICTIONS, ROLES } from "../../deploy/governance.ts";
+import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import type { Deployment } from "../../protocol/deployment.ts";
+
+// The names by which a person types and reads the contracts, functions and roles of a deployment.
+
+export interface NamedContract {
+  /** As in the deployment file, or like `facility1` and `facility1.class0`. */
+  readonly name: string;
+  readonly address: string;
+  /** Undefined for the settlement token and the rate model, which no office calls. */
+  readonly kind: ContractName | undefined;
+}
+
+/** A function that only an office may call. */
+export interface OfficeFunction {
+  readonly fragment: FunctionFragment;
+  readonly role: string;
+  readonly purpose: string;
+}
+
+/** The administrator's functions of the access manager itself. */
+const ADMINISTRATION = {
+  grantRole: "gives an account an office, or changes its delay",
+  revokeRole: "takes an office from an account",
+  labelRole: "gives a role a name in the events",
+  setRoleAdmin: "sets the role that grants and revokes a role",
+  setRoleGuardian: "sets the role that may cancel the proposals of a role",
+  setGrantDelay: "sets how long a new holder waits for a role",
+  setTargetFunctionRole: "sets the role that may call functions of a contract",
+  setTargetAdminDelay: "sets the least delay for changes to the access rules of a contract",
+  setTargetClosed: "closes or opens all restricted functions of a contract",
+  updateAuthority: "puts a contract under another access manager",
+};
+/** Every account has this role. */
+const PUBLIC_ROLE = 2n ** 64n - 1n;
+
+export function namedContracts({ addresses, facilities }: Deployment): NamedContract[] {
+  const named = Object.entries(addresses).map(([name, address]): NamedContract => ({
+    name,
+    address,
+    kind: name in INTERFACES ? (name as ContractName) : undefined,
+  }));
+  for (const [index, { address, classTokens, prices }] of facilities.entries()) {
+    const name = `facility${index + 1}`;
+    named.push({ name, address, kind: "facility" });
+    for (const [place, token] of classTokens.entries())
+      named.push({ name: `${name}.class${place}`, address: token, kind: "classToken" });
+    for (const [place, price] of prices.entries())
+      named.push({ name: `${name}.price${place}`, address: price, kind: "classPrice" });
+  }
+  return named;
+}
+
+/** The contract of a deployment that has this name or address. */
+export function contractBy(deployment: Deployment, text: string): NamedContract | undefined {
+  return namedContracts(deployment).find(
+    ({ name, address }) => name === text || address.toLowerCase() === text.toLowerCase(),
+  );
+}
+
+/** The parameters of the market with this id, or with a name like `facility1.market0`. */
+export function marketBy({ facilities }: Deployment, text: string): object | undefined {
+  for (const [index, { markets }] of facilities.entries())
+    for (const [place, { id, ...params }] of markets.entries())
+      if (text === id || text === `facility${index + 1}.market${place}`) return params;
+  return undefined;
+}
+
+/** The functions of a kind of contract that belong to an office, with the roles that a deployment gives them. */
+export function officeFunctions(kind: ContractName | undefined): OfficeFunction[] {
+  if (kind === undefined) return [];
+  const code: Interface = INTERFACES[kind];
+  const rules =
+    kind === "authority"
+      ? Object.entries(ADMINISTRATION).map(([name, why]) => ({ name, role: "ADMIN", why }))
+      : RESTRICTIONS.filter(({ contract }) => contract === kind);
+  return rules.map(({ name, role, why }) => ({ fragment: code.getFunction(name)!, role, purpose: why }));
+}
+
+/** The function that some calldata calls, if it belongs to an office. */
+export function officeFunctionOf(kind: ContractName | undefined, data: string): OfficeFunction | undefined {
+  return officeFunctions(kind).find(({ fragment }) => data.startsWith(fragment.selector));
+}
+
+export function roleName(roleId: bigint): string {
+  if (roleId === PUBLIC_ROLE) return "EVERYBODY";
+  return Object.entries(ROLES).find(([, role]) => role.roleId === roleId)?.[0] ?? `role ${roleId}`;
+}
+
+/** Whether a parameter is a time in seconds since 1970. */
+export function isTimeName(name: string): boolean {
+  return /At_?$|^when$/.test(name);
+}

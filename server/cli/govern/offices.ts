@@ -1,0 +1,61 @@
+import { ROLES, delayText, type Office } from "../../deploy/governance.ts";
+import { Failure } from "../../failure.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
+import type { Intent } from "./acting.ts";
+import { accessOf, holdersOf, type Governance } from "./authority.ts";
+import { contractBy, roleName } from "./names.ts";
+import { timeText } from "./outline.ts";
+import { proposing, toAuthority, together } from "./transactions.ts";
+
+// The verbs for offices: who holds them, and changes of their holders.
+
+const AUTHORITY = INTERFACES.authority;
+
+/** The holders of each role, also of roles that the table does not have. */
+export async function listOffices(governance: Governance): Promise<object> {
+  const offices = Object.fromEntries(Object.keys(ROLES).map((name): [string, object[]] => [name, []]));
+  for (const { roleId, account, delaySec, sinceAt } of await holdersOf(governance)) {
+    const contract = contractBy(governance.deployment, account)?.name;
+    (offices[roleName(roleId)] ??= []).push({
+      account,
+      contract,
+      delay: delayText(delaySec),
+      since: timeText(sinceAt),
+    });
+  }
+  return offices;
+}
+
+/** Gives an office to one account and takes it from another. An administrator with a delay proposes that. */
+export function seating(office: Office, { coming, leaving }: { coming?: string; leaving?: string }): Intent {
+  return async (governance, from) => {
+    if (coming === leaving) throw new Failure("Config_Argument", "the old and the new holder are the same account");
+    const { roleId, delaySec } = ROLES[office];
+    const changes: string[] = [];
+    if (coming !== undefined) changes.push(AUTHORITY.encodeFunctionData("grantRole", [roleId, coming, delaySec]));
+    if (leaving !== undefined) {
+      await demandHolder(governance, office, leaving);
+      changes.push(AUTHORITY.encodeFunctionData("revokeRole", [roleId, leaving]));
+    }
+    const calls = changes.map((data) => toAuthority(governance, data));
+    const access = await accessOf(governance, from, calls[0]!);
+    return together(governance, access.delaySec === 0 ? calls : calls.map((call) => proposing(governance, call)));
+  };
+}
+
+export function renunciation(office: Office): Intent {
+  return async (governance, from) => {
+    await demandHolder(governance, office, from);
+    return toAuthority(governance, AUTHORITY.encodeFunctionData("renounceRole", [ROLES[office].roleId, from]));
+  };
+}
+
+/** The access manager revokes a role that an account lacks without a word, and the real holder would stay. */
+async function demandHolder({ contracts }: Governance, office: Office, account: string): Promise<void> {
+  const { since } = await contracts.authority.getAccess(ROLES[office].roleId, account);
+  if (since === 0n)
+    throw new Failure(
+      "Govern_NoOffice",
+      `${account} does not hold the office ${office}; \`rackbond govern offices\` lists the holders`,
+    );
+}

@@ -1,0 +1,97 @@
+import { inTurn } from "../../chain/events.ts";
+import { ROLES, delayText } from "../../deploy/governance.ts";
+import { Failure } from "../../failure.ts";
+import type { Intent } from "./acting.ts";
+import { accessOf, isOpen, proposalsOf, type Governance, type Proposal } from "./authority.ts";
+import { roleName } from "./names.ts";
+import { timeText } from "./outline.ts";
+import { readableCall } from "./readableCall.ts";
+import { windowOf } from "./review.ts";
+import { cancelling, relaying, together } from "./transactions.ts";
+
+// The verbs for calls that were proposed: list, show, execute and cancel.
+
+export interface SearchFlags {
+  readonly fromBlock?: bigint;
+  readonly all?: boolean;
+}
+
+export async function listProposals(governance: Governance, { fromBlock, all }: SearchFlags): Promise<object> {
+  const found = (await proposalsOf(governance, fromBlock)).filter((one) => all === true || isOpen(one));
+  return { now: timeText(governance.nowAt), proposals: await inTurn(found, (one) => describe(governance, one)) };
+}
+
+export async function showProposal(governance: Governance, id: string, flags: SearchFlags): Promise<object> {
+  const [proposal] = await proposalsBy(governance, [id], flags);
+  return { ...(await describe(governance, proposal!)), data: proposal!.data };
+}
+
+export function execution(ids: readonly string[], flags: SearchFlags): Intent {
+  return async (governance, from) => {
+    const proposals = await proposalsBy(governance, ids, flags);
+    const calls = await inTurn(proposals, async (proposal) => {
+      const { id, proposer } = demandOpen(proposal);
+      if (proposer !== from)
+        throw new Failure(
+          "Govern_NotProposer",
+          `only ${proposer} can execute ${id}; use its key, or name it with --from`,
+        );
+      const { roleId, delaySec } = await accessOf(governance, from, proposal);
+      // The registry records the caller as the auditor, so the access manager must not be in between.
+      const isPersonal = roleId === ROLES.AUDITOR.roleId;
+      if (isPersonal && proposals.length > 1)
+        throw new Failure("Govern_NotAlone", `${id} is a call of an auditor; execute it by itself`);
+      // If the holder has no delay any more, a direct call would leave the proposal open.
+      return delaySec === 0 && !isPersonal ? relaying(governance, proposal) : proposal;
+    });
+    return together(governance, calls);
+  };
+}
+
+export function cancellation(ids: readonly string[], flags: SearchFlags): Intent {
+  return async (governance) => {
+    const proposals = (await proposalsBy(governance, ids, flags)).map(demandOpen);
+    return together(
+      governance,
+      proposals.map((one) => cancelling(governance, one.proposer, one)),
+    );
+  };
+}
+
+async function describe(governance: Governance, proposal: Proposal): Promise<object> {
+  const { id, status, proposer, block, readyAt } = proposal;
+  const { roleId, isMember, delaySec } = await accessOf(governance, proposer, proposal);
+  return {
+    id,
+    status,
+    proposer,
+    block,
+    role: roleName(roleId),
+    delay: isMember ? delayText(delaySec) : "the proposer does not hold this role any more",
+    ...windowOf(governance, readyAt),
+    ...readableCall(governance, proposal),
+  };
+}
+
+/** The newest proposal for each id, in the order in which they were made. */
+async function proposalsBy(governance: Governance, ids: readonly string[], flags: SearchFlags): Promise<Proposal[]> {
+  const all = await proposalsOf(governance, flags.fromBlock);
+  const wanted = ids.map((id) => {
+    const found = all.findLast((one) => one.id === id.toLowerCase());
+    if (found === undefined)
+      throw new Failure(
+        "Govern_NoProposal",
+        `no proposal has the id ${id}; \`rackbond govern list --all\` shows the ids`,
+      );
+    return found;
+  });
+  return all.filter((one) => wanted.includes(one));
+}
+
+function demandOpen(proposal: Proposal): Proposal {
+  if (isOpen(proposal)) return proposal;
+  throw new Failure(
+    "Govern_NotOpen",
+    `the proposal ${proposal.id} is ${proposal.status}; to make its call, propose it again`,
+  );
+}

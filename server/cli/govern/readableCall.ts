@@ -1,0 +1,97 @@
+import { formatUnits, id, type Interface, type ParamType } from "ethers";
+
+import { RESTRICTIONS, delayText } from "../../deploy/governance.ts";
+import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import type { Deployment } from "../../protocol/deployment.ts";
+import type { OfficeCall } from "./authority.ts";
+import { contractBy, isTimeName, officeFunctionOf, roleName } from "./names.ts";
+import { timeText } from "./outline.ts";
+
+// Decodes a call for those who are asked to sign it. Any bytes give a result: one proposal must not hide the others.
+
+/** What gives the values of a call their meaning. */
+export interface Legend {
+  readonly deployment: Deployment;
+  readonly assetDecimalCount: number;
+}
+
+export interface ReadableCall {
+  readonly target: string;
+  readonly function: string;
+  readonly purpose?: string | undefined;
+  readonly arguments?: Record<string, unknown> | undefined;
+  readonly warning?: string;
+  /** The bytes, if the arguments do not say all about them. */
+  readonly data?: string;
+}
+
+const MAX_DEPTH = 8;
+/** A contract that the deployment file lacks may belong to a newer facility. */
+const CLONES = ["classToken", "facility"] as const;
+
+export function readableCall(legend: Legend, { to, data }: OfficeCall, depth = 0): ReadableCall {
+  const contract = contractBy(legend.deployment, to);
+  const target = `${to} (${contract?.name ?? "NOT IN THE DEPLOYMENT FILE"})`;
+  const kind = contract ? contract.kind : CLONES.find((one) => officeFunctionOf(one, data) !== undefined);
+  const decoded = kind !== undefined && depth < MAX_DEPTH ? decode(kind, data) : undefined;
+  if (decoded === undefined) return { target, function: "unknown", warning: "this call cannot be decoded", data };
+  const { fragment, values, isExact } = decoded;
+  const fields = fieldsOf(legend, fragment.inputs, values);
+  const inner = (call: OfficeCall) => readableCall(legend, call, depth + 1);
+  if (fragment.name === "multicall")
+    fields[fragment.inputs[0]!.name] = Array.from(values[0] as string[], (one) => inner({ to, data: one }));
+  else if (kind === "authority" && "target" in fields && "data" in fields)
+    fields["data"] = inner({ to: String(values["target"]), data: String(values["data"]) });
+  const readable = {
+    target,
+    function: fragment.name,
+    purpose: officeFunctionOf(kind, data)?.purpose,
+    arguments: values.length === 0 ? undefined : fields,
+  };
+  return isExact ? readable : { ...readable, warning: "the call has bytes that these arguments do not show", data };
+}
+
+function decode(kind: ContractName, data: string) {
+  const code: Interface = INTERFACES[kind];
+  try {
+    const parsed = code.parseTransaction({ data });
+    if (parsed === null) return undefined;
+    const { fragment, args: values } = parsed;
+    // Encoding reads every value, so it also throws the errors that the decoder put off.
+    return { fragment, values, isExact: code.encodeFunctionData(fragment, values) === data };
+  } catch {
+    return undefined;
+  }
+}
+
+function fieldsOf(legend: Legend, types: readonly ParamType[], values: readonly unknown[]): Record<string, unknown> {
+  return Object.fromEntries(
+    types.map((type, index) => [type.name || `argument${index}`, shown(legend, type, values[index])]),
+  );
+}
+
+function shown(legend: Legend, type: ParamType, value: unknown): unknown {
+  if (type.isArray()) return Array.from(value as unknown[], (one) => shown(legend, type.arrayChildren, one));
+  if (type.isTuple()) return fieldsOf(legend, type.components, value as unknown[]);
+  const text = String(value);
+  const note = typeof value === "bigint" ? numberNote(legend, type.name, value) : textNote(legend, type.type, text);
+  return note === undefined ? text : `${text} (${note})`;
+}
+
+/** What a number means, by the unit in its name. */
+function numberNote({ assetDecimalCount }: Legend, name: string, value: bigint): string | undefined {
+  if (["roleId", "admin", "guardian"].includes(name)) return roleName(value);
+  if (value === 0n) return name === "when" ? "as soon as the delay allows" : undefined;
+  if (isTimeName(name)) return timeText(Number(value));
+  if (/(Sec|Delay)_?$/.test(name)) return delayText(Number(value));
+  if (/Bps_?$/.test(name)) return `${formatUnits(value, 2)} %`;
+  if (/Wad_?$|^lltv$/.test(name)) return formatUnits(value, 18);
+  return /assets_?$/i.test(name) ? `${formatUnits(value, assetDecimalCount)} tokens` : undefined;
+}
+
+function textNote({ deployment }: Legend, type: string, text: string): string | undefined {
+  if (type === "address") return contractBy(deployment, text)?.name;
+  if (type === "bytes4") return RESTRICTIONS.find(({ selector }) => selector === text)?.name;
+  if (type === "bytes2") return /^[A-Z]{2}$/.exec(Buffer.from(text.slice(2), "hex").toString("latin1"))?.[0];
+  return type === "bytes32" ? deployment.indexFeeds.find(({ model }) => id(model) === text)?.model : undefined;
+}

@@ -1,0 +1,161 @@
+import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { join, posix } from "node:path";
+
+import { AbiCoder, Interface, getAddress, type InterfaceAbi, type JsonRpcProvider, type Result } from "ethers";
+
+import { Failure, messageOf } from "../failure.ts";
+import { contractsAt } from "../protocol/contracts.ts";
+import type { Deployment } from "../protocol/deployment.ts";
+import type { Comparison } from "./compare.ts";
+
+// Finds in the build what an explorer needs to compile each deployed contract again.
+
+export interface Source {
+  /** The name in the deployment. */
+  readonly name: string;
+  readonly address: string;
+  /** The file and the contract, as the compiler names them. */
+  readonly qualifiedName: string;
+  readonly compilerVersion: string;
+  /** Encoded, without 0x. */
+  readonly constructorArguments: string;
+  /**
+   * The compiler's standard JSON: first with only the files that the contract imports, then with all that were compiled
+   * with it, because other files can change the compiler's output.
+   */
+  readonly inputs: readonly CompilerInput[];
+}
+
+export interface CompilerInput {
+  readonly sources: Record<string, { readonly content: string }>;
+  readonly settings: { readonly remappings?: readonly string[]; readonly libraries?: Libraries };
+}
+
+/** The address of each library, by file and name. */
+type Libraries = Record<string, Record<string, string>>;
+
+interface Artifact {
+  readonly contractName: string;
+  readonly inputSourceName: string;
+  readonly buildInfoId: string;
+  readonly abi: InterfaceAbi;
+  readonly bytecode: string;
+  readonly deployedBytecode: string;
+  readonly linkReferences: Record<string, Record<string, readonly { readonly start: number }[]>>;
+}
+
+const ARTIFACTS = join(import.meta.dirname, "../../artifacts");
+/** The blocks in which the first event of a deployment is looked for at a time. */
+const WINDOW_COUNT = 200;
+const CODER = AbiCoder.defaultAbiCoder();
+
+/** The sources of the contracts that equal the build, and of the test token. Clones have none of their own. */
+export async function sourcesOf(
+  provider: JsonRpcProvider,
+  deployment: Deployment,
+  compared: readonly Comparison[],
+): Promise<Source[]> {
+  const artifacts = readArtifacts();
+  const sources: Source[] = [];
+  for (const { name, address, isSame, creation } of compared) {
+    if (!isSame || creation === undefined) continue;
+    const artifact = artifacts.find(({ bytecode }) => isCodeOf(creation, bytecode));
+    if (artifact === undefined) throw noBuild(`it lacks ${name}`);
+    let [own, encoded] = [artifact, `0x${creation.slice(artifact.bytecode.length)}`];
+    if (name === "authority") encoded = CODER.encode(["address"], [await deployerOf(provider, deployment)]);
+    if (name === "LotValue") [own, encoded] = lotValueOf(artifacts, artifact, encoded);
+    sources.push({ name, address, ...compilationOf(own, creation), constructorArguments: encoded.slice(2) });
+  }
+  const { asset } = deployment.addresses;
+  const code = await provider.getCode(asset);
+  const token = artifacts.find(({ deployedBytecode }) => deployedBytecode === code);
+  if (token?.contractName === "TestStable")
+    sources.push({ name: "asset", address: asset, ...compilationOf(token, token.bytecode), constructorArguments: "" });
+  return sources;
+}
+
+/** The valuation's constructor creates LotValue. So its code was compiled with the valuation's settings, not its own. */
+function lotValueOf(artifacts: readonly Artifact[], valuation: Artifact, encoded: string): [Artifact, string] {
+  const own = artifacts.find(({ contractName }) => contractName === "LotValue")!;
+  const given = CODER.decode(new Interface(valuation.abi).deploy.inputs, encoded);
+  const values = [given["registry_"], given["leases_"], given["index_"], (given["limits"] as Result)["maxAgeSec"]];
+  return [{ ...own, buildInfoId: valuation.buildInfoId }, new Interface(own.abi).encodeDeploy(values)];
+}
+
+/** The argument of the access manager's constructor. Only its first event tells it. */
+async function deployerOf(provider: JsonRpcProvider, { addresses, startBlock }: Deployment): Promise<string> {
+  const { authority } = contractsAt(addresses, provider);
+  const lastBlock = await provider.getBlockNumber();
+  for (let from = startBlock; from <= lastBlock; from += WINDOW_COUNT) {
+    const to = Math.min(from + WINDOW_COUNT - 1, lastBlock);
+    const [first] = await authority.queryFilter(authority.filters.RoleGranted(), from, to);
+    if (first !== undefined) return first.args.account;
+  }
+  throw new Failure("Deploy_NoEvents", "the chain node lacks the first events of the deployment; name another node");
+}
+
+/** Whether a creation begins with some code, whatever stands in the places of its libraries. */
+function isCodeOf(creation: string, bytecode: string): boolean {
+  const linked = bytecode.replace(/__\$\w{34}\$__/g, (_, place: number) => creation.slice(place, place + 40));
+  return bytecode !== "0x" && creation.startsWith(linked);
+}
+
+function compilationOf(
+  artifact: Artifact,
+  creation: string,
+): Pick<Source, "qualifiedName" | "compilerVersion" | "inputs"> {
+  const { contractName, inputSourceName, buildInfoId, linkReferences } = artifact;
+  const { solcLongVersion, input } = readBuilt(`build-info/${buildInfoId}.json`) as {
+    solcLongVersion: string;
+    input: CompilerInput;
+  };
+  const libraries: Libraries = {};
+  for (const [file, inFile] of Object.entries(linkReferences))
+    for (const [library, [first]] of Object.entries(inFile)) {
+      const place = 2 + 2 * first!.start;
+      (libraries[file] ??= {})[library] = getAddress(creation.slice(place, place + 40));
+    }
+  const whole = { ...input, settings: { ...input.settings, libraries } };
+  const imported = importedBy(input, inputSourceName);
+  const sources = Object.fromEntries(Object.entries(input.sources).filter(([file]) => imported.has(file)));
+  return {
+    qualifiedName: `${inputSourceName}:${contractName}`,
+    compilerVersion: `v${solcLongVersion}`,
+    inputs: imported.size === Object.keys(input.sources).length ? [whole] : [{ ...whole, sources }, whole],
+  };
+}
+
+/** A file, and all that it imports directly or through others. */
+function importedBy({ sources, settings }: CompilerInput, root: string): Set<string> {
+  const remappings = (settings.remappings ?? []).map((one) => one.split(/[:=]/) as [string, string, string]);
+  const files = new Set([root]);
+  for (const file of files)
+    for (const [, path = ""] of (sources[file]?.content ?? "").matchAll(/^import\s[^"';]*["']([^"']+)/gm)) {
+      const [, prefix = "", target = ""] =
+        remappings.find(([context, from]) => file.startsWith(context) && path.startsWith(from)) ?? [];
+      files.add(path.startsWith(".") ? posix.join(posix.dirname(file), path) : target + path.slice(prefix.length));
+    }
+  return files;
+}
+
+function readArtifacts(): Artifact[] {
+  const folder = join(ARTIFACTS, "contracts");
+  if (!existsSync(folder)) throw noBuild("it has no contracts");
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".json"));
+  return files.map((file) => readBuilt(join("contracts", file)) as Artifact);
+}
+
+function readBuilt(file: string): unknown {
+  try {
+    return JSON.parse(readFileSync(join(ARTIFACTS, file), "utf8"));
+  } catch (error) {
+    throw noBuild(messageOf(error));
+  }
+}
+
+function noBuild(why: string): Failure {
+  return new Failure(
+    "Deploy_NoBuild",
+    `cannot use the build in ${ARTIFACTS}: ${why}; run \`npm run build\`, or install the package again`,
+  );
+}
