@@ -16,11 +16,13 @@ import {
   deployArgs,
   startDeployStage,
   type DeployStage,
+  type Killing,
 } from "../server/cli/deployStage.ts";
 
 const SEED = "7";
 const KILL_COUNT = 10;
 const STEP_COUNT = 36;
+const LLTV_STEP = 33;
 const WAIT_MS = 240_000;
 
 describe("a deployment to a network", function () {
@@ -54,14 +56,31 @@ describe("a deployment to a network", function () {
     // From here on a transaction waits up to a second for its block, so that kills hit waiting ones too.
     await provider.send("evm_setIntervalMining", [1]);
     const dice = diceOf(SEED, "deployment");
+    const killAt = async (stepCount: number, moment: Killing) => {
+      const killed = await stage.run(deployArgs(), { ...moment, fromNonce: stepCount - 1 });
+      expect(killed.code, `${JSON.stringify(moment)}: ${killed.said}`).to.equal(null);
+    };
+    // One kill in every three steps, at any of the requests around a transaction.
     for (let killCount = 0; killCount < KILL_COUNT; killCount++) {
-      const killing = { atRequest: dice.between(5, 60), when: dice.pick(["before", "after"] as const) };
-      const killed = await stage.run(deployArgs(), killing);
-      expect(killed.code, `${JSON.stringify(killing)}: ${killed.said}`).to.equal(null);
+      const moment = { atRequest: dice.between(1, 8), when: dice.pick(["before", "after"] as const) };
+      await killAt(3 * killCount + dice.between(1, 3), moment);
     }
+    // The chain has a call that reverts the second time, and the program does not know it.
+    await killAt(LLTV_STEP, { atRequest: 1, when: "after" });
+    await provider.send("evm_mine", []);
+    expect(JSON.parse(readFileSync(join(stage.folder, "rackbond-deployment.json"), "utf8"))).to.include({
+      openStep: "lltv",
+    });
     const last = await stage.run(deployArgs());
     expect(last.code, last.said).to.equal(0);
-    expect(deploymentIn("deployment.json").addresses).to.deep.equal(deploymentIn("whole-deployment.json").addresses);
+    // Each deployment draws its id, and the chain made blocks before the first run began.
+    const resumed = deploymentIn("deployment.json");
+    expect(resumed).to.deep.equal({
+      ...deploymentIn("whole-deployment.json"),
+      id: resumed.id,
+      startBlock: resumed.startBlock,
+    });
+    expect(await provider.getTransactionCount(DEPLOYER.address, resumed.startBlock)).to.equal(0);
     expect(await provider.getTransactionCount(DEPLOYER.address)).to.equal(STEP_COUNT);
   });
 

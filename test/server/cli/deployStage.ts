@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { Wallet, id, type JsonRpcProvider } from "ethers";
+import { Transaction, Wallet, id, type JsonRpcProvider } from "ethers";
 import { startChain, type LocalChain } from "../../../scripts/world/chain.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 
@@ -34,6 +34,8 @@ export interface Ended {
 export interface Killing {
   readonly atRequest: number;
   readonly method?: string;
+  /** The count begins with the request that sends a transaction with this nonce or a later one. */
+  readonly fromNonce?: number;
   readonly when: "before" | "after";
 }
 
@@ -94,12 +96,19 @@ export function deployArgs(...others: string[]): string[] {
  * An address of the chain that calls `kill` at its n-th request: before the chain gets that request, or before the
  * program gets the answer. Everything after it is lost.
  */
-async function openTrap(chainUrl: string, { atRequest, method, when }: Killing, kill: () => void): Promise<Server> {
+async function openTrap(
+  chainUrl: string,
+  { atRequest, method, fromNonce, when }: Killing,
+  kill: () => void,
+): Promise<Server> {
   let count = 0;
   const server = createServer((request, response) => {
     const pass = async () => {
       const body = await text(request);
-      const isCounted = method === undefined || body.includes(`"${method}"`);
+      const raw = /"eth_sendRawTransaction","params":\["(\w+)"/.exec(body)?.[1];
+      const hasBegun =
+        count > 0 || fromNonce === undefined || (raw !== undefined && Transaction.from(raw).nonce >= fromNonce);
+      const isCounted = hasBegun && (method === undefined || body.includes(`"${method}"`));
       if (isCounted) count += 1;
       const isLast = isCounted && count === atRequest;
       const isLost = isLast ? when === "before" : count >= atRequest;

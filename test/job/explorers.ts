@@ -1,0 +1,96 @@
+import { join } from "node:path";
+import { expect } from "chai";
+import { readDeployment } from "../../server/cli/commandContext.ts";
+import { verifyOn, type Explorer } from "../../server/cli/deploy/explorer.ts";
+import { compareCode } from "../../server/deploy/compare.ts";
+import { sourcesOf, type Source } from "../../server/deploy/sources.ts";
+import { messageOf } from "../../server/failure.ts";
+import { AUDITOR, DEPLOYER, deployArgs, startDeployStage, type DeployStage } from "../server/cli/deployStage.ts";
+import { API_KEY, startExplorers } from "../server/cli/explorerDouble.ts";
+import { facilityArgs, runHere } from "../server/cli/officeStage.ts";
+
+/** A small contract, one with a library, and one that a constructor creates. `COMPILED_CONTRACTS=.` compiles all. */
+const COMPILED = new RegExp(process.env["COMPILED_CONTRACTS"] ?? "^(AdaptiveRate|Enforcement|LotValue)$");
+/** A facility and its two class tokens. */
+const CLONE_COUNT = 3;
+
+describe("verifying the code on explorers", function () {
+  this.timeout(1_800_000);
+  let stage: DeployStage;
+  let double: Awaited<ReturnType<typeof startExplorers>>;
+  let sources: Source[];
+  const run = (args: string[], env = {}) =>
+    runHere(
+      stage.folder,
+      { RACKBOND_RPC_URL: stage.chain.url, RACKBOND_GAS_KEY: `plain:${DEPLOYER.privateKey}`, ...env },
+      args,
+    );
+  const explorerAt = (path: string): Explorer => ({
+    url: new URL(path, double.origin),
+    chainId: 31_337,
+    apiKey: API_KEY,
+    pollMs: 1,
+  });
+  const sourceOf = (name: string) => sources.find((one) => one.name === name)!;
+
+  before(async () => {
+    stage = await startDeployStage();
+    await stage.fund(DEPLOYER.address, 1n);
+    for (const args of [deployArgs(), facilityArgs(stage.folder, "2026-03-01")]) {
+      const { isFailed, said } = await run(args);
+      expect(isFailed, said).to.equal(false);
+    }
+    const deployment = readDeployment(join(stage.folder, "deployment.json"));
+    sources = await sourcesOf(stage.provider, deployment, await compareCode(stage.provider, deployment));
+    double = await startExplorers(stage.provider, COMPILED);
+  });
+  beforeEach(() => double.verified.clear());
+  after(async () => {
+    double.server.close();
+    await stage.stop();
+  });
+
+  it("has every contract but the clones verified by Etherscan, from the files that it imports", async () => {
+    expect(sources).to.have.length(double.creations.size - CLONE_COUNT);
+    const failed: string[] = [];
+    for (const source of sources) {
+      const { status } = await verifyOn(explorerAt("/v2/api"), { ...source, inputs: source.inputs.slice(0, 1) });
+      if (status === "failed") failed.push(source.name);
+    }
+    expect(failed).to.deep.equal([]);
+    expect(double.verified.size).to.equal(sources.length);
+  });
+
+  it("tells a failure on Blockscout, and tries the whole input after one", async () => {
+    const source = sourceOf("rateModel");
+    const [first, whole] = source.inputs;
+    const broken = { ...first!, settings: { ...first!.settings, optimizer: { enabled: false } } };
+    const verdictOf = (change: Partial<Source>) => verifyOn(explorerAt("/api"), { ...source, ...change });
+    expect(await verdictOf({ inputs: [broken] })).to.deep.equal({
+      status: "failed",
+      reason: "Fail - Unable to verify",
+    });
+    expect(await verdictOf({ inputs: [broken, whole!] })).to.deep.equal({ status: "verified" });
+    expect(await verdictOf({ inputs: [] })).to.deep.equal({ status: "already verified" });
+    expect(await verdictOf({ address: AUDITOR, inputs: [broken] }).catch(messageOf)).to.contain("is not done with");
+  });
+
+  it("accepts that somebody else verified a contract meanwhile", async () => {
+    const verdicts = await Promise.all([0, 1].map(() => verifyOn(explorerAt("/api"), sourceOf("gate"))));
+    expect(verdicts.map(({ status }) => status)).to.have.members(["verified", "already verified"]);
+  });
+
+  it("sends only what is missing, and never prints the API key", async () => {
+    const args = ["deploy", "verify", "--json", "--etherscan", double.origin];
+    expect((await run(args, { ETHERSCAN_API_KEY: "" })).said).to.contain("put it in ETHERSCAN_API_KEY");
+    const wrong = await run(args, { ETHERSCAN_API_KEY: "MISTYPED" });
+    expect(wrong.said).to.contain("Invalid API Key ***").and.not.contain("MISTYPED");
+    expect((await run(["deploy", "verify", "--blockscout", `${double.origin}/page`])).said).to.contain("no JSON");
+    for (const { address } of sources.slice(1)) double.verified.add(`/v2/api${address.toLowerCase()}`);
+    const { out, said, isFailed } = await run(args, { ETHERSCAN_API_KEY: API_KEY });
+    expect(isFailed, said).to.equal(false);
+    const etherscan = { verifiedCount: 1, alreadyVerifiedCount: sources.length - 1, failed: [] };
+    expect(JSON.parse(out)).to.deep.include({ differing: [], etherscan });
+    expect(out + said).to.not.contain(API_KEY);
+  });
+});
