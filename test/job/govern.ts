@@ -244,7 +244,9 @@ describe("governing by command", function () {
       const tooSoon = await run(payer, [...facilityArgs(stage.folder, "2026-01-01"), ...options, "--dry-run"]);
       expect(tooSoon.said).to.contain("is before the end of the issuer's delay");
       const args = [...facilityArgs(stage.folder, "2026-03-01"), ...options];
-      expect((await run(payer, [...args, "--dry-run"])).out).to.contain(`"holder":"${MULTISIG}"`);
+      expect((await run(payer, [...args, "--dry-run"])).out)
+        .to.contain(`"holder":"${MULTISIG}"`)
+        .and.contain("0 (LevelPay)");
       expect(existsSync(file(state))).to.equal(false);
       /** Runs the command and signs what it asks for, until all steps wait. Returns these. */
       const advance = async (): Promise<string[]> => {

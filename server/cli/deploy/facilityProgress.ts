@@ -2,6 +2,7 @@ import { Transaction, ZeroAddress, dataSlice, id, keccak256, type Interface, typ
 
 import { inTurn } from "../../chain/events.ts";
 import type { FacilityOptions } from "../../deploy/facility.ts";
+import { Failure } from "../../failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import type { Governance, OfficeCall } from "../govern/authority.ts";
 import { contractBy } from "../govern/names.ts";
@@ -20,18 +21,32 @@ export async function createdBy(
   { steps, startBlock }: StepState,
   creation: string,
 ): Promise<Created | undefined> {
-  const step = steps.find(({ name }) => name === "facility");
+  // The key's own receipts come first: a late node would show no event, and the facility would be proposed again.
+  for (const { name, raw } of steps.filter((step) => /^(facility$|office )/.test(step.name))) {
+    const receipt = await provider.getTransactionReceipt(Transaction.from(raw).hash!);
+    if (receipt === null)
+      throw new Failure(
+        "Deploy_NoFacility",
+        `the chain node does not have the step ${name} yet; run the command again`,
+      );
+    const created = createdIn(receipt.logs, creation);
+    if (created !== undefined) return created;
+  }
   const address = deployment.addresses.facilities;
-  const logs: readonly Log[] =
-    step === undefined
-      ? await provider.getLogs({ address, topics: [CREATED.topicHash], fromBlock: startBlock })
-      : ((await provider.getTransactionReceipt(Transaction.from(step.raw).hash!))?.logs ?? []);
-  for (const { topics, data, blockNumber } of logs) {
-    if (topics[0] !== CREATED.topicHash || (step === undefined && blockNumber === startBlock)) continue;
+  const logs = await provider.getLogs({ address, topics: [CREATED.topicHash], fromBlock: startBlock });
+  return createdIn(
+    logs.filter(({ blockNumber }) => blockNumber > startBlock),
+    creation,
+  );
+}
+
+function createdIn(logs: readonly Log[], creation: string): Created | undefined {
+  for (const { topics, data } of logs) {
+    if (topics[0] !== CREATED.topicHash) continue;
     try {
       const values = FACTORY.decodeEventLog(CREATED, data, topics).toArray();
       const [facility, classTokens, settings] = values as [string, string[], unknown];
-      if (step !== undefined || FACTORY.encodeFunctionData("create", [settings]) === creation)
+      if (FACTORY.encodeFunctionData("create", [settings]) === creation)
         return { facility, classTokens: [...classTokens] };
     } catch {
       // Another facility, whose names are no text.

@@ -2,6 +2,7 @@ import { formatUnits, id, type Interface, type ParamType } from "ethers";
 
 import { RESTRICTIONS, delayText } from "../../deploy/governance.ts";
 import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import { PRINCIPAL_KINDS, STEP_KINDS } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import type { OfficeCall } from "./authority.ts";
 import { contractBy, isTimeName, officeFunctionOf, roleName } from "./names.ts";
@@ -65,9 +66,21 @@ function decode(kind: ContractName, data: string) {
 }
 
 function fieldsOf(legend: Legend, types: readonly ParamType[], values: readonly unknown[]): Record<string, unknown> {
-  return Object.fromEntries(
-    types.map((type, index) => [type.name || `argument${index}`, shown(legend, type, values[index])]),
-  );
+  const fields = types.map((type, index): [string, unknown] => {
+    const word = wordsOf(type.name, types)?.[Number(values[index])];
+    const value = shown(legend, type, values[index]);
+    return [type.name || `argument${index}`, word === undefined ? value : `${String(value)} (${word})`];
+  });
+  return Object.fromEntries(fields);
+}
+
+/** The words for a field that is an enum. The ABI has only their numbers. */
+function wordsOf(name: string, siblings: readonly ParamType[]): readonly string[] | undefined {
+  const isBeside = (other: string) => siblings.some((one) => one.name === other);
+  if (name === "kind" && isBeside("subjectIndex")) return STEP_KINDS;
+  if (name === "kind" && isBeside("principalKind")) return ["Senior", "Residual"];
+  if (name === "dayCount" && isBeside("principalKind")) return ["Thirty360", "Actual360"];
+  return name === "principalKind" ? PRINCIPAL_KINDS : undefined;
 }
 
 function shown(legend: Legend, type: ParamType, value: unknown): unknown {
