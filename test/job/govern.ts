@@ -66,7 +66,7 @@ describe("governing by command", function () {
 
   /** Runs a command with a key, for the address of an account that signs elsewhere, or as a mere reader. */
   function run(who: Wallet | string | undefined, args: readonly string[]) {
-    const env = who instanceof Wallet ? { RACKBOND_GAS_KEY: `plain:${who.privateKey}` } : {};
+    const env: Record<string, string> = who instanceof Wallet ? { RACKBOND_GAS_KEY: `plain:${who.privateKey}` } : {};
     const from = typeof who === "string" ? ["--from", who] : [];
     const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;
     return runHere(stage.folder, env, [...args, ...from, "--network", url]);
@@ -309,7 +309,9 @@ describe("governing by command", function () {
       .to.contain("no private key")
       .and.not.contain("my-secret");
     expect((await on("ours", { OUR_URL: "my-secret" })).said).to.not.contain("my-secret");
-    expect((await on("ours", { RACKBOND_MODE: "production" })).said).to.contain("plain-text keys are refused");
+    expect((await on("words", { RACKBOND_MODE: "production", OUR_KEY: "" })).said).to.contain(
+      "plain-text keys are refused",
+    );
     expect((await on(stage.chain.url)).said).to.contain("required option '--gas-key");
     const deploy = deployArgs("--dry-run", "--deployment", "new.json", "--state", "new-state.json").toSpliced(2, 2);
     expect((await on("ours", {}, deploy)).out).to.contain(`"chainId":31337,"deployer":"${OFFICER.address}"`);
