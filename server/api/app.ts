@@ -1,5 +1,4 @@
 import { randomBytes, randomUUID } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import compress from "@fastify/compress";
 import cors from "@fastify/cors";
@@ -12,6 +11,7 @@ import { closesInTime } from "../closing.ts";
 import type { Config } from "../config.ts";
 import { SETTINGS } from "../settings.ts";
 import { Failure, codeOf } from "../failure.ts";
+import { VERSION } from "../version.ts";
 import { readSecret } from "../keys/secrets.ts";
 import { answering } from "./answering.ts";
 import type { Api } from "./http.ts";
@@ -135,15 +135,14 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   });
   const pages = await portal(app, config.portalDir ?? PORTAL);
   problems(app, pages);
-  const version = versionOfPackage();
-  await openapi(app, version);
+  await openapi(app, VERSION);
   const kept = answering(app, sources, config);
   const streams = openStreams(app, {
     sources,
     maxCount: config.maxStreams,
     maxPerClient: Math.ceil(config.maxStreams / 10),
   });
-  metricsRoutes(app, metrics(app, { sources, answers: kept, streams, version }));
+  metricsRoutes(app, metrics(app, { sources, answers: kept, streams, version: VERSION }));
   streamRoutes(app, streams);
   sessionRoutes(app, await sessions(app, { config, sources, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config);
@@ -196,9 +195,4 @@ function requestIdOf(given: string | string[] | undefined): string {
 function shownError(error: Error) {
   const hide = (text: string | undefined) => (text ?? "").replace(/(:\/\/[^\s:/@]*):[^\s@]*@/g, "$1:***@");
   return { type: error.name, code: codeOf(error), message: hide(error.message), stack: hide(error.stack) };
-}
-
-function versionOfPackage(): string {
-  const manifest: unknown = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
-  return (manifest as { version: string }).version;
 }
