@@ -1,9 +1,9 @@
 import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
 import type { BytesLike, ContractTransactionResponse, Log, TransactionReceipt } from "ethers";
 import { hexlify, toQuantity } from "ethers";
-import { network } from "hardhat";
 
 import { send } from "../../server/protocol/contracts.ts";
+import { hardhatNetwork } from "../world/hardhat.ts";
 
 /** Hardhat's network in this process, with a clock that only the simulation moves. */
 export interface Chain {
@@ -31,13 +31,14 @@ const BLOCK_GAS = 1_000_000_000;
 const ACCOUNTS = 40;
 
 export async function openChain(startAt: number): Promise<Chain> {
-  const connection = await network.create({
-    override: {
-      initialDate: new Date(startAt * 1000).toISOString(),
-      blockGasLimit: BLOCK_GAS,
-      accounts: { count: ACCOUNTS, accountsBalance: 10n ** 26n },
-    },
+  const network = await hardhatNetwork({
+    gas: 16_777_216,
+    gasPrice: 2_000_000_000,
+    initialDate: new Date(startAt * 1000).toISOString(),
+    blockGasLimit: BLOCK_GAS,
+    accounts: { count: ACCOUNTS, accountsBalance: 10n ** 26n },
   });
+  const connection = await network.create();
   const { ethers, provider } = connection;
   const signers = await ethers.getSigners();
   const { chainId } = await ethers.provider.getNetwork();

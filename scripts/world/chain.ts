@@ -35,7 +35,6 @@ const STATE_INTERVAL_SEC = 5;
 /** How many blocks' states the chain keeps, as a full node does. The API stores what it needs of older ones. */
 const STATE_COUNT = 128;
 const START_MS = 60_000;
-const PROJECT = join(import.meta.dirname, "../..");
 
 /** Starts the chain, or takes over the one that still runs for this folder because its program was killed. */
 export async function startChain(options: LocalChainOptions): Promise<LocalChain> {
@@ -50,7 +49,6 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   }
   const { program, args } = commandOf(options, port);
   const child = spawn(program, args, {
-    cwd: PROJECT,
     stdio: ["ignore", "ignore", "pipe"],
     // The chain has a process group of its own. So an interrupt from the terminal reaches only the program, which then
     // stops the chain last.
@@ -162,8 +160,8 @@ function commandOf(options: LocalChainOptions, port: number): { program: string;
   if (options.isKept) {
     throw new Error(`--data needs anvil, which is not installed for ${platform}; without it nothing is kept`);
   }
-  const cli = join(PROJECT, "node_modules/hardhat/dist/src/cli.js");
-  return { program: process.execPath, args: [cli, "--network", "local", "node", "--hostname", "127.0.0.1", ...where] };
+  const node = join(import.meta.dirname, "hardhatNode.ts");
+  return { program: process.execPath, args: [node, String(port), String(LOCAL_CHAIN_ID)] };
 }
 
 function anvilPath(): string | undefined {
