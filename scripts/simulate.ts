@@ -12,6 +12,7 @@ import type { SimulationResult } from "./simulate/result.ts";
 import { readScenario } from "./simulate/scenario.ts";
 import { pathsText, periodText, summaryText } from "./simulate/output/text.ts";
 import { timesOf } from "./simulate/output/words.ts";
+import { calledAs } from "./world/calledAs.ts";
 
 // Runs a multi-year deal on the real contracts in this process, or on random paths with the independent model. Progress
 // goes to standard error; standard output carries the result and nothing else.
@@ -74,7 +75,7 @@ function write(file: string, text: string): void {
 // Standard output is for the result, so messages of libraries go to standard error.
 console.log = console.error;
 try {
-  await main(readSimulateOptions(process.argv.slice(2)));
+  await main(readSimulateOptions(...calledAs("simulate", "npm run simulate --")));
 } catch (error) {
   process.stderr.write(`simulate: ${error instanceof Error ? error.message : String(error)}\n`);
   if (process.env["RACKBOND_LOG"] === "debug") console.error(error);

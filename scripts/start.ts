@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
+import { calledAs } from "./world/calledAs.ts";
 import type { FleetLot } from "./world/fleet.ts";
 import { startJob, type Job } from "./world/job.ts";
 import { readOptions, type RunOptions } from "./world/options.ts";
@@ -98,7 +99,7 @@ async function summaryOf({ world, program, fleet }: Job, options: RunOptions, mo
 }
 
 try {
-  await main(readOptions(process.argv.slice(2)));
+  await main(readOptions(...calledAs("start", "npm start --")));
 } catch (error) {
   console.error(`rackbond: ${error instanceof Error ? error.message : String(error)}`);
   if (process.env.RACKBOND_LOG === "debug") console.error(error);

@@ -23,8 +23,8 @@ export interface SimulateOptions {
 const MAX_PATHS = 1_000_000;
 
 /** Reads the command line; a wrong one ends the program with an error message. */
-export function readSimulateOptions(args: string[]): SimulateOptions {
-  const command = new Command("npm run simulate --")
+export function readSimulateOptions(args: string[], usage?: string): SimulateOptions {
+  const command = new Command(usage)
     .description(
       "Simulates a deal over several years, on the real contracts and a local chain, or with the model on many random paths.",
     )

@@ -29,8 +29,8 @@ export interface RunOptions {
 const DEFAULT_FACTOR = 36_000; // ten simulated hours a second, if the machine is that fast
 
 /** Reads the command line; a wrong one ends the program with an error message. */
-export function readOptions(args: string[]): RunOptions {
-  const command = new Command("npm start --")
+export function readOptions(args: string[], usage?: string): RunOptions {
+  const command = new Command(usage)
     .description("Runs the main job: GPU telemetry becomes an investor's payout on a local EVM.")
     .option("--once", "run a fixed number of months as fast as it goes, print a JSON summary last, and exit", false)
     .option("--months <n>", "how many payment dates --once runs", whole(1, Number(DEAL.termMonths)), 3)

@@ -59,7 +59,8 @@ export async function findPrograms(wanted: ProgramsWanted): Promise<Programs> {
     throw new Failure(
       "Postgres_NoPrograms",
       `no PostgreSQL ${major} runs here (${[...unfit, messageOf(error)].join("; ")}); ` +
-        "install it where every user can reach it, or set DATABASE_URL",
+        "install it where every user can reach it, or set DATABASE_URL; if npm ran no install scripts, allow them " +
+        "and run `npm rebuild`",
       { cause: error },
     );
   }

@@ -66,6 +66,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "scripts/chaos": [...BASE, "server/store", "server/main.ts", "server/deploy", "scripts"],
   // The simulation composes the whole program; it enters the server by this door, and deploys as the command does.
   scripts: [...BASE, "scripts/chaos", "server/model", "server/main.ts", "server/deploy"],
+  // The installed command: those of the server, the main job and the simulation.
+  "packages/rackbond": [GROUND, "server/cli", "scripts"],
   // What is shipped by itself: a few commands of the whole program.
   packages: ["server/cli"],
   web: ["server/protocol", "server/model", "types"],

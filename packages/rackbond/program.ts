@@ -1,0 +1,31 @@
+import { program } from "../../server/cli/program.ts";
+import { runProgram } from "../../server/cli/runProgram.ts";
+import { VERSION } from "../../server/version.ts";
+
+// The whole `rackbond`: the server's commands, and the scripts that run it on a local chain.
+
+/** These read their own options, and run when they are loaded. */
+const SCRIPTS = {
+  start: {
+    description: "run the whole system on a local chain, with generated telemetry",
+    run: () => import("../../scripts/start.ts"),
+  },
+  simulate: {
+    description: "simulate a deal over its years, on the contracts or on random paths",
+    run: () => import("../../scripts/simulate.ts"),
+  },
+};
+
+const scriptOf = (word: string | undefined) => Object.entries(SCRIPTS).find(([name]) => name === word)?.[1];
+
+if (process.argv[2] === "help" && scriptOf(process.argv[3]) !== undefined)
+  process.argv.splice(2, 2, process.argv[3]!, "--help");
+const script = scriptOf(process.argv[2]);
+if (script !== undefined) await script.run();
+else if (process.argv[2] === "--version")
+  process.stdout.write(`${VERSION}\n`); // without loading every command
+else {
+  const all = (await program(process.argv[2])).version(VERSION, "--version").enablePositionalOptions();
+  for (const [name, { description }] of Object.entries(SCRIPTS)) all.command(name).description(description);
+  await runProgram(all);
+}
