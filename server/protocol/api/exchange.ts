@@ -174,7 +174,7 @@ export const PricesQuerySchema = Type.Object(
 );
 
 export const IndexParamsSchema = Type.Object(
-  { model: Type.String({ pattern: "^[0-9A-Za-z ._-]{1,64}$", description: "name or id of the GPU model" }) },
+  { model: Type.String({ pattern: "^[0-9A-Za-z ._-]{1,66}$", description: "name or id of the GPU model" }) },
   strict,
 );
 /** The rate that was fixed for one day. */

@@ -321,6 +321,7 @@ describe("read model of capital", () => {
       expect(index.exitWad).to.equal(String((await contracts.computeIndex.newest(index.priceId)).newestWad));
       const days = await get<Page<exchange.IndexDay>>(`/v1/indexes/${index.name}/history`);
       expect(days.items[0]!.rateWad).to.equal(index.exitWad);
+      expect(await get(`/v1/indexes/${index.priceId}/history`)).to.deep.equal(days);
       expect(await statusOf(program, "/v1/indexes/unknown/history")).to.equal(404);
       const snapshot = (await world.provider.send("evm_snapshot", [])) as string;
       await advanceTo(world.provider, START_AT + 3 * 86_400);
