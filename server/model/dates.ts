@@ -32,6 +32,23 @@ export function accruedInterest(
   return (principal * couponBps * days * (timeAt - fromAt)) / (BPS * YEAR_DAYS * (untilAt - fromAt));
 }
 
+/**
+ * Interest from a period's start to a time, as facilities of older deployments count it: by 30/360 in whole days, and at
+ * the same coupon while the date that ends the period is late.
+ */
+export function interestByDays(
+  principal: bigint,
+  couponBps: bigint,
+  dayCount: DayCount,
+  { fromAt, untilAt, isFirst }: Period,
+  timeAt: bigint,
+): bigint {
+  if (dayCount === "Actual360") return actual(principal, couponBps, timeAt - fromAt);
+  if (!isFirst && timeAt >= untilAt) return thirty(principal, couponBps, MONTH_DAYS + days30360(untilAt, timeAt));
+  const days = days30360(fromAt, timeAt);
+  return thirty(principal, couponBps, isFirst || days < MONTH_DAYS ? days : MONTH_DAYS);
+}
+
 /** Interest from the start of period `first` until now: all of each whole period, and a part of the current one. */
 export function interestSince(
   principal: bigint,

@@ -13,6 +13,7 @@ import type { Files } from "../store/files.ts";
 import { openIdentityIndex } from "./registry/identityIndex.ts";
 import { openNameIndex } from "./registry/nameIndex.ts";
 import { accessNow, operationsBefore, rolesNow, type AccessFilter } from "./access/access.ts";
+import { openDeployedCode } from "./access/deployedCode.ts";
 import { alertsNow, type AlertFilter } from "./registry/alerts.ts";
 import { bondPage, bondsOf, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
 import { checkedDraft, draftOf, draftsBefore, insertDraft, keepSignature, type DraftFilter } from "./lease/drafts.ts";
@@ -37,6 +38,7 @@ export function factSources(options: FactsOptions) {
   const recent = openRecent(view);
   const index = openIdentityIndex(options.files);
   const names = openNameIndex(options.files);
+  const deployedCode = openDeployedCode(provider, deployment.addresses);
   let domain: Domain | undefined;
   const leaseDomain = async (): Promise<Domain> => {
     if (domain !== undefined) return domain;
@@ -74,8 +76,9 @@ export function factSources(options: FactsOptions) {
         return await view((now) => alertsNow(now, directory, filter));
       }),
 
-    access: (filter: AccessFilter) => view((now) => accessNow(now, deployment, filter)),
-    roles: () => view((now) => rolesNow(now, deployment)),
+    access: (filter: AccessFilter) =>
+      deployedCode().then((lacks) => view((now) => accessNow(now, deployment, filter, lacks))),
+    roles: () => deployedCode().then((lacks) => view((now) => rolesNow(now, deployment, lacks))),
     operations: (page: PageBefore<bigint>) => view((now) => operationsBefore(now, deployment, page)),
     statements: (page: PageBefore<bigint>, filter: StatementFilter) =>
       view((now) => statementsBefore(now, deployment, page, filter)),

@@ -1,7 +1,7 @@
 import { toUtf8String } from "ethers";
 import { LRUCache } from "lru-cache";
 
-import type { Contracts } from "../protocol/contracts.ts";
+import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import type { BlockRow } from "../chain/events.ts";
 
 /** Facts about a token that no event has. They do not change. */
@@ -10,15 +10,20 @@ export interface TokenFacts {
   readonly decimalCount: number;
 }
 
-/** Facts about settlement tokens. The contracts are asked once for each token. */
+/** Facts about settlement tokens and classes. The contracts are asked once for each. */
 export interface Tokens {
   factsOf(token: string, block: Pick<BlockRow, "hash">): Promise<TokenFacts>;
+  /** Whether the classes of a facility accrue in whole days, as those of older deployments do. */
+  accruesByDays(facility: string, block: Pick<BlockRow, "hash">): Promise<boolean>;
 }
 
 const KEPT = 256;
 
-export function openTokens(contractsAfter: (block: Pick<BlockRow, "hash">) => Pick<Contracts, "classToken">): Tokens {
+export function openTokens(
+  contractsAfter: (block: Pick<BlockRow, "hash">) => Pick<Contracts, "classToken" | "facility">,
+): Tokens {
   const known = new LRUCache<string, TokenFacts>({ max: KEPT });
+  const byDays = new Map<string, boolean>();
   return {
     async factsOf(address, block) {
       const found = known.get(address);
@@ -28,6 +33,14 @@ export function openTokens(contractsAfter: (block: Pick<BlockRow, "hash">) => Pi
       const facts = { decimalCount: Number(decimalCount), symbol };
       known.set(address, facts);
       return facts;
+    },
+    async accruesByDays(address, block) {
+      if (!byDays.has(address)) {
+        // Facilities that accrue by the second have this function, and no state makes it fail.
+        const answer = await answerOr(contractsAfter(block).facility(address).lettingRules(), undefined);
+        byDays.set(address, answer === undefined);
+      }
+      return byDays.get(address)!;
     },
   };
 }

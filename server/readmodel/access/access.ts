@@ -7,6 +7,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 import { ADMINISTRATION, ADMIN_ROLE_ID, RESTRICTED } from "../../protocol/restricted.ts";
 import type { PageBefore } from "../pages.ts";
 import { accessBooksOf, delaySecAt, roleOf, type AccessBooks, type RoleBook } from "./accessBooks.ts";
+import type { Lacks } from "./deployedCode.ts";
 import { type EventArgs, eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { EVENT_ID } from "../eventIds.ts";
@@ -52,12 +53,13 @@ interface Guarded {
  * Every restricted function of every contract, and any other function that was given a role. A restricted function
  * without a role of its own belongs to the admin role.
  */
-function guarded(books: AccessBooks, kinds: ReadonlyMap<string, string>): Guarded[] {
+function guarded(books: AccessBooks, kinds: ReadonlyMap<string, string>, lacks: Lacks): Guarded[] {
   const found = new Map<string, Guarded>();
   for (const [target, kind] of kinds) {
     const names: readonly string[] = kind === "authority" ? ADMINISTRATION : (RESTRICTED_BY_KIND[kind] ?? []);
     for (const name of names) {
       const { selector, signature } = functionOf(kind, name);
+      if (lacks(target, selector)) continue;
       const roleId = books.functions.get(`${target} ${selector}`) ?? ADMIN_ROLE_ID;
       found.set(`${target} ${selector}`, { kind, target, signature, selector, roleId });
     }
@@ -93,10 +95,11 @@ export async function accessNow(
   view: View,
   deployment: Pick<Deployment, "addresses">,
   filter: AccessFilter,
+  lacks: Lacks,
 ): Promise<Access[]> {
   const kinds = await kindsOf(view, deployment);
   const books = await accessBooksOf(view.db);
-  return guarded(books, kinds)
+  return guarded(books, kinds, lacks)
     .map(({ kind, target, signature, selector, roleId }) => ({
       contract: kind,
       target,
@@ -113,10 +116,10 @@ export async function accessNow(
 }
 
 /** The roles, sorted by id, each with its members and the number of functions it guards. */
-export async function rolesNow(view: View, deployment: Pick<Deployment, "addresses">): Promise<Role[]> {
+export async function rolesNow(view: View, deployment: Pick<Deployment, "addresses">, lacks: Lacks): Promise<Role[]> {
   const kinds = await kindsOf(view, deployment);
   const books = await accessBooksOf(view.db);
-  const functions = guarded(books, kinds);
+  const functions = guarded(books, kinds, lacks);
   for (const { roleId } of functions) roleOf(books, roleId);
   return [...books.roles.values()]
     .sort((a, b) => (a.roleId < b.roleId ? -1 : 1))

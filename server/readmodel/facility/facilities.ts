@@ -1,7 +1,7 @@
 import type { Facility } from "../../protocol/api/api.ts";
 import type { FacilityClass } from "../../protocol/api/facilities.ts";
 import { countryText } from "../../protocol/bytes.ts";
-import { interestSince } from "../../model/dates.ts";
+import { interestByDays, interestSince } from "../../model/dates.ts";
 import { DAY_COUNTS, addMonths } from "../../protocol/calendar.ts";
 import { LIVE_STATES, PRINCIPAL_KINDS } from "../../protocol/deal.ts";
 import { BPS, WAD } from "../../protocol/units.ts";
@@ -49,6 +49,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
   const { address, settings } = created;
   const books = await booksOf(view, address);
   const asset = await tokens.factsOf(settings.asset, view.head);
+  const isByDays = await tokens.accruesByDays(address, view.head);
   const lots = await lotsWith(view, [...books.lotIds]);
   const margin = marginOf(books, settings, books.paymentCount);
   const isOver = books.state === "Closed" || books.state === "Refunding";
@@ -83,7 +84,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     breaches: [...books.breaches.values()],
     paymentCount: books.paymentCount,
     nextPaymentAt: isOver ? null : String(nextPaymentAt(settings, books)),
-    classes: await classesOf(view, created, books, hasHolders),
+    classes: await classesOf(view, created, books, { hasHolders, isByDays }),
     lotIds: [...books.lotIds],
   };
 }
@@ -92,7 +93,7 @@ async function classesOf(
   view: View,
   { address, tokens, settings }: Created,
   books: Books,
-  hasHolders: boolean,
+  { hasHolders, isByDays }: { hasHolders: boolean; isByDays: boolean },
 ): Promise<FacilityClass[]> {
   const raised = await principalOf(view, address);
   const incomes = await incomesOf(view, tokens);
@@ -104,7 +105,7 @@ async function classesOf(
     const { interest, repaid, lost, claimed } = incomes.get(token) ?? NO_INCOME;
     const outstanding = shares - repaid - lost;
     const due = books.interestDue.get(classIndex) ?? 0n;
-    const owed = outstanding + due + accruedOf(view, settings, books, { classIndex, outstanding });
+    const owed = outstanding + due + accruedOf(view, settings, books, { classIndex, outstanding, isByDays });
     return {
       classIndex,
       token,
@@ -138,21 +139,24 @@ function accruedOf(
   { head }: View,
   settings: Settings,
   books: Books,
-  of: { classIndex: number; outstanding: bigint },
+  of: { classIndex: number; outstanding: bigint; isByDays: boolean },
 ): bigint {
   if (!LIVE_STATES.includes(books.state) || head.time <= books.periodStartAt) return 0n;
   const { couponBps, dayCount } = settings.classes[of.classIndex]!.terms;
   const counted = DAY_COUNTS[Number(dayCount)] ?? "Thirty360";
   const { paymentCount } = books;
   const paymentAt = (index: number) => addMonths(BigInt(settings.firstPaymentAt), index);
-  return interestSince(of.outstanding, counted, paymentCount, head.time, (index) => ({
+  const termsOf = (index: number) => ({
     period: {
       fromAt: index === paymentCount ? books.periodStartAt : paymentAt(index - 1),
       untilAt: paymentAt(index),
       isFirst: index === 0,
     },
     couponBps: BigInt(couponBps) + marginOf(books, settings, index),
-  }));
+  });
+  if (!of.isByDays) return interestSince(of.outstanding, counted, paymentCount, head.time, termsOf);
+  const open = termsOf(paymentCount);
+  return interestByDays(of.outstanding, open.couponBps, counted, open.period, head.time);
 }
 
 function nextPaymentAt({ firstPaymentAt }: Settings, { paymentCount }: Books): bigint {
