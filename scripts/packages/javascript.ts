@@ -27,11 +27,7 @@ export function javaScriptOf(entries: readonly string[]): JavaScript {
   const packages = new Map<string, string>();
   const sources = new Set(entries);
   for (const source of sources) {
-    const { code, errors } = transformSync(source, textOf(source), {
-      tsconfig: false,
-      typescript: { onlyRemoveTypeImports: true }, // as Node does
-    });
-    if (errors[0] !== undefined) throw new Error(`${source}: ${errors[0].message}`);
+    const code = withoutTypes(source, textOf(source));
     for (const [, name] of code.matchAll(PACKAGE_NAME)) if (!isBuiltin(name!)) packages.set(name!, source);
     const renamed = code.replace(SOURCE_NAME, (text, stem: string) => {
       const named = join(dirname(source), `${stem}.ts`);
@@ -42,4 +38,13 @@ export function javaScriptOf(entries: readonly string[]): JavaScript {
     files.set(source.replace(/\.ts$/, ".js"), renamed);
   }
   return { files, packages };
+}
+
+export function withoutTypes(source: string, text: string): string {
+  const { code, errors } = transformSync(source, text, {
+    tsconfig: false,
+    typescript: { onlyRemoveTypeImports: true }, // as Node does
+  });
+  if (errors[0] !== undefined) throw new Error(`${source}: ${errors[0].message}`);
+  return code;
 }

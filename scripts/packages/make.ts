@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 
 import { bundle } from "./bundle.ts";
+import { ROOT } from "./files.ts";
 
 const run = promisify(execFile);
-const ROOT = join(import.meta.dirname, "..", "..");
 
 /** What is shipped, by name. The folder packages/NAME has its manifest, its program and the files that go with it. */
 export const PACKAGES = {
@@ -52,14 +52,19 @@ export async function makePackage(name: keyof typeof PACKAGES, to: string): Prom
   const program = join(folder, manifest.bin);
   writeFileSync(program, code, { mode: 0o755 });
   for (const file of plan.files) copyFileSync(join(from, file), join(folder, file));
-  copyFileSync(join(ROOT, "LICENSE"), join(folder, "LICENSE"));
   writeFileSync(join(folder, "THIRD-PARTY-LICENSES.txt"), licencesOf(packages));
+  return { archive: await pack(folder, to), program, bundled: [...packages.keys()] };
+}
+
+/** Packs a folder, with the project's licence, into an archive in the folder `to`. Returns its path. */
+export async function pack(folder: string, to: string): Promise<string> {
+  copyFileSync(join(ROOT, "LICENSE"), join(folder, "LICENSE"));
   const { stdout } = await run("npm", ["pack", "--json", "--ignore-scripts", "--pack-destination", to], {
     cwd: folder,
     shell: process.platform === "win32", // npm is a .cmd file there
   });
   const [packed] = JSON.parse(stdout) as [{ filename: string }];
-  return { archive: join(to, packed.filename), program, bundled: [...packages.keys()] };
+  return join(to, packed.filename);
 }
 
 /** The licences of the packages that are in a program. They must go with every copy of it. */

@@ -64,8 +64,20 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/cli": [...BASE, ...ROLES, "server/main.ts", "server/model", "server/deploy"],
   // Its faults need a database of their own.
   "scripts/chaos": [...BASE, "server/store", "server/main.ts", "server/deploy", "scripts"],
+  // The client's types come from the API's own description.
+  "scripts/packages": [...BASE, "server/api"],
+  // It counts the rows of an older version's database.
+  "scripts/compat": [...BASE, "server/store", "scripts/packages", "scripts"],
   // The simulation composes the whole program; it enters the server by this door, and deploys as the command does.
-  scripts: [...BASE, "scripts/chaos", "server/model", "server/main.ts", "server/deploy"],
+  scripts: [
+    ...BASE,
+    "scripts/chaos",
+    "scripts/packages",
+    "scripts/compat",
+    "server/model",
+    "server/main.ts",
+    "server/deploy",
+  ],
   // The installed command: those of the server, the main job and the simulation.
   "packages/rackbond": [GROUND, "server/cli", "scripts"],
   // What is shipped by itself: a few commands of the whole program.
@@ -74,6 +86,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   test: [
     "scripts",
     "scripts/chaos",
+    "scripts/packages",
+    "scripts/compat",
     "web",
     "hardhat.config.ts",
     "server/model",
@@ -149,7 +163,8 @@ function fileImport(path: string, target: string): string | undefined {
   if (from === undefined) return `${path} belongs to no area of the table`;
   if (to === undefined) return "it belongs to no area of the table";
   if (/^types\/(?:factories\/)?mocks\//.test(target)) {
-    const isTestMoney = ["scripts", "server/deploy"].includes(from) && /\/TestStable(?:__factory)?\.ts$/.test(target);
+    const isTestMoney =
+      ["scripts", "scripts/compat", "server/deploy"].includes(from) && /\/TestStable(?:__factory)?\.ts$/.test(target);
     if (from !== "test" && !isTestMoney) return "only tests use mocks, and deployments the test money";
   }
   const allowed = TYPESCRIPT[from]!;

@@ -1,0 +1,36 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+
+import ts from "typescript";
+
+import { VERSION } from "../../server/version.ts";
+import { put, textOf } from "./files.ts";
+import { withoutTypes } from "./javascript.ts";
+import { pack } from "./make.ts";
+
+/** A package that others import. The folder packages/NAME has its manifest and its README. */
+export interface Library {
+  readonly name: string;
+  /** The text of its files by path. TypeScript is shipped as JavaScript with declarations. */
+  readonly files: Readonly<Record<string, string>>;
+  /** Packages that it needs, in the versions that the project is built with. */
+  readonly dependencies: readonly string[];
+}
+
+/** Makes a library's npm package in the folder `to`, whose content is replaced. Returns the path of the archive. */
+export async function makeLibrary(library: Library, to: string): Promise<string> {
+  const folder = join(to, "package");
+  rmSync(to, { recursive: true, force: true });
+  for (const [path, text] of Object.entries(library.files)) {
+    if (path.endsWith(".ts")) {
+      put(folder, path.replace(/ts$/, "js"), withoutTypes(path, text));
+      put(folder, path.replace(/ts$/, "d.ts"), ts.transpileDeclaration(text, { fileName: path }).outputText);
+    } else put(folder, path, text);
+  }
+  const { devDependencies } = JSON.parse(textOf("package.json")) as { devDependencies: Record<string, string> };
+  const dependencies = Object.fromEntries(library.dependencies.map((name) => [name, devDependencies[name]]));
+  const manifest = JSON.parse(textOf(`packages/${library.name}/package.json`)) as object;
+  put(folder, "package.json", JSON.stringify({ ...manifest, version: VERSION, dependencies }, null, 2));
+  put(folder, "README.md", textOf(`packages/${library.name}/README.md`));
+  return await pack(folder, to);
+}

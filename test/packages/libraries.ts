@@ -1,0 +1,114 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { expect } from "chai";
+
+import { startChild } from "../../scripts/compat/child.ts";
+import { clientLibrary } from "../../scripts/packages/client.ts";
+import { contractsLibrary } from "../../scripts/packages/contracts.ts";
+import { ROOT, put } from "../../scripts/packages/files.ts";
+import { makeLibrary } from "../../scripts/packages/library.ts";
+import { openClosing } from "../../server/closing.ts";
+import type { Program } from "../../server/main.ts";
+import { runHour, startRunning, startWorld, type RunningWorld } from "../server/running.ts";
+import { installedNodes } from "./firstReading.ts";
+
+/** An integrator's program. The compiler fails on a marked line that it has no complaint about. */
+const integrator = (apiUrl: string, rpcUrl: string) => `
+import { JsonRpcProvider, Wallet } from "ethers";
+import { ApiProblem, createClient } from "rackbond-client";
+import { Telemetry__factory, deployments, type Telemetry } from "rackbond-contracts";
+
+const api = createClient("${apiUrl}/");
+const provider = new JsonRpcProvider("${rpcUrl}");
+const telemetry: Telemetry = Telemetry__factory.connect(deployments[31337].addresses.telemetry, provider);
+const epoch: bigint = await telemetry.lastEpoch();
+const lots: string[] = [];
+for await (const lot of api.items("listLots", { query: { limit: "1" } })) lots.push(lot.lotId);
+const wallet = Wallet.createRandom();
+const { message } = await api.makeChallenge({ body: { address: wallet.address } });
+await api.openSession({ body: { message, signature: await wallet.signMessage(message) } });
+const refusal = (lotId: string) =>
+  api.getLot({ params: { lotId } }).catch((error) => (error instanceof ApiProblem ? error.status : error.name));
+console.log(JSON.stringify({
+  epoch: (await api.getEpoch({ params: { epoch: String(epoch) } })).epoch,
+  lots,
+  isSignedIn: (await api.getSession()).viewer?.address === wallet.address,
+  isCsv: (await api.response("listLots", { query: { format: "csv" } })).headers.get("content-type")?.includes("csv"),
+  refusals: [await refusal("99"), await refusal("1/meters"), await refusal("..")],
+}));
+provider.destroy();
+
+export async function mistakes() {
+  // @ts-expect-error
+  await api.getLot();
+  // @ts-expect-error
+  (await api.getSummary()).cash.received satisfies number;
+  // @ts-expect-error
+  api.items("getSummary");
+  // @ts-expect-error
+  (await telemetry.lastEpoch()) satisfies string;
+}
+`;
+
+describe("the packages for integrators, installed into an empty folder", function () {
+  this.timeout(900_000);
+  const closing = openClosing();
+  let folder: string;
+  let world: RunningWorld;
+  let program: Program;
+  const worldFile = () => join(world.folder, "world.json");
+
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), "rackbond-libraries-"));
+    closing.add(() => rmSync(folder, { recursive: true, force: true }));
+    world = await startWorld();
+    closing.add(() => world.stop());
+    const archives: string[] = [];
+    for (const library of [await clientLibrary(), contractsLibrary([worldFile()])])
+      archives.push(await makeLibrary(library, join(world.folder, library.name)));
+    await startChild(folder, ["npm", "install", "--prefer-offline", "--prefix", folder, ...archives]).output();
+    program = await startRunning(world, world.folder);
+    closing.add(() => program.stop());
+  });
+
+  after(() => closing.close());
+
+  it("give a program types, and let it use a running system under each Node", async () => {
+    const epoch = String(await runHour(world, program));
+    await program.follow();
+    put(folder, "use.mts", integrator(program.apiUrl, world.rpcUrl));
+    const tsc = [process.execPath, join(ROOT, "node_modules/typescript/bin/tsc")];
+    await startChild(folder, [...tsc, "--strict", "--skipLibCheck", "--module", "nodenext", "use.mts"]).output();
+    for (const [version, node] of installedNodes()) {
+      expect(JSON.parse(await startChild(folder, [node, "use.mjs"]).output()), version).to.deep.equal({
+        epoch,
+        lots: ["1", "2"],
+        isSignedIn: true,
+        isCsv: true,
+        refusals: [404, 400, "TypeError"],
+      });
+    }
+  });
+
+  it("have sources that compile to the shipped ABI", () => {
+    const solc = createRequire(import.meta.url)("solc") as { compile(input: string, callbacks: object): string };
+    const read = (name: string) => readFileSync(createRequire(join(folder, "use.mjs")).resolve(name), "utf8");
+    const source = "rackbond-contracts/contracts/facility/ClassToken.sol";
+    const input = {
+      language: "Solidity",
+      sources: { [source]: { content: read(source) } },
+      settings: { outputSelection: { [source]: { ClassToken: ["abi"] } } },
+    };
+    const output = solc.compile(JSON.stringify(input), { import: (name: string) => ({ contents: read(name) }) });
+    const abi: unknown = JSON.parse(read("rackbond-contracts/abi/ClassToken.json"));
+    expect(JSON.parse(output)).to.deep.include({ contracts: { [source]: { ClassToken: { abi } } } });
+  });
+
+  it("refuse two deployments of one chain, and a file that is none", () => {
+    expect(() => contractsLibrary([worldFile(), worldFile()])).to.throw("second deployment on chain 31337");
+    expect(() => contractsLibrary([join(ROOT, "package.json")])).to.throw("name a file that rackbond deploy wrote");
+  });
+});
