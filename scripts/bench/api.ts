@@ -118,9 +118,14 @@ export interface Visitor {
 
 /**
  * Every read route in the OpenAPI description, with ids that exist; without a visitor only the public ones. Routes that
- * do not answer 200 are left out and logged.
+ * do not answer 200 are left out and logged. `ids` has values for more parameters of paths.
  */
-export async function readPaths(url: string, say: Say, visitor?: Visitor): Promise<string[]> {
+export async function readPaths(
+  url: string,
+  say: Say,
+  visitor?: Visitor,
+  ids: Readonly<Record<string, string>> = {},
+): Promise<string[]> {
   const headers = { cookie: visitor?.cookie ?? "" };
   const get = async (path: string): Promise<unknown> => {
     let answer = await fetch(url + path, { headers });
@@ -142,6 +147,7 @@ export async function readPaths(url: string, say: Say, visitor?: Visitor): Promi
     id: await first("/v1/markets", "id"),
     year: hourOf(epoch).slice(0, 4),
     month: hourOf(epoch).slice(0, 7),
+    ...ids,
   };
   const query: Readonly<Record<string, string>> = {
     "/v1/lots/{lotId}/meters": `?from=${BigInt(epoch) - 24n}&to=${epoch}`,

@@ -1,0 +1,77 @@
+import type { Wallet } from "ethers";
+import { Compile } from "typebox/compile";
+
+import { jsonSchemaOf, operationsOf, type Description, type Operation, type Schema } from "../packages/operations.ts";
+
+// Calls an API as a client of the older version does, and compares what it gets.
+
+export async function descriptionAt(url: string): Promise<Description> {
+  return (await (await fetch(`${url}/openapi.json`)).json()) as Description;
+}
+
+export async function post(url: string, body: unknown): Promise<Response> {
+  const headers = { "content-type": "application/json" };
+  const answer = await fetch(url, { method: "POST", headers, body: JSON.stringify(body) });
+  if (!answer.ok) throw new Error(`POST ${url} answers ${answer.status}: ${await answer.text()}`);
+  return answer;
+}
+
+/** Signs in, and returns the session's cookie. */
+export async function signIn(url: string, wallet: Wallet): Promise<string> {
+  const challenge = await post(`${url}/v1/session/challenge`, { address: wallet.address });
+  const { message } = (await challenge.json()) as { message: string };
+  const { headers } = await post(`${url}/v1/session`, { message, signature: await wallet.signMessage(message) });
+  return (headers.get("set-cookie") ?? "").split(";")[0]!;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly mediaType: string;
+  readonly json?: unknown;
+}
+
+export async function answersAt(url: string, paths: string[], cookie: string): Promise<Record<string, Answer>> {
+  const answers: Record<string, Answer> = {};
+  for (const path of paths) {
+    const answer = await fetch(url + path, { headers: { cookie } });
+    const mediaType = (answer.headers.get("content-type") ?? "").split(";")[0]!;
+    const text = await answer.text();
+    const json: unknown = /[/+]json$/.test(mediaType) ? JSON.parse(text) : undefined;
+    answers[path] = { status: answer.status, mediaType, json };
+  }
+  return answers;
+}
+
+/** Where today's value is not the older one. Objects may have more fields; lists must have the same items. */
+export function differences(older: unknown, today: unknown, at = ""): string[] {
+  if (typeof older !== "object" || older === null || typeof today !== "object" || today === null)
+    return older === today ? [] : [`${at} was ${JSON.stringify(older)}, is ${JSON.stringify(today)}`];
+  const keys = Array.isArray(older) ? ["length", ...Object.keys(older)] : Object.keys(older);
+  return keys.flatMap((key) =>
+    differences(Reflect.get(older, key), Reflect.get(today, key), at === "" ? key : `${at}.${key}`),
+  );
+}
+
+/** The read route of a path. Of `{month}` and `{month}.csv`, which both match, it is the longer. */
+export function operationAt(description: Description, path: string): Operation {
+  const matching = operationsOf(description).filter(
+    (one) => one.method === "GET" && new RegExp(`^${one.path.replace(/\{\w+\}/g, "[^/?]+")}(?:\\?|$)`).test(path),
+  );
+  return matching.sort((a, b) => b.path.length - a.path.length)[0]!;
+}
+
+/** The answers that a client with this description cannot read. It ignores fields that it does not know. */
+export function misfits(description: Description, answers: Record<string, Answer>): string[] {
+  return Object.entries(answers).flatMap(([path, { status, json }]) => {
+    if (status !== 200) return [`${path} answers ${status}: ${JSON.stringify(json)}`];
+    const schema = jsonSchemaOf(operationAt(description, path).responses["200"]);
+    if (schema === undefined) return [];
+    const errors = Compile(opened(schema)).Errors(json);
+    return errors.map(({ instancePath, message }) => `${path}: ${instancePath} ${message}`);
+  });
+}
+
+function opened(schema: Schema): object {
+  const open = (key: string, value: unknown) => (key === "additionalProperties" && value === false ? true : value);
+  return JSON.parse(JSON.stringify(schema, open)) as object;
+}

@@ -1,0 +1,70 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import type { Closing } from "../../server/closing.ts";
+import { ROOT } from "../packages/files.ts";
+import { startChild } from "./child.ts";
+
+// An older main, built from its own lock file. It is kept in cache/compat with the data that it made.
+
+/** The folder of a commit's build. */
+export function buildOf(commit: string): string {
+  const revision = ["rev-parse", "--verify", "--quiet", "--end-of-options", `${commit}^{commit}`];
+  const { status, stdout } = spawnSync("git", revision, { cwd: ROOT, encoding: "utf8" });
+  if (status !== 0) throw new Error(`git finds no commit ${JSON.stringify(commit)} here; fetch it, or name another`);
+  const hash = stdout.trim();
+  const build = join(ROOT, "cache", "compat", hash);
+  if (!existsSync(build)) {
+    const input = execFileSync("git", ["archive", hash], { cwd: ROOT, maxBuffer: Infinity });
+    makeWhole(build, (fresh) => execFileSync("tar", ["-xf", "-", "-C", fresh], { input }));
+  }
+  execFileSync(process.execPath, ["scripts/setup.mjs"], { cwd: build, stdio: ["ignore", "ignore", "inherit"] });
+  return build;
+}
+
+/** A new temporary folder. Under root, PostgreSQL runs as another user, who must be able to pass through it. */
+export function dataFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "rackbond-compat-"));
+  chmodSync(folder, 0o711);
+  return folder;
+}
+
+/** Fills the folder `data` with what a build's main job leaves after its first payment date. */
+export async function fillWithMonth(build: string, data: string, closing: Closing): Promise<void> {
+  const kept = join(build, ".data", "month");
+  if (existsSync(kept)) return copy(kept, data);
+  // A job that is told to stop also ends with 0.
+  const said = await runMonth(build, data, closing);
+  if (!said.includes('{"months":1,')) throw new Error("the older main job did not finish its month");
+  rmSync(join(data, "chain.cache"), { recursive: true, force: true }); // large, and every start removes it
+  makeWhole(kept, (fresh) => copy(data, fresh));
+}
+
+/** On a very busy machine the job may give up on an hour. Started again, it goes on from there. */
+async function runMonth(build: string, data: string, closing: Closing, attemptCount = 3): Promise<string> {
+  const options = ["--once", "--months", "1", "--port", "0", "--rpc-port", "0", "--data", data];
+  const job = startChild(build, [process.execPath, "scripts/start.ts", ...options]);
+  closing.add(() => job.stop());
+  try {
+    return await job.output();
+  } catch (error) {
+    if (attemptCount === 1 || !String(error).includes("Epoch_NotReported")) throw error;
+    return await runMonth(build, data, closing, attemptCount - 1);
+  }
+}
+
+/** Unlike Node's own copy, this keeps the owner of the database. */
+function copy(from: string, to: string): void {
+  execFileSync("cp", ["-a", `${from}/.`, to]);
+}
+
+/** Makes a folder that appears only when it is complete. */
+function makeWhole(folder: string, fill: (fresh: string) => unknown): void {
+  const fresh = `${folder}.new`;
+  rmSync(fresh, { recursive: true, force: true });
+  mkdirSync(fresh, { recursive: true });
+  fill(fresh);
+  renameSync(fresh, folder);
+}
