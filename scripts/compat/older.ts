@@ -34,7 +34,10 @@ export function dataFolder(): string {
 /** Fills the folder `data` with what a build's main job leaves after its first payment date. */
 export async function fillWithMonth(build: string, data: string, closing: Closing): Promise<void> {
   const kept = join(build, ".data", "month");
-  if (existsSync(kept)) return copy(kept, data);
+  if (existsSync(kept)) {
+    copy(kept, data);
+    return;
+  }
   // A job that is told to stop also ends with 0.
   const said = await runMonth(build, data, closing);
   if (!said.includes('{"months":1,')) throw new Error("the older main job did not finish its month");

@@ -107,16 +107,19 @@ export async function goOn(upgrade: Upgrade, { description, paths }: OlderClient
   const rackbond = commandsOn(upgrade, job.chainUrl);
   const money = TestStable__factory.connect(job.world.deployment.addresses.asset, buyer.connect(job.provider));
   await send(money.mint(buyer.address, parseUnits("10", await money.decimals())));
-  const lines = {
-    "audit recomputes every hour": `audit --deployment deployment.json --rpc ${job.chainUrl} --files ${url} --allow-private`,
-    "invest shows positions": "invest positions",
-    "invest fills the older order": "invest fill --order order.json --shares 1",
-  };
-  for (const [whose, build] of Object.entries({ "the older": older, "today's": ROOT })) {
-    for (const [what, line] of Object.entries(lines))
-      report(`${whose} ${what}`, await faultsOf(rackbond(build, line, buyer)));
+  const versions = Object.entries({ "the older": older, "today's": ROOT });
+  const audit = `audit --deployment deployment.json --rpc ${job.chainUrl} --files ${url} --allow-private`;
+  const readers = versions.flatMap(([whose, build]) => [
+    { check: `${whose} audit recomputes every hour`, child: rackbond(build, audit) },
+    { check: `${whose} invest shows positions`, child: rackbond(build, "invest positions") },
+  ]);
+  for (const [whose, build] of versions) {
+    const fill = rackbond(build, "invest fill --order order.json --shares 1", buyer);
+    report(`${whose} invest fills the older order`, await faultsOf(fill));
   }
   await rackbond(older, SELL).output();
+  for (const { check, child } of readers) report(check, await faultsOf(child));
+  await job.program.follow(); // the order needs the approval that the command sent
   const taken = postOrder(url, data);
   report("the API takes a new order of the older command", await taken.then(() => [], faultOf));
 }

@@ -38,7 +38,7 @@ describe("the API on contracts of an older version", () => {
     const addresses = Object.fromEntries(SYSTEM_CONTRACTS.map((name) => [name, name])) as Addresses;
     const send = (_: string, [name]: [keyof typeof SYSTEM_FACTORIES]) =>
       Promise.resolve(SYSTEM_FACTORIES[name].bytecode);
-    const lacks = await openDeployedCode({ send } as never, addresses)();
+    const lacks = await openDeployedCode({ send }, addresses)();
     for (const name of SYSTEM_CONTRACTS)
       (INTERFACES[name] as Interface).forEachFunction((one) =>
         expect(lacks(name, one.selector), one.name).to.equal(false),
