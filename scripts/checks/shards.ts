@@ -1,19 +1,23 @@
 import { dirname } from "node:path/posix";
 
 const SHARD_FILES = 24;
-/**
- * Whole months and deals, chaos, killed deployments, random histories and the big executable: `npm run test:long` runs
- * them, and CI does.
- */
-const LONG = /^test\/(?:differential\/|exit\/|job\/(?:once|simulate|chaos|deploy|govern|explorers)\.ts$|packages\/executable\.ts$)/;
+/** The tests of `npm run test:long`, which CI runs too. */
+const LONG = [
+  // Random histories against the model, and leaving a deal without any server.
+  /^test\/(?:differential|exit)\//,
+  // Whole months and deals, chaos, deployments and hosting. The first days of the main job are a short test.
+  /^test\/job\/(?!(?:start|badInput)\.ts$)/,
+  // Packages that take long to make or to install.
+  /^test\/packages\/(?:executable|installed|libraries)\.ts$/,
+];
 /** The tests that take longest. Each runs by itself and is started first, so that none is still running at the end. */
-const ALONE = /^test\/(?:job|differential)\//;
+const ALONE = /^test\/(?:job|differential|exit)\//;
 /** Folders whose tests start many programs. They come next. */
 const SLOW = /^test\/(?:server\/cli|coalition|scripts|packages)\//;
 
 /** The test files of `npm test`, or those of `npm run test:long`. */
 export function filesOf(set: "short" | "long", files: string[]): string[] {
-  return files.filter((file) => LONG.test(file) === (set === "long"));
+  return files.filter((file) => LONG.some((long) => long.test(file)) === (set === "long"));
 }
 
 /**
