@@ -66,7 +66,7 @@ export function facilityTermsOf(deal: Deal, payees: readonly string[]): Facility
       floorBps: BigInt(auction.floorBps),
       durationSec: BigInt(auction.days * DAY_SEC),
     },
-    ...stepsOf(deal.classes.length, deal.fees.length),
+    ...stepsOf(deal.classes.length, deal.fees.length, assetsOf(reserve.target) > 0n),
   };
 }
 
@@ -109,6 +109,7 @@ function scheduleOf(parts: readonly string[]): bigint[] {
 function stepsOf(
   seniorCount: number,
   feeCount: number,
+  hasReserve: boolean,
 ): Pick<FacilityTerms, "performingSteps" | "amortisationSteps" | "enforcementSteps"> {
   const each = (kind: StepKind, count: number): Step[] =>
     Array.from({ length: count }, (_, subjectIndex) => ({ kind, subjectIndex }));
@@ -118,9 +119,10 @@ function stepsOf(
   const principal = each("Principal", seniorCount);
   const fees = each("Fee", feeCount);
   const excess = each("FeeExcess", feeCount);
+  const reserve = hasReserve ? [one("Reserve")] : [];
   const turbo = [one("Trap"), ...each("Turbo", seniorCount)];
   return {
-    performingSteps: [...fees, ...interest, one("Reserve"), ...principal, ...turbo, ...excess, residual],
+    performingSteps: [...fees, ...interest, ...reserve, ...principal, ...turbo, ...excess, residual],
     amortisationSteps: [...fees, ...interest, ...principal, ...excess, residual],
     enforcementSteps: [...fees, ...interest.flatMap((step, index) => [step, principal[index]!]), ...excess, residual],
   };

@@ -30,6 +30,14 @@ function set(json: unknown, path: string, value: unknown): void {
 }
 
 describe("deals and scenarios of the simulation", () => {
+  it("have a step for the reserve only if there is one, as the facility demands", () => {
+    const hasStep = (target: string) => {
+      const deal = { ...readDeal("xai-2026").content, reserve: { target, initial: "0" } };
+      return facilityTermsOf(deal, []).performingSteps.some(({ kind }) => kind === "Reserve");
+    };
+    expect([hasStep("1"), hasStep("0")]).to.deep.equal([true, false]);
+  });
+
   describe("files", () => {
     it("are those that can be named", () => {
       const names = (folder: string) => readdirSync(join(SCRIPTS, folder)).map((file) => file.replace(".json", ""));
