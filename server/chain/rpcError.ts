@@ -16,7 +16,7 @@ const CONTENT_WORDS = /block range|\brange\b|\bresults\b|response size|query tim
 const LATE_WORDS =
   /unknown block|(header|block)( for hash)? (is )?not found|(cannot|could not) find block|beyond (the )?(current )?head/i;
 const STATE_WORDS =
-  /missing trie node|historical state|no state available|state[^"]{0,99}(not available|unavailable|pruned|not found)|due to pruning|archive/i;
+  /missing trie node|historical state|no state available|state[^"]{0,99}(not available|unavailable|pruned|not found)|due to pruning|archive|BlockOutOfRange/i;
 
 /** Whether a service refuses a request because there were too many. The same request is accepted later. */
 export function isLimit({ code = 0, message = "" }: RpcError): boolean {
@@ -39,7 +39,9 @@ export function isLateNode({ message = "" }: RpcError): boolean {
 
 /** Whether a call failed because the node no longer has the state of an old block. A full node keeps those of 128 blocks. */
 export function isStateMissing(error: unknown): boolean {
-  return STATE_WORDS.test(String(error));
+  // For a contract call, ethers says only "missing revert data", and keeps the node's words apart.
+  const ofNode = (error as { info?: { error?: RpcError } } | undefined)?.info?.error;
+  return STATE_WORDS.test(ofNode?.message ?? String(error));
 }
 
 /** The last block of the range that a refusal proposes, for a range that begins at `from`. */

@@ -146,6 +146,7 @@ export function startTransmitter(
       await end(item, gas);
       return true;
     }
+    seenSince.delete(item.key); // a re-org may have taken another transaction's effect back
     const { fees: suggested, baseFeeWei } = await suggestedFees(provider);
     const fees = firstFees(suggested, baseFeeWei, options.maxFeePerGasWei);
     if (fees === undefined) {
@@ -192,7 +193,9 @@ export function startTransmitter(
       return "none";
     }
     const was = (block: number) => options.isEffective(outgoing, block);
-    return (await wasSettled(item.key, headNumber, was)) ? "settled" : "shown";
+    if (!(await wasSettled(item.key, headNumber, was))) return "shown";
+    seenSince.delete(item.key);
+    return "settled";
   };
 
   /**
@@ -291,8 +294,10 @@ export function startTransmitter(
   let checkedMs = 0;
   /** Whether nothing can have happened since the last round that is worth a question to a node. */
   const isQuiet = async (): Promise<boolean> => {
-    const open = [...(await outbox.queuedItems(db, sender, 1)), ...(await outbox.sentItems(db, sender))];
-    if (open.some(({ status }) => status !== "mined")) return false;
+    const queued = await outbox.queuedItems(db, sender, seenSince.size + 1);
+    const open = [...queued, ...(await outbox.sentItems(db, sender))];
+    // A call whose effect another transaction had only waits for finality, as a mined one does.
+    if (open.some(({ status, key }) => status !== "mined" && !seenSince.has(key))) return false;
     const minedMs = options.blockMs === 0 ? 0 : Math.max(5 * options.blockMs, MINED_MS);
     return Date.now() - checkedMs < (open.length === 0 ? options.idleMs : minedMs);
   };

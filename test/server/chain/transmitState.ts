@@ -33,7 +33,10 @@ describe("S22: transmitter before a full node, which lacks old states", function
     const transmitter = start({
       confirmationCount: 4,
       isEffective: async ({ key }, block) => {
-        if (block < (await bench.stage().provider.getBlockNumber())) throw new Error(MISSING);
+        const { provider } = bench.stage();
+        const call = { id: 1, jsonrpc: "2.0" as const, method: "eth_call", params: [{ to: HOLDER, data: "0x" }] };
+        if (block < (await provider.getBlockNumber()))
+          throw provider.getRpcError(call, { id: 1, error: { code: -32_000, message: MISSING } });
         return key === "theirs";
       },
     });
@@ -45,6 +48,22 @@ describe("S22: transmitter before a full node, which lacks old states", function
     for (let i = 0; i < 3; i++) await rpc("evm_mine");
     await transmitter.pass();
     expect(await item("theirs")).to.deep.include({ status: "done", txHash: null });
+  });
+
+  it("such a call costs no requests in each round while it waits, and holds up no new one", async () => {
+    const headNumber = await bench.stage().provider.getBlockNumber();
+    let askedCount = 0;
+    const isEffective = (_: unknown, block: number) => {
+      askedCount += 1;
+      return Promise.resolve(block >= headNumber);
+    };
+    const transmitter = start({ confirmationCount: 4, blockMs: 60_000, isEffective });
+    await queue({ ...mint("theirs", 0n), data: STABLE.encodeFunctionData("transferFrom", [HOLDER, HOLDER, 1n]) });
+    for (let i = 0; i < 3; i++) await transmitter.pass();
+    expect(askedCount).to.equal(2); // at the newest block and at the final one
+    await queue(mint("k", 5n));
+    await transmitter.pass();
+    await until(async () => (await minted()) === 5n);
   });
 
   it("a nonce that another transaction took is given up once that was so for long enough", async () => {
