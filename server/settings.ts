@@ -43,6 +43,14 @@ export const SETTINGS = {
     default: ".data",
     secret: false,
   },
+  filesDir: {
+    env: "RACKBOND_FILES",
+    description:
+      "folder of the published files of `rackbond oracle` and `rackbond api`; the API serves proofs only if it shares the folder of an oracle; default: files in the data folder",
+    type: { kind: "text", pattern: /^[^\0]{1,4096}$/, form: "path" },
+    default: undefined,
+    secret: false,
+  },
   mode: {
     env: "RACKBOND_MODE",
     description: "production refuses plain-text keys, and keys or passwords in the environment (docs/keys.md)",

@@ -5,7 +5,8 @@ const SHARD_FILES = 24;
  * Whole months and deals, chaos, killed deployments, random histories and the big executable: `npm run test:long` runs
  * them, and CI does.
  */
-const LONG = /^test\/(?:differential\/|job\/(?:once|simulate|chaos|deploy)\.ts$|packages\/executable\.ts$)/;
+const LONG =
+  /^test\/(?:differential\/|job\/(?:once|simulate|chaos|deploy|rehearse|hosting|containers|backup|service)\.ts$|packages\/executable\.ts$)/;
 /** The tests that take longest. Each runs by itself and is started first, so that none is still running at the end. */
 const ALONE = /^test\/(?:job|differential)\//;
 /** Folders whose tests start many programs. They come next. */

@@ -1,5 +1,3 @@
-import { join } from "node:path";
-
 import { Command } from "commander";
 
 import { buildApp, listen } from "../api/app.ts";
@@ -14,7 +12,7 @@ import { openProofs } from "../readmodel/telemetry/proofIndexes.ts";
 import { paceOf } from "../chain/pace.ts";
 import { rebuild } from "../chain/rebuild.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
-import { deploymentOf, required, running, storeOf } from "./service.ts";
+import { deploymentOf, filesFolderOf, required, running, storeOf } from "./service.ts";
 
 /** How long one statement of a rebuild may take: it replaces all events. */
 const REBUILD_MS = 86_400_000;
@@ -71,7 +69,7 @@ function openWith(config: Config, statementTimeoutMs = config.statementTimeoutMs
     deployment: deploymentOf(config),
     rpcUrl: required(config, "rpcUrls"),
     store: { ...storeOf(config), statementTimeoutMs },
-    filesFolder: join(config.dataDir, "files"),
+    filesFolder: filesFolderOf(config),
   });
 }
 

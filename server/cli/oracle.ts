@@ -30,7 +30,7 @@ import { readModel } from "../readmodel/readmodel.ts";
 import { parseMethodology, type Methodology } from "../protocol/telemetry/methodology.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../protocol/typed.ts";
-import { deploymentOf, readText, required, running, storeOf } from "./service.ts";
+import { MARK_FILE, deploymentOf, filesFolderOf, readText, required, running, storeOf } from "./service.ts";
 
 const STEP_EVERY_MS = 500;
 /** How often an outbox without open calls looks whether a re-org took an old one back. */
@@ -68,7 +68,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     deployment,
     rpcUrl: required(config, "rpcUrls"),
     store: storeOf(config),
-    filesFolder: join(dataDir, "files"),
+    filesFolder: filesFolderOf(config),
     methodology: readMethodology(config),
     peers: () => peers,
   });
@@ -76,7 +76,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   const { store, provider, contracts, follower, files } = oracleHost;
 
   const separator = domainSeparator(domainOf(await contracts.telemetry.eip712Domain()));
-  const marked = markedSigner(report, join(dataDir, "report.mark"), separator);
+  const marked = markedSigner(report, join(dataDir, MARK_FILE), separator);
   closing.add(() => marked.close());
   const offsetSec = Number(config.clockOffsetSec);
   const clock =
@@ -144,6 +144,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   const url = await listen(app, config.host, config.port);
   const follow = () => follower.catchUp().catch(warn("cannot read new blocks from the chain; trying again"));
   await follow();
+  follower.afterEach(() => Promise.resolve(oracle.wake()));
   follower.start(pace.followMs, warn("cannot read new blocks from the chain; trying again"));
   transmitter.start(pace.outboxMs);
   oracle.start(STEP_EVERY_MS);

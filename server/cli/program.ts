@@ -6,6 +6,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   api: async () => (await import("./api.ts")).apiCommand(),
   attest: async () => (await import("./attest.ts")).attestCommand(),
   audit: async () => (await import("./audit.ts")).auditCommand(),
+  backup: async () => (await import("./backup/command.ts")).backupCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
   gateway: async () => (await import("./gateway.ts")).gatewayCommand(),
   invest: async () => (await import("./invest.ts")).investCommand(),

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 
 import { openClosing, toldToEnd, type Closing } from "../closing.ts";
 import { loadConfig, type Config, type SettingName } from "../config.ts";
@@ -10,6 +11,9 @@ import { textOf } from "../protocol/files/text.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 
 // Shared by the processes that run until they are stopped: their settings, and closing everything in the right order.
+
+/** The high-water mark of an oracle, in its data folder. */
+export const MARK_FILE = "report.mark";
 
 /** Starts a service with the settings, prints its address, and closes what it opened when the process is stopped. */
 export async function running(
@@ -38,6 +42,11 @@ export function required<Name extends SettingName>(config: Config, name: Name): 
 export function storeOf({ dataDir, databaseUrl, postgresDir, statementTimeoutMs }: Config): StoreOptions {
   const log = (line: string) => process.stderr.write(`rackbond: ${line}\n`);
   return { dataDir, databaseUrl, postgresDir, statementTimeoutMs, log };
+}
+
+/** The folder of the published files. */
+export function filesFolderOf({ filesDir, dataDir }: Config): string {
+  return filesDir ?? join(dataDir, "files");
 }
 
 /** The deployment in the file that the settings name. */

@@ -160,7 +160,7 @@ async function firstFile(peers: readonly Peer[], root: Hex): Promise<AsyncIterab
 }
 
 /** Marks a database as this deployment's. Rows do not name their deployment, so a database can hold only one. */
-async function claimStore({ db }: Store, { id }: Deployment): Promise<void> {
+export async function claimStore({ db }: Store, { id }: Deployment): Promise<void> {
   const owner = await markOf(db, "deployment");
   if (owner === undefined) await setMark(db, "deployment", id);
   else if (owner !== id) {

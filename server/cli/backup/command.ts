@@ -1,0 +1,90 @@
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { Command } from "commander";
+
+import { loadConfig, type Config } from "../../config.ts";
+import { replaceFileSync } from "../../disk.ts";
+import { Failure } from "../../failure.ts";
+import { claimStore } from "../../oracle/oracleHost.ts";
+import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
+import { markOf } from "../../store/queries.ts";
+import { openStore, type Store } from "../../store/store.ts";
+import { printResult } from "../commandContext.ts";
+import { MARK_FILE, deploymentOf, filesFolderOf, storeOf } from "../service.ts";
+
+// A backup never holds an oracle's high-water mark: with an old one the key could sign an hour twice. It holds the file
+// that says that there was a mark, so that an oracle that lost its mark refuses to start.
+
+const MADE_FILE = `${MARK_FILE}.made`;
+
+interface Flags {
+  readonly json?: boolean;
+}
+
+/** `rackbond backup` and its verbs. They take the settings of the oracle or the API. */
+export function backupCommand(): Command {
+  const command = new Command("backup").description(
+    "save and restore what an oracle or the API cannot read from the chain again",
+  );
+  command
+    .command("save <folder>")
+    .description("write a backup, or bring the one in this folder up to date")
+    .action(save);
+  command
+    .command("restore <folder>")
+    .description("add the rows and files of a backup that are missing")
+    .action(restore);
+  for (const verb of command.commands) verb.option("--json", "print the result as one line of JSON");
+  return command;
+}
+
+async function save(folder: string, { json = false }: Flags): Promise<void> {
+  const config = loadConfig(process.env);
+  const { id } = deploymentOf(config);
+  const isUpdate = await hasBackup(folder, id);
+  const rowCount = await withStore(config, async (store) => {
+    if ((await markOf(store.db, "deployment")) !== id)
+      throw new Failure(
+        "Backup_NoData",
+        `the database has nothing of deployment ${id}; set DATABASE_URL or RACKBOND_DATA as the service has them`,
+      );
+    return await saveRows(store, folder, id);
+  });
+  copyMade(config.dataDir, folder);
+  const fileCount = await copyFiles(filesFolderOf(config), join(folder, "files"), { renewsNames: true });
+  printResult({ folder, isUpdate, rowCount, fileCount }, json);
+}
+
+async function restore(folder: string, { json = false }: Flags): Promise<void> {
+  const config = loadConfig(process.env);
+  const { dataDir } = config;
+  const deployment = deploymentOf(config);
+  if (!(await hasBackup(folder, deployment.id)))
+    throw new Failure("Backup_Missing", `${folder} holds no backup; name a folder that \`rackbond backup save\` wrote`);
+  const rowCount = await withStore(config, async (store) => {
+    await claimStore(store, deployment);
+    copyMade(folder, dataDir);
+    return await restoreRows(store, folder);
+  });
+  const fileCount = await copyFiles(join(folder, "files"), filesFolderOf(config), { renewsNames: false });
+  const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !existsSync(join(dataDir, MARK_FILE));
+  printResult({ rowCount, fileCount, isMarkLost }, json);
+  if (isMarkLost)
+    process.stderr.write("The oracle's high-water mark is lost, so it needs a new report key (docs/keys.md).\n");
+}
+
+async function withStore<T>(config: Config, work: (store: Store) => Promise<T>): Promise<T> {
+  const store = await openStore(storeOf(config));
+  try {
+    return await work(store);
+  } finally {
+    await store.close();
+  }
+}
+
+function copyMade(from: string, to: string): void {
+  if (!existsSync(join(from, MADE_FILE)) || existsSync(join(to, MADE_FILE))) return;
+  mkdirSync(to, { recursive: true, mode: 0o700 });
+  replaceFileSync(join(to, MADE_FILE), readFileSync(join(from, MADE_FILE), "utf8"));
+}

@@ -1,0 +1,141 @@
+import { execFile } from "node:child_process";
+import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+
+import { expect } from "chai";
+import { ZeroHash } from "ethers";
+
+import { codeOf, messageOf } from "../../server/failure.ts";
+import { markedSigner } from "../../server/keys/marks.ts";
+import { memorySigner } from "../../server/keys/signer.ts";
+import { epochEndAt } from "../../server/protocol/units.ts";
+import { copyFiles, hasBackup, restoreRows, saveRows } from "../../server/store/backup.ts";
+import { PROGRAM } from "../server/cli/deployStage.ts";
+import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../server/stage.ts";
+import { startService, untilReady } from "./service.ts";
+
+describe("rackbond backup", function () {
+  this.timeout(600_000);
+  let stage: Stage;
+  const at = (...names: string[]) => join(stage.folder, ...names);
+  const optionsOf = (data: string) => ({
+    cwd: stage.folder,
+    env: {
+      PATH: process.env["PATH"],
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: stage.provider._getConnection().url,
+      RACKBOND_GAS_KEY: `plain:${stage.world.cast.investors[0]!.privateKey}`,
+      RACKBOND_PORT: "0",
+      RACKBOND_DATA: data,
+    },
+  });
+  const run = async (data: string, line: string): Promise<unknown> => {
+    const args = [PROGRAM, ...line.split(" "), "--json"];
+    return JSON.parse((await promisify(execFile)(process.execPath, args, optionsOf(data))).stdout);
+  };
+  const keyIn = (data: string) =>
+    markedSigner(memorySigner(stage.world.cast.oracles[0]!.signingKey), at(data, "report.mark"));
+  const sign = async (data: string, epoch: bigint) => {
+    const key = keyIn(data);
+    await key.signReport({ configCount: 1n, epoch, kind: 0, preimage: new Uint8Array(66) }).finally(() => key.close());
+  };
+
+  /** The API's answers that the chain alone cannot give. */
+  async function answersOf(data: string, order?: string): Promise<unknown[]> {
+    const api = startService(process.execPath, [PROGRAM, "api"], optionsOf(data));
+    try {
+      const url = await api.started;
+      await untilReady(url);
+      const ask = async (path: string, request?: RequestInit): Promise<unknown> => {
+        const answer = await fetch(`${url}/v1/${path}`, request);
+        const text = await answer.text();
+        expect(answer.ok, text).to.equal(true);
+        return text;
+      };
+      if (order !== undefined)
+        await ask("orders", { method: "POST", headers: { "content-type": "application/json" }, body: order });
+      return [await ask("orders"), await ask(`epochs/${FIRST_EPOCH}/lots/1/proof`)];
+    } finally {
+      await api.stop();
+    }
+  }
+
+  let answers: unknown[];
+  before(async () => {
+    stage = await startStage();
+    writeFileSync(at("deployment.json"), JSON.stringify(stage.world.deployment));
+    const oracles = await stage.startOracles();
+    const readings = [0, 1, 2].map((node) => wire(readingOf(stage, node, FIRST_EPOCH)));
+    for (const oracle of oracles) await oracle.ingest(readings, epochEndAt(FIRST_EPOCH));
+    await stage.close(oracles);
+    await stage.stopOracles();
+    cpSync(at("files"), at("data/files"), { recursive: true });
+    await run(
+      "data",
+      "invest order --class 0 --side sell --shares 100 --price 99 --accrued 5 --days 7 --out order.json",
+    );
+    const { order, signature } = JSON.parse(readFileSync(at("order.json"), "utf8")) as {
+      order: Record<string, unknown>;
+      signature: string;
+    };
+    answers = await answersOf(
+      "data",
+      JSON.stringify({ order: { ...order, maxFeeBps: Number(order["maxFeeBps"]) }, signature }),
+    );
+    await sign("data", 7n);
+    await run("data", "backup save saved");
+    rmSync(at("data"), { recursive: true });
+  });
+  after(() => stage.stop());
+
+  it("gives the same answers after the data folder was destroyed, and the key without its mark signs nothing", async () => {
+    expect(await run("data", "backup restore saved")).to.include({ isMarkLost: true });
+    expect(await answersOf("data")).to.deep.equal(answers);
+    expect(readdirSync(at("saved"))).to.have.members(["files", "rows.txt", "report.mark.made"]);
+    expect(await sign("data", 8n).catch(codeOf)).to.equal("Mark_Missing");
+  });
+
+  it("leaves a newer mark as it is", async () => {
+    await sign("newer", 9n);
+    expect(await run("newer", "backup restore saved")).to.include({ isMarkLost: false });
+    expect(await sign("newer", 8n).catch(codeOf)).to.equal("Signer_BelowMark");
+  });
+
+  it("replaces a backup neither by an empty database nor by another deployment", async () => {
+    expect(await run("mistyped", "backup save saved").catch(messageOf)).to.contain("has nothing of deployment");
+    expect(await hasBackup(at("saved"), "another").catch(codeOf)).to.equal("Backup_OtherDeployment");
+  });
+
+  it("restores rows as they were, each once, and none of a file that was cut off", async () => {
+    const { store } = stage;
+    const hash = `'\\x${ZeroHash.slice(2)}'`;
+    const tables = ["lease_drafts", "ended_sessions", "past_prices", "equivocations"];
+    const rows = () =>
+      Promise.all(tables.map(async (table) => (await store.db.query(`select * from ${table} order by 1`)).rows));
+    await store.db.query(`
+      insert into lease_drafts values (${hash}, default, 'a\n''b', 'c\u2028', 9007199254740993, '{"a": "1"}', 5);
+      insert into ended_sessions select n::text, n from generate_series(1, 1001) n;
+      insert into past_prices values (${hash}, 'f', '[1]');
+      insert into equivocations values (0, 1, 2, ${hash}, '\\x00ff', '\\x0a', 3)`);
+    const before = await rows();
+    await saveRows(store, at("rows"), "id");
+    const empty = () => store.db.query(`truncate ${tables.join()} restart identity`);
+    await empty();
+    expect([await restoreRows(store, at("rows")), await restoreRows(store, at("rows"))]).to.deep.equal([1_004, 0]);
+    expect(await rows()).to.deep.equal(before);
+    await empty();
+    writeFileSync(at("rows/rows.txt"), readFileSync(at("rows/rows.txt"), "utf8").split("\n", 3).join("\n"));
+    expect(await restoreRows(store, at("rows")).catch(codeOf)).to.equal("Backup_Damaged");
+    expect((await rows()).flat()).to.deep.equal([]);
+  });
+
+  it("names a damaged file, and copies the others", async () => {
+    cpSync(at("files"), at("spoilt"), { recursive: true });
+    const whole = readdirSync(at("files/readings"));
+    const bytes = readFileSync(at("files/readings", whole[0]!));
+    writeFileSync(at("spoilt/readings", `${ZeroHash}.ndjson.zst`), bytes.subarray(0, -20));
+    expect(await copyFiles(at("spoilt"), at("copy"), { renewsNames: true }).catch(messageOf)).to.contain(ZeroHash);
+    expect(readdirSync(at("copy/readings"))).to.deep.equal(whole);
+  });
+});
