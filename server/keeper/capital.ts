@@ -1,3 +1,4 @@
+import { isLocalChain } from "../chain/pace.ts";
 import { askedPrice } from "../model/liquidation.ts";
 import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
@@ -15,6 +16,10 @@ type MarketPlace = Place["markets"][number];
  * The number of blocks in one query for events. It is halved each time a query fails, as some chain nodes allow fewer.
  */
 const MOST_BLOCKS = 10_000;
+/** Blocks of this age are read as one range; younger ones take a request each (chain/logs.ts). */
+const AGED_SEC = 90n;
+/** If turns are further apart than this, each reads up to the newest block. */
+const RARE_SEC = 600n;
 
 /** Claims the vault's income from the deployment's classes, then pays waiting redeemers. */
 export async function keepVault(
@@ -56,9 +61,18 @@ export function marketKeeper(contracts: Contracts, deployment: Deployment, keepe
   let readUntil = deployment.startBlock - 1;
   let blockCount = MOST_BLOCKS;
 
-  const readBorrowers = async () => {
-    const { runner } = contracts.markets;
-    const head = (await runner?.provider?.getBlockNumber()) ?? readUntil;
+  let noted: { readonly head: number; readonly at: bigint } | undefined;
+
+  /** The last block to read now. On a public chain it is the one that was the newest some turns ago. */
+  const lastBlock = async (nowAt: bigint): Promise<number> => {
+    const before = isLocalChain(deployment.chainId) ? undefined : noted;
+    if (before !== undefined && nowAt < before.at + AGED_SEC) return readUntil;
+    noted = { head: (await contracts.markets.runner?.provider?.getBlockNumber()) ?? readUntil, at: nowAt };
+    return before !== undefined && nowAt < before.at + RARE_SEC ? before.head : noted.head;
+  };
+
+  const readBorrowers = async (nowAt: bigint) => {
+    const head = await lastBlock(nowAt);
     while (readUntil < head) {
       const until = Math.min(readUntil + blockCount, head);
       try {
@@ -78,7 +92,7 @@ export function marketKeeper(contracts: Contracts, deployment: Deployment, keepe
   return async (turn: Turn): Promise<void> => {
     const places = deployment.facilities.flatMap(({ markets }) => markets);
     if (places.length === 0) return;
-    await readBorrowers();
+    await readBorrowers(turn.nowAt);
     for (const place of places) {
       for (const borrower of borrowers.get(place.id) ?? []) {
         const subject = `${borrower} in market ${place.id}`;

@@ -17,6 +17,7 @@ import { absenceCause, nextPaymentOf, rentWaitOf, windowCause, type Told } from 
 import { filingAt } from "../chain/filingAt.ts";
 import type { Acting, Apart, KeeperAction, KeeperResult, Turn } from "./action.ts";
 import { keepVault, marketKeeper } from "./capital.ts";
+import { pledgedLots } from "./pledgedLots.ts";
 
 /**
  * Does what anyone may do and somebody must: records Final meters, settles leases, collects rent, runs payment dates,
@@ -46,6 +47,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const { registry, telemetry, leases, valuation } = contracts;
   const { isDryRun = false, capital, onFailure } = options;
   const keepMarkets = capital === undefined ? undefined : marketKeeper(contracts, deployment, capital);
+  const pledgedTo = pledgedLots(contracts);
 
   const apart: Apart = async (subject, keep) => {
     try {
@@ -247,10 +249,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     if (await isFresh(address, nowAt)) return undefined;
     const last = tried.get(address);
     if (last !== undefined && nowAt < last.at + maxAgeSec / 4n) return last.cause;
-    const facility = contracts.facility(address);
-    const lotIds = deployment.identities.map(({ lotId }) => BigInt(lotId));
-    const pledged = await Promise.all(lotIds.map((lotId) => facility.isPledged(lotId)));
-    const ownIds = lotIds.filter((_, index) => pledged[index]).sort((a, b) => (a < b ? -1 : 1));
+    const ownIds = await pledgedTo(address);
     if (ownIds.length === 0) return undefined;
     tried.set(address, { at: nowAt });
     const cause = await renew(address, ownIds, turn);

@@ -175,6 +175,11 @@ describe("keeper", function () {
       expect(await appraised(FEBRUARY_AT + HALF_LIFE_SEC + 600)).to.equal(true);
     });
 
+    it("is made although the deployment file names no lots, as after `rackbond deploy`", async () => {
+      keeper = startKeeper(stage.contracts, { ...stage.world.deployment, identities: [] });
+      expect(await appraised(FEBRUARY_AT + 600)).to.equal(true);
+    });
+
     it("M18: that an input keeps stale is tried for again twice a day, no more", async () => {
       keeper = startKeeper(stage.contracts, stage.world.deployment);
       // The newest day of the index is a month old.
