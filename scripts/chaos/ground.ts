@@ -159,7 +159,8 @@ function uuidOf(seed: string): string {
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join("-");
 }
 
-async function seatPostgres(dataDir: string, closing: Closing): Promise<PostgresSeat> {
+/** Starts a PostgreSQL server with an empty database for each oracle. */
+export async function seatPostgres(dataDir: string, closing: Closing): Promise<PostgresSeat> {
   const server = await startPostgres({ dataDir, connectionCount: CONNECTIONS });
   closing.add(() => server.stop());
   const { host, port, user, password } = server;

@@ -47,7 +47,7 @@ const AGAIN_MS = 500;
  * A port that is free, and stays free while its program is dead: systems give ports above 32,767 to outgoing
  * connections.
  */
-async function seatPort(): Promise<number> {
+export async function seatPort(): Promise<number> {
   for (;;) {
     const port = randomInt(20_000, 32_000);
     const probe = createServer();

@@ -25,6 +25,8 @@ export interface LocalChainOptions {
   engine?: ChainEngine;
   /** Whether anvil follows the newest rules of public chains: Osaka, with its limit on a transaction's gas (EIP-7825). */
   isStrict?: boolean;
+  /** With another id than the local one, the programs treat the chain as a public one. */
+  chainId?: number;
 }
 
 /** anvil keeps its state on disk. Hardhat's node does not; it is used if no anvil is installed for the platform. */
@@ -40,6 +42,7 @@ const PROJECT = join(import.meta.dirname, "../..");
 /** Starts the chain, or takes over the one that still runs for this folder because its program was killed. */
 export async function startChain(options: LocalChainOptions): Promise<LocalChain> {
   const runFile = join(options.folder, "chain.run.json");
+  const { chainId = LOCAL_CHAIN_ID } = options;
   const running = await adopt(runFile);
   if (running !== undefined) return running;
 
@@ -48,7 +51,7 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   if ((await chainIdOf(url)) !== undefined) {
     throw new Error(`port ${port} already serves a JSON-RPC chain; choose another with --rpc-port, or 0 for any`);
   }
-  const { program, args } = commandOf(options, port);
+  const { program, args } = commandOf(options, port, chainId);
   const child = spawn(program, args, {
     cwd: PROJECT,
     stdio: ["ignore", "ignore", "pipe"],
@@ -64,7 +67,7 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   // call.
   await call(url, "anvil_setBlockTimestampInterval", [1]);
   writeFileSync(runFile, JSON.stringify({ pid: child.pid, url }));
-  return { url, chainId: LOCAL_CHAIN_ID, stop: () => stopProcess(child.pid as number, runFile) };
+  return { url, chainId, stop: () => stopProcess(child.pid as number, runFile) };
 }
 
 async function adopt(runFile: string): Promise<LocalChain | undefined> {
@@ -84,7 +87,7 @@ async function adopt(runFile: string): Promise<LocalChain | undefined> {
 async function untilServing(child: ChildProcess, url: string, complaint: () => string): Promise<void> {
   for (let waitedMs = 0; waitedMs < START_MS; waitedMs += 25) {
     if (child.exitCode !== null || child.pid === undefined) break;
-    if ((await chainIdOf(url)) === LOCAL_CHAIN_ID) return;
+    if ((await chainIdOf(url)) !== undefined) return;
     await sleep(25);
   }
   child.kill("SIGKILL");
@@ -143,9 +146,9 @@ async function call(url: string, method: string, params: unknown[]): Promise<unk
   return ((await answer.json()) as { result?: unknown }).result;
 }
 
-function commandOf(options: LocalChainOptions, port: number): { program: string; args: string[] } {
+function commandOf(options: LocalChainOptions, port: number, chainId: number): { program: string; args: string[] } {
   const anvil = options.engine === "hardhat" ? undefined : anvilPath();
-  const where = ["--port", String(port), "--chain-id", String(LOCAL_CHAIN_ID)];
+  const where = ["--port", String(port), "--chain-id", String(chainId)];
   if (anvil !== undefined) {
     const state = ["--state", join(options.folder, "chain.state.json"), "--state-interval", String(STATE_INTERVAL_SEC)];
     const rules =

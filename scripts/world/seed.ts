@@ -160,7 +160,10 @@ async function postBonds(options: SeedOptions, lotCount: number): Promise<void> 
 }
 
 /** Presents a credential, signed by the KYC provider, for every future holder. */
-async function admit({ cast, genesisAt, provider, addresses }: SeedOptions, admin: Contracts): Promise<void> {
+export async function admit(
+  { cast, genesisAt, provider, addresses }: Pick<SeedOptions, "cast" | "genesisAt" | "provider" | "addresses">,
+  admin: Contracts,
+): Promise<void> {
   await send(admin.gate.listProvider(cast.kycProvider.address, true));
   const gate = Gate__factory.connect(addresses.gate, provider);
   const domain = domainOf(await gate.eip712Domain());

@@ -3,16 +3,11 @@ import type { AddressInfo } from "node:net";
 
 import { Transaction } from "ethers";
 
+import { creditsOf, type RefuseRange, type RpcCall } from "../../scripts/rehearse/limits.ts";
 import type { SimulatedBlock, SimulatedChain, SimulatedLog } from "./simulatedChain.ts";
 
 // A JSON-RPC service in front of a simulated chain that has the limits of real ones: ranges of blocks, requests a second,
 // nodes that lack the newest blocks or old states. It counts what it is asked.
-
-export interface RpcCall {
-  readonly id: number;
-  readonly method: string;
-  readonly params: readonly unknown[];
-}
 
 /** An answer in place of the chain's: an HTTP status, headers and a body. */
 export interface Reply {
@@ -28,8 +23,7 @@ export interface ServiceRules {
   splitsBatches: boolean;
   /** Whether a late node returns no logs for a hash that it does not know, as older versions of Besu and Reth do. */
   isOldClient: boolean;
-  /** Refuses a range of blocks; undefined if it takes it. */
-  refuseRange: (from: number, to: number) => { readonly status: number; readonly error: object } | undefined;
+  refuseRange: RefuseRange;
   /** Answers a whole HTTP request. */
   reply: (calls: readonly RpcCall[]) => Reply | undefined;
   /** Answers a call in place of the chain: a result, or an error under `error`. */
@@ -57,45 +51,6 @@ const HONEST: ServiceRules = {
   reply: () => undefined,
   answer: () => undefined,
 };
-
-/** How the services refuse a range that is too large for them. */
-export const RANGE_REFUSALS = {
-  "Alchemy, free": (from: number, to: number) =>
-    refusing(to - from + 1 > 10, 400, {
-      code: -32_600,
-      message:
-        "Under the Free tier plan, you can make eth_getLogs requests with up to a 10 block range. " +
-        `Based on your parameters, this block range should work: [${hex(from)}, ${hex(from + 9)}].`,
-    }),
-  "QuickNode, free": (from: number, to: number) =>
-    refusing(to - from + 1 > 5, 413, { code: -32_614, message: "eth_getLogs is limited to a 5 range" }),
-  "QuickNode, paid": (from: number, to: number) =>
-    refusing(to - from + 1 > 10_000, 413, { code: -32_614, message: "eth_getLogs is limited to a 10,000 range" }),
-  Infura: (from: number, to: number) =>
-    refusing(to - from > 10_000, 200, {
-      code: -32_602,
-      message: `range ${to - from} exceeds limit of 10000`,
-    }),
-  "a node that limits the results": (from: number, to: number) =>
-    refusing(to - from + 1 > 700, 200, { code: -32_005, message: "query returned more than 10000 results" }),
-} satisfies Record<string, ServiceRules["refuseRange"]>;
-
-function refusing(isRefused: boolean, status: number, error: object) {
-  return isRefused ? { status, error } : undefined;
-}
-
-/** What calls cost in Infura's credits. */
-export function creditsOf(calls: readonly Pick<RpcCall, "method">[]): number {
-  return calls.reduce((sum, { method }) => sum + (CREDITS[method] ?? OTHER_CREDITS), 0);
-}
-
-const CREDITS: Record<string, number> = {
-  eth_chainId: 5,
-  eth_getLogs: 255,
-  eth_estimateGas: 300,
-  eth_getBlockReceipts: 1_000,
-};
-const OTHER_CREDITS = 80;
 
 const hex = (value: number | bigint) => `0x${value.toString(16)}`;
 

@@ -64,14 +64,17 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/cli": [...BASE, ...ROLES, "server/main.ts", "server/model", "server/deploy"],
   // Its faults need a database of their own.
   "scripts/chaos": [...BASE, "server/store", "server/main.ts", "server/deploy", "scripts"],
+  // Its providers answer the calls that the programs make to public chains.
+  "scripts/rehearse": [...BASE, "server/chain", "server/model", "scripts/chaos", "scripts"],
   // The simulation composes the whole program; it enters the server by this door, and deploys as the command does.
-  scripts: [...BASE, "scripts/chaos", "server/model", "server/main.ts", "server/deploy"],
+  scripts: [...BASE, "scripts/chaos", "scripts/rehearse", "server/model", "server/main.ts", "server/deploy"],
   // What is shipped by itself: a few commands of the whole program.
   packages: ["server/cli"],
   web: ["server/protocol", "server/model", "types"],
   test: [
     "scripts",
     "scripts/chaos",
+    "scripts/rehearse",
     "web",
     "hardhat.config.ts",
     "server/model",

@@ -11,7 +11,8 @@ import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
 import { openStore, type Store } from "../../../server/store/store.ts";
 import { failureOf } from "../keys/bench.ts";
-import { RANGE_REFUSALS, isRange, startService, type RpcService } from "../rpcService.ts";
+import { RANGE_REFUSALS } from "../../../scripts/rehearse/limits.ts";
+import { isRange, startService, type RpcService } from "../rpcService.ts";
 import { eventLog, simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
 
 const START_BLOCK = 10;

@@ -5,7 +5,8 @@ import { connectChain } from "../../../server/chain/provider.ts";
 import type { RpcLog } from "../../../server/chain/logs.ts";
 import { openRangeSize } from "../../../server/chain/rangeSize.ts";
 import { failureOf } from "../keys/bench.ts";
-import { RANGE_REFUSALS, isRange, startService, type RpcService } from "../rpcService.ts";
+import { RANGE_REFUSALS } from "../../../scripts/rehearse/limits.ts";
+import { isRange, startService, type RpcService } from "../rpcService.ts";
 import { eventLog, simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
 
 const REGISTRY = `0x${"11".repeat(20)}`;

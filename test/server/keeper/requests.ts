@@ -1,57 +1,14 @@
-import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
-
 import { expect } from "chai";
 
-import { MULTICALL, MULTICALL_ABI } from "../../../server/chain/contractCalls.ts";
+import { creditsOf } from "../../../scripts/rehearse/limits.ts";
+import { startProvider } from "../../../scripts/rehearse/provider.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import { turnRunner } from "../../../server/chain/turnRunner.ts";
+import type { Turn } from "../../../server/keeper/action.ts";
+import { marketKeeper } from "../../../server/keeper/capital.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
-import { contractsAt } from "../../../server/protocol/contracts.ts";
-import { creditsOf, type RpcCall } from "../rpcService.ts";
+import { contractsAt, type Contracts } from "../../../server/protocol/contracts.ts";
 import { startWorld, type RunningWorld } from "../running.ts";
-
-/** A node with Multicall3, as public chains have it, in front of the local chain. It counts what it is asked. */
-async function startPublicNode(rpcUrl: string, calls: RpcCall[]): Promise<{ url: string; server: Server }> {
-  const ask = async (payload: object) => {
-    const answer = await fetch(rpcUrl, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify(payload),
-    });
-    return (await answer.json()) as { result?: string; error?: { data?: string } };
-  };
-  const answerOf = async (call: RpcCall): Promise<object> => {
-    const [first, second] = call.params as [string | { to: string; data: string }, unknown];
-    if (call.method === "eth_getCode" && first === MULTICALL) return { result: "0x60" };
-    const isMulticall = call.method === "eth_call" && typeof first === "object" && first.to === MULTICALL;
-    if (!isMulticall) return await ask(call);
-    const [asked] = MULTICALL_ABI.decodeFunctionData("aggregate3", first.data) as unknown as [
-      { target: string; callData: string }[],
-    ];
-    const results: [boolean, string][] = [];
-    for (const { target, callData } of asked) {
-      const { result, error } = await ask({ ...call, params: [{ to: target, data: callData }, second] });
-      results.push(result === undefined ? [false, error?.data ?? "0x"] : [true, result]);
-    }
-    return { result: MULTICALL_ABI.encodeFunctionResult("aggregate3", [results]) };
-  };
-  const server = createServer((request, response) => {
-    const chunks: Buffer[] = [];
-    request.on("data", (chunk: Buffer) => chunks.push(chunk));
-    request.on("end", () => {
-      const given = JSON.parse(Buffer.concat(chunks).toString()) as RpcCall | RpcCall[];
-      const asked = [given].flat();
-      calls.push(...asked);
-      const answered = asked.map(async (call) => ({ jsonrpc: "2.0", ...(await answerOf(call)), id: call.id }));
-      void Promise.all(answered).then((answers) => {
-        response.end(JSON.stringify(Array.isArray(given) ? answers : answers[0]));
-      });
-    });
-  });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, server };
-}
 
 describe("S22: the keeper's requests", function () {
   this.timeout(120_000);
@@ -60,8 +17,8 @@ describe("S22: the keeper's requests", function () {
   after(() => world.stop());
 
   it("of a day without work fit half of a free account, and the keeper does the same as before", async () => {
-    const calls: RpcCall[] = [];
-    const { url, server } = await startPublicNode(world.rpcUrl, calls);
+    const account = await startProvider({ url: world.rpcUrl });
+    const { url, calls } = account;
     const { deployment, cast } = world;
     const provider = await connectChain(url, deployment.chainId, { startBlock: deployment.startBlock });
     try {
@@ -93,8 +50,33 @@ describe("S22: the keeper's requests", function () {
       expect(creditsADay, methods.join(", ")).to.be.lessThan(1_500_000);
     } finally {
       provider.destroy();
-      server.close();
-      server.closeAllConnections();
+      account.close();
     }
+  });
+
+  it("for borrowers leave out the youngest blocks of a public chain, and miss none", async () => {
+    const ranges: number[][] = [];
+    let head = 0;
+    const markets = {
+      runner: { provider: { getBlockNumber: () => Promise.resolve(head) } },
+      filters: { Borrow: () => undefined },
+      queryFilter(_: unknown, ...range: number[]) {
+        ranges.push([head, ...range]);
+        return Promise.resolve([]);
+      },
+    };
+    const keep = marketKeeper(
+      { markets } as unknown as Contracts,
+      { ...world.deployment, chainId: 8453, startBlock: 1 },
+      "",
+    );
+    // A block a second. The first turn and one after a long pause read everything.
+    for (head of [30, 60, 90, 120, 150, 180, 210, 300, 4_000]) await keep({ nowAt: BigInt(head) } as Turn);
+    expect(ranges).to.deep.equal([
+      [30, 1, 30],
+      [210, 31, 120],
+      [300, 121, 210],
+      [4_000, 211, 4_000],
+    ]);
   });
 });

@@ -1,0 +1,94 @@
+import { Transaction } from "ethers";
+
+import { INTERFACES } from "../../server/protocol/contracts.ts";
+import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
+import { EPOCH_SEC, epochEndAt } from "../../server/protocol/units.ts";
+import { diceOf } from "../chaos/dice.ts";
+import { readingOf, remember, signed } from "../chaos/fleet.ts";
+import type { Opened } from "./opening.ts";
+import { compressedPlan } from "./provider.ts";
+import type { Gear, Services } from "./services.ts";
+
+// Compressed time: each hour is one block. The oracles take the chain's clock and wait an hour for readings. So the host
+// delivers one hour while they decide the one before, and their report's transaction causes the next block.
+
+export const COMPRESSED: Gear = {
+  plan: compressedPlan,
+  oracleEnv: {
+    RACKBOND_CLOCK: "chain",
+    RACKBOND_GRACE_SEC: String(EPOCH_SEC),
+    RACKBOND_POLL_SEC: "1",
+    RACKBOND_REQUESTS_PER_MINUTE: "1000000",
+  },
+  apiEnv: { RACKBOND_POLL_SEC: "5" },
+  keeperArgs: ["--every", "10"],
+};
+
+const SUBMIT = INTERFACES.telemetry.getFunction("submit").selector;
+
+/** Sends the host's reading of an hour to every oracle. Returns the seconds for which its GPUs were allocated. */
+export async function deliver(
+  { host, deployment, until }: Opened,
+  { oracleUrls }: Services,
+  epoch: bigint,
+): Promise<bigint> {
+  const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
+  const made = signed(domain, readingOf(host, epoch, diceOf(deployment.id, String(epoch))), host.key);
+  remember(host, made);
+  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(made.json) };
+  const sendTo = async (url: string) => {
+    let answer = "";
+    const isTaken = async () => {
+      const response = await fetch(`${url}/v1/readings`, request);
+      answer = await response.text();
+      return response.ok;
+    };
+    await until(`${url} takes the reading of epoch ${epoch}`, isTaken).catch((cause: unknown) => {
+      throw new Error(`${url} did not take the reading of epoch ${epoch}: ${answer}`, { cause });
+    });
+  };
+  await Promise.all(oracleUrls.map(sendTo));
+  return made.reading.devices.reduce((sum, { allocatedSec }) => sum + allocatedSec, 0n);
+}
+
+/**
+ * Lets time pass from an hour of the lease until `hourCount` are reported; one more is delivered and waits. Returns the
+ * allocated GPU seconds of each hour.
+ */
+export async function passHours(
+  opened: Opened,
+  services: Services,
+  fromHour: number,
+  hourCount: number,
+): Promise<bigint[]> {
+  const { network, until, say } = opened;
+  const firstEpoch = BigInt(opened.startAt) / EPOCH_SEC;
+  const { onSent } = network;
+  let sentEpoch = firstEpoch + BigInt(fromHour) - 1n;
+  let nextBlock = Promise.withResolvers<undefined>();
+  network.onSent = (raw) => {
+    const { data } = Transaction.from(raw);
+    if (data.startsWith(SUBMIT)) {
+      const { epoch } = INTERFACES.telemetry.decodeFunctionData("submit", data)[0] as { epoch: bigint };
+      if (epoch > sentEpoch) sentEpoch = epoch;
+    }
+    return nextBlock.promise;
+  };
+  const mine = async (at?: number) => {
+    const block = nextBlock;
+    nextBlock = Promise.withResolvers();
+    await network.mine(at);
+    block.resolve(undefined);
+  };
+  const allocatedSecs: bigint[] = [];
+  for (let hour = fromHour; hour <= hourCount; hour++) {
+    const epoch = firstEpoch + BigInt(hour);
+    await mine(Number(epochEndAt(epoch)));
+    await until(`an oracle sends the report of epoch ${epoch - 1n}`, () => sentEpoch >= epoch - 1n, 20);
+    allocatedSecs.push(await deliver(opened, services, epoch));
+    if (hour % 24 === 0) say(`${hour} of ${hourCount} hours`);
+  }
+  network.onSent = onSent;
+  await mine();
+  return allocatedSecs;
+}

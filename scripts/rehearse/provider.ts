@@ -1,0 +1,139 @@
+import { once } from "node:events";
+import { createServer, request, type IncomingMessage } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+
+import { MULTICALL, MULTICALL_ABI } from "../../server/chain/contractCalls.ts";
+import { FREE_CREDITS, RANGE_REFUSALS, creditsOf, type RefuseRange, type RpcCall } from "./limits.ts";
+import type { Network } from "./network.ts";
+
+// An account at a JSON-RPC service, in front of a local chain. It answers for Multicall3, which public chains have.
+
+/** The limits of an account. */
+export interface Plan {
+  readonly refuseRange: RefuseRange;
+  /** Whether these calls are too many now. */
+  isTooMany(calls: readonly RpcCall[]): boolean;
+}
+
+export interface Provider {
+  readonly url: string;
+  /** The calls that were answered. */
+  readonly calls: Pick<RpcCall, "method">[];
+  /** How many requests were refused, by the reason. */
+  readonly refused: { rate: number; range: number };
+  close(): void;
+}
+
+/** Infura's free account, by the real clock. A request that costs more than is left is paid from the next second. */
+export function freePlan(): Plan {
+  const { perSec } = FREE_CREDITS;
+  let left: number = perSec;
+  let atMs = performance.now();
+  return {
+    refuseRange: RANGE_REFUSALS.Infura,
+    isTooMany(calls) {
+      left = Math.min(perSec, left + ((performance.now() - atMs) * perSec) / 1_000);
+      atMs = performance.now();
+      if (left <= 0) return true;
+      left -= creditsOf(calls);
+      return false;
+    },
+  };
+}
+
+const REFUSED_EVERY = 300;
+
+/** For compressed time, in which a limit for a second has no meaning: Alchemy's ranges, and a 429 now and then. */
+export function compressedPlan(): Plan {
+  let count = 0;
+  return { refuseRange: RANGE_REFUSALS["Alchemy, free"], isTooMany: () => ++count % REFUSED_EVERY === 0 };
+}
+
+interface Answer {
+  readonly status?: number;
+  readonly result?: unknown;
+  readonly error?: { readonly data?: string };
+}
+
+type Behind = Pick<Network, "url"> & Partial<Pick<Network, "resolveTag" | "onSent">>;
+
+/** Without a plan, the account has no limits. */
+export async function startProvider(network: Behind, plan?: Plan): Promise<Provider> {
+  const calls: Provider["calls"] = [];
+  const refused = { rate: 0, range: 0 };
+
+  const answerOf = async (call: RpcCall): Promise<Answer> => {
+    const { method } = call;
+    const params = call.params.map((one) => network.resolveTag?.(one) ?? one);
+    const [first, block] = params;
+    const { to, data = "", fromBlock, toBlock } = (first ?? {}) as Record<string, string | undefined>;
+    if (method === "eth_getCode" && first === MULTICALL) return { result: "0x60" };
+    if (method === "eth_call" && to === MULTICALL) return await multicall(network.url, data, block);
+    const refusal = toBlock === undefined ? undefined : plan?.refuseRange(Number(fromBlock), Number(toBlock));
+    if (refusal !== undefined) {
+      refused.range += 1;
+      return refusal;
+    }
+    const answer = await post<Answer>(network.url, { ...call, params });
+    if (method === "eth_sendRawTransaction" && answer.error === undefined) await network.onSent?.(first as string);
+    return answer;
+  };
+
+  const server = createServer((incoming, response) => {
+    const serve = async () => {
+      const given = (await json(incoming)) as RpcCall | RpcCall[];
+      const asked = [given].flat();
+      if (plan?.isTooMany(asked) === true) {
+        refused.rate += 1;
+        response.writeHead(429, { "retry-after": "1" }).end();
+        return;
+      }
+      calls.push(...asked.map(({ method }) => ({ method })));
+      const answers = await Promise.all(asked.map(answerOf));
+      const bodies = answers.map(({ result, error }, place) => ({
+        jsonrpc: "2.0",
+        id: asked[place]!.id,
+        result,
+        error,
+      }));
+      const [status, body] = Array.isArray(given) ? [200, bodies] : [answers[0]!.status ?? 200, bodies[0]];
+      response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+    };
+    serve().catch(() => response.destroy());
+  });
+  server.keepAliveTimeout = 120_000;
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    calls,
+    refused,
+    close() {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+async function multicall(url: string, data: string, block: unknown): Promise<Answer> {
+  const [asked] = MULTICALL_ABI.decodeFunctionData("aggregate3", data) as unknown as [
+    { target: string; callData: string }[],
+  ];
+  const batch = [...asked].map(({ target, callData }, id) => ({
+    jsonrpc: "2.0",
+    id,
+    method: "eth_call",
+    params: [{ to: target, data: callData }, block],
+  }));
+  const results = (await post<Answer[]>(url, batch)).map(({ result, error }) => [
+    result !== undefined,
+    result ?? error?.data ?? "0x",
+  ]);
+  return { result: MULTICALL_ABI.encodeFunctionResult("aggregate3", [results]) };
+}
+
+async function post<T>(url: string, payload: object): Promise<T> {
+  const sent = request(url, { method: "POST", headers: { "content-type": "application/json" } });
+  const [response] = (await once(sent.end(JSON.stringify(payload)), "response")) as [IncomingMessage];
+  return (await json(response)) as T;
+}

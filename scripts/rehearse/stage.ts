@@ -1,0 +1,115 @@
+import { execFile } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+
+import { encryptKeystoreJsonSync, parseEther, toQuantity, type JsonRpcProvider, type Wallet } from "ethers";
+
+import { connectChain } from "../../server/chain/provider.ts";
+import type { Closing } from "../../server/closing.ts";
+import { DAY_SEC } from "../../server/protocol/seconds.ts";
+import { simulateFleet, type SimNode } from "../chaos/fleet.ts";
+import { seatPostgres, type PostgresSeat } from "../chaos/ground.ts";
+import { askChain } from "../chaos/pace.ts";
+import { castOf, type Cast } from "../world/cast.ts";
+import { startNetwork, type Network, type Shape } from "./network.ts";
+import { compressedPlan, startProvider } from "./provider.ts";
+
+export const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
+/** The API's database comes after those of the oracles. */
+export const API_DATABASE = 4;
+const WAIT_MS = 300_000;
+
+export interface StageOptions {
+  readonly shape: Shape;
+  readonly folder: string;
+  readonly signal: AbortSignal;
+  readonly say: (text: string) => void;
+}
+
+/** What there is before anything is deployed: a chain, databases, new keys and one GPU host. */
+export interface Stage extends StageOptions {
+  readonly network: Network;
+  readonly postgres: PostgresSeat;
+  /** For the parties that use a wallet and no command. */
+  readonly provider: JsonRpcProvider;
+  /** Its oracles are in the order of the signers. */
+  readonly cast: Cast;
+  readonly gasKeys: readonly Wallet[];
+  readonly host: SimNode;
+  /** The first of a coming month, when the lease and the reports begin. */
+  readonly startAt: number;
+  /** The settings of every process. */
+  readonly env: NodeJS.ProcessEnv;
+  /** Writes a keystore, and returns its URI. */
+  readonly keyOf: (wallet: Wallet) => string;
+  /** Runs `rackbond` with a party's key to its end. Each flag is an option. */
+  readonly run: (wallet: Wallet, verbs: string, flags?: Record<string, string | number | true>) => Promise<void>;
+  /** Waits until something is so. Throws after five minutes, or when the rehearsal is stopped. */
+  readonly until: (what: string, isSo: () => boolean | Promise<boolean>, everyMs?: number) => Promise<void>;
+}
+
+export async function setStage(options: StageOptions, closing: Closing): Promise<Stage> {
+  const { shape, folder, signal, say } = options;
+  const genesisAt = Math.floor(Date.now() / 1_000);
+  const soon = new Date((genesisAt + 2 * DAY_SEC) * 1_000);
+  const network = await startNetwork(shape, folder, genesisAt, closing);
+  const postgres = await seatPostgres(join(folder, "postgres"), closing);
+  await postgres.renew(API_DATABASE);
+  const account = await startProvider(network, compressedPlan());
+  closing.add(() => account.close());
+  const provider = await connectChain(account.url, shape.chainId);
+  closing.add(() => provider.destroy());
+
+  const cast = castOf(randomUUID(), 1);
+  cast.oracles.sort((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
+  const gasKeys = castOf(randomUUID(), 0).oracles;
+  const { admin, auditor, operator, sponsor, keeper, equity, investors, lessees } = cast;
+  for (const { address } of [admin, auditor, operator, sponsor, keeper, equity, ...investors, ...lessees, ...gasKeys])
+    await askChain(network.url, "anvil_setBalance", [address, toQuantity(parseEther("10"))]);
+  const password = randomUUID();
+  writeFileSync(join(folder, "password"), password, { mode: 0o600 });
+  const keyOf = ({ address, privateKey }: Wallet) => {
+    const keystore = encryptKeystoreJsonSync({ address, privateKey }, password, { scrypt: { N: 1_024 } });
+    writeFileSync(join(folder, `${address}.json`), keystore, { mode: 0o600 });
+    return `keystore:${address}.json?password-file=password`;
+  };
+  const env = {
+    PATH: process.env["PATH"],
+    NODE_COMPILE_CACHE: join(folder, "compiled"),
+    RACKBOND_MODE: "production",
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: account.url,
+  };
+  return {
+    ...options,
+    network,
+    postgres,
+    provider,
+    cast,
+    gasKeys,
+    env,
+    keyOf,
+    host: simulateFleet(randomUUID(), 1, 1)[0]!.nodes[0]!,
+    startAt: Date.UTC(soon.getUTCFullYear(), soon.getUTCMonth() + 1) / 1_000,
+    async run(wallet, verbs, flags = {}) {
+      say(`rackbond ${verbs}`);
+      const args = Object.entries(flags).map(([name, value]) => (value === true ? `--${name}` : `--${name}=${value}`));
+      const own = { ...env, RACKBOND_GAS_KEY: keyOf(wallet) };
+      await promisify(execFile)(process.execPath, [PROGRAM, ...verbs.split(" "), ...args], {
+        cwd: folder,
+        env: own,
+        signal,
+      });
+    },
+    async until(what, isSo, everyMs = 250) {
+      const untilMs = Date.now() + WAIT_MS;
+      while (!(await isSo())) {
+        if (Date.now() > untilMs) throw new Error(`this did not happen in five minutes: ${what}`);
+        await sleep(everyMs, undefined, { signal });
+      }
+    },
+  };
+}
