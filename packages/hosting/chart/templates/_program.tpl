@@ -1,0 +1,122 @@
+{{/*
+One program with its volumes and its Service. Names come from the Secret and not from the release, and only one pod can
+mount the data volume. So neither a second release nor a second replica runs the same key.
+*/}}
+{{- define "rackbond.program" }}
+{{- $values := .root.Values }}
+{{- $own := get $values .verb }}
+{{- $name := printf "rackbond-%s" .secret }}
+{{- $hasKey := ne .verb "api" }}
+{{- $serves := ne .verb "keeper" }}
+{{- if $hasKey }}
+  {{- include "rackbond.volume" (dict "root" .root "name" (print $name "-data") "mode" "ReadWriteOncePod" "size" $own.dataSize) }}
+{{- end }}
+{{- if eq .verb "oracle" }}
+  {{- include "rackbond.volume" (dict "root" .root "name" (print $name "-files") "mode" "ReadWriteOnce" "size" $own.filesSize) }}
+{{- end }}
+{{- if $serves }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ quote $name }}
+spec:
+  selector: { app.kubernetes.io/instance: {{ quote $name }} }
+  ports: [{ name: http, port: 3000 }]
+{{- end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ quote $name }}
+spec:
+  replicas: 1
+  strategy: { type: Recreate }
+  selector:
+    matchLabels: { app.kubernetes.io/instance: {{ quote $name }} }
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: rackbond-{{ .verb }}
+        app.kubernetes.io/instance: {{ quote $name }}
+        {{- if $serves }}
+        rackbond/files: {{ quote .filesOf }}
+        {{- end }}
+    spec:
+      # Otherwise each Service adds variables named RACKBOND_…, which the program refuses as unknown settings.
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
+      imagePullSecrets: {{ toJson $values.imagePullSecrets }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      {{- if $serves }}
+      affinity:
+        # Pods that share a volume of files must be on one node.
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector: { matchLabels: { rackbond/files: {{ quote .filesOf }} } }
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: {{ quote $values.oracle.apartBy }}
+              labelSelector:
+                matchExpressions:
+                  - { key: rackbond/files, operator: Exists }
+                  - { key: rackbond/files, operator: NotIn, values: [{{ quote .filesOf }}] }
+      {{- end }}
+      containers:
+        - name: {{ .verb }}
+          image: {{ required "set image" $values.image | quote }}
+          args: [{{ .verb }}]
+          resources: {{ toJson $own.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          env:
+            - name: RACKBOND_RPC_URL
+              valueFrom: { secretKeyRef: { name: {{ quote .secret }}, key: rpc-url } }
+            {{- if $serves }}
+            - name: DATABASE_URL
+              valueFrom: { secretKeyRef: { name: {{ quote .secret }}, key: database-url } }
+            {{- end }}
+            {{- range $setting, $value := merge .settings $own.settings }}
+            - name: {{ quote $setting }}
+              value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
+            {{- end }}
+          {{- if $serves }}
+          ports: [{ name: http, containerPort: 3000 }]
+          # An oracle that is behind must still hear its peers. No probe restarts a pod: a first start may read for hours.
+          readinessProbe:
+            httpGet: { port: http, path: {{ eq .verb "api" | ternary "/ready" "/health" }} }
+            timeoutSeconds: 5
+          {{- end }}
+          volumeMounts:
+            - { name: deployment, mountPath: /etc/rackbond, readOnly: true }
+            - { name: secret, mountPath: /run/secrets/rackbond, readOnly: true }
+            - { name: memory, mountPath: /tmp }
+            - { name: data, mountPath: /var/lib/rackbond/data }
+            {{- if $serves }}
+            - { name: files, mountPath: /var/lib/rackbond/files }
+            - { name: backup, mountPath: /backup }
+            {{- end }}
+      volumes:
+        - { name: deployment, configMap: { name: {{ quote $values.deploymentConfigMap }} } }
+        - { name: secret, secret: { secretName: {{ quote .secret }}, defaultMode: 288 } } # 0440
+        - { name: memory, emptyDir: { medium: Memory } }
+        {{- if $hasKey }}
+        - { name: data, persistentVolumeClaim: { claimName: {{ print $name "-data" | quote }} } }
+        {{- else }}
+        - { name: data, emptyDir: {} }
+        {{- end }}
+        {{- if $serves }}
+        - { name: files, persistentVolumeClaim: { claimName: {{ printf "rackbond-%s-files" .filesOf | quote }} } }
+        - { name: backup, emptyDir: {} }
+        {{- end }}
+{{- end }}

@@ -1,0 +1,47 @@
+# docs/hosting.md has the steps, and says what each Secret holds.
+
+# The image of the container recipe, in your registry. Required.
+image: ""
+imagePullSecrets: []
+# The ConfigMap with deployment.json and methodology.json.
+deploymentConfigMap: rackbond-deployment
+# A class of a CSI driver; empty for the cluster's default.
+storageClass: ""
+
+# All oracles, in the order of the signers on-chain. One with a `secret` runs here, and its volumes are named after that
+# Secret. One with a `url` is somebody else's. Each may have `settings` of its own.
+oracles:
+  - secret: oracle-0
+  - secret: oracle-1
+  - secret: oracle-2
+  - secret: oracle-3
+
+# `settings` are those of docs/reference/settings.md.
+oracle:
+  # No two oracles run where this label of the nodes has the same value.
+  apartBy: kubernetes.io/hostname
+  dataSize: 2Gi
+  filesSize: 20Gi
+  resources: { requests: { cpu: 250m, memory: 512Mi } }
+  settings:
+    RACKBOND_REPORT_KEY: keystore:/tmp/rackbond/report.json
+    RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+    RACKBOND_PROXIES: "1"
+
+keeper:
+  enabled: true
+  secret: keeper
+  dataSize: 1Gi
+  resources: { requests: { cpu: 50m, memory: 256Mi } }
+  settings:
+    RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+
+api:
+  enabled: true
+  secret: api
+  # The address at which browsers reach it. Required.
+  publicUrl: ""
+  resources: { requests: { cpu: 250m, memory: 512Mi } }
+  settings:
+    RACKBOND_SESSION_KEY_FILE: /tmp/rackbond/session
+    RACKBOND_PROXIES: "1"

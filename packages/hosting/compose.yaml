@@ -1,0 +1,156 @@
+# Four oracles, the keeper, the API and their PostgreSQL on one machine (docs/hosting.md).
+name: rackbond
+
+x-program: &program
+  image: rackbond:0.1.0
+  pull_policy: never
+  init: true
+  restart: unless-stopped
+  stop_grace_period: 60s
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+
+x-server: &server
+  <<: *program
+  depends_on:
+    postgres: { condition: service_healthy }
+
+x-oracle-settings: &oracle-settings
+  RACKBOND_PEERS: http://oracle-0:3000,http://oracle-1:3000,http://oracle-2:3000,http://oracle-3:3000
+  RACKBOND_REPORT_KEY: keystore:/tmp/rackbond/report.json
+  RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+  RACKBOND_PROXIES: "1"
+
+services:
+  oracle-0:
+    <<: *server
+    command: [oracle]
+    ports: ["127.0.0.1:3010:3000"]
+    environment:
+      <<: *oracle-settings
+      RACKBOND_RPC_URL: ${ORACLE_0_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://rackbond@postgres/oracle_0
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-0:/run/secrets/rackbond:ro
+      - ./backup/oracle-0:/backup
+      - mark-0:/var/lib/rackbond/data
+      - files-0:/var/lib/rackbond/files
+
+  oracle-1:
+    <<: *server
+    command: [oracle]
+    ports: ["127.0.0.1:3011:3000"]
+    environment:
+      <<: *oracle-settings
+      RACKBOND_RPC_URL: ${ORACLE_1_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://rackbond@postgres/oracle_1
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-1:/run/secrets/rackbond:ro
+      - ./backup/oracle-1:/backup
+      - mark-1:/var/lib/rackbond/data
+      - files-1:/var/lib/rackbond/files
+
+  oracle-2:
+    <<: *server
+    command: [oracle]
+    ports: ["127.0.0.1:3012:3000"]
+    environment:
+      <<: *oracle-settings
+      RACKBOND_RPC_URL: ${ORACLE_2_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://rackbond@postgres/oracle_2
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-2:/run/secrets/rackbond:ro
+      - ./backup/oracle-2:/backup
+      - mark-2:/var/lib/rackbond/data
+      - files-2:/var/lib/rackbond/files
+
+  oracle-3:
+    <<: *server
+    command: [oracle]
+    ports: ["127.0.0.1:3013:3000"]
+    environment:
+      <<: *oracle-settings
+      RACKBOND_RPC_URL: ${ORACLE_3_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://rackbond@postgres/oracle_3
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-3:/run/secrets/rackbond:ro
+      - ./backup/oracle-3:/backup
+      - mark-3:/var/lib/rackbond/data
+      - files-3:/var/lib/rackbond/files
+
+  keeper:
+    <<: *program
+    command: [keeper]
+    environment:
+      RACKBOND_RPC_URL: ${KEEPER_RPC_URL:?set it in .env}
+      RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/keeper:/run/secrets/rackbond:ro
+      - keeper:/var/lib/rackbond/data
+
+  api:
+    <<: *server
+    command: [api]
+    ports: ["127.0.0.1:3000:3000"]
+    environment:
+      RACKBOND_RPC_URL: ${API_RPC_URL:?set it in .env}
+      RACKBOND_PUBLIC_URL: ${PUBLIC_URL:?set it in .env}
+      RACKBOND_SESSION_KEY_FILE: /tmp/rackbond/session
+      RACKBOND_PROXIES: "1"
+      DATABASE_URL: postgres://rackbond@postgres/api
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/api:/run/secrets/rackbond:ro
+      - ./backup/api:/backup
+      - api:/var/lib/rackbond/data
+      - files-0:/var/lib/rackbond/files
+
+  postgres:
+    image: docker.io/library/postgres:18
+    restart: unless-stopped
+    shm_size: 256mb
+    command: [postgres, -c, max_connections=150]
+    environment:
+      POSTGRES_USER: rackbond
+      POSTGRES_PASSWORD_FILE: /run/secrets/postgres
+    secrets: [postgres]
+    configs:
+      - { source: databases, target: /docker-entrypoint-initdb.d/databases.sql }
+    volumes: ["postgres:/var/lib/postgresql"]
+    healthcheck:
+      test: [CMD, pg_isready, --host=127.0.0.1, --username=rackbond]
+      interval: 5s
+      retries: 30
+
+secrets:
+  postgres: { file: ./secrets/postgres }
+
+configs:
+  databases:
+    content: |
+      create database oracle_0;
+      create database oracle_1;
+      create database oracle_2;
+      create database oracle_3;
+      create database api;
+
+volumes:
+  # External, so that `down --volumes` keeps the high-water marks, and a second project finds them locked.
+  mark-0: { external: true, name: rackbond-mark-0 }
+  mark-1: { external: true, name: rackbond-mark-1 }
+  mark-2: { external: true, name: rackbond-mark-2 }
+  mark-3: { external: true, name: rackbond-mark-3 }
+  files-0:
+  files-1:
+  files-2:
+  files-3:
+  keeper:
+  api:
+  postgres:

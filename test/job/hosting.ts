@@ -1,0 +1,140 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+
+import { expect } from "chai";
+import { encryptKeystoreJsonSync, id, type Wallet } from "ethers";
+
+import { CHAOS_FACTORS, seatPostgres, type PostgresSeat } from "../../scripts/chaos/ground.ts";
+import { openClosing } from "../../server/closing.ts";
+import { loadConfig } from "../../server/config.ts";
+import { messageOf } from "../../server/failure.ts";
+import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
+import { needs } from "../needs.ts";
+import { PROGRAM } from "../server/cli/deployStage.ts";
+import { startWorld, type RunningWorld } from "../server/running.ts";
+import {
+  CHART,
+  HOSTING,
+  RECIPE,
+  chartContainers,
+  composeContainers,
+  manifestsOf,
+  type Container,
+} from "./containers.ts";
+import { startService, untilReady, type Service } from "./service.ts";
+
+const SECRETS = "/run/secrets/rackbond";
+
+describe("hosting", function () {
+  this.timeout(600_000);
+  const closing = openClosing();
+  let world: RunningWorld;
+  let postgres: PostgresSeat;
+  before(async function () {
+    const areHere = ["docker-compose", "helm", "flock"].every((name) => spawnSync(name, ["--help"]).status === 0);
+    needs(this, areHere, "install conda-forge's docker-compose and kubernetes-helm, on Linux");
+    world = await startWorld();
+    closing.add(() => world.stop());
+    postgres = await seatPostgres(join(world.folder, "postgres"), closing);
+  });
+  after(() => closing.close());
+
+  /** Makes a container's mounts below a folder, and returns what starts its entry point there, with addresses on loopback. */
+  function unpack({ args, env, mounts }: Container): () => Service {
+    const root = mkdtempSync(join(world.folder, "root-"));
+    const below = (text: string) => text.replace(/\/(etc|tmp|var\/lib|run\/secrets)\/rackbond/g, (path) => root + path);
+    const write = (path: string, text: string, mode = 0o440) => writeFileSync(join(root, path), text, { mode });
+    const keystore = ({ address, privateKey }: Wallet) =>
+      encryptKeystoreJsonSync({ address, privateKey }, "word", { scrypt: { N: 16 } });
+    for (const path of mounts.keys()) mkdirSync(join(root, path), { recursive: true });
+    const database = new URL(postgres.urlOf(args[0] === "api" ? 1 : 0, postgres.port));
+    write("/etc/rackbond/deployment.json", JSON.stringify(world.deployment));
+    write("/etc/rackbond/methodology.json", methodologyText({ factors: CHAOS_FACTORS, exceptions: new Map() }));
+    write(`${SECRETS}/report.json`, keystore(world.cast.oracles[0]!));
+    write(`${SECRETS}/gas.json`, keystore(world.cast.keeper));
+    write(`${SECRETS}/password`, "word\n");
+    write(`${SECRETS}/session`, id("session"));
+    write(`${SECRETS}/pgpass`, `*:*:*:${database.username}:${database.password}\n`);
+    write("rackbond", `#!/bin/sh\nexec "${process.execPath}" "${PROGRAM}" "$@"\n`, 0o700);
+    write("entrypoint.sh", below(readFileSync(`${HOSTING}/entrypoint.sh`, "utf8")));
+    database.password = "";
+    const local: Record<string, string> = {
+      RACKBOND_HOST: "127.0.0.1",
+      RACKBOND_PEERS: world.rpcUrl,
+      DATABASE_URL: database.href,
+    };
+    const own = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, local[name] ?? below(value)]));
+    const options = {
+      cwd: root,
+      env: { ...own, RACKBOND_PORT: "0", PATH: [root, process.env["PATH"]].join(delimiter) },
+    };
+    return () => {
+      const service = startService("sh", ["entrypoint.sh", ...args], options);
+      closing.add(async () => void (await service.stop()));
+      return service;
+    };
+  }
+
+  for (const [title, containersOf] of Object.entries({
+    "the compose file": composeContainers,
+    "the chart": chartContainers,
+  }))
+    describe(title, () => {
+      let containers: Container[];
+      before(() => (containers = containersOf(world.rpcUrl)));
+      const running = (verb: string) => containers.filter(({ args }) => args[0] === verb);
+
+      it("sets production mode, and names the oracles in their order", () => {
+        const peers = running("oracle").map(({ name, env }) => `http://${name}:${loadConfig(env).port}`);
+        expect(containers.map(({ env }) => loadConfig(env).mode)).to.deep.equal(Array(6).fill("production"));
+        for (const { env } of running("oracle")) expect(loadConfig(env).peerUrls).to.equal(peers.join());
+        expect(RECIPE).to.contain(`EXPOSE ${loadConfig({}).port}\n`);
+      });
+
+      it("gives each program its own keys and data, keeps the marks, and gives the API an oracle's files", () => {
+        const { dataDir, filesDir = "" } = loadConfig(containers[0]!.env);
+        for (const path of [SECRETS, dataDir])
+          expect(new Set(containers.map(({ mounts }) => mounts.get(path)!.source)).size, path).to.equal(6);
+        for (const { mounts } of running("oracle")) expect(mounts.get(dataDir)!.isKept).to.equal(true);
+        expect(running("api")[0]!.mounts.get(filesDir)!.source).to.equal(
+          running("oracle")[0]!.mounts.get(filesDir)!.source,
+        );
+      });
+
+      for (const verb of ["oracle", "keeper", "api"])
+        it(`starts the ${verb}, but not twice, and stops it in order`, async () => {
+          const start = unpack(running(verb)[0]!);
+          const first = start();
+          const place = await first.started;
+          if (verb !== "keeper") await untilReady(place);
+          expect(await start().started.catch(messageOf)).to.contain("another container uses the volume");
+          expect(await first.stop()).to.equal(0);
+        });
+    });
+
+  describe("the chart's values", () => {
+    const oracles = (...list: object[]) => ["--set-json", `oracles=${JSON.stringify(list)}`];
+    const other = { url: "https://other.example" };
+
+    it("pass Helm's linter, and let only one pod mount a key's volume", () => {
+      execFileSync("helm", ["lint", "--strict", ...CHART]);
+      const claims = manifestsOf().filter(({ metadata }) => metadata.name.endsWith("-data"));
+      expect(claims.flatMap(({ spec }) => spec.accessModes)).to.deep.equal(Array(5).fill("ReadWriteOncePod"));
+    });
+
+    it("can name the oracles of others, and settings of one's own", () => {
+      const own = { secret: "own", settings: { RACKBOND_INGEST_BYTES: 100_000_000 } };
+      const [oracle] = chartContainers(world.rpcUrl, ...oracles(other, own, other, other));
+      const { peerUrls, ingestBytes } = loadConfig(oracle!.env);
+      expect([peerUrls!.split(",")[1], ingestBytes]).to.deep.equal(["http://rackbond-own:3000", 100_000_000]);
+    });
+
+    it("are refused with one key twice, or without all signers", () => {
+      expect(() => manifestsOf(...oracles({ secret: "a" }, { secret: "a" }, other, other))).to.throw(
+        "must not run twice",
+      );
+      expect(() => manifestsOf(...oracles({ secret: "a" }, other))).to.throw("3f+1");
+    });
+  });
+});
