@@ -212,6 +212,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: 0n },
       threadCount: 0,
       readingsPerMinute: config.readingsPerMinute,
+      nodeBurstCount: config.nodeBurstCount,
       waitingBytes: config.ingestBytes,
       now: nowAt,
       log: (line) => app.log.warn(line),

@@ -330,6 +330,13 @@ export const SETTINGS = {
     default: 60_000,
     secret: false,
   },
+  nodeBurstCount: {
+    env: "RACKBOND_NODE_READINGS",
+    description: "readings that one node may send at once; it may send one more every 20 seconds; default: 200",
+    type: integer(1, 100_000),
+    default: undefined,
+    secret: false,
+  },
   skewSec: {
     env: "RACKBOND_SKEW_SEC",
     description: "seconds that a sender's clock may differ from this one when the hour of a reading is checked",

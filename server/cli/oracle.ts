@@ -129,6 +129,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: BigInt(config.skewSec) },
     threadCount: config.ingestThreads,
     readingsPerMinute: config.readingsPerMinute,
+    nodeBurstCount: config.nodeBurstCount,
     waitingBytes: config.ingestBytes,
     log: (line) => app.log.warn(line),
   });

@@ -24,6 +24,7 @@ export interface IntakeOptions {
   readonly now: () => bigint | Promise<bigint>;
   readonly threadCount: number;
   readonly readingsPerMinute: number;
+  readonly nodeBurstCount?: number | undefined;
   readonly waitingBytes: number;
   readonly log: (line: string) => void;
 }
@@ -48,7 +49,8 @@ export function openIntake(options: IntakeOptions): Intake {
     const roster = rosterOf(directory);
     if (known !== undefined) for (const ingest of ingests) ingest.useRoster(roster);
     else {
-      const budget = { ...BUDGET_LIMITS, readingsPerMinute: options.readingsPerMinute };
+      const { readingsPerMinute, nodeBurstCount = BUDGET_LIMITS.nodeBurstCount } = options;
+      const budget = { ...BUDGET_LIMITS, readingsPerMinute, nodeBurstCount };
       const queue = { ...QUEUE_LIMITS, waitingBytes };
       ingests = options.oracleIds.map((oracleId) =>
         startIngest({ oracleId, store, roster, domain, verifiers, window, now, budget, queue, log }),

@@ -75,6 +75,7 @@ describe("Findings: oracles", function () {
         window: { maxDelaySec: 7200n, skewSec: 0n },
         now: () => nowAt,
         readingsPerMinute: 1000,
+        nodeBurstCount: 1,
         waitingBytes: 1e7,
       });
     };
@@ -91,6 +92,7 @@ describe("Findings: oracles", function () {
       await stage.head();
       expect(await answers(whole, 99n), "once it is not").to.deep.equal(["Reading_UnknownNode", 403]);
       expect(await answers(whole, 1n)).to.deep.equal(["inserted"]);
+      expect(await answers(whole, 1n), "above the setting").to.deep.equal(["Reading_TooOften", 429]);
       expect(await answers(lacking, 1n), "without identities").to.deep.equal(["Ingest_Behind", 503]);
       nowAt = end + 7201n;
       expect((await answers(lacking, 1n))[0], "too old to come again").to.match(/^Reading_/);
