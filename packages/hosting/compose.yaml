@@ -19,8 +19,8 @@ x-server: &server
 
 x-oracle-settings: &oracle-settings
   RACKBOND_PEERS: http://oracle-0:3000,http://oracle-1:3000,http://oracle-2:3000,http://oracle-3:3000
-  RACKBOND_REPORT_KEY: keystore:/tmp/rackbond/report.json
-  RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+  RACKBOND_REPORT_KEY: keystore:/dev/shm/rackbond/report.json
+  RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
   RACKBOND_PROXIES: "1"
 
 services:
@@ -89,7 +89,7 @@ services:
     command: [keeper]
     environment:
       RACKBOND_RPC_URL: ${KEEPER_RPC_URL:?set it in .env}
-      RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+      RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/keeper:/run/secrets/rackbond:ro
@@ -102,7 +102,7 @@ services:
     environment:
       RACKBOND_RPC_URL: ${API_RPC_URL:?set it in .env}
       RACKBOND_PUBLIC_URL: ${PUBLIC_URL:?set it in .env}
-      RACKBOND_SESSION_KEY_FILE: /tmp/rackbond/session
+      RACKBOND_SESSION_KEY_FILE: /dev/shm/rackbond/session
       RACKBOND_PROXIES: "1"
       DATABASE_URL: postgres://rackbond@postgres/api
     volumes:

@@ -10,9 +10,9 @@ if ! flock --nonblock 9; then
 fi
 
 # Kubernetes lets a group read mounted secrets, and the program refuses such files. It gets private copies in memory.
-install -d -m 0700 /tmp/rackbond
+install -d -m 0700 /dev/shm/rackbond
 for secret in /run/secrets/rackbond/*; do
-  if [ -f "$secret" ]; then install -m 0600 "$secret" /tmp/rackbond/; fi
+  if [ -f "$secret" ]; then install -m 0600 "$secret" /dev/shm/rackbond/; fi
 done
 
 exec rackbond "$@"

@@ -14,7 +14,7 @@ export async function checkServices(opened: Opened, { apiUrl }: Services, hourCo
   const epoch = BigInt(opened.startAt) / EPOCH_SEC + BigInt(hourCount - 1);
   const proof = `${apiUrl}/v1/epochs/${epoch}/devices/${host.boards[0]!.deviceId}/proof`;
   await until(`the API serves ${proof}`, async () => (await fetch(proof)).ok, 1_000);
-  const price = () => answerOrRefusal(opened.as(cast.admin).classPrice(facility.prices![0]!).price());
+  const price = () => answerOrRefusal(opened.as(cast.admin).classPrice(facility.prices[0]!).price());
   await until("the senior class has a price", async () => !((await price()) instanceof Refusal), 1_000);
   if (setSequencer === undefined) return;
   await setSequencer(false);

@@ -145,7 +145,10 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   const url = await listen(app, config.host, config.port);
   const follow = () => follower.catchUp().catch(warn("cannot read new blocks from the chain; trying again"));
   await follow();
-  follower.afterEach(() => Promise.resolve(oracle.wake()));
+  follower.afterEach(() => {
+    oracle.wake();
+    return Promise.resolve();
+  });
   follower.start(pace.followMs, warn("cannot read new blocks from the chain; trying again"));
   transmitter.start(pace.outboxMs);
   oracle.start(STEP_EVERY_MS);

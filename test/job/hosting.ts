@@ -43,7 +43,8 @@ describe("hosting", function () {
   /** Makes a container's mounts below a folder, and returns what starts its entry point there, with addresses on loopback. */
   function unpack({ args, env, mounts }: Container): () => Service {
     const root = mkdtempSync(join(world.folder, "root-"));
-    const below = (text: string) => text.replace(/\/(etc|tmp|var\/lib|run\/secrets)\/rackbond/g, (path) => root + path);
+    const below = (text: string) =>
+      text.replace(/\/(etc|dev\/shm|var\/lib|run\/secrets)\/rackbond/g, (path) => root + path);
     const write = (path: string, text: string, mode = 0o440) => writeFileSync(join(root, path), text, { mode });
     const keystore = ({ address, privateKey }: Wallet) =>
       encryptKeystoreJsonSync({ address, privateKey }, "word", { scrypt: { N: 16 } });
@@ -71,7 +72,9 @@ describe("hosting", function () {
     };
     return () => {
       const service = startService("sh", ["entrypoint.sh", ...args], options);
-      closing.add(async () => void (await service.stop()));
+      closing.add(async () => {
+        await service.stop();
+      });
       return service;
     };
   }

@@ -24,8 +24,8 @@ oracle:
   filesSize: 20Gi
   resources: { requests: { cpu: 250m, memory: 512Mi } }
   settings:
-    RACKBOND_REPORT_KEY: keystore:/tmp/rackbond/report.json
-    RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+    RACKBOND_REPORT_KEY: keystore:/dev/shm/rackbond/report.json
+    RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
     RACKBOND_PROXIES: "1"
 
 keeper:
@@ -34,7 +34,7 @@ keeper:
   dataSize: 1Gi
   resources: { requests: { cpu: 50m, memory: 256Mi } }
   settings:
-    RACKBOND_GAS_KEY: keystore:/tmp/rackbond/gas.json
+    RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
 
 api:
   enabled: true
@@ -43,5 +43,5 @@ api:
   publicUrl: ""
   resources: { requests: { cpu: 250m, memory: 512Mi } }
   settings:
-    RACKBOND_SESSION_KEY_FILE: /tmp/rackbond/session
+    RACKBOND_SESSION_KEY_FILE: /dev/shm/rackbond/session
     RACKBOND_PROXIES: "1"
