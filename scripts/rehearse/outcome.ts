@@ -8,12 +8,18 @@ import type { Services } from "./services.ts";
 
 // What must be so after the hours have passed. Each function throws if it is not.
 
+/** Asks the API, while the chain goes on: on a fast one, the API leaves the blocks of the last minute for later. */
+async function askApi({ network }: Opened, url: string): Promise<Response> {
+  await network.mine();
+  return await fetch(url);
+}
+
 /** The API proves a GPU's last reported hour, and the keeper has given the senior class a price. */
 export async function checkServices(opened: Opened, { apiUrl }: Services, hourCount: number): Promise<void> {
   const { cast, facility, host, until, setSequencer } = opened;
   const epoch = BigInt(opened.startAt) / EPOCH_SEC + BigInt(hourCount - 1);
   const proof = `${apiUrl}/v1/epochs/${epoch}/devices/${host.boards[0]!.deviceId}/proof`;
-  await until(`the API serves ${proof}`, async () => (await fetch(proof)).ok, 1_000);
+  await until(`the API serves ${proof}`, async () => (await askApi(opened, proof)).ok, 1_000);
   const price = () => answerOrRefusal(opened.as(cast.admin).classPrice(facility.prices[0]!).price());
   await until("the senior class has a price", async () => !((await price()) instanceof Refusal), 1_000);
   if (setSequencer === undefined) return;
@@ -48,7 +54,7 @@ export async function claimMonth(opened: Opened, { apiUrl }: Services, allocated
   const claimedAssets = await classToken(addresses.asset).balanceOf(holder.address);
   if (claimedAssets !== dueAssets) throw new Error(`the holder got ${claimedAssets} of ${dueAssets}`);
   const isShown = async () => {
-    const answer = await fetch(`${apiUrl}/v1/facilities/${facility.address}/payments`);
+    const answer = await askApi(opened, `${apiUrl}/v1/facilities/${facility.address}/payments`);
     return ((await answer.json()) as { items?: unknown[] }).items?.length === 1;
   };
   await until("the API shows the payment", isShown, 1_000);
