@@ -59,6 +59,8 @@ export async function openFacility(stage: Stage): Promise<Opened> {
   await registerLot(opened, deal);
   await finance(opened);
   await letLot(opened, deal);
+  // The services read blocks that are older than a minute in ranges, which their providers limit.
+  await network.mineUpTo(network.nowAt() + 90);
   return opened;
 }
 
