@@ -43,6 +43,14 @@ export const SETTINGS = {
     default: ".data",
     secret: false,
   },
+  filesDir: {
+    env: "RACKBOND_FILES",
+    description:
+      "folder of the published files of `rackbond oracle` and `rackbond api`; the API serves proofs only if it shares the folder of an oracle; default: files in the data folder",
+    type: { kind: "text", pattern: /^[^\0]{1,4096}$/, form: "path" },
+    default: undefined,
+    secret: false,
+  },
   mode: {
     env: "RACKBOND_MODE",
     description: "production refuses plain-text keys, and keys or passwords in the environment (docs/keys.md)",
@@ -320,6 +328,13 @@ export const SETTINGS = {
     description: "readings that one client address may send per minute",
     type: integer(1, 1_000_000_000),
     default: 60_000,
+    secret: false,
+  },
+  nodeBurstCount: {
+    env: "RACKBOND_NODE_READINGS",
+    description: "readings that one node may send at once; it may send one more every 20 seconds; default: 200",
+    type: integer(1, 100_000),
+    default: undefined,
     secret: false,
   },
   skewSec: {

@@ -71,12 +71,15 @@ const TYPESCRIPT: Record<string, string[]> = {
   "scripts/packages": [...BASE, "server/api"],
   // It counts the rows of an older version's database.
   "scripts/compat": [...BASE, "server/store", "scripts/packages", "scripts"],
+  // Its providers answer the calls that the programs make to public chains.
+  "scripts/rehearse": [...BASE, "server/chain", "server/model", "scripts/chaos", "scripts"],
   // The simulation composes the whole program; it enters the server by this door, and deploys as the command does.
   scripts: [
     ...BASE,
     "scripts/chaos",
     "scripts/packages",
     "scripts/compat",
+    "scripts/rehearse",
     "server/model",
     "server/main.ts",
     "server/deploy",
@@ -93,6 +96,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     "scripts/chaos",
     "scripts/packages",
     "scripts/compat",
+    "scripts/rehearse",
     "web",
     "hardhat.config.ts",
     "server/model",
@@ -173,7 +177,9 @@ function fileImport(path: string, target: string): string | undefined {
   if (/^types\/(?:factories\/)?mocks\//.test(target)) {
     const isTestMoney =
       ["scripts", "scripts/compat", "server/deploy"].includes(from) && /\/TestStable(?:__factory)?\.ts$/.test(target);
-    if (from !== "test" && !isTestMoney) return "only tests use mocks, and deployments the test money";
+    // The rehearsal is a test: its chain needs the feed that an L2 has.
+    const isTest = from === "test" || (from === "scripts/rehearse" && target.endsWith("/MockSequencer__factory.ts"));
+    if (!isTest && !isTestMoney) return "only tests use mocks, and deployments the test money";
   }
   const allowed = TYPESCRIPT[from]!;
   if (from === to || allowed.includes(to)) return undefined;
