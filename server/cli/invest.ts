@@ -197,7 +197,9 @@ async function order(context: CommandContext, options: Options): Promise<Work> {
     result: { orderHash: orderHash(domain, terms), file: options.out },
     finish: async () => {
       const signature = await signOrder(signer, domain, terms, maxRepaidRay);
-      writeFileSync(options.out, `${JSON.stringify({ order: terms, signature }, asText, 2)}\n`);
+      // The file is also the body of `POST /v1/orders`, which takes the fee as a number.
+      const signed = { order: { ...terms, maxFeeBps: Number(terms.maxFeeBps) }, signature };
+      writeFileSync(options.out, `${JSON.stringify(signed, asText, 2)}\n`);
     },
   };
 }
