@@ -146,7 +146,7 @@ describe("leaving with all servers gone", function () {
 
   it("the page, opened as a file, loads nothing, shows each step first, and gets a borrower out", async function () {
     const executablePath = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
-    needs(this, existsSync(executablePath), "apt-get install chromium");
+    needs(this, existsSync(executablePath), "install Debian's chromium");
     await prepay();
     await subscribe(w.borrower, (await w.create(HOSTILE)).facility, 0, 5n * USD);
     const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-dev-shm-usage"] });
