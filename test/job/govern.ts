@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { expect } from "chai";
 import { HDNodeWallet, Wallet, id } from "ethers";
+import type { RpcCall } from "../../scripts/rehearse/limits.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
 import { OFFICES, ROLES } from "../../server/deploy/governance.ts";
 import { INTERFACES, contractsAt, send } from "../../server/protocol/contracts.ts";
@@ -19,7 +20,6 @@ import {
   type DeployStage,
 } from "../server/cli/deployStage.ts";
 import { facilityArgs, runHere } from "../server/cli/officeStage.ts";
-import type { RpcCall } from "../server/rpcService.ts";
 
 /** A contract without a key. It is the administrator and risk governance. */
 const MULTISIG = new Wallet(id("multisig")).address;
