@@ -174,6 +174,9 @@ library Raise {
 
         IERC20(book.asset).forceApprove(old, priceAssets);
         IFacility(old).redeem(lotIds, priceAssets);
+        // A facility of another version could leave its price here, and take it later out of the holders' money.
+        uint256 leftAssets = IERC20(book.asset).allowance(address(this), old);
+        require(leftAssets == 0, IFacility.Facility_WrongPrice(priceAssets - leftAssets, priceAssets));
         for (uint256 i = 0; i < draws.length; ++i) {
             book.registry.takeLien(lotIds[i]);
             _secureRent(book, lotIds[i]);

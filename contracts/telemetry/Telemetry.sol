@@ -374,8 +374,9 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
     }
 
     /// @notice Declares that the oracles are silent: every epoch that is too old for a report counts as skipped. Anyone
-    /// may call, and again later for more epochs. It decides nothing, because oracles that come back could only skip
-    /// these epochs too. The meters of `lastEpoch` still have to be recorded.
+    /// may call, and again later for more epochs. Oracles that come back could only skip these epochs too, unless the
+    /// authority resolves a halt: that voids the silence and admits late reports, but changes no invoice that was made.
+    /// The meters of `lastEpoch` still have to be recorded.
     function declareSilence() external {
         require(!_isHalted, Telemetry_Halted(_haltedFromEpoch));
         uint256 sinceAt = (uint256(lastEpoch) + 1) * EPOCH_SEC;
