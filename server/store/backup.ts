@@ -1,14 +1,16 @@
-import { createReadStream, existsSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { createReadStream, existsSync, readFileSync } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { syncFolder } from "../disk.ts";
+import { replaceFileSync, syncFolder } from "../disk.ts";
 import { Failure, messageOf } from "../failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { FILE_KINDS } from "../protocol/telemetry/publication.ts";
 import type { Db } from "./db.ts";
 import { filesIn, openFiles } from "./files.ts";
+import { markOf, setMark } from "./queries.ts";
 import type { Store } from "./store.ts";
 
 // Copies what neither the chain nor a peer can give back. The file of rows has a title, a line "TABLE JSON" for each row,
@@ -23,6 +25,8 @@ const TABLES: Readonly<Record<string, string>> = {
   equivocations: "epoch",
 };
 const ROWS_FILE = "rows.txt";
+/** The id of the database that a backup is of: in this file of the backup, and under this name in the database. */
+const [ORIGIN_FILE, ORIGIN_MARK] = ["origin.txt", "backupOrigin"];
 const FETCH_COUNT = 1_000;
 
 const titleOf = (deploymentId: string) => `rackbond backup 1 of deployment ${deploymentId}`;
@@ -62,6 +66,7 @@ export async function saveRows(store: Store, folder: string, deploymentId: strin
     yield `${endOf(rowCount)}\n`;
   }
   await mkdir(folder, { recursive: true, mode: 0o700 });
+  await claimFolder(store.db, folder);
   const fresh = join(folder, `${ROWS_FILE}.${process.pid}`);
   try {
     await store.transaction((tx) => writeFile(fresh, lines(tx), { mode: 0o600, flush: true }));
@@ -71,6 +76,26 @@ export async function saveRows(store: Store, folder: string, deploymentId: strin
   }
   await syncFolder(folder);
   return rowCount;
+}
+
+/**
+ * Binds a folder to this database. A service that lost its database starts again with an empty one, and the next
+ * scheduled save must not replace the only copy of the rows with that.
+ */
+async function claimFolder(db: Db, folder: string): Promise<void> {
+  const own = (await markOf(db, ORIGIN_MARK)) ?? randomUUID();
+  if ((originOf(folder) ?? own) !== own)
+    throw new Failure(
+      "Backup_OtherDatabase",
+      `${folder} holds the backup of another database; if that one was lost, run \`rackbond backup restore\` first, otherwise name another folder`,
+    );
+  await setMark(db, ORIGIN_MARK, own);
+  replaceFileSync(join(folder, ORIGIN_FILE), own);
+}
+
+function originOf(folder: string): string | undefined {
+  const file = join(folder, ORIGIN_FILE);
+  return existsSync(file) ? readFileSync(file, "utf8").trim() : undefined;
 }
 
 /** JSON may hold Unicode's separators of lines as they are, but Node's reader ends a line at them. */
@@ -83,6 +108,8 @@ export function restoreRows(store: Store, folder: string): Promise<number> {
   const damaged = (why: string) =>
     new Failure("Backup_Damaged", `${join(folder, ROWS_FILE)} ${why}; no row was restored. Use another copy`);
   return store.transaction(async (tx) => {
+    const origin = originOf(folder);
+    if (origin !== undefined) await setMark(tx, ORIGIN_MARK, origin);
     const inserts = new Map<string, string>();
     for (const table of Object.keys(TABLES)) inserts.set(table, await insertInto(tx, table));
     let [lineCount, addedCount] = [0, 0];

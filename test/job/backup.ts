@@ -75,14 +75,7 @@ describe("rackbond backup", function () {
       "data",
       "invest order --class 0 --side sell --shares 100 --price 99 --accrued 5 --days 7 --out order.json",
     );
-    const { order, signature } = JSON.parse(readFileSync(at("order.json"), "utf8")) as {
-      order: Record<string, unknown>;
-      signature: string;
-    };
-    answers = await answersOf(
-      "data",
-      JSON.stringify({ order: { ...order, maxFeeBps: Number(order["maxFeeBps"]) }, signature }),
-    );
+    answers = await answersOf("data", readFileSync(at("order.json"), "utf8"));
     await sign("data", 7n);
     await run("data", "backup save saved");
     rmSync(at("data"), { recursive: true });
@@ -92,7 +85,7 @@ describe("rackbond backup", function () {
   it("gives the same answers after the data folder was destroyed, and the key without its mark signs nothing", async () => {
     expect(await run("data", "backup restore saved")).to.include({ isMarkLost: true });
     expect(await answersOf("data")).to.deep.equal(answers);
-    expect(readdirSync(at("saved"))).to.have.members(["files", "rows.txt", "report.mark.made"]);
+    expect(readdirSync(at("saved"))).to.have.members(["files", "rows.txt", "origin.txt", "report.mark.made"]);
     expect(await sign("data", 8n).catch(codeOf)).to.equal("Mark_Missing");
   });
 
@@ -128,6 +121,18 @@ describe("rackbond backup", function () {
     writeFileSync(at("rows/rows.txt"), readFileSync(at("rows/rows.txt"), "utf8").split("\n", 3).join("\n"));
     expect(await restoreRows(store, at("rows")).catch(codeOf)).to.equal("Backup_Damaged");
     expect((await rows()).flat()).to.deep.equal([]);
+  });
+
+  it("keeps the rows of a lost database, although its service started again, until they are restored", async () => {
+    const { store } = stage;
+    const save = () => saveRows(store, at("nightly"), "id");
+    await store.db.query("insert into ended_sessions values ('kept', 1)");
+    const rowCount = await save();
+    await store.db.query("truncate ended_sessions; delete from kv where name <> 'deployment'");
+    expect(await save().catch(codeOf)).to.equal("Backup_OtherDatabase");
+    await restoreRows(store, at("nightly"));
+    expect([await save(), await save()]).to.deep.equal([rowCount, rowCount]);
+    await store.db.query("truncate ended_sessions");
   });
 
   it("names a damaged file, and copies the others", async () => {
