@@ -1,0 +1,17 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { expect } from "chai";
+import { parse } from "yaml";
+
+import { VERSION } from "../../server/version.ts";
+
+describe("the project's version number", () => {
+  const textOf = (path: string) => readFileSync(join(import.meta.dirname, "../../packages", path), "utf8");
+
+  it("is that of the exit package, the chart and the image of the compose file", () => {
+    expect(JSON.parse(textOf("exit/package.json"))).to.include({ version: VERSION });
+    expect(parse(textOf("hosting/chart/Chart.yaml"))).to.include({ version: VERSION, appVersion: VERSION });
+    expect(textOf("hosting/compose.yaml")).to.contain(`image: rackbond:${VERSION}\n`);
+  });
+});
