@@ -17,7 +17,7 @@ import { Failure } from "../failure.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Builder, Creation } from "./builder.ts";
-import { placeContracts } from "./deploy.ts";
+import { placeContracts, placeVersion } from "./deploy.ts";
 
 // Compares the code of deployed contracts with the build. The node runs the constructor of each contract once more, in a
 // call at the contract's own address, and returns the code that the constructor gives. That code has the libraries and
@@ -76,25 +76,58 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
   const { facilities } = contracts;
   standIns.set(standInOf("Facility"), await answerOr(facilities.facilityImplementation(), undefined));
   standIns.set(standInOf("ClassToken"), await answerOr(facilities.classTokenImplementation(), undefined));
-  const results: Comparison[] = [];
-  const compare = async ({ name, address: given, creation, creator }: Placed) => {
-    const address = standIns.has(given) ? standIns.get(given) : given;
-    if (address === undefined) return; // the contract that uses it differs, and does not show it
-    const { data } = await creation;
-    const replayed = creator === undefined ? replay(provider, address, data) : replayCreated(provider, creator, data);
-    const [expected, actual] = await Promise.all([replayed, provider.getCode(address)]);
-    const isSame = expected !== undefined && matches(expected, actual, standIns);
-    results.push({ name, address, isSame, creation: withAddresses(data, standIns) });
-  };
-  // The newest first: a contract shows the addresses of the libraries that were deployed before it.
-  for (const one of system.toReversed()) await compare(one);
-  for (const one of await feedsOf(contracts, deployment)) await compare(one);
+  const results = await compareEach(
+    provider,
+    [...system.toReversed(), ...(await feedsOf(contracts, deployment))],
+    standIns,
+  );
   for (const { name, address, implementation } of clonesOf(deployment)) {
     const behind = standIns.get(standInOf(implementation));
     const isSame = behind !== undefined && isClone(await provider.getCode(address), behind);
     results.push({ name, address, isSame });
   }
   return results;
+}
+
+/** Compares the code of a version that the factory does not have yet, and its libraries. */
+export async function compareVersion(
+  provider: JsonRpcProvider,
+  [facilityCode, classTokenCode]: readonly [string, string],
+): Promise<Comparison[]> {
+  await demandReplacedCode(provider);
+  const placed: Placed[] = [];
+  await placeVersion(listingBuilder(placed, ZeroAddress, {}));
+  const standIns: StandIns = new Map(placed.map(({ address }) => [address, undefined]));
+  standIns.set(standInOf("Facility"), facilityCode).set(standInOf("ClassToken"), classTokenCode);
+  return await compareEach(provider, placed.toReversed(), standIns);
+}
+
+/** A contract must come before its libraries, because its code shows their addresses. */
+async function compareEach(provider: JsonRpcProvider, placed: Placed[], standIns: StandIns): Promise<Comparison[]> {
+  const results: Comparison[] = [];
+  for (const { name, address: given, creation, creator } of placed) {
+    const address = standIns.has(given) ? standIns.get(given) : given;
+    if (address === undefined) continue; // the contract that uses it differs, and does not show it
+    const { data } = await creation;
+    const replayed = creator === undefined ? replay(provider, address, data) : replayCreated(provider, creator, data);
+    const [expected, actual] = await Promise.all([replayed, provider.getCode(address)]);
+    const isSame = expected !== undefined && matches(expected, actual, standIns);
+    results.push({ name, address, isSame, creation: withAddresses(data, standIns) });
+  }
+  return results;
+}
+
+/** A builder that sends nothing, and adds each contract to `placed` with its known address or a stand-in. */
+function listingBuilder(placed: Placed[], deployer: string, known: Readonly<Record<string, string>>): Builder {
+  return {
+    deployer,
+    place(name, creation) {
+      const address = known[name] ?? standInOf(name);
+      placed.push({ name, address, creation });
+      return Promise.resolve(address);
+    },
+    call: () => Promise.resolve(),
+  };
 }
 
 function standInOf(name: string): string {
@@ -105,17 +138,9 @@ function standInOf(name: string): string {
 async function systemOf({ bonds, telemetry, classToken }: Contracts, deployment: Deployment): Promise<Placed[]> {
   const { addresses } = deployment;
   const { asset, valuation } = addresses;
-  const known: Readonly<Record<string, string>> = addresses;
   const placed: Placed[] = [];
-  const builder: Builder = {
-    deployer: addresses.authority, // stored by a constructor, and no part of any code
-    place(name, creation) {
-      const address = known[name] ?? standInOf(name);
-      placed.push({ name, address, creation });
-      return Promise.resolve(address);
-    },
-    call: () => Promise.resolve(),
-  };
+  // The deployer is stored by a constructor, and is no part of any code.
+  const builder = listingBuilder(placed, addresses.authority, addresses);
   await placeContracts(builder, {
     asset,
     assetDecimalCount: Number(await answerOr(classToken(asset).decimals(), 6n)),

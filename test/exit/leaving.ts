@@ -117,7 +117,10 @@ describe("leaving with all servers gone", function () {
       writeFileSync(join(w.folder, "whole.json"), JSON.stringify({ ...deployment, facilities }));
     const rackbond = (by: Wallet, line: string) => w.rackbond(by, `${line} --deployment whole.json`);
     write([place]);
-    const { to, data } = await rackbond(cast.sponsor, "deploy version");
+    const { to, data, facilityCode, classTokenCode } = await rackbond(cast.sponsor, "deploy version");
+    const verify = (codes: unknown[]) => rackbond(w.holder, `deploy verify --proposed ${codes.join()}`);
+    expect(await verify([facilityCode, classTokenCode])).to.deep.equal({ comparedCount: 6, differing: [] });
+    expect(await verify([place.address, classTokenCode]).catch(String)).to.match(/Facility at .*: the code differs/);
     await send(cast.admin.connect(w.provider).sendTransaction({ to, data }));
     const { facility, classTokens } = await w.create("Two");
     write([{ address: facility, classTokens, prices: [], markets: [] }]);

@@ -4,6 +4,7 @@ import { wholeNumber, withKey, withPlace, type SendingOptions } from "../command
 import {
   accountIn,
   accountsIn,
+  versionIn,
   TEST_ASSET,
   type FacilityFlags,
   type HandOverFlags,
@@ -66,6 +67,14 @@ export function deployCommand(): Command {
       ).preset("https://api.etherscan.io/v2/api"),
     )
     .option("--blockscout <url>", "the same for the API of a Blockscout; a key in BLOCKSCOUT_API_KEY is optional")
+    .addOption(
+      new Option(
+        "--proposed <addresses>",
+        "compare only a version that is to be added: the two addresses of addVersion, comma-separated",
+      )
+        .argParser(versionIn)
+        .conflicts(["etherscan", "blockscout"]),
+    )
     .action(async (flags: VerifyFlags) => {
       const { verify } = await import("./verify.ts");
       await verify(flags);

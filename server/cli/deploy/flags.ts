@@ -33,6 +33,7 @@ export interface FacilityFlags extends SendingOptions {
 export interface VerifyFlags extends PlaceOptions {
   readonly etherscan?: string;
   readonly blockscout?: string;
+  readonly proposed?: readonly [string, string];
 }
 
 /** The value of `--asset` for a new test token. */
@@ -41,6 +42,14 @@ export const TEST_ASSET = "test";
 /** The addresses of several accounts, separated by commas. */
 export function accountsIn(text: string): string[] {
   return text.split(",").map((one) => accountIn(one.trim()));
+}
+
+/** The arguments of `addVersion`, separated by a comma. */
+export function versionIn(text: string): [string, string] {
+  const [facilityCode, classTokenCode, ...more] = accountsIn(text);
+  if (facilityCode === undefined || classTokenCode === undefined || more.length > 0)
+    throw new InvalidArgumentError("It must be two addresses: the code of facilities, then that of class tokens.");
+  return [facilityCode, classTokenCode];
 }
 
 /** The address of an account on the command line. */

@@ -1,5 +1,5 @@
 import { connectFirst } from "../../chain/provider.ts";
-import { compareCode } from "../../deploy/compare.ts";
+import { compareCode, compareVersion } from "../../deploy/compare.ts";
 import { sourcesOf, type Source } from "../../deploy/sources.ts";
 import { Failure } from "../../failure.ts";
 import { outboundUrl } from "../../outbound.ts";
@@ -14,7 +14,9 @@ export async function verify(flags: VerifyFlags): Promise<void> {
   const explorers = explorersOf(flags, deployment.chainId);
   const provider = await connectFirst(flags.rpc, deployment);
   try {
-    const compared = await compareCode(provider, deployment);
+    const compared = await (flags.proposed === undefined
+      ? compareCode(provider, deployment)
+      : compareVersion(provider, flags.proposed));
     const differing = compared.filter(({ isSame }) => !isSame);
     for (const { name, address } of differing)
       process.stderr.write(`${name} at ${address}: the code differs from the build\n`);
