@@ -153,10 +153,12 @@ describe("running agent", () => {
     expect(metrics).to.contain(`rackbond_agent_oracle_up{oracle="${oracle.url}"} 1`);
     expect(metrics).to.contain(`rackbond_agent_unsent_readings{oracle="${oracle.url}"}`);
     expect(metrics).to.contain(`rackbond_agent_rejected_readings 0`);
-    expect((await fetch(`${running.metricsUrl}/healthz`)).status).to.equal(200);
+    // By this clock, a machine that stalls for a fifth of a second misses three scrapes, and is unwell until the next.
+    const health = `${running.metricsUrl}/healthz`;
+    await until(async () => (await fetch(health)).status === 200, "well");
     isDown = true;
-    await until(async () => (await fetch(`${running.metricsUrl}/healthz`)).status === 503, "unwell");
-    expect(await textOf(`${running.metricsUrl}/healthz`)).to.contain("answered with status 500");
+    await until(async () => (await textOf(health)).includes("answered with status 500"), "unwell");
+    expect((await fetch(health)).status).to.equal(503);
     expect((await fetch(`${running.metricsUrl}/`)).status).to.equal(404);
     expect((await fetch(`${running.metricsUrl}/metrics`, { method: "POST" })).status).to.equal(405);
   });
