@@ -15,10 +15,10 @@ async function main(): Promise<void> {
     nowMs: () => Math.floor(Number(originMs) + (Date.now() - Number(startMs)) * Number(rate)),
     tickMs: 2,
   };
-  const running = await runAgent(
-    { ...agentSettings(folder), exporters: [exporter], oracles: oracles.split(",") },
-    clock,
-  );
+  const settings = agentSettings(folder);
+  // A start takes seconds on a busy machine, which are hours by this clock. They must not count as unseen.
+  const node = { ...settings.node, maxGapSec: 60 * Number(rate) };
+  const running = await runAgent({ ...settings, node, exporters: [exporter], oracles: oracles.split(",") }, clock);
   process.stdout.write(`${running.metricsUrl}\n`);
   process.once("SIGTERM", () => {
     void running.stop().then(() => process.stdout.write("ended\n"));
