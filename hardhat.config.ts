@@ -1,3 +1,4 @@
+import { globSync } from "node:fs";
 import { createRequire } from "node:module";
 import hardhatToolboxMochaEthers from "@nomicfoundation/hardhat-toolbox-mocha-ethers";
 import { defineConfig } from "hardhat/config";
@@ -17,11 +18,17 @@ const lighter = { ...solc, settings: { ...solc.settings, optimizer: { enabled: t
 // Those whose every unit of gas counts: compiled by way of the intermediate language, which takes longer.
 const cheap = { ...solc, settings: { ...solc.settings, viaIR: true } };
 // The leases fit by that way only.
-const slim = { ...solc, settings: { ...small.settings, viaIR: true } };
+const slim = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 20 } } };
 const lean = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 1000 } } };
 const contracts = {
   compilers: [solc],
   overrides: {
+    ...Object.fromEntries(
+      globSync("contracts/compute/*.sol", { cwd: import.meta.dirname }).map((file) => [
+        file.replaceAll("\\", "/"),
+        small,
+      ]),
+    ),
     "contracts/vault/IncomeVault.sol": small,
     "contracts/credit/Markets.sol": lean,
     "contracts/facility/Facility.sol": lighter,

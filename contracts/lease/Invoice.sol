@@ -7,6 +7,7 @@ import {IRegistry} from "../registry/IRegistry.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {BPS, EPOCH_SEC, LeaseId, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
 import {ILeases} from "./ILeases.sol";
+import {ILotIncome, IMaintenance} from "./ILotIncome.sol";
 import {IRateIndex} from "./IRateIndex.sol";
 
 /// @title Computes what a lessee owes from the terms, the two meters at a period's ends, and time.
@@ -32,7 +33,7 @@ import {IRateIndex} from "./IRateIndex.sol";
 ///
 /// Curtailed time is neither downtime nor delivered time: it is subtracted from the required time, so a fully curtailed
 /// period has an availability of 10,000. A lot that has never reported has no GPUs on its meter and an availability of
-/// 0.
+/// 0. Time that the lot was down in announced maintenance is added to the curtailed time.
 /// gpuCount is that of the later meter, even if the lot changed within the period. The meter's allocated time is never
 /// more than its available time, so metered time was both.
 /// creditBps is that of the last step whose availability is above the measured one. In a valid table this is the
@@ -111,13 +112,13 @@ library Invoice {
                 ILeases.Lease_IndexNotFixed(p.leaseId, p.periodIndex, floorFromAt)
             );
         }
-        return
-            compute(
-                terms,
-                _meterAt(telemetry, terms.lotId, p.fromAt),
-                _meterAt(telemetry, terms.lotId, p.untilAt),
-                span
-            );
+        ITelemetry.Meter memory from = _meterAt(telemetry, terms.lotId, p.fromAt);
+        ITelemetry.Meter memory to = _meterAt(telemetry, terms.lotId, p.untilAt);
+        (, , address maintenance) = ILotIncome(address(this)).links();
+        if (maintenance != address(0)) {
+            to.curtailedGpuSec += uint64(IMaintenance(maintenance).excusedGpuSec(p.leaseId, p.periodIndex, p.untilAt));
+        }
+        return compute(terms, from, to, span);
     }
 
     /// @notice The day to which rent belongs that is paid now for a period, due at `dueAt`. While payment dates wait

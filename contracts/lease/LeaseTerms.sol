@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {IERC4626} from "@openzeppelin/contracts/interfaces/IERC4626.sol";
 import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
 import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
 import {isContract, isSignedBy} from "../accounts.sol";
@@ -8,7 +9,8 @@ import {DAY_SEC, addMonths} from "../calendar.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, LeaseId, LotId} from "../units.sol";
 import {ILeases, ILienholder} from "./ILeases.sol";
-import {lettingOf} from "./letting.sol";
+import {ILotHours, ILotIncome} from "./ILotIncome.sol";
+import {askConsent, lettingOf, requireSilence} from "./letting.sol";
 
 /// @title Checks, hashes and stores the terms of leases, and asks lien holders and payees whether they accept them. A
 /// linked library that works on the storage of the leases.
@@ -64,6 +66,7 @@ library LeaseTerms {
     uint256 private constant UNSETTLED_SEC = 365 days;
     // Gas for the hand-over of a lot: many times what a facility needs.
     uint256 private constant HAND_OVER_GAS_UNITS = 2_000_000;
+    uint256 private constant ASSET_GAS_UNITS = 50_000;
 
     // A rent above this is a mistake or an attempt to overflow the payee's totals. Multiplied by 2^64 GPU-seconds ÷
     // 3,600, by seven at a renewal and by two with a bonus, it is still below 2^192.
@@ -92,6 +95,21 @@ library LeaseTerms {
         _checkCountry(terms, registry);
         _checkSla(terms.sla);
         _checkLetting(terms, terms.payee, registry);
+        _checkUnissued(terms);
+    }
+
+    /// @notice Who gets a lot's other income in a token, and whether that is the holder of its lien. A holder whose
+    /// `asset()` is another token could never collect it. The question has a fixed gas, so no holder can block it.
+    function incomePayee(LotId lotId, address asset, IRegistry registry) external view returns (address, bool) {
+        address holder = registry.lienHolder(lotId);
+        bool isPaid = holder != address(0);
+        if (isContract(holder)) {
+            (bool isDone, bytes memory answer) = holder.staticcall{gas: ASSET_GAS_UNITS}(
+                abi.encodeCall(IERC4626.asset, ())
+            );
+            isPaid = !isDone || answer.length != 32 || uint256(bytes32(answer)) == uint160(asset);
+        }
+        return (isPaid ? holder : registry.lot(lotId).operator, isPaid);
     }
 
     /// @notice Reverts if `to` may not be the payee of a running lease, or does not accept it.
@@ -181,7 +199,7 @@ library LeaseTerms {
         (bool isDone, bytes32 answer, ) = holder.staticcallReturn64Bytes(
             abi.encodeCall(ILienholder.releaseAssets, (terms.lotId, terms.asset))
         );
-        if (!isDone) _requireSilence(holder, gasUnits);
+        if (!isDone) requireSilence(holder, gasUnits);
         if (LowLevelCall.returnDataSize() < 32) return false;
         (uint256 assets, uint256 leastAssets) = (terms.exit.purchaseAssets, uint256(answer));
         require(assets >= leastAssets, ILeases.Lease_PriceTooLow(leaseId, assets, leastAssets));
@@ -289,29 +307,22 @@ library LeaseTerms {
         address expected = registry.lienHolder(lotId);
         if (expected == address(0)) expected = registry.lot(lotId).operator;
         require(payee == expected, ILeases.Lease_WrongPayee(payee, expected));
-        if (isContract(payee)) _ask(payee, abi.encodeCall(ILienholder.requireLet, (lotId, asset)));
+        if (isContract(payee)) askConsent(payee, abi.encodeCall(ILienholder.requireLet, (lotId, asset)));
     }
 
     /// @dev Reverts if the payee is a contract that does not accept the lease.
     function _checkLetting(ILeases.Terms memory terms, address payee, IRegistry registry) private view {
         if (!isContract(payee)) return;
         uint256 gpuCount = registry.lot(terms.lotId).gpuCount;
-        _ask(payee, abi.encodeCall(ILienholder.requireLetting, (lettingOf(terms, gpuCount))));
+        askConsent(payee, abi.encodeCall(ILienholder.requireLetting, (lettingOf(terms, gpuCount))));
     }
 
-    /// @dev Calls a check of a contract. The contract refuses by a revert with a reason; it may also not have the
-    /// function.
-    function _ask(address asked, bytes memory question) private view {
-        uint256 gasUnits = gasleft();
-        if (!asked.staticcallNoReturn(question)) _requireSilence(asked, gasUnits);
-    }
-
-    /// @dev Handles a failed call: reverts with its reason, if it has one. Without a reason the contract does not have
-    /// the function, or it ran out of gas. The latter reverts too, because otherwise a caller could silence the
-    /// contract by giving too little gas.
-    function _requireSilence(address asked, uint256 gasUnits) private view {
-        if (LowLevelCall.returnDataSize() > 0) LowLevelCall.bubbleRevert();
-        require(gasleft() > gasUnits / 32, ILeases.Lease_NoAnswer(asked));
+    /// @dev Reverts if the compute market has issued hours of the lot in the lease's time, renewal included.
+    function _checkUnissued(ILeases.Terms calldata terms) private view {
+        (address compute, , ) = ILotIncome(address(this)).links();
+        if (compute == address(0)) return;
+        uint256 endAt = addMonths(terms.startAt, terms.periodCount + terms.exit.renewalPeriodCount);
+        ILotHours(compute).requireUnissued(terms.lotId, terms.startAt, endAt);
     }
 
     /// @dev Limits the length and the start of a lease. Otherwise two accomplices could keep a pledged lot let, and its

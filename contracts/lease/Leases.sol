@@ -12,6 +12,7 @@ import {Settlement} from "../settlement.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {LeaseId, LotId} from "../units.sol";
 import {ILeases} from "./ILeases.sol";
+import {Category, ILotHours, ILotIncome} from "./ILotIncome.sol";
 import {Invoice} from "./Invoice.sol";
 import {LeaseTerms} from "./LeaseTerms.sol";
 
@@ -26,6 +27,8 @@ import {LeaseTerms} from "./LeaseTerms.sol";
 /// - The payee is the holder of the lot's lien, or the operator of a lot without one. When the holder or the operator
 ///   changes, the payee can assign the invoices to come to the new one. If the lien holder is a contract, it can refuse
 ///   a lease, or refuse to become its payee.
+/// - The deployer links the compute market, the power programmes and the maintenance, once. The first two pass a lot's
+///   other income through here, and no lease can have hours that the market has issued.
 ///
 /// ASSUMPTIONS
 /// - The registry and the telemetry are trusted: meters are Final, never fall, and allocated ≤ available. An index is
@@ -59,7 +62,7 @@ import {LeaseTerms} from "./LeaseTerms.sol";
 /// - No function pays two parties, so an account that a token has frozen blocks nobody else. What it is owed stays
 ///   recorded.
 /// - Functions that change state loop only over the SLA table and the countries, which are both short.
-contract Leases is ILeases, EIP712, ReentrancyGuardTransient {
+contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
     using Settlement for IERC20;
 
@@ -88,6 +91,12 @@ contract Leases is ILeases, EIP712, ReentrancyGuardTransient {
     struct Revenue {
         uint248 assets;
         bool isRelated;
+    }
+
+    struct Links {
+        address compute;
+        address power;
+        address maintenance;
     }
 
     // Immutables
@@ -143,9 +152,21 @@ contract Leases is ILeases, EIP712, ReentrancyGuardTransient {
     // Payments by payee, token and the day that they belong to.
     mapping(address payee => mapping(address asset => mapping(uint256 dayIndex => Invoice.Day))) private _days;
 
+    /// @inheritdoc ILotIncome
+    Links public links;
+    address private _linker = msg.sender;
+
     constructor(IRegistry registry_, ITelemetry telemetry_) EIP712("Rackbond Leases", "1") {
         registry = registry_;
         telemetry = telemetry_;
+    }
+
+    /// @inheritdoc ILotIncome
+    function link(address compute, address power, address maintenance) external {
+        require(msg.sender == _linker, Lease_NotLinker(msg.sender));
+        delete _linker;
+        (links.compute, links.power, links.maintenance) = (compute, power, maintenance);
+        emit Linked(compute, power, maintenance);
     }
 
     // Verbs
@@ -406,6 +427,21 @@ contract Leases is ILeases, EIP712, ReentrancyGuardTransient {
         emit MarkedRelated(leaseId, msg.sender);
     }
 
+    /// @inheritdoc ILotIncome
+    function remit(LotId lotId, address asset, Category category, uint256 assets, uint256 dueAt) external nonReentrant {
+        require(msg.sender == links.compute || msg.sender == links.power, Lease_NotLinked(msg.sender));
+        (address payee, bool isLienHolder) = LeaseTerms.incomePayee(lotId, asset, registry);
+        uint256 dayIndex = Math.min(dueAt, block.timestamp) / DAY_SEC;
+        // Anybody can make a facility the operator of a lot. What such a lot earns must not count as its rent.
+        if (isLienHolder) {
+            _days[payee][asset][dayIndex].rentAssets += assets;
+            _revenueAssets[payee][asset] += assets;
+        }
+        collectableAssets[payee][asset] += assets;
+        emit Remitted(lotId, payee, asset, category, assets, dayIndex * DAY_SEC);
+        IERC20(asset).pullExact(msg.sender, assets);
+    }
+
     /// @inheritdoc ILeases
     function collect(address asset) external nonReentrant returns (uint256 assets) {
         assets = collectableAssets[msg.sender][asset];
@@ -531,6 +567,8 @@ contract Leases is ILeases, EIP712, ReentrancyGuardTransient {
         untilAt = _awaitedUntilAt(leaseOf[lotId], payee, dayAt);
         // If the lot was let again, the last rent of the lease before may still be on its way.
         if (untilAt == 0) untilAt = _awaitedUntilAt(_lastOf[lotId], payee, dayAt);
+        address compute = links.compute;
+        if (untilAt == 0 && compute != address(0)) untilAt = ILotHours(compute).awaitedUntilAt(lotId, dayAt);
     }
 
     /// @notice The start and the end of a lease's period, [fromAt, untilAt). Periods are whole calendar months from the

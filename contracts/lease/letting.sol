@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
 import {addMonths} from "../calendar.sol";
 import {BPS, mulDivDown} from "../units.sol";
 import {ILeases, Letting} from "./ILeases.sol";
@@ -34,4 +35,19 @@ function lettingOf(ILeases.Terms memory terms, uint256 gpuCount) pure returns (L
     }
     creditBps += terms.efficiency.maxBps;
     letting.yearRentAssets = creditBps < BPS ? mulDivDown(yearAssets, BPS - creditBps, BPS) : 0;
+}
+
+/// @dev Calls a check of a contract. The contract refuses by a revert with a reason; it may also not have the
+/// function.
+function askConsent(address asked, bytes memory question) view {
+    uint256 gasUnits = gasleft();
+    if (!LowLevelCall.staticcallNoReturn(asked, question)) requireSilence(asked, gasUnits);
+}
+
+/// @dev Handles a failed call: reverts with its reason, if it has one. Without a reason the contract does not have
+/// the function, or it ran out of gas. The latter reverts too, because otherwise a caller could silence the
+/// contract by giving too little gas.
+function requireSilence(address asked, uint256 gasUnits) view {
+    if (LowLevelCall.returnDataSize() > 0) LowLevelCall.bubbleRevert();
+    require(gasleft() > gasUnits / 32, ILeases.Lease_NoAnswer(asked));
 }

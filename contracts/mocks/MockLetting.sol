@@ -49,6 +49,10 @@ contract MockLetting {
     }
 
     /// @dev Returns the same as the real leases for these terms and this status.
+    function links() external pure returns (address, address, address) {
+        return (address(0), address(0), address(0));
+    }
+
     function standing(LeaseId leaseId) external view returns (ILeases.Standing memory s) {
         (ILeases.Terms memory terms, ILeases.Status memory status) = lease(leaseId);
         (s.lessee, s.asset, s.pricing) = (terms.lessee, terms.asset, terms.pricing);

@@ -11,6 +11,7 @@ contract MockMeters is ITelemetry {
     mapping(LotId lotId => mapping(uint64 epoch => Meter)) private _meters;
     mapping(LotId lotId => mapping(uint64 epoch => bool)) private _isRecorded;
     mapping(LotId lotId => uint64) public firstEpoch;
+    mapping(uint64 epoch => bool) public skipped;
     uint64 public reportedUntilAt;
 
     function record(LotId lotId, uint64 epoch, Meter calldata meter) external {
@@ -18,6 +19,10 @@ contract MockMeters is ITelemetry {
         _isRecorded[lotId][epoch] = true;
         bool isFirst = firstEpoch[lotId] == 0 || epoch < firstEpoch[lotId];
         if (isFirst && meter.gpuCount > 0) firstEpoch[lotId] = epoch;
+    }
+
+    function skip(uint64 epoch) external {
+        skipped[epoch] = true;
     }
 
     function setReportedUntil(uint64 reportedUntilAt_) external {

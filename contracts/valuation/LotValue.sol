@@ -6,6 +6,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {presentRay} from "../annuity.sol";
 import {addMonths, DAY_SEC} from "../calendar.sol";
 import {ILeases} from "../lease/ILeases.sol";
+import {ILotHours, ILotIncome} from "../lease/ILotIncome.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, EPOCH_SEC, LeaseId, LotId, mulDivDown, mulDivUp, RAY, WAD} from "../units.sol";
 import {ComputeIndex} from "./ComputeIndex.sol";
@@ -96,8 +97,8 @@ interface IInputs {
     function ratingOf(address lessee) external view returns (Rating memory);
 }
 
-/// @title Values lots by their model's curve and index, their evidence, their lease and its lessee's rating, and by
-/// nothing else.
+/// @title Values lots by their model's curve and index, their evidence, their lease and its lessee's rating, their
+/// forward sales, and by nothing else.
 /// @notice Part of one valuation, which stores the sums and holds values that jumped. Values round down, against those
 /// who gain from a higher value. Accrued rent, which counts only on entry, rounds up.
 ///
@@ -341,8 +342,20 @@ contract LotValue {
         LeaseId leaseId = leases.leaseOf(lotId);
         Signed memory signed;
         if (leaseId != NONE) signed = _appraiseLease(worth, hardware, lot, leaseId, facility, asset);
+        else _appraiseForward(worth, hardware.haircutBps, lotId, asset);
         _enter(worth, signed);
         _add(sum, worth);
+    }
+
+    /// @dev Adds the counted forward sales of a lot without a lease to its exit figures, with the haircut of its
+    /// evidence. The hardware's price already holds what it can earn, so they win back at most the haircut on it, and
+    /// at most a twelfth of the cost.
+    function _appraiseForward(Worth memory worth, uint256 haircutBps, LotId lotId, address asset) private view {
+        (address compute, , ) = ILotIncome(address(leases)).links();
+        if (compute == address(0)) return;
+        uint256 mostAssets = Math.min(worth.marketAssets - worth.exitAssets, worth.costAssets / SIGNED_PARTS);
+        worth.contractedAssets = Math.min(mostAssets, cut(ILotHours(compute).firmAssets(lotId, asset), haircutBps));
+        worth.exitAssets += worth.contractedAssets;
     }
 
     /// @dev Adds the lease of a lot to its exit figures, and returns what the lease adds on entry.

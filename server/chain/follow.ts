@@ -6,7 +6,7 @@ import { INTERFACES, type ContractName } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { jsonFields } from "../protocol/eventJson.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { SYSTEM_CONTRACTS } from "../protocol/systemContracts.ts";
+import { deployedContracts } from "../protocol/systemContracts.ts";
 import { openQueue } from "../queue.ts";
 import {
   announced,
@@ -95,7 +95,7 @@ export function startFollower(options: FollowOptions): Follower {
   let rangeCount = options.rangeCount ?? FIRST_RANGE_COUNT;
   let lateSinceMs: number | undefined;
   // The settlement token is not followed: most of its transfers have nothing to do with us.
-  const fixed = SYSTEM_CONTRACTS.map((name): [string, ContractName] => [addresses[name], name]);
+  const fixed = deployedContracts(addresses).map(([name, address]): [string, ContractName] => [address, name]);
 
   const headerAt = async (number: bigint | "latest"): Promise<Header | undefined> => {
     const tag = number === "latest" ? number : toQuantity(number);

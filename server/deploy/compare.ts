@@ -17,7 +17,7 @@ import { Failure } from "../failure.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Builder, Creation } from "./builder.ts";
-import { placeContracts, placeVersion } from "./deploy.ts";
+import { linksOf, placeContracts, placeVersion } from "./deploy.ts";
 
 // Compares the code of deployed contracts with the build. The node runs the constructor of each contract once more, in a
 // call at the contract's own address, and returns the code that the constructor gives. That code has the libraries and
@@ -76,6 +76,8 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
   const { facilities } = contracts;
   standIns.set(standInOf("Facility"), await answerOr(facilities.facilityImplementation(), undefined));
   standIns.set(standInOf("ClassToken"), await answerOr(facilities.classTokenImplementation(), undefined));
+  const wiring = contracts.compute && (await answerOr(contracts.compute.wiring(), undefined));
+  standIns.set(standInOf("ForwardIncome"), wiring?.[5]);
   const results = await compareEach(
     provider,
     [...system.toReversed(), ...(await feedsOf(contracts, deployment))],
@@ -86,7 +88,17 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
     const isSame = behind !== undefined && isClone(await provider.getCode(address), behind);
     results.push({ name, address, isSame });
   }
-  return results;
+  // These two store the addresses that they work with, so their code does not show them.
+  const { asset, registry, telemetry, leases, computeIndex } = deployment.addresses;
+  const isWired: Record<string, boolean> = {
+    leases: areSame(linksOf(deployment.addresses), await answerOr(contracts.leases.links(), undefined)),
+    compute: areSame([asset, registry, telemetry, leases, computeIndex], wiring),
+  };
+  return results.map((one) => (isWired[one.name] === false ? { ...one, isSame: false } : one));
+}
+
+function areSame(expected: readonly string[], stored: readonly string[] | undefined): boolean {
+  return expected.every((address, place) => getAddress(address) === stored?.[place]);
 }
 
 /** Compares the code of a version that the factory does not have yet, and its libraries. */

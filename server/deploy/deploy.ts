@@ -19,6 +19,7 @@ import { Raise__factory } from "../../types/factories/facility/Raise__factory.ts
 import { Invoice__factory } from "../../types/factories/lease/Invoice__factory.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { LeaseTerms__factory } from "../../types/factories/lease/LeaseTerms__factory.ts";
+import { Maintenance__factory } from "../../types/factories/lease/Maintenance__factory.ts";
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
@@ -30,6 +31,7 @@ import { IncomeVault__factory } from "../../types/factories/vault/IncomeVault__f
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Addresses } from "../protocol/deployment.ts";
 import { directBuilder, type Builder } from "./builder.ts";
+import { placeCompute } from "./compute.ts";
 import { CONTRACT_ROLES, OFFICES, ROLES, roleCalls, type RoleName } from "./governance.ts";
 import { governedTargets } from "./handover.ts";
 import * as parameters from "./parameters.ts";
@@ -172,6 +174,11 @@ export async function placeContracts(
     "statements",
     new AuditStatements__factory(NOBODY).getDeployTransaction(authority, ROLES.AUDITOR.roleId),
   );
+  const compute = await placeCompute(builder, { asset, registry, telemetry, leases, computeIndex, valuation });
+  const maintenance = await place(
+    "maintenance",
+    new Maintenance__factory(NOBODY).getDeployTransaction(leases, registry, telemetry),
+  );
 
   return {
     authority,
@@ -192,6 +199,8 @@ export async function placeContracts(
     leverage,
     vault,
     statements,
+    compute,
+    maintenance,
   };
 }
 
@@ -222,8 +231,9 @@ export async function placeVersion(builder: Builder): Promise<{ facilityCode: st
 
 /** Assigns the roles, names the oracles and sets the first parameters. */
 async function configure(builder: Builder, addresses: Addresses, options: SystemOptions): Promise<void> {
-  const { telemetry, valuation, markets, gate } = INTERFACES;
+  const { telemetry, valuation, markets, gate, leases } = INTERFACES;
   await builder.call("roles", addresses.authority, rolesCall(builder.deployer, addresses, options));
+  await builder.call("links", addresses.leases, leases.encodeFunctionData("link", linksOf(addresses)));
   const oracles = options.oracles.toSorted((a, b) => (BigInt(a) < BigInt(b) ? -1 : 1));
   const faultyCount = Math.floor((oracles.length - 1) / 3);
   const expiresAt = options.startEpoch * 3600n + parameters.CONFIG_SEC;
@@ -253,6 +263,11 @@ async function configure(builder: Builder, addresses: Addresses, options: System
       addresses.gate,
       gate.encodeFunctionData("listHolder", [addresses[holder], true]),
     );
+}
+
+/** The contracts that the leases are linked to. */
+export function linksOf({ compute, maintenance }: Addresses): [string, string, string] {
+  return [compute ?? ZeroAddress, ZeroAddress, maintenance ?? ZeroAddress];
 }
 
 /** Gives every restricted function its role, and the deployer every office without a delay, until the hand-over. */

@@ -13,7 +13,12 @@ import { Facility__factory } from "../../types/factories/facility/Facility__fact
 import { ClassPrice__factory } from "../../types/factories/valuation/ClassPrice__factory.ts";
 import type { Addresses } from "./deployment.ts";
 import { Refusal } from "./refusal.ts";
-import { SYSTEM_CONTRACTS, SYSTEM_FACTORIES, type SystemContract } from "./systemContracts.ts";
+import {
+  SYSTEM_FACTORIES,
+  deployedContracts,
+  type OptionalContract,
+  type RequiredContract,
+} from "./systemContracts.ts";
 
 /** The contracts of a system, and those that facilities bring along. */
 const FACTORIES = {
@@ -27,7 +32,7 @@ type Factories = typeof FACTORIES;
 export type ContractName = keyof Factories;
 type Interfaces = { readonly [Name in ContractName]: ReturnType<Factories[Name]["createInterface"]> };
 type Handles = { readonly [Name in ContractName]: ReturnType<Factories[Name]["connect"]> };
-type SystemContracts = Pick<Handles, SystemContract>;
+type SystemContracts = Pick<Handles, RequiredContract> & Partial<Pick<Handles, OptionalContract>>;
 
 /**
  * Every contract's interface by name. They decode events and reverts; a contract can revert with the error of another
@@ -49,7 +54,9 @@ export function contractsAt(addresses: Addresses, runner: ContractRunner) {
   const connect = <Name extends ContractName>(name: Name, address: string) =>
     new Contract(address, INTERFACES[name], runner) as unknown as Handles[Name];
   return {
-    ...(Object.fromEntries(SYSTEM_CONTRACTS.map((name) => [name, connect(name, addresses[name])])) as SystemContracts),
+    ...(Object.fromEntries(
+      deployedContracts(addresses).map(([name, address]) => [name, connect(name, address)]),
+    ) as SystemContracts),
     facility: (address: string) => connect("facility", address),
     classToken: (address: string) => connect("classToken", address),
     rateModel: (address: string) => new Contract(address, RATE_MODEL, runner) as unknown as AdaptiveRate,

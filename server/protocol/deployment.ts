@@ -2,9 +2,11 @@ import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 
 import { Refusal } from "./refusal.ts";
-import { SYSTEM_CONTRACTS, type SystemContract } from "./systemContracts.ts";
+import { SYSTEM_CONTRACTS, isOptional, type OptionalContract, type RequiredContract } from "./systemContracts.ts";
 
 const Address = Type.String({ pattern: "^0x[0-9a-fA-F]{40}$" });
+const OptionalAddress = Type.Optional(Address);
+type SystemAddresses = Record<RequiredContract, typeof Address> & Record<OptionalContract, typeof OptionalAddress>;
 const strict = { additionalProperties: false };
 
 /** The addresses of a system's contracts, of its settlement token, and of the markets' rate model. */
@@ -12,7 +14,9 @@ const AddressesSchema = Type.Object(
   {
     asset: Address,
     rateModel: Address,
-    ...(Object.fromEntries(SYSTEM_CONTRACTS.map((name) => [name, Address])) as Record<SystemContract, typeof Address>),
+    ...(Object.fromEntries(
+      SYSTEM_CONTRACTS.map((name) => [name, isOptional(name) ? OptionalAddress : Address]),
+    ) as SystemAddresses),
   },
   strict,
 );

@@ -3,21 +3,30 @@ import { Bonds__factory } from "../../types/factories/bond/Bonds__factory.ts";
 import { Disputes__factory } from "../../types/factories/bond/Disputes__factory.ts";
 import { Faults__factory } from "../../types/factories/bond/Faults__factory.ts";
 import { Gate__factory } from "../../types/factories/compliance/Gate__factory.ts";
+import { ComputeMarket__factory } from "../../types/factories/compute/ComputeMarket__factory.ts";
 import { Leverage__factory } from "../../types/factories/credit/Leverage__factory.ts";
 import { Markets__factory } from "../../types/factories/credit/Markets__factory.ts";
 import { ShareExchange__factory } from "../../types/factories/exchange/ShareExchange__factory.ts";
 import { Facilities__factory } from "../../types/factories/facility/Facilities__factory.ts";
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
+import { Maintenance__factory } from "../../types/factories/lease/Maintenance__factory.ts";
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import { ComputeIndex__factory } from "../../types/factories/valuation/ComputeIndex__factory.ts";
 import { Valuation__factory } from "../../types/factories/valuation/Valuation__factory.ts";
 import { IncomeVault__factory } from "../../types/factories/vault/IncomeVault__factory.ts";
+import { Refusal } from "./refusal.ts";
+
+/** The contracts that a deployment of an older version does not have. Their addresses and handles may be missing. */
+const OPTIONAL_FACTORIES = {
+  compute: ComputeMarket__factory,
+  maintenance: Maintenance__factory,
+} as const;
 
 /**
  * The one table of the contracts of which a system has one. Their addresses, interfaces and handles follow from it, and
- * the read model follows their events: if you add a contract, also add a migration that deletes all blocks.
+ * the read model follows their events. A new contract goes into the optional ones.
  */
 export const SYSTEM_FACTORIES = {
   authority: Authority__factory,
@@ -36,7 +45,33 @@ export const SYSTEM_FACTORIES = {
   leverage: Leverage__factory,
   vault: IncomeVault__factory,
   statements: AuditStatements__factory,
+  ...OPTIONAL_FACTORIES,
 } as const;
 
 export type SystemContract = keyof typeof SYSTEM_FACTORIES;
 export const SYSTEM_CONTRACTS = Object.keys(SYSTEM_FACTORIES) as SystemContract[];
+
+export type OptionalContract = keyof typeof OPTIONAL_FACTORIES;
+export type RequiredContract = Exclude<SystemContract, OptionalContract>;
+
+export function isOptional(name: SystemContract): name is OptionalContract {
+  return name in OPTIONAL_FACTORIES;
+}
+
+/** The contracts that a deployment has, each with its address. */
+export function deployedContracts(addresses: Partial<Record<SystemContract, string>>): [SystemContract, string][] {
+  return SYSTEM_CONTRACTS.flatMap((name) => (addresses[name] === undefined ? [] : [[name, addresses[name]]]));
+}
+
+/** The handle or the address of an optional contract. Refuses if the deployment does not have the contract. */
+export function demandContract<All extends Partial<Record<Name, unknown>>, Name extends OptionalContract>(
+  all: All,
+  name: Name,
+): NonNullable<All[Name]> {
+  const one = all[name];
+  if (one !== undefined && one !== null) return one;
+  throw new Refusal("Deployment_NoContract", {
+    contract: name,
+    remedy: "an older version made this deployment; use one that this version made",
+  });
+}

@@ -2,7 +2,7 @@ import { toBeHex } from "ethers";
 
 import type { CallProvider } from "../../chain/contractCalls.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
-import { SYSTEM_CONTRACTS } from "../../protocol/systemContracts.ts";
+import { deployedContracts } from "../../protocol/systemContracts.ts";
 
 /** Whether a contract surely has no function with this selector, because an older version deployed it. */
 export type Lacks = (target: string, selector: string) => boolean;
@@ -15,7 +15,9 @@ export function openDeployedCode(provider: CallProvider, addresses: Addresses): 
     if (code !== "0x") codes.set(address, code);
   };
   return async () => {
-    const unread = SYSTEM_CONTRACTS.map((name) => addresses[name]).filter((address) => !codes.has(address));
+    const unread = deployedContracts(addresses)
+      .map(([, address]) => address)
+      .filter((address) => !codes.has(address));
     await Promise.allSettled(unread.map(read));
     // The code holds each of its selectors, without leading zero bytes.
     return (target, selector) => codes.get(target)?.includes(toBeHex(selector).slice(2)) === false;

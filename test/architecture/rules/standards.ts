@@ -25,6 +25,7 @@ export const STANDARDS: Record<string, string[]> = {
     "Transfer(address,address,uint256)",
     "Approval(address,address,uint256)",
   ],
+  "ERC-1155": openZeppelin("ERC1155"),
   "ERC-2612": ["nonces(address)", "permit(address,address,uint256,uint256,uint8,bytes32,bytes32)"],
   "ERC-5267": ["eip712Domain()"],
   "ERC-6093": [

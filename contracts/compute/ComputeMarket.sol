@@ -1,0 +1,388 @@
+// SPDX-License-Identifier: MIT
+pragma solidity 0.8.37;
+
+import {ERC1155} from "@openzeppelin/contracts/token/ERC1155/ERC1155.sol";
+import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
+import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
+import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
+import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
+import {isContract} from "../accounts.sol";
+import {ILeases} from "../lease/ILeases.sol";
+import {ILotHours} from "../lease/ILotIncome.sol";
+import {IRateIndex} from "../lease/IRateIndex.sol";
+import {IRegistry} from "../registry/IRegistry.sol";
+import {ITelemetry} from "../telemetry/ITelemetry.sol";
+import {LotId} from "../units.sol";
+import {Allocations} from "./Allocations.sol";
+import {CallAuction} from "./CallAuction.sol";
+import {Book, INCOME_DUE_SEC, Series} from "./ComputeBook.sol";
+import {Delivery} from "./Delivery.sol";
+import {
+    Allocation,
+    Bid,
+    Floor,
+    IComputeMarket,
+    IForwardIncome,
+    Listing,
+    MaintenanceReason,
+    Order,
+    OrderTerms,
+    Purchase,
+    Refund,
+    SeriesStatus,
+    SeriesTerms
+} from "./IComputeMarket.sol";
+import {Issuance} from "./Issuance.sol";
+import {Notices} from "./Notices.sol";
+import {Refunds} from "./Refunds.sol";
+import {Resale} from "./Resale.sol";
+import {hourCountOf, keyOf} from "./rights.sol";
+import {Spot} from "./Spot.sol";
+
+/// @title Sells the GPU-hours that no lease has, as ERC-1155 rights, and settles them from meters.
+/// @notice The rules, to the unit, are docs/rules/compute.md. This contract holds the book, the rights and the entry
+/// points; the logic is in linked libraries.
+///
+/// Capacity
+/// - A series has a range of a lot's devices for up to 31 days. No other series and no lease has one of these devices
+///   in one of these hours, whichever comes first. The lot is attested to the end of the window.
+/// - Nothing is sold while the lot lacks the evidence of the series. If it is retired or frozen, or lacks the evidence
+///   for a week, anyone can void the hours to come.
+/// - One unit is one GPU for one hour. A right to n GPUs for h hours is n × h units, and moves in multiples of h.
+///
+/// Money
+/// - Balance = escrow + refunds + bonds of all series + open bids + open orders + kept payments. The balance is never
+///   read as income, so a donation changes nothing.
+/// - The payee gets the price of an hour only for the part that the meters show as available, used or not. The rest
+///   goes back to whoever holds the right.
+/// - The bond of a series always covers the largest refund above the price, and the penalty, of all that it has sold.
+///
+/// Roles and liveness
+/// - There is no admin, no pause and no fee. Anyone may clear, fill, assign, settle and refund.
+/// - The market calls no holder's code, except in ERC-1155's own transfers. A payment that the token refuses is kept.
+/// - Loops run over the hours of a window (≤ 744), a lot's series (≤ 16), bids (≤ 64) and devices (≤ 4,096).
+contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTransient {
+    using SafeERC20 for IERC20;
+
+    uint256 private constant MAX_KEY_BYTE_COUNT = 1024;
+    // How long a payment date waits for days that should have been settled before it.
+    uint256 private constant INCOME_WAIT_SEC = 11 days;
+    // For this long after a window, only a contract itself can turn its rights into a refund: it may hold them for
+    // others, and have no way to pass money on.
+    uint256 private constant CUSTODY_SEC = 90 days;
+
+    Book private _book;
+
+    constructor(
+        IERC20Metadata asset_,
+        IRegistry registry,
+        ITelemetry telemetry,
+        ILeases leases,
+        IRateIndex index,
+        IForwardIncome forwardIncome
+    ) ERC1155("") {
+        (_book.asset, _book.oneAssets) = (asset_, uint96(10) ** asset_.decimals());
+        (_book.registry, _book.telemetry, _book.leases) = (registry, telemetry, leases);
+        (_book.index, _book.forwardIncome) = (index, forwardIncome);
+    }
+
+    // Offering
+
+    /// @notice Issues a series on the caller's lot, from the next hour on at the earliest, and takes its first bond.
+    function issue(
+        SeriesTerms calldata terms,
+        Floor calldata floor,
+        uint128 bondAssets
+    ) external nonReentrant returns (uint256 seriesId) {
+        return Issuance.issue(_book, terms, floor, bondAssets);
+    }
+
+    /// @notice Sets the least price and the power prices of the caller's series. Refused while its auction is open.
+    function setFloor(uint256 seriesId, Floor calldata floor) external nonReentrant {
+        Issuance.setFloor(_book, seriesId, floor);
+    }
+
+    /// @notice Adds to the bond of the caller's series. A series sells only as much as its bond covers.
+    function postBond(uint256 seriesId, uint128 assets) external nonReentrant {
+        Issuance.postBond(_book, seriesId, assets);
+    }
+
+    /// @notice Pays out a part of the caller's bond that nothing needs.
+    function withdrawBond(uint256 seriesId, uint128 assets, address to) external nonReentrant {
+        Issuance.withdrawBond(_book, seriesId, assets, to);
+    }
+
+    /// @notice Announces maintenance, at least a day ahead. The seller or the lot's operator may call.
+    function announce(
+        uint256 seriesId,
+        uint256 fromAt,
+        uint256 untilAt,
+        MaintenanceReason reason
+    ) external nonReentrant {
+        Notices.announce(_book, seriesId, fromAt, untilAt, reason);
+    }
+
+    /// @notice Takes all hours from `endAt` on back. Sold ones need the agreed notice, and are refunded at the higher
+    /// of their price and last week's index. The seller or the lot's operator may call.
+    function reclaim(uint256 seriesId, uint256 endAt) external nonReentrant {
+        Notices.reclaim(_book, seriesId, endAt);
+    }
+
+    /// @notice Notes that a lot does not back its series, or that it does again.
+    function doubt(uint256 seriesId) external nonReentrant {
+        Notices.doubt(_book, seriesId);
+    }
+
+    /// @notice Ends a series as not delivered: its lot is retired or frozen, or was doubted a week ago and still does
+    /// not back it.
+    function declareVoid(uint256 seriesId) external nonReentrant {
+        Notices.declareVoid(_book, seriesId);
+    }
+
+    // Buying
+
+    /// @notice Buys hours at the spot price: all of the purchases, or none.
+    function buy(Purchase[] calldata purchases) external nonReentrant returns (uint256[] memory rightIds) {
+        rightIds = new uint256[](purchases.length);
+        for (uint256 i; i < purchases.length; ++i) {
+            rightIds[i] = Spot.buy(_book, purchases[i]);
+            _move(address(0), msg.sender, rightIds[i], purchases[i].gpuCount);
+        }
+    }
+
+    /// @notice Places a standing order and takes its price at the limit. What it buys is allocated at once.
+    /// @param accessKey as in `allocate`
+    function placeOrder(
+        OrderTerms calldata terms,
+        string calldata accessKey
+    ) external nonReentrant returns (uint256 orderId) {
+        _checkKey(accessKey);
+        return Spot.placeOrder(_book, terms, accessKey);
+    }
+
+    /// @notice Buys for a standing order at the spot price, and returns the difference to its limit.
+    function fillOrder(uint256 orderId) external nonReentrant returns (uint256 allocationId) {
+        (uint256 rightId, uint16 gpuCount) = Spot.fillOrder(_book, orderId);
+        return _allocate(rightId, _book.orders[orderId].buyer, gpuCount, "");
+    }
+
+    /// @notice Returns the money of an order. Its buyer may call at any time, anyone once it has expired.
+    function closeOrder(uint256 orderId) external nonReentrant {
+        Spot.closeOrder(_book, orderId);
+    }
+
+    /// @notice Bids for GPUs over the whole window, at a price for each GPU-hour, and pays the bid.
+    function bid(uint256 seriesId, uint16 gpuCount, uint72 priceAssets) external nonReentrant {
+        CallAuction.bid(_book, seriesId, gpuCount, priceAssets);
+    }
+
+    /// @notice Ends an auction: gives the winners their rights, and returns all money beyond the clearing price.
+    function clear(uint256 seriesId) external nonReentrant {
+        CallAuction.clear(_book, seriesId);
+        Bid[] storage bids = _book.series[keyOf(seriesId)].bids;
+        for (uint256 i; i < bids.length && bids[i].gpuCount != 0; ++i) {
+            _move(address(0), bids[i].buyer, seriesId, bids[i].gpuCount);
+        }
+    }
+
+    /// @notice Counts anew how much of an hour's forward income is contracted, for the next appraisal.
+    function countForward(uint256 seriesId) external nonReentrant returns (uint256 firmHourAssets) {
+        return CallAuction.countForward(_book, seriesId);
+    }
+
+    // Holding
+
+    /// @notice Divides GPUs of the caller's right at an hour that has not begun.
+    function split(
+        uint256 rightId,
+        uint16 gpuCount,
+        uint256 splitAt
+    ) external nonReentrant returns (uint256 earlyId, uint256 lateId) {
+        _move(msg.sender, address(0), rightId, gpuCount);
+        (earlyId, lateId) = Resale.split(_book, rightId, gpuCount, splitAt);
+        _move(address(0), msg.sender, earlyId, gpuCount);
+        _move(address(0), msg.sender, lateId, gpuCount);
+    }
+
+    /// @notice Offers GPUs of the caller's right, at a price for each GPU-hour, until its first hour begins.
+    function list(
+        uint256 rightId,
+        uint16 gpuCount,
+        uint72 priceAssets
+    ) external nonReentrant returns (uint256 listingId) {
+        return Resale.list(_book, Listing(rightId, msg.sender, gpuCount, priceAssets), _heldCount(msg.sender, rightId));
+    }
+
+    /// @notice Withdraws the caller's listing.
+    function delist(uint256 listingId) external nonReentrant {
+        Resale.delist(_book, listingId);
+    }
+
+    /// @notice Buys GPUs of a listing. A refund goes by the price that the right's first buyer paid.
+    function buyListed(uint256 listingId, uint16 gpuCount, uint256 maxPriceAssets) external nonReentrant {
+        Resale.buy(_book, listingId, gpuCount, maxPriceAssets);
+        Listing storage entry = _book.listings[listingId];
+        _move(entry.seller, msg.sender, entry.rightId, gpuCount);
+    }
+
+    /// @notice Turns GPUs of the caller's right into an allocation, for its hours that have not begun.
+    /// @param accessKey a public key, such as an SSH key, that the operator is to let onto the devices
+    function allocate(
+        uint256 rightId,
+        uint16 gpuCount,
+        string calldata accessKey
+    ) external nonReentrant returns (uint256 allocationId) {
+        _checkKey(accessKey);
+        _move(msg.sender, address(0), rightId, gpuCount);
+        return _allocate(rightId, msg.sender, gpuCount, accessKey);
+    }
+
+    /// @notice Names the devices of an allocation, from the hour before its start on.
+    function assign(uint256 allocationId) external nonReentrant {
+        Allocations.assign(_book, allocationId);
+    }
+
+    // Settling
+
+    /// @notice Settles the next days of a series, and passes their income to the lot's payee through the leases.
+    /// @dev Errors: Telemetry_NotRecorded names the next meter to record.
+    function settle(uint256 seriesId, uint256 dayCount) external nonReentrant {
+        Delivery.settle(_book, seriesId, dayCount);
+    }
+
+    /// @notice Burns a holder's right whose hours are all settled or taken back, and pays the holder its refund.
+    function refundRight(address holder, uint256 rightId) external nonReentrant {
+        uint256 gpuCount = _heldCount(holder, rightId);
+        require(gpuCount != 0, Compute_NothingHeld(holder));
+        if (msg.sender != holder && isContract(holder)) {
+            uint256 earliestAt = _book.series[keyOf(rightId)].terms.untilAt + CUSTODY_SEC;
+            require(block.timestamp >= earliestAt, Compute_TooEarly(earliestAt));
+        }
+        _move(holder, address(0), rightId, gpuCount);
+        Refunds.pay(_book, holder, rightId, gpuCount, 0);
+    }
+
+    /// @notice Pays the refund of an allocation whose hours are all settled or taken back.
+    function refundAllocation(uint256 allocationId) external nonReentrant {
+        Allocation storage entry = _book.allocations[allocationId];
+        require(entry.gpuCount != 0 && !entry.isRefunded, Compute_AllocationNotOpen(allocationId));
+        entry.isRefunded = true;
+        Refunds.pay(_book, entry.user, entry.rightId, entry.gpuCount, allocationId);
+    }
+
+    /// @notice Pays what the token once refused to pay to the caller.
+    function collect(address to) external nonReentrant returns (uint256 assets) {
+        assets = _book.keptAssets[msg.sender];
+        require(assets != 0, Compute_NothingHeld(msg.sender));
+        _book.keptAssets[msg.sender] = 0;
+        emit PaymentCollected(msg.sender, to, assets);
+        _book.asset.safeTransfer(to, assets);
+    }
+
+    // Views
+
+    /// @notice The token, the registry, the telemetry, the leases, the index and the judge of forward income.
+    function wiring() external view returns (IERC20, IRegistry, ITelemetry, ILeases, IRateIndex, IForwardIncome) {
+        return (_book.asset, _book.registry, _book.telemetry, _book.leases, _book.index, _book.forwardIncome);
+    }
+
+    /// @notice The id that a series with these terms has.
+    function seriesIdOf(SeriesTerms calldata terms) external pure returns (uint256 seriesId) {
+        return Issuance.seriesIdOf(terms);
+    }
+
+    /// @notice The state of a series. Its terms and its floor are in the events.
+    function statusOf(uint256 seriesId) external view returns (SeriesStatus memory s) {
+        Series storage series = _book.known(seriesId);
+        (s.supply, s.funds, s.lockedAssets) = (series.supply, series.funds, series.lockedAssets());
+        (s.endAt, s.settledUntilAt) = (series.timeOf(series.endIndex), series.timeOf(series.settled.hourIndex));
+        (s.postedAssets, s.gpuHourWh) = (Spot.postedAssets(_book, series), series.gpuHourWh);
+        (s.forwardGpuCount, s.forwardAssets) = (series.forwardCount, series.forwardAssets);
+        (s.firmHourAssets, s.doubtedAt) = (series.firmHourAssets, series.doubtedAt);
+        (s.isAuctionOpen, s.isBacked) = (series.isAuctionOpen, _book.isBacked(series));
+    }
+
+    /// @notice The spot price of a GPU-hour between two hours, and the number of GPUs that are free in all of them.
+    /// Reverts with the reason if the hours are not for sale. The bond may cover fewer GPUs than are free.
+    function quote(
+        uint256 seriesId,
+        uint256 fromAt,
+        uint256 untilAt
+    ) external view returns (uint256 priceAssets, uint256 freeGpuCount) {
+        return Spot.quote(_book, seriesId, fromAt, untilAt);
+    }
+
+    /// @notice The refund of GPUs of a right, for the hours that are settled or taken back so far.
+    function refundOf(uint256 rightId, uint256 gpuCount) external view returns (Refund memory) {
+        return Refunds.refundOf(_book, rightId, gpuCount);
+    }
+
+    /// @notice An order, a listing or an allocation; ids count from 1. Zeros if there is none.
+    function orderOf(uint256 orderId) external view returns (Order memory) {
+        return _book.orders[orderId];
+    }
+    function listingOf(uint256 listingId) external view returns (Listing memory) {
+        return _book.listings[listingId];
+    }
+    function allocationOf(uint256 allocationId) external view returns (Allocation memory) {
+        return _book.allocations[allocationId];
+    }
+
+    /// @notice What the token refused to pay to an account.
+    function keptAssets(address account) external view returns (uint256) {
+        return _book.keptAssets[account];
+    }
+
+    /// @inheritdoc ILotHours
+    function requireUnissued(LotId lotId, uint256 fromAt, uint256 untilAt) external view {
+        Issuance.requireUnissued(_book, lotId, [fromAt, untilAt], [0, type(uint256).max]);
+    }
+
+    /// @inheritdoc ILotHours
+    function soldGpuCount(LotId lotId, uint256 hourAt) external view returns (uint256) {
+        return Allocations.soldGpuCount(_book, lotId, hourAt);
+    }
+
+    /// @inheritdoc ILotHours
+    function awaitedUntilAt(LotId lotId, uint256 dayAt) external view returns (uint256 untilAt) {
+        uint256 unsettledAt = _book.lots[lotId].unsettledAt;
+        if (unsettledAt == 0 || unsettledAt + INCOME_DUE_SEC > dayAt) return 0;
+        if (block.timestamp < dayAt + INCOME_WAIT_SEC) return dayAt + INCOME_WAIT_SEC;
+    }
+
+    /// @inheritdoc ILotHours
+    function firmAssets(LotId lotId, address asset) external view returns (uint256) {
+        return asset == address(_book.asset) ? _book.lots[lotId].firmAssets : 0;
+    }
+
+    // Internal
+
+    function _update(address from, address to, uint256[] memory ids, uint256[] memory values) internal override {
+        super._update(from, to, ids, values);
+        for (uint256 i; i < ids.length; ++i) {
+            uint256 hourCount = hourCountOf(ids[i]);
+            if (values[i] % hourCount != 0) revert Compute_PartOfGpu(ids[i], values[i], hourCount);
+        }
+    }
+
+    /// @dev Moves, mints or burns GPUs of a right. The receiver is not called: it has asked for them, and must not be
+    /// able to block an auction.
+    function _move(address from, address to, uint256 rightId, uint256 gpuCount) private {
+        (uint256[] memory ids, uint256[] memory values) = (new uint256[](1), new uint256[](1));
+        (ids[0], values[0]) = (rightId, gpuCount * hourCountOf(rightId));
+        super._update(from, to, ids, values);
+    }
+
+    function _allocate(uint256 rightId, address user, uint16 gpuCount, string memory key) private returns (uint256) {
+        return Allocations.allocate(_book, Allocation(rightId, user, gpuCount, false, false), key);
+    }
+
+    function _heldCount(address holder, uint256 rightId) private view returns (uint256) {
+        return balanceOf(holder, rightId) / hourCountOf(rightId);
+    }
+
+    function _checkKey(string calldata accessKey) private pure {
+        uint256 byteCount = bytes(accessKey).length;
+        require(byteCount <= MAX_KEY_BYTE_COUNT, Compute_KeyTooLong(byteCount, MAX_KEY_BYTE_COUNT));
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: MIT
+pragma solidity 0.8.37;
+
+import {LeaseId, LotId} from "../units.sol";
+
+/// What a lot earns beside the rent of a lease.
+enum Category {
+    Spot,
+    Forward,
+    DemandResponse,
+    EnergySale,
+    Mining
+}
+
+/// @title The way by which a lot's other income joins its rent, so that its payee collects all from one place.
+interface ILotIncome {
+    event Linked(address indexed compute, address indexed power, address indexed maintenance);
+
+    /// `dayAt` is the day that the income belongs to, for the payment dates of a facility.
+    event Remitted(
+        LotId indexed lotId,
+        address indexed payee,
+        address indexed asset,
+        Category category,
+        uint256 assets,
+        uint256 dayAt
+    );
+
+    /// The caller did not deploy the leases, or they are linked already.
+    error Lease_NotLinker(address caller);
+    /// The caller is neither the compute market nor the power programmes.
+    error Lease_NotLinked(address caller);
+
+    /// @notice Names the contracts that work with the leases; zero for one that the deployment does not have. Only the
+    /// deployer may call, once.
+    function link(address compute, address power, address maintenance) external;
+
+    /// @notice Takes income of a lot from a linked contract and books it for the holder of the lot's lien. The operator
+    /// gets it if there is no lien, or if the holder keeps its books in another token and so could never collect it.
+    /// @param dueAt the income belongs to this day, or to today if that is earlier
+    function remit(LotId lotId, address asset, Category category, uint256 assets, uint256 dueAt) external;
+
+    /// @notice The contracts that were linked.
+    function links() external view returns (address compute, address power, address maintenance);
+}
+
+/// @title What other contracts ask the compute market about a lot.
+interface ILotHours {
+    /// @notice Reverts if hours of the lot are issued between two times.
+    function requireUnissued(LotId lotId, uint256 fromAt, uint256 untilAt) external view;
+
+    /// @notice The number of the lot's GPUs that are sold for an hour whose day is not settled yet.
+    function soldGpuCount(LotId lotId, uint256 hourAt) external view returns (uint256);
+
+    /// @notice The latest time until which a payment date waits for the lot's sold days to be settled; 0 if it does not
+    /// wait.
+    function awaitedUntilAt(LotId lotId, uint256 dayAt) external view returns (uint256 untilAt);
+
+    /// @notice The part of the lot's unsettled forward sales in a token that counts as contracted.
+    function firmAssets(LotId lotId, address asset) external view returns (uint256);
+}
+
+/// @title What an invoice asks about announced maintenance.
+interface IMaintenance {
+    /// @notice The GPU time that a lease's lot was down in announced windows of a period, up to the period's end.
+    function excusedGpuSec(LeaseId leaseId, uint32 periodIndex, uint256 untilAt) external view returns (uint256);
+}

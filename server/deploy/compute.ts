@@ -1,0 +1,48 @@
+import { VoidSigner, ZeroAddress } from "ethers";
+
+import { Allocations__factory } from "../../types/factories/compute/Allocations__factory.ts";
+import { CallAuction__factory } from "../../types/factories/compute/CallAuction__factory.ts";
+import { ComputeMarket__factory } from "../../types/factories/compute/ComputeMarket__factory.ts";
+import { Delivery__factory } from "../../types/factories/compute/Delivery.sol/Delivery__factory.ts";
+import { Issuance__factory } from "../../types/factories/compute/Issuance.sol/Issuance__factory.ts";
+import { Notices__factory } from "../../types/factories/compute/Notices__factory.ts";
+import { Refunds__factory } from "../../types/factories/compute/Refunds__factory.ts";
+import { Resale__factory } from "../../types/factories/compute/Resale__factory.ts";
+import { Spot__factory } from "../../types/factories/compute/Spot__factory.ts";
+import { ForwardIncome__factory } from "../../types/factories/valuation/ForwardIncome__factory.ts";
+import type { Addresses } from "../protocol/deployment.ts";
+import type { Builder } from "./builder.ts";
+
+const LIBRARIES = {
+  Allocations: Allocations__factory,
+  CallAuction: CallAuction__factory,
+  Delivery: Delivery__factory,
+  Issuance: Issuance__factory,
+  Notices: Notices__factory,
+  Refunds: Refunds__factory,
+  Resale: Resale__factory,
+  Spot: Spot__factory,
+};
+
+type Links = Parameters<typeof ComputeMarket__factory.linkBytecode>[0];
+type Beside = Pick<Addresses, "asset" | "registry" | "telemetry" | "leases" | "computeIndex" | "valuation">;
+
+/** Deploys the compute market with its libraries, and returns its address. */
+export async function placeCompute(builder: Builder, beside: Beside): Promise<string> {
+  const { asset, registry, telemetry, leases, computeIndex, valuation } = beside;
+  const nobody = new VoidSigner(ZeroAddress);
+  const links = {} as Links;
+  for (const [name, { bytecode }] of Object.entries(LIBRARIES)) {
+    const address = await builder.place(name, Promise.resolve({ data: bytecode }));
+    links[`project/contracts/compute/${name}.sol:${name}` as keyof Links] = address;
+  }
+  const forwardIncome = await builder.place(
+    "ForwardIncome",
+    new ForwardIncome__factory(nobody).getDeployTransaction(registry, valuation),
+  );
+  const market = new ComputeMarket__factory(links, nobody);
+  return await builder.place(
+    "compute",
+    market.getDeployTransaction(asset, registry, telemetry, leases, computeIndex, forwardIncome),
+  );
+}
