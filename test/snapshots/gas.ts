@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { encodeBytes32String, id, type ContractTransactionResponse } from "ethers";
 import { network } from "hardhat";
 import { filingCall } from "../../server/protocol/telemetry/report.ts";
+import { AUCTIONED, computeStage, floorOf, hour, partOf } from "../contracts/compute/stage.ts";
 import { networkHelpers as exchangeClock, SHARES, stage } from "../contracts/exchange-world.ts";
 import { createWorld, US, USD } from "../contracts/facility-world.ts";
 import { ENDS, leasedStage, networkHelpers as leaseClock } from "../contracts/leasesStage.ts";
@@ -57,6 +58,51 @@ describe("gas of the hot paths", () => {
     for (const lotCount of [1, 10])
       await gas(`Telemetry.submit after a year, 3 signatures, lots: ${lotCount}`, await nextReport(1, lotCount));
     await gas("Telemetry.submit after a year, 5 signatures, lots: 100", await nextReport(2, 100));
+  });
+
+  it("ComputeMarket", async () => {
+    const s = await computeStage();
+    const { market, seller } = s;
+    const [alice, bob] = [market.connect(s.alice), market.connect(s.bob)];
+    const terms = { ...s.terms, ...AUCTIONED, untilAt: hour(744) };
+    const seriesId = await market.seriesIdOf(terms);
+    const floor = floorOf(USD, () => 6_000);
+    const verb = (name: string, sent: Promise<ContractTransactionResponse>) => gas(`ComputeMarket.${name}`, sent);
+    await verb("issue", seller.issue(terms, floor, 20_000n * USD));
+    await verb("postBond", seller.postBond(seriesId, USD));
+    await verb("withdrawBond", seller.withdrawBond(seriesId, USD, s.sponsor));
+    await bob.bid(seriesId, 1, USD);
+    await verb("bid", alice.bid(seriesId, 3, 2n * USD));
+    await s.reach(hour(-24));
+    await verb("clear, 2 bids", market.clear(seriesId));
+    await verb("safeTransferFrom, to a new holder", alice.safeTransferFrom(s.alice, s.carol, seriesId, 744, "0x"));
+    await verb("split", alice.split(seriesId, 1, hour(24)));
+    await verb("list", alice.list(partOf(seriesId, 24, 744), 1, USD));
+    await verb("buyListed", bob.buyListed(1, 1, USD));
+    await verb("delist", alice.delist(1));
+    await verb("allocate", bob.allocate(partOf(seriesId, 24, 744), 1, "k".repeat(80)));
+    await verb("setFloor", seller.setFloor(seriesId, floor));
+    await verb("announce", seller.announce(seriesId, hour(48), hour(52), 0));
+    await s.buy(s.bob, seriesId, 0, 1, 1);
+    await verb("buy, an hour", alice.buy([s.purchase(seriesId, 1, 2, 1)]));
+    await s.perform();
+    await verb("buy, an hour of a pledged lot", alice.buy([s.purchase(seriesId, 2, 3, 1)]));
+    await verb("countForward", market.countForward(seriesId));
+    const order = { seriesId, gpuCount: 1, hourCount: 8, maxPriceAssets: 3n * USD, expiresAt: hour(48), isAllOrNone: true };
+    await alice.placeOrder(order, "");
+    await verb("placeOrder", alice.placeOrder(order, "k".repeat(80)));
+    await verb("closeOrder", alice.closeOrder(1));
+    await s.reach(hour(0));
+    await verb("fillOrder", market.fillOrder(2));
+    await s.reach(hour(23));
+    await verb("assign, 1 GPU", market.assign(1));
+    await verb("reclaim", seller.reclaim(seriesId, hour(743)));
+    await s.record([0, 24]);
+    await verb("settle, a day", market.settle(seriesId, 1));
+    await s.record(Array.from({ length: 30 }, (_, day) => 48 + 24 * day));
+    await verb("settle, 30 days", market.settle(seriesId, 30));
+    await verb("refundRight", market.refundRight(s.carol, seriesId));
+    await verb("refundAllocation", market.refundAllocation(1));
   });
 
   it("Leases", async () => {

@@ -1,0 +1,164 @@
+import { expect } from "chai";
+import { MaxUint256, ZeroAddress, id, type ContractTransactionResponse } from "ethers";
+import { directBuilder } from "../../../server/deploy/builder.ts";
+import { placeCompute } from "../../../server/deploy/compute.ts";
+import { rightIdOf, rightOf } from "../../../server/protocol/compute/rights.ts";
+import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { deployValuation, type Signer } from "../capital-values.ts";
+import { enforcementWorld, LOT_1 } from "../enforcement-world.ts";
+import { at, DAY, US, USD } from "../facility-world.ts";
+import { MODEL } from "../reports.ts";
+
+// The compute market over the real registry, leases, valuation and a funded facility. The tests set meters and index.
+// The sponsor operates a lot of 8 GPUs. It is 31 December, and a series has the two days from 4 January.
+
+export const FROM_AT = at("2027-01-04");
+export const PRICE = 2n * USD;
+export const BOND = 100_000n * USD;
+export const [SPOT, FORWARD] = [0, 1];
+/** The start of an hour of the window. */
+export const hour = (index: number) => FROM_AT + index * 3600;
+export const floorOf = (minAssets: bigint, centsAt: (hourOfDay: number) => number = () => 0) => ({
+  minAssets,
+  centsPerMWh: Array.from({ length: 24 }, (_, i) => centsAt(i)),
+});
+export const partOf = (rightId: bigint, from: number, until: number, priceAssets = rightOf(rightId).priceAssets) =>
+  rightIdOf({ ...rightOf(rightId), fromIndex: BigInt(from), untilIndex: BigInt(until), priceAssets });
+export const SERVICE = {
+  availabilityBps: 9_900,
+  flexibilityBps: 0,
+  refundCapBps: 15_000,
+  penaltyBps: 1_000,
+  noticeSec: DAY,
+  maintenanceCount: 1,
+  maintenanceSec: 4 * 3600,
+};
+export const PRICING = { startAssets: PRICE, capAssets: 5n * USD, targetBps: 5_000, stepBps: 0 };
+export const AUCTIONED = { forward: { gpuCount: 6, closesAt: hour(-24) } };
+
+/** What a lot's GPUs did in an hour, where they were not all available: GPU-seconds. */
+export type Outages = Record<number, { down?: number; curtailed?: number }>;
+export const ALL = 8 * 3600;
+
+async function build() {
+  const w = await enforcementWorld();
+  const { ethers, asset, registry, meters, leases, sponsor, admin } = w;
+  const { time } = w.networkHelpers;
+  const index = await ethers.deployContract("MockIndex");
+  const authority = await w.manager.getAddress();
+  const valuation = await deployValuation(ethers, { authority, registry, telemetry: meters, leases, index });
+  const address = await placeCompute(await directBuilder(admin), {
+    asset: await asset.getAddress(),
+    registry: await registry.getAddress(),
+    telemetry: await meters.getAddress(),
+    leases: await leases.getAddress(),
+    computeIndex: await index.getAddress(),
+    valuation: await valuation.getAddress(),
+  });
+  const market = await ethers.getContractAt("ComputeMarket", address);
+  await leases.link(market, ZeroAddress, ZeroAddress);
+  for (const account of [sponsor, w.alice, w.bob, w.carol, w.mallory])
+    await asset.connect(account).approve(market, MaxUint256);
+  await meters.setReportedUntil(hour(10_000));
+
+  const seller = market.connect(sponsor);
+  const terms = {
+    lotId: LOT_1 as bigint,
+    seller: sponsor.address,
+    firstDeviceIndex: 0,
+    gpuCount: 8,
+    fromAt: FROM_AT,
+    untilAt: hour(48),
+    country: US,
+    minEvidenceClass: 2,
+    interconnect: 2,
+    modelId: id(MODEL),
+    asset: await asset.getAddress(),
+    service: SERVICE,
+    pricing: PRICING,
+    forward: { gpuCount: 0, closesAt: 0 },
+  };
+  const issue = async (changed: Partial<typeof terms> = {}, floor = floorOf(USD), bondAssets = BOND) => {
+    await seller.issue({ ...terms, ...changed }, floor, bondAssets);
+    return market.seriesIdOf({ ...terms, ...changed });
+  };
+  const purchase = (seriesId: bigint, from: number, until: number, gpuCount: number, maxPriceAssets = 5n * USD) => ({
+    seriesId,
+    fromAt: hour(from),
+    untilAt: hour(until),
+    gpuCount,
+    maxPriceAssets,
+  });
+  /** The arguments of the market's events of a name in a transaction. */
+  const eventsOf = async (transaction: Promise<ContractTransactionResponse>, name: string) => {
+    const { logs } = (await (await transaction).wait())!;
+    const own = logs.filter((log) => log.address === address).map((log) => market.interface.parseLog(log)!);
+    return own.filter((event) => event.name === name).map(({ args }) => args);
+  };
+  const buy = async (buyer: Signer, ...what: Parameters<typeof purchase>) => {
+    const [bought] = await eventsOf(market.connect(buyer).buy([purchase(...what)]), "HoursBought");
+    return bought!["rightId"] as bigint;
+  };
+  const reach = async (timeAt: number) => {
+    if ((await time.latest()) < timeAt) await time.increaseTo(timeAt);
+  };
+  /** Records the meters at the starts of these hours, and moves the clock to the last. The lot draws 8 kW. */
+  const record = async (hours: number[], outages: Outages = {}) => {
+    for (const until of hours) {
+      const before = Object.entries(outages).filter(([index]) => Number(index) < until);
+      const sum = (kind: "down" | "curtailed") => before.reduce((sec, [, one]) => sec + (one[kind] ?? 0), 0);
+      await meters.record(LOT_1, hour(until) / 3600 - 1, {
+        ...emptyMeter(8n),
+        availableGpuSec: (until + 5) * ALL - sum("down") - sum("curtailed"),
+        curtailedGpuSec: 7 + sum("curtailed"),
+        facilityEnergyWh: (until + 5) * 8_000,
+      });
+    }
+    await reach(hour(Math.max(...hours)));
+  };
+  /** Fixes the index of a day, counted from the window's start. */
+  const fix = (day: number, assets: bigint) => index.setRate(id(MODEL), hour(24 * day), assets * 10n ** 12n);
+  const gainOf = async (account: Signer, act: () => Promise<unknown>) => {
+    const before = await asset.balanceOf(account);
+    await act();
+    return (await asset.balanceOf(account)) - before;
+  };
+  const refuses = (sent: Promise<unknown>, reason: string) =>
+    expect(sent).to.be.revertedWithCustomError(market, `Compute_${reason}`);
+  /** Issued, free, held, used, retired, lapsed. */
+  const supplyOf = async (seriesId: bigint) => [...(await market.statusOf(seriesId)).supply].map(Number);
+  const income = () => leases.collectableAssets(sponsor, asset);
+
+  const start = await w.networkHelpers.takeSnapshot();
+  return {
+    ...w,
+    time,
+    index,
+    valuation,
+    market,
+    seller,
+    terms,
+    start,
+    issue,
+    purchase,
+    eventsOf,
+    buy,
+    reach,
+    record,
+    fix,
+    gainOf,
+    refuses,
+    supplyOf,
+    income,
+  };
+}
+
+export type Stage = Awaited<ReturnType<typeof build>>;
+let built: Promise<Stage> | undefined;
+
+/** The stage as it was built. All files of a process share it. */
+export async function computeStage(): Promise<Stage> {
+  const stage = await (built ??= build());
+  await stage.start.restore();
+  return stage;
+}
