@@ -4,6 +4,7 @@ import { openClosing, toldToEnd } from "../closing.ts";
 import { loadConfig } from "../config.ts";
 import { SETTINGS } from "../settings.ts";
 import { messageOf } from "../failure.ts";
+import { DAY_ERRAND_COUNT } from "../keeper/compute/errands.ts";
 import { startKeeper } from "../keeper/keeper.ts";
 import { GasSigner } from "../keys/gasSigner.ts";
 import { openSigner } from "../keys/signer.ts";
@@ -17,6 +18,7 @@ import { deploymentOf, required } from "./service.ts";
 
 interface Options {
   readonly every: bigint;
+  readonly errands: bigint;
   readonly once?: boolean;
   readonly dryRun?: boolean;
   readonly json?: boolean;
@@ -26,9 +28,16 @@ interface Options {
 export function keeperCommand(): Command {
   return new Command("keeper")
     .description(
-      "run everything that is due: record hours, invoice and collect rent, pay investors, update values, serve the vault, liquidate bad loans",
+      "run everything that is due: record hours, invoice and collect rent, settle the compute market, pay investors, update values, serve the vault, liquidate bad loans",
     )
     .addOption(wholeOption("--every <seconds>", "seconds between two checks of what is due", 30n))
+    .addOption(
+      wholeOption(
+        "--errands <count>",
+        "most orders to fill in a day; and as many to close, allocations to assign and refunds to pay",
+        BigInt(DAY_ERRAND_COUNT),
+      ),
+    )
     .option("--once", "do what is due now, say what is still waiting, and exit")
     .option("--dry-run", "show once what would be done and what is waiting, but send nothing")
     .option("--json", "print what was done and what is waiting as lines of JSON")
@@ -56,7 +65,8 @@ async function run(options: Options): Promise<void> {
       failureCount += 1;
       process.stderr.write(`rackbond: keeper: ${subject}: ${messageOf(error)}\n`);
     };
-    const keeper = startKeeper(contracts, deployment, { isDryRun, capital: key.address, onFailure });
+    const dayErrandCount = Number(options.errands);
+    const keeper = startKeeper(contracts, deployment, { isDryRun, capital: key.address, dayErrandCount, onFailure });
     const print = (text: string, line: object) => {
       const json = () =>
         JSON.stringify(line, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));

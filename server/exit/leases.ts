@@ -1,3 +1,4 @@
+import { meterTimesOf } from "../chain/periodMeters.ts";
 import { recordMeter } from "./meters.ts";
 import { leasesOf, type Choice } from "./places.ts";
 import { attempt, attemptPaying, timeOf, type Exit, type Holder } from "./steps.ts";
@@ -32,15 +33,12 @@ export async function invoice(exit: Exit, leaseId: bigint): Promise<boolean> {
   for (let period = status.settledCount; period < status.endCount; period++) {
     const { fromAt, untilAt } = await leases.periodAt(leaseId, period);
     if (untilAt > nowAt) break;
-    const isSettled =
-      (await recordMeter(exit, terms.lotId, untilAt)) &&
-      (await recordMeter(exit, terms.lotId, fromAt)) &&
-      (await attempt(
-        exit,
-        `invoice period ${period} of lease ${leaseId}`,
-        leases.settle.populateTransaction(leaseId, period),
-      ));
-    if (!isSettled) return false;
+    const timesAt = await meterTimesOf(exit.contracts, { leaseId, periodIndex: period }, { fromAt, untilAt });
+    // The last meter comes first: without it, the others are of no use.
+    for (const timeAt of new Set([untilAt, ...timesAt]))
+      if (!(await recordMeter(exit, terms.lotId, timeAt))) return false;
+    const text = `invoice period ${period} of lease ${leaseId}`;
+    if (!(await attempt(exit, text, leases.settle.populateTransaction(leaseId, period)))) return false;
   }
   return true;
 }

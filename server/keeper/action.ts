@@ -1,10 +1,11 @@
-import type { Wait } from "../protocol/waits.ts";
+import type { Cause, Wait } from "../protocol/waits.ts";
 
+type MarketVerb = "clear" | "count" | "doubt" | "trust" | "void" | "assign" | "fill" | "close" | "refund";
 type Verb = "record" | "settle" | "collect" | "distribute" | "appraise" | "claim" | "fulfil" | "flag" | "liquidate";
 
 /** One thing the keeper did. */
 export interface KeeperAction {
-  readonly verb: Verb;
+  readonly verb: Verb | MarketVerb;
   readonly subject: string;
 }
 
@@ -12,6 +13,13 @@ export interface KeeperAction {
 export interface KeeperResult {
   readonly actions: readonly KeeperAction[];
   readonly waiting: readonly Wait[];
+}
+
+/** Income of a lot, other than rent, that is due and has to wait. */
+export interface LotWait {
+  readonly lotId: bigint;
+  readonly subject: string;
+  readonly cause: Cause;
 }
 
 /**
@@ -26,6 +34,9 @@ export type Acting = (action: KeeperAction, send: () => Promise<unknown>) => Pro
 /** The time and the functions that all parts of one keeper turn share. */
 export interface Turn {
   readonly nowAt: bigint;
+  readonly isDryRun: boolean;
+  /** What was done so far. */
+  readonly actions: readonly KeeperAction[];
   readonly act: Acting;
   readonly apart: Apart;
   /** Notes something that has to wait, and why. */

@@ -1,27 +1,22 @@
 import { isError } from "ethers";
 
-import { filingCall, type Filing } from "../protocol/telemetry/report.ts";
-import {
-  answerOr,
-  answerOrRefusal,
-  explainRevert,
-  send,
-  sendAppraisal,
-  type Contracts,
-} from "../protocol/contracts.ts";
+import { answerOrRefusal, explainRevert, send, sendAppraisal, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { EPOCH_SEC } from "../protocol/units.ts";
 import { causeOf, waitText, type Cause, type RentCause, type Wait } from "../protocol/waits.ts";
-import { absenceCause, nextPaymentOf, rentWaitOf, windowCause, type Told } from "../chain/paymentWait.ts";
-import { filingAt } from "../chain/filingAt.ts";
-import type { Acting, Apart, KeeperAction, KeeperResult, Turn } from "./action.ts";
+import { nextPaymentOf, rentWaitOf, type Told } from "../chain/paymentWait.ts";
+import { meterTimesOf } from "../chain/periodMeters.ts";
+import type { Acting, Apart, KeeperAction, KeeperResult, LotWait, Turn } from "./action.ts";
 import { keepVault, marketKeeper } from "./capital.ts";
+import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
+import { computeKeeper } from "./compute/market.ts";
+import { follower } from "./follower.ts";
+import { openRecorder } from "./meters.ts";
 import { pledgedLots } from "./pledgedLots.ts";
 
 /**
- * Does what anyone may do and somebody must: records Final meters, settles leases, collects rent, runs payment dates,
- * and appraises the lots again before their value expires.
+ * Does what anyone may do and somebody must: records Final meters, settles leases and the compute market, collects
+ * the income, runs payment dates, and appraises the lots again before their value expires.
  */
 export interface Keeper {
   /** Does all that is due at a chain time. Returns what it did and what has to wait. A second run does nothing. */
@@ -36,6 +31,8 @@ export interface KeeperOptions {
    * given.
    */
   readonly capital?: string;
+  /** How many orders it fills in a UTC day at most; and as many that it closes, allocations and refunds. */
+  readonly dayErrandCount?: number;
   /**
    * Called if a contract refuses something of one lease, facility, class or borrower; the others still get their turn.
    * Without it, the error ends the turn.
@@ -44,10 +41,13 @@ export interface KeeperOptions {
 }
 
 export function startKeeper(contracts: Contracts, deployment: Deployment, options: KeeperOptions = {}): Keeper {
-  const { registry, telemetry, leases, valuation } = contracts;
-  const { isDryRun = false, capital, onFailure } = options;
+  const { leases, valuation } = contracts;
+  const { isDryRun = false, capital, dayErrandCount = DAY_ERRAND_COUNT, onFailure } = options;
   const keepMarkets = capital === undefined ? undefined : marketKeeper(contracts, deployment, capital);
   const pledgedTo = pledgedLots(contracts);
+  const recorder = openRecorder(contracts);
+  const follow = follower(leases.runner!.provider!, deployment);
+  const keepCompute = computeKeeper(contracts, deployment, { recorder, follow, dayErrandCount });
 
   const apart: Apart = async (subject, keep) => {
     try {
@@ -58,56 +58,6 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       onFailure(subject, error);
       return error;
     }
-  };
-
-  /** Filings that were found, as long as no epoch is rolled back. A report is read in each turn until it is Final. */
-  const filings = { rollbackCount: -1n, byEpoch: new Map<bigint, Filing>() };
-  const filingOf = async (epoch: bigint): Promise<Filing> => {
-    const rollbackCount = await answerOr(telemetry.rollbackCount(), -1n);
-    if (rollbackCount === -1n || rollbackCount !== filings.rollbackCount) filings.byEpoch.clear();
-    filings.rollbackCount = rollbackCount;
-    const filing = filings.byEpoch.get(epoch) ?? (await filingAt(telemetry, epoch));
-    filings.byEpoch.set(epoch, filing);
-    return filing;
-  };
-
-  const isRecorded = async (lotId: bigint, epoch: bigint): Promise<boolean> => {
-    try {
-      await telemetry.meterAt(lotId, epoch);
-      return true;
-    } catch (error) {
-      if (explainRevert(error)?.code === "Telemetry_NotRecorded") return false;
-      throw error;
-    }
-  };
-
-  /** Records a lot's meter. Returns the cause if the epoch is not on-chain yet, or not Final yet. */
-  const record = async (lotId: bigint, epoch: bigint, { nowAt, act }: Turn): Promise<RentCause | undefined> => {
-    if (await isRecorded(lotId, epoch)) return undefined;
-    const absence = await absenceCause(telemetry, epoch);
-    if (absence !== undefined) return absence;
-    const filing = await filingOf(epoch);
-    const openWindow = await windowCause(telemetry, epoch, filing.submittedAt, nowAt);
-    if (openWindow !== undefined) return openWindow;
-    // If the report does not have the lot, the call records only that the epoch is Final.
-    const meterIndexes = filing.meters.flatMap((meter, index) => (meter.lotId === lotId ? [index] : []));
-    await act({ verb: "record", subject: `lot ${lotId}, epoch ${epoch}` }, () =>
-      send(telemetry.record(epoch, filingCall(filing), meterIndexes)),
-    );
-    if (meterIndexes.length === 0) await recordEnd(lotId, act);
-    return undefined;
-  };
-
-  /** Records the last meter of a retired lot that is no longer in the reports. This meter is valid permanently. */
-  const recordEnd = async (lotId: bigint, act: Acting): Promise<void> => {
-    const retiredAt = await answerOr(registry.retiredAt(lotId), 0n);
-    if (retiredAt === 0n || (await telemetry.firstEpoch(lotId)) === 0n) return;
-    const epoch = (retiredAt + EPOCH_SEC - 1n) / EPOCH_SEC - 1n;
-    const filing = await filingOf(epoch);
-    const meterIndexes = filing.meters.flatMap((meter, index) => (meter.lotId === lotId ? [index] : []));
-    await act({ verb: "record", subject: `lot ${lotId}, its last epoch ${epoch}` }, () =>
-      send(telemetry.recordEnds(epoch, filingCall(filing), meterIndexes)),
-    );
   };
 
   /** Settles a period. Returns the cause if the period's index is not fixed yet. */
@@ -147,10 +97,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
           if (untilAt > turn.nowAt) break;
           open.periodIndex = period;
           open.endedAt = untilAt;
-          open.cause =
-            (await record(lotId, fromAt / EPOCH_SEC - 1n, turn)) ??
-            (await record(lotId, untilAt / EPOCH_SEC - 1n, turn)) ??
-            (await settle(leaseId, period, turn));
+          const timesAt = await meterTimesOf(contracts, { leaseId, periodIndex: period }, { fromAt, untilAt });
+          open.cause = (await recorder.record(lotId, timesAt, turn)) ?? (await settle(leaseId, period, turn));
           if (open.cause !== undefined) break;
           open.periodIndex = undefined;
           rents.owingLotIds.add(lotId);
@@ -166,10 +114,11 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   };
 
   /** Runs the payment dates of a facility that have come, and notes what the next one waits for. */
-  const distribute = async (address: string, rents: Rents, { nowAt, act, defer }: Turn): Promise<void> => {
+  const distribute = async (address: string, rents: Rents, incomes: Set<LotWait>, turn: Turn): Promise<void> => {
+    const { nowAt, act, defer } = turn;
     const told: Told = {
       leaseIdsOf: (lotId) => Promise.resolve(rents.leaseIds.get(lotId) ?? []),
-      filedAt: async (epoch) => (await filingOf(epoch)).submittedAt,
+      filedAt: async (epoch) => (await recorder.filingOf(epoch)).submittedAt,
     };
     for (;;) {
       const next = await nextPaymentOf(contracts, address, nowAt);
@@ -194,13 +143,19 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         return;
       }
       if (awaited !== undefined) {
-        for (const lotId of new Set([awaited.lotId, ...rents.owingLotIds])) {
+        const earningLotIds = [...incomes].map(({ lotId }) => lotId);
+        for (const lotId of new Set([awaited.lotId, ...rents.owingLotIds, ...earningLotIds])) {
           const untilAt = await leases.awaitedUntilAt(lotId, address, dueAt);
           if (untilAt === 0n) continue;
-          defer({
-            payment,
-            ...(await rentWaitOf(contracts, { facility: address, dueAt, lotId, untilAt }, nowAt, told)),
-          });
+          const wait = await rentWaitOf(contracts, { facility: address, dueAt, lotId, untilAt }, nowAt, told);
+          // The leases name the sold days of any lot, also of one that is not the facility's.
+          if (wait.rent === undefined && !(await contracts.facility(address).isPledged(lotId))) continue;
+          const unsettled = wait.rent === undefined ? [...incomes].filter((income) => income.lotId === lotId) : [];
+          if (unsettled.length === 0) defer({ payment, ...wait });
+          for (const income of unsettled) {
+            defer({ payment, subject: income.subject, cause: income.cause });
+            incomes.delete(income);
+          }
         }
         return;
       }
@@ -269,8 +224,9 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         actions.push(action);
       };
       const defer = (wait: Wait) => void waiting.set(waitText(wait), wait);
-      const turn: Turn = { nowAt, act, apart, defer };
+      const turn: Turn = { nowAt, isDryRun, actions, act, apart, defer };
       const rents = await settleAll(turn);
+      const incomes = new Set(await keepCompute(turn));
       for (const { address } of deployment.facilities) {
         const facility = contracts.facility(address);
         const asset = await facility.asset();
@@ -278,15 +234,16 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
           if ((await leases.collectableAssets(address, asset)) > 0n) {
             await act({ verb: "collect", subject: address }, () => send(facility.collect()));
           }
-          await distribute(address, rents, turn);
+          await distribute(address, rents, incomes, turn);
         });
         await apart(`value of ${address}`, async () => {
           const cause = await appraise(address, turn);
           if (cause !== undefined) defer({ subject: `value of ${address}`, cause });
         });
       }
-      // Rent that no payment date waits for.
+      // Rent and other income that no payment date waits for.
       for (const { rent, cause } of [...rents.waiting.values()].flat()) defer({ rent, cause });
+      for (const { subject, cause } of incomes) defer({ subject, cause });
       if (keepMarkets !== undefined) {
         await keepVault(contracts, deployment, turn);
         await keepMarkets(turn);

@@ -25,6 +25,12 @@ type CapitalCause =
   | { readonly kind: "BatchOpen"; readonly untilAt: bigint }
   | { readonly kind: "TooDear" | "MayNotHold" | "NoMoney" };
 
+/** Why the keeper's work in the compute market waits. */
+interface MarketCause {
+  readonly kind: "DayIndexNotFixed" | "NotBacked" | "TooEarly" | "ErrandsUsedUp";
+  readonly untilAt: bigint;
+}
+
 /** The kinds of reasons for which a payment date waits. */
 export const PAYMENT_WAITS = [
   "NotPaying",
@@ -38,7 +44,7 @@ export const PAYMENT_WAITS = [
   "Refused",
 ] as const satisfies readonly (DateCause | RentCause)["kind"][];
 
-export type Cause = RentCause | DateCause | CapitalCause;
+export type Cause = RentCause | DateCause | CapitalCause | MarketCause;
 
 /** Something that waits, and the reason. */
 export interface Wait {
@@ -100,6 +106,14 @@ function causeText(cause: Cause): string {
       return "the keeper's account is not allowed to hold the collateral; have it approved";
     case "NoMoney":
       return "the keeper's account has too little money to repay the loan; fund it";
+    case "DayIndexNotFixed":
+      return `its refunds need the compute rate of the day, which is not set yet; without one, the week before counts from ${minuteText(cause.untilAt)}`;
+    case "NotBacked":
+      return `its lot lacks the evidence that the series promises; unless it is attested again, the hours to come are voided at ${minuteText(cause.untilAt)}`;
+    case "TooEarly":
+      return `the market lets the keeper do this from ${minuteText(cause.untilAt)} on`;
+    case "ErrandsUsedUp":
+      return `the keeper has paid for as many of these as it may in a day, and goes on at ${minuteText(cause.untilAt)}; anyone else can send it, or raise --errands`;
   }
 }
 

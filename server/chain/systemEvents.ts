@@ -1,0 +1,33 @@
+import type { Provider } from "ethers";
+
+import { openBook, type Book } from "../protocol/compute/book.ts";
+import type { PublicDeployment } from "../protocol/deployment.ts";
+import { plainEvent, type PlainEvent } from "../protocol/plainEvent.ts";
+import { deployedContracts, type SystemContract } from "../protocol/systemContracts.ts";
+
+// Reads the events of some contracts for a program that has no store.
+
+type Place = Pick<PublicDeployment, "addresses" | "startBlock">;
+
+/** The events of those of these contracts that a deployment has, from one block to another, in the chain's order. */
+export async function eventsBetween<Name extends SystemContract>(
+  provider: Provider,
+  { addresses }: Place,
+  names: readonly Name[],
+  [fromBlock, toBlock]: readonly [number, number],
+): Promise<PlainEvent<Name>[]> {
+  const watched = new Map<string, Name>();
+  for (const [name, address] of deployedContracts(addresses))
+    if (names.includes(name as Name)) watched.set(address.toLowerCase(), name as Name);
+  if (watched.size === 0 || fromBlock > toBlock) return [];
+  const logs = await provider.getLogs({ address: [...watched.keys()], fromBlock, toBlock });
+  return logs.flatMap((log) => plainEvent(watched.get(log.address.toLowerCase())!, log) ?? []);
+}
+
+/** The book of the compute market at the newest block. It is empty if the deployment has no market. */
+export async function readBook(provider: Provider, deployment: Place): Promise<Book> {
+  const book = openBook();
+  const blocks = [deployment.startBlock, await provider.getBlockNumber()] as const;
+  for (const event of await eventsBetween(provider, deployment, ["compute"], blocks)) book.add(event);
+  return book;
+}

@@ -1,0 +1,84 @@
+import { seriesName, type Book, type Series } from "../../protocol/compute/book.ts";
+import { send, type Contracts } from "../../protocol/contracts.ts";
+import type { Deployment } from "../../protocol/deployment.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
+import type { LotWait, Turn } from "../action.ts";
+import type { follower, Followed } from "../follower.ts";
+import type { Recorder } from "../meters.ts";
+import { openErrands, type Errand } from "./errands.ts";
+import { assignments, closings, fillings, refunds } from "./holders.ts";
+import { seriesKeeper } from "./series.ts";
+
+/** The keeper's parts that its work for the compute market uses. */
+export interface MarketParts {
+  readonly recorder: Recorder;
+  readonly follow: ReturnType<typeof follower>;
+  readonly dayErrandCount: number;
+}
+
+/** The keeper pays no gas to move less than this part of a token. */
+const DUST_PARTS = 10n;
+
+/** Returns the keeper's turn in the compute market (docs/rules/compute.md). The turn returns the days that wait. */
+export function computeKeeper(contracts: Contracts, { addresses }: Deployment, parts: MarketParts) {
+  const market = contracts.compute;
+  if (market === undefined) return () => Promise.resolve([]);
+  const coin = contracts.classToken(addresses.asset); // only its ERC-20 functions are used
+  const one = seriesKeeper(contracts, market, parts.recorder);
+  const runErrands = openErrands(parts.dayErrandCount);
+  /** Series that are settled and owe nothing but dust. */
+  const finished = new WeakSet<Series>();
+  const unfinished = ({ series }: Book) => [...series.values()].filter((each) => !finished.has(each));
+  let dustAssets: bigint | undefined;
+
+  /** An operator can issue and take back any number of auctions. Those are cleared only to return their bids. */
+  const failedAuctions = (all: readonly Series[]): Errand[] =>
+    all
+      .filter(({ isAuctionOpen, endAt, terms }) => isAuctionOpen && endAt < terms.untilAt)
+      .map(({ seriesId, terms, bids }) => ({
+        subject: `auction of series ${seriesName(seriesId)}`,
+        assets: bids.reduce(
+          (sum, bid) => sum + bid.gpuCount * bid.priceAssets * ((terms.untilAt - terms.fromAt) / HOUR_SEC),
+          0n,
+        ),
+        ask: () => market.clear.staticCall(seriesId),
+        send: () => send(market.clear(seriesId)),
+      }));
+
+  return async (turn: Turn): Promise<LotWait[]> => {
+    const { nowAt, apart } = turn;
+    // A market that holds no money has no bond, bid, order or sale. Asking that costs no request of its own.
+    const heldAssets = await coin.balanceOf(market);
+    const isQuiet = ({ book }: Followed) => heldAssets === 0n && unfinished(book).length === 0;
+    let { book } = await parts.follow(nowAt, isQuiet);
+    if (book.series.size === 0) return [];
+    const leastAssets = (dustAssets ??= 10n ** (await coin.decimals()) / DUST_PARTS);
+    const worthy = (errands: Errand[]) => errands.filter(({ assets }) => assets >= leastAssets);
+
+    const waits: LotWait[] = [];
+    for (const series of unfinished(book).filter(({ settledUntilAt, endAt }) => settledUntilAt < endAt)) {
+      const name = `series ${seriesName(series.seriesId)}`;
+      await apart(name, () => one.watch(series, turn));
+      await apart(`days of ${name}`, async () => {
+        const wait = await one.settle(series, leastAssets, turn);
+        if (wait !== undefined) waits.push(wait);
+      });
+      await apart(`forward sales of ${name}`, () => one.count(series, turn));
+    }
+
+    if (turn.actions.length > 0) ({ book } = await parts.follow(nowAt, isQuiet));
+    const all = unfinished(book);
+    const unassigned = all.flatMap((series) => assignments(market, series, nowAt));
+    const owed = all.map((series) => worthy(refunds(market, series)));
+    await runErrands("assign", worthy(unassigned), turn);
+    await runErrands("clear", worthy(failedAuctions(all)), turn);
+    await runErrands("fill", worthy(fillings(market, book, nowAt)), turn);
+    await runErrands("close", worthy(closings(market, book, nowAt)), turn);
+    await runErrands("refund", owed.flat(), turn);
+    for (const [place, series] of all.entries()) {
+      const isEmpty = owed[place]!.length === 0 && worthy(failedAuctions([series])).length === 0;
+      if (isEmpty && series.settledUntilAt >= series.endAt) finished.add(series);
+    }
+    return waits;
+  };
+}

@@ -1,0 +1,130 @@
+import { ZeroAddress } from "ethers";
+
+import { min } from "../../model/waterfall.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { seriesName, type Series } from "../../protocol/compute/book.ts";
+import { answerOrRefusal, send, type Contracts } from "../../protocol/contracts.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
+import { causeOf, type Cause } from "../../protocol/waits.ts";
+import type { LotWait, Turn } from "../action.ts";
+import type { Recorder } from "../meters.ts";
+
+// The keeper's work on one series: its auction, its backing, its days, and what its forward sales count for. An auditor
+// must attest a lot before it has series, so strangers cannot multiply this work.
+
+type Market = NonNullable<Contracts["compute"]>;
+
+export interface SeriesKeeper {
+  /** Clears its auction, and doubts or voids it if its lot does not back it. */
+  watch(series: Series, turn: Turn): Promise<void>;
+  /** Settles its days that have ended. Returns the first that has to wait. */
+  settle(series: Series, dustAssets: bigint, turn: Turn): Promise<LotWait | undefined>;
+  count(series: Series, turn: Turn): Promise<void>;
+}
+
+/** A doubt ends in a void after the first of these times, and is forgotten after the second. */
+const [CURE_SEC, FORGET_SEC] = [7n * DAY_SEC, 9n * DAY_SEC];
+/** Forward sales are counted anew if that changes them by more than this part. */
+const COUNT_PARTS = 100n;
+
+export function seriesKeeper(contracts: Contracts, market: Market, recorder: Recorder): SeriesKeeper {
+  const { registry } = contracts;
+  /** The day that waits for its last meter to be Final. Nothing can change that sooner. */
+  const unfinal = new WeakMap<Series, { readonly dayAt: bigint; readonly cause: Cause & { untilAt: bigint } }>();
+  const countedAt = new WeakMap<Series, bigint>();
+
+  const clear = async ({ seriesId }: Series, { act, defer }: Turn) => {
+    const subject = `auction of series ${seriesName(seriesId)}`;
+    const refusal = await answerOrRefusal(market.clear.staticCall(seriesId));
+    if (refusal instanceof Refusal) defer({ subject, cause: causeOf(refusal) });
+    else await act({ verb: "clear", subject }, () => send(market.clear(seriesId)));
+  };
+
+  /** Starts the week in which a lot can be attested again, and voids the hours to come after it. */
+  const doubt = async ({ seriesId, terms }: Series, doubtedAt: bigint, { nowAt, act, defer }: Turn) => {
+    const subject = `series ${seriesName(seriesId)}`;
+    const isGone = (await registry.isRetired(terms.lotId)) || (await registry.isFrozen(terms.lotId));
+    const isDoubted = nowAt < doubtedAt + FORGET_SEC;
+    if (isGone || (isDoubted && nowAt >= doubtedAt + CURE_SEC))
+      return await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));
+    if (isDoubted) defer({ subject, cause: { kind: "NotBacked", untilAt: doubtedAt + CURE_SEC } });
+    else await act({ verb: "doubt", subject }, () => send(market.doubt(seriesId)));
+  };
+
+  const settleDay = async (series: Series, dayAt: bigint, turn: Turn): Promise<Cause | undefined> => {
+    const known = unfinal.get(series);
+    if (known?.dayAt === dayAt && turn.nowAt < known.cause.untilAt) return known.cause;
+    const { seriesId } = series;
+    const obstacle = await recorder.prepare(() => market.settle.staticCall(seriesId, 1), dayAt + DAY_SEC, turn);
+    if (obstacle instanceof Refusal) return causeOfDay(obstacle);
+    if (obstacle?.kind === "HourNotFinal") unfinal.set(series, { dayAt, cause: obstacle });
+    if (obstacle !== undefined) return obstacle;
+    await turn.act({ verb: "settle", subject: dayText(seriesId, dayAt) }, () => send(market.settle(seriesId, 1)));
+    return undefined;
+  };
+
+  return {
+    async watch(series, turn) {
+      const { seriesId, terms } = series;
+      const { nowAt } = turn;
+      const before = await market.statusOf(seriesId);
+      const isReclaimed = before.endAt < terms.untilAt;
+      if (before.isAuctionOpen && !isReclaimed && nowAt >= terms.forward.closesAt) await clear(series, turn);
+      const { isBacked, doubtedAt, endAt, funds } = await market.statusOf(seriesId);
+      const hasHoursLeft = (nowAt / HOUR_SEC + 1n) * HOUR_SEC < endAt;
+      if (!hasHoursLeft) return;
+      if (!isBacked && funds.escrowAssets > 0n) await doubt(series, doubtedAt, turn);
+      // A doubt that stayed would shorten the operator's week after a later swap.
+      if (isBacked && nowAt < doubtedAt + FORGET_SEC)
+        await turn.act({ verb: "trust", subject: `series ${seriesName(seriesId)}` }, () =>
+          send(market.doubt(seriesId)),
+        );
+    },
+
+    async settle(series, dustAssets, turn) {
+      const { seriesId, terms } = series;
+      const { settledUntilAt, endAt, funds } = await market.statusOf(seriesId);
+      const firstDayAt = settledUntilAt - (settledUntilAt % DAY_SEC);
+      if (settledUntilAt >= endAt || turn.nowAt < firstDayAt + DAY_SEC) return undefined;
+      const isOver = turn.nowAt - (turn.nowAt % DAY_SEC) >= endAt;
+      if (funds.escrowAssets === 0n) {
+        // Nothing is sold. One transaction at the end frees its place on the lot.
+        const subject = `series ${seriesName(seriesId)}, which has nothing sold`;
+        if (isOver) await turn.act({ verb: "settle", subject }, () => send(market.settle(seriesId, 31)));
+        return undefined;
+      }
+      // A payment date waits for the days of a pledged lot, however little they earn.
+      if (!isOver && funds.escrowAssets < dustAssets && (await registry.lienHolder(terms.lotId)) === ZeroAddress)
+        return undefined;
+      for (let dayAt = firstDayAt; dayAt < min(endAt, turn.nowAt - DAY_SEC + 1n); dayAt += DAY_SEC) {
+        const cause = await settleDay(series, dayAt, turn);
+        if (cause !== undefined) return { lotId: terms.lotId, subject: dayText(seriesId, dayAt), cause };
+        if (turn.isDryRun) break;
+      }
+      return undefined;
+    },
+
+    async count(series, { nowAt, act }) {
+      const { seriesId } = series;
+      const { forwardGpuCount, firmHourAssets, settledUntilAt, endAt } = await market.statusOf(seriesId);
+      if (forwardGpuCount === 0n || settledUntilAt >= endAt) return;
+      if (nowAt < (countedAt.get(series) ?? -HOUR_SEC) + HOUR_SEC) return;
+      countedAt.set(series, nowAt);
+      const assets = await market.countForward.staticCall(seriesId);
+      const changeAssets = assets > firmHourAssets ? assets - firmHourAssets : firmHourAssets - assets;
+      if (changeAssets * COUNT_PARTS <= firmHourAssets) return;
+      const subject = `forward sales of series ${seriesName(seriesId)}`;
+      await act({ verb: "count", subject }, () => send(market.countForward(seriesId)));
+    },
+  };
+}
+
+function dayText(seriesId: bigint, dayAt: bigint): string {
+  return `series ${seriesName(seriesId)}, day ${utcText(dayAt).slice(0, 10)}`;
+}
+
+function causeOfDay(refusal: Refusal): Cause {
+  if (refusal.code !== "Compute_IndexNotFixed") return causeOf(refusal);
+  return { kind: "DayIndexNotFixed", untilAt: BigInt(refusal.facts["untilAt"]!) };
+}

@@ -1,0 +1,98 @@
+import { filingAt } from "../chain/filingAt.ts";
+import { absenceCause, windowCause } from "../chain/paymentWait.ts";
+import { answerOr, answerOrRefusal, explainRevert, send, type Contracts } from "../protocol/contracts.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import { filingCall, type Filing } from "../protocol/telemetry/report.ts";
+import { EPOCH_SEC } from "../protocol/units.ts";
+import type { RentCause } from "../protocol/waits.ts";
+import type { Acting, Turn } from "./action.ts";
+
+/** Makes Final meters readable for the contracts. */
+export interface Recorder {
+  filingOf(epoch: bigint): Promise<Filing>;
+  /** Records a lot's meters at these times, in turn. Returns the cause if one is not on-chain yet, or not Final yet. */
+  record(lotId: bigint, timesAt: readonly bigint[], turn: Turn): Promise<RentCause | undefined>;
+  /**
+   * Records the meters that a call asks for, one after the other. Returns what still stands in its way: the cause for
+   * which a meter waits, or the call's own refusal.
+   * @param lastAt the latest time whose meter the call needs, if it needs any. Nothing is recorded until that is Final.
+   */
+  prepare(ask: () => Promise<unknown>, lastAt: bigint, turn: Turn): Promise<RentCause | Refusal | undefined>;
+}
+
+export function openRecorder({ registry, telemetry }: Contracts): Recorder {
+  /** Filings that were found, as long as no epoch is rolled back. A report is read in each turn until it is Final. */
+  const filings = { rollbackCount: -1n, byEpoch: new Map<bigint, Filing>() };
+  const filingOf = async (epoch: bigint): Promise<Filing> => {
+    const rollbackCount = await answerOr(telemetry.rollbackCount(), -1n);
+    if (rollbackCount === -1n || rollbackCount !== filings.rollbackCount) filings.byEpoch.clear();
+    filings.rollbackCount = rollbackCount;
+    const filing = filings.byEpoch.get(epoch) ?? (await filingAt(telemetry, epoch));
+    filings.byEpoch.set(epoch, filing);
+    return filing;
+  };
+
+  const isRecorded = async (lotId: bigint, epoch: bigint): Promise<boolean> => {
+    try {
+      await telemetry.meterAt(lotId, epoch);
+      return true;
+    } catch (error) {
+      if (explainRevert(error)?.code === "Telemetry_NotRecorded") return false;
+      throw error;
+    }
+  };
+
+  const recordEpoch = async (lotId: bigint, epoch: bigint, { nowAt, act }: Turn): Promise<RentCause | undefined> => {
+    if (await isRecorded(lotId, epoch)) return undefined;
+    const absence = await absenceCause(telemetry, epoch);
+    if (absence !== undefined) return absence;
+    const filing = await filingOf(epoch);
+    const openWindow = await windowCause(telemetry, epoch, filing.submittedAt, nowAt);
+    if (openWindow !== undefined) return openWindow;
+    // If the report does not have the lot, the call records only that the epoch is Final.
+    const meterIndexes = filing.meters.flatMap((meter, index) => (meter.lotId === lotId ? [index] : []));
+    await act({ verb: "record", subject: `lot ${lotId}, epoch ${epoch}` }, () =>
+      send(telemetry.record(epoch, filingCall(filing), meterIndexes)),
+    );
+    if (meterIndexes.length === 0) await recordEnd(lotId, act);
+    return undefined;
+  };
+
+  /** Records the last meter of a retired lot that is no longer in the reports. This meter is valid permanently. */
+  const recordEnd = async (lotId: bigint, act: Acting): Promise<void> => {
+    const retiredAt = await answerOr(registry.retiredAt(lotId), 0n);
+    if (retiredAt === 0n || (await telemetry.firstEpoch(lotId)) === 0n) return;
+    const epoch = (retiredAt + EPOCH_SEC - 1n) / EPOCH_SEC - 1n;
+    const filing = await filingOf(epoch);
+    const meterIndexes = filing.meters.flatMap((meter, index) => (meter.lotId === lotId ? [index] : []));
+    await act({ verb: "record", subject: `lot ${lotId}, its last epoch ${epoch}` }, () =>
+      send(telemetry.recordEnds(epoch, filingCall(filing), meterIndexes)),
+    );
+  };
+
+  const record: Recorder["record"] = async (lotId, timesAt, turn) => {
+    for (const at of timesAt) {
+      const cause = await recordEpoch(lotId, at / EPOCH_SEC - 1n, turn);
+      if (cause !== undefined) return cause;
+    }
+    return undefined;
+  };
+
+  return {
+    filingOf,
+    record,
+    async prepare(ask, lastAt, turn) {
+      const asked = new Set<string>();
+      for (;;) {
+        const refusal = await answerOrRefusal(ask());
+        if (!(refusal instanceof Refusal)) return undefined;
+        // A meter that is asked for again cannot be recorded. Another attempt would only cost gas.
+        if (refusal.code !== "Telemetry_NotRecorded" || asked.has(refusal.message)) return refusal;
+        asked.add(refusal.message);
+        const { lotId, epoch } = refusal.facts;
+        const cause = await record(BigInt(lotId!), [lastAt, (BigInt(epoch!) + 1n) * EPOCH_SEC], turn);
+        if (cause !== undefined || turn.isDryRun) return cause;
+      }
+    },
+  };
+}

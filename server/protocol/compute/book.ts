@@ -1,0 +1,219 @@
+import { ZeroAddress } from "ethers";
+
+import type { ArgsOf, PlainEvent } from "../plainEvent.ts";
+import { HOUR_SEC } from "../units.ts";
+import { rightOf } from "./rights.ts";
+
+// Rebuilds who holds what in the compute market from its events. The contract has no lists: it answers only for ids.
+
+type Args<Event extends PlainEvent<"compute">["name"]> = ArgsOf<"compute", Event>;
+export type SeriesTerms = Args<"SeriesIssued">["terms"];
+export type Floor = Args<"FloorSet">["floor"];
+export type Shortfall = Args<"HoursMissed">["shortfall"];
+
+export interface Series {
+  readonly seriesId: bigint;
+  readonly terms: SeriesTerms;
+  floor: Floor;
+  /** The end of its window, or the hour from which it was ended early. */
+  endAt: bigint;
+  settledUntilAt: bigint;
+  isAuctionOpen: boolean;
+  /** The price at which its auction cleared. */
+  forwardAssets: bigint;
+  readonly bids: Args<"BidPlaced">[];
+  readonly maintenance: Args<"MaintenanceAnnounced">[];
+  readonly shortfalls: Shortfall[];
+  /** Units by right and holder. */
+  readonly balances: Map<bigint, Map<string, bigint>>;
+  /** The allocations that were not refunded. */
+  readonly allocations: Map<bigint, Allocation>;
+}
+
+export interface Allocation {
+  readonly allocationId: bigint;
+  readonly rightId: bigint;
+  readonly user: string;
+  readonly gpuCount: bigint;
+  readonly fromAt: bigint;
+  readonly untilAt: bigint;
+  readonly accessKey: string;
+  deviceIndexes?: readonly bigint[];
+}
+
+export interface Order extends Args<"OrderPlaced"> {
+  openGpuCount: bigint;
+}
+
+export interface Listing extends Omit<Args<"RightListed">["listing"], "gpuCount"> {
+  readonly listingId: bigint;
+  gpuCount: bigint;
+}
+
+export interface Book {
+  /** By the key of the series, which the id of each of its rights has. */
+  readonly series: Map<bigint, Series>;
+  /** The orders and listings that are open. */
+  readonly orders: Map<bigint, Order>;
+  readonly listings: Map<bigint, Listing>;
+  /** Notes the market's next event. */
+  add(event: PlainEvent<"compute">): void;
+}
+
+/** The GPUs that somebody has for the hours of a right: as tokens, or in an allocation. */
+export interface Claim {
+  readonly holder: string;
+  readonly rightId: bigint;
+  readonly gpuCount: bigint;
+  readonly allocationId?: bigint;
+}
+
+export function openBook(): Book {
+  const all = new Map<bigint, Series>();
+  const orders = new Map<bigint, Order>();
+  const listings = new Map<bigint, Listing>();
+  const unassigned = new Map<bigint, Allocation>();
+  /** The access key of the order that was filled last. Its allocation is the next event but for a payment. */
+  let filled: { readonly allocationId: bigint; readonly accessKey: string } | undefined;
+  const seriesOf = (rightId: bigint) => all.get(rightOf(rightId).seriesKey)!;
+
+  const move = (from: string, to: string, rightId: bigint, units: bigint) => {
+    if (units === 0n) return; // anyone can transfer nothing of any id
+    const { balances } = seriesOf(rightId);
+    const held = balances.get(rightId) ?? new Map<string, bigint>();
+    if (from !== ZeroAddress) held.set(from, held.get(from)! - units);
+    if (to !== ZeroAddress) held.set(to, (held.get(to) ?? 0n) + units);
+    if (held.get(from) === 0n) held.delete(from);
+    if (held.size === 0) balances.delete(rightId);
+    else balances.set(rightId, held);
+  };
+
+  const addOfSeries = ({ name, args }: PlainEvent<"compute">) => {
+    if (name === "SeriesIssued") all.set(rightOf(args.seriesId).seriesKey, issued(args));
+    else if (name === "FloorSet") seriesOf(args.seriesId).floor = args.floor;
+    else if (name === "MaintenanceAnnounced") seriesOf(args.seriesId).maintenance.push(args);
+    else if (name === "HoursMissed") seriesOf(args.seriesId).shortfalls.push(args.shortfall);
+    else if (name === "BidPlaced") seriesOf(args.seriesId).bids.push(args);
+    else if (name === "BidClosed") dropBid(seriesOf(args.seriesId), args.bid);
+    else if (name === "AuctionCleared") {
+      Object.assign(seriesOf(args.seriesId), { isAuctionOpen: false, forwardAssets: args.priceAssets });
+    } else if (name === "SeriesEnded") {
+      const series = seriesOf(args.seriesId);
+      series.endAt = args.endAt;
+      if (args.refundAssets > 0n) series.shortfalls.push(args.shortfall);
+    } else if (name === "DaySettled") {
+      const series = seriesOf(args.seriesId);
+      const dayEndAt = args.dayAt + 24n * HOUR_SEC;
+      series.settledUntilAt = dayEndAt < series.endAt ? dayEndAt : series.endAt;
+    }
+  };
+
+  const addOfRights = ({ name, args }: PlainEvent<"compute">) => {
+    if (name === "TransferSingle") move(args.from, args.to, args.id, args.value);
+    else if (name === "TransferBatch") args.ids.forEach((id, at) => move(args.from, args.to, id, args.values[at]!));
+    else if (name === "RightListed") listings.set(args.listingId, { listingId: args.listingId, ...args.listing });
+    else if (name === "RightDelisted") listings.delete(args.listingId);
+    else if (name === "RightResold") {
+      if ((listings.get(args.listingId)!.gpuCount -= args.gpuCount) === 0n) listings.delete(args.listingId);
+    } else if (name === "RightRefunded") seriesOf(args.seriesId).allocations.delete(args.allocationId);
+  };
+
+  const addOfUse = ({ name, args }: PlainEvent<"compute">) => {
+    if (name === "OrderPlaced") orders.set(args.orderId, { ...args, openGpuCount: args.terms.gpuCount });
+    else if (name === "OrderClosed") orders.delete(args.orderId);
+    else if (name === "OrderFilled") {
+      const order = orders.get(args.orderId)!;
+      filled = { allocationId: args.allocationId, accessKey: order.accessKey };
+      order.openGpuCount = args.openGpuCount;
+      if (args.openGpuCount === 0n) orders.delete(args.orderId);
+    } else if (name === "Allocated") {
+      const { allocationId, fromAt, untilAt } = args;
+      const { rightId, user, gpuCount } = args.allocation;
+      const { accessKey } = filled?.allocationId === allocationId ? filled : args;
+      const allocation = { allocationId, rightId, user, gpuCount, fromAt, untilAt, accessKey };
+      seriesOf(rightId).allocations.set(allocationId, allocation);
+      unassigned.set(allocationId, allocation);
+    } else if (name === "DevicesAssigned") {
+      unassigned.get(args.allocationId)!.deviceIndexes = args.deviceIndexes;
+      unassigned.delete(args.allocationId);
+    }
+  };
+
+  return {
+    series: all,
+    orders,
+    listings,
+    add(event) {
+      addOfSeries(event);
+      addOfRights(event);
+      addOfUse(event);
+    },
+  };
+}
+
+function issued({ seriesId, terms, issuedUnits }: Args<"SeriesIssued">): Series {
+  return {
+    seriesId,
+    terms,
+    floor: { minAssets: 0n, centsPerMWh: [] }, // the next event sets it
+    endAt: terms.untilAt,
+    // Hours that had begun were not issued.
+    settledUntilAt: terms.untilAt - (issuedUnits / terms.gpuCount) * HOUR_SEC,
+    isAuctionOpen: terms.forward.gpuCount > 0n,
+    forwardAssets: 0n,
+    bids: [],
+    maintenance: [],
+    shortfalls: [],
+    balances: new Map(),
+    allocations: new Map(),
+  };
+}
+
+function dropBid({ bids }: Series, { buyer, gpuCount, priceAssets }: Args<"BidClosed">["bid"]): void {
+  const isIt = (bid: Args<"BidPlaced">) =>
+    bid.buyer === buyer && bid.gpuCount === gpuCount && bid.priceAssets === priceAssets;
+  bids.splice(bids.findLastIndex(isIt), 1);
+}
+
+/** The rights and allocations of a series that were not refunded. */
+export function claimsOf({ balances, allocations }: Series): Claim[] {
+  const held = [...balances].flatMap(([rightId, holders]) => {
+    const { fromIndex, untilIndex } = rightOf(rightId);
+    return [...holders].map(([holder, units]) => ({ holder, rightId, gpuCount: units / (untilIndex - fromIndex) }));
+  });
+  const used = [...allocations.values()].map(({ user, rightId, gpuCount, allocationId }) => ({
+    holder: user,
+    rightId,
+    gpuCount,
+    allocationId,
+  }));
+  return [...held, ...used];
+}
+
+/** The hours of a right of a series, and what was paid for a GPU-hour of it. */
+export function hoursOf({ terms, forwardAssets }: Pick<Series, "terms" | "forwardAssets">, rightId: bigint) {
+  const { fromIndex, untilIndex, priceAssets } = rightOf(rightId);
+  return {
+    fromAt: terms.fromAt + fromIndex * HOUR_SEC,
+    untilAt: terms.fromAt + untilIndex * HOUR_SEC,
+    hourCount: untilIndex - fromIndex,
+    priceAssets: priceAssets === 0n ? forwardAssets : priceAssets,
+  };
+}
+
+/** Whether all hours of a right are settled or taken back, so that its refund can be paid. */
+export function isOver(series: Series, rightId: bigint): boolean {
+  const { fromAt, untilAt } = hoursOf(series, rightId);
+  return fromAt >= series.endAt || series.settledUntilAt >= (untilAt < series.endAt ? untilAt : series.endAt);
+}
+
+/** The name of a series for people: the first twelve hexadecimal digits of its id. */
+export function seriesName(seriesId: bigint): string {
+  return seriesId.toString(16).padStart(64, "0").slice(0, 12);
+}
+
+/** The name of a right for people: that of its series, its hours in the window, and its price in base units. */
+export function rightName(rightId: bigint): string {
+  const { fromIndex, untilIndex, priceAssets } = rightOf(rightId);
+  return [seriesName(rightId), fromIndex, untilIndex, priceAssets].join("-");
+}

@@ -1,0 +1,61 @@
+import type { ParamType } from "ethers";
+
+import type { TypedContractEvent } from "../../types/common.ts";
+import { INTERFACES, type Contracts } from "./contracts.ts";
+import type { SystemContract } from "./systemContracts.ts";
+
+// Decodes a log into plain objects and lists, typed from the contract's ABI. Integers are bigints.
+
+/** A decoded value without the positions that ethers gives the fields of a struct. */
+export type Plain<T> = T extends bigint | string | boolean
+  ? T
+  : T extends readonly unknown[]
+    ? number extends T["length"]
+      ? readonly Plain<T[number]>[]
+      : { readonly [Key in Exclude<keyof T, keyof unknown[] | `${number}`>]: Plain<T[Key]> }
+    : { readonly [Key in keyof T]: Plain<T[Key]> };
+
+type Filters<Name extends SystemContract> = NonNullable<Contracts[Name]>["filters"];
+type EventName<Name extends SystemContract> = Exclude<keyof Filters<Name> & string, `${string}(${string}`>;
+
+/** The arguments of an event by their names. */
+export type ArgsOf<Name extends SystemContract, Event extends EventName<Name>> =
+  Filters<Name>[Event] extends TypedContractEvent<never[], never[], infer Args> ? Plain<Args> : never;
+
+/** An event of one of these contracts. Its contract and name say which arguments it has. */
+export type PlainEvent<Name extends SystemContract> = Name extends unknown
+  ? {
+      [Event in EventName<Name>]: { readonly contract: Name; readonly name: Event; readonly args: ArgsOf<Name, Event> };
+    }[EventName<Name>]
+  : never;
+
+/** The event in a log of a contract; undefined if the contract's ABI does not have it. */
+export function plainEvent<Name extends SystemContract>(
+  contract: Name,
+  log: { readonly topics: readonly string[]; readonly data: string },
+): PlainEvent<Name> | undefined {
+  const parsed = INTERFACES[contract].parseLog(log);
+  if (parsed === null) return undefined;
+  return { contract, name: parsed.name, args: fieldsOf(parsed.fragment.inputs, parsed.args) } as PlainEvent<Name>;
+}
+
+function fieldsOf(params: readonly ParamType[], values: readonly unknown[]): Record<string, unknown> {
+  return Object.fromEntries(params.map((param, place) => [param.name, valueAt(param, values, place)]));
+}
+
+function valueAt(param: ParamType, values: readonly unknown[], place: number): unknown {
+  if (param.type === "string") return textAt(values, place);
+  const value = values[place] as readonly unknown[];
+  if (param.isTuple()) return fieldsOf(param.components, value);
+  if (param.isArray()) return Array.from(value, (_, inner) => valueAt(param.arrayChildren, value, inner));
+  return value;
+}
+
+/** Anyone can send bytes that are not UTF-8 as a text. ethers throws when such a field is read; here it is empty. */
+function textAt(values: readonly unknown[], place: number): unknown {
+  try {
+    return values[place];
+  } catch {
+    return "";
+  }
+}
