@@ -22,6 +22,8 @@ import { LeaseTerms__factory } from "../../types/factories/lease/LeaseTerms__fac
 import { Maintenance__factory } from "../../types/factories/lease/Maintenance__factory.ts";
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
+import { Power__factory } from "../../types/factories/power/Power.sol/Power__factory.ts";
+import { Profiles__factory } from "../../types/factories/registry/Profiles__factory.ts";
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import { ComputeIndex__factory } from "../../types/factories/valuation/ComputeIndex__factory.ts";
@@ -179,6 +181,11 @@ export async function placeContracts(
     "maintenance",
     new Maintenance__factory(NOBODY).getDeployTransaction(leases, registry, telemetry),
   );
+  const power = await place(
+    "power",
+    new Power__factory(NOBODY).getDeployTransaction(asset, registry, telemetry, leases),
+  );
+  const profiles = await place("profiles", new Profiles__factory(NOBODY).getDeployTransaction());
 
   return {
     authority,
@@ -201,6 +208,8 @@ export async function placeContracts(
     statements,
     compute,
     maintenance,
+    power,
+    profiles,
   };
 }
 
@@ -266,8 +275,8 @@ async function configure(builder: Builder, addresses: Addresses, options: System
 }
 
 /** The contracts that the leases are linked to. */
-export function linksOf({ compute, maintenance }: Addresses): [string, string, string] {
-  return [compute ?? ZeroAddress, ZeroAddress, maintenance ?? ZeroAddress];
+export function linksOf({ compute, power, maintenance }: Addresses): [string, string, string] {
+  return [compute ?? ZeroAddress, power ?? ZeroAddress, maintenance ?? ZeroAddress];
 }
 
 /** Gives every restricted function its role, and the deployer every office without a delay, until the hand-over. */

@@ -11,6 +11,8 @@ import { Facilities__factory } from "../../types/factories/facility/Facilities__
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { Maintenance__factory } from "../../types/factories/lease/Maintenance__factory.ts";
+import { Power__factory } from "../../types/factories/power/Power.sol/Power__factory.ts";
+import { Profiles__factory } from "../../types/factories/registry/Profiles__factory.ts";
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import { ComputeIndex__factory } from "../../types/factories/valuation/ComputeIndex__factory.ts";
@@ -22,6 +24,8 @@ import { Refusal } from "./refusal.ts";
 const OPTIONAL_FACTORIES = {
   compute: ComputeMarket__factory,
   maintenance: Maintenance__factory,
+  power: Power__factory,
+  profiles: Profiles__factory,
 } as const;
 
 /**

@@ -16,6 +16,7 @@ const CONTRACTS: Record<string, string[]> = {
   lease: ["registry", "telemetry"],
   facility: ["lease", "registry", "compliance"],
   compute: ["lease", "registry", "telemetry"],
+  power: ["lease", "registry", "telemetry"],
   valuation: ["compute", "lease", "telemetry", "facility", "registry"],
   credit: ["valuation", "compliance", "exchange"],
   vault: ["valuation", "compliance", "exchange"],

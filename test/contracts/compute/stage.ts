@@ -9,7 +9,7 @@ import { enforcementWorld, LOT_1 } from "../enforcement-world.ts";
 import { at, DAY, US, USD } from "../facility-world.ts";
 import { MODEL } from "../reports.ts";
 
-// The compute market over the real registry, leases, valuation and a funded facility. The tests set meters and index.
+// The compute market and the power programmes over the real registry, leases, valuation and a funded facility. The tests set meters and index.
 // The sponsor operates a lot of 8 GPUs. It is 31 December, and a series has the two days from 4 January.
 
 export const FROM_AT = at("2027-01-04");
@@ -56,9 +56,10 @@ async function build() {
     valuation: await valuation.getAddress(),
   });
   const market = await ethers.getContractAt("ComputeMarket", address);
-  await leases.link(market, ZeroAddress, ZeroAddress);
+  const power = await ethers.deployContract("Power", [asset, registry, meters, leases]);
+  await leases.link(market, power, ZeroAddress);
   for (const account of [sponsor, w.alice, w.bob, w.carol, w.mallory])
-    await asset.connect(account).approve(market, MaxUint256);
+    for (const spender of [market, power]) await asset.connect(account).approve(spender, MaxUint256);
   await meters.setReportedUntil(hour(10_000));
 
   const seller = market.connect(sponsor);
@@ -136,6 +137,7 @@ async function build() {
     index,
     valuation,
     market,
+    power,
     seller,
     terms,
     start,

@@ -1,0 +1,358 @@
+// SPDX-License-Identifier: MIT
+pragma solidity 0.8.37;
+
+import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
+import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
+import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
+import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
+import {BitMaps} from "@openzeppelin/contracts/utils/structs/BitMaps.sol";
+import {DAY_SEC} from "../calendar.sol";
+import {ILeases} from "../lease/ILeases.sol";
+import {Category, ILotHours, ILotIncome} from "../lease/ILotIncome.sol";
+import {IRegistry} from "../registry/IRegistry.sol";
+import {Settlement} from "../settlement.sol";
+import {ITelemetry} from "../telemetry/ITelemetry.sol";
+import {BPS, EPOCH_SEC, LeaseId, LotId, SiteId, mulDivDown, mulDivUp} from "../units.sol";
+import {Baselines, Span} from "./Baselines.sol";
+import {
+    Commitment,
+    EventTerms,
+    IPower,
+    Measurement,
+    PowerEvent,
+    Programme,
+    ProgrammeKind,
+    ProgrammeTerms
+} from "./IPower.sol";
+
+/// @title What the power programmes ask the registry beyond its common interface.
+interface ISites {
+    /// @notice A site; zeros if there is none.
+    function sites(SiteId siteId) external view returns (address operator, bytes2 country, bytes32 gridZone);
+}
+
+/// @title Pays lots for the power that they give up: demand response, energy sales, and mining with idle power.
+/// @notice The rules, to the unit, are docs/rules/power.md.
+///
+/// Money
+/// - Balance = the escrow of all events. The balance is never read as income, so a donation changes nothing.
+/// - A lot earns the event's price for each Wh that its Final meters show, and for no more than it offered. No hour of
+///   a lot is committed twice, so no Wh is paid twice.
+/// - Income goes through the leases to the holder of the lot's lien, or else to its operator.
+///
+/// Roles and liveness
+/// - There is no admin, no pause and no fee. A payer's programme binds nobody until the site's operator joins, and an
+///   event binds no lot until its operator commits it.
+/// - Anyone may settle. The payer cannot take back what a commitment may earn, until 60 days after the event.
+/// - Loops run over the hours of an event (≤ 24) on the days before it (≤ 45).
+contract Power is IPower, ReentrancyGuardTransient {
+    using BitMaps for BitMaps.BitMap;
+    using SafeERC20 for IERC20;
+    using Settlement for IERC20;
+
+    uint256 public constant SETTLEMENT_SEC = 60 days;
+    uint256 private constant MAX_AHEAD_SEC = 31 days;
+    uint256 private constant MAX_NAME_BYTE_COUNT = 128;
+    int256 private constant MAX_OFFSET_SEC = 14 hours;
+    uint256 private constant LIKE_DAY_COUNT = 10;
+    uint256 private constant LOOK_BACK_DAY_COUNT = 45;
+    uint256 private constant MWH_WH = 1e6;
+
+    IERC20 public immutable asset;
+    IRegistry public immutable registry;
+    ITelemetry public immutable telemetry;
+    ILeases public immutable leases;
+    /// @notice The highest price of any programme: 10,000 tokens.
+    uint256 public immutable maxAssetsPerMWh;
+
+    /// @notice Ids count from 1.
+    uint64 public programmeCount;
+    uint64 public eventCount;
+    uint64 public commitmentCount;
+    mapping(uint256 programmeId => Programme) private _programmes;
+    mapping(uint256 eventId => PowerEvent) private _events;
+    mapping(uint256 commitmentId => Commitment) private _commitments;
+    // The epochs for which a lot is committed: to anybody, and to each payer.
+    mapping(LotId lotId => BitMaps.BitMap) private _taken;
+    mapping(LotId lotId => mapping(address payer => BitMaps.BitMap)) private _takenBy;
+
+    constructor(IERC20Metadata asset_, IRegistry registry_, ITelemetry telemetry_, ILeases leases_) {
+        (asset, registry, telemetry, leases) = (asset_, registry_, telemetry_, leases_);
+        maxAssetsPerMWh = 10_000 * 10 ** asset_.decimals();
+    }
+
+    // Programmes
+
+    /// @notice Offers a programme to a site. The caller is its payer.
+    function open(ProgrammeTerms calldata terms, string calldata name) external returns (uint256 programmeId) {
+        require(_operatorOf(terms.siteId) != address(0), Power_UnknownSite(terms.siteId));
+        require(
+            terms.minEvidenceClass != 0 &&
+                terms.toleranceBps <= BPS &&
+                -MAX_OFFSET_SEC <= terms.utcOffsetSec &&
+                terms.utcOffsetSec <= MAX_OFFSET_SEC &&
+                terms.capAssetsPerMWh != 0 &&
+                terms.capAssetsPerMWh <= maxAssetsPerMWh,
+            Power_BadTerms(terms, maxAssetsPerMWh)
+        );
+        _checkName(name);
+        programmeId = ++programmeCount;
+        _programmes[programmeId] = Programme(terms, msg.sender, false);
+        emit ProgrammeOpened(programmeId, terms.siteId, msg.sender, terms, name);
+    }
+
+    /// @notice Joins a programme that is offered to the caller's site.
+    function join(uint256 programmeId) external {
+        Programme storage programme = _programmes[programmeId];
+        _requireCaller(_operatorOf(programme.terms.siteId));
+        require(!programme.isJoined, Power_Joined(programmeId));
+        programme.isJoined = true;
+        emit ProgrammeJoined(programmeId);
+    }
+
+    /// @notice Takes the caller's site out of a programme. What is committed already is still settled.
+    function quit(uint256 programmeId) external {
+        Programme storage programme = _joined(programmeId);
+        _requireCaller(_operatorOf(programme.terms.siteId));
+        programme.isJoined = false;
+        emit ProgrammeLeft(programmeId);
+    }
+
+    // Events
+
+    /// @notice Announces an event of the caller's programme, and takes the price of all that is wanted.
+    function announce(EventTerms calldata terms, string calldata name) external nonReentrant returns (uint256 eventId) {
+        Programme storage programme = _joined(terms.programmeId);
+        _requireCaller(programme.payer);
+        _checkHours(terms.fromAt, terms.untilAt);
+        (uint256 assetsPerMWh, uint256 capAssets) = (terms.assetsPerMWh, programme.terms.capAssetsPerMWh);
+        require(assetsPerMWh != 0 && assetsPerMWh <= capAssets, Power_BadPrice(assetsPerMWh, capAssets));
+        require(terms.wantedWh != 0, Power_BadEnergy(0, type(uint64).max));
+        _checkName(name);
+
+        uint256 assets = mulDivUp(terms.wantedWh, assetsPerMWh, MWH_WH);
+        eventId = ++eventCount;
+        _events[eventId] = PowerEvent(terms, terms.wantedWh, uint128(assets), 0);
+        emit EventAnnounced(eventId, terms.programmeId, terms, assets, name);
+        asset.pullExact(msg.sender, assets);
+    }
+
+    /// @notice Commits the caller's lot to an event that has not begun. Giving up less than offered costs nothing.
+    /// @param offeredWh the most for which the lot is paid; it is kept from the other lots of the site
+    function commit(
+        uint64 eventId,
+        LotId lotId,
+        uint64 offeredWh
+    ) external nonReentrant returns (uint256 commitmentId) {
+        PowerEvent storage entry = _events[eventId];
+        Programme storage programme = _joined(entry.terms.programmeId);
+        require(block.timestamp < entry.terms.fromAt, Power_TooLate(entry.terms.fromAt));
+        _checkLot(lotId, programme.terms);
+        Span memory span = _spanOf(entry.terms, lotId);
+        uint256 mostWh = Math.min(entry.openWh, _mostWh(span));
+        require(offeredWh != 0 && offeredWh <= mostWh, Power_BadEnergy(offeredWh, mostWh));
+        uint32 freeGpuCount = programme.terms.kind == ProgrammeKind.Mining ? _freeGpuCount(span) : 0;
+
+        _take(span, programme.payer);
+        entry.openWh -= offeredWh;
+        entry.reservedAssets += _priceOf(entry, offeredWh);
+        commitmentId = ++commitmentCount;
+        _commitments[commitmentId] = Commitment(eventId, lotId, offeredWh, freeGpuCount, false);
+        emit LotCommitted(commitmentId, eventId, lotId, offeredWh, freeGpuCount);
+    }
+
+    /// @notice Measures a commitment, and passes what it earned to the lot's payee through the leases.
+    /// @dev Errors: Telemetry_NotRecorded. `meterEpochs` names all the meters that are needed.
+    function settle(uint256 commitmentId) external nonReentrant returns (uint256 assets) {
+        Commitment storage commitment = _commitments[commitmentId];
+        require(commitment.offeredWh != 0 && !commitment.isSettled, Power_NotOpen(commitmentId));
+        PowerEvent storage entry = _events[commitment.eventId];
+        require(block.timestamp < _lapsedAt(entry), Power_TooLate(_lapsedAt(entry)));
+        Measurement memory measurement = measure(commitmentId);
+        LotId lotId = commitment.lotId;
+        // A device of a frozen lot is in another lot too, which may be paid for the same Wh.
+        uint256 paidWh = registry.isFrozen(lotId) ? 0 : Math.min(measurement.deliveredWh, commitment.offeredWh);
+        assets = _priceOf(entry, paidWh);
+
+        commitment.isSettled = true;
+        entry.reservedAssets -= _priceOf(entry, commitment.offeredWh);
+        entry.escrowAssets -= uint128(assets);
+        emit CommitmentSettled(commitmentId, commitment.eventId, lotId, measurement, paidWh, assets);
+        if (assets == 0) return 0;
+        Category category = _categoryOf(_programmes[entry.terms.programmeId].terms.kind);
+        asset.forceApprove(address(leases), assets);
+        ILotIncome(address(leases)).remit(lotId, address(asset), category, assets, block.timestamp);
+    }
+
+    /// @notice Pays out the escrow of the caller's event that no commitment may earn. No further lot can be committed.
+    function reclaim(uint256 eventId, address to) external nonReentrant returns (uint256 assets) {
+        PowerEvent storage entry = _events[eventId];
+        _requireCaller(_programmes[entry.terms.programmeId].payer);
+        if (block.timestamp >= _lapsedAt(entry)) entry.reservedAssets = 0;
+        assets = entry.escrowAssets - entry.reservedAssets;
+        require(assets != 0, Power_NothingLeft(eventId));
+        (entry.openWh, entry.escrowAssets) = (0, entry.reservedAssets);
+        emit EscrowReclaimed(eventId, to, assets);
+        asset.safeTransfer(to, assets);
+    }
+
+    // Views
+
+    /// @notice A programme, an event or a commitment. Zeros if there is none.
+    function programmeOf(uint256 programmeId) external view returns (Programme memory) {
+        return _programmes[programmeId];
+    }
+    function eventOf(uint256 eventId) external view returns (PowerEvent memory) {
+        return _events[eventId];
+    }
+    function commitmentOf(uint256 commitmentId) external view returns (Commitment memory) {
+        return _commitments[commitmentId];
+    }
+
+    /// @notice What the meters show for a commitment, once its last hour that counts is over.
+    function measure(uint256 commitmentId) public view returns (Measurement memory) {
+        (Span memory span, Programme storage programme) = _known(commitmentId);
+        bool isMining = programme.terms.kind == ProgrammeKind.Mining;
+        uint256 earliestAt = (span.untilEpoch + (isMining ? 0 : Baselines.AFTER_HOUR_COUNT)) * EPOCH_SEC;
+        require(block.timestamp >= earliestAt, Power_TooEarly(earliestAt));
+        if (isMining) return Baselines.idle(span, _commitments[commitmentId].freeGpuCount);
+        return Baselines.curtailed(span, _likeDayCounts(span, programme), programme.terms.toleranceBps);
+    }
+
+    /// @notice The epochs whose meters a commitment needs, in no order. They are certain once the event has begun.
+    function meterEpochs(uint256 commitmentId) external view returns (uint256[] memory meteredEpochs) {
+        (Span memory span, Programme storage programme) = _known(commitmentId);
+        bool isMining = programme.terms.kind == ProgrammeKind.Mining;
+        uint256[] memory dayCounts = isMining ? new uint256[](0) : _likeDayCounts(span, programme);
+        meteredEpochs = new uint256[](isMining ? 2 : 6 + 2 * dayCounts.length);
+        (uint256 first, uint256 last) = (span.fromEpoch - 1, span.untilEpoch - 1);
+        (meteredEpochs[0], meteredEpochs[1]) = (first, last);
+        if (isMining) return meteredEpochs;
+        (meteredEpochs[2], meteredEpochs[3]) = (first - Baselines.BEFORE_HOUR_COUNT, first - 1);
+        (meteredEpochs[4], meteredEpochs[5]) = (last + 1, last + Baselines.AFTER_HOUR_COUNT);
+        for (uint256 i; i < dayCounts.length; ++i) {
+            uint256 hourCount = dayCounts[i] * Baselines.DAY_HOUR_COUNT;
+            (meteredEpochs[6 + 2 * i], meteredEpochs[7 + 2 * i]) = (first - hourCount, last - hourCount);
+        }
+    }
+
+    // Internal
+
+    function _take(Span memory span, address payer) private {
+        for (uint256 epoch = span.fromEpoch; epoch < span.untilEpoch; ++epoch) {
+            require(!_taken[span.lotId].get(epoch), Power_HourTaken(span.lotId, epoch * EPOCH_SEC));
+            _taken[span.lotId].set(epoch);
+            _takenBy[span.lotId][payer].set(epoch);
+        }
+    }
+
+    /// @dev How many days before the event its like days lie. Only this payer's events rule a day out: otherwise an
+    /// operator could hide its quiet days behind events that it pays to itself.
+    function _likeDayCounts(Span memory span, Programme storage programme) private view returns (uint256[] memory all) {
+        uint256 firstEpoch = telemetry.firstEpoch(span.lotId);
+        uint256 backCount = firstEpoch == 0 ? 0 : Math.saturatingSub(span.fromEpoch, firstEpoch);
+        backCount = Math.min(backCount / Baselines.DAY_HOUR_COUNT, LOOK_BACK_DAY_COUNT);
+        uint256 dayIndex = uint256(int256(span.fromEpoch * EPOCH_SEC) + programme.terms.utcOffsetSec) / DAY_SEC;
+        uint256[LIKE_DAY_COUNT] memory found;
+        uint256 count;
+        for (uint256 back = 1; back <= backCount && count < LIKE_DAY_COUNT; ++back) {
+            if (_isWeekend(dayIndex - back) != _isWeekend(dayIndex)) continue;
+            if (!_wasTaken(span, programme.payer, back * Baselines.DAY_HOUR_COUNT)) found[count++] = back;
+        }
+        all = new uint256[](count);
+        for (uint256 i; i < count; ++i) all[i] = found[i];
+    }
+
+    function _wasTaken(Span memory span, address payer, uint256 backHourCount) private view returns (bool) {
+        for (uint256 epoch = span.fromEpoch; epoch < span.untilEpoch; ++epoch) {
+            if (_takenBy[span.lotId][payer].get(epoch - backHourCount)) return true;
+        }
+        return false;
+    }
+
+    /// @dev The GPUs of a lot that are sold for none of the hours. Reverts if there is none; a lease has them all.
+    function _freeGpuCount(Span memory span) private view returns (uint32) {
+        uint256 soldCount = leases.leaseOf(span.lotId) == LeaseId.wrap(0) ? 0 : span.gpuCount;
+        (address compute, , ) = ILotIncome(address(leases)).links();
+        for (uint256 epoch = span.fromEpoch; compute != address(0) && epoch < span.untilEpoch; ++epoch) {
+            soldCount = Math.max(soldCount, ILotHours(compute).soldGpuCount(span.lotId, epoch * EPOCH_SEC));
+        }
+        require(soldCount < span.gpuCount, Power_NothingIdle(span.lotId));
+        return uint32(span.gpuCount - soldCount);
+    }
+
+    function _checkLot(LotId lotId, ProgrammeTerms storage terms) private view {
+        IRegistry.Lot memory lot = registry.lot(lotId);
+        _requireCaller(lot.operator);
+        require(SiteId.unwrap(lot.siteId) == SiteId.unwrap(terms.siteId), Power_OtherSite(lotId, terms.siteId));
+        uint256 level = registry.evidenceClass(lotId);
+        require(level >= terms.minEvidenceClass, Power_EvidenceLow(lotId, level, terms.minEvidenceClass));
+    }
+
+    function _checkHours(uint256 fromAt, uint256 untilAt) private view {
+        uint256 latestAt = block.timestamp + MAX_AHEAD_SEC;
+        require(
+            fromAt % EPOCH_SEC == 0 &&
+                untilAt % EPOCH_SEC == 0 &&
+                block.timestamp < fromAt &&
+                fromAt <= latestAt &&
+                fromAt < untilAt &&
+                untilAt <= fromAt + DAY_SEC,
+            Power_BadHours(fromAt, untilAt, latestAt)
+        );
+    }
+
+    function _known(uint256 commitmentId) private view returns (Span memory, Programme storage) {
+        Commitment storage commitment = _commitments[commitmentId];
+        require(commitment.offeredWh != 0, Power_NotOpen(commitmentId));
+        EventTerms storage terms = _events[commitment.eventId].terms;
+        return (_spanOf(terms, commitment.lotId), _programmes[terms.programmeId]);
+    }
+
+    function _joined(uint256 programmeId) private view returns (Programme storage programme) {
+        programme = _programmes[programmeId];
+        require(programme.isJoined, Power_NotJoined(programmeId));
+    }
+
+    function _spanOf(EventTerms storage terms, LotId lotId) private view returns (Span memory) {
+        IRegistry.Lot memory lot = registry.lot(lotId);
+        return Span(telemetry, lotId, lot.gpuCount, lot.tdpW, terms.fromAt / EPOCH_SEC, terms.untilAt / EPOCH_SEC);
+    }
+
+    function _priceOf(PowerEvent storage entry, uint256 energyWh) private view returns (uint128) {
+        return uint128(mulDivDown(energyWh, entry.terms.assetsPerMWh, MWH_WH));
+    }
+
+    function _lapsedAt(PowerEvent storage entry) private view returns (uint256) {
+        return entry.terms.untilAt + SETTLEMENT_SEC;
+    }
+
+    function _operatorOf(SiteId siteId) private view returns (address operator) {
+        (operator, , ) = ISites(address(registry)).sites(siteId);
+    }
+
+    function _requireCaller(address allowed) private view {
+        require(msg.sender == allowed, Power_NotAllowed(msg.sender, allowed));
+    }
+
+    /// @dev More than a lot could give up.
+    function _mostWh(Span memory span) private pure returns (uint256) {
+        return mulDivDown(span.gpuCount * span.tdpW * (span.untilEpoch - span.fromEpoch), Baselines.MOST_DRAW_BPS, BPS);
+    }
+
+    /// @dev Day 0, 1 January 1970, was a Thursday.
+    function _isWeekend(uint256 dayIndex) private pure returns (bool) {
+        return (dayIndex + 3) % 7 >= 5;
+    }
+
+    function _categoryOf(ProgrammeKind kind) private pure returns (Category) {
+        if (kind == ProgrammeKind.Mining) return Category.Mining;
+        return kind == ProgrammeKind.EnergySale ? Category.EnergySale : Category.DemandResponse;
+    }
+
+    function _checkName(string calldata name) private pure {
+        uint256 byteCount = bytes(name).length;
+        require(byteCount <= MAX_NAME_BYTE_COUNT, Power_NameTooLong(byteCount, MAX_NAME_BYTE_COUNT));
+    }
+}
