@@ -9,8 +9,10 @@ import type { FiledCall, FiledEpoch } from "../protocol/audit/auditHistory.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
+import { plainEvent } from "../protocol/plainEvent.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { ContractEvent } from "../protocol/audit/registryHistory.ts";
+import { deployedContracts, type SystemContract } from "../protocol/systemContracts.ts";
 import { structHash, structOf } from "../protocol/typed.ts";
 import { openLogs, type RpcAnswer } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
@@ -21,18 +23,22 @@ import { backoffMsOf, isLimit } from "./rpcError.ts";
 // missed (logs.ts).
 
 export interface ChainReader {
-  /** Every event of registry and telemetry up to the head, in the order of the chain. */
+  /** Every event of the chosen contracts up to the head, in the order of the chain. */
   events(onBlock: (block: bigint, head: bigint) => void): Promise<ContractEvent[]>;
   /**
    * The arguments of the transaction that filed an epoch; undefined if the transaction's input does not contain them.
    */
   callOf(one: FiledEpoch): Promise<FiledCall | undefined>;
+  /** The decimals of a token. */
+  decimalCountOf(token: string): Promise<number>;
   readonly byteCount: () => number;
 }
 
 export interface ChainReaderOptions {
   readonly rpcUrl: string;
   readonly deployment: Deployment;
+  /** The contracts whose events are read, as far as the deployment has them; by default registry and telemetry. */
+  readonly contracts?: readonly SystemContract[];
   readonly timeoutMs?: number;
   /** Blocks that are read between two reports of progress. */
   readonly rangeCount?: bigint;
@@ -57,13 +63,11 @@ interface Header {
 }
 
 export function chainReader(options: ChainReaderOptions): ChainReader {
-  const { deployment, timeoutMs = 60_000, rangeCount = 10_000n } = options;
+  const { deployment, contracts = ["registry", "telemetry"], timeoutMs = 60_000, rangeCount = 10_000n } = options;
   const url = outboundUrl(options.rpcUrl, "the chain's address");
-  const { registry, telemetry } = deployment.addresses;
-  const watched = new Map([
-    [getAddress(registry), "registry" as const],
-    [getAddress(telemetry), "telemetry" as const],
-  ]);
+  const { telemetry } = deployment.addresses;
+  const chosen = deployedContracts(deployment.addresses).filter(([name]) => contracts.includes(name));
+  const watched = new Map(chosen.map(([name, address]) => [getAddress(address), name]));
   let byteCount = 0;
 
   const once = async (method: string, params: readonly unknown[]): Promise<RpcAnswer & { retryMs?: number }> => {
@@ -149,10 +153,9 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
       const isAfter = block > last.block || (block === last.block && logIndex > last.logIndex);
       demand(isAfter, "Audit_LogsUnsorted", { block, logIndex });
       last = { block, logIndex };
-      const parsed = INTERFACES[contract].parseLog(log);
-      if (parsed === null) return []; // an event of the access manager
-      const args = parsed.args.toObject(true) as Record<string, unknown>;
-      return [{ contract, name: parsed.name, args, block, blockAt: header.at, txHash: log.transactionHash as Hex }];
+      const parsed = plainEvent(contract, log);
+      if (parsed === undefined) return []; // an event of the access manager
+      return [{ ...parsed, block, blockAt: header.at, txHash: log.transactionHash as Hex }];
     });
   };
 
@@ -189,6 +192,11 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
           if (!(error instanceof Refusal) || error.code !== FORK || attempt === ATTEMPTS) throw error;
         }
       }
+    },
+
+    async decimalCountOf(token) {
+      const data = INTERFACES.classToken.encodeFunctionData("decimals");
+      return Number(await send("eth_call", [{ to: token, data }, "latest"]));
     },
 
     async callOf(one) {

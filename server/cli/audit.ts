@@ -1,10 +1,12 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import { Failure, codeOf, messageOf } from "../failure.ts";
 import { readJsonFile } from "../jsonFile.ts";
 import { isSignedBy, keyOf } from "../nodekey.ts";
 import { chainReader } from "../chain/chainReader.ts";
+import { auditIncome, type Income, type IncomeTotals } from "../model/income/audit.ts";
+import { CATEGORIES, INCOME_CONTRACTS, type IncomeEvent } from "../model/income/facts.ts";
 import { fileSources } from "../store/fileSources.ts";
 import { startAudit, type AuditTotals } from "../protocol/audit/audit.ts";
 import { telemetryHistory, type Difference } from "../protocol/audit/auditHistory.ts";
@@ -12,12 +14,13 @@ import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
 import type { RegisteredNode } from "../protocol/audit/registryHistory.ts";
 import { structOf } from "../protocol/typed.ts";
-import { parseU64 } from "../protocol/units.ts";
+import { formatAssets, parseU64 } from "../protocol/units.ts";
 
 /** The parameters of an audit. */
 export interface AuditRequest {
   readonly deployment: Deployment;
   readonly rpcUrl: string;
+  /** Without a source, the reports are taken as they were signed, and only the income is recomputed. */
   readonly sources: readonly string[];
   readonly isPrivateAllowed: boolean;
   readonly fromEpoch?: bigint;
@@ -34,6 +37,8 @@ export interface AuditResult extends AuditTotals {
   readonly lastEpoch: bigint | undefined;
   readonly rolledBackCount: number;
   readonly recordedCount: number;
+  /** Undefined if the audit ended before it, with enough differences. */
+  readonly income: (IncomeTotals & { readonly decimalCount: number }) | undefined;
   readonly byteCount: number;
   readonly seconds: number;
 }
@@ -52,8 +57,8 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   };
   const { telemetry } = deployment.addresses;
   const chainId = BigInt(deployment.chainId);
-  const chain = chainReader({ rpcUrl: request.rpcUrl, deployment });
-  const files = await fileSources(request);
+  const chain = chainReader({ rpcUrl: request.rpcUrl, deployment, contracts: ["telemetry", ...INCOME_CONTRACTS] });
+  const files = request.sources.length === 0 ? undefined : await fileSources(request);
   const names = {
     chainId,
     telemetry,
@@ -68,7 +73,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     onDifference,
     domain: readingDomain(chainId, telemetry),
     registryEvents: events.filter(({ contract }) => contract === "registry"),
-    file: (kind, hash, check) => files.file(kind, hash, check),
+    file: (kind, hash, check) => files!.file(kind, hash, check),
     call: (one) => chain.callOf(one),
     isSigned: (node, hash, signature) => {
       const key = keys.get(node) ?? keyOf(node);
@@ -78,12 +83,14 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   });
   let counts = { rolledBackCount: 0, recordedCount: 0 };
   let audited: readonly { epoch: bigint }[] = [];
+  let income: AuditResult["income"];
   try {
     const ofTelemetry = events.filter(({ contract }) => contract === "telemetry");
     const { filed, rolledBackCount, recordedCount } = telemetryHistory(ofTelemetry, names, onDifference);
     counts = { rolledBackCount, recordedCount };
-    await auditor.startAfter(filed.filter(({ epoch }) => epoch < fromEpoch));
-    const chosen = filed.filter(({ epoch }) => epoch >= fromEpoch && (toEpoch === undefined || epoch <= toEpoch));
+    const published = files === undefined ? [] : filed;
+    await auditor.startAfter(published.filter(({ epoch }) => epoch < fromEpoch));
+    const chosen = published.filter(({ epoch }) => epoch >= fromEpoch && (toEpoch === undefined || epoch <= toEpoch));
     for (const [place, one] of chosen.entries()) {
       onProgress(
         `checking epoch ${one.epoch} (${place + 1} of ${chosen.length}); ${auditor.totals.readingCount} readings so far`,
@@ -91,6 +98,16 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
       audited = chosen.slice(0, place + 1);
       await auditor.audit(one);
     }
+    const { asset, computeIndex } = deployment.addresses;
+    const decimalCount = await chain.decimalCountOf(asset);
+    const totals = auditIncome({
+      events: events.filter(({ contract }) => contract !== "telemetry") as unknown as IncomeEvent[],
+      filed,
+      money: { asset, computeIndex, oneAssets: 10n ** BigInt(decimalCount) },
+      facilities: deployment.facilities.map(({ address }) => address),
+      onDifference,
+    });
+    income = { ...totals, decimalCount };
   } catch (error) {
     if (!(error instanceof Enough)) throw error;
   }
@@ -98,9 +115,10 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     differences,
     ...counts,
     ...auditor.totals,
+    income,
     firstEpoch: audited[0]?.epoch,
     lastEpoch: audited.at(-1)?.epoch,
-    byteCount: chain.byteCount() + files.byteCount(),
+    byteCount: chain.byteCount() + (files?.byteCount() ?? 0),
     seconds: Math.round((Date.now() - startedMs) / 100) / 10,
   };
 }
@@ -108,7 +126,8 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
 interface Given {
   deployment: string;
   rpc: string;
-  files: string[];
+  files?: string[];
+  incomeOnly?: boolean;
   from?: string;
   to?: string;
   continue?: string | true;
@@ -123,11 +142,18 @@ const PROGRESS_MS = 1_000;
 export function auditCommand(): Command {
   return new Command("audit")
     .description(
-      "recompute every report and meter from the chain's events and the published files, and show what differs",
+      "recompute every report, meter and income from the chain's events and the published files, and show what differs",
     )
     .requiredOption("--deployment <file>", "deployment file")
     .requiredOption("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")
-    .requiredOption("--files <source...>", "source of the published files: addresses of oracles, or a folder")
+    .option("--files <source...>", "source of the published files: addresses of oracles, or a folder")
+    .addOption(
+      new Option("--income-only", "take the reports as they were signed, which needs no files").conflicts([
+        "files",
+        "from",
+        "to",
+      ]),
+    )
     .option("--from <epoch>", "first epoch to check; the state before it is trusted as published")
     .option("--to <epoch>", "last epoch to check")
     .option(
@@ -137,10 +163,12 @@ export function auditCommand(): Command {
     .option("--allow-private", "allow files from this machine and from private networks")
     .option("--json", "print the result as JSON")
     .action(async (given: Given) => {
+      if (given.files === undefined && given.incomeOnly !== true)
+        throw new Failure("Config_NoFiles", "name a source of the published files with --files, or use --income-only");
       const result = await audit({
         deployment: deploymentIn(given.deployment),
         rpcUrl: given.rpc,
-        sources: given.files,
+        sources: given.files ?? [],
         isPrivateAllowed: given.allowPrivate === true,
         ...(given.from === undefined ? {} : { fromEpoch: epochIn(given.from) }),
         ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
@@ -193,6 +221,23 @@ function jsonOf(result: AuditResult): string {
   return JSON.stringify(result, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 }
 
+function incomeLines(income: AuditResult["income"]): string[] {
+  if (income === undefined) return [];
+  const { lots, payees, invoiceCount, dayCount, refundCount, commitmentCount, decimalCount } = income;
+  const sums = (one: Income) =>
+    CATEGORIES.filter((category) => one[`${category}Assets`] > 0n)
+      .map((category) => {
+        const words = category.replace(/[A-Z]/, (letter) => ` ${letter.toLowerCase()}`);
+        return `${words} ${formatAssets(one[`${category}Assets`], decimalCount)}`;
+      })
+      .join(", ") || "none";
+  return [
+    ...lots.map((one) => `income of lot ${one.lotId}: ${sums(one)}`),
+    ...payees.map((one) => `income for ${one.payee}: ${sums(one)}`),
+    `income: ${invoiceCount} invoices, ${dayCount} days of series, ${refundCount} refunds, ${commitmentCount} power commitments`,
+  ];
+}
+
 function textOf(result: AuditResult): string {
   const { differences, firstEpoch, lastEpoch, reportCount, skipCount, byteCount, seconds } = result;
   const lines = differences.map(
@@ -211,6 +256,7 @@ function textOf(result: AuditResult): string {
       `${result.engineBusyCount} device hours have engine-busy time in place of SM-active time, which their exporters do not measure`,
     );
   lines.push(
+    ...incomeLines(result.income),
     `${range}: ${reportCount} reports, ${skipCount} skips, ${result.rolledBackCount} rolled back, ` +
       `${result.readingCount} readings, ${result.deviceHourCount} device hours, ` +
       `${result.recordedCount} recorded meters; ${took}: ${outcome}`,

@@ -10,12 +10,15 @@ import type { Acting, Apart, KeeperAction, KeeperResult, LotWait, Turn } from ".
 import { keepVault, marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
-import { follower } from "./follower.ts";
 import { openRecorder } from "./meters.ts";
 import { pledgedLots } from "./pledgedLots.ts";
+import { powerKeeper } from "./power.ts";
+
+/** The keeper pays no gas to move less than this part of a token for somebody else. */
+const DUST_PARTS = 10n;
 
 /**
- * Does what anyone may do and somebody must: records Final meters, settles leases and the compute market, collects
+ * Does what anyone may do and somebody must: records Final meters, settles leases, sold hours and power, collects
  * the income, runs payment dates, and appraises the lots again before their value expires.
  */
 export interface Keeper {
@@ -46,8 +49,11 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const keepMarkets = capital === undefined ? undefined : marketKeeper(contracts, deployment, capital);
   const pledgedTo = pledgedLots(contracts);
   const recorder = openRecorder(contracts);
-  const follow = follower(leases.runner!.provider!, deployment);
-  const keepCompute = computeKeeper(contracts, deployment, { recorder, follow, dayErrandCount });
+  let decimalCount: bigint | undefined;
+  const dustAssets = async () =>
+    10n ** (decimalCount ??= await contracts.classToken(deployment.addresses.asset).decimals()) / DUST_PARTS;
+  const keepCompute = computeKeeper(contracts, deployment, { recorder, dustAssets, dayErrandCount });
+  const keepPower = powerKeeper(contracts, recorder, dustAssets);
 
   const apart: Apart = async (subject, keep) => {
     try {
@@ -227,6 +233,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       const turn: Turn = { nowAt, isDryRun, actions, act, apart, defer };
       const rents = await settleAll(turn);
       const incomes = new Set(await keepCompute(turn));
+      await keepPower(turn);
       for (const { address } of deployment.facilities) {
         const facility = contracts.facility(address);
         const asset = await facility.asset();

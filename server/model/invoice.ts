@@ -18,7 +18,14 @@ export interface InvoicePeriod {
    * fixed.
    */
   readonly indexWad: bigint | undefined;
+  /** The GPU time that the lot was down in announced maintenance. It counts like curtailed time. */
+  readonly maintenanceGpuSec?: bigint;
 }
+
+/** The terms that decide an invoice. */
+export type InvoicedTerms = Omit<LeaseTerms, "startAt" | "periodCount" | "payment" | "exit" | "relatedParty"> & {
+  readonly exit: Pick<LeaseTerms["exit"], "renewalRentBps">;
+};
 
 export interface Statement {
   readonly rentAssets: bigint;
@@ -28,16 +35,34 @@ export interface Statement {
   readonly dueAssets: bigint;
 }
 
-export function invoice(terms: LeaseTerms, period: InvoicePeriod, from: LeaseMeter, to: LeaseMeter): Statement {
+export function invoice(terms: InvoicedTerms, period: InvoicePeriod, from: LeaseMeter, to: LeaseMeter): Statement {
   const rentAssets = rentOf(terms, period, to.allocatedGpuSec - from.allocatedGpuSec);
-  const slaCreditAssets = ceilDiv(rentAssets * creditBps(terms, period.endAt - period.fromAt, from, to), BPS);
+  const excused = { ...to, curtailedGpuSec: to.curtailedGpuSec + (period.maintenanceGpuSec ?? 0n) };
+  const slaCreditAssets = ceilDiv(rentAssets * creditBps(terms, period.endAt - period.fromAt, from, excused), BPS);
   const { bonusAssets, creditAssets } = efficiencyOf(terms.efficiency, rentAssets, from, to);
   const efficiencyCreditAssets = min(creditAssets, rentAssets - slaCreditAssets);
   const dueAssets = rentAssets - slaCreditAssets + bonusAssets - efficiencyCreditAssets;
   return { rentAssets, slaCreditAssets, bonusAssets, efficiencyCreditAssets, dueAssets };
 }
 
-function rentOf(terms: LeaseTerms, period: InvoicePeriod, allocatedGpuSec: bigint): bigint {
+/** The GPU time that was neither available nor curtailed, inside a period's announced windows and before its end. */
+export function maintenanceGpuSec(
+  windows: readonly Pick<InvoicePeriod, "fromAt" | "untilAt">[],
+  period: Pick<InvoicePeriod, "fromAt" | "endAt">,
+  meterAt: (at: bigint) => LeaseMeter,
+): bigint {
+  let gpuSec = 0n;
+  for (const window of windows) {
+    const [fromAt, untilAt] = [max(window.fromAt, period.fromAt), min(window.untilAt, period.endAt)];
+    if (fromAt >= untilAt) continue;
+    const [from, to] = [meterAt(fromAt), meterAt(untilAt)];
+    const upGpuSec = to.availableGpuSec + to.curtailedGpuSec - from.availableGpuSec - from.curtailedGpuSec;
+    gpuSec += minus(to.gpuCount * (untilAt - fromAt), upGpuSec);
+  }
+  return gpuSec;
+}
+
+function rentOf(terms: InvoicedTerms, period: InvoicePeriod, allocatedGpuSec: bigint): bigint {
   if (terms.pricing === "TakeOrPay") {
     const base = renewed(terms, period, terms.baseRentAssets);
     return (base * (period.endAt - period.fromAt)) / (period.untilAt - period.fromAt);
@@ -46,18 +71,18 @@ function rentOf(terms: LeaseTerms, period: InvoicePeriod, allocatedGpuSec: bigin
   return (allocatedGpuSec * renewed(terms, period, rate)) / HOUR_SEC;
 }
 
-function indexRate({ index, dollarAssets }: LeaseTerms, indexWad: bigint | undefined): bigint {
+function indexRate({ index, dollarAssets }: InvoicedTerms, indexWad: bigint | undefined): bigint {
   if (indexWad === undefined) return index.floorAssets;
   const rate = (indexWad * dollarAssets * index.participationBps) / (WAD * BPS);
   return min(index.capAssets, max(index.floorAssets, rate));
 }
 
-function renewed({ exit }: LeaseTerms, { isRenewed }: InvoicePeriod, assets: bigint): bigint {
+function renewed({ exit }: InvoicedTerms, { isRenewed }: InvoicePeriod, assets: bigint): bigint {
   return isRenewed ? (assets * exit.renewalRentBps) / BPS : assets;
 }
 
 /** The credit of the last row of the SLA whose availability was not reached. */
-function creditBps({ sla }: LeaseTerms, lengthSec: bigint, from: LeaseMeter, to: LeaseMeter): bigint {
+function creditBps({ sla }: InvoicedTerms, lengthSec: bigint, from: LeaseMeter, to: LeaseMeter): bigint {
   const availableBps = availabilityBps(lengthSec, from, to);
   let credit = 0n;
   for (const step of sla) if (availableBps < step.availabilityBps) credit = step.creditBps;

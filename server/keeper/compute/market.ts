@@ -3,33 +3,31 @@ import { send, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { LotWait, Turn } from "../action.ts";
-import type { follower, Followed } from "../follower.ts";
 import type { Recorder } from "../meters.ts";
 import { openErrands, type Errand } from "./errands.ts";
+import { follower } from "./follower.ts";
 import { assignments, closings, fillings, refunds } from "./holders.ts";
 import { seriesKeeper } from "./series.ts";
 
 /** The keeper's parts that its work for the compute market uses. */
 export interface MarketParts {
   readonly recorder: Recorder;
-  readonly follow: ReturnType<typeof follower>;
+  /** The least sum for which the keeper pays gas. */
+  readonly dustAssets: () => Promise<bigint>;
   readonly dayErrandCount: number;
 }
 
-/** The keeper pays no gas to move less than this part of a token. */
-const DUST_PARTS = 10n;
-
 /** Returns the keeper's turn in the compute market (docs/rules/compute.md). The turn returns the days that wait. */
-export function computeKeeper(contracts: Contracts, { addresses }: Deployment, parts: MarketParts) {
+export function computeKeeper(contracts: Contracts, deployment: Deployment, parts: MarketParts) {
   const market = contracts.compute;
   if (market === undefined) return () => Promise.resolve([]);
-  const coin = contracts.classToken(addresses.asset); // only its ERC-20 functions are used
+  const coin = contracts.classToken(deployment.addresses.asset); // only its ERC-20 functions are used
+  const follow = follower(market.runner!.provider!, deployment);
   const one = seriesKeeper(contracts, market, parts.recorder);
   const runErrands = openErrands(parts.dayErrandCount);
   /** Series that are settled and owe nothing but dust. */
   const finished = new WeakSet<Series>();
   const unfinished = ({ series }: Book) => [...series.values()].filter((each) => !finished.has(each));
-  let dustAssets: bigint | undefined;
 
   /** An operator can issue and take back any number of auctions. Those are cleared only to return their bids. */
   const failedAuctions = (all: readonly Series[]): Errand[] =>
@@ -49,10 +47,10 @@ export function computeKeeper(contracts: Contracts, { addresses }: Deployment, p
     const { nowAt, apart } = turn;
     // A market that holds no money has no bond, bid, order or sale. Asking that costs no request of its own.
     const heldAssets = await coin.balanceOf(market);
-    const isQuiet = ({ book }: Followed) => heldAssets === 0n && unfinished(book).length === 0;
-    let { book } = await parts.follow(nowAt, isQuiet);
+    const isQuiet = (known: Book) => heldAssets === 0n && unfinished(known).length === 0;
+    let book = await follow(nowAt, isQuiet);
     if (book.series.size === 0) return [];
-    const leastAssets = (dustAssets ??= 10n ** (await coin.decimals()) / DUST_PARTS);
+    const leastAssets = await parts.dustAssets();
     const worthy = (errands: Errand[]) => errands.filter(({ assets }) => assets >= leastAssets);
 
     const waits: LotWait[] = [];
@@ -66,7 +64,7 @@ export function computeKeeper(contracts: Contracts, { addresses }: Deployment, p
       await apart(`forward sales of ${name}`, () => one.count(series, turn));
     }
 
-    if (turn.actions.length > 0) ({ book } = await parts.follow(nowAt, isQuiet));
+    if (turn.actions.length > 0) book = await follow(nowAt, isQuiet);
     const all = unfinished(book);
     const unassigned = all.flatMap((series) => assignments(market, series, nowAt));
     const owed = all.map((series) => worthy(refunds(market, series)));

@@ -1,4 +1,5 @@
 import type { Hex } from "../bytes.ts";
+import type { SystemContract } from "../systemContracts.ts";
 import { nodeKeyHash } from "../telemetry/identity.ts";
 import { lotList } from "../telemetry/lotList.ts";
 import { EPOCH_SEC } from "../units.ts";
@@ -7,7 +8,7 @@ import { EPOCH_SEC } from "../units.ts";
 
 /** An event of a contract, with the time of its block. */
 export interface ContractEvent {
-  readonly contract: "registry" | "telemetry";
+  readonly contract: SystemContract;
   readonly name: string;
   /** The arguments by name, as the ABI decodes them. */
   readonly args: Readonly<Record<string, unknown>>;

@@ -1,0 +1,84 @@
+import { send, type Contracts } from "../protocol/contracts.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import { DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
+import { causeOf, type Cause } from "../protocol/waits.ts";
+import type { Turn } from "./action.ts";
+import type { Recorder } from "./meters.ts";
+
+// Settles the commitments of lots to power events (docs/rules/power.md). Only an attested lot can be committed, once for
+// each hour, so strangers cannot multiply this work. Programmes and events, which anyone can make, are never listed.
+
+type Power = NonNullable<Contracts["power"]>;
+
+/** A commitment that is not looked at again before a time. */
+interface Rest {
+  readonly untilAt: bigint;
+  readonly cause?: Cause;
+  /** It was settled, lapsed or dust when it was last looked at. */
+  readonly isDone?: boolean;
+}
+
+const MINING = 2n;
+/** The baseline of a curtailment reaches this long past the event. */
+const AFTER_SEC = 3n * HOUR_SEC;
+const LAPSE_SEC = 60n * DAY_SEC;
+/** An event ends within this time after a lot was committed to it. */
+const AHEAD_SEC = 32n * DAY_SEC;
+const WH_PER_MWH = 1_000_000n;
+const REST_SEC = 600n;
+
+/** Returns the keeper's turn for the power programmes. `dustAssets` gives the least sum for which it pays gas. */
+export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets: () => Promise<bigint>) {
+  if (power === undefined) return () => Promise.resolve();
+  const open = new Map<bigint, Rest>();
+  let knownCount = 0n;
+
+  /** Notes the commitments that are new. At the start it stops at those that must have lapsed. */
+  const noteNew = async (nowAt: bigint) => {
+    const count = await power.commitmentCount();
+    for (const id of open.keys()) if (id > count) open.delete(id); // after a re-org
+    const fresh = [];
+    for (let id = count; id > knownCount; id--) {
+      if ((await termsOf(power, id)).fromAt + AHEAD_SEC + LAPSE_SEC < nowAt) break;
+      fresh.push(id);
+    }
+    for (const id of fresh.toReversed()) open.set(id, { untilAt: 0n });
+    knownCount = count;
+  };
+
+  const settle = async (id: bigint, subject: string, turn: Turn): Promise<Rest> => {
+    const { nowAt, act } = turn;
+    const { isSettled, offeredWh, assetsPerMWh, untilAt, programmeId } = await termsOf(power, id);
+    const isDust = (offeredWh * assetsPerMWh) / WH_PER_MWH < (await dustAssets());
+    const done = { untilAt: nowAt + HOUR_SEC, isDone: true };
+    if (isSettled || isDust || nowAt >= untilAt + LAPSE_SEC) return done;
+    const lastAt = untilAt + ((await power.programmeOf(programmeId)).terms.kind === MINING ? 0n : AFTER_SEC);
+    if (nowAt < lastAt) return { untilAt: lastAt };
+    const obstacle = await recorder.prepare(() => power.settle.staticCall(id), lastAt, turn);
+    if (obstacle instanceof Refusal) return { untilAt: nowAt + REST_SEC, cause: causeOf(obstacle) };
+    if (obstacle !== undefined) return { untilAt: "untilAt" in obstacle ? obstacle.untilAt : 0n, cause: obstacle };
+    await act({ verb: "settle", subject }, () => send(power.settle(id)));
+    return turn.isDryRun ? { untilAt: 0n } : done;
+  };
+
+  return async (turn: Turn): Promise<void> => {
+    await noteNew(turn.nowAt);
+    for (const [id, before] of open) {
+      const subject = `power commitment ${id}`;
+      if (turn.nowAt >= before.untilAt) {
+        open.set(id, { untilAt: turn.nowAt + REST_SEC }); // stays if the attempt fails
+        await turn.apart(subject, async () => void open.set(id, await settle(id, subject, turn)));
+        // It is forgotten only at the second look, because a re-org may undo a settlement.
+        if (before.isDone === true && open.get(id)!.isDone === true) open.delete(id);
+      }
+      const cause = open.get(id)?.cause;
+      if (cause !== undefined) turn.defer({ subject, cause });
+    }
+  };
+}
+
+async function termsOf(power: Power, commitmentId: bigint) {
+  const { eventId, offeredWh, isSettled } = await power.commitmentOf(commitmentId);
+  const { programmeId, fromAt, untilAt, assetsPerMWh } = (await power.eventOf(eventId)).terms;
+  return { offeredWh, isSettled, programmeId, fromAt, untilAt, assetsPerMWh };
+}

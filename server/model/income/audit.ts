@@ -1,0 +1,125 @@
+import type { FiledEpoch, OnDifference } from "../../protocol/audit/auditHistory.ts";
+import type { ArgsOf } from "../../protocol/plainEvent.ts";
+import { DAY_SEC } from "../../protocol/units.ts";
+import { min } from "../waterfall.ts";
+import { CATEGORIES, openFacts, type Category, type Findings, type IncomeEvent } from "./facts.ts";
+import { marketAuditor } from "./market.ts";
+import { powerAuditor } from "./power.ts";
+import { rentAuditor, type Money } from "./rent.ts";
+
+// Recomputes every lot's income from the chain's events and the reported meters, and compares it with what the contracts
+// invoiced, settled, refunded and passed on (docs/audit.md).
+
+/** Income by category, in the settlement token. Rent counts when it is invoiced, the rest when it is settled. */
+export type Income = Record<`${Category}Assets`, bigint>;
+
+export interface IncomeTotals {
+  readonly lots: readonly (Income & { readonly lotId: bigint })[];
+  /** The facilities and operators that get it. */
+  readonly payees: readonly (Income & { readonly payee: string })[];
+  readonly invoiceCount: number;
+  readonly dayCount: number;
+  readonly refundCount: number;
+  readonly commitmentCount: number;
+}
+
+export interface IncomeAudit {
+  /** In the order of the chain. */
+  readonly events: readonly IncomeEvent[];
+  readonly filed: readonly FiledEpoch[];
+  readonly money: Money;
+  /** The facilities that keep their books in the settlement token. They get the income of the lots that they hold. */
+  readonly facilities: readonly string[];
+  readonly onDifference: OnDifference;
+}
+
+/** Income that the leases must pass on. */
+interface Due {
+  readonly lotId: bigint;
+  readonly category: Category;
+  readonly assets: bigint;
+  readonly dayAt: bigint;
+}
+
+export function auditIncome({ events, filed, money, facilities, onDifference }: IncomeAudit): IncomeTotals {
+  const facts = openFacts(filed, money.oneAssets);
+  const [lots, payees] = [new Map<bigint, Income>(), new Map<string, Income>()];
+  const dues: Due[] = [];
+  let now: Pick<IncomeEvent, "blockAt" | "txHash"> = { blockAt: 0n, txHash: "" };
+
+  const differs = (subject: string, expected: unknown, found: unknown) =>
+    onDifference({
+      epoch: undefined,
+      subject,
+      expected: String(expected),
+      found: String(found),
+      where: `transaction ${now.txHash}`,
+    });
+  const findings: Findings = {
+    compare(subject, expected, found) {
+      for (const field of Object.keys(expected) as (keyof typeof expected & string)[])
+        if (expected[field] !== found[field]) differs(`${subject}: ${field}`, expected[field], found[field]);
+    },
+    earn(lotId, category, assets, dueAt) {
+      if (assets > 0n) dues.push({ lotId, category, assets, dayAt: (min(dueAt, now.blockAt) / DAY_SEC) * DAY_SEC });
+    },
+  };
+  const book = (lotId: bigint, payee: string, category: Category, assets: bigint) => {
+    if (!lots.has(lotId)) lots.set(lotId, noIncome());
+    if (!payees.has(payee)) payees.set(payee, noIncome());
+    for (const income of [lots.get(lotId)!, payees.get(payee)!]) income[`${category}Assets`] += assets;
+  };
+
+  /** No event says in which token another holder of a lien keeps its books. If it is not this one, the operator is paid. */
+  const payeeOf = (lotId: bigint, paid?: string) => {
+    const { lienHolder, operator } = facts.lot(lotId);
+    if (lienHolder === undefined) return operator;
+    const isFacility = facilities.some((address) => address.toLowerCase() === lienHolder.toLowerCase());
+    return isFacility || paid !== operator ? lienHolder : operator;
+  };
+  const remitted = (args: ArgsOf<"leases", "Remitted">) => {
+    const category = CATEGORIES[Number(args.category) + 1]!;
+    const subject = `${category} income of lot ${args.lotId}`;
+    const due = dues.shift();
+    if (due === undefined) return differs(subject, "none", args.assets);
+    const payee = payeeOf(due.lotId, args.payee);
+    findings.compare(subject, { ...due, payee }, { ...args, category });
+    book(due.lotId, payee, due.category, due.assets);
+  };
+  const endTransaction = () => {
+    for (const { lotId, category, assets } of dues.splice(0)) {
+      differs(`${category} income of lot ${lotId}`, assets, "none passed on");
+      book(lotId, payeeOf(lotId), category, assets);
+    }
+  };
+
+  const takers = [marketAuditor(facts, findings), powerAuditor(facts, findings)];
+  const rentOf = rentAuditor(facts, findings, money);
+  let invoiceCount = 0;
+  for (const event of events) {
+    if (event.txHash !== now.txHash) endTransaction();
+    now = event;
+    facts.add(event);
+    for (const take of takers) take(event);
+    if (event.name === "Remitted") remitted(event.args);
+    const rent = rentOf(event);
+    if (rent === undefined) continue;
+    invoiceCount++;
+    book(rent.lotId, rent.payee, "lease", rent.assets);
+  }
+  endTransaction();
+
+  const countOf = (wanted: IncomeEvent["name"]) => events.filter(({ name }) => name === wanted).length;
+  return {
+    lots: [...lots].map(([lotId, income]) => ({ lotId, ...income })).sort((a, b) => Number(a.lotId - b.lotId)),
+    payees: [...payees].map(([payee, income]) => ({ payee, ...income })),
+    invoiceCount,
+    dayCount: countOf("DaySettled"),
+    refundCount: countOf("RightRefunded"),
+    commitmentCount: countOf("CommitmentSettled"),
+  };
+}
+
+function noIncome(): Income {
+  return Object.fromEntries(CATEGORIES.map((category) => [`${category}Assets`, 0n])) as Income;
+}
