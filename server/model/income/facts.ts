@@ -45,7 +45,7 @@ export interface Facts {
 /** What an auditor of one kind of income tells about an event. */
 export interface Findings {
   /** Reports each field of `expected` that `found` has with another value. */
-  compare<Fields extends object>(subject: string, expected: Fields, found: Fields): void;
+  compare<Fields extends object>(subject: string, expected: Fields, found: NoInfer<Fields>): void;
   /** Notes income that the leases must pass on in the same transaction, at the latest for the day of `dueAt`. */
   earn(lotId: bigint, category: Exclude<Category, "lease">, assets: bigint, dueAt: bigint): void;
 }

@@ -223,6 +223,13 @@ export async function startMarket() {
         pen.prior = { reportHash: Pen.hash(report), submittedAt: BigInt(timestamp), meters: report.meters };
       }
     },
+    /** Skips the next hour, when it is too late for its report. */
+    async skip() {
+      const notice = await pen.notice();
+      await reach(Number(++pen.epoch * 3600n + (await contracts.telemetry.maxDelaySec())) + 1);
+      const { timestamp } = await (await send(pen.send(notice))).getBlock();
+      pen.prior = { ...pen.prior, reportHash: Pen.hash(notice), submittedAt: BigInt(timestamp) };
+    },
     /** Fixes the index of a day that is over, counted from 1 January. */
     async fix(day: number, assets: bigint) {
       const quoted = { modelId: id(MODEL.name), dayAt: hour(24 * day), rateWad: assets * 10n ** 12n };
