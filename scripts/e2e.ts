@@ -1,5 +1,5 @@
 // `npm run e2e`: tests the stories of the three users and every page, in Debian's Chromium against the running system.
-// --data FOLDER starts from a folder that `npm start -- --once --months 1 --data FOLDER` made, which saves some
+// --data FOLDER starts from a folder that `npm start -- --once --months 1 --demo --data FOLDER` made, which saves some
 // minutes; --screens keeps a screenshot of each page under .data/screens.
 import { existsSync, globSync } from "node:fs";
 import { join, resolve } from "node:path";

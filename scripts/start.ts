@@ -1,15 +1,14 @@
-import { setTimeout as sleep } from "node:timers/promises";
-
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
 import { calledAs } from "./world/calledAs.ts";
 import type { FleetLot } from "./world/fleet.ts";
-import { startJob, type Job } from "./world/job.ts";
+import { startJob, type Hour, type Job } from "./world/job.ts";
 import { readOptions, type RunOptions } from "./world/options.ts";
 import { startProgress, type Progress } from "./world/progress.ts";
+import { letRun } from "./world/running.ts";
 import { averageGas, cashOf, dateText, dollars } from "./world/statement.ts";
 import type { World } from "./world/world.ts";
 
-// The main job, `npm start`: the running system. Its clock runs as fast as the options say.
+// The main job, `npm start`: the running system. It catches up with the wall clock, or runs as fast as the options say.
 
 const PLAIN_LINE_HOURS = 120;
 
@@ -24,6 +23,9 @@ async function main(options: RunOptions): Promise<void> {
   try {
     describe(job.world, job.fleet, progress);
     progress.say(`portal ${job.program.apiUrl} · explorer ${job.program.apiUrl}/docs`);
+    if (!options.once) progress.say(offerOf(job));
+    if (job.clock?.isDue((Number(job.program.nextEpoch()) + 1) * HOUR_SEC) === true)
+      progress.say(`The world now catches up with ${dateText(job.clock.nowAt())}; a month takes some minutes.`);
     const startedMs = Date.now();
     const months = await runMonths(job, options, progress, () => isStopping);
     const summary = await summaryOf(job, options, months, (Date.now() - startedMs) / 1000);
@@ -42,6 +44,20 @@ function describe(world: World, fleet: readonly FleetLot[], progress: Progress):
   );
 }
 
+/** What a person can do next. */
+function offerOf({ program, demo, deploymentFile, chainUrl }: Job): string {
+  const quotedFile = `'${deploymentFile.replaceAll("'", String.raw`'\''`)}'`;
+  return [
+    "",
+    demo === undefined
+      ? `Open ${program.apiUrl} in a browser.`
+      : `Open ${program.apiUrl} and press "Try it": be an investor, an operator or an auditor, with test money.`,
+    "For the commands, in another terminal:",
+    `  export RACKBOND_DEPLOYMENT=${quotedFile} RACKBOND_RPC_URL=${chainUrl}`,
+    "",
+  ].join("\n");
+}
+
 /** Passes hours until enough payment dates have run, and returns how many did. */
 async function runMonths(
   job: Job,
@@ -52,13 +68,13 @@ async function runMonths(
   const firstPayment = job.paymentCount();
   let reports = 0;
   let readings = 0;
-  let lastStepMs = Date.now();
-  while (!isStopping() && !(options.once && job.paymentCount() >= options.months)) {
-    const { endAt, epoch, closed } = await job.passHour();
+  let lastHourMs = Date.now();
+  const onHour = ({ endAt, epoch, closed }: Hour) => {
     reports += 1;
     readings += closed.readings;
     const { devicesReportingCount, devicesRegisteredCount } = closed.report;
-    const factor = HOUR_SEC / Math.max(0.001, (Date.now() - lastStepMs) / 1000);
+    const factor = HOUR_SEC / Math.max(0.001, (Date.now() - lastHourMs) / 1000);
+    lastHourMs = Date.now();
     progress.show(`${dateText(endAt)} · time ×${Math.round(factor).toLocaleString("en")}`, [
       ["epoch", `${epoch}`],
       ["GPUs reporting", `${devicesReportingCount} of ${devicesRegisteredCount}`],
@@ -67,9 +83,14 @@ async function runMonths(
       ["report gas", `${closed.receipt.gasUsed}`],
       ["payments", `${job.paymentCount()}`],
     ]);
-    if (options.factor > 0) await sleep(Math.max(0, (HOUR_SEC * 1000) / options.factor - (Date.now() - lastStepMs)));
-    lastStepMs = Date.now();
-  }
+  };
+  await letRun(job, {
+    factor: options.factor,
+    isOver: () => isStopping() || (options.once && job.paymentCount() >= options.months),
+    onHour,
+    onSteady: () => progress.say(`The world has caught up; from now on an hour takes an hour.\n${offerOf(job)}`),
+    say: (text) => progress.say(text),
+  });
   return options.once ? job.paymentCount() : job.paymentCount() - firstPayment;
 }
 

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { SigningKey, Wallet, type JsonRpcProvider, type TransactionReceipt } from "ethers";
 
 import { buildApp, listen } from "./api/app.ts";
+import { demoBar } from "./api/routes/demo.ts";
 import { startAgentHost, type AgentHost } from "./agent/host.ts";
 import type { Allocation } from "./agent/node.ts";
 import { chainClock } from "./clock.ts";
@@ -23,6 +24,7 @@ import { markedSigner } from "./keys/marks.ts";
 import { memorySigner } from "./keys/signer.ts";
 import { contractsAfter } from "./chain/contractsAt.ts";
 import { headBlock } from "./chain/events.ts";
+import { isLocalChain } from "./chain/pace.ts";
 import { placeOf } from "./chain/registry.ts";
 import type { FiledReport } from "./chain/telemetryHead.ts";
 import { openIdentityIntake } from "./ingest/identityIntake.ts";
@@ -33,6 +35,7 @@ import { openCapital } from "./readmodel/capital.ts";
 import { readModel } from "./readmodel/readmodel.ts";
 import { openProofs } from "./readmodel/telemetry/proofIndexes.ts";
 import type { StoreOptions } from "./store/store.ts";
+import type { DemoDesk } from "./protocol/api/demo.ts";
 import type { Hex } from "./protocol/bytes.ts";
 import { contractsAt, type Contracts } from "./protocol/contracts.ts";
 import type { Deployment } from "./protocol/deployment.ts";
@@ -68,6 +71,8 @@ export interface ProgramOptions {
   readonly agents: readonly LocalHost[];
   /** The API's address. It overrides the settings. Port 0 takes any free port. */
   readonly api: { readonly host?: string; readonly port?: number };
+  /** The demo of the main job. The API serves it only where settings and chain allow one. */
+  readonly demo?: DemoDesk | undefined;
 }
 
 /** An epoch whose report is on-chain, and what the oracles refused before that. */
@@ -83,6 +88,10 @@ export interface Program {
   readonly apiUrl: string;
   readonly provider: JsonRpcProvider;
   readonly contracts: Contracts;
+  /** Why the API does not serve the demo that it was given. */
+  readonly demoBar: string | undefined;
+  /** Starts the agent of one more host. Returns false if it runs already, or if the oracles do not know its devices. */
+  addAgent(host: LocalHost): Promise<boolean>;
   /**
    * Passes a scrape, and the wall meter if there is one, to a host's agent. Ignores hosts whose agent is not in this
    * program.
@@ -182,9 +191,13 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       oracle.start(STEP_EVERY_MS);
     }
     const keeper = startKeeper(contracts, deployment);
-    const localHosts = new Set(options.agents.map(({ hostname }) => hostname));
-    const agents = await startAgents(options.agents, oracleHost, domain, join(dataDir, "agents"));
-    closing.add(() => agents.close());
+    const agentOf = new Map<string, AgentHost>();
+    const addAgents = async (hosts: readonly LocalHost[], folder: string) => {
+      const agents = await startAgents(hosts, oracleHost, domain, join(dataDir, folder));
+      closing.add(() => agents.close());
+      for (const { hostname } of hosts) agentOf.set(hostname, agents);
+    };
+    await addAgents(options.agents, "agents");
     const queue = openQueue(); // one epoch is closed at a time
 
     const sources = readModel({
@@ -227,8 +240,10 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       registry: oracleHost.registry,
       takesSignature: (...asked) => sources.takesSignature(...asked),
     });
+    const bar = options.demo && demoBar(config, isLocalChain(deployment.chainId));
     const app = await buildApp({
       config,
+      demo: bar === undefined ? options.demo : undefined,
       sources: { ...sources, readings: intake, identities, names, evidence, capital },
     });
     closing.add(() => app.close());
@@ -257,21 +272,37 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       apiUrl,
       provider,
       contracts,
+      demoBar: bar,
+      async addAgent(local) {
+        if (agentOf.has(local.hostname)) return false;
+        await follower.catchUp();
+        try {
+          await addAgents([local], `agent-${local.nodeId}`);
+          return true;
+        } catch (error) {
+          if (error instanceof Refusal && error.code === "Directory_UnknownNode") return false;
+          throw error;
+        }
+      },
       async observe(hostname, text, atSec, wallEnergyMJ) {
-        if (localHosts.has(hostname)) await agents.take(hostname, BigInt(atSec) * MILLI, text, wallEnergyMJ);
+        await agentOf.get(hostname)?.take(hostname, BigInt(atSec) * MILLI, text, wallEnergyMJ);
       },
       closeEpoch: (receivedAt) =>
         queue.run(async () => {
           const epoch = lastEpoch + 1n;
           failed = undefined;
-          await agents.closeEpoch(epoch);
-          const batch = await readingsOf(agents, epoch);
+          const allAgents = new Set(agentOf.values());
+          const batch: SignedReadingJson[] = [];
+          for (const agents of allAgents) {
+            await agents.closeEpoch(epoch);
+            batch.push(...(await readingsOf(agents, epoch)));
+          }
           await Promise.all(oracles.map((oracle) => oracle.catchUp()));
           refusals.push(...(await ingestEverywhere(oracles, batch, receivedAt)));
           openUntilAt = epochEndAt(epoch);
           const filed = await reported(epoch);
           lastEpoch = epoch;
-          for (const closeIndex of agents.spool.closes()) agents.spool.remove(closeIndex);
+          for (const { spool } of allAgents) for (const closeIndex of spool.closes()) spool.remove(closeIndex);
           const receipt = await provider.getTransactionReceipt(filed.transactionHash);
           if (receipt === null) throw new Refusal("Epoch_NoReceipt", { epoch, txHash: filed.transactionHash });
           return { ...filed, receipt, refusals: refusals.splice(0), readings: batch.length };

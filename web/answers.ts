@@ -9,6 +9,7 @@ import type {
   Summary,
 } from "../server/protocol/api/api.ts";
 import type { Access, Statement } from "../server/protocol/api/access.ts";
+import type { Demo } from "../server/protocol/api/demo.ts";
 import type { LeaseDraft } from "../server/protocol/api/drafts.ts";
 import type {
   FillRecord,
@@ -56,6 +57,7 @@ export interface Answers {
   "/v1/alerts": Page<Alert>;
   "/v1/bonds": Page<Bond>;
   "/v1/chain": WalletChain;
+  "/v1/demo": Demo;
   "/v1/deployment": PublicDeployment;
   "/v1/disputes": Page<Dispute>;
   "/v1/epochs": Page<Epoch>;

@@ -15,6 +15,7 @@ const lazily = (load: () => Promise<{ default: ComponentType }>) => lazy(load);
 
 export const ROUTES: readonly PageRoute[] = [
   { path: "/", page: lazily(() => import("./pages/home/HomePage.tsx")) },
+  { path: "/start", page: lazily(() => import("./pages/start/StartPage.tsx")) },
   { path: "/facilities/:address", page: lazily(() => import("./pages/facility/FacilityPage.tsx")) },
   { path: "/portfolio", page: lazily(() => import("./pages/portfolio/PortfolioPage.tsx")) },
   { path: "/trade", page: lazily(() => import("./pages/trade/TradePage.tsx")) },
@@ -35,7 +36,7 @@ export const ROUTES: readonly PageRoute[] = [
 
 /** The links of the navigation, by role. */
 export const NAVIGATION: readonly { role?: Named; links: readonly { href: string; name: Named }[] }[] = [
-  { links: [{ href: "/", name: "overview" }] },
+  { links: [{ href: "/", name: "overview" }, { href: "/start", name: "start" }] },
   {
     role: "investor",
     links: [

@@ -19,6 +19,8 @@ import { Glyph } from "./components/Glyph.tsx";
 import { Empty, Loading } from "./components/States.tsx";
 import { PageFence } from "./components/PageFence.tsx";
 import { WalletMenu } from "./components/WalletMenu.tsx";
+import { DemoBanner } from "./demo/DemoBanner.tsx";
+import { useDemo } from "./demo/useDemo.ts";
 import { countText } from "./format.ts";
 import { useFreshness } from "./freshness.tsx";
 import { useLanguage, useWords } from "./language.tsx";
@@ -33,6 +35,7 @@ export function Shell() {
   const words = useWords(shellWords);
   const [isOpen, { toggle, close }] = useDisclosure();
   const [location] = useLocation();
+  const demo = useDemo();
   useEffect(() => {
     close();
     window.scrollTo(0, 0);
@@ -80,6 +83,7 @@ export function Shell() {
       <AppShell.Main id="content" tabIndex={-1}>
         <Box maw={1240} mx="auto">
           <LostContact />
+          {demo !== undefined && <DemoBanner demo={demo} isAtStart={location === "/start"} />}
           <PageFence key={location}>
             <Suspense fallback={<Loading lineCount={6} />}>
               <Switch>

@@ -1,14 +1,16 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useCallback, useEffect, useMemo, useState, type ReactNode } from "react";
+import type { DemoRole } from "../server/protocol/api/demo.ts";
 import type { Session } from "./answers.ts";
 import { API_KEY, ask, tell, useAnswer } from "./api.tsx";
+import { DEMO_WALLET, keptWallet } from "./demo/keptWallet.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
 import { switchWallet } from "./walletChain.ts";
 import { discoverWallets } from "./walletDiscovery.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 
 // The visitor's wallet. It is found by EIP-6963 or in window.ethereum, called by EIP-1193, and signed in by ERC-4361.
-// Reading needs no wallet.
+// Reading needs no wallet. The demo has one of its own.
 
 export interface Wallet {
   /** Wallets in this browser. */
@@ -23,6 +25,10 @@ export interface Wallet {
   viewer: Session["viewer"] | undefined;
   /** Connects a wallet, then signs in. Visitors who decline to sign in stay connected. */
   connect: (wallet: AnnouncedWallet) => Promise<void>;
+  /** The role of the demo wallet, if that is the one in use. */
+  demoRole: DemoRole | undefined;
+  /** Has the faucet equip the demo wallet of a role, and connects it. */
+  tryDemo: (role: DemoRole) => Promise<void>;
   disconnect: () => void;
   /** Switches the wallet to the contracts' chain. Offers it to a wallet that does not know it. */
   switchChain: () => Promise<void>;
@@ -41,6 +47,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
   const [account, setAccount] = useState<string>();
   const [chainId, setChainId] = useState<number>();
   const deployment = useAnswer("/v1/deployment").data;
+  const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
   const viewer = useAnswer("/v1/session").data?.viewer;
 
   const take = useCallback(async (found: AnnouncedWallet, method: "eth_accounts" | "eth_requestAccounts") => {
@@ -65,6 +72,18 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     });
   }, [take]);
 
+  const { id: deploymentId, chainId: deployedChainId } = deployment ?? {};
+  useEffect(() => {
+    if (!hasDemo || deploymentId === undefined || deployedChainId === undefined) return;
+    if (localStorage.getItem(KEPT) !== DEMO_WALLET) return;
+    const role = keptWallet(deploymentId)?.role;
+    if (role === undefined) return; // the wallet was one of an earlier world
+    const place = { id: deploymentId, chainId: deployedChainId };
+    void import("./demo/demoWallet.ts")
+      .then(({ openDemoWallet }) => take(openDemoWallet(place, role), "eth_accounts"))
+      .catch(() => undefined);
+  }, [hasDemo, deploymentId, deployedChainId, take]);
+
   useEffect(() => {
     const provider = wallet?.provider;
     if (provider?.on === undefined) return;
@@ -83,19 +102,28 @@ export function WalletProvider({ children }: { children: ReactNode }) {
 
   const value = useMemo<Wallet>(() => {
     const askAgain = () => client.invalidateQueries({ queryKey: [API_KEY] });
+    const connect = async (found: AnnouncedWallet) => {
+      const taken = await take(found, "eth_requestAccounts");
+      if (taken === undefined) throw new WalletProblem("Wallet_Locked");
+      if (viewer?.address.toLowerCase() === taken.toLowerCase()) return;
+      await signIn(found.provider, taken).then(askAgain, (error: unknown) => {
+        if (walletFaultOf(error) !== "Wallet_Declined") throw error;
+      });
+    };
+    const isDemo = wallet?.info.rdns === DEMO_WALLET && deployment !== undefined;
     return {
       wallets,
       wallet,
       account,
       viewer,
       isOnChain: deployment === undefined || chainId === undefined ? undefined : chainId === deployment.chainId,
-      connect: async (found) => {
-        const taken = await take(found, "eth_requestAccounts");
-        if (taken === undefined) throw new WalletProblem("Wallet_Locked");
-        if (viewer?.address.toLowerCase() === taken.toLowerCase()) return;
-        await signIn(found.provider, taken).then(askAgain, (error: unknown) => {
-          if (walletFaultOf(error) !== "Wallet_Declined") throw error;
-        });
+      connect,
+      demoRole: isDemo ? keptWallet(deployment.id)?.role : undefined,
+      tryDemo: async (role) => {
+        const { openDemoWallet } = await import("./demo/demoWallet.ts");
+        const found = openDemoWallet(deployment ?? (await ask("/v1/deployment")), role);
+        await tell("POST", "/v1/demo/faucet", { address: found.address, role });
+        await connect(found);
       },
       disconnect: () => {
         localStorage.removeItem(KEPT);

@@ -1,8 +1,9 @@
 import { ZeroHash, type Block, type JsonRpcProvider, type Wallet } from "ethers";
 
-import { contractsAt, send, sendAppraisal } from "../../server/protocol/contracts.ts";
+import { answerOrRefusal, contractsAt, send, sendAppraisal, type Contracts } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { signOrder, type Order } from "../../server/protocol/order.ts";
+import { Refusal } from "../../server/protocol/refusal.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { domainOf } from "../../server/protocol/typed.ts";
 import { BPS } from "../../server/protocol/units.ts";
@@ -41,6 +42,15 @@ const REPAY_PARTS = 10n;
  */
 const [REDEEM_BPS, SALE_BPS, PRICE_BPS, ACCRUED_BPS] = [500n, 500n, 9_950n, 100n];
 const PRICE_SCALE = 10n ** 36n;
+
+/** The vault pays the redemptions that wait, as far as it can now. */
+export async function fillRedemptions(vault: Contracts["vault"]): Promise<void> {
+  for (;;) {
+    const filled = await answerOrRefusal(vault.fulfil.staticCall());
+    if (filled instanceof Refusal || filled.shares === 0n) return;
+    await send(vault.fulfil());
+  }
+}
 
 export function actorsOf(world: World, fleet: readonly FleetLot[], provider: JsonRpcProvider): Actors {
   const { deployment, cast } = world;
@@ -128,8 +138,9 @@ export function actorsOf(world: World, fleet: readonly FleetLot[], provider: Jso
   /** The vault pays the redemptions that wait, and the saver takes its money. */
   const redeem = async (): Promise<string> => {
     const { vault } = as(cast.saver);
-    await send(as(cast.keeper).vault.fulfil());
+    await fillRedemptions(as(cast.keeper).vault);
     const shares = await vault.maxRedeem(cast.saver.address);
+    if (shares === 0n) return "vault has no cash for its saver";
     const coin = as(cast.saver).classToken(addresses.asset);
     const before = await coin.balanceOf(cast.saver.address);
     await send(vault.redeem(shares, cast.saver.address, cast.saver.address));

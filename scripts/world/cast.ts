@@ -38,10 +38,15 @@ export interface Cast {
   transmitter: Wallet;
   /** Pays for invoices and payment dates. */
   keeper: Wallet;
+  /** Lets the demo's visitors in. */
+  usher: Wallet;
+  /** Hold senior shares until a visiting investor of the demo takes them over; hold no coins. */
+  placeholders: Wallet[];
 }
 
 const ORACLES = 4;
 const PUBLISHERS = 3;
+const PLACEHOLDERS = 12;
 
 export function castOf(seed: string, lesseeCount: number): Cast {
   const wallet = (name: string) => new Wallet(keccak256(toUtf8Bytes(`rackbond/${seed}/${name}`)));
@@ -67,6 +72,8 @@ export function castOf(seed: string, lesseeCount: number): Cast {
     oracles: several("oracle", ORACLES),
     transmitter: wallet("transmitter"),
     keeper: wallet("keeper"),
+    usher: wallet("usher"),
+    placeholders: several("placeholder", PLACEHOLDERS),
   };
 }
 

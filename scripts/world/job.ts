@@ -1,28 +1,29 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Block, JsonRpcProvider } from "ethers";
+import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../../server/closing.ts";
-import { connectChain, startProgram, type ClosedEpoch, type Program } from "../../server/main.ts";
+import { connectChain, startProgram, type ClosedEpoch, type LocalHost, type Program } from "../../server/main.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
+import { openQueue } from "../../server/queue.ts";
 import { actorsOf, type Actors } from "./actors.ts";
 import { nodeKeyOf } from "./cast.ts";
 import { SITE_FACTORS } from "./catalogue.ts";
+import { advanceTo, headAt } from "./blockTime.ts";
 import { startChain } from "./chain.ts";
+import { DAY_CLOSE_SEC, startClock, type WorldClock } from "./clock.ts";
+import { openDemo, type RunningDemo } from "./demo/demo.ts";
+import type { Exporter } from "./exporter.ts";
 import { fleetOf, type FleetLot } from "./fleet.ts";
 import { takeFolder } from "./folder.ts";
 import type { RunOptions } from "./options.ts";
 import { paymentReport } from "./statement.ts";
+import { monthStartAt, takeTimeline } from "./timeline.ts";
 import { buildWorld, type World } from "./world.ts";
 
 // The running system of the main job: a local chain, one facility scaled from a real deal, GPU telemetry hour by hour,
 // and each month the rent on its way from the lessees to the investors. The caller drives the clock.
 
-/** The start of the leases. Deployment and raise take place in the two days before. */
-const START_AT = Date.UTC(2026, 0, 1) / 1000;
-const GENESIS_AT = START_AT - 2 * DAY_SEC;
-/** A payment date is two days after the month it pays for, since the last hour's report has to be Final. */
-const FIRST_PAYMENT_AT = Date.UTC(2026, 1, 3) / 1000;
 const SCRAPES_PER_HOUR = 2;
 
 /** An hour that has passed. */
@@ -40,6 +41,12 @@ export interface Job {
   readonly chainId: number;
   readonly provider: JsonRpcProvider;
   readonly program: Program;
+  /** The file that commands take as their deployment. */
+  readonly deploymentFile: string;
+  /** Undefined if the options say how fast time passes. */
+  readonly clock: WorldClock | undefined;
+  /** Undefined if the options, the world or the settings allow none. */
+  readonly demo: RunningDemo | undefined;
   /** How many payment dates the runs with this folder have reported. */
   paymentCount(): number;
   /**
@@ -47,6 +54,8 @@ export interface Job {
    * called when the hour is over but not reported yet, so that hosts outside this fleet can send their readings.
    */
   passHour(handIn?: (epoch: bigint) => Promise<void>): Promise<Hour>;
+  /** Makes a block at a time, so that the chain's clock goes on between two reports. */
+  tick(at: number): Promise<void>;
   /** From now on the holders' claims, loans and trades after a payment date are left to whoever has their keys. */
   stopHolders(): void;
   stop(): Promise<void>;
@@ -58,8 +67,11 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
   const closing = openClosing();
   closing.add(() => folder.release());
   try {
+    const { followsWallClock = false, hasDemo = false } = options;
+    const timeline = takeTimeline(folder.path, followsWallClock ? Math.floor(Date.now() / 1000) : undefined);
+    const { genesisAt, startAt } = timeline;
     const chain = await startChain({
-      genesisAt: GENESIS_AT,
+      genesisAt,
       port: options.rpcPort,
       engine: options.chain,
       folder: folder.path,
@@ -68,31 +80,45 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
     closing.add(() => chain.stop());
     const provider = await connectChain(chain.url, chain.chainId);
     closing.add(() => provider.destroy());
-    await advanceTo(provider, GENESIS_AT);
+    await advanceTo(provider, genesisAt);
     // A restarted chain begins its clock anew. Without a new block, calls would see a time before the newest block.
-    const { timestamp } = (await provider.getBlock("latest")) as Block;
-    await advanceTo(provider, timestamp + 1);
+    await advanceTo(provider, (await headAt(provider)) + 1);
     say(`chain ${chain.chainId} at ${chain.url}`);
 
-    const fleet = fleetOf({ ...options, startAt: START_AT });
+    const fleet = fleetOf({ ...options, startAt });
     const world = await buildWorld({
+      ...timeline,
       seed: options.seed,
       provider,
       fleet,
       folder: folder.path,
-      genesisAt: GENESIS_AT,
-      startAt: START_AT,
-      firstPaymentAt: FIRST_PAYMENT_AT,
       isHandedOver: true,
+      hasDemo,
     });
-    const program = await startProgram({
+    const deploymentFile = join(folder.path, "deployment.json");
+    writeFileSync(deploymentFile, `${JSON.stringify(world.deployment, null, 2)}\n`);
+
+    const clock = followsWallClock ? startClock(await headAt(provider)) : undefined;
+    const turns = openQueue();
+    const parts = { seed: options.seed, startAt, world, provider, clock, turns, chainUrl: chain.url };
+    const desk =
+      hasDemo && world.hasDemo ? openDemo({ ...parts, model: fleet[0]!.model, program: () => program }) : undefined;
+    const program: Program = await startProgram({
       ...programOptions(world, fleet, chain.url, options),
       store: { dataDir: folder.path, log: say },
+      demo: desk,
     });
     closing.add(() => program.stop());
+    closing.add(() => turns.ended());
+    if (hasDemo && !world.hasDemo) say("no demo: this folder's world was made without one; start with a new folder");
+    if (program.demoBar !== undefined) say(`no demo: ${program.demoBar}`);
+    const demo = program.demoBar === undefined ? desk : undefined;
+    await demo?.answer();
     const run: Run = {
       world,
       fleet,
+      seed: options.seed,
+      startAt,
       folder: folder.path,
       program,
       provider,
@@ -100,7 +126,8 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
       doHoldersAct: true,
       say,
     };
-    await observeFleet(run, Number(program.nextEpoch()) * HOUR_SEC);
+    const fleetHosts = fleet.flatMap((lot) => lot.hosts);
+    await observe(program, fleetHosts, Number(program.nextEpoch()) * HOUR_SEC);
     let payments = reportedIn(folder.path);
     return {
       world,
@@ -110,16 +137,21 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
       chainId: chain.chainId,
       provider,
       program,
+      deploymentFile,
+      clock,
+      demo,
+      tick: (at) => turns.run(() => advanceTo(provider, at)),
       stop: () => closing.close(),
       paymentCount: () => payments,
       stopHolders: () => {
         run.doHoldersAct = false;
       },
-      async passHour(handIn) {
+      passHour: (handIn) => turns.run(async () => {
         const epoch = program.nextEpoch();
         const endAt = (Number(epoch) + 1) * HOUR_SEC;
+        const hosts = [...fleetHosts, ...(await addedHosts(run, demo, endAt))];
         for (let part = 1; part <= SCRAPES_PER_HOUR; part++) {
-          await observeFleet(run, endAt - HOUR_SEC + (part * HOUR_SEC) / SCRAPES_PER_HOUR);
+          await observe(program, hosts, endAt - HOUR_SEC + (part * HOUR_SEC) / SCRAPES_PER_HOUR);
         }
         await advanceTo(provider, endAt);
         if (handIn !== undefined) {
@@ -128,9 +160,9 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
         }
         const closed = await program.closeEpoch(BigInt(endAt));
         for (const refusal of closed.refusals) say(`epoch ${epoch}: ${refusal.message}`);
-        if (endAt % DAY_SEC === 0) payments = await closeDay(run, endAt + HOUR_SEC / 2, payments);
+        if (endAt % DAY_SEC === 0) payments = await closeDay(run, endAt + DAY_CLOSE_SEC, payments);
         return { endAt, epoch, closed };
-      },
+      }),
     };
   } catch (error) {
     await closing.close();
@@ -141,6 +173,8 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
 interface Run {
   world: World;
   fleet: FleetLot[];
+  seed: string;
+  startAt: number;
   folder: string;
   program: Program;
   provider: JsonRpcProvider;
@@ -151,16 +185,11 @@ interface Run {
 
 function programOptions(world: World, fleet: FleetLot[], rpcUrl: string, options: RunOptions) {
   const { cast, deployment } = world;
+  // A recording of a bare host names no pod, so the whole host belongs to one lessee.
+  const allocation = options.scrapeFiles.length > 0 ? "dedicated" : "pod";
   let nodeId = 0n;
   const agents = fleet.flatMap((lot) =>
-    lot.hosts.map((host) => ({
-      hostname: host.hostname,
-      nodeId: ++nodeId,
-      key: nodeKeyOf(options.seed, host.hostname).key,
-      // A recording of a bare host names no pod, so the whole host belongs to one lessee.
-      allocation: options.scrapeFiles.length > 0 ? ("dedicated" as const) : ("pod" as const),
-      maxGapSec: (2 * HOUR_SEC) / SCRAPES_PER_HOUR,
-    })),
+    lot.hosts.map((host) => agentOf(options.seed, host, ++nodeId, allocation)),
   );
   const { itPerGpuEnergyE4: overheadE4, ...factors } = SITE_FACTORS;
   return {
@@ -175,8 +204,22 @@ function programOptions(world: World, fleet: FleetLot[], rpcUrl: string, options
   };
 }
 
-async function observeFleet({ fleet, program }: Run, at: number): Promise<void> {
-  const hosts = fleet.flatMap((lot) => lot.hosts);
+function agentOf(seed: string, { hostname }: Exporter, nodeId: bigint, allocation: LocalHost["allocation"]): LocalHost {
+  const { key } = nodeKeyOf(seed, hostname);
+  return { hostname, nodeId, key, allocation, maxGapSec: (2 * HOUR_SEC) / SCRAPES_PER_HOUR };
+}
+
+/** The demo's hosts that report in an hour. A new one gets its agent, and the scrape at the hour's start. */
+async function addedHosts({ program, seed }: Run, demo: RunningDemo | undefined, endAt: number): Promise<Exporter[]> {
+  const hosts = demo?.hostsUntil(endAt) ?? [];
+  for (const { exporter, nodeId } of hosts) {
+    const isNew = await program.addAgent(agentOf(seed, exporter, nodeId, "pod"));
+    if (isNew) await observe(program, [exporter], endAt - HOUR_SEC);
+  }
+  return hosts.map(({ exporter }) => exporter);
+}
+
+async function observe(program: Program, hosts: readonly Exporter[], at: number): Promise<void> {
   await Promise.all(
     hosts.map(async (host) => {
       const text = host.scrape(at);
@@ -201,7 +244,7 @@ async function closeDay(run: Run, at: number, reported: number): Promise<number>
   const paid = Number(await program.contracts.facility(place.address).paymentCount());
   for (let index = reported; index < paid; index++) {
     const story = run.doHoldersAct ? await actors.afterPayment(index) : [];
-    const lines = await paymentReport(program.contracts, world.deployment, place, BigInt(index), monthOf(index));
+    const lines = await paymentReport(program.contracts, world.deployment, place, BigInt(index), monthOf(run.startAt, index));
     say([...lines, ...story.map((line) => `  ${line}`)].join("\n"));
     writeFileSync(reportedFile(run.folder), String(index + 1));
   }
@@ -219,15 +262,7 @@ function reportedIn(folder: string): number {
 }
 
 /** The last epoch before the month that a payment date pays for, and the last epoch of that month. */
-function monthOf(paymentIndex: number): { fromEpoch: bigint; toEpoch: bigint } {
-  const startOf = (month: number) => BigInt(Date.UTC(2026, month, 1) / 1000 / HOUR_SEC);
+function monthOf(startAt: number, paymentIndex: number): { fromEpoch: bigint; toEpoch: bigint } {
+  const startOf = (month: number) => BigInt(monthStartAt(startAt, month) / HOUR_SEC);
   return { fromEpoch: startOf(paymentIndex) - 1n, toEpoch: startOf(paymentIndex + 1) - 1n };
-}
-
-/** Moves the chain's clock: mines a block at this time, unless the newest block is already there. */
-async function advanceTo(provider: JsonRpcProvider, at: number): Promise<void> {
-  const { timestamp } = (await provider.getBlock("latest")) as Block;
-  if (at <= timestamp) return;
-  await provider.send("evm_setNextBlockTimestamp", [at]);
-  await provider.send("evm_mine", []);
 }

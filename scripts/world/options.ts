@@ -13,6 +13,10 @@ export interface RunOptions {
   seed: string;
   /** Simulated seconds in a real second; 0 is as fast as possible. */
   factor: number;
+  /** Whether a new world begins a month before today, and time follows the wall clock once it has caught up. */
+  followsWallClock?: boolean;
+  /** Whether a new world is seeded for visitors, and the portal offers the demo. */
+  hasDemo?: boolean;
   data: string | undefined;
   /** The API's port; by default the one in the settings. */
   port: number | undefined;
@@ -35,7 +39,9 @@ export function readOptions(args: string[], usage?: string): RunOptions {
     .option("--once", "run a fixed number of months as fast as it goes, print a JSON summary last, and exit", false)
     .option("--months <n>", "how many payment dates --once runs", whole(1, Number(DEAL.termMonths)), 3)
     .option("--seed <text>", "what the generated telemetry and the keys are a function of", "1")
-    .option("--factor <n>", "simulated seconds a second; 0 is as fast as it goes", whole(0, 1e9))
+    .option("--factor <n>", "simulated seconds a second, instead of the wall clock; 0 is as fast as it goes", whole(0, 1e9))
+    .option("--demo", "offer the demo in the portal; this is the default without --once")
+    .option("--no-demo", "offer no demo, and seed only the facility that performs")
     .option("--data <dir>", "keep chain, database and spools here, and go on from there the next time")
     .option("--port <n>", "of the API on 127.0.0.1 (3000); 0 takes any", whole(0, 65_535))
     .option("--rpc-port <n>", "of the chain's JSON-RPC on 127.0.0.1; 0 takes any", whole(0, 65_535), 8545)
@@ -54,6 +60,8 @@ export function readOptions(args: string[], usage?: string): RunOptions {
     seed: given.seed,
     data: given.data,
     factor: given.factor ?? (given.once ? 0 : DEFAULT_FACTOR),
+    followsWallClock: !given.once && given.factor === undefined,
+    hasDemo: given.demo ?? !given.once,
     port: given.port,
     rpcPort: given.rpcPort,
     chain: given.chain,
@@ -69,6 +77,7 @@ interface Given {
   months: number;
   seed: string;
   factor?: number;
+  demo?: boolean;
   data?: string;
   port?: number;
   rpcPort: number;

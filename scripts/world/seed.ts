@@ -95,12 +95,12 @@ function ratingOf(asOfAt: number) {
 }
 
 /** A lot's cost: so many months of its rent at full use. */
-function costOf(lot: FleetLot): bigint {
+export function costOf(lot: Pick<FleetLot, "model" | "gpuCount">): bigint {
   return monthlyRentOf(lot) * DEAL.paybackMonths;
 }
 
 /** A month's rent of a lot at full use, at its model's rate. */
-function monthlyRentOf({ model, gpuCount }: FleetLot): bigint {
+export function monthlyRentOf({ model, gpuCount }: Pick<FleetLot, "model" | "gpuCount">): bigint {
   return BigInt(gpuCount) * BigInt(model.rateCents) * MONTH_HOURS * UNITS_PER_CENT;
 }
 
@@ -160,26 +160,29 @@ async function postBonds(options: SeedOptions, lotCount: number): Promise<void> 
   }
 }
 
-/** Presents a credential, signed by the KYC provider, for every future holder. */
+/** Lists the KYC provider, and presents its credential for every future holder. */
 export async function admit(
-  { cast, genesisAt, provider, addresses }: Pick<SeedOptions, "cast" | "genesisAt" | "provider" | "addresses">,
+  options: Pick<SeedOptions, "cast" | "genesisAt" | "provider" | "addresses">,
   admin: Contracts,
 ): Promise<void> {
+  const { cast, genesisAt } = options;
   await send(admin.gate.listProvider(cast.kycProvider.address, true));
-  const gate = Gate__factory.connect(addresses.gate, provider);
-  const domain = domainOf(await gate.eip712Domain());
+  for (const [index, { address }] of [...cast.investors, cast.equity, cast.lender, cast.saver].entries())
+    await presentCredential(options, admin, address, genesisAt - DAY_SEC + index);
+}
+
+/** The KYC provider signs a credential of ten years, and the contracts' signer presents it. */
+export async function presentCredential(
+  { cast }: Pick<SeedOptions, "cast">,
+  { gate }: Contracts,
+  holder: string,
+  issuedAt: number,
+): Promise<void> {
   const { types } = structOf(Gate__factory.abi, "present", "credential");
-  for (const [index, holder] of [...cast.investors, cast.equity, cast.lender, cast.saver].entries()) {
-    const credential = {
-      holder: holder.address,
-      provider: cast.kycProvider.address,
-      country: COUNTRY,
-      category: 3,
-      issuedAt: genesisAt - DAY_SEC + index,
-      expiresAt: genesisAt + 10 * YEAR_SEC,
-    };
-    await send(admin.gate.present(credential, await cast.kycProvider.signTypedData(domain, types, credential)));
-  }
+  const provider = cast.kycProvider.address;
+  const credential = { holder, provider, country: COUNTRY, category: 3, issuedAt, expiresAt: issuedAt + 10 * YEAR_SEC };
+  const signature = await cast.kycProvider.signTypedData(domainOf(await gate.eip712Domain()), types, credential);
+  await send(gate.present(credential, signature));
 }
 
 async function createFacility(

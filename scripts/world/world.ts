@@ -7,6 +7,7 @@ import type { JsonRpcProvider, Wallet } from "ethers";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import { castOf, type Cast } from "./cast.ts";
 import { deploy } from "../../server/deploy/deploy.ts";
+import { seedDemo } from "./demo/seed.ts";
 import type { FleetLot } from "./fleet.ts";
 import { handOver, type Seats } from "../../server/deploy/handover.ts";
 import { seed } from "./seed.ts";
@@ -18,6 +19,8 @@ export interface World {
   /** The cost of all lots, and the senior class's principal: the deal is scaled to them. */
   costAssets: bigint;
   seniorAssets: bigint;
+  /** Whether the world was seeded for visitors. Its second facility raises then, and its third takes lots. */
+  hasDemo: boolean;
 }
 
 export interface WorldOptions {
@@ -33,8 +36,17 @@ export interface WorldOptions {
   startEpoch?: bigint;
   /** Whether every role is given to its office, with its delay, after the world is seeded. */
   isHandedOver?: boolean;
+  /** Whether a new world is seeded for visitors. */
+  hasDemo?: boolean;
   /** The folder for the deployment's file. If the file exists, its deployment is used. */
   folder: string;
+}
+
+interface KeptWorld {
+  deployment: unknown;
+  cost: string;
+  senior: string;
+  hasDemo?: boolean;
 }
 
 const COINS = 10n ** 24n;
@@ -45,12 +57,13 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
   const cast = castOf(options.seed, fleet.length);
   const file = join(folder, "world.json");
   if (existsSync(file)) {
-    const kept = JSON.parse(readFileSync(file, "utf8")) as { deployment: unknown; cost: string; senior: string };
+    const kept = JSON.parse(readFileSync(file, "utf8")) as KeptWorld;
     return {
       deployment: parseDeployment(kept.deployment),
       cast,
       costAssets: BigInt(kept.cost),
       seniorAssets: BigInt(kept.senior),
+      hasDemo: kept.hasDemo === true,
     };
   }
   await giveCoins(provider, cast);
@@ -62,13 +75,15 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
     startEpoch: options.startEpoch ?? BigInt(options.startAt / 3600),
   });
   const seeded = await seed({ ...options, addresses, cast });
+  const { hasDemo = false } = options;
+  const added = hasDemo ? await seedDemo({ ...options, addresses, cast }, seeded) : [];
   const { chainId } = await provider.getNetwork();
   const deployment: Deployment = {
     id: randomUUID(),
     chainId: Number(chainId),
     startBlock,
     addresses,
-    facilities: seeded.facilities,
+    facilities: [...seeded.facilities, ...added],
     indexFeeds: seeded.indexFeeds,
     identities: seeded.identities,
   };
@@ -78,15 +93,16 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
   }
   const { costAssets, seniorAssets } = seeded;
   mkdirSync(folder, { recursive: true });
-  const kept = { deployment, cost: String(costAssets), senior: String(seniorAssets) };
+  const kept: KeptWorld = { deployment, cost: String(costAssets), senior: String(seniorAssets), hasDemo };
   writeFileSync(`${file}.new`, `${JSON.stringify(kept, null, 2)}\n`);
   renameSync(`${file}.new`, file);
-  return { deployment, cast, costAssets, seniorAssets };
+  return { deployment, cast, costAssets, seniorAssets, hasDemo };
 }
 
-/** Gives gas money to everybody who sends transactions. The oracles' report keys and the publishers get none. */
+/** Gives gas money to everybody who sends transactions. The oracles' report keys and those who only sign or hold get none. */
 async function giveCoins(provider: JsonRpcProvider, cast: Cast): Promise<void> {
-  const payers: Wallet[] = Object.values({ ...cast, ...cast.offices, offices: [], oracles: [], publishers: [] }).flat();
+  const { offices, oracles: _oracles, publishers: _publishers, placeholders: _placeholders, ...parties } = cast;
+  const payers: Wallet[] = [...Object.values(parties).flat(), ...Object.values(offices)];
   for (const wallet of payers) {
     await provider.send("hardhat_setBalance", [wallet.address, `0x${COINS.toString(16)}`]);
   }

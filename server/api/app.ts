@@ -23,6 +23,7 @@ import { openStreams } from "./stream.ts";
 import { sessions } from "./session.ts";
 import { accountRoutes } from "./routes/accounts.ts";
 import { capitalRoutes } from "./routes/capital.ts";
+import { demoRoutes } from "./routes/demo.ts";
 import { evidenceRoutes } from "./routes/evidence.ts";
 import { facilityRoutes } from "./routes/facilities.ts";
 import { historyRoutes } from "./routes/history.ts";
@@ -39,6 +40,7 @@ import { sessionRoutes } from "./routes/session.ts";
 import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
 import type { Sinks } from "../ingest/sinks.ts";
+import type { DemoDesk } from "../protocol/api/demo.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 
 const PORTAL = fileURLToPath(new URL("../../web/dist", import.meta.url));
@@ -68,6 +70,8 @@ export interface AppOptions {
   readonly sources: Sources & Sinks;
   /** Answers the requests of the other oracles, if the program is one of several. */
   readonly peers?: PeerSources;
+  /** The demo, which only the main job has. */
+  readonly demo?: DemoDesk | undefined;
   /** Where log lines go; standard error by default, since standard output carries results. */
   readonly logTo?: { write(line: string): void };
 }
@@ -145,7 +149,8 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   metricsRoutes(app, metrics(app, { sources, answers: kept, streams, version: VERSION }));
   streamRoutes(app, streams);
   sessionRoutes(app, await sessions(app, { config, sources, secret: sessionSecret(config) }));
-  serviceRoutes(app, sources, config);
+  serviceRoutes(app, sources, config, options.demo !== undefined);
+  if (options.demo !== undefined) demoRoutes(app, options.demo);
   facilityRoutes(app, sources);
   historyRoutes(app, sources);
   lotRoutes(app, sources);

@@ -87,11 +87,10 @@ export async function withContext(
   command: Command,
   work: (context: CommandContext) => Promise<object>,
   print = printResult,
-  parse = parseDeployment,
 ): Promise<void> {
   const closing = openClosing();
   try {
-    const deployment = readDeployment(options.deployment, parse);
+    const deployment = readDeployment(options.deployment);
     const key = await openGasKey(options.gasKey, command);
     closing.add(() => key.close());
     const provider = await connectFirst(options.rpc, deployment);
@@ -129,14 +128,14 @@ export function finalityAsked({ confirmations }: Pick<SendingOptions, "confirmat
 }
 
 /** The deployment in a file that a command was given. */
-export function readDeployment(file: string, parse = parseDeployment): Deployment {
+export function readDeployment(file: string): Deployment {
   let json: unknown;
   try {
     json = readJsonFile(file);
   } catch (error) {
     throw new Failure("Config_Deployment", `cannot read the deployment file ${file}: ${messageOf(error)}`);
   }
-  return parse(json);
+  return parseDeployment(json);
 }
 
 /** Prints a result on standard output: one line of JSON, or one line per field. */

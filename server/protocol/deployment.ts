@@ -89,14 +89,10 @@ export type Deployment = Type.Static<typeof DeploymentSchema>;
 
 const validator = Compile(DeploymentSchema);
 
-/** Reads a deployment from JSON. Refuses anything else. */
-export function parseDeployment(json: unknown): Deployment {
+/** Reads a deployment from JSON, or only its public part as the API serves it. Refuses anything else. */
+export function parseDeployment(given: unknown): Deployment {
+  const json = typeof given === "object" ? { identities: [], ...given } : given;
   if (validator.Check(json)) return json;
   const [first] = validator.Errors(json);
   throw new Refusal("Deployment_Malformed", { at: first?.instancePath ?? "", rule: first?.message ?? "" });
-}
-
-/** Reads a deployment, or only its public part as the API serves it. */
-export function parsePublished(json: unknown): Deployment {
-  return parseDeployment(typeof json === "object" ? { identities: [], ...json } : json);
 }

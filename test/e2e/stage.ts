@@ -9,20 +9,19 @@ import { gpuModel } from "../../scripts/world/catalogue.ts";
 import { generateHost, type Exporter } from "../../scripts/world/exporter.ts";
 import { nodeKeyOf } from "../../scripts/world/cast.ts";
 import { startJob, type Job } from "../../scripts/world/job.ts";
-import { createdIn, facilitySettings } from "../../scripts/world/facility.ts";
+import { readOptions } from "../../scripts/world/options.ts";
 import { startAgentHost, type AgentHost } from "../../server/agent/host.ts";
 import { signReading } from "../../server/nodekey.ts";
-import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import type { DemoRole } from "../../server/protocol/api/demo.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { injectWallet, type InjectedWallet } from "./wallet.ts";
 
-// The running system with a month behind it, a second facility that takes subscriptions, and a real browser in front.
-// One for all stories: it takes minutes to get there.
+// The running system with its demo, a month behind it, and a real browser in front. One for all stories: it takes
+// minutes to get there.
 
 export const SEED = "1";
 const HOUR_SEC = 3600;
-const DAY_HOURS = 24;
-const DAY_SEC = DAY_HOURS * HOUR_SEC;
+const SHOWN_MS = 120_000;
 const CHALLENGE_HOURS = 25;
 const HOST_GPUS = 8;
 /** Generated hosts of the main job end before this index. */
@@ -38,6 +37,11 @@ export interface Visitor {
   readonly complaints: string[];
 }
 
+/** Somebody who came without a wallet, and got the demo's. */
+export interface Newcomer extends Visitor {
+  readonly account: string;
+}
+
 /** A host that the main job knows nothing of, before and after it is registered. */
 export interface NewHost {
   readonly exporter: Exporter;
@@ -48,10 +52,22 @@ export interface NewHost {
 export interface Stage {
   readonly job: Job;
   readonly url: string;
-  /** Takes subscriptions until two months from now. */
+  /** Takes subscriptions. */
   readonly raising: string;
   /** The one that has paid. */
   readonly performing: string;
+  /** Takes lots: its sponsor draws on those that are offered to it. */
+  readonly funding: string;
+  /** The simulated lessee that signs drafts. */
+  readonly lessee: string;
+  /** The lot that waits for a visiting auditor. */
+  waitingLot(): Promise<string>;
+  /** Lets the simulated auditor, lessees and sponsor do what is open. */
+  answer(): Promise<void>;
+  /** A fresh browser without a wallet presses "Try it" and chooses a role. It is left on the page with its steps. */
+  tryAs(role: DemoRole, options?: Omit<VisitOptions, "wallet">): Promise<Newcomer>;
+  /** Downloads a file from the visitor's steps, and returns its path. */
+  download(visitor: Visitor, link: RegExp): Promise<string>;
   newHost(place: number): NewHost;
   /** Runs a registered host's agent from now on. */
   plugIn(host: NewHost): Promise<void>;
@@ -76,7 +92,7 @@ const closing: (() => Promise<void> | void)[] = [];
 
 /** The stage, started by who asks first. */
 export function theStage(): Promise<Stage> {
-  started ??= startStage();
+  started ??= startStage(true);
   return started;
 }
 
@@ -85,36 +101,25 @@ after(async function () {
   for (const close of closing.splice(0).reverse()) await close();
 });
 
-async function startStage(): Promise<Stage> {
+/** Starts a stage, which is closed after the last test. Without a month it is ready in seconds. */
+export async function startStage(hasMonth: boolean): Promise<Stage> {
   process.env["RACKBOND_REQUESTS_PER_MINUTE"] = "1000000"; // a hundred visitors from one address
   const folder = mkdtempSync(join(tmpdir(), "rackbond-e2e-"));
   closing.push(() => rmSync(folder, { recursive: true, force: true }));
   // A folder that `npm start -- --data` made saves the month; what is there is not touched.
-  const given = process.env["E2E_DATA"];
+  const given = hasMonth ? process.env["E2E_DATA"] : undefined;
   // Owners are kept: the database's files belong to an account of its own where this runs as root.
   if (given !== undefined) execFileSync("cp", ["--archive", `${given}/.`, folder]);
-  const job = await startJob(
-    {
-      once: true,
-      months: 1,
-      seed: SEED,
-      factor: 0,
-      data: folder,
-      port: 0,
-      rpcPort: 0,
-      chain: undefined,
-      scrapeFiles: [],
-      powerFiles: [],
-      quantiles: undefined,
-      rateCents: new Map(),
-    },
-    () => undefined,
-  );
+  const args = ["--once", "--demo", "--seed", SEED, "--data", folder, "--port", "0", "--rpc-port", "0"];
+  const job = await startJob(readOptions(args), () => undefined);
   closing.push(() => job.stop());
-  while (job.paymentCount() < 1) await job.passHour();
+  const { demo } = job;
+  if (demo === undefined) throw new Error(`${given} has no demo; make it with npm start -- --once --months 1 --demo`);
+  while (hasMonth && job.paymentCount() < 1) await job.passHour();
   job.stopHolders(); // from here on they act in their browsers
+  await demo.answer();
 
-  const raising = await raiseAgain(job);
+  const { performing, raising, funding, lessee } = await demo.state();
   const browser = await chromium.launch({
     executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
     args: ["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb"],
@@ -142,7 +147,21 @@ async function startStage(): Promise<Stage> {
     job,
     url: job.program.apiUrl,
     raising,
-    performing: job.world.deployment.facilities[0]!.address,
+    performing,
+    funding,
+    lessee,
+    waitingLot: async () => (await demo.state()).waitingLotId!,
+    answer: () => demo.answer(),
+    tryAs: async (role, options = {}) => await tryAs(await visit(browser, job, "/", options), role),
+    async download({ page }, link) {
+      if (!page.url().endsWith("/start")) await page.goto("/start");
+      const downloading = page.waitForEvent("download", { timeout: SHOWN_MS });
+      await page.getByTestId("steps").getByRole("link", { name: link }).click({ timeout: SHOWN_MS });
+      const download = await downloading;
+      const file = join(mkdtempSync(join(folder, "download-")), download.suggestedFilename());
+      await download.saveAs(file);
+      return file;
+    },
     newHost,
     async plugIn(host) {
       const agent = await agentOf(job, host, join(folder, `agent-${host.exporter.hostname}`));
@@ -160,31 +179,6 @@ async function startStage(): Promise<Stage> {
     passChallenge: () => passHours(CHALLENGE_HOURS),
     visit: (path, options = {}) => visit(browser, job, path, options),
   };
-}
-
-/** The issuer announces a second facility, waits its two days, and creates it. */
-async function raiseAgain(job: Job): Promise<string> {
-  const { world, provider } = job;
-  const { authority, facilities } = contractsAt(
-    world.deployment.addresses,
-    world.cast.offices.ISSUER.connect(provider),
-  );
-  const nowAt = (await provider.getBlock("latest"))!.timestamp;
-  const settings = facilitySettings(world.deployment.addresses, world.cast, {
-    name: "Rackbond Two",
-    symbol: "RB2",
-    seniorAssets: world.seniorAssets,
-    costAssets: world.costAssets,
-    raiseUntilAt: nowAt + 60 * DAY_SEC,
-    firstPaymentAt: nowAt + 120 * DAY_SEC,
-  });
-  const call = facilities.interface.encodeFunctionData("create", [settings]);
-  const target = await facilities.getAddress();
-  await send(authority.schedule(target, call, 0));
-  for (let hour = 0; hour <= 2 * DAY_HOURS; hour++) await job.passHour();
-  const receipt = await send(facilities.create(settings));
-  await job.program.follow();
-  return createdIn(receipt).facility;
 }
 
 function newHost(place: number): NewHost {
@@ -244,6 +238,14 @@ async function deliver(job: Job, readings: Awaited<ReturnType<AgentHost["closeEp
   const refused = answer.results?.find(({ outcome }) => outcome === "refused");
   if (!response.ok || refused !== undefined)
     throw new Error(`readings were refused: ${JSON.stringify(refused ?? answer)}`);
+}
+
+async function tryAs(visitor: Visitor, role: DemoRole): Promise<Newcomer> {
+  const { page } = visitor;
+  await page.getByTestId("way-in").click({ timeout: SHOWN_MS });
+  await page.getByTestId(`try-${role}`).click({ timeout: SHOWN_MS });
+  const account = await page.getByTestId("steps").getAttribute("data-account", { timeout: SHOWN_MS });
+  return { ...visitor, account: account! };
 }
 
 async function visit(browser: Browser, job: Job, path: string, options: VisitOptions): Promise<Visitor> {

@@ -1,5 +1,8 @@
 import { Button, Menu, Text } from "@mantine/core";
 import { useState } from "react";
+import { Link } from "wouter";
+import { demoWords } from "../demo/demoWords.ts";
+import { useDemo } from "../demo/useDemo.ts";
 import { shortHex } from "../format.ts";
 import { useWords } from "../language.tsx";
 import { useWallet } from "../wallet.tsx";
@@ -11,7 +14,9 @@ type Attempt = (work: Promise<void>) => void;
 /** The wallet in use, and the actions for it. */
 export function WalletMenu() {
   const words = useWords(shellWords);
-  const { account, wallets, connect } = useWallet();
+  const demo = useWords(demoWords);
+  const { account, demoRole, wallets, connect } = useWallet();
+  const hasDemo = useDemo() !== undefined;
   const [failure, setFailure] = useState<{ error: unknown }>();
   const [isBusy, setBusy] = useState(false);
   const [isOpen, setOpen] = useState(false);
@@ -42,11 +47,16 @@ export function WalletMenu() {
           loading={isBusy}
           data-testid={account === undefined ? "connect" : isBusy ? "connecting" : "wallet"}
         >
-          {account === undefined ? words.connect : <span className="mono">{shortHex(account)}</span>}
+          {account === undefined ? words.connect : demoRole === undefined ? <span className="mono">{shortHex(account)}</span> : demo.wallet}
         </Button>
       </Menu.Target>
       <Menu.Dropdown>
         {account === undefined ? <Choices attempt={attempt} /> : <Account account={account} attempt={attempt} />}
+        {hasDemo && (
+          <Menu.Item component={Link} href="/start">
+            {demoRole === undefined ? demo.tryIt : demo.toSteps}
+          </Menu.Item>
+        )}
         {failure !== undefined && (
           <div style={{ padding: 12 }}>
             <WalletFailure error={failure.error} />

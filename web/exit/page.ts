@@ -4,7 +4,7 @@ import { holdingsOf } from "../../server/exit/holdings.ts";
 import { openHolder, type Holder, type Step } from "../../server/exit/steps.ts";
 import { VERBS, type Verb } from "../../server/exit/verbs.ts";
 import { messageOf } from "../../server/failure.ts";
-import { parsePublished, type Deployment } from "../../server/protocol/deployment.ts";
+import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import { jsonOf } from "../../server/protocol/files/json.ts";
 import { failureOf, openChain, type Chain } from "../chain.ts";
 import type { Eip1193Provider } from "../eip1193.ts";
@@ -64,7 +64,7 @@ async function readFile(): Promise<void> {
   const file = (part("file") as HTMLInputElement).files?.[0];
   if (file === undefined) return;
   try {
-    deployment = parsePublished(jsonOf(new Uint8Array(await file.arrayBuffer())));
+    deployment = parseDeployment(jsonOf(new Uint8Array(await file.arrayBuffer())));
   } catch (error) {
     throw new Error(`${file.name} is no deployment file. Choose another. (${messageOf(error)})`, { cause: error });
   }

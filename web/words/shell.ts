@@ -3,6 +3,7 @@ import { inBoth } from "../language.tsx";
 export const shellWords = inBoth({
   en: {
     overview: "Overview",
+    start: "Get started",
     investor: "Investor",
     operator: "Operator",
     auditor: "Auditor",
@@ -53,6 +54,7 @@ export const shellWords = inBoth({
   },
   ja: {
     overview: "概要",
+    start: "はじめる",
     investor: "投資家",
     operator: "運用者",
     auditor: "監査人",

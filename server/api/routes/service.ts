@@ -8,7 +8,7 @@ import { HttpProblem } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 
 /** Whether the program runs and can serve, its running totals, its contracts and their chain. */
-export function serviceRoutes(app: Api, sources: Sources, config: ChainSettings): void {
+export function serviceRoutes(app: Api, sources: Sources, config: ChainSettings, hasDemo: boolean): void {
   app.get(
     "/health",
     {
@@ -87,6 +87,6 @@ export function serviceRoutes(app: Api, sources: Sources, config: ChainSettings)
         response: answers({ 200: WalletChainSchema }),
       },
     },
-    () => walletChainOf(config, sources.chainId()),
+    () => ({ ...walletChainOf(config, sources.chainId()), ...(hasDemo && { hasDemo }) }),
   );
 }

@@ -7,7 +7,6 @@ import type { Choice } from "../../exit/places.ts";
 import { openHolder, type Exit } from "../../exit/steps.ts";
 import { VERBS } from "../../exit/verbs.ts";
 import { buyLot } from "../../exit/windUp.ts";
-import { parsePublished } from "../../protocol/deployment.ts";
 import { printResult, readDeployment, wholeNumber, withKey, withPlace, type PlaceOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
 import { runInTerminal, type ExitOptions } from "./terminal.ts";
@@ -55,7 +54,7 @@ export function exitCommand(): Command {
 }
 
 async function show(options: PlaceOptions & Choice & { readonly account: string }): Promise<void> {
-  const deployment = readDeployment(options.deployment, parsePublished);
+  const deployment = readDeployment(options.deployment);
   const provider = await connectFirst(options.rpc, deployment);
   try {
     const holdings = await holdingsOf(await openHolder(deployment, provider, options.account), options);

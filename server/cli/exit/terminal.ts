@@ -4,7 +4,6 @@ import type { Command } from "commander";
 
 import { openHolder, type Exit, type Step } from "../../exit/steps.ts";
 import { Failure } from "../../failure.ts";
-import { parsePublished } from "../../protocol/deployment.ts";
 import { printResult, withContext, type CommandContext, type SendingOptions } from "../commandContext.ts";
 
 export interface ExitOptions extends SendingOptions {
@@ -52,7 +51,7 @@ export async function runInTerminal(
     else if (steps.length + waiting.size === 0) say("There is nothing to do.");
     else if (steps.some(({ hash }) => hash === null)) say("More steps may follow once these are sent.");
   };
-  await withContext(options, command, work, print, parsePublished);
+  await withContext(options, command, work, print);
   if (waiting.size > 0) process.exitCode = 1;
 }
 

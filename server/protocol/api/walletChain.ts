@@ -9,6 +9,7 @@ export const WalletChainSchema = Type.Object(
     currency: Type.String({ description: "symbol of the money that pays for gas; it has 18 decimals" }),
     rpcUrl: orNull(Type.String({ description: "JSON-RPC address that every wallet may use" })),
     explorerUrl: orNull(Type.String()),
+    hasDemo: Type.Optional(Type.Boolean({ description: "true if this is the main job, whose portal has a demo" })),
   },
   strict,
 );

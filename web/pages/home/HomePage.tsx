@@ -1,4 +1,5 @@
-import { SimpleGrid } from "@mantine/core";
+import { Button, SimpleGrid } from "@mantine/core";
+import { Link } from "wouter";
 import type { Summary } from "../../../server/protocol/api/api.ts";
 import { useAnswer, useList } from "../../api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -6,9 +7,13 @@ import { InMoney, Money } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
+import { demoWords } from "../../demo/demoWords.ts";
+import { useDemo } from "../../demo/useDemo.ts";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useWallet } from "../../wallet.tsx";
 import { homeWords } from "../../words/home.ts";
+import { shellWords } from "../../words/shell.ts";
 import { EpochTable } from "./EpochTable.tsx";
 import { FacilityCard } from "./FacilityCard.tsx";
 import { PathOfAnHour } from "./PathOfAnHour.tsx";
@@ -20,7 +25,7 @@ export default function HomePage() {
   const facilities = useList("/v1/facilities", "after");
   return (
     <>
-      <PageHead title={words.title} lead={words.lead} />
+      <PageHead title={words.title} lead={words.lead} actions={<WayIn />} />
       <Section title={words.facilities} lead={words.facilitiesLead} isBare>
         <Answered of={facilities} empty={<Empty title={words.noFacility}>{words.noFacilityHint}</Empty>}>
           {(items) => (
@@ -40,6 +45,19 @@ export default function HomePage() {
       <PathOfAnHour />
       <EpochTable />
     </>
+  );
+}
+
+/** The offer to a visitor without a wallet. */
+function WayIn() {
+  const { tryIt } = useWords(demoWords);
+  const { start } = useWords(shellWords);
+  const hasDemo = useDemo() !== undefined;
+  if (useWallet().account !== undefined) return null;
+  return (
+    <Button component={Link} href="/start" size="md" data-testid="way-in">
+      {hasDemo ? tryIt : start}
+    </Button>
   );
 }
 

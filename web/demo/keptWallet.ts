@@ -1,0 +1,28 @@
+import type { DemoRole } from "../../server/protocol/api/demo.ts";
+
+// What the browser keeps of the demo wallet: a key for each role that was tried. The keys are worth nothing outside
+// their world, and the next world gets new ones.
+
+/** The demo wallet's name among the wallets (EIP-6963). */
+export const DEMO_WALLET = "org.rackbond.demo";
+const KEPT = "rackbond.demo";
+
+export interface KeptWallet {
+  readonly deploymentId: string;
+  /** The role in use. */
+  readonly role: DemoRole;
+  readonly keys: Partial<Record<DemoRole, string>>;
+}
+
+export function keptWallet(deploymentId: string): KeptWallet | undefined {
+  try {
+    const kept = JSON.parse(localStorage.getItem(KEPT) ?? "null") as KeptWallet | null;
+    return kept?.deploymentId === deploymentId ? kept : undefined;
+  } catch {
+    return undefined; // new keys replace it
+  }
+}
+
+export function keepWallet(wallet: KeptWallet): void {
+  localStorage.setItem(KEPT, JSON.stringify(wallet));
+}

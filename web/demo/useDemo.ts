@@ -1,0 +1,8 @@
+import type { Demo } from "../../server/protocol/api/demo.ts";
+import { useAnswer } from "../api.tsx";
+
+/** The demo of the main job; undefined on every other server. */
+export function useDemo(): Demo | undefined {
+  const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
+  return useAnswer("/v1/demo", hasDemo ? {} : null).data;
+}

@@ -1,0 +1,26 @@
+import type { DemoRole } from "../../../server/protocol/api/demo.ts";
+import { useAnswer } from "../../api.tsx";
+import { Section } from "../../components/Section.tsx";
+import { keptWallet } from "../../demo/keptWallet.ts";
+import { useWords } from "../../language.tsx";
+import { CopyBlock } from "../operator/CopyBlock.tsx";
+import { startWords } from "./startWords.ts";
+
+/** The lines with which the commands act as the demo wallet's account. */
+export function CommandLine({ role }: { role: DemoRole }) {
+  const words = useWords(startWords);
+  const deploymentId = useAnswer("/v1/deployment").data?.id;
+  const rpcUrl = useAnswer("/v1/chain").data?.rpcUrl;
+  const key = deploymentId === undefined ? undefined : keptWallet(deploymentId)?.keys[role];
+  if (key === undefined || typeof rpcUrl !== "string") return null;
+  const lines = [
+    `curl --fail --output deployment.json ${location.origin}/v1/deployment`,
+    `export RACKBOND_DEPLOYMENT="$PWD/deployment.json" RACKBOND_RPC_URL=${rpcUrl}`,
+    `export RACKBOND_GAS_KEY=plain:${key}`,
+  ];
+  return (
+    <Section title={words.commands} lead={words.commandsLead} isBare>
+      <CopyBlock title={words.shell} text={lines.join("\n")} />
+    </Section>
+  );
+}

@@ -1,0 +1,104 @@
+import { List, Stack, Text } from "@mantine/core";
+import { useEffect, useRef, type ReactNode } from "react";
+import { Link } from "wouter";
+import type { Demo, DemoNote, DemoRole } from "../../../server/protocol/api/demo.ts";
+import { useAnswer } from "../../api.tsx";
+import { AddressText } from "../../components/AddressText.tsx";
+import { Section } from "../../components/Section.tsx";
+import { When } from "../../components/When.tsx";
+import { amountText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { startWords } from "./startWords.ts";
+
+interface RoleStepsProps {
+  demo: Demo;
+  role: DemoRole;
+  account: string;
+  /** Whether the steps have just appeared, so that the keyboard goes on from them. */
+  takesFocus: boolean;
+}
+
+type StepName = keyof (typeof startWords)["en"]["steps"];
+
+/** The steps of a role's job, each with a link to its page. */
+export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
+  const words = useWords(startWords);
+  const frame = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (takesFocus) frame.current?.focus();
+  }, [takesFocus]);
+
+  const step = (name: StepName, href: string, more?: ReactNode) => (
+    <List.Item key={name}>
+      <Text span fw={600}>
+        {href.startsWith("/v1/") ? (
+          <a href={href} download>
+            {words.steps[name]}
+          </a>
+        ) : (
+          <Link href={href}>{words.steps[name]}</Link>
+        )}
+      </Text>
+      <Text size="sm" c="dimmed" component="div">
+        {words.hints[name]} {more}
+      </Text>
+    </List.Item>
+  );
+  const lotId = demo.waitingLotId ?? "";
+  const steps = {
+    investor: [
+      step("read", `/facilities/${demo.performing}`),
+      step("claim", "/portfolio"),
+      step("subscribe", `/facilities/${demo.raising}`),
+      step("save", "/vault"),
+    ],
+    operator: [
+      step("devices", `/v1/demo/operators/${account}/devices`),
+      step("register", "/operator/register"),
+      step("lease", "/operator/leases", <AddressText value={demo.lessee} />),
+      step("finance", "/operator/financing"),
+    ],
+    auditor: [
+      step("inventory", `/v1/demo/lots/${lotId}/inventory`, words.ofLot(lotId)),
+      step("attest", `/audit/attest?lot=${lotId}`),
+      step("prove", "/audit"),
+      step("papers", "/audit/papers"),
+    ],
+  };
+  return (
+    <div ref={frame} tabIndex={-1} data-testid="steps" data-account={account} className="takes-focus">
+      <Section title={words.stepsOf[role]} lead={words.given[role]}>
+        <List type="ordered" spacing="sm">
+          {steps[role]}
+        </List>
+      </Section>
+      {role === "operator" && demo.notes.length > 0 && <Notes notes={demo.notes} />}
+    </div>
+  );
+}
+
+/** What the simulated parties did about visitors' lots. */
+function Notes({ notes }: { notes: DemoNote[] }) {
+  const words = useWords(startWords);
+  const { language } = useLanguage();
+  const decimalCount = useAnswer("/v1/summary").data?.assetDecimalCount;
+  const textOf = ({ kind, lotId, assets, code }: DemoNote) => {
+    const amount = assets === null || decimalCount === undefined ? "" : amountText(assets, decimalCount, language);
+    if (code === "Facility_WeakEvidence") return words.notAttested(lotId);
+    return words[`note${kind}`](lotId, code ?? amount);
+  };
+  return (
+    <Section title={words.notes}>
+      <Stack gap={4} role="log">
+        {notes.map((note) => (
+          <Text key={`${note.at} ${note.kind} ${note.lotId}`} size="sm">
+            <Text span c="dimmed" inherit>
+              <When at={note.at} />
+            </Text>{" "}
+            {textOf(note)}
+          </Text>
+        ))}
+      </Stack>
+    </Section>
+  );
+}

@@ -1,0 +1,48 @@
+import { Button, Group, Stack, Text } from "@mantine/core";
+import { DEMO_SKIPS, type DemoTime } from "../../../server/protocol/api/demo.ts";
+import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
+import { tell } from "../../api.tsx";
+import { Section } from "../../components/Section.tsx";
+import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { spanText, timeText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { startWords } from "./startWords.ts";
+import { useAttempt } from "./useAttempt.ts";
+
+/** The time of the demo's world, and skipping ahead in it. */
+export function TimePart({ time: { pace, nowAt, aheadSec } }: { time: DemoTime }) {
+  const words = useWords(startWords);
+  const { language } = useLanguage();
+  const { attempt, busyWith, failure } = useAttempt();
+  return (
+    <Section title={words.time} lead={words.paces[pace]}>
+      <Stack gap="xs">
+        <Text size="sm">
+          {words.now(timeText(nowAt, language))} {aheadSec >= HOUR_SEC / 12 && words.ahead(spanText(aheadSec, language))}
+        </Text>
+        {pace !== "Driven" && (
+          <>
+            <Group gap="xs">
+              {DEMO_SKIPS.map((until) => (
+                <Button
+                  key={until}
+                  variant="default"
+                  size="xs"
+                  disabled={pace === "Racing"}
+                  loading={busyWith === until}
+                  onClick={() => attempt(until, () => tell("POST", "/v1/demo/skip", { until }))}
+                >
+                  {words.skips[until]}
+                </Button>
+              ))}
+            </Group>
+            <Text size="sm" c="dimmed">
+              {words.skipHint}
+            </Text>
+          </>
+        )}
+        {failure !== undefined && <WalletFailure error={failure.error} />}
+      </Stack>
+    </Section>
+  );
+}
