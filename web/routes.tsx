@@ -36,7 +36,12 @@ export const ROUTES: readonly PageRoute[] = [
 
 /** The links of the navigation, by role. */
 export const NAVIGATION: readonly { role?: Named; links: readonly { href: string; name: Named }[] }[] = [
-  { links: [{ href: "/", name: "overview" }, { href: "/start", name: "start" }] },
+  {
+    links: [
+      { href: "/", name: "overview" },
+      { href: "/start", name: "start" },
+    ],
+  },
   {
     role: "investor",
     links: [

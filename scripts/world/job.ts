@@ -146,23 +146,24 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
       stopHolders: () => {
         run.doHoldersAct = false;
       },
-      passHour: (handIn) => turns.run(async () => {
-        const epoch = program.nextEpoch();
-        const endAt = (Number(epoch) + 1) * HOUR_SEC;
-        const hosts = [...fleetHosts, ...(await addedHosts(run, demo, endAt))];
-        for (let part = 1; part <= SCRAPES_PER_HOUR; part++) {
-          await observe(program, hosts, endAt - HOUR_SEC + (part * HOUR_SEC) / SCRAPES_PER_HOUR);
-        }
-        await advanceTo(provider, endAt);
-        if (handIn !== undefined) {
-          await program.follow();
-          await handIn(epoch);
-        }
-        const closed = await program.closeEpoch(BigInt(endAt));
-        for (const refusal of closed.refusals) say(`epoch ${epoch}: ${refusal.message}`);
-        if (endAt % DAY_SEC === 0) payments = await closeDay(run, endAt + DAY_CLOSE_SEC, payments);
-        return { endAt, epoch, closed };
-      }),
+      passHour: (handIn) =>
+        turns.run(async () => {
+          const epoch = program.nextEpoch();
+          const endAt = (Number(epoch) + 1) * HOUR_SEC;
+          const hosts = [...fleetHosts, ...(await addedHosts(run, demo, endAt))];
+          for (let part = 1; part <= SCRAPES_PER_HOUR; part++) {
+            await observe(program, hosts, endAt - HOUR_SEC + (part * HOUR_SEC) / SCRAPES_PER_HOUR);
+          }
+          await advanceTo(provider, endAt);
+          if (handIn !== undefined) {
+            await program.follow();
+            await handIn(epoch);
+          }
+          const closed = await program.closeEpoch(BigInt(endAt));
+          for (const refusal of closed.refusals) say(`epoch ${epoch}: ${refusal.message}`);
+          if (endAt % DAY_SEC === 0) payments = await closeDay(run, endAt + DAY_CLOSE_SEC, payments);
+          return { endAt, epoch, closed };
+        }),
     };
   } catch (error) {
     await closing.close();
@@ -188,9 +189,7 @@ function programOptions(world: World, fleet: FleetLot[], rpcUrl: string, options
   // A recording of a bare host names no pod, so the whole host belongs to one lessee.
   const allocation = options.scrapeFiles.length > 0 ? "dedicated" : "pod";
   let nodeId = 0n;
-  const agents = fleet.flatMap((lot) =>
-    lot.hosts.map((host) => agentOf(options.seed, host, ++nodeId, allocation)),
-  );
+  const agents = fleet.flatMap((lot) => lot.hosts.map((host) => agentOf(options.seed, host, ++nodeId, allocation)));
   const { itPerGpuEnergyE4: overheadE4, ...factors } = SITE_FACTORS;
   return {
     deployment,
@@ -244,7 +243,13 @@ async function closeDay(run: Run, at: number, reported: number): Promise<number>
   const paid = Number(await program.contracts.facility(place.address).paymentCount());
   for (let index = reported; index < paid; index++) {
     const story = run.doHoldersAct ? await actors.afterPayment(index) : [];
-    const lines = await paymentReport(program.contracts, world.deployment, place, BigInt(index), monthOf(run.startAt, index));
+    const lines = await paymentReport(
+      program.contracts,
+      world.deployment,
+      place,
+      BigInt(index),
+      monthOf(run.startAt, index),
+    );
     say([...lines, ...story.map((line) => `  ${line}`)].join("\n"));
     writeFileSync(reportedFile(run.folder), String(index + 1));
   }

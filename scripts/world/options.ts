@@ -39,7 +39,11 @@ export function readOptions(args: string[], usage?: string): RunOptions {
     .option("--once", "run a fixed number of months as fast as it goes, print a JSON summary last, and exit", false)
     .option("--months <n>", "how many payment dates --once runs", whole(1, Number(DEAL.termMonths)), 3)
     .option("--seed <text>", "what the generated telemetry and the keys are a function of", "1")
-    .option("--factor <n>", "simulated seconds a second, instead of the wall clock; 0 is as fast as it goes", whole(0, 1e9))
+    .option(
+      "--factor <n>",
+      "simulated seconds a second, instead of the wall clock; 0 is as fast as it goes",
+      whole(0, 1e9),
+    )
     .option("--demo", "offer the demo in the portal; this is the default without --once")
     .option("--no-demo", "offer no demo, and seed only the facility that performs")
     .option("--data <dir>", "keep chain, database and spools here, and go on from there the next time")

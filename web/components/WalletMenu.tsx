@@ -47,7 +47,13 @@ export function WalletMenu() {
           loading={isBusy}
           data-testid={account === undefined ? "connect" : isBusy ? "connecting" : "wallet"}
         >
-          {account === undefined ? words.connect : demoRole === undefined ? <span className="mono">{shortHex(account)}</span> : demo.wallet}
+          {account === undefined ? (
+            words.connect
+          ) : demoRole === undefined ? (
+            <span className="mono">{shortHex(account)}</span>
+          ) : (
+            demo.wallet
+          )}
         </Button>
       </Menu.Target>
       <Menu.Dropdown>

@@ -3,7 +3,11 @@ import type { Wallet } from "ethers";
 /** The API, as the simulated parties use it: by the same routes as everybody. */
 export interface ApiClient {
   /** The JSON answer of a route; undefined if the thing does not exist. `by` signs in first. */
-  ask<T>(method: "GET" | "POST" | "PUT", path: string, options?: { by?: Wallet; body?: unknown }): Promise<T | undefined>;
+  ask<T>(
+    method: "GET" | "POST" | "PUT",
+    path: string,
+    options?: { by?: Wallet; body?: unknown },
+  ): Promise<T | undefined>;
   hasIdentities(identityRoot: string): Promise<boolean>;
   putIdentities(identityRoot: string, lines: Iterable<string>): Promise<void>;
 }
@@ -30,7 +34,10 @@ export function openApiClient(urlOf: () => string): ApiClient {
     if (kept !== undefined && Date.now() < kept.untilMs) return kept.cookie;
     const challenge = await requestJson("POST", "/v1/session/challenge", { address: wallet.address });
     const { message } = JSON.parse(challenge.text) as { message: string };
-    const { headers } = await requestJson("POST", "/v1/session", { message, signature: await wallet.signMessage(message) });
+    const { headers } = await requestJson("POST", "/v1/session", {
+      message,
+      signature: await wallet.signMessage(message),
+    });
     const [cookie = ""] = (headers.get("set-cookie") ?? "").split(";");
     sessions.set(wallet.address, { cookie, untilMs: Date.now() + SESSION_MS });
     return cookie;

@@ -39,7 +39,10 @@ export async function draw(scene: Scene, { lotId, operator, costAssets }: SeenLo
   const own = scene.as(scene.cast.sponsor);
   if ((await own.registry.lienOfferedTo(lotId)) !== funding) return;
   const facility = own.facility(funding);
-  const [advanceAssets, escrowAssets] = [(costAssets * BigInt(FUNDING_ADVANCE_BPS)) / BPS, await facility.escrowAssets()];
+  const [advanceAssets, escrowAssets] = [
+    (costAssets * BigInt(FUNDING_ADVANCE_BPS)) / BPS,
+    await facility.escrowAssets(),
+  ];
   // One lot takes half of what is left at most, so that the next visitor finds money too.
   const assets = advanceAssets < escrowAssets / 2n ? advanceAssets : escrowAssets / 2n;
   const refusal = await answerOrRefusal(facility.draw.staticCall(lotId, assets));

@@ -54,7 +54,11 @@ const NOTE_COUNT = 20;
 export function openDemo(options: DemoOptions): RunningDemo {
   const { world, provider, program, clock, turns } = options;
   const { cast, deployment } = world;
-  const [performing, raising, funding] = deployment.facilities.map(({ address }) => address) as [string, string, string];
+  const [performing, raising, funding] = deployment.facilities.map(({ address }) => address) as [
+    string,
+    string,
+    string,
+  ];
   let notes: DemoNote[] = [];
   let ownLotIds: bigint[] = [];
   let reporting = new Map<string, ReportingHost>();

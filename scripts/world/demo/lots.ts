@@ -82,7 +82,9 @@ export function inventoryOf({ exporter }: DemoHost): string {
 /** The simulated operator's lots of this demo, by the place of their host. Frozen and retired ones are among them. */
 export async function ownLotIds(scene: Scene): Promise<bigint[]> {
   const { registry } = scene.as(scene.cast.keeper);
-  const registered = await registry.queryFilter(registry.filters.LotRegistered(undefined, undefined, scene.cast.operator.address));
+  const registered = await registry.queryFilter(
+    registry.filters.LotRegistered(undefined, undefined, scene.cast.operator.address),
+  );
   const lotIds = new Map(registered.map(({ args }) => [args.lot.identityRoot, args.lotId]));
   const own: bigint[] = [];
   for (;;) {

@@ -14,7 +14,12 @@ import { fund, presentCredential, type Seeded, type SeedOptions } from "../seed.
 type Place = Deployment["facilities"][number];
 
 const DOLLAR = 1_000_000n;
-const RAISING = { name: "Rackbond Two", symbol: "RB2", seniorAssets: 3_125_000n * DOLLAR, costAssets: 5_000_000n * DOLLAR };
+const RAISING = {
+  name: "Rackbond Two",
+  symbol: "RB2",
+  seniorAssets: 3_125_000n * DOLLAR,
+  costAssets: 5_000_000n * DOLLAR,
+};
 const FUNDING = {
   name: "Rackbond Three",
   symbol: "RB3",

@@ -44,7 +44,10 @@ const RELAYED_METHODS = new Set([
 ]);
 
 /** Why a server may not have the demo; undefined if it may. */
-export function demoBar(config: Pick<Config, "mode" | "host" | "publicUrl">, isLocalChain: boolean): string | undefined {
+export function demoBar(
+  config: Pick<Config, "mode" | "host" | "publicUrl">,
+  isLocalChain: boolean,
+): string | undefined {
   if (config.mode === "production") return "the program runs in production mode";
   if (!isLocalChain) return "the chain is not a local one";
   if (config.publicUrl !== undefined || !LOOPBACK_HOSTS.has(config.host)) return "other machines can reach the API";
@@ -98,7 +101,9 @@ export function demoRoutes(app: Api, desk: DemoDesk): void {
 function refuseOtherSites({ headers }: FastifyRequest, _reply: FastifyReply, done: (error?: Error) => void): void {
   const { host = "", origin = `http://${host}`, "sec-fetch-site": site = "none" } = headers;
   const isOwn = LOOPBACK.test(host) && origin === `http://${host}` && (site === "none" || site === "same-origin");
-  done(isOwn ? undefined : new HttpProblem(403, "Demo_OtherSite", "the demo answers only its own portal, at 127.0.0.1"));
+  done(
+    isOwn ? undefined : new HttpProblem(403, "Demo_OtherSite", "the demo answers only its own portal, at 127.0.0.1"),
+  );
 }
 
 function sendCsv(reply: FastifyReply, name: string, text: string): FastifyReply {

@@ -18,7 +18,8 @@ export function TimePart({ time: { pace, nowAt, aheadSec } }: { time: DemoTime }
     <Section title={words.time} lead={words.paces[pace]}>
       <Stack gap="xs">
         <Text size="sm">
-          {words.now(timeText(nowAt, language))} {aheadSec >= HOUR_SEC / 12 && words.ahead(spanText(aheadSec, language))}
+          {words.now(timeText(nowAt, language))}{" "}
+          {aheadSec >= HOUR_SEC / 12 && words.ahead(spanText(aheadSec, language))}
         </Text>
         {pace !== "Driven" && (
           <>

@@ -47,7 +47,8 @@ export const startWords = inBoth({
       subscribe: "Rackbond Two says in its prospectus what it will buy, and what can go wrong.",
       save: "One share of the vault spreads your money over facilities. You can ask for it back.",
       devices: "It names eight simulated GPUs on one host. They report each hour once the lot is attested.",
-      register: "Use the list, a site in the United States, and a cost such as 240,000. The auditor then attests the lot.",
+      register:
+        "Use the list, a site in the United States, and a cost such as 240,000. The auditor then attests the lot.",
       lease: "Draft a lease with a rent such as 8,400 a month, and open it when it is signed. The lessee is",
       finance: "Offer the lot to Rackbond Three. Its sponsor draws 70 % of the cost and pays it to you.",
       inventory: "It is the list of the boards that were counted at the site.",
@@ -96,7 +97,11 @@ export const startWords = inBoth({
       auditor: "ロットを棚卸表と照合して認証し、チェーン上の数値を検証して、監査調書を保存します。",
     },
     tryAs: { investor: "投資家として試す", operator: "運用者として試す", auditor: "監査人として試す" },
-    ownAs: { investor: "自分のウォレットで投資", operator: "自分のウォレットで運用", auditor: "自分のウォレットで監査" },
+    ownAs: {
+      investor: "自分のウォレットで投資",
+      operator: "自分のウォレットで運用",
+      auditor: "自分のウォレットで監査",
+    },
     ownHint:
       "ご自身のウォレットを使う場合は、ページ上部で接続してください。ローカルチェーンの追加を求められ、同じものが与えられます。",
     stepsOf: { investor: "投資家の手順", operator: "運用者の手順", auditor: "監査人の手順" },
