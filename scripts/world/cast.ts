@@ -38,6 +38,8 @@ export interface Cast {
   transmitter: Wallet;
   /** Pays for invoices and payment dates. */
   keeper: Wallet;
+  /** Pays sites of the demo for the power that they give up. */
+  gridOperator: Wallet;
   /** Lets the demo's visitors in. */
   usher: Wallet;
   /** Hold senior shares until a visiting investor of the demo takes them over; hold no coins. */
@@ -72,6 +74,7 @@ export function castOf(seed: string, lesseeCount: number): Cast {
     oracles: several("oracle", ORACLES),
     transmitter: wallet("transmitter"),
     keeper: wallet("keeper"),
+    gridOperator: wallet("gridOperator"),
     usher: wallet("usher"),
     placeholders: several("placeholder", PLACEHOLDERS),
   };

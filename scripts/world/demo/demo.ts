@@ -17,6 +17,7 @@ import { offerHours } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
 import { equip } from "./faucet.ts";
 import * as lots from "./lots.ts";
+import { offerPower } from "./power.ts";
 import type { Scene } from "./scene.ts";
 
 /** The demo: a world in which one visitor alone can do the job of each role. */
@@ -98,6 +99,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     if (lotId === ownLotIds[0]) {
       await attest(scene, lot);
       await offerHours(scene, lot);
+      await offerPower(scene, lot);
     } else if (lot.operator !== cast.operator.address) {
       if (await attest(scene, lot)) await scene.note({ kind: "Attested", lotId });
       await draw(scene, lot);

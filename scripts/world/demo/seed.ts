@@ -4,12 +4,13 @@ import { ROLES } from "../../../server/deploy/governance.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
+import type { Cast } from "../cast.ts";
 import { createdIn, facilitySettings, type Offering } from "../facility.ts";
 import { openPrice } from "../feeds.ts";
 import { fund, presentCredential, type Seeded, type SeedOptions } from "../seed.ts";
 
 // What the demo adds to a world before the hand-over, because afterwards it would take days: two more facilities,
-// holdings for visiting investors, and the two powers with which visitors are let in at once.
+// names, holdings for visiting investors, and the two powers with which visitors are let in at once.
 
 type Place = Deployment["facilities"][number];
 
@@ -68,7 +69,28 @@ export async function seedDemo(options: SeedOptions, seeded: Seeded): Promise<Pl
     await send(senior.transfer(address, partAssets < HOLDING_ASSETS ? partAssets : HOLDING_ASSETS));
   }
 
+  for (const [name, wallet] of namesOf(cast)) {
+    const { profiles } = as(wallet);
+    if (profiles !== undefined) await send(profiles.setProfile(`Demo ${name}`, ""));
+  }
+
   await send(admin.authority.setRoleAdmin(ROLES.AUDITOR.roleId, ROLES.AUDITOR.roleId));
   await send(admin.authority.grantRole(ROLES.COMPLIANCE.roleId, cast.usher.address, 0));
   return [raising, funding];
+}
+
+function namesOf(cast: Cast): [name: string, wallet: Wallet][] {
+  return [
+    ["Operator", cast.operator],
+    ["Sponsor", cast.sponsor],
+    ["Auditor", cast.auditor],
+    ["Trustee", cast.trustee],
+    ["Servicer", cast.servicer],
+    ["KYC Provider", cast.kycProvider],
+    ["Grid Operator", cast.gridOperator],
+    ["Usher", cast.usher],
+    ["Allocator", cast.offices.ALLOCATOR],
+    ["Curator", cast.offices.CURATOR],
+    ...cast.lessees.map((lessee, index): [string, Wallet] => [`Lessee ${index + 1}`, lessee]),
+  ];
 }
