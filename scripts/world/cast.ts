@@ -43,12 +43,12 @@ export interface Cast {
   /** Lets the demo's visitors in. */
   usher: Wallet;
   /** Hold senior shares until a visiting investor of the demo takes them over; hold no coins. */
-  placeholders: Wallet[];
+  nominees: Wallet[];
 }
 
 const ORACLES = 4;
 const PUBLISHERS = 3;
-const PLACEHOLDERS = 12;
+const NOMINEES = 12;
 
 export function castOf(seed: string, lesseeCount: number): Cast {
   const wallet = (name: string) => new Wallet(keccak256(toUtf8Bytes(`rackbond/${seed}/${name}`)));
@@ -76,7 +76,7 @@ export function castOf(seed: string, lesseeCount: number): Cast {
     keeper: wallet("keeper"),
     gridOperator: wallet("gridOperator"),
     usher: wallet("usher"),
-    placeholders: several("placeholder", PLACEHOLDERS),
+    nominees: several("nominee", NOMINEES),
   };
 }
 

@@ -101,7 +101,7 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
 
 /** Gives gas money to everybody who sends transactions. The oracles' report keys and those who only sign or hold get none. */
 async function giveCoins(provider: JsonRpcProvider, cast: Cast): Promise<void> {
-  const { offices, oracles: _oracles, publishers: _publishers, placeholders: _placeholders, ...parties } = cast;
+  const { offices, oracles: _oracles, publishers: _publishers, nominees: _nominees, ...parties } = cast;
   const payers: Wallet[] = [...Object.values(parties).flat(), ...Object.values(offices)];
   for (const wallet of payers) {
     await provider.send("hardhat_setBalance", [wallet.address, `0x${COINS.toString(16)}`]);

@@ -26,16 +26,16 @@ export async function equip(scene: Scene, address: string, role: DemoRole): Prom
 }
 
 /**
- * Income belongs to whoever held the shares on a payment date, so a new key has none. A placeholder has held shares
+ * Income belongs to whoever held the shares on a payment date, so a new key has none. A nominee has held shares
  * from the start; they move with their unclaimed income, as those of a lost wallet do. Later visitors get no holding.
  */
 async function giveHolding({ cast, facilities, as }: Scene, address: string): Promise<void> {
   const usher = as(cast.usher);
   const senior = usher.classToken(await usher.facility(facilities.performing).classToken(0));
   if ((await senior.queryFilter(senior.filters.Transfer(undefined, address))).length > 0) return;
-  for (const placeholder of cast.placeholders) {
-    if ((await senior.balanceOf(placeholder.address)) === 0n) continue;
-    await send(senior.recover(placeholder.address, address));
+  for (const nominee of cast.nominees) {
+    if ((await senior.balanceOf(nominee.address)) === 0n) continue;
+    await send(senior.recover(nominee.address, address));
     return;
   }
 }

@@ -29,7 +29,8 @@ export async function offerPower(scene: Scene, ownLot: SeenLot): Promise<void> {
   const { power, registry } = scene.as(cast.gridOperator);
   const own = scene.as(cast.operator).power;
   if (power === undefined || own === undefined) return;
-  const opened = () => power.queryFilter(power.filters.ProgrammeOpened(undefined, undefined, cast.gridOperator.address));
+  const opened = () =>
+    power.queryFilter(power.filters.ProgrammeOpened(undefined, undefined, cast.gridOperator.address));
   const siteIds = new Set((await opened()).map(({ args }) => args.siteId));
   for (let siteId = await registry.siteCount(); siteId > 0n; siteId--)
     if (!siteIds.has(siteId)) await send(power.open({ ...TERMS, siteId }, "Demo peak relief"));

@@ -62,9 +62,9 @@ export async function seedDemo(options: SeedOptions, seeded: Seeded): Promise<Pl
   await send(as(cast.keeper).facility(funding.address).startFunding());
 
   // A recorded fleet can be small: all holdings together are an eighth of the class at most.
-  const partAssets = seeded.seniorAssets / BigInt(8 * cast.placeholders.length);
+  const partAssets = seeded.seniorAssets / BigInt(8 * cast.nominees.length);
   const senior = as(cast.investors[1]!).classToken(seeded.facilities[0]!.classTokens[0]!);
-  for (const { address } of cast.placeholders) {
+  for (const { address } of cast.nominees) {
     await presentCredential(options, admin, address, genesisAt - DAY_SEC);
     await send(senior.transfer(address, partAssets < HOLDING_ASSETS ? partAssets : HOLDING_ASSETS));
   }
