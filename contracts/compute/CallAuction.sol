@@ -9,10 +9,10 @@ import {Bid, Forward, IComputeMarket} from "./IComputeMarket.sol";
 import {Prices} from "./Prices.sol";
 
 /// @title Sells GPUs for the whole window of a series, at one price: that of the lowest bid that wins.
-/// @notice A bid that loses has no effect on the price, so a seller cannot bid the price up without buying its own
-/// hours. Bids are paid in full and cannot be withdrawn. The book keeps the best 64, and each is for at least a 64th of
-/// the GPUs, so a bid that is pushed out could not have won. Runs as a linked library, on the market's own book and
-/// money.
+/// @notice A bid that loses has no effect on the price, so a seller can bid the price up only by buying its own
+/// hours, and never above a winner's bid. Bids are paid in full and cannot be withdrawn. The book keeps the best 64,
+/// and each is for at least a 64th of the GPUs, so a bid that is pushed out could not have won. Runs as a linked
+/// library, on the market's own book and money.
 library CallAuction {
     using Settlement for IERC20;
 

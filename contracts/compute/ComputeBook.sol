@@ -115,6 +115,16 @@ library ComputeBook {
         return mulDivUp(assets * WAD + series.faultWad, service.refundCapBps - BPS + service.penaltyBps, BPS * WAD);
     }
 
+    /// @dev What the first buyer of a right paid for a GPU-hour.
+    function paidAssets(Series storage series, Right memory right) internal view returns (uint256) {
+        return right.priceAssets == 0 ? series.forwardAssets : right.priceAssets;
+    }
+
+    /// @dev The largest refund of a GPU-hour that was bought at a price, without the penalty.
+    function refundCapAssets(Series storage series, uint256 priceAssets) internal view returns (uint256) {
+        return mulDivDown(priceAssets, series.terms.service.refundCapBps, BPS);
+    }
+
     function requireBond(Series storage series, uint256 seriesId) internal view {
         (uint256 bondAssets, uint256 neededAssets) = (series.funds.bondAssets, lockedAssets(series));
         require(bondAssets >= neededAssets, IComputeMarket.Compute_BondShort(seriesId, bondAssets, neededAssets));

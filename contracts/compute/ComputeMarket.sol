@@ -46,8 +46,8 @@ import {Spot} from "./Spot.sol";
 /// Capacity
 /// - A series has a range of a lot's devices for up to 31 days. No other series and no lease has one of these devices
 ///   in one of these hours, whichever comes first. The lot is attested to the end of the window.
-/// - Nothing is sold while the lot lacks the evidence of the series. If it is retired or frozen, or lacks the evidence
-///   for a week, anyone can void the hours to come.
+/// - Nothing is sold while the lot lacks the evidence of the series. If it is retired, frozen or abroad, or lacks the
+///   evidence for a week, anyone can void the hours to come.
 /// - One unit is one GPU for one hour. A right to n GPUs for h hours is n × h units, and moves in multiples of h.
 ///
 /// Money
@@ -123,7 +123,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     }
 
     /// @notice Takes all hours from `endAt` on back. Sold ones need the agreed notice, and are refunded at the higher
-    /// of their price and last week's index. The seller or the lot's operator may call.
+    /// of their price and last week's index. The seller or the lot's operator may call. The seller
+    /// cannot take back forward sales that count in the value of a pledged lot.
     function reclaim(uint256 seriesId, uint256 endAt) external nonReentrant {
         Notices.reclaim(_book, seriesId, endAt);
     }
@@ -133,8 +134,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Notices.doubt(_book, seriesId);
     }
 
-    /// @notice Ends a series as not delivered: its lot is retired or frozen, or was doubted a week ago and still does
-    /// not back it.
+    /// @notice Ends a series as not delivered: its lot is retired, frozen or in another country, or was doubted a week
+    /// ago and still does not back it.
     function declareVoid(uint256 seriesId) external nonReentrant {
         Notices.declareVoid(_book, seriesId);
     }
@@ -204,7 +205,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         _move(address(0), msg.sender, lateId, gpuCount);
     }
 
-    /// @notice Offers GPUs of the caller's right, at a price for each GPU-hour, until its first hour begins.
+    /// @notice Offers GPUs of the caller's right, until its first hour begins. The price of a GPU-hour is at most its
+    /// largest refund.
     function list(
         uint256 rightId,
         uint16 gpuCount,

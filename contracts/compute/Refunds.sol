@@ -59,8 +59,8 @@ library Refunds {
         Right memory right,
         uint256 gpuCount
     ) private view returns (Sums memory sums) {
-        uint256 priceAssets = right.priceAssets == 0 ? series.forwardAssets : right.priceAssets;
-        uint256 capAssets = mulDivDown(priceAssets, series.terms.service.refundCapBps, BPS);
+        uint256 priceAssets = series.paidAssets(right);
+        uint256 capAssets = series.refundCapAssets(priceAssets);
         for (uint256 i; i < series.shortfalls.length; ++i) {
             Shortfall memory one = series.shortfalls[i];
             uint256 untilIndex = Math.min(right.untilIndex, one.untilIndex);

@@ -10,8 +10,9 @@ import {Right, hourCountOf, idOf, rightOf} from "./rights.sol";
 import {Timeline} from "./Timeline.sol";
 
 /// @title Divides rights in time, and sells them from one holder to the next.
-/// @notice A listed right stays with its holder. The price of a resale is between the two: it changes neither the
-/// posted price nor a refund. Runs as a linked library, on the market's own book; the caller moves the rights.
+/// @notice A listed right stays with its holder. The price of a resale is at most the right's largest refund, and
+/// changes neither the posted price nor a refund. Runs as a linked library, on the market's own book; the caller moves
+/// the rights.
 library Resale {
     using Settlement for IERC20;
     using Timeline for uint256[3];
@@ -38,6 +39,10 @@ library Resale {
         ComputeBook.requireGpus(listing.gpuCount, 1, heldCount);
         require(listing.priceAssets != 0, IComputeMarket.Compute_PriceBelow(0, 1));
         uint256 seriesId = _requireWhole(book, listing.rightId);
+        // Otherwise a seller could give hours to a friend for nothing, who sells them dearly, and then not deliver.
+        Series storage series = book.known(seriesId);
+        uint256 capAssets = series.refundCapAssets(series.paidAssets(rightOf(listing.rightId)));
+        require(listing.priceAssets <= capAssets, IComputeMarket.Compute_PriceAbove(listing.priceAssets, capAssets));
         listingId = ++book.listingCount;
         book.listings[listingId] = listing;
         emit IComputeMarket.RightListed(listingId, seriesId, listing);

@@ -10,6 +10,7 @@ import {ClassToken} from "./ClassToken.sol";
 import {Collateral} from "./Collateral.sol";
 import {Auction, Book, Books, Class, Vacancy} from "./FacilityBook.sol";
 import {IFacilities, IFacility, State} from "./IFacility.sol";
+import {requireUnissuedAfter} from "./issuedHours.sol";
 import {Payments} from "./Payments.sol";
 
 /// @title Lets lots leave a facility (released, bought by their lessee, sold, redeemed) and closes it.
@@ -36,6 +37,8 @@ library Enforcement {
         require(residualAssets == 0, IFacility.Facility_ResidualOwed(residualAssets));
         LeaseId leaseId = book.leases.leaseOf(lotId);
         require(leaseId == NONE, IFacility.Facility_LotLeased(lotId, leaseId));
+        // The income of hours that are sold belongs to the facility, like the rent of a lease.
+        requireUnissuedAfter(book.leases, lotId, 0);
         _drop(book, lotId);
         emit IFacility.Released(lotId);
         book.registry.releaseLien(lotId);

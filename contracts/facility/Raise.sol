@@ -21,6 +21,7 @@ import {
     PrincipalKind,
     State
 } from "./IFacility.sol";
+import {requireUnissuedAfter} from "./issuedHours.sol";
 
 /// @title Handles a facility's money until it performs: subscriptions, refunds, draws, and undrawn money that is
 /// returned.
@@ -30,6 +31,7 @@ library Raise {
     using SafeERC20 for IERC20;
     using Settlement for IERC20;
 
+    uint256 private constant ISSUED_SEC = 31 days;
     /// The most lots that one transaction can pass to another facility, and one block can appraise.
     uint256 private constant MAX_LOTS = 100;
 
@@ -121,7 +123,12 @@ library Raise {
     function draw(Book storage book, LotId lotId, uint256 assets) external {
         _requireDrawing(book, assets);
         require(assets != 0, IFacility.Facility_NoAmount());
-        if (!book.isPledged[lotId]) book.registry.takeLien(lotId);
+        if (!book.isPledged[lotId]) {
+            // Hours that were issued before the pledge may have been sold at any price, so only a month of them may
+            // come with the lot.
+            requireUnissuedAfter(book.leases, lotId, block.timestamp + ISSUED_SEC);
+            book.registry.takeLien(lotId);
+        }
         _secureRent(book, lotId);
         _draw(book, lotId, assets);
         book.credit(book.sponsor, assets);

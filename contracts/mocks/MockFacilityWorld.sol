@@ -98,6 +98,10 @@ contract MockRent {
         isLocated[leaseId] = true;
     }
 
+    function links() external pure returns (address, address, address) {
+        return (address(0), address(0), address(0));
+    }
+
     /// @dev Rent is in the payee's own token.
     function assetOf(LeaseId leaseId) external view returns (address) {
         return IFacility(payeeOf[leaseId]).asset();

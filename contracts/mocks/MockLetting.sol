@@ -48,11 +48,11 @@ contract MockLetting {
         return abi.decode(_leases[leaseId], (ILeases.Terms, ILeases.Status));
     }
 
-    /// @dev Returns the same as the real leases for these terms and this status.
     function links() external pure returns (address, address, address) {
         return (address(0), address(0), address(0));
     }
 
+    /// @dev Returns the same as the real leases for these terms and this status.
     function standing(LeaseId leaseId) external view returns (ILeases.Standing memory s) {
         (ILeases.Terms memory terms, ILeases.Status memory status) = lease(leaseId);
         (s.lessee, s.asset, s.pricing) = (terms.lessee, terms.asset, terms.pricing);

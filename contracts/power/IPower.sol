@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {LotId, SiteId} from "../units.sol";
+import {LeaseId, LotId, SiteId} from "../units.sol";
 
 enum ProgrammeKind {
     DemandResponse,
@@ -71,6 +71,8 @@ interface IPower {
     );
     event ProgrammeJoined(uint256 indexed programmeId);
     event ProgrammeLeft(uint256 indexed programmeId);
+    /// `hourCount` is what is left, after the lessee has set it or a commitment has used a part.
+    event HoursAllowed(LeaseId indexed leaseId, uint256 hourCount);
     /// `name` is the payer's, such as the id of an OpenADR event.
     event EventAnnounced(
         uint256 indexed eventId,
@@ -86,7 +88,7 @@ interface IPower {
         uint256 offeredWh,
         uint256 freeGpuCount
     );
-    /// `paidWh` is the lower of delivered and offered, or 0 for a frozen lot.
+    /// `paidWh` is the lower of delivered and offered.
     event CommitmentSettled(
         uint256 indexed commitmentId,
         uint256 indexed eventId,
@@ -109,6 +111,8 @@ interface IPower {
     error Power_BadEnergy(uint256 energyWh, uint256 maxWh);
     error Power_OtherSite(LotId lotId, SiteId siteId);
     error Power_EvidenceLow(LotId lotId, uint256 evidenceClass, uint256 minEvidenceClass);
+    /// The lot's lessee has not allowed that many hours.
+    error Power_HoursNotAllowed(LeaseId leaseId, uint256 hourCount, uint256 allowedCount);
     error Power_HourTaken(LotId lotId, uint256 hourAt);
     /// The lot has a lease, or all its GPUs are sold for one of the hours.
     error Power_NothingIdle(LotId lotId);

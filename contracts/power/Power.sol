@@ -43,7 +43,7 @@ interface ISites {
 ///
 /// Roles and liveness
 /// - There is no admin, no pause and no fee. A payer's programme binds nobody until the site's operator joins, and an
-///   event binds no lot until its operator commits it.
+///   event binds no lot until its operator commits it. A leased lot needs its lessee's consent too.
 /// - Anyone may settle. The payer cannot take back what a commitment may earn, until 60 days after the event.
 /// - Loops run over the hours of an event (≤ 24) on the days before it (≤ 45).
 contract Power is IPower, ReentrancyGuardTransient {
@@ -70,6 +70,8 @@ contract Power is IPower, ReentrancyGuardTransient {
     uint64 public programmeCount;
     uint64 public eventCount;
     uint64 public commitmentCount;
+    /// @notice The hours for which the lot of a lease can still be committed.
+    mapping(LeaseId leaseId => uint256) public allowedHourCount;
     mapping(uint256 programmeId => Programme) private _programmes;
     mapping(uint256 eventId => PowerEvent) private _events;
     mapping(uint256 commitmentId => Commitment) private _commitments;
@@ -119,6 +121,14 @@ contract Power is IPower, ReentrancyGuardTransient {
         emit ProgrammeLeft(programmeId);
     }
 
+    /// @notice Sets for how many more hours the lot of the caller's lease can be committed. Curtailed time earns the
+    /// lessee no credit, so none is allowed until it says so.
+    function allow(LeaseId leaseId, uint256 hourCount) external {
+        _requireCaller(leases.lesseeOf(leaseId));
+        allowedHourCount[leaseId] = hourCount;
+        emit HoursAllowed(leaseId, hourCount);
+    }
+
     // Events
 
     /// @notice Announces an event of the caller's programme, and takes the price of all that is wanted.
@@ -148,12 +158,14 @@ contract Power is IPower, ReentrancyGuardTransient {
         PowerEvent storage entry = _events[eventId];
         Programme storage programme = _joined(entry.terms.programmeId);
         require(block.timestamp < entry.terms.fromAt, Power_TooLate(entry.terms.fromAt));
+        _requireCaller(registry.lot(lotId).operator);
         _checkLot(lotId, programme.terms);
         Span memory span = _spanOf(entry.terms, lotId);
         uint256 mostWh = Math.min(entry.openWh, _mostWh(span));
         require(offeredWh != 0 && offeredWh <= mostWh, Power_BadEnergy(offeredWh, mostWh));
         uint32 freeGpuCount = programme.terms.kind == ProgrammeKind.Mining ? _freeGpuCount(span) : 0;
 
+        _useAllowance(span);
         _take(span, programme.payer);
         entry.openWh -= offeredWh;
         entry.reservedAssets += _priceOf(entry, offeredWh);
@@ -162,17 +174,18 @@ contract Power is IPower, ReentrancyGuardTransient {
         emit LotCommitted(commitmentId, eventId, lotId, offeredWh, freeGpuCount);
     }
 
-    /// @notice Measures a commitment, and passes what it earned to the lot's payee through the leases.
+    /// @notice Measures a commitment, and passes what it earned to the lot's payee through the leases. The lot
+    /// must still be at the site, with the evidence that the programme asks for.
     /// @dev Errors: Telemetry_NotRecorded. `meterEpochs` names all the meters that are needed.
     function settle(uint256 commitmentId) external nonReentrant returns (uint256 assets) {
         Commitment storage commitment = _commitments[commitmentId];
         require(commitment.offeredWh != 0 && !commitment.isSettled, Power_NotOpen(commitmentId));
         PowerEvent storage entry = _events[commitment.eventId];
         require(block.timestamp < _lapsedAt(entry), Power_TooLate(_lapsedAt(entry)));
+        (LotId lotId, ProgrammeTerms storage terms) = (commitment.lotId, _programmes[entry.terms.programmeId].terms);
+        _checkLot(lotId, terms);
         Measurement memory measurement = measure(commitmentId);
-        LotId lotId = commitment.lotId;
-        // A device of a frozen lot is in another lot too, which may be paid for the same Wh.
-        uint256 paidWh = registry.isFrozen(lotId) ? 0 : Math.min(measurement.deliveredWh, commitment.offeredWh);
+        uint256 paidWh = Math.min(measurement.deliveredWh, commitment.offeredWh);
         assets = _priceOf(entry, paidWh);
 
         commitment.isSettled = true;
@@ -180,9 +193,8 @@ contract Power is IPower, ReentrancyGuardTransient {
         entry.escrowAssets -= uint128(assets);
         emit CommitmentSettled(commitmentId, commitment.eventId, lotId, measurement, paidWh, assets);
         if (assets == 0) return 0;
-        Category category = _categoryOf(_programmes[entry.terms.programmeId].terms.kind);
         asset.forceApprove(address(leases), assets);
-        ILotIncome(address(leases)).remit(lotId, address(asset), category, assets, block.timestamp);
+        ILotIncome(address(leases)).remit(lotId, address(asset), _categoryOf(terms.kind), assets, block.timestamp);
     }
 
     /// @notice Pays out the escrow of the caller's event that no commitment may earn. No further lot can be committed.
@@ -239,6 +251,15 @@ contract Power is IPower, ReentrancyGuardTransient {
 
     // Internal
 
+    function _useAllowance(Span memory span) private {
+        LeaseId leaseId = leases.leaseOf(span.lotId);
+        if (leaseId == LeaseId.wrap(0)) return;
+        (uint256 hourCount, uint256 allowedCount) = (span.untilEpoch - span.fromEpoch, allowedHourCount[leaseId]);
+        require(hourCount <= allowedCount, Power_HoursNotAllowed(leaseId, hourCount, allowedCount));
+        allowedHourCount[leaseId] = allowedCount - hourCount;
+        emit HoursAllowed(leaseId, allowedCount - hourCount);
+    }
+
     function _take(Span memory span, address payer) private {
         for (uint256 epoch = span.fromEpoch; epoch < span.untilEpoch; ++epoch) {
             require(!_taken[span.lotId].get(epoch), Power_HourTaken(span.lotId, epoch * EPOCH_SEC));
@@ -282,10 +303,10 @@ contract Power is IPower, ReentrancyGuardTransient {
         return uint32(span.gpuCount - soldCount);
     }
 
+    /// @dev A frozen or retired lot has no evidence.
     function _checkLot(LotId lotId, ProgrammeTerms storage terms) private view {
-        IRegistry.Lot memory lot = registry.lot(lotId);
-        _requireCaller(lot.operator);
-        require(SiteId.unwrap(lot.siteId) == SiteId.unwrap(terms.siteId), Power_OtherSite(lotId, terms.siteId));
+        SiteId siteId = registry.lot(lotId).siteId;
+        require(SiteId.unwrap(siteId) == SiteId.unwrap(terms.siteId), Power_OtherSite(lotId, terms.siteId));
         uint256 level = registry.evidenceClass(lotId);
         require(level >= terms.minEvidenceClass, Power_EvidenceLow(lotId, level, terms.minEvidenceClass));
     }

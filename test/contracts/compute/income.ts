@@ -146,8 +146,8 @@ describe("ComputeMarket: income", () => {
     it("count a buyer once, a loser not at all, and no hour that is settled or taken back", async () => {
       await rate(s.alice, s.bob);
       const seriesId = await auctioned([s.alice, s.alice, s.alice, s.bob]);
-      expect(await counted(seriesId)).to.equal(4n * USD);
       await s.seller.reclaim(seriesId, hour(30));
+      expect(await counted(seriesId)).to.equal(4n * USD);
       expect(await s.market.firmAssets(LOT_1, s.asset)).to.equal(120n * USD);
       await s.record([0, 24]);
       await s.market.settle(seriesId, 1);

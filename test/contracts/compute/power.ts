@@ -1,0 +1,398 @@
+import { expect } from "chai";
+import { ZeroHash, id } from "ethers";
+import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { LOT_1, LOT_2, openLease } from "../enforcement-world.ts";
+import { DAY, US, USD } from "../facility-world.ts";
+import { MODEL } from "../reports.ts";
+import { attestNow } from "../seen.ts";
+import { ALL, computeStage, hour, type Stage } from "./stage.ts";
+
+// Alice is the payer. The lot has 8 GPUs of 700 W and draws 8 kW unless a test says otherwise. Hour 0 is midnight of a
+// Monday, and the event has two hours from 14:00 on the Wednesday of the third week.
+
+const [DEMAND_RESPONSE, ENERGY_SALE, MINING] = [0, 1, 2];
+const FROM = 16 * 24 + 14;
+const PRICE = 1_000n * USD; // a MWh, so a Wh earns 1,000 units
+const TERMS = {
+  siteId: 1,
+  kind: DEMAND_RESPONSE,
+  minEvidenceClass: 3,
+  toleranceBps: 2_000,
+  utcOffsetSec: 0,
+  capAssetsPerMWh: 5_000n * USD,
+};
+
+interface Hour {
+  wh?: number;
+  down?: number;
+  curtailed?: number;
+  allocated?: number;
+}
+type Load = (index: number) => Hour;
+const during =
+  (inside: Hour, outside: Load = () => ({})): Load =>
+  (index) =>
+    index === FROM || index === FROM + 1 ? inside : outside(index);
+
+describe("Power", () => {
+  let s: Stage;
+  beforeEach(async () => (s = await computeStage()));
+  const payer = () => s.power.connect(s.alice);
+  const operator = () => s.power.connect(s.sponsor);
+  const refuses = (sent: Promise<unknown>, reason: string) =>
+    expect(sent).to.be.revertedWithCustomError(s.power, `Power_${reason}`);
+  const joined = async (changed: Partial<typeof TERMS> = {}, by = s.alice) => {
+    await s.power.connect(by).open({ ...TERMS, ...changed }, "programme");
+    const programmeId = await s.power.programmeCount();
+    await operator().join(programmeId);
+    return programmeId;
+  };
+  const eventOf = (programmeId: bigint, from = FROM, until = from + 2) => ({
+    programmeId,
+    fromAt: hour(from),
+    untilAt: hour(until),
+    wantedWh: 50_000,
+    assetsPerMWh: PRICE,
+  });
+  const announced = async (programmeId: bigint, from = FROM, by = s.alice) => {
+    await s.power.connect(by).announce(eventOf(programmeId, from), "event");
+    return s.power.eventCount();
+  };
+  const committed = async (changed: Partial<typeof TERMS> = {}, offeredWh = 30_000) => {
+    await operator().commit(await announced(await joined(changed)), LOT_1, offeredWh);
+    return s.power.commitmentCount();
+  };
+  /** Records the lot's first meter and those that the contract names, and moves the clock past the event. */
+  const meter = async (commitmentId: bigint, load: Load, firstIndex = 0) => {
+    const record = async (untilIndex: number) => {
+      const hours = Array.from({ length: untilIndex - firstIndex }, (_, i) => load(firstIndex + i));
+      const sum = (of: (one: Hour) => number) => hours.reduce((total, one) => total + of(one), 0);
+      await s.meters.record(LOT_1, hour(untilIndex) / 3600 - 1, {
+        ...emptyMeter(hours.length === 0 ? 0n : 8n),
+        availableGpuSec: sum(({ down = 0, curtailed = 0 }) => ALL - down - curtailed),
+        allocatedGpuSec: sum(({ allocated = 0 }) => allocated),
+        curtailedGpuSec: sum(({ curtailed = 0 }) => curtailed),
+        facilityEnergyWh: sum(({ wh = 8_000 }) => wh),
+      });
+    };
+    await record(firstIndex + 1);
+    for (const epoch of await s.power.meterEpochs(commitmentId)) await record(Number(epoch) + 1 - hour(0) / 3600);
+    await s.reach(hour(FROM + 5));
+  };
+  const measured = async (commitmentId: bigint, load: Load, firstIndex = 0) => {
+    await meter(commitmentId, load, firstIndex);
+    const m = await s.power.measure(commitmentId);
+    return {
+      sameDay: Number(m.sameDayWh),
+      likeDays: Number(m.likeDaysWh),
+      days: Number(m.likeDayCount),
+      used: Number(m.usedWh),
+      delivered: Number(m.deliveredWh),
+      isFlagged: m.isFlagged,
+    };
+  };
+  /** How many days before the event its like days lie. */
+  const likeDaysOf = async (commitmentId: bigint) => {
+    await s.meters.record(LOT_1, hour(-60 * 24) / 3600, emptyMeter(8n));
+    const [first, , , , , , ...ends] = await s.power.meterEpochs(commitmentId);
+    return ends.filter((_, place) => place % 2 === 0).map((epoch) => Number(first! - epoch) / 24);
+  };
+
+  describe("a programme", () => {
+    it("is offered to a site that exists, on terms within the limits", async () => {
+      await refuses(payer().open({ ...TERMS, siteId: 9 }, ""), "UnknownSite");
+      for (const changed of [
+        { minEvidenceClass: 0 },
+        { toleranceBps: 10_001 },
+        { utcOffsetSec: 14 * 3600 + 1 },
+        { utcOffsetSec: -14 * 3600 - 1 },
+        { capAssetsPerMWh: 0n },
+        { capAssetsPerMWh: 10_000n * USD + 1n },
+      ])
+        await refuses(payer().open({ ...TERMS, ...changed }, ""), "BadTerms");
+      await refuses(payer().open(TERMS, "n".repeat(129)), "NameTooLong");
+      await expect(payer().open({ ...TERMS, capAssetsPerMWh: 10_000n * USD }, "n".repeat(128))).to.emit(
+        s.power,
+        "ProgrammeOpened",
+      );
+    });
+
+    it("has events only while the site's operator has joined", async () => {
+      await payer().open(TERMS, "");
+      await refuses(payer().announce(eventOf(1n), ""), "NotJoined");
+      await refuses(payer().join(1), "NotAllowed");
+      await operator().join(1);
+      await refuses(operator().join(1), "Joined");
+      await announced(1n);
+      await refuses(payer().quit(1), "NotAllowed");
+      await expect(operator().quit(1)).to.emit(s.power, "ProgrammeLeft").withArgs(1);
+      await refuses(payer().announce(eventOf(1n), ""), "NotJoined");
+      await refuses(operator().commit(1, LOT_1, 1), "NotJoined");
+    });
+  });
+
+  describe("announce", () => {
+    it("takes the price of all that is wanted, rounded up", async () => {
+      const terms = { ...eventOf(await joined()), wantedWh: 3, assetsPerMWh: 500_000n };
+      expect(await s.gainOf(s.alice, () => payer().announce(terms, ""))).to.equal(-2n);
+    });
+
+    it("refuses other callers, hours that are not whole or to come, and prices above the cap", async () => {
+      const terms = eventOf(await joined());
+      await refuses(operator().announce(terms, ""), "NotAllowed");
+      await s.reach(hour(0));
+      for (const [fromAt, untilAt] of [
+        [hour(0), hour(1)],
+        [hour(1) + 1, hour(2)],
+        [hour(1), hour(2) + 1],
+        [hour(1), hour(1)],
+        [hour(1), hour(26)],
+        [hour(745), hour(746)],
+      ] as const)
+        await refuses(payer().announce({ ...terms, fromAt, untilAt }, ""), "BadHours");
+      for (const assetsPerMWh of [0n, 5_000n * USD + 1n])
+        await refuses(payer().announce({ ...terms, assetsPerMWh }, ""), "BadPrice");
+      await refuses(payer().announce({ ...terms, wantedWh: 0 }, ""), "BadEnergy");
+      await refuses(payer().announce(terms, "n".repeat(129)), "NameTooLong");
+      await payer().announce({ ...terms, fromAt: hour(744), untilAt: hour(768), assetsPerMWh: 5_000n * USD }, "");
+    });
+  });
+
+  describe("commit", () => {
+    it("takes only the caller's lots of the site, with the evidence, before the start", async () => {
+      const eventId = await announced(await joined());
+      await refuses(payer().commit(eventId, LOT_1, 1), "NotAllowed");
+      await s.registry.connect(s.sponsor).registerSite(US, ZeroHash);
+      await s.registry.connect(s.sponsor).registerLot(2, id(MODEL), 8, 1, 1, id("elsewhere"));
+      await refuses(operator().commit(eventId, 3, 1), "OtherSite");
+      await s.registry.revokeAttestation(LOT_2, 3);
+      await refuses(operator().commit(eventId, LOT_2, 1), "EvidenceLow");
+      await s.time.setNextBlockTimestamp(hour(FROM));
+      await refuses(operator().commit(eventId, LOT_1, 1), "TooLate");
+    });
+
+    it("lets a lot offer no more than it could give up, and the site no more than is wanted", async () => {
+      const eventId = await announced(await joined());
+      await refuses(operator().commit(eventId, LOT_1, 0), "BadEnergy");
+      await refuses(operator().commit(eventId, LOT_1, 33_601), "BadEnergy").withArgs(33_601, 33_600);
+      await operator().commit(eventId, LOT_1, 33_600);
+      await refuses(operator().commit(eventId, LOT_2, 16_401), "BadEnergy").withArgs(16_401, 16_400);
+      await operator().commit(eventId, LOT_2, 16_400);
+    });
+
+    it("curtails a leased lot for no more hours than its lessee has allowed", async () => {
+      const leaseId = await openLease(s, s.carol, { payee: s.sponsor.address });
+      const eventId = await announced(await joined());
+      await refuses(operator().commit(eventId, LOT_1, 1), "HoursNotAllowed").withArgs(leaseId, 2, 0);
+      await refuses(operator().allow(leaseId, 4), "NotAllowed");
+      await s.power.connect(s.carol).allow(leaseId, 4);
+      await expect(operator().commit(eventId, LOT_1, 1))
+        .to.emit(s.power, "HoursAllowed")
+        .withArgs(leaseId, 2);
+      await operator().commit(await announced(1n, FROM + 2), LOT_1, 1);
+      await refuses(operator().commit(await announced(1n, FROM + 4), LOT_1, 1), "HoursNotAllowed");
+    });
+
+    it("sells no hour of a lot twice, whoever pays and for what", async () => {
+      await committed();
+      await refuses(operator().commit(1, LOT_1, 1), "HourTaken");
+      const other = await joined({ kind: ENERGY_SALE }, s.bob);
+      const overlapping = await announced(other, FROM - 1, s.bob);
+      await refuses(operator().commit(overlapping, LOT_1, 1), "HourTaken").withArgs(LOT_1, hour(FROM));
+      await operator().commit(await announced(other, FROM + 2, s.bob), LOT_1, 1);
+    });
+  });
+
+  describe("a curtailment", () => {
+    it("is measured against three hours before and two after, one hour away", async () => {
+      const around: Record<number, number> = {
+        [-5]: 1,
+        [-4]: 7_000,
+        [-3]: 7_100,
+        [-2]: 7_300,
+        [-1]: 2,
+        2: 3,
+        3: 7_700,
+        4: 8_501,
+        5: 4,
+      };
+      const load = during({ wh: 1_000 }, (index) => ({ wh: around[index - FROM] }));
+      expect(await measured(await committed(), load)).to.deep.equal({
+        sameDay: 15_040,
+        likeDays: 16_000,
+        days: 10,
+        used: 2_000,
+        delivered: 13_040,
+        isFlagged: false,
+      });
+    });
+
+    it("pays an operator nothing for load that it raised around the event, and flags it", async () => {
+      const load = during({ wh: 2_000 }, (index) => ({ wh: Math.abs(index - FROM) < 6 ? 9_000 : 2_000 }));
+      expect(await measured(await committed(), load)).to.include({ sameDay: 18_000, delivered: 0, isFlagged: true });
+    });
+
+    for (const [wh, isFlagged] of [
+      [6_400, false],
+      [6_399, true],
+    ] as const)
+      it(`is ${isFlagged ? "flagged just beyond" : "not flagged at"} the tolerance`, async () => {
+        const load: Load = (index) => (index < FROM - 12 ? { wh } : {});
+        expect(await measured(await committed(), load)).to.include({ isFlagged });
+      });
+
+    it("pays nothing for stopping the agent of a busy host", async () => {
+      // Half of the GPUs draw nearly all the power, and report nothing during the event.
+      const load = during({ wh: 500, down: ALL / 2 });
+      expect(await measured(await committed(), load)).to.include({ used: 17_800, delivered: 0 });
+    });
+
+    it("counts curtailed time as reported, and rounds the rest up", async () => {
+      const load = during({ wh: 500, curtailed: ALL - 1, down: 1 });
+      expect(await measured(await committed(), load)).to.include({ used: 1_002, delivered: 14_998 });
+    });
+
+    it("has the ten weekdays before a weekday as like days", async () => {
+      expect(await likeDaysOf(await committed())).to.deep.equal([1, 2, 5, 6, 7, 8, 9, 12, 13, 14]);
+    });
+
+    it("has weekends as the like days of an event that is on a weekend by the site's clock", async () => {
+      // Monday 02:00 UTC is Sunday evening in Texas.
+      const eventId = await announced(await joined({ utcOffsetSec: -6 * 3600 }), 14 * 24 + 2);
+      await operator().commit(eventId, LOT_1, 1);
+      expect(await likeDaysOf(1n)).to.deep.equal([1, 7, 8, 14, 15, 21, 22, 28, 29, 35]);
+    });
+
+    it("leaves out the days of the payer's own events, but not those that the operator paid itself", async () => {
+      const commitmentId = await committed();
+      await operator().commit(await announced(1n, FROM - 23), LOT_1, 1);
+      await operator().commit(await announced(await joined({}, s.mallory), FROM - 48, s.mallory), LOT_1, 1);
+      expect(await likeDaysOf(commitmentId)).to.deep.equal([2, 5, 6, 7, 8, 9, 12, 13, 14, 15]);
+    });
+
+    it("takes the like days that a young lot has, and rounds their mean down", async () => {
+      const load = during({ wh: 0 }, (index) => ({ wh: index === FROM - 24 ? 7_001 : 8_000 }));
+      expect(await measured(await committed(), load, FROM - 48)).to.include({ days: 2, likeDays: 15_500 });
+    });
+
+    it("pays nothing to a lot without a like day", async () => {
+      expect(await measured(await committed(), during({ wh: 0 }), FROM - 23)).to.include({ days: 0, delivered: 0 });
+    });
+  });
+
+  describe("mining", () => {
+    const mining = () => committed({ kind: MINING });
+
+    it("pays for the power that idle GPUs leave", async () => {
+      expect(await measured(await mining(), during({ wh: 1_400 }))).to.include({ used: 2_800, delivered: 14_000 });
+    });
+
+    it("pays for no allocated GPU, however little it draws", async () => {
+      const load = during({ wh: 1_400, allocated: 6 * 3600 });
+      expect(await measured(await mining(), load)).to.include({ delivered: 4_200 });
+    });
+
+    for (const off of ["down", "curtailed"])
+      it(`pays nothing for GPUs that are ${off}`, async () => {
+        expect(await measured(await mining(), during({ wh: 0, [off]: ALL }))).to.include({ delivered: 0 });
+      });
+
+    it("pays for no GPU that is sold in one of the hours, used or not", async () => {
+      const seriesId = await s.issue({ fromAt: hour(16 * 24), untilAt: hour(17 * 24) });
+      await s.reach(hour(FROM - 10));
+      await s.buy(s.bob, seriesId, FROM + 1, FROM + 2, 5);
+      expect(await measured(await mining(), during({ wh: 1_400 }))).to.include({ delivered: 6_300 });
+    });
+
+    it("refuses a lot that is sold out or leased", async () => {
+      const seriesId = await s.issue({ fromAt: hour(16 * 24), untilAt: hour(17 * 24) });
+      const eventId = await announced(await joined({ kind: MINING }));
+      await openLease(s, s.carol, { lotId: LOT_2, payee: s.sponsor.address });
+      await s.reach(hour(FROM - 10));
+      await s.buy(s.bob, seriesId, FROM, FROM + 1, 8);
+      for (const lotId of [LOT_1, LOT_2]) await refuses(operator().commit(eventId, lotId, 1), "NothingIdle");
+    });
+  });
+
+  describe("settle", () => {
+    for (const [kind, category, wh] of [
+      [DEMAND_RESPONSE, 2, 14_000n],
+      [ENERGY_SALE, 3, 14_000n],
+      [MINING, 4, 14_800n],
+    ] as const)
+      it(`brings the income of kind ${kind} to the facility that has the lien, in its category`, async () => {
+        const commitmentId = await committed({ kind });
+        await s.perform();
+        await meter(commitmentId, during({ wh: 1_000 }));
+        await expect(s.power.connect(s.mallory).settle(commitmentId))
+          .to.emit(s.leases, "Remitted")
+          .withArgs(LOT_1, s.facility, s.asset, category, wh * 1_000n, hour(16 * 24));
+        await refuses(s.power.settle(commitmentId), "NotOpen");
+        expect(await s.gainOf(s.alice, () => payer().reclaim(1, s.alice))).to.equal(50n * USD - wh * 1_000n);
+        expect(await s.asset.balanceOf(s.power)).to.equal(0);
+      });
+
+    it("pays for no more than was offered, rounded down", async () => {
+      await payer().announce({ ...eventOf(await joined()), assetsPerMWh: 1_500n }, "");
+      await operator().commit(1, LOT_1, 1_000);
+      await meter(1n, during({ wh: 0 }));
+      await s.power.settle(1);
+      expect(await s.income()).to.equal(1n);
+    });
+
+    it("waits for the hours after the event, and knows no other commitment", async () => {
+      const commitmentId = await committed();
+      await s.reach(hour(FROM + 4));
+      await refuses(s.power.settle(commitmentId), "TooEarly").withArgs(hour(FROM + 5));
+      await refuses(s.power.settle(2), "NotOpen");
+      await refuses(s.power.measure(2), "NotOpen");
+    });
+
+    it("waits while the lot is elsewhere, or has boards that nobody has seen", async () => {
+      const commitmentId = await committed();
+      await meter(commitmentId, during({ wh: 0 }));
+      const own = s.registry.connect(s.sponsor);
+      await own.swapDevices(LOT_1, id("other boards"));
+      await refuses(s.power.settle(commitmentId), "EvidenceLow");
+      await attestNow(s.registry, LOT_1, 3, 2n ** 40n, id("report"));
+      await s.power.settle.staticCall(commitmentId);
+      await own.registerSite(US, ZeroHash);
+      await own.moveLot(LOT_1, 2);
+      await refuses(s.power.settle(commitmentId), "OtherSite");
+    });
+  });
+
+  describe("reclaim", () => {
+    it("leaves the payer no way to take what a commitment may earn, or to block its payment", async () => {
+      const commitmentId = await committed();
+      await refuses(operator().reclaim(1, s.sponsor), "NotAllowed");
+      expect(await s.gainOf(s.bob, () => payer().reclaim(1, s.bob))).to.equal(20n * USD);
+      await refuses(payer().reclaim(1, s.alice), "NothingLeft");
+      await refuses(operator().commit(1, LOT_2, 1), "BadEnergy");
+      await meter(commitmentId, during({ wh: 0 }));
+      await s.reach(hour(FROM + 2) + 60 * DAY - 10);
+      await refuses(payer().reclaim(1, s.alice), "NothingLeft");
+      await s.power.settle(commitmentId);
+      expect(await s.income()).to.equal(16n * USD);
+    });
+
+    it("returns everything 60 days after the event, and nothing is settled any more", async () => {
+      const commitmentId = await committed();
+      await meter(commitmentId, during({ wh: 0 }));
+      await s.time.setNextBlockTimestamp(hour(FROM + 2) + 60 * DAY);
+      expect(await s.gainOf(s.alice, () => payer().reclaim(1, s.alice))).to.equal(50n * USD);
+      await refuses(s.power.settle(commitmentId), "TooLate");
+    });
+  });
+});
+
+describe("Profiles", () => {
+  it("announces the caller's name, up to its limits", async () => {
+    const { ethers, alice } = await computeStage();
+    const profiles = (await ethers.deployContract("Profiles")).connect(alice);
+    const [name, website] = ["n".repeat(96), "w".repeat(256)];
+    await expect(profiles.setProfile(name, website)).to.emit(profiles, "ProfileSet").withArgs(alice, name, website);
+    for (const sent of [() => profiles.setProfile(`${name}n`, ""), () => profiles.setProfile("", `${website}w`)])
+      await expect(sent()).to.be.revertedWithCustomError(profiles, "Profile_TooLong");
+  });
+});

@@ -1,0 +1,60 @@
+import { expect } from "chai";
+import { ZeroHash } from "ethers";
+import { AUCTIONED, computeStage, floorOf, hour, PRICE, PRICING, type Stage } from "../contracts/compute/stage.ts";
+import { LOT_1 } from "../contracts/enforcement-world.ts";
+import { DAY, USD } from "../contracts/facility-world.ts";
+
+// What an operator and its friends could take from buyers and holders with hours that they sold.
+
+describe("finding: sold hours", () => {
+  let s: Stage;
+  beforeEach(async () => (s = await computeStage()));
+
+  it("are not resold dearly by a friend who got them for nothing", async () => {
+    const seriesId = await s.issue({ pricing: { ...PRICING, startAssets: 2n } }, floorOf(1n));
+    const rightId = await s.buy(s.mallory, seriesId, 0, 4, 8);
+    await s.refuses(s.market.connect(s.mallory).list(rightId, 8, 4), "PriceAbove").withArgs(4, 3);
+    await s.market.connect(s.mallory).list(rightId, 8, 3);
+  });
+
+  it("are not taken back after they have raised the value of a pledged lot", async () => {
+    await s.perform();
+    await s.fix(-5, PRICE);
+    const seriesId = await s.issue(AUCTIONED);
+    await s.valuation.rate(s.alice, { asOfAt: hour(-96), maxAgeSec: 5 * DAY, lesseeBucket: 1 });
+    await s.market.connect(s.alice).bid(seriesId, 6, PRICE);
+    await s.reach(hour(-24));
+    await s.market.clear(seriesId);
+    await s.market.countForward(seriesId);
+    await s.refuses(s.seller.reclaim(seriesId, hour(30)), "Firm");
+  });
+
+  it("come into a pledge for a month at most", async () => {
+    const seriesId = await s.issue({ fromAt: hour(24 * 20), untilAt: hour(24 * 40) });
+    await s.refuses(s.perform(), "HoursIssued");
+    await s.seller.reclaim(seriesId, hour(24 * 27));
+    await s.perform();
+  });
+
+  it("do not leave the facility with a lot that is released", async () => {
+    await s.perform();
+    for (let index = 1; index <= 14; index++) {
+      await s.deposit(300_000n * USD);
+      await s.distributeAt(index);
+    }
+    const fromAt = (Math.floor((await s.time.latest()) / DAY) + 1) * DAY;
+    const seriesId = await s.issue({ fromAt, untilAt: fromAt + DAY });
+    await s.refuses(s.facility.connect(s.sponsor).release(LOT_1), "HoursIssued");
+    await s.reach(fromAt + DAY);
+    await s.market.settle(seriesId, 1);
+    await s.facility.connect(s.sponsor).release(LOT_1);
+  });
+
+  it("are void at once when their lot goes abroad", async () => {
+    const seriesId = await s.issue();
+    await s.buy(s.alice, seriesId, 0, 4, 8);
+    await s.registry.connect(s.sponsor).registerSite("0x4e4f", ZeroHash);
+    await s.registry.connect(s.sponsor).moveLot(LOT_1, 2);
+    await expect(s.market.declareVoid(seriesId)).to.emit(s.market, "SeriesEnded");
+  });
+});
