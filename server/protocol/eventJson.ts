@@ -7,7 +7,17 @@ export type Json = string | boolean | Json[] | { [name: string]: Json };
 
 /** The arguments of an event by their names. */
 export function jsonFields(params: readonly ParamType[], values: readonly unknown[]): Record<string, Json> {
-  return Object.fromEntries(params.map((param, index) => [param.name, jsonOf(param, values[index])]));
+  return Object.fromEntries(params.map((param, index) => [param.name, jsonOf(param, valueAt(param, values, index))]));
+}
+
+/** One decoded value. Anyone can send bytes that are not UTF-8 as a text; ethers throws for these, here they are empty. */
+export function valueAt(param: ParamType, values: readonly unknown[], index: number): unknown {
+  try {
+    return values[index];
+  } catch (error) {
+    if (param.type === "string") return "";
+    throw error;
+  }
 }
 
 function jsonOf(param: ParamType, value: unknown): Json {

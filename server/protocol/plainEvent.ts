@@ -2,6 +2,7 @@ import type { ParamType } from "ethers";
 
 import type { TypedContractEvent } from "../../types/common.ts";
 import { INTERFACES, type Contracts } from "./contracts.ts";
+import { valueAt } from "./eventJson.ts";
 import type { SystemContract } from "./systemContracts.ts";
 
 // Decodes a log into plain objects and lists, typed from the contract's ABI. Integers are bigints.
@@ -40,22 +41,12 @@ export function plainEvent<Name extends SystemContract>(
 }
 
 function fieldsOf(params: readonly ParamType[], values: readonly unknown[]): Record<string, unknown> {
-  return Object.fromEntries(params.map((param, place) => [param.name, valueAt(param, values, place)]));
+  return Object.fromEntries(params.map((param, place) => [param.name, plainAt(param, values, place)]));
 }
 
-function valueAt(param: ParamType, values: readonly unknown[], place: number): unknown {
-  if (param.type === "string") return textAt(values, place);
-  const value = values[place] as readonly unknown[];
+function plainAt(param: ParamType, values: readonly unknown[], place: number): unknown {
+  const value = valueAt(param, values, place) as readonly unknown[];
   if (param.isTuple()) return fieldsOf(param.components, value);
-  if (param.isArray()) return Array.from(value, (_, inner) => valueAt(param.arrayChildren, value, inner));
+  if (param.isArray()) return Array.from(value, (_, inner) => plainAt(param.arrayChildren, value, inner));
   return value;
-}
-
-/** Anyone can send bytes that are not UTF-8 as a text. ethers throws when such a field is read; here it is empty. */
-function textAt(values: readonly unknown[], place: number): unknown {
-  try {
-    return values[place];
-  } catch {
-    return "";
-  }
 }
