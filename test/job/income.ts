@@ -153,10 +153,7 @@ describe("the income of a facility", function () {
 
   it("comes from a lease, spot and forward sales, demand response, an energy sale and mining, by the keeper alone", async () => {
     expect(verbs).to.include.members(["clear", "fill", "record", "settle", "refund", "collect", "distribute"]);
-    const { fees, claimable, claimed, reserve, collections } = await cashOf(
-      s.contracts,
-      s.deployment.facilities[0]!,
-    );
+    const { fees, claimable, claimed, reserve, collections } = await cashOf(s.contracts, s.deployment.facilities[0]!);
     expect(fees + claimable + claimed + reserve + collections).to.equal(sumAssets);
     expect(collections, "all of it went through the waterfall").to.equal(0n);
     expect(await s.contracts.facility(s.facility).paymentCount()).to.equal(1n);
