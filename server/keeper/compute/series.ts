@@ -44,7 +44,11 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
   /** Starts the week in which a lot can be attested again, and voids the hours to come after it. */
   const doubt = async ({ seriesId, terms }: Series, doubtedAt: bigint, { nowAt, act, defer }: Turn) => {
     const subject = `series ${seriesName(seriesId)}`;
-    const isGone = (await registry.isRetired(terms.lotId)) || (await registry.isFrozen(terms.lotId));
+    const { lotId, country } = terms;
+    const isGone =
+      (await registry.isRetired(lotId)) ||
+      (await registry.isFrozen(lotId)) ||
+      (await registry.country(lotId)) !== country;
     const isDoubted = nowAt < doubtedAt + FORGET_SEC;
     if (isGone || (isDoubted && nowAt >= doubtedAt + CURE_SEC))
       return await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));
