@@ -16,6 +16,7 @@ import type { Recorder } from "../meters.ts";
 type Market = NonNullable<Contracts["compute"]>;
 
 export interface SeriesKeeper {
+  clear(series: Series, turn: Turn): Promise<void>;
   /** Clears its auction, and doubts or voids it if its lot does not back it. */
   watch(series: Series, turn: Turn): Promise<void>;
   /** Settles its days that have ended. Returns the first that has to wait. */
@@ -69,6 +70,8 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
   };
 
   return {
+    clear,
+
     async watch(series, turn) {
       const { seriesId, terms } = series;
       const { nowAt } = turn;
