@@ -3,12 +3,12 @@ import { emptyMeter, type Meter } from "../../server/protocol/telemetry/meter.ts
 import { BPS } from "../../server/protocol/units.ts";
 import { SITE_FACTORS } from "../world/catalogue.ts";
 import type { Deal } from "../../server/model/dealFile.ts";
-import { conductOf, type Scenario } from "./scenario.ts";
+import { conductOf, type Conduct, type Scenario } from "./scenario.ts";
 import { calendarOf, later } from "../../server/model/dealTerms.ts";
 
 const WH_PER_KWH = 1000n;
 
-/** A month in which the lots' counters grow by the same amounts every hour. */
+/** A time in which the lots' counters grow by the same amounts every hour. */
 export interface Stretch {
   fromEpoch: number;
   untilEpoch: number;
@@ -37,14 +37,16 @@ export function stretchesOf(deal: Deal, scenario: Scenario, monthCount: number):
   return Array.from({ length: monthCount }, (_, month) => ({
     fromEpoch: later(startAt, month) / HOUR_SEC,
     untilEpoch: later(startAt, month + 1) / HOUR_SEC,
-    hourly: deal.lots.map((_lot, lotIndex) => hourOf(deal, scenario, lotIndex, month)),
+    hourly: deal.lots.map((lot, lotIndex) => hourOf(lot, deal.operation, conductOf(deal, scenario, lotIndex, month))),
   }));
 }
 
-function hourOf(deal: Deal, scenario: Scenario, lotIndex: number, month: number): Meter {
-  const { gpuCount: count, tdpW } = deal.lots[lotIndex]!;
-  const { allocatedBps, powerBps, itPerGpuE4, pueE4, cfeBps } = deal.operation;
-  const { availableBps, curtailedBps, reportingBps } = conductOf(deal, scenario, lotIndex, month);
+/** The growth of a lot's counters in an hour. */
+export function hourOf(
+  { gpuCount: count, tdpW }: { gpuCount: number; tdpW: number },
+  { allocatedBps, powerBps, itPerGpuE4, pueE4, cfeBps }: Deal["operation"],
+  { availableBps, curtailedBps, reportingBps }: Conduct,
+): Meter {
   const gpuCount = BigInt(count);
   const wholeGpuSec = gpuCount * BigInt(HOUR_SEC);
   const curtailedGpuSec = part(wholeGpuSec, curtailedBps);

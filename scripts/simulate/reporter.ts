@@ -10,7 +10,7 @@ import { filingCall } from "../../server/protocol/telemetry/report.ts";
 import { domainOf, domainSeparator, structOf } from "../../server/protocol/typed.ts";
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
-import { reportedLots, stretchesOf } from "./meters.ts";
+import { reportedLots, stretchesOf, type ReportedLot, type Stretch } from "./meters.ts";
 import { oracleKeys } from "./parties.ts";
 import { metersBefore, packed, selectorOf, type ReportBatch, type ReportPlan } from "./reports.ts";
 import type { Scenario } from "./scenario.ts";
@@ -37,11 +37,27 @@ export interface Reporter {
   stop(): Promise<void>;
 }
 
+/** The chain to which reports go, and who sends and records them. */
+type Scene = Pick<Stage, "chain" | "addresses" | "as"> & { parties: Pick<Stage["parties"], "admin" | "keeper"> };
+
+/** The reporter of a deal. It signs in a thread of its own. */
 export async function startReporter(stage: Stage, scenario: Scenario, monthCount: number): Promise<Reporter> {
-  const { deal, chain, parties, addresses, as } = stage;
-  const plan = await planOf(stage, scenario, monthCount);
+  const { deal } = stage;
+  const batchesAt = gridOf(calendarOf(deal).startAt, monthCount);
+  const plan = await planOf(stage, reportedLots(deal), stretchesOf(deal, scenario, monthCount), batchesAt);
   const worker = new Worker(new URL("reportThread.ts", import.meta.url), { workerData: plan });
-  const batches = arrivals(worker);
+  const stop = async () => {
+    await worker.terminate();
+  };
+  return { ...reporterOf(stage, plan, arrivals(worker)), stop };
+}
+
+/** Sends and records the reports of a plan. `batches` gives the next signed batch. */
+export function reporterOf(
+  { chain, parties, addresses, as }: Scene,
+  plan: ReportPlan,
+  batches: () => ReportBatch | Promise<ReportBatch>,
+): Omit<Reporter, "stop"> {
   const [lots, stretches] = [plan.lots, plan.stretches];
   const sent: ReportBatch[] = [];
   const recorded = new Set<number>();
@@ -73,24 +89,25 @@ export async function startReporter(stage: Stage, scenario: Scenario, monthCount
         telemetry.record(
           epoch,
           filingCall(filing),
-          deal.lots.map((_, index) => index),
+          lots.map((_, index) => index),
         ),
       );
     },
     reportCount: () => sent.reduce((sum, { hashes }) => sum + hashes.length / 32, 0),
-    stop: async () => {
-      await worker.terminate();
-    },
   };
 }
 
-async function planOf({ deal, as, parties, addresses }: Stage, scenario: Scenario, monthCount: number) {
+export async function planOf(
+  { as, parties, addresses }: Scene,
+  lots: ReportedLot[],
+  stretches: Stretch[],
+  batchesAt: number[],
+): Promise<ReportPlan> {
   const { telemetry } = as(parties.admin);
   const report = structOf(Telemetry__factory.abi, "submit", "report");
   const authority = Authority__factory.createInterface();
   const keys = oracleKeys().map(({ key }) => key);
-  const stretches = stretchesOf(deal, scenario, monthCount);
-  const plan: ReportPlan = {
+  return {
     telemetry: addresses.telemetry as Hex,
     configDigest: (await telemetry.configDigest()) as Hex,
     domainSeparator: domainSeparator(domainOf(await telemetry.eip712Domain())),
@@ -99,11 +116,10 @@ async function planOf({ deal, as, parties, addresses }: Stage, scenario: Scenari
     executeSelector: selectorOf(authority, "execute"),
     multicallSelector: selectorOf(authority, "multicall"),
     keys: keys.slice(0, quorumCount((keys.length - 1) / 3)),
-    lots: reportedLots(deal),
+    lots,
     stretches,
-    batchesAt: gridOf(calendarOf(deal).startAt, monthCount),
+    batchesAt,
   };
-  return plan;
 }
 
 /**

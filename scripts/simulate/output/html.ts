@@ -1,3 +1,4 @@
+import type { Figure } from "../../../server/model/dealFigures.ts";
 import { barChart, escape, lineChart, stackedChart, type ChartOptions } from "./charts.ts";
 import type { Distribution, PathsResult } from "../montecarlo.ts";
 import type { PeriodResult, SimulationResult } from "../result.ts";
@@ -19,6 +20,11 @@ const UNITS = 1e6;
 /** The report of a run, of its random paths, or of both. */
 export function htmlOf(title: string, run: SimulationResult | undefined, paths: PathsResult | undefined): string {
   const parts = [...(run === undefined ? [] : runParts(run)), ...(paths === undefined ? [] : pathParts(paths))];
+  return pageOf(title, parts);
+}
+
+/** A page of these parts, which are HTML. */
+export function pageOf(title: string, parts: readonly string[]): string {
   const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escape(title)}</title>`;
   return `<!doctype html>\n<html lang="en"><head>${head}<style>${STYLE}</style></head><body>\n${parts.join("\n")}\n</body></html>\n`;
 }
@@ -107,11 +113,17 @@ function runParts(run: SimulationResult): string[] {
       ]),
     ),
     `<h2>Cash</h2><p>Received ${dollarsOf(cash.received)} = fees ${dollarsOf(cash.fees)} + claimed ${dollarsOf(cash.claimed)} + claimable ${dollarsOf(cash.claimable)} + reserve ${dollarsOf(cash.reserve)} + trapped ${dollarsOf(cash.trapped)} + collections ${dollarsOf(cash.collections)} + escrow ${dollarsOf(cash.escrow)}, to the unit; checked ${checks.conserved} times.</p>`,
+    ...figureParts(run.figures),
+  ];
+}
+
+export function figureParts(figures: readonly Figure[]): string[] {
+  return [
     `<h2>Figures and where they come from</h2>`,
     `<p><small>V primary or well-sourced text · V2 secondary source · G general knowledge, unchecked · D arithmetic from others · A assumption.</small></p>`,
     table(
       ["figure", "value", "mark", "source"],
-      run.figures.map((figure) => [figure.path, shorten(JSON.stringify(figure.value)), figure.mark, figure.source]),
+      figures.map((figure) => [figure.path, shorten(JSON.stringify(figure.value)), figure.mark, figure.source]),
     ),
   ];
 }
@@ -157,7 +169,7 @@ function histogram(title: string, { histogram: bars }: Distribution, format: (va
   return barChart(bars.counts, { title, labels, format: (value) => value.toLocaleString("en") });
 }
 
-function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   const words = new Set(["state", "what happened", "mark", "source", "value"]);
   const line = (cell: "th" | "td") => (values: readonly string[]) =>
     `<tr>${values.map((value, at) => `<${cell}${words.has(heads[at] ?? "") ? ' class="words"' : ""}>${escape(value)}</${cell}>`).join("")}</tr>`;
