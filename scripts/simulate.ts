@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 
 import { startBar } from "../server/bar.ts";
-import { readSimulateOptions, type SimulateOptions } from "./simulate/command.ts";
+import { readSimulateOptions, type MarketOptions, type SimulateOptions } from "./simulate/command.ts";
 import { csvOf } from "./simulate/output/csv.ts";
 import { readDeal } from "./simulate/deal.ts";
 import type { Deal } from "../server/model/dealFile.ts";
@@ -12,21 +12,54 @@ import type { SimulationResult } from "./simulate/result.ts";
 import { readScenario } from "./simulate/scenario.ts";
 import { pathsText, periodText, summaryText } from "./simulate/output/text.ts";
 import { timesOf } from "./simulate/output/words.ts";
+import { dayText, marketCsv, marketHtml, marketSvg, marketText } from "./simulate/output/spot.ts";
+import { readInputs } from "./simulate/spot/inputs.ts";
+import { HOUR_COUNT, readMarketScenario } from "./simulate/spot/scenario.ts";
+import { brokenRules } from "./simulate/spot/verdict.ts";
 import { calledAs } from "./world/calledAs.ts";
 
-// Runs a multi-year deal on the real contracts in this process, or on random paths with the independent model. Progress
-// goes to standard error; standard output carries the result and nothing else.
+// Runs a multi-year deal on the real contracts in this process, or on random paths with the independent model; or runs
+// four weeks of the compute market. Progress goes to standard error; standard output carries the result and nothing else.
 
 const PLAIN_LINE_MONTHS = 3;
 const PLAIN_LINE_PATHS = 5_000;
+const PLAIN_LINE_HOURS = 168;
 
-async function main(options: SimulateOptions): Promise<void> {
-  const deal = readDeal(options.deal);
-  const scenario = readScenario(options.scenario);
+async function main(options: SimulateOptions | MarketOptions): Promise<void> {
   const toOutput = options.json || options.csv === "-";
   const say = (text: string) => {
     if (!toOutput) process.stdout.write(`${text}\n`);
   };
+  await (options.deal === undefined ? runMarket(options, say) : runDeal(options, say));
+}
+
+async function runMarket(options: MarketOptions, say: (text: string) => void): Promise<void> {
+  const scenario = readMarketScenario(options.scenario);
+  const inputs = readInputs(options);
+  const { demand, rents } = inputs;
+  process.stderr.write(`Demand: ${demand.about}${demand.isReal ? "" : " Name real traces with --demand."}\n`);
+  process.stderr.write(`Rents: ${rents.about}${rents.isReal ? "" : " Name real ones with --rents."}\n`);
+  const { simulateMarket } = await import("./simulate/spot/run.ts");
+  const bar = startBar(PLAIN_LINE_HOURS);
+  const run = await simulateMarket(scenario, inputs, (hours) => {
+    bar.end();
+    say(dayText(hours, scenario.content.gpuCount));
+    bar.show(hours.length, HOUR_COUNT, "hours");
+  });
+  bar.end();
+  say(marketText(run));
+  if (options.json) process.stdout.write(`${JSON.stringify(run)}\n`);
+  if (options.csv === "-") process.stdout.write(marketCsv(run));
+  else if (options.csv !== undefined) write(options.csv, marketCsv(run));
+  if (options.html !== undefined) write(options.html, marketHtml(run));
+  if (options.svg !== undefined) write(options.svg, marketSvg(run));
+  const broken = brokenRules(run);
+  if (broken.length > 0) throw new Error(broken.join("; "));
+}
+
+async function runDeal(options: SimulateOptions, say: (text: string) => void): Promise<void> {
+  const deal = readDeal(options.deal);
+  const scenario = readScenario(options.scenario);
   const run = options.isOnChain ? await onChain(options, deal, scenario, say) : undefined;
   const paths = options.paths === 0 ? undefined : await onPaths(options, deal, say);
   if (options.json)

@@ -13,6 +13,8 @@ export interface Chain {
   nowAt(): number;
   /** The next transaction is mined at this time, unless it has passed. */
   moveTo(timeAt: number): void;
+  /** Mines an empty block at this time, so that views answer for it. */
+  mineAt(timeAt: number): Promise<void>;
   /** Sets the clock to this time, after transactions that were sent without it. */
   catchUp(timeAt: number): void;
   /** Sends one transaction, a second after the last one. If it reverts, this throws the contract's own error. */
@@ -55,6 +57,10 @@ export async function openChain(startAt: number): Promise<Chain> {
     nowAt: () => nowAt,
     moveTo(timeAt) {
       nowAt = Math.max(nowAt, timeAt - 1);
+    },
+    async mineAt(timeAt) {
+      nowAt = Math.max(nowAt + 1, timeAt);
+      await provider.request({ method: "evm_mine", params: [nowAt] });
     },
     catchUp(timeAt) {
       nowAt = timeAt;

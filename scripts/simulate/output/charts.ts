@@ -12,11 +12,19 @@ export interface Series {
 export interface ChartOptions {
   title: string;
   labels: readonly string[];
+  /** Every so many labels, one is shown. By default ten are. */
+  labelEvery?: number;
   format: (value: number) => string;
+}
+
+export interface Chart {
+  series: readonly Series[];
+  options: ChartOptions;
 }
 
 const WIDTH = 860;
 const HEIGHT = 300;
+const TITLE_HEIGHT = 24;
 const LEFT = 76;
 const BOTTOM = 28;
 const TOP = 12;
@@ -34,17 +42,35 @@ function colourOf(index: number): string {
 
 /** A line chart over the periods. */
 export function lineChart(series: readonly Series[], options: ChartOptions): string {
+  return figure(options, linesOf(series, options), series);
+}
+
+/** Line charts below each other, as an SVG file with its own titles and legends. */
+export function linePicture(charts: readonly Chart[]): string {
+  const panels = charts.map(({ series, options }, place) => {
+    const legend = series.map(({ name }, index) => `<tspan dx="24" fill="${colourOf(index)}">${escape(name)}</tspan>`);
+    const title = `<text x="${LEFT}" y="-4"><tspan font-weight="bold">${escape(options.title)}</tspan>${legend.join("")}</text>`;
+    const top = place * (HEIGHT + TITLE_HEIGHT) + TITLE_HEIGHT;
+    return `<g transform="translate(0 ${top})">${title}${linesOf(series, options)}</g>`;
+  });
+  const size = `viewBox="0 0 ${WIDTH} ${charts.length * (HEIGHT + TITLE_HEIGHT)}"`;
+  const paper = '<rect width="100%" height="100%" fill="#fff"/>';
+  return `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="sans-serif" font-size="13">\n${paper}\n${panels.join("\n")}\n</svg>\n`;
+}
+
+function linesOf(series: readonly Series[], options: ChartOptions): string {
   const values = series.flatMap((one) => one.values).filter((value) => value !== null);
   const frame = frameOf(options, [Math.min(0, ...values), Math.max(...values, 0)]);
   const paths = series.map((one, index) => {
     const path = line<number | null>()
+      .digits(1)
       .defined((value) => value !== null)
       .x((_, at) => frame.x(at))
       .y((value) => frame.y(value ?? 0))([...one.values]);
     const dash = one.isLimit === true ? ' stroke-dasharray="6 4"' : "";
     return `<path d="${path ?? ""}" fill="none" stroke="${colourOf(index)}" stroke-width="2"${dash}/>`;
   });
-  return figure(options, frame.axes + paths.join(""), series);
+  return frame.axes + paths.join("");
 }
 
 /** A chart of stacked areas over the periods. */
@@ -81,7 +107,7 @@ interface Frame {
   axes: string;
 }
 
-function frameOf({ labels, format }: ChartOptions, domain: [number, number]): Frame {
+function frameOf({ labels, labelEvery, format }: ChartOptions, domain: [number, number]): Frame {
   const places = scalePoint(
     labels.map((_, at) => at),
     [LEFT, WIDTH - RIGHT],
@@ -93,7 +119,7 @@ function frameOf({ labels, format }: ChartOptions, domain: [number, number]): Fr
     const text = `<text x="${LEFT - 8}" y="${at}" dy="0.32em" text-anchor="end">${escape(format(tick))}</text>`;
     return `<line x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${at}" y2="${at}" stroke="#ddd"/>${text}`;
   });
-  const every = Math.max(1, Math.ceil(labels.length / 10));
+  const every = labelEvery ?? Math.max(1, Math.ceil(labels.length / 10));
   const columns = labels.map((label, at) =>
     at % every === 0 ? `<text x="${px(x(at))}" y="${HEIGHT - 8}" text-anchor="middle">${escape(label)}</text>` : "",
   );
