@@ -1,6 +1,6 @@
+import { isHexString } from "ethers";
+
 import { assetsOf } from "../../../server/model/dealFigures.ts";
-import { answerOrRefusal } from "../../../server/protocol/contracts.ts";
-import { Refusal } from "../../../server/protocol/refusal.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { demandContract } from "../../../server/protocol/systemContracts.ts";
 import { wantedGpus } from "./demand.ts";
@@ -37,11 +37,13 @@ export function buyersOf(stage: MarketStage, seriesId: bigint, { demand, rents }
   };
 
   const attempt = async (sent: Promise<unknown>, reasons: readonly string[]) => {
-    const answer = await answerOrRefusal(sent);
     ++attempts.made;
-    if (!(answer instanceof Refusal)) return;
-    if (!reasons.includes(answer.code)) throw answer;
-    ++attempts.refused;
+    await sent.catch((error: unknown) => {
+      // Hardhat's network in this process gives the data of a revert, but not its name.
+      const { data } = error as { data?: unknown };
+      if (!isHexString(data) || !reasons.includes(market.interface.parseError(data)?.name ?? "")) throw error;
+      ++attempts.refused;
+    });
   };
 
   return {
