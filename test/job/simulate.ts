@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,28 +8,11 @@ import { DEAL_NAMES, readDeal } from "../../scripts/simulate/deal.ts";
 import type { SimulationResult } from "../../scripts/simulate/result.ts";
 import { SCENARIO_NAMES } from "../../scripts/simulate/scenario.ts";
 import { openCalmChain } from "./calmDeal.ts";
+import { run, type Outcome } from "./simulating.ts";
 import { recompute, SMALL_DEAL, type Recomputed } from "./smallDeal.ts";
 
 // The command as people run it, in a process of its own, on a small deal in every scenario; a second reader of the
 // result, which knows the deal's terms and docs/deal.md and none of the program, recomputes every step of every date.
-
-interface Outcome {
-  code: number | null;
-  stdout: string;
-  stderr: string;
-}
-
-function run(args: string[]): Promise<Outcome> {
-  const script = join(import.meta.dirname, "../../scripts/simulate.ts");
-  const child = spawn(process.execPath, [script, ...args], { stdio: ["ignore", "pipe", "pipe"] });
-  const outcome: Outcome = { code: null, stdout: "", stderr: "" };
-  child.stdout.on("data", (chunk: Buffer) => (outcome.stdout += chunk.toString()));
-  child.stderr.on("data", (chunk: Buffer) => (outcome.stderr += chunk.toString()));
-  return new Promise((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (code) => resolve({ ...outcome, code }));
-  });
-}
 
 const sum = (amounts: readonly string[]) => amounts.reduce((total, units) => total + BigInt(units), 0n);
 

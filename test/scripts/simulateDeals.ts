@@ -8,6 +8,7 @@ import { DEAL_NAMES, readDeal } from "../../scripts/simulate/deal.ts";
 import { parseDeal } from "../../server/model/dealFile.ts";
 import { assetsOf } from "../../server/model/dealFigures.ts";
 import { parseScenario, readScenario, SCENARIO_NAMES } from "../../scripts/simulate/scenario.ts";
+import { MARKET_SCENARIO } from "../../scripts/simulate/spot/scenario.ts";
 import { facilityTermsOf } from "../../server/model/dealTerms.ts";
 import { ENCODINGS } from "../server/protocol/files/encodings.ts";
 
@@ -42,7 +43,7 @@ describe("deals and scenarios of the simulation", () => {
     it("are those that can be named", () => {
       const names = (folder: string) => readdirSync(join(SCRIPTS, folder)).map((file) => file.replace(".json", ""));
       expect(names("deals")).to.have.members([...DEAL_NAMES]);
-      expect(names("scenarios")).to.have.members([...SCENARIO_NAMES]);
+      expect(names("scenarios")).to.have.members([...SCENARIO_NAMES, MARKET_SCENARIO]);
       for (const name of DEAL_NAMES) expect(readDeal(name).content.name).to.equal(name);
       for (const name of SCENARIO_NAMES) expect(readScenario(name).content.name).to.equal(name);
     });

@@ -62,11 +62,15 @@ function linesOf(series: readonly Series[], options: ChartOptions): string {
   const values = series.flatMap((one) => one.values).filter((value) => value !== null);
   const frame = frameOf(options, [Math.min(0, ...values), Math.max(...values, 0)]);
   const paths = series.map((one, index) => {
-    const path = line<number | null>()
+    // A point between two others of its height adds nothing to a line.
+    const points = [...one.values.entries()].filter(
+      ([at, value]) => value !== one.values[at - 1] || value !== one.values[at + 1],
+    );
+    const path = line<[number, number | null]>()
       .digits(1)
-      .defined((value) => value !== null)
-      .x((_, at) => frame.x(at))
-      .y((value) => frame.y(value ?? 0))([...one.values]);
+      .defined(([, value]) => value !== null)
+      .x(([at]) => frame.x(at))
+      .y(([, value]) => frame.y(value ?? 0))(points);
     const dash = one.isLimit === true ? ' stroke-dasharray="6 4"' : "";
     return `<path d="${path ?? ""}" fill="none" stroke="${colourOf(index)}" stroke-width="2"${dash}/>`;
   });

@@ -76,6 +76,8 @@ export function readMarketScenario(name: string): Marked<MarketScenario> {
 }
 
 export function parseMarketScenario(file: string, json: unknown): Marked<MarketScenario> {
+  if (typeof json === "object" && json !== null && "bidBps" in json)
+    throw new Error(`${file} is a scenario of a deal; name the deal with --deal`);
   const marked = parseMarked(MarketScenarioSchema, file, json);
   const { pricing, leaseRate, incidents } = marked.content;
   if (assetsOf(leaseRate) === 0n) throw refuse(file, "/leaseRate", leaseRate, "must be above 0");
