@@ -38,10 +38,17 @@ export interface Cast {
   transmitter: Wallet;
   /** Pays for invoices and payment dates. */
   keeper: Wallet;
+  /** Pays sites of the demo for the power that they give up. */
+  gridOperator: Wallet;
+  /** Lets the demo's visitors in. */
+  usher: Wallet;
+  /** Hold senior shares until a visiting investor of the demo takes them over; hold no coins. */
+  nominees: Wallet[];
 }
 
 const ORACLES = 4;
 const PUBLISHERS = 3;
+const NOMINEES = 12;
 
 export function castOf(seed: string, lesseeCount: number): Cast {
   const wallet = (name: string) => new Wallet(keccak256(toUtf8Bytes(`rackbond/${seed}/${name}`)));
@@ -67,6 +74,9 @@ export function castOf(seed: string, lesseeCount: number): Cast {
     oracles: several("oracle", ORACLES),
     transmitter: wallet("transmitter"),
     keeper: wallet("keeper"),
+    gridOperator: wallet("gridOperator"),
+    usher: wallet("usher"),
+    nominees: several("nominee", NOMINEES),
   };
 }
 
