@@ -89,5 +89,5 @@ export function apiAt(address: string, limits = LIMITS, what = "--api"): ApiClie
 
 /** Somebody else's text for one line of a terminal or a message: without characters that control or turn it. */
 export function printable(text: string): string {
-  return text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "\ufffd");
+  return text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, " ");
 }

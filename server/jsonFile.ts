@@ -1,5 +1,6 @@
 import { createReadStream, readFileSync, statSync } from "node:fs";
 
+import { Failure, messageOf } from "./failure.ts";
 import { jsonOf } from "./protocol/files/json.ts";
 import { FileFault, UTF8_MARK, requireUnpacked, startsWith, wideEncodingOf } from "./protocol/files/text.ts";
 
@@ -18,6 +19,25 @@ export function readJsonFile(file: string): unknown {
     if (!(error instanceof FileFault) || error.line === undefined) throw error;
     throw new Error(`line ${error.line}: ${error.message}`, { cause: error });
   }
+}
+
+/** A schema that was compiled. */
+interface Checking<T> {
+  Check(json: unknown): json is T;
+  Errors(json: unknown): readonly { readonly instancePath: string; readonly message: string }[];
+}
+
+/** The content of a settings file, if it fits its schema. */
+export function readSettingsFile<T>(file: string, schema: Checking<T>): T {
+  let json: unknown;
+  try {
+    json = readJsonFile(file);
+  } catch (error) {
+    throw new Failure("Config_Invalid", `${file}: ${messageOf(error)}`, { cause: error });
+  }
+  if (schema.Check(json)) return json;
+  const [first] = schema.Errors(json);
+  throw new Failure("Config_Invalid", `${file}: ${first?.instancePath ?? ""} ${first?.message ?? ""}`);
 }
 
 /**

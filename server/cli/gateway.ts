@@ -2,14 +2,14 @@ import { dirname, resolve } from "node:path";
 
 import { Command } from "commander";
 import { isAddress } from "ethers";
-import { Type, type Static } from "typebox";
+import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 
 import type { GatewaySettings } from "../agent/gateway.ts";
 import type { HostedNode } from "../agent/host.ts";
 import { toldToEnd } from "../closing.ts";
-import { Failure, messageOf } from "../failure.ts";
-import { readJsonFile } from "../jsonFile.ts";
+import { Failure } from "../failure.ts";
+import { readSettingsFile } from "../jsonFile.ts";
 import { openNodeSigner, type NodeSigner } from "../keys/nodeSigner.ts";
 import { readSecret } from "../keys/secrets.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
@@ -51,7 +51,6 @@ const GatewayFile = Type.Object(
   },
   strict,
 );
-type GatewayFile = Static<typeof GatewayFile>;
 const validator = Compile(GatewayFile);
 
 /** `rackbond gateway`: signs the readings of several hosts from the metrics that a Prometheus server writes. */
@@ -80,24 +79,12 @@ export function gatewayCommand(): Command {
     });
 }
 
-function readFile(file: string): GatewayFile {
-  let json: unknown;
-  try {
-    json = readJsonFile(file);
-  } catch (error) {
-    throw new Failure("Config_Invalid", `${file}: ${messageOf(error)}`, { cause: error });
-  }
-  if (validator.Check(json)) return json;
-  const [first] = validator.Errors(json);
-  throw new Failure("Config_Invalid", `${file}: ${first?.instancePath ?? ""} ${first?.message ?? ""}`);
-}
-
 async function settingsOf(
   file: string,
   folder: string,
   log: (line: string) => void,
 ): Promise<{ settings: GatewaySettings; signers: NodeSigner[] }> {
-  const given = readFile(file);
+  const given = readSettingsFile(file, validator);
   const at = (path: string) => resolve(dirname(file), path);
   if (!isAddress(given.telemetry))
     throw new Failure("Config_Invalid", `${file}: telemetry must be the address of a contract`);

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 
-import { openClosing, toldToEnd } from "../closing.ts";
+import { openClosing } from "../closing.ts";
 import { loadConfig } from "../config.ts";
 import { SETTINGS } from "../settings.ts";
 import { messageOf } from "../failure.ts";
@@ -14,7 +14,7 @@ import { turnRunner } from "../chain/turnRunner.ts";
 import { contractsAt } from "../protocol/contracts.ts";
 import { waitText } from "../protocol/waits.ts";
 import { wholeOption } from "./commandContext.ts";
-import { deploymentOf, required } from "./service.ts";
+import { deploymentOf, repeating, required } from "./service.ts";
 
 interface Options {
   readonly every: bigint;
@@ -91,21 +91,9 @@ async function run(options: Options): Promise<void> {
       if (failureCount > 0) process.exitCode = 1;
     } else {
       process.stderr.write(`rackbond: keeper ${key.address}, every ${options.every} s\n`);
-      await repeating(turn, Number(options.every) * 1_000);
+      await repeating("keeper", turn, Number(options.every) * 1_000);
     }
   } finally {
     await closing.close();
-  }
-}
-
-/** Takes a turn at this interval until the process is stopped. An error is logged, and the next turn tries again. */
-async function repeating(turn: () => Promise<void>, everyMs: number): Promise<void> {
-  const end = toldToEnd().then(() => true);
-  for (let isEnding = false; !isEnding;) {
-    await turn().catch((error: unknown) => process.stderr.write(`rackbond: keeper: ${messageOf(error)}\n`));
-    let timer: NodeJS.Timeout | undefined;
-    const later = new Promise<boolean>((resolve) => (timer = setTimeout(() => resolve(false), everyMs)));
-    isEnding = await Promise.race([end, later]);
-    clearTimeout(timer);
   }
 }

@@ -30,6 +30,18 @@ export async function running(
   }
 }
 
+/** Takes a turn at this interval until the process is stopped. An error is logged, and the next turn tries again. */
+export async function repeating(name: string, turn: () => Promise<unknown>, everyMs: number): Promise<void> {
+  const end = toldToEnd().then(() => true);
+  for (let isEnding = false; !isEnding;) {
+    await turn().catch((error: unknown) => process.stderr.write(`rackbond: ${name}: ${messageOf(error)}\n`));
+    let timer: NodeJS.Timeout | undefined;
+    const later = new Promise<boolean>((resolve) => (timer = setTimeout(() => resolve(false), everyMs)));
+    isEnding = await Promise.race([end, later]);
+    clearTimeout(timer);
+  }
+}
+
 /** A setting that a service needs. Throws if it is missing. */
 export function required<Name extends SettingName>(config: Config, name: Name): NonNullable<Config[Name]> {
   const value = config[name];
