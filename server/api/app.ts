@@ -14,6 +14,7 @@ import { Failure, codeOf } from "../failure.ts";
 import { VERSION } from "../version.ts";
 import { readSecret } from "../keys/secrets.ts";
 import { answering } from "./answering.ts";
+import { fleetMetrics } from "./fleetMetrics.ts";
 import type { Api } from "./http.ts";
 import { metrics } from "./metrics.ts";
 import { openapi } from "./openapi.ts";
@@ -30,7 +31,7 @@ import { historyRoutes } from "./routes/history.ts";
 import { identityRoutes } from "./routes/identities.ts";
 import { leaseRoutes } from "./routes/leases.ts";
 import { lotRoutes } from "./routes/lots.ts";
-import { metricsRoutes } from "./routes/metrics.ts";
+import { fleetMetricsRoutes, metricsRoutes } from "./routes/metrics.ts";
 import { peerRoutes, type PeerSources } from "./routes/peers.ts";
 import { proofRoutes } from "./routes/proofs.ts";
 import { readingRoutes } from "./routes/readings.ts";
@@ -147,6 +148,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     maxPerClient: Math.ceil(config.maxStreams / 10),
   });
   metricsRoutes(app, metrics(app, { sources, answers: kept, streams, version: VERSION }));
+  if (sources.capital !== undefined) fleetMetricsRoutes(app, fleetMetrics(sources, sources.capital));
   streamRoutes(app, streams);
   sessionRoutes(app, await sessions(app, { config, sources, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config, options.demo !== undefined);

@@ -15,6 +15,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   invest: async () => (await import("./invest.ts")).investCommand(),
   keeper: async () => (await import("./keeper.ts")).keeperCommand(),
   measure: async () => (await import("./measure/measure.ts")).measureCommand(),
+  notify: async () => (await import("./notify.ts")).notifyCommand(),
   operator: async () => (await import("./operator.ts")).operatorCommand(),
   oracle: async () => (await import("./oracle.ts")).oracleCommand(),
   prove: async () => (await import("./prove.ts")).proveCommand(),

@@ -37,6 +37,7 @@ const ROLES = [
   "server/ingest",
   "server/oracle",
   "server/keeper",
+  "server/notify",
   "server/exit",
   "server/readmodel",
   "server/api",
@@ -56,6 +57,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/chain": [...BASE, "server/store"],
   // The keeper reckons what a liquidation costs as the model does. It never touches the store.
   "server/keeper": [...BASE, "server/chain", "server/model"],
+  // It asks an API like any other client, and the chain for what the API keeps private.
+  "server/notify": [...BASE, "server/chain", "server/keys"],
   // What a holder does without any server, on the command line and on a page.
   "server/exit": [...BASE, "server/chain", "server/model"],
   "server/ingest": [...BASE, "server/store", "server/chain"],

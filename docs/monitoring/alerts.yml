@@ -1,0 +1,80 @@
+# Alert rules for Prometheus: name this file under rule_files. The jobs that scrape Rackbond must have names that begin
+# with "rackbond". docs/notify.md says what to scrape.
+groups:
+  - name: rackbond-server
+    rules:
+      - alert: RackbondTargetDown
+        expr: up{job=~"rackbond.*"} == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} does not answer. Check the host and the service." }
+      - alert: RackbondNotReady
+        expr: rackbond_ready == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has lost its database or the chain. Read its log." }
+      - alert: RackbondHeadOld
+        expr: time() - rackbond_head_time_seconds > 1800
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} has seen no block for half an hour. Check its chain node." }
+      - alert: RackbondReportLate
+        expr: time() - (rackbond_epoch_last + 1) * 3600 > 2 * 3600
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "No hour was reported for two hours. Check the oracles and their gas." }
+      - alert: RackbondServerErrors
+        expr: increase(rackbond_http_request_duration_seconds_count{status=~"5..",status!="503"}[10m]) > 0
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.route }} fails on {{ $labels.instance }}. Read its log." }
+
+  - name: rackbond-fleet
+    rules:
+      - alert: RackbondNodeMissing
+        expr: rackbond_node_missing == 1
+        labels: { severity: warning }
+        annotations: { summary: "Node {{ $labels.node }} of lot {{ $labels.lot }} sent no reading. Check its agent." }
+      - alert: RackbondLotDark
+        expr: rackbond_lot_reporting_gpus == 0 and rackbond_lot_evidence_class > 0
+        for: 2h
+        labels: { severity: critical }
+        annotations: { summary: "No GPU of lot {{ $labels.lot }} reports, so all its time counts as down." }
+      - alert: RackbondBondShort
+        expr: rackbond_alerts{kind="BondShort"} > 0
+        labels: { severity: warning }
+        annotations: { summary: "The bond of a pledged lot is too small. Add to it with rackbond operator bond." }
+      - alert: RackbondEvidenceExpiring
+        expr: rackbond_alerts{kind="EvidenceExpiring"} > 0
+        labels: { severity: warning }
+        annotations: { summary: "Evidence of a lot expires within 30 days, or has expired. Ask an auditor." }
+      - alert: RackbondLotContested
+        expr: rackbond_alerts{kind=~"Frozen|Dispute|Halted"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "The portal's fleet page has an alert of the kind {{ $labels.kind }}." }
+
+  - name: rackbond-agents
+    rules:
+      - alert: RackbondExporterFrozen
+        expr: rackbond_agent_measured_boards == 0 or rackbond_agent_measured_boards < max_over_time(rackbond_agent_measured_boards[1d])
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "Boards of {{ $labels.instance }} are not measured. Restart its exporter." }
+      - alert: RackbondScrapesFailing
+        expr: time() - rackbond_agent_last_scrape_timestamp_seconds > 300
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} cannot read its exporter. Run rackbond agent check there." }
+      - alert: RackbondReadingsStuck
+        expr: rackbond_agent_unsent_readings > 0 or rackbond_gateway_unsent_readings > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} cannot deliver its readings to {{ $labels.oracle }}." }
+      - alert: RackbondReadingsRefused
+        expr: delta(rackbond_agent_rejected_readings[2h]) > 0 or delta(rackbond_gateway_rejected_readings[2h]) > 0
+        labels: { severity: critical }
+        annotations: { summary: "Oracles refuse the readings of {{ $labels.instance }}. Its log has the reason." }
+      - alert: RackbondClockOff
+        expr: abs(rackbond_agent_oracle_clock_skew_seconds) > 60
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The clock of {{ $labels.instance }} is a minute off. Check its time service." }

@@ -1,0 +1,54 @@
+import { createTransport } from "nodemailer";
+
+import { Failure } from "../failure.ts";
+import { isOwnHost } from "../outbound.ts";
+import { bodyOf, titleOf } from "./notice.ts";
+import type { Channel } from "./outbox.ts";
+
+export interface MailServer {
+  readonly host: string;
+  readonly port?: number | undefined;
+  readonly from: string;
+  readonly login: { readonly user: string; readonly pass: string } | undefined;
+  readonly signing: { readonly domain: string; readonly selector: string; readonly privateKey: string } | undefined;
+}
+
+const TIMEOUT_MS = 15_000;
+const ADDRESS = /^[^\s@<>,;"]+@[^\s@<>,;"]+$/;
+
+/** Sends messages as plain text. A server on another machine must offer TLS: at once on port 465, else by STARTTLS. */
+export function mailRecipient(to: string, { host, port = 587, from, login, signing }: MailServer): Channel {
+  for (const address of [to, from])
+    if (!ADDRESS.test(address))
+      throw new Failure(
+        "Config_Invalid",
+        `${JSON.stringify(address)} is not one e-mail address, like name@example.org`,
+      );
+  const transport = createTransport({
+    host,
+    port,
+    secure: port === 465,
+    // A mail server on the same machine often has a certificate that nobody signed.
+    ...(isOwnHost(host) ? { ignoreTLS: true } : { requireTLS: true }),
+    auth: login,
+    dkim: signing && { domainName: signing.domain, keySelector: signing.selector, privateKey: signing.privateKey },
+    connectionTimeout: TIMEOUT_MS,
+    greetingTimeout: TIMEOUT_MS,
+    socketTimeout: TIMEOUT_MS,
+  });
+  return {
+    key: to.toLowerCase(),
+    name: to,
+    async send(message) {
+      await transport.sendMail({
+        from: { name: "Rackbond", address: from },
+        to,
+        subject: titleOf(message),
+        text: bodyOf(message),
+        date: new Date(message.madeMs),
+        messageId: `<${message.id}@${from.split("@")[1]}>`,
+        headers: { "Auto-Submitted": "auto-generated" },
+      });
+    },
+  };
+}

@@ -1,0 +1,163 @@
+import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+
+import { replaceFile } from "../disk.ts";
+import { Failure, messageOf } from "../failure.ts";
+import { readJsonFile } from "../jsonFile.ts";
+import { SEVERITIES, type Change, type Message, type Notice, type Subject, type Told } from "./notice.ts";
+
+// Remembers what was told, and keeps each message on the disk until its recipient has taken it.
+
+/** A way to reach somebody. */
+export interface Channel {
+  /** Names the recipient in the state file. */
+  readonly key: string;
+  /** Names it for people. */
+  readonly name: string;
+  /** Throws unless the message was taken. */
+  send(message: Message): Promise<void>;
+}
+
+export interface Recipient extends Channel {
+  readonly subjects: ReadonlySet<Subject>;
+}
+
+/** What one check found. The notices of a source that could not be asked are neither here nor over. */
+export interface Findings {
+  readonly bySource: ReadonlyMap<string, readonly Notice[]>;
+  readonly unasked: ReadonlySet<string>;
+}
+
+interface Open extends Notice {
+  readonly source: string;
+  toldMs: number;
+}
+
+/** What a recipient knows, and what is on its way to it. */
+interface Ledger {
+  open: Open[];
+  waiting: Message[];
+  failedCount: number;
+  nextTryMs: number;
+}
+
+export interface OutboxOptions {
+  readonly file: string;
+  readonly portal: URL;
+  readonly recipients: readonly Recipient[];
+  readonly remindHours: number;
+  readonly log: (line: string) => void;
+}
+
+const HOUR_MS = 3_600_000;
+const FIRST_PAUSE_MS = 30_000;
+/** More messages than this for one recipient are joined into one. */
+const MAX_WAITING_COUNT = 20;
+
+export function openOutbox({ file, portal, recipients, remindHours, log }: OutboxOptions) {
+  const kept = readLedgers(file);
+  const ledgers = new Map<Recipient, Ledger>(
+    recipients.map((one) => [one, kept[one.key] ?? { open: [], waiting: [], failedCount: 0, nextTryMs: 0 }]),
+  );
+  const save = () => {
+    const byKey = Object.fromEntries([...ledgers].map(([{ key }, ledger]) => [key, ledger]));
+    return replaceFile(file, JSON.stringify({ format: 1, recipients: byKey }));
+  };
+  const told = ({ id, subject, severity, text, page }: Notice, change: Change): Told => ({
+    id,
+    subject,
+    severity,
+    change,
+    text,
+    url: new URL(page, portal).href,
+  });
+
+  const changesFor = ({ subjects }: Recipient, ledger: Ledger, { bySource, unasked }: Findings, nowMs: number) => {
+    const before = new Map(ledger.open.map((one) => [one.id, one]));
+    const open = ledger.open.filter(({ source }) => unasked.has(source));
+    const changes: Told[] = [];
+    for (const [source, notices] of bySource) {
+      for (const notice of notices.filter(({ subject }) => subjects.has(subject))) {
+        const was = before.get(notice.id);
+        const change = was === undefined ? "began" : changeOf(was, notice, nowMs - was.toldMs >= remindHours * HOUR_MS);
+        if (change !== undefined) changes.push(told(notice, change));
+        open.push({ ...notice, source, toldMs: change === undefined ? was!.toldMs : nowMs });
+      }
+    }
+    for (const { id } of open) before.delete(id);
+    ledger.open = open;
+    const ended = [...before.values()].filter(({ subject }) => subjects.has(subject));
+    return [...changes, ...ended.map((one) => told(one, "ended"))];
+  };
+
+  const deliverTo = async (recipient: Recipient, ledger: Ledger, nowMs: number) => {
+    try {
+      for (let message = ledger.waiting[0]; message !== undefined; message = ledger.waiting[0]) {
+        await recipient.send(message);
+        ledger.waiting.shift();
+        ledger.failedCount = 0;
+        log(
+          `told ${recipient.name} of ${message.notices
+            .map(({ id }) => id)
+            .slice(0, 10)
+            .join(", ")}`,
+        );
+      }
+    } catch (error) {
+      const pauseMs = Math.min(HOUR_MS, FIRST_PAUSE_MS * 2 ** ledger.failedCount++);
+      ledger.nextTryMs = nowMs + pauseMs;
+      log(`cannot reach ${recipient.name}: ${messageOf(error)}; trying again in ${pauseMs / 1000} s`);
+    }
+  };
+
+  return {
+    /** Makes a message for each recipient that has something to learn. It is on the disk when this returns. */
+    async take(findings: Findings, nowMs: number): Promise<void> {
+      for (const [recipient, ledger] of ledgers) {
+        const changes = changesFor(recipient, ledger, findings, nowMs);
+        if (changes.length > 0) ledger.waiting.push(messageWith(changes, nowMs));
+        if (ledger.waiting.length > MAX_WAITING_COUNT) ledger.waiting = [joined(ledger.waiting, nowMs)];
+      }
+      await save();
+    },
+
+    /** Sends what is due, in order, and returns how many messages still wait. */
+    async deliver(nowMs: number): Promise<number> {
+      const due = [...ledgers].filter(([, { waiting, nextTryMs }]) => waiting.length > 0 && nextTryMs <= nowMs);
+      await Promise.all(due.map(([recipient, ledger]) => deliverTo(recipient, ledger, nowMs)));
+      if (due.length > 0) await save();
+      return [...ledgers.values()].reduce((count, { waiting }) => count + waiting.length, 0);
+    },
+  };
+}
+
+/** Only warnings and worse are repeated. */
+function changeOf(was: Notice, now: Notice, isLongAgo: boolean): Change | undefined {
+  if (was.severity !== now.severity) return "changed";
+  return isLongAgo && now.severity !== "notice" ? "lasting" : undefined;
+}
+
+/** A message with the gravest notice first, and what is over last. */
+export function messageWith(notices: readonly Told[], madeMs: number): Message {
+  const rankOf = ({ change, severity }: Told) =>
+    change === "ended" ? SEVERITIES.length : SEVERITIES.indexOf(severity);
+  return { id: `msg_${randomUUID()}`, madeMs, notices: notices.toSorted((a, b) => rankOf(a) - rankOf(b)) };
+}
+
+/** One message with the newest word on each notice. */
+function joined(messages: readonly Message[], madeMs: number): Message {
+  const newest = new Map(messages.flatMap(({ notices }) => notices).map((one) => [one.id, one]));
+  return messageWith([...newest.values()], madeMs);
+}
+
+function readLedgers(file: string): Record<string, Ledger> {
+  if (!existsSync(file)) return {};
+  try {
+    const { format, recipients } = readJsonFile(file) as { format?: number; recipients?: Record<string, Ledger> };
+    if (format === 1 && recipients !== undefined) return recipients;
+    throw new Error("it is not a state file of this version");
+  } catch (error) {
+    const remedy = "name another file with --state; all that lasts is then told again";
+    throw new Failure("Config_Unreadable", `${file}: ${messageOf(error)}; ${remedy}`);
+  }
+}

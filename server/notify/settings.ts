@@ -1,0 +1,132 @@
+import { dirname, resolve } from "node:path";
+
+import { getAddress, isAddress } from "ethers";
+import { Type, type Static } from "typebox";
+import { Compile } from "typebox/compile";
+
+import { Failure } from "../failure.ts";
+import { readSettingsFile } from "../jsonFile.ts";
+import { readSecret } from "../keys/secrets.ts";
+import { outboundUrl } from "../outbound.ts";
+import { strict } from "../protocol/schemaTypes.ts";
+import { mailRecipient } from "./mail.ts";
+import { SUBJECTS, type Subject } from "./notice.ts";
+import type { Recipient } from "./outbox.ts";
+import { webhookRecipient } from "./webhook.ts";
+
+const Text = Type.String({ minLength: 1, maxLength: 2048 });
+const listOf = (maxItems: number) => Type.Optional(Type.Array(Text, { maxItems }));
+
+/** The settings file. Its paths are relative to its folder. docs/notify.md describes it. */
+const NotifyFile = Type.Object(
+  {
+    api: Text,
+    account: Type.Optional(Text),
+    facilities: listOf(100),
+    rpc: Type.Optional(Text),
+    agents: listOf(10_000),
+    covenantMarginPercent: Type.Optional(Type.Number({ minimum: 0, maximum: 100 })),
+    remindHours: Type.Optional(Type.Integer({ minimum: 1, maximum: 8760 })),
+    recipients: Type.Array(
+      Type.Object(
+        {
+          webhook: Type.Optional(Text),
+          secretFile: Type.Optional(Text),
+          email: Type.Optional(Text),
+          subjects: listOf(SUBJECTS.length),
+        },
+        strict,
+      ),
+      { minItems: 1, maxItems: 32 },
+    ),
+    smtp: Type.Optional(
+      Type.Object(
+        {
+          host: Text,
+          port: Type.Optional(Type.Integer({ minimum: 1, maximum: 65_535 })),
+          from: Text,
+          user: Type.Optional(Text),
+          passwordFile: Type.Optional(Text),
+          dkim: Type.Optional(Type.Object({ domain: Text, selector: Text, keyFile: Text }, strict)),
+        },
+        strict,
+      ),
+    ),
+  },
+  strict,
+);
+type NotifyFile = Static<typeof NotifyFile>;
+const validator = Compile(NotifyFile);
+
+/** What is watched. */
+export interface Watched {
+  readonly api: URL;
+  /** An operator, sponsor, lessee or depositor. */
+  readonly account: string | undefined;
+  readonly facilities: readonly string[];
+  readonly rpc: string | undefined;
+  readonly agents: readonly URL[];
+  readonly marginBps: number;
+}
+
+export interface NotifySettings {
+  readonly watched: Watched;
+  readonly remindHours: number;
+  readonly recipients: readonly Recipient[];
+}
+
+export function readNotifySettings(file: string): NotifySettings {
+  const given = readSettingsFile(file, validator);
+  const invalid = (why: string) => new Failure("Config_Invalid", `${file}: ${why}`);
+  const secretIn = (path: string, what: string) => readSecret(resolve(dirname(file), path), what);
+  const addressOf = (text: string) => {
+    if (isAddress(text)) return getAddress(text);
+    throw invalid(`${JSON.stringify(text)} is not an address; copy it again from the wallet or the portal`);
+  };
+  const subjectOf = (text: string): Subject => {
+    const subject = SUBJECTS.find((name) => name.toLowerCase() === text.toLowerCase());
+    if (subject !== undefined) return subject;
+    throw invalid(`${JSON.stringify(text)} is not a subject; the subjects are ${SUBJECTS.join(", ")}`);
+  };
+  const recipientOf = ({ webhook, secretFile, email, subjects }: NotifyFile["recipients"][number]): Recipient => {
+    const wanted = new Set<Subject>(subjects === undefined ? SUBJECTS : [...subjects.map(subjectOf), "Unwatched"]);
+    if (
+      wanted.has("RedemptionReady") &&
+      subjects !== undefined &&
+      (given.rpc === undefined || given.account === undefined)
+    )
+      throw invalid('RedemptionReady needs "account" and "rpc"');
+    if (webhook !== undefined && email === undefined) {
+      if (secretFile === undefined)
+        throw invalid('a webhook needs a "secretFile"; make one with: openssl rand -base64 32');
+      return { ...webhookRecipient(webhook, secretIn(secretFile, "the webhook's secret")), subjects: wanted };
+    }
+    if (email === undefined || webhook !== undefined) throw invalid('each recipient has either "webhook" or "email"');
+    if (given.smtp === undefined) throw invalid('e-mail needs "smtp", with the "host" of a mail server and "from"');
+    const { user, passwordFile, dkim, ...server } = given.smtp;
+    if ((user === undefined) !== (passwordFile === undefined))
+      throw invalid('"smtp" needs both "user" and "passwordFile", or neither');
+    const login = user === undefined ? undefined : { user, pass: secretIn(passwordFile!, "the mail password") };
+    const signing = dkim && { ...dkim, privateKey: secretIn(dkim.keyFile, "the DKIM key") };
+    return { ...mailRecipient(email, { ...server, login, signing }), subjects: wanted };
+  };
+
+  const { account, facilities = [], agents = [] } = given;
+  if (account === undefined && facilities.length + agents.length === 0)
+    throw invalid('nothing is watched; give an "account", "facilities" or "agents"');
+  const recipients = given.recipients.map(recipientOf);
+  if (new Set(recipients.map(({ key }) => key)).size < recipients.length)
+    throw invalid("a recipient is listed twice; list it once, with all its subjects");
+  return {
+    watched: {
+      api: outboundUrl(given.api.replace(/\/?$/, "/"), `${file}: api`),
+      account: account === undefined ? undefined : addressOf(account),
+      facilities: facilities.map(addressOf),
+      rpc: given.rpc,
+      agents: agents.map((url) => outboundUrl(url, `${file}: an agent's address`, true)),
+      marginBps: Math.round((given.covenantMarginPercent ?? 10) * 100),
+    },
+    remindHours: given.remindHours ?? 12,
+    recipients,
+  };
+}

@@ -1,0 +1,154 @@
+import { apiAt, printable } from "../apiClient.ts";
+import { atMost } from "../chain/atMost.ts";
+import { connectFirst } from "../chain/provider.ts";
+import { messageOf } from "../failure.ts";
+import { ask } from "../outbound.ts";
+import type { Facility, LotDetail, LotMeterRecord, Summary } from "../protocol/api/api.ts";
+import type { NextPayment } from "../protocol/api/facilities.ts";
+import type { Lease } from "../protocol/api/leases.ts";
+import type { Alert, NodeRecord } from "../protocol/api/registry.ts";
+import { contractsAt } from "../protocol/contracts.ts";
+import { parseDeployment } from "../protocol/deployment.ts";
+import { formatAssets } from "../protocol/units.ts";
+import type { Notice } from "./notice.ts";
+import type { Findings } from "./outbox.ts";
+import type { Watched } from "./settings.ts";
+import {
+  alertNotice,
+  covenantNotices,
+  leaseNotices,
+  lostTimeNotices,
+  paymentNotices,
+  redemptionNotice,
+  type Money,
+} from "./wording.ts";
+
+// Asks the API, the chain and the agents what needs attention. It reads only what is public, and needs no key.
+
+const AGENT_LIMITS = { timeoutMs: 5_000, limitBytes: 4096, isPrivateAllowed: true, isPrivateHttpAllowed: true };
+const AGENTS_AT_ONCE = 32;
+
+/** `patienceCount`: in how many checks in a row a source may fail, or an agent be unwell, before that is told. */
+export function startWatch(watched: Watched, patienceCount: number): () => Promise<Findings> {
+  const { account, rpc, agents } = watched;
+  const api = apiAt(watched.api.href, undefined, '"api"');
+  const get = <T>(path: string) => api.request<T>("GET", path);
+  const failedCounts = new Map<string, number>();
+  let measured: { epoch: string; notices: Notice[] } | undefined;
+
+  /** Meters change once an hour, so they are read once for each report. */
+  const lostTime = async (operator: string, lots: readonly LotDetail[], epoch: string): Promise<Notice[]> => {
+    if (measured?.epoch === epoch) return measured.notices;
+    const missing = await api.list<NodeRecord>("v1/nodes", "after", { operator, isMissing: "true" });
+    const missingOf = Map.groupBy(missing, ({ lotId }) => lotId);
+    const notices: Notice[] = [];
+    for (const lot of lots.filter(({ evidenceClass }) => evidenceClass > 0)) {
+      const range = `from=${BigInt(epoch) - 1n}&to=${epoch}`;
+      const { items } = await get<{ items: LotMeterRecord[] }>(`v1/lots/${lot.lotId}/meters?${range}`);
+      const missingCount = (missingOf.get(lot.lotId) ?? []).reduce((sum, node) => sum + node.deviceCount, 0);
+      notices.push(...lostTimeNotices(lot, items, missingCount));
+    }
+    measured = { epoch, notices };
+    return notices;
+  };
+
+  const ofApi = async (): Promise<Notice[]> => {
+    await get("ready");
+    const summary = await get<Summary>("v1/summary");
+    const all = await api.list<Facility>("v1/facilities", "after");
+    const money = moneyOf(summary.assetDecimalCount, all.find(({ asset }) => asset === summary.asset)?.assetSymbol);
+    const notices: Notice[] = [];
+    const own = async <T>(path: string, field: string) =>
+      account === undefined ? [] : await api.list<T>(path, "after", { [field]: account });
+    const lots = (await own<LotDetail>("v1/lots", "operator")).filter(({ isRetired }) => !isRetired);
+    for (const alert of await own<Alert>("v1/alerts", "operator")) notices.push(alertNotice(alert, money));
+    if (account !== undefined && summary.lastEpoch !== null)
+      notices.push(...(await lostTime(account, lots, summary.lastEpoch)));
+
+    const unknown = watched.facilities.find((address) => !all.some((one) => one.address === address));
+    if (unknown !== undefined) throw new Error(`it has no facility ${unknown}; check "facilities"`);
+    const named = new Set([...watched.facilities, ...lots.map(({ lienHolder }) => lienHolder)]);
+    const leases = [...(await own<Lease>("v1/leases", "lessee")), ...(await own<Lease>("v1/leases", "payee"))];
+    for (const facility of all) {
+      const { address, sponsor, nextPaymentAt, covenants } = facility;
+      if ((!named.has(address) && sponsor !== account) || nextPaymentAt === null) continue;
+      const path = `v1/facilities/${address}`;
+      const value = covenants.maxLtvBps === 0 ? undefined : await get<{ ltvBps: number | null }>(`${path}/value`);
+      notices.push(...paymentNotices(facility, await get<NextPayment>(`${path}/next-payment`)));
+      notices.push(...covenantNotices(facility, value?.ltvBps ?? null, watched.marginBps));
+      leases.push(...(await api.list<Lease>("v1/leases", "after", { payee: address })));
+    }
+    for (const lease of new Map(leases.map((one) => [one.leaseId, one])).values())
+      notices.push(...leaseNotices(lease, BigInt(summary.chainTimeAt)));
+    return notices;
+  };
+
+  /** The API shows an account's redemptions only after a sign-in, so the vault itself is asked. */
+  const ofVault = async (urls: string, controller: string): Promise<Notice[]> => {
+    const deployment = parseDeployment(await get("v1/deployment"));
+    const provider = await connectFirst(urls, deployment);
+    try {
+      const contracts = contractsAt(deployment.addresses, provider);
+      const assets = await contracts.vault.maxWithdraw(controller);
+      if (assets === 0n) return [];
+      const token = contracts.classToken(deployment.addresses.asset);
+      return [redemptionNotice(assets, moneyOf(Number(await token.decimals()), await token.symbol()))];
+    } finally {
+      provider.destroy();
+    }
+  };
+
+  return async () => {
+    const bySource = new Map<string, Notice[]>();
+    const unasked = new Set<string>();
+    /** A source that fails keeps what it told before. Once that has lasted, the failure is a notice of its own. */
+    const check = async (
+      source: string,
+      find: () => Promise<Notice[]>,
+      failed: (why: string) => Omit<Notice, "id">,
+    ) => {
+      const id = `failed/${source}`;
+      try {
+        bySource.set(source, await find());
+        failedCounts.delete(source);
+      } catch (error) {
+        failedCounts.set(source, (failedCounts.get(source) ?? 0) + 1);
+        unasked.add(source);
+        if (failedCounts.get(source)! < patienceCount) unasked.add(id);
+        else bySource.set(id, [{ id, ...failed(printable(messageOf(error))) }]);
+      }
+    };
+    const unwatched = (what: string) => (why: string) =>
+      ({
+        subject: "Unwatched",
+        severity: "critical",
+        text: `${what} cannot be asked, so it is not watched: ${why}`,
+        page: "",
+      }) as const;
+
+    if (account !== undefined || watched.facilities.length > 0) await check("api", ofApi, unwatched("The API"));
+    if (account !== undefined && rpc !== undefined)
+      await check("vault", () => ofVault(rpc, account), unwatched("The vault"));
+    await atMost(AGENTS_AT_ONCE, agents, async (url) => {
+      let subject: Notice["subject"] = "NodeMissing";
+      const find = async () => {
+        const { status, body } = await ask(new URL("/healthz", url), AGENT_LIMITS);
+        if (status === 200) return [];
+        if (status !== 503) throw new Error(`it answered with status ${status}; is this an agent's address?`);
+        subject = "ExporterFrozen";
+        throw new Error((JSON.parse(body.toString()) as { why: string }).why);
+      };
+      await check(`agent/${url.host}`, find, (why) => ({
+        subject,
+        severity: "critical",
+        text: `The agent at ${url.host} ${subject === "NodeMissing" ? "does not answer" : "is unwell"}: ${why}`,
+        page: "operator",
+      }));
+    });
+    return { bySource, unasked };
+  };
+}
+
+function moneyOf(decimalCount: number, symbol = "tokens"): Money {
+  return (assets) => `${formatAssets(BigInt(assets), decimalCount)} ${printable(symbol)}`;
+}

@@ -1,0 +1,161 @@
+import { printable } from "../apiClient.ts";
+import type { Facility, LotDetail, LotMeterRecord } from "../protocol/api/api.ts";
+import type { NextPayment } from "../protocol/api/facilities.ts";
+import type { Lease } from "../protocol/api/leases.ts";
+import type { Alert } from "../protocol/api/registry.ts";
+import { addMonths, utcText } from "../protocol/calendar.ts";
+import { HOUR_SEC } from "../protocol/seconds.ts";
+import { DAY_SEC } from "../protocol/units.ts";
+import type { Notice } from "./notice.ts";
+
+// Turns the API's answers into notices: when something needs attention, and in which words.
+
+/** A sum of base units with its token's symbol. */
+export type Money = (assets: bigint | string) => string;
+
+/** A keeper normally runs a payment date within minutes. */
+const KEEPER_SEC = BigInt(HOUR_SEC);
+const LEASE_END_SEC = 30n * DAY_SEC;
+/** Scrapes that fail now and then cost a large lot some GPU-hours, so a smaller loss is not told. */
+const LOST_PART = 0.05;
+
+export function alertNotice(alert: Alert, money: Money): Notice {
+  const { alertId: id, severity, lotId, sinceAt, deadlineAt } = alert;
+  const notice = (subject: Notice["subject"], text: string): Notice => ({
+    id,
+    subject,
+    severity,
+    text,
+    page: "operator",
+  });
+  switch (alert.kind) {
+    case "MissingNode": {
+      const since = sinceAt === null ? "has never sent a reading" : `has sent no reading since ${utcText(sinceAt)}`;
+      return notice(
+        "NodeMissing",
+        `Node ${alert.nodeId} of lot ${lotId} ${since}. Its GPUs count as down: check the host and its agent.`,
+      );
+    }
+    case "BondShort":
+      return notice(
+        "BondShort",
+        `The bond of lot ${lotId} is ${money(alert.assets ?? 0n)} short. Add it with: rackbond operator bond`,
+      );
+    case "EvidenceExpiring": {
+      const verb = severity === "notice" ? "expires" : "expired";
+      return notice(
+        "EvidenceExpiring",
+        `Level ${alert.level} of the evidence of lot ${lotId} ${verb} at ${utcText(deadlineAt ?? 0n)}. Ask an auditor to attest it again.`,
+      );
+    }
+    case "Frozen":
+      return notice(
+        "Duplicate",
+        `Lot ${lotId} is frozen, because one of its boards is registered elsewhere too. Replace that board.`,
+      );
+    case "Duplicate":
+      return notice("Duplicate", `A board of lot ${lotId} was registered in another lot too. That lot is frozen.`);
+    case "Dispute": {
+      const until = deadlineAt === null ? "" : ` The deadline is ${utcText(deadlineAt)}.`;
+      return notice("Dispute", `Hour ${alert.epoch} of lot ${lotId} is disputed (dispute ${alert.disputeId}).${until}`);
+    }
+    case "Halted":
+      return notice(
+        "TelemetryHalted",
+        `Telemetry is halted from hour ${alert.epoch} on. No invoice is made until the halt is resolved.`,
+      );
+  }
+}
+
+/** A lot whose nodes sent readings for the newest hour, in which much of their GPUs' time is missing. */
+export function lostTimeNotices(
+  lot: LotDetail,
+  [before, last]: readonly LotMeterRecord[],
+  missingGpuCount: number,
+): Notice[] {
+  if (before === undefined || last === undefined || last.state === "Skipped") return [];
+  const upSec = ({ meter }: LotMeterRecord) => Number(BigInt(meter.availableGpuSec) + BigInt(meter.curtailedGpuSec));
+  const expectedCount = lot.gpuCount - missingGpuCount;
+  const lostCount = expectedCount - (upSec(last) - upSec(before)) / HOUR_SEC;
+  if (lostCount < Math.max(0.9, expectedCount * LOST_PART)) return [];
+  const text = `The nodes of lot ${lot.lotId} report, but ${lostCount.toFixed(1)} of their ${expectedCount} GPU-hours were not measured in the newest hour. An exporter is frozen or boards are down: run rackbond agent check on the hosts.`;
+  return [{ id: `unmeasured/${lot.lotId}`, subject: "ExporterFrozen", severity: "warning", text, page: "operator" }];
+}
+
+export function paymentNotices(facility: Facility, { asOfAt, dueAt, paymentIndex, wait }: NextPayment): Notice[] {
+  if (dueAt === null || wait?.kind === "NotPaying" || BigInt(asOfAt) < BigInt(dueAt) + KEEPER_SEC) return [];
+  const why =
+    wait === null ? "nothing holds it back, so no keeper runs; anyone can run rackbond keeper --once" : wait.text;
+  return [
+    {
+      id: `payment/${facility.address}/${paymentIndex}`,
+      subject: "PaymentWaiting",
+      severity: "warning",
+      text: `The payment of ${nameOf(facility)} that was due at ${utcText(dueAt)} waits: ${printable(why)}.`,
+      page: `facilities/${facility.address}`,
+    },
+  ];
+}
+
+/** The covenants that are broken, or within `marginBps` of their limit. */
+export function covenantNotices(facility: Facility, ltvBps: number | null, marginBps: number): Notice[] {
+  const { address, covenants, dscrBps, coverageBps } = facility;
+  const times = (bps: number) => `${(bps / 10_000).toFixed(2)}×`;
+  const percent = (bps: number) => `${(bps / 100).toFixed(1)} %`;
+  const tests = [
+    ["trap", "debt service cover", dscrBps, covenants.trapDscrBps, times, "below", "cash is trapped"],
+    ["amortise", "debt service cover", dscrBps, covenants.amortiseDscrBps, times, "below", "the deal amortises early"],
+    [
+      "coverage",
+      "share of GPU time that is reported",
+      coverageBps,
+      covenants.minCoverageBps,
+      percent,
+      "below",
+      "the covenant is broken",
+    ],
+    ["ltv", "loan to value", ltvBps, covenants.maxLtvBps, percent, "above", "the covenant is broken"],
+  ] as const;
+  return tests.flatMap(([key, name, nowBps, limitBps, shown, side, result]): Notice[] => {
+    if (nowBps === null || limitBps === 0) return [];
+    const roomBps = side === "below" ? nowBps - limitBps : limitBps - nowBps;
+    // Nothing reports more than all of its time, so that margin is a part of what may be missing.
+    const scaleBps = key === "coverage" ? 10_000 - limitBps : limitBps;
+    if (roomBps * 10_000 >= scaleBps * marginBps) return [];
+    return [
+      {
+        id: `covenant/${address}/${key}`,
+        subject: "CovenantNear",
+        severity: roomBps < 0 ? "critical" : "warning",
+        text: `The ${name} of ${nameOf(facility)} is ${shown(nowBps)}; ${side} ${shown(limitBps)}, ${result}.`,
+        page: `facilities/${address}`,
+      },
+    ];
+  });
+}
+
+/** A lease that was given notice, is in default with money owed, or ends within thirty days. */
+export function leaseNotices(lease: Lease, nowAt: bigint): Notice[] {
+  const name = `Lease ${lease.leaseId} on lot ${lease.lotId}`;
+  const notice = (key: string, severity: Notice["severity"], text: string): Notice[] => [
+    { id: `lease/${lease.leaseId}/${key}`, subject: "LeaseNotice", severity, text, page: "operator/leases" },
+  ];
+  if (lease.isInDefault)
+    return lease.owedAssets === "0"
+      ? []
+      : notice("default", "critical", `${name} is in default: its lessee has not paid.`);
+  const endAt = lease.endAt === null ? addMonths(BigInt(lease.startAt), lease.periodCount) : BigInt(lease.endAt);
+  if (endAt <= nowAt) return [];
+  if (lease.endAt !== null)
+    return notice("notice", "notice", `${name} ends early, at ${utcText(endAt)}: its lessee has given notice.`);
+  return endAt - nowAt > LEASE_END_SEC ? [] : notice("end", "notice", `${name} ends at ${utcText(endAt)}.`);
+}
+
+export function redemptionNotice(assets: bigint, money: Money): Notice {
+  const text = `The vault has ${money(assets)} ready for you. Take it in the portal, or with: rackbond invest take`;
+  return { id: "redemption", subject: "RedemptionReady", severity: "notice", text, page: "vault" };
+}
+
+function nameOf({ name, address }: Facility): string {
+  return `${printable(name)} (${address.slice(0, 8)}…)`;
+}
