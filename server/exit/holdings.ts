@@ -59,5 +59,6 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
     add(place, terms.lessee === account ? "you owe" : "the lessee owes", status.owedAssets, terms.asset);
   }
   add("leases", "to collect", await leases.collectableAssets(account, asset));
+  add("compute market", "refused payments to collect", (await contracts.compute?.keptAssets(account)) ?? 0n);
   return holdings;
 }

@@ -2,6 +2,9 @@ import type { Refusal, RefusalFacts } from "../protocol/refusal.ts";
 
 /** What the refusals that a holder meets on its way out mean, and what helps. */
 const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
+  Compute_IndexNotFixed: ({ untilAt }) =>
+    `it waits for the day's compute rate, until ${dateText(untilAt)} at the latest`,
+  Compute_TooEarly: ({ earliestAt }) => `try again after ${dateText(earliestAt)}`,
   ERC7943CannotReceive: () => "the account needs a valid credential to receive shares",
   ERC7943CannotSend: () => "the account is frozen",
   Facility_NotCallable: ({ callableAt }) =>

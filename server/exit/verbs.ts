@@ -1,4 +1,5 @@
 import { claim, refund } from "./classes.ts";
+import { leaveMarket } from "./hours.ts";
 import { settle } from "./leases.ts";
 import { close, repay } from "./loans.ts";
 import type { Choice } from "./places.ts";
@@ -40,6 +41,12 @@ export const VERBS: readonly Verb[] = [
     about: "invoice your leases, pay what you owe, and collect rent or deposit",
     choices: ["lease"],
     run: settle,
+  },
+  {
+    name: "hours",
+    about: "settle the GPU-hours that you bought or sold, and take refunds, orders, bonds and income",
+    choices: ["facility"],
+    run: leaveMarket,
   },
   {
     name: "wind-up",
