@@ -7,6 +7,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   attest: async () => (await import("./attest.ts")).attestCommand(),
   audit: async () => (await import("./audit.ts")).auditCommand(),
   backup: async () => (await import("./backup/command.ts")).backupCommand(),
+  compute: async () => (await import("./compute/command.ts")).computeCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
   exit: async () => (await import("./exit/command.ts")).exitCommand(),
   facility: async () => (await import("./deploy/command.ts")).facilityCommand(),

@@ -177,6 +177,17 @@ describe("the keeper in the compute market", function () {
       [hit, whole] = [await s.buy(s.bob, seriesId, 30, 32, 2), await s.buy(s.alice, seriesId, 4, 6, 1)];
       await send(s.as(s.cast.lessees[0]!).maintenance!.agree(1, 10));
       await send(s.as(s.cast.operator).maintenance!.announce(1, 0, hour(10), hour(11), 0));
+      const [payer, own] = [s.as(s.bob).power!, s.as(s.cast.operator).power!];
+      const limits = { minEvidenceClass: 3, toleranceBps: 0, utcOffsetSec: 0, capAssetsPerMWh: 100n * USD };
+      await send(payer.open({ siteId: 1, kind: 2, ...limits }, "mining"));
+      await send(own.join(1));
+      await send(s.coinOf(s.bob).approve(payer, USD));
+      // The second commitment could earn less than a tenth of a token.
+      for (const [place, wantedWh] of [5_000, 999].entries()) {
+        const hours = { fromAt: hour(40 + place), untilAt: hour(41 + place) };
+        await send(payer.announce({ programmeId: 1, ...hours, wantedWh, assetsPerMWh: 100n * USD }, ""));
+        await send(own.commit(place + 1, FREE, wantedWh));
+      }
       await s.fix(-4, 2n * USD);
       await s.report(48, outage(2n, { 30: 4n }), outage(LEASED, { 10: 0n }));
       [start, restore] = [restore, await s.mark()];
@@ -215,6 +226,26 @@ describe("the keeper in the compute market", function () {
       );
       expect(gain).to.equal(27n * (USD / 10n)); // one GPU-hour at the index, and a tenth of its price
       expect(await turn()).to.deep.equal({ did: [], waits: [] });
+    });
+
+    it("settles a power commitment once its meters are Final and its lot has its evidence, but no dust", async () => {
+      const ofPower = (lines: string[]) => lines.filter((text) => /power|record lot 3/.test(text));
+      const turn = s.keeper();
+      expect(ofPower((await turn(hour(49))).waits)).to.deep.equal([
+        `power commitment 1: the report of hour ${epochBefore(41)} can still be challenged; it is final at 2026-01-03 17:01 UTC`,
+      ]);
+      const waiting = await s.mark();
+      await send(s.as(s.cast.auditor).registry.revokeAttestation(FREE, 3));
+      expect(ofPower((await turn(hour(67))).waits)).to.deep.equal([
+        "power commitment 1: a contract refuses it (Power_EvidenceLow)",
+      ]);
+      await waiting();
+      expect(ofPower((await turn(hour(68))).did)).to.deep.equal([
+        ...[41, 40].map((index) => `record lot 3, epoch ${epochBefore(index)}`),
+        "settle power commitment 1",
+      ]);
+      expect(await s.contracts.leases.collectableAssets(s.cast.operator, s.terms.asset)).to.equal(168_000n);
+      expect(ofPower((await turn(hour(70))).did)).to.deep.equal([]);
     });
 
     it("records the ends of a lease's maintenance, which then costs the lot no credit", async () => {

@@ -1,0 +1,118 @@
+import { Failure } from "../../failure.ts";
+import { owedOf } from "../../model/compute/claims.ts";
+import { max, min } from "../../model/waterfall.ts";
+import { rightName } from "../../protocol/compute/book.ts";
+import { rightIdOf, rightOf } from "../../protocol/compute/rights.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
+import { accessKeyIn } from "./accessKeys.ts";
+import { callOf, eventsIn } from "./calls.ts";
+import { rightNamed, type Held, type OwnDesk } from "./desk.ts";
+import { priceIn, type When } from "./input.ts";
+import type { Plan } from "./running.ts";
+
+// The verbs of somebody who holds rights or allocations, or is owed money.
+
+interface RightOptions {
+  readonly right: string;
+  readonly gpus?: bigint;
+}
+
+function shown({ rightId, fromAt, untilAt, gpuCount }: Held) {
+  return { right: rightName(rightId), rightId, fromAt, untilAt, gpuCount };
+}
+
+export async function split(desk: OwnDesk, options: RightOptions & { readonly at: When }): Promise<Plan> {
+  const held = rightNamed(desk, options.right, options.gpus);
+  const splitAt = options.at(desk.nowAt);
+  const index = (splitAt - held.series.terms.fromAt) / HOUR_SEC;
+  const right = rightOf(held.rightId);
+  return {
+    preview: { ...shown(held), splitAt },
+    calls: [await callOf(desk.market.split.populateTransaction(held.rightId, held.gpuCount, splitAt))],
+    resultOf() {
+      const rightIds = [rightIdOf({ ...right, untilIndex: index }), rightIdOf({ ...right, fromIndex: index })];
+      return { rights: rightIds.map(rightName), rightIds };
+    },
+  };
+}
+
+export async function resell(desk: OwnDesk, options: RightOptions & { readonly price: string }): Promise<Plan> {
+  const held = rightNamed(desk, options.right, options.gpus);
+  const priceAssets = priceIn("--price", options.price, desk.asset);
+  return {
+    preview: { ...shown(held), priceAssets, totalAssets: held.gpuCount * held.hourCount * priceAssets },
+    calls: [await callOf(desk.market.list.populateTransaction(held.rightId, held.gpuCount, priceAssets))],
+    resultOf: (receipt) => ({ listingId: eventsIn(desk, receipt, "RightListed")[0]!.listingId }),
+  };
+}
+
+export async function transfer(desk: OwnDesk, options: RightOptions & { readonly to: string }): Promise<Plan> {
+  const held = rightNamed(desk, options.right, options.gpus);
+  const units = held.gpuCount * held.hourCount;
+  const call = desk.market.safeTransferFrom.populateTransaction(desk.account, options.to, held.rightId, units, "0x");
+  return { preview: { ...shown(held), to: options.to }, calls: [await callOf(call)] };
+}
+
+export async function use(desk: OwnDesk, options: RightOptions & { readonly key: string }): Promise<Plan> {
+  const held = rightNamed(desk, options.right, options.gpus);
+  const accessKey = await accessKeyIn(options.key);
+  const hours = { fromAt: max(held.fromAt, desk.nextAt), untilAt: min(held.untilAt, held.series.endAt) };
+  return {
+    preview: { ...shown(held), ...hours, accessKey },
+    calls: [await callOf(desk.market.allocate.populateTransaction(held.rightId, held.gpuCount, accessKey))],
+    resultOf: (receipt) => ({
+      allocationId: eventsIn(desk, receipt, "Allocated")[0]!.allocationId,
+      devices: eventsIn(desk, receipt, "DevicesAssigned")[0]?.deviceIndexes ?? [],
+    }),
+  };
+}
+
+export async function assign(desk: OwnDesk, options: { readonly allocation: bigint }): Promise<Plan> {
+  return {
+    preview: { allocationId: options.allocation },
+    calls: [await callOf(desk.market.assign.populateTransaction(options.allocation))],
+    resultOf: (receipt) => ({ devices: eventsIn(desk, receipt, "DevicesAssigned")[0]!.deviceIndexes }),
+  };
+}
+
+/** Has all the account's refunds paid that are due. */
+export async function refund({ book, market, account }: OwnDesk): Promise<Plan> {
+  const owed = [...book.series.values()]
+    .flatMap(owedOf)
+    .filter(({ holder, refundAssets }) => holder === account && refundAssets > 0n);
+  const due = owed.filter(({ isOver }) => isOver);
+  if (due.length === 0) {
+    const why =
+      owed.length === 0 ? "no settled hour of the account was missed" : "not all hours of its rights are settled";
+    throw new Failure("Compute_NoRefund", `no refund is due: ${why}`);
+  }
+  const refunds = due.map(({ rightId, allocationId, gpuCount, refundAssets }) => ({
+    right: rightName(rightId),
+    allocationId,
+    gpuCount,
+    refundAssets,
+  }));
+  const calls = due.map(({ rightId, allocationId }) =>
+    callOf(
+      allocationId === undefined
+        ? market.refundRight.populateTransaction(account, rightId)
+        : market.refundAllocation.populateTransaction(allocationId),
+    ),
+  );
+  const gotAssets = due.reduce((sum, { refundAssets }) => sum + refundAssets, 0n);
+  return { preview: { refunds, gotAssets }, calls: await Promise.all(calls) };
+}
+
+/** Takes what the token once refused to pay, and the income that waits in the leases. */
+export async function collect(desk: OwnDesk, { to = desk.account }: { readonly to?: string }): Promise<Plan> {
+  const { market, contracts, deployment, account } = desk;
+  const { asset } = deployment.addresses;
+  const keptAssets = await market.keptAssets(account);
+  // The leases pay only the account itself.
+  const incomeAssets = to === account ? await contracts.leases.collectableAssets(account, asset) : 0n;
+  if (keptAssets + incomeAssets === 0n) throw new Failure("Compute_NothingHeld", `nothing waits for ${account}`);
+  const calls = [];
+  if (keptAssets > 0n) calls.push(await callOf(market.collect.populateTransaction(to)));
+  if (incomeAssets > 0n) calls.push(await callOf(contracts.leases.collect.populateTransaction(asset)));
+  return { preview: { keptAssets, incomeAssets, to }, calls };
+}

@@ -1,0 +1,64 @@
+import type { ContractRunner } from "ethers";
+
+import type { KeeperAction, Turn } from "../../keeper/action.ts";
+import { seriesKeeper } from "../../keeper/compute/series.ts";
+import { openRecorder } from "../../keeper/meters.ts";
+import { contractsAt } from "../../protocol/contracts.ts";
+import { waitText } from "../../protocol/waits.ts";
+import type { Sender } from "../sender.ts";
+import { headOf, seriesNamed, type OwnDesk } from "./desk.ts";
+
+/** Does for one series what the keeper would, with the account's own gas. `say` gets each step before it is sent. */
+export async function settle(
+  desk: OwnDesk,
+  name: string,
+  sender: Sender | undefined,
+  say: (text: string) => void,
+): Promise<object> {
+  const { provider, deployment, nowAt } = desk;
+  const series = seriesNamed(desk, name);
+  const transactions: string[] = [];
+  const runner: ContractRunner = {
+    provider,
+    call: (request) => provider.call(request),
+    async sendTransaction({ to, data }) {
+      const receipt = await sender!.send({ to: to as string, data: data! });
+      transactions.push(receipt.hash);
+      return await receipt.getTransaction();
+    },
+  };
+  const contracts = contractsAt(deployment.addresses, runner);
+  const keeper = seriesKeeper(contracts, contracts.compute!, openRecorder(contracts));
+  const actions: KeeperAction[] = [];
+  const waits: { readonly waits: string }[] = [];
+  const isDryRun = sender === undefined;
+  const turn: Turn = {
+    nowAt,
+    isDryRun,
+    actions,
+    async act(action, send) {
+      if (actions.some(({ verb, subject }) => verb === action.verb && subject === action.subject)) return;
+      say(`${isDryRun ? "would " : ""}${action.verb} ${action.subject}`);
+      if (!isDryRun) await send();
+      actions.push(action);
+    },
+    apart: (_, keep) => keep(),
+    defer: (wait) => void waits.push({ waits: waitText(wait) }),
+  };
+  await keeper.watch(series, turn);
+  const { isAuctionOpen, endAt } = await desk.market.statusOf(series.seriesId);
+  // The keeper leaves an auction that was taken back to its errands.
+  if (isAuctionOpen && endAt < series.terms.untilAt) await keeper.clear(series, turn);
+  const wait = await keeper.settle(series, 0n, turn);
+  if (wait !== undefined) turn.defer(wait);
+  await keeper.count(series, turn);
+  const { settledUntilAt } = await desk.market.statusOf(series.seriesId);
+  return {
+    dryRun: isDryRun,
+    ...headOf(desk, series),
+    stepCount: actions.length,
+    settledUntilAt,
+    waiting: waits,
+    transactions,
+  };
+}

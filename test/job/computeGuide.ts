@@ -1,0 +1,123 @@
+import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { expect } from "chai";
+import type { Wallet } from "ethers";
+
+import { send } from "../../server/protocol/contracts.ts";
+import { SSH_KEY } from "../server/cli/compute/keys.ts";
+import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../server/keeper/marketStage.ts";
+
+// The guide to the compute market, followed to the letter: each block of commands in turn, by whom it names.
+
+const ROOT = join(import.meta.dirname, "../..");
+const PROGRAM = join(ROOT, "server/cli/rackbond.ts");
+
+describe("the guide to buying and selling GPU-hours", function () {
+  this.timeout(1_200_000);
+  let s: MarketStage;
+  let api: ChildProcess;
+  const names: Record<string, string> = {};
+  const place = () => ({
+    PATH: process.env["PATH"],
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: s.rpcUrl,
+  });
+
+  before(async () => {
+    s = await startMarket();
+    for (const wallet of [s.alice, s.bob, s.cast.operator])
+      await send(s.coinOf(wallet).approve(s.contracts.compute!, 0));
+    await s.reach(hour(-12));
+    writeFileSync(join(s.folder, "deployment.json"), JSON.stringify(s.deployment));
+    writeFileSync(join(s.folder, "id_ed25519.pub"), `${SSH_KEY} bob@laptop\n`);
+    const env = { ...place(), RACKBOND_PORT: "0", RACKBOND_DATA: "data" };
+    api = spawn(process.execPath, [PROGRAM, "api"], { cwd: s.folder, env, stdio: ["ignore", "ignore", "pipe"] });
+    names["API"] = await new Promise<string>((resolve, reject) => {
+      let said = "";
+      api.stderr!.on("data", (chunk: Buffer) => {
+        const found = /api at (\S+)/.exec((said += chunk.toString()))?.[1];
+        if (found !== undefined) resolve(found);
+      });
+      api.once("close", () => reject(new Error(said)));
+    });
+    Object.assign(names, { OTHER: s.alice.address, OTHER_KEY: `plain:${s.alice.privateKey}` });
+  });
+  after(async () => {
+    if (api.kill("SIGTERM")) await once(api, "close");
+    await s.stop();
+  });
+
+  async function run(command: string, by: Wallet): Promise<string> {
+    const env = { ...place(), ...names, RACKBOND_GAS_KEY: `plain:${by.privateKey}`, NODE: process.execPath };
+    const line = command.replace("npm run rackbond --", `"$NODE" "${PROGRAM}"`);
+    const child = spawn("sh", ["-euc", line], { cwd: s.folder, env, stdio: ["ignore", "pipe", "pipe"] });
+    const [out, said, [code]] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, "close") as Promise<[number]>,
+    ]);
+    expect(code, `${command}\n${said}`).to.equal(0);
+    if (process.env["SHOW"]) console.log(command, "\n" + out);
+    return out;
+  }
+
+  /** Notes the names that the guide takes from what a command printed. */
+  function note(command: string, out: string): void {
+    const [, first, second] = /^(?:series|rights): (\S+) ?(\S*)\ntransactions/m.exec(out) ?? [];
+    if (first === undefined) return;
+    if (command.includes(" offer ")) names[names["SERIES"] === undefined ? "SERIES" : "MONTH"] = first;
+    else if (command.includes(" split ")) names["LATER_RIGHT"] = second!;
+    else names["RIGHT"] ??= first;
+  }
+
+  /** Waits until the API knows the series. */
+  async function reachApi(): Promise<void> {
+    while (!(await (await fetch(`${names["API"]}/v1/compute/series`)).text()).includes("InfiniBand")) await sleep(200);
+  }
+
+  it("every command does what it says", async () => {
+    const page = readFileSync(join(ROOT, "docs/guide/compute.md"), "utf8");
+    const { operator } = s.cast;
+    const moneyOf = (wallet: Wallet) => s.coinOf(wallet).balanceOf(wallet);
+    const before = await Promise.all([s.bob, s.alice, operator].map(moneyOf));
+    const outs = new Map<string, string>();
+    for (const [, who, when, body] of page.matchAll(/^```sh follow (\w+) ?(\w*)\n([^]*?)^```/gm)) {
+      if (when === "running") {
+        await s.report(8);
+        expect((await s.keeper()()).did).to.deep.equal(["assign allocation 1"]);
+        await s.report(9);
+      } else if (when === "over") {
+        await s.report(24, outage(FREE, { 10: 4n }));
+        await s.reach(hour(73));
+      }
+      for (const command of body!.trim().split("\n")) {
+        if (command.includes("$API")) await reachApi();
+        const out = await run(command, who === "seller" ? operator : s.bob);
+        note(command, out);
+        outs.set(/compute (\w+)/.exec(command)![1]!, out);
+      }
+    }
+    expect(outs.get("quote")).to.contain("total: 64 ");
+    expect(outs.get("allocations")).to.equal(`expiry-time="202601011700Z" ${SSH_KEY} allocation-1\n`);
+    expect(outs.get("settle")).to.contain(`settle series ${names["SERIES"]}, day 2026-01-01\n`);
+
+    // Half of the GPUs were down in one hour: each of the four GPUs gets 1.00 back, and 0.10 from the bond. Bob had three.
+    const bidAssets = 2n * 672n * 1_800_000n;
+    const resaleAssets = 4n * 2_200_000n;
+    const gains = (await Promise.all([s.bob, s.alice, operator].map(moneyOf))).map((now, at) => now - before[at]!);
+    const { funds } = await s.contracts.compute!.statusOf(
+      (await s.contracts.compute!.queryFilter(s.contracts.compute!.filters.SeriesIssued()))[1]!.args.seriesId,
+    );
+    expect(gains).to.deep.equal([
+      -76n * USD - bidAssets + resaleAssets + 3_300_000n,
+      -resaleAssets,
+      // Alice has not had her refund yet. It keeps 0.60 of the bond locked.
+      72n * USD - 300_000n - 600_000n - funds.bondAssets,
+    ]);
+  });
+});

@@ -1,0 +1,173 @@
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { mock } from "node:test";
+
+import { expect } from "chai";
+import type { Command } from "commander";
+import type { Wallet } from "ethers";
+
+import { computeCommand } from "../../../../server/cli/compute/command.ts";
+import { messageOf } from "../../../../server/failure.ts";
+import { rightName, seriesName } from "../../../../server/protocol/compute/book.ts";
+import { send } from "../../../../server/protocol/contracts.ts";
+import { FREE, USD, hour, startMarket, type MarketStage } from "../../keeper/marketStage.ts";
+import { SSH_KEY } from "./keys.ts";
+
+// What the guide does not show: refusals, dry runs and other people's input. The commands run in this process.
+
+describe("rackbond compute", function () {
+  this.timeout(120_000);
+  let s: MarketStage;
+  let restore: () => Promise<void>;
+  let seriesId: bigint;
+  let series: string;
+  let right: string;
+  const file = (name: string) => join(s.folder, name);
+
+  before(async () => {
+    s = await startMarket();
+    seriesId = await s.issue({ lotId: FREE });
+    series = seriesName(seriesId);
+    right = rightName(await s.buy(s.alice, seriesId, 4, 8, 6));
+    for (const wallet of [s.bob, s.cast.operator]) await send(s.coinOf(wallet).approve(s.contracts.compute!, 0));
+    writeFileSync(file("deployment.json"), JSON.stringify(s.deployment));
+    writeFileSync(file("key.pub"), SSH_KEY);
+    writeFileSync(file("key"), ["-----BEGIN OPENSSH", "PRIVATE KEY-----\n"].join(" "));
+    restore = await s.mark();
+  });
+  afterEach(() => restore());
+  after(() => s.stop());
+
+  /** What a command prints, or "refused: " and its error. */
+  async function run(line: string, by?: Wallet): Promise<string> {
+    const command = computeCommand();
+    const quiet = (one: Command) => one.exitOverride().configureOutput({ writeErr: () => undefined });
+    const verb = command.commands.map(quiet).find((one) => one.name() === line.split(" ")[0])!;
+    if (by !== undefined)
+      verb.setOptionValue("gasKey", `plain:${by.privateKey}`).setOptionValue("state", file("state"));
+    const words = ["--deployment", file("deployment.json"), "--rpc", s.rpcUrl, ...line.split(" ").slice(1)];
+    let out = "";
+    const write = mock.method(process.stdout, "write", (text: string) => Boolean((out += text)));
+    try {
+      await verb.parseAsync(words, { from: "user" });
+      return out;
+    } catch (error) {
+      return `refused: ${messageOf(error)}`;
+    } finally {
+      write.mock.restore();
+    }
+  }
+  const json = async <T = Record<string, unknown>>(line: string, by?: Wallet) => {
+    const out = await run(`${line} --json`, by);
+    expect(out).not.to.match(/^refused/);
+    return JSON.parse(out) as T;
+  };
+  const hours = "--from 2026-01-01T04:00Z --hours 2";
+
+  it("refuses in a dry run what the run refuses, in words, and sends not even an approval", async () => {
+    const { operator, saver } = s.cast;
+    const offer = "offer --lot 2 --from 2026-01-01 --days 2 --price 2";
+    const cases: [Wallet, string, RegExp][] = [
+      [s.bob, `buy --series ${series} ${hours} --price 1.99`, /at 2 \w+ is above the limit of 1.99 /],
+      [s.bob, `buy --series ${series} ${hours} --gpus 3 --price 2`, /Only 2 GPUs are free/],
+      [s.bob, `buy --series ${series} --hours 1 --price 2`, /Choose a full hour from 2026-01-01 00:00 UTC/],
+      [saver, `buy --series ${series} ${hours} --price 2`, /this takes 4 \w+, and 0x\w+ has 0$/],
+      [s.bob, `buy --series abcdef ${hours} --price 2`, /there is no series abcdef/],
+      [s.bob, `bid --series ${series} --price 2`, /no auction that is open/],
+      [s.bob, `order --series ${series} --hours 2 --price 0.5 --key ${file("key.pub")}`, /must be at least 1 /],
+      [s.alice, `use --right ${right} --key ${file("key")}`, /is a private key, and nothing was sent/],
+      [s.alice, `resell --right ${right} --price 3.01`, /above the limit of 3 /],
+      [s.alice, `transfer --right ${right} --to ${s.facility}`, /does not accept rights/],
+      [s.alice, `split --right ${right} --gpus 7 --at +70h`, /has 6 GPUs of this right, not 7/],
+      [s.bob, `use --right ${right} --key ${file("key.pub")}`, /holds no right/],
+      [s.bob, "refund", /no refund is due/],
+      [s.bob, offer, new RegExp(`Only ${operator.address} may do this`)],
+      [operator, offer.replace("lot 2", "lot 1"), /Lot 1 is leased from 2025-12-03 00:00 UTC until 2026-01-03/],
+      [operator, offer.replace("lot 2", "lot 3"), /Another series has some of these GPUs/],
+      [operator, `${offer} --auction-gpus 1 --bond 115`, /needs a seller's bond of 115.20 /],
+      [operator, `bond --series ${series} --withdraw 10000`, /9971.2 \w+ of the bond are free/],
+    ];
+    const blockNumber = await s.provider.getBlockNumber();
+    for (const [by, line, words] of cases) {
+      const said = await run(`${line} --dry-run`, by);
+      expect(said, line)
+        .to.match(/^refused: /)
+        .and.match(words);
+      expect(await run(line, by), line).to.equal(said);
+    }
+    expect(await s.provider.getBlockNumber()).to.equal(blockNumber);
+  });
+
+  it("says what a purchase will cost, allows the market its limit, and pays the price", async () => {
+    const line = `buy --series ${seriesId} ${hours} --gpus 2 --price 2.5`;
+    const blockNumber = await s.provider.getBlockNumber();
+    expect(await json(`${line} --dry-run`, s.bob)).to.include({ dryRun: true, transactionCount: 2, decimalCount: 6 });
+    expect(await s.provider.getBlockNumber()).to.equal(blockNumber);
+    const out = await run(line, s.bob);
+    expect(out).to.match(new RegExp(`^paid: 8 \\w+\nmost paid: 10 \\w+\nrights: ${series}-4-6-2000000\n`, "m"));
+    expect(await s.coinOf(s.bob).allowance(s.bob, s.contracts.compute!)).to.equal(2n * USD);
+    const { rights } = await json<{ rights: object[] }>(`positions --account ${s.bob.address}`);
+    expect(rights).to.have.length(1);
+    expect(rights[0]).to.include({ gpuCount: "2", fromAt: String(hour(4)), priceAssets: "2000000" });
+  });
+
+  it("fills an order and names the devices of an allocation without a keeper", async () => {
+    await json(`order --series ${series} --hours 2 --price 3 --key ${file("key.pub")}`, s.bob);
+    await json(`use --right ${right} --gpus 2 --key ${file("key.pub")}`, s.alice);
+    expect(await run("assign --allocation 1", s.alice)).to.contain("possible from 2026-01-01 03:00 UTC on");
+    await s.reach(hour(3));
+    expect((await json("assign --allocation 1", s.alice))["devices"]).to.deep.equal(["0", "1"]);
+    expect(await json("fill --order 1", s.bob)).to.include({ allocationId: "2", returnedAssets: "2000000" });
+    const { allocations } = await json<{ allocations: object[] }>("allocations --lot 3 --device 2");
+    expect(allocations[0]).to.include({ user: s.bob.address, accessKey: SSH_KEY });
+  });
+
+  it("gives sshd and the terminal nothing of a key that is not a plain one, and no key before its hour", async () => {
+    const market = s.marketOf(s.alice);
+    const rightId = (await market.queryFilter(market.filters.HoursBought()))[0]!.args.rightId;
+    await s.reach(hour(3));
+    for (const key of [`${SSH_KEY}\ncommand="id" ${SSH_KEY}\u001b[2J`, `${SSH_KEY} \u001b[2J`])
+      await send(market.allocate(rightId, 1, key));
+    const keysOf = (device: number) => run(`allocations --series ${series} --device ${device} --authorized-keys`);
+    expect(await keysOf(1)).to.equal("");
+    await s.reach(hour(4));
+    expect(await keysOf(0)).to.equal("");
+    expect(await keysOf(1)).to.equal(`expiry-time="202601010800Z" ${SSH_KEY} allocation-2\n`);
+    expect(await run("allocations --lot 3"))
+      .to.contain('command="id"')
+      .and.not.contain("\u001b");
+  });
+
+  it("buys nothing of a match that does not meet the request", async () => {
+    const span = { fromAt: String(hour(4)), untilAt: String(hour(6)) };
+    const place = { lotId: "3", siteId: "1", country: "US", assets: "1", maxPriceAssets: "1" };
+    const purchase = { seriesId: String(seriesId), ...span, gpuCount: 1, ...place };
+    const figures = { isMatched: true, totalAssets: "1", method: "solver", isOptimal: true, seriesCount: 1 };
+    let purchases = [purchase];
+    const api = createServer((_, response) =>
+      response.end(JSON.stringify({ ...span, ...figures, mostGpuCount: 2, purchases })),
+    );
+    await once(api.listen(0, "127.0.0.1"), "listening");
+    const line = `buy --api http://127.0.0.1:${(api.address() as AddressInfo).port} --model h100 ${hours} --price 2`;
+    try {
+      expect(await run(`${line} --dry-run`, s.bob), "at the chain's price").to.match(/^paid: 4 /m);
+      expect(await run(`${line} --countries JP`, s.bob)).to.contain("has GPUs in another country");
+      expect(await run(`${line} --interconnect NVLink`, s.bob)).to.contain("has GPUs of another grade");
+      purchases = [purchase, purchase];
+      expect(await run(line, s.bob)).to.contain("has another number of GPUs");
+      purchases = [{ ...purchase, untilAt: String(hour(40)) }];
+      expect(await run(line, s.bob)).to.contain("has other hours");
+    } finally {
+      api.close();
+    }
+  });
+
+  it("says that an older deployment has no market", async () => {
+    const { compute: _, ...addresses } = s.deployment.addresses;
+    writeFileSync(file("older.json"), JSON.stringify({ ...s.deployment, addresses }));
+    expect(await run(`list --deployment ${file("older.json")}`)).to.contain("an older version made this deployment");
+  });
+});
