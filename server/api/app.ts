@@ -23,6 +23,7 @@ import { openStreams } from "./stream.ts";
 import { sessions } from "./session.ts";
 import { accountRoutes } from "./routes/accounts.ts";
 import { capitalRoutes } from "./routes/capital.ts";
+import { computeRoutes } from "./routes/compute/market.ts";
 import { evidenceRoutes } from "./routes/evidence.ts";
 import { facilityRoutes } from "./routes/facilities.ts";
 import { historyRoutes } from "./routes/history.ts";
@@ -151,6 +152,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   lotRoutes(app, sources);
   if (sources.capital !== undefined) capitalRoutes(app, sources.capital);
   leaseRoutes(app, sources);
+  computeRoutes(app, sources.compute);
   accountRoutes(app, sources);
   reportRoutes(app, sources);
   telemetryRoutes(app, sources);

@@ -64,6 +64,7 @@ export async function openapi(app: Api, version: string): Promise<void> {
         { name: "facilities", description: "Facilities, their classes and payment dates" },
         { name: "lots", description: "Pledged GPUs and their meters" },
         { name: "leases", description: "Leases and their invoices" },
+        { name: "compute", description: "GPU-hours that no lease has: series, matching, prices, rights" },
         {
           name: "accounts",
           description: "Positions and payments of an account; only the account itself and auditors can see them",

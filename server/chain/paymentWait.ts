@@ -82,7 +82,8 @@ export async function rentWaitOf(
     if (invoice.assets > 0n && nowAt <= invoice.dueAt)
       return { rent: { leaseId, periodIndex }, cause: { kind: "NotPaid", untilAt } };
   }
-  return { subject: `lot ${lotId}`, cause: { kind: "NotPaid", untilAt } };
+  const isSold = ((await contracts.compute?.awaitedUntilAt(lotId, dayAt)) ?? 0n) !== 0n;
+  return { subject: `lot ${lotId}`, cause: { kind: isSold ? "HoursNotSettled" : "NotPaid", untilAt } };
 }
 
 /** Why a period that has ended is not settled yet. */

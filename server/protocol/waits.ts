@@ -12,6 +12,7 @@ export type RentCause =
   | { readonly kind: "IndexNotFixed"; readonly untilAt: bigint }
   | { readonly kind: "NotSettled" }
   | { readonly kind: "NotPaid"; readonly untilAt: bigint }
+  | { readonly kind: "HoursNotSettled"; readonly untilAt: bigint }
   | { readonly kind: "Refused"; readonly code: string };
 
 /** Why a payment date is not run, apart from missing rent. */
@@ -35,6 +36,7 @@ export const PAYMENT_WAITS = [
   "IndexNotFixed",
   "NotSettled",
   "NotPaid",
+  "HoursNotSettled",
   "Refused",
 ] as const satisfies readonly (DateCause | RentCause)["kind"][];
 
@@ -82,6 +84,8 @@ function causeText(cause: Cause): string {
       return "its invoice is not made yet; anyone can make it, and the keeper does";
     case "NotPaid":
       return `the lessee has not paid the invoice; the payment date waits for it until ${minuteText(cause.untilAt)}`;
+    case "HoursNotSettled":
+      return `days that were sold on the compute market are not settled yet; anyone can settle them, and the payment date waits until ${minuteText(cause.untilAt)}`;
     case "Refused":
       return `a contract refuses it (${cause.code})`;
     case "NotPaying":

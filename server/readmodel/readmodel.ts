@@ -11,6 +11,7 @@ import { platformSources, type RequestCounts } from "./platformSources.ts";
 import type { ProofIndex } from "./telemetry/proofIndex.ts";
 import type { Proofs } from "./telemetry/proofIndexes.ts";
 import type { CapitalSources } from "./capital.ts";
+import { computeSources } from "./compute/sources.ts";
 import { cashOf } from "./facility/cash.ts";
 import { epochAt, epochsBefore, newestEpochs } from "./telemetry/epochs.ts";
 import { facilitiesAfter, facilityAt } from "./facility/facilities.ts";
@@ -89,6 +90,7 @@ export function readModel(options: ReadModelOptions) {
   return {
     ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, contractsAfter }),
     ...platformSources({ ...options, view }),
+    compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter }),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
     async ready(): Promise<Ready | undefined> {

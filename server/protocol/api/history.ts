@@ -27,7 +27,7 @@ export const HistoryQuerySchema = Type.Object({ limit: PageLimit, after: Type.Op
 
 export type HistoryEvent = Static<typeof HistoryEventSchema>;
 
-export const RESERVE_KINDS = ["facility", "leases", "markets", "vault", "bonds", "disputes"] as const;
+export const RESERVE_KINDS = ["facility", "leases", "markets", "vault", "bonds", "disputes", "compute"] as const;
 export const RESERVE_PARTS = [
   "escrow",
   "collections",
@@ -43,6 +43,10 @@ export const RESERVE_PARTS = [
   "cash",
   "redemptions",
   "booked",
+  "hours",
+  "sellerBonds",
+  "bids",
+  "kept",
 ] as const;
 
 /** The amounts that a contract owes according to its own books, in parts, and the settlement tokens that it has. */

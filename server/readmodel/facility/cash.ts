@@ -6,7 +6,7 @@ import type { View } from "../../chain/events.ts";
 
 /**
  * Sums up the money that facilities received for their fee payees and holders, and where it is now. `received` counts
- * rent paid for their leases, booked surplus, the price of lots, redemptions, and raised money that was not drawn (it
+ * rent and other income of their lots, booked surplus, the price of lots, redemptions, and raised money that was not drawn (it
  * was given back or went into the reserve), less what a failed raise left to its sponsor. So it equals the sum of the
  * other fields.
  */
@@ -52,9 +52,26 @@ const PAID_ASSETS = `case when ${purchased.is} then ${purchased.text("assets")}:
     when ${invoiced.is} or ${feeInvoiced.is} then ${invoiced.text("payment.paidAssets")}::numeric
     else ${paid.text("reduction.lateFeeAssets")}::numeric + ${paid.text("reduction.paidAssets")}::numeric end`;
 
+/** The query for all payments of rent and fees. */
+export const RENTS = `select e.block, ${opened.text("lotId")} lot_id, ${PAYEE} payee, ${opened.text("terms.asset")} asset,
+    ${PAID_ASSETS} assets
+  from events l join events e on ${IS_RENT_OR_FEE} and ${IS_OF_LEASE} where ${opened.is}`;
+
+// What the payee $1 got in the token $2 from the compute market and from power programmes.
+const remitted = eventSql("leases", "Remitted", "r");
+const REMITTED = `select coalesce(sum(${remitted.text("assets")}::numeric), 0) from events r
+  where ${remitted.is} and ${remitted.text("payee")} = $1 and ${remitted.text("asset")} = $2`;
+
+// Such income counts as rent only if the payee held the lot's lien then.
+const lien = eventSql("registry", ["LienTaken", "LienReleased"], "n");
+const lienTaken = eventSql("registry", "LienTaken", "n");
+const IS_OF_PLEDGED_LOT = `(select ${lienTaken.is} and ${lienTaken.text("holder")} = $1 from events n
+  where ${lien.is} and ${lien.text("lotId")} = ${remitted.text("lotId")} and (n.block, n.log_index) < (r.block, r.log_index)
+  order by n.block desc, n.log_index desc limit 1)`;
+
 /**
- * How much a payee was paid under leases in one token (rent, fees, the price of lots), and how much of it the payee
- * collected.
+ * How much the leases booked for a payee in one token (rent, fees, the price of lots, other income), and how much of it
+ * the payee collected.
  */
 async function rentOf(db: Db, payee: string, asset: string): Promise<{ paid: bigint; collected: bigint }> {
   const collected = eventSql("leases", "Collected", "e");
@@ -63,7 +80,7 @@ async function rentOf(db: Db, payee: string, asset: string): Promise<{ paid: big
        (select coalesce(sum(${PAID_ASSETS}), 0)
         from events l join events e on (${IS_RENT_OR_FEE} or ${purchased.is} and not exists (
             select from events u where ${undone.is} and ${undone.text("leaseId")} = ${purchased.text("leaseId")})) and ${IS_OF_LEASE}
-        where ${opened.is} and ${opened.text("terms.asset")} = $2 and ${PAYEE} = $1) paid,
+        where ${opened.is} and ${opened.text("terms.asset")} = $2 and ${PAYEE} = $1) + (${REMITTED}) paid,
        (select coalesce(sum(${collected.text("assets")}::numeric), 0) from events e
         where ${collected.is} and ${collected.text("payee")} = $1 and ${collected.text("asset")} = $2) collected`,
     [payee, asset],
@@ -71,11 +88,12 @@ async function rentOf(db: Db, payee: string, asset: string): Promise<{ paid: big
   return rows[0] ?? { paid: 0n, collected: 0n };
 }
 
-/** The part of a payee's rent and fees in one token that related parties paid, in basis points, rounded up. */
+/** The part of a payee's rent, fees and other income in one token that related parties paid, in basis points, rounded up. */
 export async function relatedPartyBps({ db, head }: View, payee: string, asset: string): Promise<number> {
   const marked = eventSql("leases", "MarkedRelated", "m");
   const { rows } = await db.query<{ total: bigint; related: bigint }>(
-    `select coalesce(sum(paid.assets), 0) total, coalesce(sum(paid.assets) filter (where paid.is_related), 0) related
+    `select coalesce(sum(paid.assets), 0) + (${REMITTED} and r.block <= $3 and ${IS_OF_PLEDGED_LOT}) total,
+       coalesce(sum(paid.assets) filter (where paid.is_related), 0) related
      from (select ${PAID_ASSETS} assets,
          ${opened.text("terms.relatedParty")}::boolean or exists (select from events m where ${marked.is}
            and ${marked.text("leaseId")} = ${opened.text("leaseId")} and ${marked.text("payee")} = $1

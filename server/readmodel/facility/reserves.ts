@@ -1,9 +1,11 @@
 import type { Reserve } from "../../protocol/api/history.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
+import type { RequiredContract } from "../../protocol/systemContracts.ts";
 import type { PageAfter } from "../pages.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { BlockRow, View } from "../../chain/events.ts";
+import { marketFundsOf } from "../compute/funds.ts";
 import type { Tokens } from "../tokens.ts";
 import { CREATED, type Created } from "./deals.ts";
 
@@ -110,8 +112,8 @@ async function facilityParts(contracts: Contracts, address: string, tokens: read
 }
 
 function systemOf(addresses: Deployment["addresses"]): Held[] {
-  const { asset } = addresses;
-  const own = (kind: Reserve["kind"] & keyof typeof addresses, partsOf: Held["partsOf"]): Held => ({
+  const { asset, compute } = addresses;
+  const own = (kind: Reserve["kind"] & RequiredContract, partsOf: Held["partsOf"]): Held => ({
     kind,
     address: addresses[kind],
     asset,
@@ -136,7 +138,14 @@ function systemOf(addresses: Deployment["addresses"]): Held[] {
       "disputes",
       simply(async ({ disputes }) => [part("booked", await disputes.ledgerAssets())]),
     ),
+    ...(compute === undefined ? [] : [{ kind: "compute" as const, address: compute, asset, partsOf: computeParts }]),
   ];
+}
+
+async function computeParts(view: View): Promise<AskParts> {
+  const funds = await marketFundsOf(view);
+  const parts = (["hours", "sellerBonds", "bids", "kept"] as const).map((name) => part(name, funds[name]));
+  return () => Promise.resolve(parts);
 }
 
 /** The deposits and prepaid rent of all leases, and rent that payees have not collected. */

@@ -16,6 +16,7 @@ import type { EvidenceSink, ReadingReceipt, ReadingSink, Sinks, Taken } from "..
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { sampleAbsence, sampleAudit } from "./sampleAudit.ts";
 import { sampleCapital } from "./sampleCapital.ts";
+import { sampleCompute } from "./sampleCompute.ts";
 
 // One small world for the API's tests: a facility, three lots, three epochs.
 
@@ -331,6 +332,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
           : undefined,
       ),
     capital: sampleCapital(),
+    compute: sampleCompute(),
     ...replaced,
   };
 }

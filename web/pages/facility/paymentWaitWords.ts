@@ -15,6 +15,8 @@ export const paymentWaitWords = inBoth({
       `the compute rate is not set yet; without one, the lease's lowest rate applies from ${until}`,
     NotSettled: (_hour: string, _until: string) => "the invoice has not been made yet",
     NotPaid: (_hour: string, until: string) => `the lessee has not paid yet; the payment date waits until ${until}`,
+    HoursNotSettled: (_hour: string, until: string) =>
+      `GPU-hours that were sold are not settled yet; the payment date waits until ${until}`,
     Refused: (_hour: string, _until: string) => "a contract refuses the invoice",
   },
   ja: {
@@ -27,6 +29,7 @@ export const paymentWaitWords = inBoth({
       `計算資源の料率が未確定です。確定しない場合、${until} からリースの下限料率を適用します`,
     NotSettled: () => "請求書がまだ発行されていません",
     NotPaid: (_hour: string, until: string) => `賃借人の支払いを ${until} まで待っています`,
+    HoursNotSettled: (_hour: string, until: string) => `販売済みのGPU時間の精算を ${until} まで待っています`,
     Refused: () => "コントラクトが請求を拒否しています",
   },
 });

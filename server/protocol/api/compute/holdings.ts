@@ -1,0 +1,106 @@
+import { Type, type Static } from "typebox";
+import { Address, Amount, Count, Hash, PageLimit, U64, UnixTime, oneOf, orNull, strict } from "../../schemaTypes.ts";
+import { BidSchema, RightId, SeriesNameSchema } from "./series.ts";
+
+// The REST API's answers about what accounts have in the compute market.
+
+/** `Begun`: some hours have begun, and the others can still be used. `Over`: none can. `Settled`: the refund is known. */
+export const HOURS_STATES = ["Ahead", "Begun", "Over", "Settled"] as const;
+export const ORDER_STATES = ["Open", "Expired", "Filled", "Closed"] as const;
+export const BID_STATES = ["Open", "Won", "Lost"] as const;
+
+/** `paid` comes from escrow, the others from the seller's bond. */
+const RefundSchema = Type.Object({ paidAssets: Amount, indexAssets: Amount, penaltyAssets: Amount }, strict);
+
+const hours = {
+  series: SeriesNameSchema,
+  rightId: RightId,
+  gpuCount: Count,
+  fromAt: UnixTime,
+  untilAt: UnixTime,
+  priceAssets: Type.String({ ...Amount, description: "what the first buyer paid for a GPU-hour" }),
+};
+
+const delivery = {
+  state: oneOf(HOURS_STATES),
+  endAt: Type.String({ ...UnixTime, description: "`untilAt`, or the hour from which the hours were taken back" }),
+  settledUnits: Count,
+  missedGpuSec: Type.String({ ...U64, description: "the part of the settled hours that was not delivered" }),
+  refund: RefundSchema,
+};
+
+export const HeldRightSchema = Type.Object({ place: Type.String({ ...U64, description: "orders the list" }), ...hours, ...delivery }, strict);
+
+export const AllocationSchema = Type.Object(
+  {
+    allocationId: U64,
+    eventId: U64,
+    user: orNull(Address),
+    accessKey: orNull(Type.String({ description: "as the user sent it; nothing has checked it" })),
+    ...hours,
+    deviceIndexes: Type.Array(Count, { description: "places in the lot; empty until the devices are named" }),
+    ...delivery,
+    isRefunded: Type.Boolean(),
+  },
+  strict,
+);
+
+export const StandingOrderSchema = Type.Object(
+  {
+    orderId: U64,
+    eventId: U64,
+    placedAt: UnixTime,
+    series: SeriesNameSchema,
+    state: oneOf(ORDER_STATES),
+    gpuCount: Count,
+    filledGpuCount: Count,
+    hourCount: Count,
+    maxPriceAssets: Amount,
+    expiresAt: UnixTime,
+    isAllOrNone: Type.Boolean(),
+    heldAssets: Type.String({ ...Amount, description: "what closing the order returns" }),
+  },
+  strict,
+);
+
+export const OwnBidSchema = Type.Object(
+  { ...BidSchema.properties, series: SeriesNameSchema, state: oneOf(BID_STATES) },
+  strict,
+);
+
+export const PaidRefundSchema = Type.Object(
+  {
+    eventId: U64,
+    refundedAt: UnixTime,
+    ...hours,
+    allocationId: orNull(U64),
+    refund: RefundSchema,
+    transactionHash: Hash,
+  },
+  strict,
+);
+
+export const ListingSchema = Type.Object(
+  {
+    listingId: U64,
+    eventId: U64,
+    seller: Address,
+    ...hours,
+    gpuCount: Type.Integer({ ...Count, description: "GPUs that are listed and that the seller still holds" }),
+    askedAssets: Type.String({ ...Amount, description: "the price of a GPU-hour in this resale" }),
+  },
+  strict,
+);
+
+export const ListingsQuerySchema = Type.Object(
+  { limit: PageLimit, before: Type.Optional(U64), seriesId: Type.Optional(RightId), seller: Type.Optional(Address) },
+  strict,
+);
+
+export type Refund = Static<typeof RefundSchema>;
+export type HeldRight = Static<typeof HeldRightSchema>;
+export type Allocation = Static<typeof AllocationSchema>;
+export type StandingOrder = Static<typeof StandingOrderSchema>;
+export type OwnBid = Static<typeof OwnBidSchema>;
+export type PaidRefund = Static<typeof PaidRefundSchema>;
+export type Listing = Static<typeof ListingSchema>;

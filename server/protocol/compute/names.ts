@@ -1,0 +1,8 @@
+// The names of the compute market's enums, in the order of contracts/compute/IComputeMarket.sol.
+
+/** A later one is faster. */
+export const INTERCONNECTS = ["Ethernet", "RoCE", "InfiniBand", "NVLink"] as const;
+export const MAINTENANCE_REASONS = ["Firmware", "Hardware", "Network", "Power", "Cooling", "Other"] as const;
+
+export type Interconnect = (typeof INTERCONNECTS)[number];
+export type MaintenanceReason = (typeof MAINTENANCE_REASONS)[number];

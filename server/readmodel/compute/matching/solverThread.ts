@@ -1,0 +1,17 @@
+import { parentPort } from "node:worker_threads";
+
+import loadHighs from "highs";
+
+import type { Solution, Task } from "./solver.ts";
+
+// The package finds its WebAssembly beside itself, so it must be installed, not bundled.
+const highs = await loadHighs();
+
+parentPort?.on("message", ({ text, limitMs }: Task) => {
+  const options = { output_flag: false, time_limit: limitMs / 1000, mip_rel_gap: 0 };
+  const { Status, Columns } = highs.solve(text, options);
+  const values = Object.entries(Columns).flatMap(([name, column]) =>
+    "Primal" in column && column.Primal > 0.5 ? [[name, column.Primal] as const] : [],
+  );
+  parentPort?.postMessage({ status: Status, values: Object.fromEntries(values) } satisfies Solution);
+});

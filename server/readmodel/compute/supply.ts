@@ -1,0 +1,110 @@
+import { countryText } from "../../protocol/bytes.ts";
+import { INTERCONNECTS, type Interconnect } from "../../protocol/compute/names.ts";
+import { powerAssets, salesCoveredBy } from "../../protocol/compute/sale.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
+import { eventSql } from "../../chain/eventFields.ts";
+import type { View } from "../../chain/events.ts";
+import { countsByHour, soldSpans } from "./hours.ts";
+import { ISSUED, issued, lastsBeyond, modelIdOf, type Issued } from "./issued.ts";
+import { largest, type MarketNow } from "./marketNow.ts";
+import type { Offer } from "./matching/offer.ts";
+import { lotsOf } from "./series.ts";
+
+// What the series of a grade sell on the spot in some hours.
+
+/** Hours of a GPU model. A field that is not given does not restrict the series. */
+export interface Wanted {
+  readonly model: string;
+  readonly fromAt: bigint;
+  readonly hourCount: number;
+  readonly countries?: readonly string[] | undefined;
+  readonly minInterconnect?: Interconnect | undefined;
+  readonly minEvidenceClass?: number | undefined;
+  readonly minGpuHoursPerMWh?: bigint | undefined;
+}
+
+/** What the events say about a series that has some of the hours. */
+export interface Stock extends Issued {
+  readonly siteId: string;
+  /** By hour: the GPUs that are sold on the spot. */
+  readonly soldCounts: readonly number[];
+}
+
+export interface SeriesOffer extends Offer {
+  readonly seriesId: string;
+  readonly lotId: string;
+  readonly country: string;
+}
+
+/** The most series that one answer asks the contract about. Those with the lowest stored price come first. */
+export const MAX_STOCK_COUNT = 500;
+const MWH = 1_000_000n;
+
+export async function stocksOf(view: View, wanted: Wanted): Promise<Stock[]> {
+  const { fromAt, hourCount, countries, minInterconnect = "Ethernet", minEvidenceClass = 0 } = wanted;
+  const repriced = eventSql("compute", "Repriced", "r");
+  const { rows } = await view.db.query<Issued>(
+    `${ISSUED} and ${issued.text("terms.modelId")} = $1 and ${lastsBeyond("$2::int8")}
+       and ${issued.text("terms.fromAt")}::int8 < $3 and ($4::text[] is null or ${issued.text("terms.country")} = any($4))
+       and ${issued.text("terms.interconnect")}::int4 >= $5 and ${issued.text("terms.minEvidenceClass")}::int4 >= $6
+     order by coalesce((select ${repriced.text("postedAssets")} from events r where ${repriced.is}
+         and ${repriced.text("seriesId")} = ${issued.text("seriesId")} order by r.block desc, r.log_index desc limit 1),
+       ${issued.text("terms.pricing.startAssets")})::numeric, e.block, e.log_index limit ${MAX_STOCK_COUNT}`,
+    [
+      modelIdOf(wanted.model),
+      fromAt,
+      fromAt + BigInt(hourCount) * HOUR_SEC,
+      countries?.map((country) => `0x${Buffer.from(country).toString("hex")}`) ?? null,
+      INTERCONNECTS.indexOf(minInterconnect),
+      minEvidenceClass,
+    ],
+  );
+  const lots = await lotsOf(view, rows);
+  const seriesIds = rows.map(({ seriesId }) => seriesId);
+  const sold = Map.groupBy(await soldSpans(view, seriesIds, fromAt), ({ seriesId }) => seriesId);
+  return rows.map((row) => ({
+    ...row,
+    siteId: lots.get(row.terms.lotId)!.siteId,
+    soldCounts: countsByHour(sold.get(row.seriesId) ?? [], fromAt, hourCount),
+  }));
+}
+
+/** The offers of those series that the contract would sell now. */
+export async function offersOf(now: MarketNow, stocks: readonly Stock[], wanted: Wanted): Promise<SeriesOffer[]> {
+  const offers = await Promise.all(stocks.map((stock) => offerOf(now, stock, wanted)));
+  return offers.filter((offer) => offer !== undefined);
+}
+
+async function offerOf(now: MarketNow, stock: Stock, wanted: Wanted): Promise<SeriesOffer | undefined> {
+  const { seriesId, terms, floor, siteId, soldCounts } = stock;
+  const status = await now.market.statusOf(seriesId);
+  if ((wanted.minGpuHoursPerMWh ?? 0n) * status.gpuHourWh > MWH) return undefined;
+  const timeOf = (hour: number) => wanted.fromAt + BigInt(hour) * HOUR_SEC;
+  const spotCount = Number(terms.gpuCount) - Number(status.forwardGpuCount);
+  const freeCounts = soldCounts.map((soldCount, hour) =>
+    timeOf(hour) >= BigInt(terms.fromAt) && timeOf(hour) < status.endAt ? spotCount - soldCount : 0,
+  );
+  const cents = soldCounts.map((_, hour) => Number(floor.centsPerMWh[Number((timeOf(hour) / HOUR_SEC) % 24n)]));
+  // In the hour with the cheapest power, the quote is the least that any purchase costs: only power can add to it.
+  const [cheapest] = [...cents.keys()].filter((hour) => freeCounts[hour]! > 0).sort((a, b) => cents[a]! - cents[b]!);
+  if (cheapest === undefined) return undefined;
+  const quote = await answerOrRefusal(now.market.quote(seriesId, timeOf(cheapest), timeOf(cheapest + 1)));
+  if (quote instanceof Refusal) return undefined;
+  const leastAssets = quote.priceAssets;
+  const { gpuHourWh } = status;
+  const sums = [0];
+  for (const price of cents) sums.push(sums.at(-1)! + price);
+  return {
+    seriesId,
+    lotId: terms.lotId,
+    country: countryText(terms.country),
+    siteId,
+    freeCounts,
+    capAssets: BigInt(terms.pricing.capAssets),
+    sellableAssets: salesCoveredBy(status.funds.bondAssets - status.lockedAssets, terms.service),
+    priceOf: (from, until) =>
+      largest(leastAssets, powerAssets(sums[until]! - sums[from]!, until - from, gpuHourWh, now.oneAssets)),
+  };
+}
