@@ -46,7 +46,8 @@ export async function allocationsBefore(
   whose: { readonly user: string } | { readonly seriesId: string },
   page: PageBefore<bigint>,
 ) {
-  const [field, value] = "user" in whose ? (["allocation.user", whose.user] as const) : (["seriesId", whose.seriesId] as const);
+  const [field, value] =
+    "user" in whose ? (["allocation.user", whose.user] as const) : (["seriesId", whose.seriesId] as const);
   const { rows } = await view.db.query<AllocationRow>(
     `${ALLOCATIONS} and ${allocated.text(field)} = $1 and ($2::int8 is null or ${EVENT_ID} < $2)
      order by e.block desc, e.log_index desc limit $3`,

@@ -68,7 +68,13 @@ export async function hoursOf(view: View, { seriesId, terms, issuedUnits }: Issu
     const hourAt = String(fromAt + BigInt(hour) * HOUR_SEC);
     const soldGpuCount = spotCount + forwardCount;
     const postedAssets = prices[hourAt] ?? null;
-    return { hourAt, soldGpuCount, usedGpuCount: usedCounts[hour]!, freeGpuCount: gpuCount - soldGpuCount, postedAssets };
+    return {
+      hourAt,
+      soldGpuCount,
+      usedGpuCount: usedCounts[hour]!,
+      freeGpuCount: gpuCount - soldGpuCount,
+      postedAssets,
+    };
   });
 }
 

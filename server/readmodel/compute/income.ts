@@ -15,7 +15,9 @@ export async function incomeOf(
 ): Promise<IncomeMonth[]> {
   const remitted = eventSql("leases", "Remitted", "e");
   const [isOwn, values] =
-    "lotId" in whose ? ["lot_id = $1", [String(whose.lotId)]] : ["payee = $1 and asset = $2", [whose.payee, whose.asset]];
+    "lotId" in whose
+      ? ["lot_id = $1", [String(whose.lotId)]]
+      : ["payee = $1 and asset = $2", [whose.payee, whose.asset]];
   const sums = ["lease", ...CATEGORIES].map(
     (name, place) => `coalesce(sum(assets) filter (where category = ${place - 1}), 0)::text "${name}Assets"`,
   );

@@ -32,6 +32,7 @@ const KINDS = {
   vault: "kindVault",
   bonds: "kindBonds",
   disputes: "kindDisputes",
+  compute: "kindCompute",
 } as const satisfies Record<Reserve["kind"], string>;
 
 export default function ReservesPage() {

@@ -29,7 +29,10 @@ const delivery = {
   refund: RefundSchema,
 };
 
-export const HeldRightSchema = Type.Object({ place: Type.String({ ...U64, description: "orders the list" }), ...hours, ...delivery }, strict);
+export const HeldRightSchema = Type.Object(
+  { place: Type.String({ ...U64, description: "orders the list" }), ...hours, ...delivery },
+  strict,
+);
 
 export const AllocationSchema = Type.Object(
   {

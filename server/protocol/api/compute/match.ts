@@ -49,7 +49,9 @@ export const MatchSchema = Type.Object(
     isMatched: Type.Boolean(),
     totalAssets: Amount,
     method: oneOf(["solver", "greedy"]),
-    isOptimal: Type.Boolean({ description: "it is proven that no set is cheaper or, without a match, that none exists" }),
+    isOptimal: Type.Boolean({
+      description: "it is proven that no set is cheaper or, without a match, that none exists",
+    }),
     seriesCount: Type.Integer({ ...Count, description: "series of this grade that sell some of these hours" }),
     mostGpuCount: Type.Integer({ ...Count, description: "GPUs that these series have free in the tightest hour" }),
     purchases: Type.Array(PurchaseSchema),

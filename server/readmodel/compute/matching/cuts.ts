@@ -42,7 +42,12 @@ export function cutsOf(offers: readonly Offer[], request: Request): Cuts {
 
 /** Whether the bond covers less than the request could buy. */
 function isBondShort(offer: Offer, gpuCount: number): boolean {
-  const all = offer.freeCounts.map((free, from) => ({ offer, from, until: from + 1, gpuCount: Math.min(free, gpuCount) }));
+  const all = offer.freeCounts.map((free, from) => ({
+    offer,
+    from,
+    until: from + 1,
+    gpuCount: Math.min(free, gpuCount),
+  }));
   return offer.sellableAssets !== undefined && offer.sellableAssets < assetsOf(all);
 }
 

@@ -18,7 +18,11 @@ export interface Matched<T extends Offer> {
  * The cheapest purchases that meet a request, and of those the fewest. The greedy match stands unless the solver finds a
  * better one in its time. What the solver says is checked in whole numbers.
  */
-export async function match<T extends Offer>(offers: readonly T[], request: Request, solver: Solver): Promise<Matched<T>> {
+export async function match<T extends Offer>(
+  offers: readonly T[],
+  request: Request,
+  solver: Solver,
+): Promise<Matched<T>> {
   const groups = groupsOf(offers, request);
   const mostGpuCount = Math.max(0, ...groups.map((group) => tightestCount(group, request)));
   const enough = groups.filter((group) => tightestCount(group, request) >= request.gpuCount);

@@ -74,7 +74,12 @@ export function programOf<T extends Offer>(
     fewest: (assets) => text(made, [costAtMost(choices, assets)]),
     piecesOf: (values) =>
       choices
-        .map(({ offer, from, until, place }) => ({ offer, from, until, gpuCount: Math.round(values[`x${place}`] ?? 0) }))
+        .map(({ offer, from, until, place }) => ({
+          offer,
+          from,
+          until,
+          gpuCount: Math.round(values[`x${place}`] ?? 0),
+        }))
         .filter(({ gpuCount }) => gpuCount > 0),
   };
 }

@@ -1,11 +1,12 @@
 import { parentPort } from "node:worker_threads";
 
-import loadHighs from "highs";
+import loader from "highs";
 
 import type { Solution, Task } from "./solver.ts";
 
-// The package finds its WebAssembly beside itself, so it must be installed, not bundled.
-const highs = await loadHighs();
+// The package finds its WebAssembly beside itself, so it must be installed, not bundled. Its types are those of its
+// CommonJS build.
+const highs = await (loader as unknown as typeof loader.default)();
 
 parentPort?.on("message", ({ text, limitMs }: Task) => {
   const options = { output_flag: false, time_limit: limitMs / 1000, mip_rel_gap: 0 };

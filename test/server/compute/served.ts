@@ -1,0 +1,95 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect } from "chai";
+import { BrowserProvider, getAddress, toBeHex, type Addressable } from "ethers";
+
+import { buildApp } from "../../../server/api/app.ts";
+import { contractsAfter } from "../../../server/chain/contractsAt.ts";
+import { startFollower } from "../../../server/chain/follow.ts";
+import type { Problem } from "../../../server/protocol/api/api.ts";
+import type { Challenge } from "../../../server/protocol/api/session.ts";
+import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
+import { SYSTEM_CONTRACTS, isOptional } from "../../../server/protocol/systemContracts.ts";
+import { readModel } from "../../../server/readmodel/readmodel.ts";
+import { openStore } from "../../../server/store/store.ts";
+import type { Signer } from "../../contracts/capital-values.ts";
+import { computeStage } from "../../contracts/compute/stage.ts";
+import { sampleSources } from "../api/sample.ts";
+import { testConfig } from "../testConfig.ts";
+
+// The API over the contracts of the compute market's own tests, whose meters and index the tests set.
+
+export type Served = Awaited<ReturnType<typeof serve>>;
+
+/** `isOlder`: the API of a deployment that has no market. */
+export async function serve(isOlder = false) {
+  const s = await computeStage();
+  const node = s.ethers.provider;
+  const provider = new BrowserProvider(
+    { request: ({ method, params }) => node.send(method, params as unknown[]) },
+    undefined,
+    { cacheTimeout: -1 },
+  );
+  const { asset, registry, leases, facilities, index: computeIndex, market: compute } = s;
+  const placed: Record<string, Addressable> = { asset, registry, leases, facilities, computeIndex, compute };
+  const addresses: Record<string, string> = {};
+  for (const [place, name] of SYSTEM_CONTRACTS.entries())
+    if (!isOptional(name)) addresses[name] = getAddress(toBeHex(0x1000 + place, 20));
+  for (const [name, contract] of Object.entries(placed))
+    if (!isOlder || name !== "compute") addresses[name] = await contract.getAddress();
+  const chainId = Number((await provider.getNetwork()).chainId);
+  const sample = sampleSources().deployment() as Deployment;
+  const deployment: Deployment = { ...sample, chainId, startBlock: 1, addresses: addresses as Addresses };
+
+  const folder = mkdtempSync(join(tmpdir(), "rackbond-compute-"));
+  const store = await openStore({ dataDir: folder });
+  const follower = startFollower({ store, provider, deployment, canShrink: true });
+  const sources = readModel({
+    store,
+    follower,
+    deployment,
+    files: { find: () => Promise.resolve(undefined) },
+    proofs: { indexOf: () => Promise.resolve(undefined) },
+    contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
+  });
+  const app = await buildApp({
+    config: testConfig({ requestsPerMinute: "100000", maxEventLoopDelayMs: "60000" }),
+    sources: sampleSources({ ...sources, rolesOf: () => Promise.resolve([]) }),
+  });
+
+  const cookieOf = async (viewer: Signer): Promise<string> => {
+    const post = (url: string, payload: object) => app.inject({ method: "POST", url, payload });
+    const { message } = (await post("/v1/session/challenge", { address: viewer.address })).json<Challenge>();
+    const opened = await post("/v1/session", { message, signature: await viewer.signMessage(message) });
+    return String(opened.headers["set-cookie"]).split(";")[0]!;
+  };
+  const ask = async (url: string, viewer?: Signer) => {
+    await follower.catchUp();
+    return await app.inject({ url, headers: viewer === undefined ? {} : { cookie: await cookieOf(viewer) } });
+  };
+  const get = async <T>(url: string, viewer?: Signer): Promise<T> => {
+    const answer = await ask(url, viewer);
+    expect(answer.statusCode, `${url}: ${answer.body}`).to.equal(200);
+    return answer.json<T>();
+  };
+
+  return {
+    store,
+    sources,
+    ask,
+    get,
+    list: async <T>(url: string, viewer?: Signer) => (await get<{ items: T[] }>(url, viewer)).items,
+    async problem(url: string, viewer?: Signer): Promise<[status: number, code: string]> {
+      const answer = await ask(url, viewer);
+      return [answer.statusCode, answer.json<Problem>().code];
+    },
+    async stop() {
+      await app.close();
+      await follower.stop();
+      await store.close();
+      provider.destroy();
+      rmSync(folder, { recursive: true, force: true });
+    },
+  };
+}
