@@ -74,7 +74,7 @@ export async function rightsBefore(view: View, holder: string, page: PageBefore<
 
 export async function shownRight(now: MarketNow, told: MeteredRight & { place: bigint }): Promise<HeldRight> {
   const [hours, delivery] = await Promise.all([shownHours(now, told), shownDelivery(now, told)]);
-  return { place: String(told.place), ...hours, ...delivery };
+  return { receiptId: String(told.place), ...hours, ...delivery };
 }
 
 /** When the hours of a right begin and end. */

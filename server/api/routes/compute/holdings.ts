@@ -60,7 +60,7 @@ export function holdingRoutes(app: Api, sources: ComputeSources): void {
     subject: "rights to GPU-hours, with their delivery and refund",
     item: HeldRightSchema,
     read: sources.rights,
-    keyOf: ({ place }) => place,
+    keyOf: ({ receiptId }) => receiptId,
   });
   add({
     name: "allocations",

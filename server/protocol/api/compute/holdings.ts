@@ -30,7 +30,11 @@ const delivery = {
 };
 
 export const HeldRightSchema = Type.Object(
-  { place: Type.String({ ...U64, description: "orders the list" }), ...hours, ...delivery },
+  {
+    receiptId: Type.String({ ...U64, description: "grows with the time of the first receipt" }),
+    ...hours,
+    ...delivery,
+  },
   strict,
 );
 
