@@ -62,7 +62,6 @@ describe("the guide to buying and selling GPU-hours", function () {
       once(child, "close") as Promise<[number]>,
     ]);
     expect(code, `${command}\n${said}`).to.equal(0);
-    if (process.env["SHOW"]) console.log(command, "\n" + out);
     return out;
   }
 

@@ -15,6 +15,14 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Ids of 77 digits are for programs. People get the short names beside them. */
 const HIDDEN = ["seriesId", "rightId", "rightIds", "dryRun", "decimalCount"];
+const TITLES: Readonly<Record<string, string>> = {
+  maintenanceCount: "maintenance windows",
+  maintenanceSec: "longest maintenance",
+  leftWindowCount: "windows left",
+  mostPaidAssets: "paid at most",
+  mostFromBondAssets: "from the bond at most",
+  keptAssets: "refused payments",
+};
 
 /** A contract's refusal as a failure in words. Any other error stays as it is. */
 export function inWords(error: unknown, asset: Unit): unknown {
@@ -49,6 +57,7 @@ function shownFields(fields: Fields): [string, unknown][] {
 
 /** freeGpuCount → free GPUs; maxPriceAssets → max price. */
 function titleOf(name: string): string {
+  if (Object.hasOwn(TITLES, name)) return TITLES[name]!;
   return name
     .replace(/Count$/, "s")
     .replace(/(Assets|At|Bps|Sec|Id)$|^is(?=[A-Z])/g, "")

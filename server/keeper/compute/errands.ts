@@ -1,3 +1,5 @@
+import { isError } from "ethers";
+
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
@@ -59,7 +61,7 @@ export function openErrands(dayCount: number): RunErrands {
       }
       triedCount++;
       const failure = await apart(subject, async () => {
-        const refusal = await answerOrRefusal(errand.ask());
+        const refusal = await trial(errand.ask());
         if (refusal instanceof Refusal) return void rests.set(keyOf(errand), restAfter(refusal, nowAt));
         today.counts.set(verb, sentCount + 1); // a transaction that fails costs gas too
         await act({ verb, subject }, errand.send);
@@ -72,6 +74,16 @@ export function openErrands(dayCount: number): RunErrands {
     });
     for (const wait of waits.slice(0, TOLD_COUNT)) defer(wait);
   };
+}
+
+/** The market's answer or refusal. The holder of a lot's lien can refuse a sale with an error that nobody knows. */
+export async function trial<T>(answer: Promise<T>): Promise<T | Refusal> {
+  try {
+    return await answerOrRefusal(answer);
+  } catch (error) {
+    if (isError(error, "CALL_EXCEPTION")) return new Refusal("CALL_EXCEPTION", {});
+    throw error;
+  }
 }
 
 function restAfter(refusal: Refusal, nowAt: bigint): Rest {

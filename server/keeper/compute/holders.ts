@@ -1,10 +1,10 @@
 import { owedOf, type Owed } from "../../model/compute/claims.ts";
 import { hoursOf, rightName, type Book, type Order, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
-import { answerOrRefusal, send, type Contracts } from "../../protocol/contracts.ts";
+import { send, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import type { Errand } from "./errands.ts";
+import { trial, type Errand } from "./errands.ts";
 
 // Finds what is due for the buyers of the compute market: their orders, their devices and their refunds.
 
@@ -33,7 +33,7 @@ export function fillings(market: Market, { orders, series }: Book, nowAt: bigint
     const untilAt = fromAt + hourCount * HOUR_SEC;
     if (fromAt < window.fromAt || untilAt > endAt || maxPriceAssets < floor.minAssets) return false;
     const key = `${seriesId} ${hourCount}`;
-    if (!quotes.has(key)) quotes.set(key, answerOrRefusal(market.quote(seriesId, fromAt, untilAt)));
+    if (!quotes.has(key)) quotes.set(key, trial(market.quote(seriesId, fromAt, untilAt)));
     const quote = await quotes.get(key)!;
     if (quote instanceof Refusal) return false;
     return quote.priceAssets <= maxPriceAssets && quote.freeGpuCount >= (isAllOrNone ? openGpuCount : 1n);

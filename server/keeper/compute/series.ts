@@ -3,12 +3,13 @@ import { ZeroAddress } from "ethers";
 import { min } from "../../model/waterfall.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
-import { answerOrRefusal, send, type Contracts } from "../../protocol/contracts.ts";
+import { send, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { causeOf, type Cause } from "../../protocol/waits.ts";
 import type { LotWait, Turn } from "../action.ts";
 import type { Recorder } from "../meters.ts";
+import { trial } from "./errands.ts";
 
 // The keeper's work on one series: its auction, its backing, its days, and what its forward sales count for. An auditor
 // must attest a lot before it has series, so strangers cannot multiply this work.
@@ -37,7 +38,7 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
 
   const clear = async ({ seriesId }: Series, { act, defer }: Turn) => {
     const subject = `auction of series ${seriesName(seriesId)}`;
-    const refusal = await answerOrRefusal(market.clear.staticCall(seriesId));
+    const refusal = await trial(market.clear.staticCall(seriesId));
     if (refusal instanceof Refusal) defer({ subject, cause: causeOf(refusal) });
     else await act({ verb: "clear", subject }, () => send(market.clear(seriesId)));
   };
@@ -118,6 +119,8 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       if (forwardGpuCount === 0n || settledUntilAt >= endAt) return;
       if (nowAt < (countedAt.get(series) ?? -HOUR_SEC) + HOUR_SEC) return;
       countedAt.set(series, nowAt);
+      // Only a facility has a value in which they could count.
+      if (!(await contracts.facilities.isFacility(await registry.lienHolder(series.terms.lotId)))) return;
       const assets = await market.countForward.staticCall(seriesId);
       const changeAssets = assets > firmHourAssets ? assets - firmHourAssets : firmHourAssets - assets;
       if (changeAssets * COUNT_PARTS <= firmHourAssets) return;

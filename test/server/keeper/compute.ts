@@ -145,6 +145,26 @@ describe("the keeper in the compute market", function () {
     expect(gain).to.equal(22n * USD); // the price and a tenth
   });
 
+  it("goes on if a stranger's contract holds the lien of a lot and refuses everything", async () => {
+    const { operator, saver: holder } = s.cast;
+    const half = { lotId: FREE, gpuCount: 4 };
+    const auctionOf = (closesAt: number) => ({ ...half, forward: { gpuCount: 1, closesAt } });
+    const [soldId, openId] = [
+      await s.issue(auctionOf(hour(-50))),
+      await s.issue({ ...auctionOf(hour(-3)), firstDeviceIndex: 4 }),
+    ];
+    await send(s.marketOf(s.bob).bid(soldId, 1, 2n * USD));
+    for (const seriesId of [soldId, await s.issue()]) await send(s.marketOf(s.bob).placeOrder(order(seriesId), ""));
+    await s.keeper()(hour(-50));
+    await send(s.as(operator).registry.offerLien(FREE, holder));
+    await send(s.as(holder).registry.takeLien(FREE));
+    await s.provider.send("anvil_setCode", [holder.address, "0x60206000fd"]); // reverts with a word of zeros
+    expect(await s.keeper()(hour(-1))).to.deep.equal({
+      did: ["fill order 2"],
+      waits: [`auction of series ${seriesName(openId)}: a contract refuses it (CALL_EXCEPTION)`],
+    });
+  });
+
   it("starts again from the first event when the chain has changed", async () => {
     const seriesId = await s.issue();
     const turn = s.keeper();

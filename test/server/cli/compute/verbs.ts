@@ -107,7 +107,7 @@ describe("rackbond compute", function () {
     expect(await json(`${line} --dry-run`, s.bob)).to.include({ dryRun: true, transactionCount: 2, decimalCount: 6 });
     expect(await s.provider.getBlockNumber()).to.equal(blockNumber);
     const out = await run(line, s.bob);
-    expect(out).to.match(new RegExp(`^paid: 8 \\w+\nmost paid: 10 \\w+\nrights: ${series}-4-6-2000000\n`, "m"));
+    expect(out).to.match(new RegExp(`^paid: 8 \\w+\npaid at most: 10 \\w+\nrights: ${series}-4-6-2000000\n`, "m"));
     expect(await s.coinOf(s.bob).allowance(s.bob, s.contracts.compute!)).to.equal(2n * USD);
     const { rights } = await json<{ rights: object[] }>(`positions --account ${s.bob.address}`);
     expect(rights).to.have.length(1);
