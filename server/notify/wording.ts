@@ -107,7 +107,7 @@ export function covenantNotices(facility: Facility, ltvBps: number | null, margi
     ["amortise", "debt service cover", dscrBps, covenants.amortiseDscrBps, times, "below", "the deal amortises early"],
     [
       "coverage",
-      "share of GPU time that is reported",
+      "telemetry coverage",
       coverageBps,
       covenants.minCoverageBps,
       percent,

@@ -1,0 +1,163 @@
+import { createHmac, generateKeyPairSync } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "chai";
+import type { Notice, Told } from "../../../server/notify/notice.ts";
+import { openOutbox, type Findings } from "../../../server/notify/outbox.ts";
+import { readNotifySettings } from "../../../server/notify/settings.ts";
+import { ADDRESS } from "../api/sample.ts";
+import { SECRET, openDoubles } from "./doubles.ts";
+
+const HOUR_MS = 3_600_000;
+const notice = (id: string, changed: Partial<Notice> = {}): Notice => ({
+  id,
+  subject: "NodeMissing",
+  severity: "warning",
+  text: `text of ${id}`,
+  page: "operator",
+  ...changed,
+});
+const found = (...notices: Notice[]): Findings => ({ bySource: new Map([["api", notices]]), unasked: new Set() });
+
+describe("notify: delivery", () => {
+  let doubles: ReturnType<typeof openDoubles>;
+  let hook: Awaited<ReturnType<typeof doubles.web>>;
+  let logged: string[];
+  beforeEach(async () => {
+    doubles = openDoubles();
+    hook = await doubles.web();
+    logged = [];
+  });
+  afterEach(() => doubles.close());
+
+  const webhook = (more: object = {}) => ({ webhook: `${hook.url}/private-path`, secretFile: "secret", ...more });
+  const settingsOf = (changed: object = {}) =>
+    readNotifySettings(
+      doubles.write("notify.json", {
+        api: "https://portal.example/at",
+        account: ADDRESS,
+        recipients: [webhook()],
+        ...changed,
+      }),
+    );
+  /** One check, by a program that has just been started. Returns how many messages still wait. */
+  const turn = async (findings: Findings, nowMs = 0, changed: object = {}) => {
+    const settings = settingsOf(changed);
+    const file = join(doubles.folder, "state.json");
+    const outbox = openOutbox({ ...settings, file, portal: settings.watched.api, log: (line) => logged.push(line) });
+    await outbox.take(findings, nowMs);
+    return outbox.deliver(nowMs);
+  };
+  const bodies = () => hook.got.map(({ body }) => JSON.parse(body) as { text: string; data: { notices: Told[] } });
+  const told = () => bodies().map(({ data }) => data.notices.map(({ change, id }) => `${change} ${id}`).join(", "));
+
+  it("signs a webhook so that anybody with the secret can check it", async () => {
+    await turn(found(notice("a", { text: "<!channel> & more" })));
+    const { headers, body } = hook.got[0]!;
+    const signed = `${String(headers["webhook-id"])}.${String(headers["webhook-timestamp"])}.${body}`;
+    const signature = createHmac("sha256", Buffer.from(SECRET, "base64")).update(signed).digest("base64");
+    expect(headers["webhook-signature"]).to.equal(`v1,${signature}`);
+    expect(bodies()[0]!.text).to.equal("warning: &lt;!channel&gt; &amp; more\nhttps://portal.example/at/operator");
+  });
+
+  it("tells what began, got worse, lasts and is over, each once and the gravest first", async () => {
+    const calm = notice("calm", { severity: "notice" });
+    const worse = notice("a", { severity: "critical" });
+    await turn(found(calm, notice("a")));
+    await turn(found(calm, notice("a")), HOUR_MS);
+    await turn(found(calm, worse), 2 * HOUR_MS);
+    await turn(found(calm, worse), 14 * HOUR_MS - 1);
+    await turn(found(calm, worse), 14 * HOUR_MS);
+    await turn(found(notice("b")), 15 * HOUR_MS);
+    expect(told()).to.deep.equal(["began a, began calm", "changed a", "lasting a", "began b, ended calm, ended a"]);
+  });
+
+  it("calls nothing over whose source cannot be asked", async () => {
+    await turn(found(notice("a")));
+    await turn({ bySource: new Map(), unasked: new Set(["api"]) });
+    await turn(found(notice("a")));
+    expect(told()).to.deep.equal(["began a"]);
+  });
+
+  it("gives a recipient only its subjects, and always that nothing is watched", async () => {
+    const all = found(notice("a"), notice("b", { subject: "BondShort" }), notice("c", { subject: "Unwatched" }));
+    await turn(all, 0, { recipients: [webhook({ subjects: ["bondshort"] })] });
+    expect(told()).to.deep.equal(["began b, began c"]);
+  });
+
+  it("tries again at growing distances, under the same id and in order, over restarts", async () => {
+    hook.status = 500;
+    expect(await turn(found(notice("a")))).to.equal(1);
+    for (const nowMs of [29_999, 30_000, 89_999]) await turn(found(), nowMs);
+    hook.status = 204;
+    expect(await turn(found(), 90_000)).to.equal(0);
+    expect(told()).to.deep.equal(["began a", "began a", "began a", "ended a"]);
+    expect(new Set(hook.got.map(({ headers }) => headers["webhook-id"])).size).to.equal(2);
+    expect(logged[0]).to.include("status 500; trying again in 30 s");
+    expect(logged.join() + readFileSync(join(doubles.folder, "state.json"), "utf8")).to.not.include("private-path");
+  });
+
+  it("joins what piles up for a recipient that is away", async () => {
+    hook.status = 503;
+    for (let count = 0; count < 21; count++) await turn(found(notice("stays"), notice(`flaps ${count % 2}`)));
+    hook.status = 200;
+    await turn(found(notice("stays"), notice("flaps 0")), HOUR_MS);
+    expect(told().slice(1)).to.deep.equal(["began stays, began flaps 0, ended flaps 1"]);
+  });
+
+  it("sends one signed e-mail for a thousand nodes, after a login, and holds up nobody while the mailbox is full", async () => {
+    const server = await doubles.mail();
+    const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 1024 });
+    doubles.write("dkim.pem", privateKey.export({ type: "pkcs1", format: "pem" }).toString());
+    doubles.write("password", "pass\n");
+    const dkim = { domain: "example.org", selector: "s", keyFile: "dkim.pem" };
+    const changed = {
+      recipients: [{ email: "ops@example.org" }, webhook()],
+      smtp: { host: "127.0.0.1", port: server.port, from: "r@example.org", user: "me", passwordFile: "password", dkim },
+    };
+    const many = found(...Array.from({ length: 1000 }, (_, i) => notice(`n${i}`)));
+    server.isFull = true;
+    expect(await turn(many, 0, changed)).to.equal(1);
+    expect(hook.got).to.have.length(1);
+    server.isFull = false;
+    expect(await turn(many, 30_000, changed)).to.equal(0);
+    expect(server.commands).to.include.members([`AUTH PLAIN ${btoa("\0me\0pass")}`, "RCPT TO:<ops@example.org>"]);
+    expect(server.got).to.have.length(1);
+    expect(server.got[0])
+      .to.match(/^DKIM-Signature: .*d=example\.org/)
+      .and.include("Subject: Rackbond, warning: text of n0 (and 999 more)")
+      .and.include("and 950 more.");
+  });
+
+  it("reads the settings that the guide shows", () => {
+    const [, example] = /```json\n([^`]+)```/.exec(readFileSync("docs/notify.md", "utf8"))!;
+    doubles.write("webhook.secret", SECRET);
+    doubles.write("smtp.password", "pass");
+    const { recipients } = readNotifySettings(doubles.write("notify.json", example!));
+    expect(recipients.map(({ name }) => name)).to.deep.equal([
+      "the webhook at pager.example.org",
+      "treasury@example.org",
+    ]);
+  });
+
+  it("refuses wrong settings and a damaged state file, with the remedy", async () => {
+    doubles.write("short", "hunter2");
+    const smtp = { host: "127.0.0.1", from: "r@example.org" };
+    for (const [changed, words] of [
+      [{ account: undefined }, "nothing is watched"],
+      [{ account: "0x12" }, "is not an address"],
+      [{ recipients: [webhook({ subjects: ["Nodes"] })] }, "the subjects are NodeMissing"],
+      [{ recipients: [webhook({ subjects: ["RedemptionReady"] })] }, 'needs "account" and "rpc"'],
+      [{ recipients: [webhook({ secretFile: undefined })] }, "openssl rand"],
+      [{ recipients: [webhook({ secretFile: "short" })] }, "24 bytes or more"],
+      [{ recipients: [webhook(), webhook()] }, "listed twice"],
+      [{ recipients: [webhook({ email: "a@example.org" })] }, "either"],
+      [{ recipients: [{ email: "a@example.org" }] }, 'needs "smtp"'],
+      [{ recipients: [{ email: "a@example.org\r\nBcc: b@example.org" }], smtp }, "not one e-mail address"],
+      [{ recipients: [{ email: "a@example.org" }], smtp: { ...smtp, user: "me" } }, "both"],
+    ] as const)
+      expect(() => settingsOf(changed), words).to.throw(words);
+    doubles.write("state.json", "{");
+    expect(await turn(found()).catch(String)).to.include("name another file with --state");
+  });
+});

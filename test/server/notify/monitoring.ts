@@ -1,0 +1,124 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { expect } from "chai";
+import { parse, stringify } from "yaml";
+import { startGatewayMetrics } from "../../../server/agent/gatewayMetrics.ts";
+import { startMetrics } from "../../../server/agent/metrics.ts";
+import { buildApp } from "../../../server/api/app.ts";
+import type { Alert } from "../../../server/protocol/api/registry.ts";
+import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { needs } from "../../needs.ts";
+import { sampleSources } from "../api/sample.ts";
+import { sampleCapital } from "../api/sampleCapital.ts";
+import { testConfig } from "../testConfig.ts";
+import { openDoubles } from "./doubles.ts";
+
+const RULES = "docs/monitoring/alerts.yml";
+const BOARDS = ["docs/monitoring/lots.json", "docs/monitoring/agents.json"];
+
+/** For each alert: a series with its values while all is well, and with those for which it fires after three hours. */
+const CASES = {
+  RackbondTargetDown: ['up{job="rackbond-agents"}', "1x180", "0x180"],
+  RackbondNotReady: ["rackbond_ready", "1x180", "0x180"],
+  RackbondHeadOld: ["rackbond_head_time_seconds", "0+60x180", "0x180"],
+  RackbondReportLate: ["rackbond_epoch_last", "1x180", "-1x180"],
+  RackbondServerErrors: ['rackbond_http_request_duration_seconds_count{status="500"}', "1x180", "0+1x180"],
+  RackbondNodeMissing: ["rackbond_node_missing", "1x100 stale", "1x180"],
+  RackbondLotDark: ["rackbond_lot_reporting_gpus", "8x180", "0x180"],
+  RackbondBondShort: ['rackbond_alerts{kind="BondShort"}', "0x180", "1x180"],
+  RackbondEvidenceExpiring: ['rackbond_alerts{kind="EvidenceExpiring"}', "0x180", "1x180"],
+  RackbondLotContested: ['rackbond_alerts{kind="Frozen"}', "0x180", "1x180"],
+  RackbondExporterFrozen: ["rackbond_agent_measured_boards", "8x180", "8x100 7x80"],
+  RackbondScrapesFailing: ["rackbond_agent_last_scrape_timestamp_seconds", "0+60x180", "0x180"],
+  RackbondReadingsStuck: ["rackbond_agent_unsent_readings", "0x170 1x10", "1x180"],
+  RackbondReadingsRefused: ["rackbond_gateway_rejected_readings", "3x180", "3x150 4x30"],
+  RackbondClockOff: ["rackbond_agent_oracle_clock_skew_seconds", "2x180", "-90x180"],
+} as const;
+
+describe("monitoring", () => {
+  const texts = { server: "", fleet: "" };
+  before(async () => {
+    const sample = sampleSources();
+    const lot = (await sample.lot(1n))!;
+    const detail = (await sample.epoch(490_001n))!;
+    const meter = { ...emptyMeter(8n), reportingCount: 6n, availableGpuSec: 7_200n };
+    const meters = [{ ...packMeter(1n, 700n, meter), lotId: "1", tdpW: 700 }];
+    const missing = (lotId: string) => ({ kind: "MissingNode", lotId, nodeId: "7" }) as Alert;
+    const sources = sampleSources({
+      lots: () => Promise.resolve([{ ...lot, gpuCount: 8 }]),
+      epoch: () => Promise.resolve({ ...detail, report: { ...detail.report!, meters } }),
+      capital: sampleCapital({ alerts: () => Promise.resolve([missing("1"), missing("99")]) }),
+    });
+    const app = await buildApp({ config: testConfig(), sources });
+    texts.fleet = (await app.inject("/metrics/fleet")).body;
+    texts.server = (await app.inject("/metrics")).body;
+    await app.close();
+  });
+
+  it("has the meters of lots and their missing nodes, and none of lots that are not shown", () => {
+    expect(texts.fleet.split("\n")).to.include.members([
+      'rackbond_lot_gpus{lot="1"} 8',
+      'rackbond_lot_reporting_gpus{lot="1"} 6',
+      'rackbond_lot_available_gpu_seconds_total{lot="1"} 7200',
+      'rackbond_node_missing{lot="1",node="7"} 1',
+      'rackbond_alerts{kind="MissingNode"} 1',
+      'rackbond_alerts{kind="Frozen"} 0',
+    ]);
+    expect(texts.fleet).to.not.include('lot="99"');
+  });
+
+  it("names only metrics that exist, in rules and dashboards", async () => {
+    const zeros = new Proxy({}, { get: () => 0 });
+    const figures = new Proxy(
+      { oracles: [], counts: zeros, journal: zeros, then: undefined },
+      { get: (own, name) => (name in own ? (Reflect.get(own, name) as unknown) : 0) },
+    );
+    const measure = () => Promise.resolve(figures as never);
+    const served = [
+      texts.server,
+      texts.fleet,
+      await startMetrics(measure).text(),
+      await startGatewayMetrics(measure)(),
+    ];
+    const known = [...served.join("").matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name);
+    for (const file of [RULES, ...BOARDS]) {
+      const named = readFileSync(file, "utf8").match(/\brackbond_\w+/g)!;
+      expect(known, file).to.include.members(named.map((name) => name.replace(/_count$/, "")));
+    }
+  });
+
+  it("has rules that Prometheus fires when they should, and dashboards whose queries it runs", function () {
+    needs(this, spawnSync("promtool", ["--version"]).status === 0, "install Debian's prometheus");
+    const { groups } = parse(readFileSync(RULES, "utf8")) as { groups: { rules: { alert: string }[] }[] };
+    expect(groups.flatMap(({ rules }) => rules.map(({ alert }) => alert))).to.have.members(Object.keys(CASES));
+    const asked = (expr: string, values: number[]) => ({
+      expr,
+      eval_time: "3h",
+      exp_samples: values.map((value) => ({ labels: "{}", value })),
+    });
+    const tests = Object.entries(CASES).flatMap(([alert, [series, ...both]]) =>
+      both.map((values, isBad) => ({
+        interval: "1m",
+        input_series: [
+          { series, values },
+          { series: "rackbond_lot_evidence_class", values: "2x180" },
+        ],
+        promql_expr_test: [asked(`count(ALERTS{alertname="${alert}",alertstate="firing"})`, isBad ? [1] : [])],
+      })),
+    );
+    const queries = BOARDS.flatMap((file) => {
+      const { panels } = JSON.parse(readFileSync(file, "utf8")) as { panels: { targets: { expr: string }[] }[] };
+      return panels.flatMap(({ targets }) => targets.map(({ expr }) => asked(`(${expr}) < 0`, [])));
+    });
+    const doubles = openDoubles();
+    const all = { rule_files: [resolve(RULES)], tests: [...tests, { interval: "1m", promql_expr_test: queries }] };
+    const { status, stdout, stderr } = spawnSync(
+      "promtool",
+      ["test", "rules", doubles.write("tests.yml", stringify(all))],
+      { encoding: "utf8" },
+    );
+    doubles.close();
+    expect(status, stdout + stderr).to.equal(0);
+  });
+});
