@@ -92,27 +92,29 @@ describe("monitoring", () => {
     needs(this, spawnSync("promtool", ["--version"]).status === 0, "install Debian's prometheus");
     const { groups } = parse(readFileSync(RULES, "utf8")) as { groups: { rules: { alert: string }[] }[] };
     expect(groups.flatMap(({ rules }) => rules.map(({ alert }) => alert))).to.have.members(Object.keys(CASES));
-    const asked = (expr: string, values: number[]) => ({
-      expr,
-      eval_time: "3h",
-      exp_samples: values.map((value) => ({ labels: "{}", value })),
-    });
-    const tests = Object.entries(CASES).flatMap(([alert, [series, ...both]]) =>
-      both.map((values, isBad) => ({
-        interval: "1m",
-        input_series: [
-          { series, values },
-          { series: "rackbond_lot_evidence_class", values: "2x180" },
-        ],
-        promql_expr_test: [asked(`count(ALERTS{alertname="${alert}",alertstate="firing"})`, isBad ? [1] : [])],
-      })),
+    const labelled = (series: string, kind: string) =>
+      series.includes("{") ? series.replace("}", `,case="${kind}"}`) : `${series}{case="${kind}"}`;
+    const input = [...Object.values(CASES), ["rackbond_lot_evidence_class", "2x180", "2x180"]].flatMap(
+      ([series, well, bad]) => [
+        { series: labelled(series, "well"), values: well },
+        { series: labelled(series, "bad"), values: bad },
+      ],
+    );
+    const asked = (expr: string, samples: object[]) => ({ expr, eval_time: "3h", exp_samples: samples });
+    const firing = asked(
+      'count by (alertname, case) (ALERTS{alertstate="firing"})',
+      Object.keys(CASES).map((alert) => ({ labels: `{alertname="${alert}",case="bad"}`, value: 1 })),
     );
     const queries = BOARDS.flatMap((file) => {
       const { panels } = JSON.parse(readFileSync(file, "utf8")) as { panels: { targets: { expr: string }[] }[] };
-      return panels.flatMap(({ targets }) => targets.map(({ expr }) => asked(`(${expr}) < 0`, [])));
+      return panels.flatMap(({ targets }) => targets.map(({ expr }) => asked(`(${expr}) unless on () vector(1)`, [])));
     });
     const doubles = openDoubles();
-    const all = { rule_files: [resolve(RULES)], tests: [...tests, { interval: "1m", promql_expr_test: queries }] };
+    const all = {
+      rule_files: [resolve(RULES)],
+      evaluation_interval: "5m",
+      tests: [{ interval: "1m", input_series: input, promql_expr_test: [firing, ...queries] }],
+    };
     const { status, stdout, stderr } = spawnSync(
       "promtool",
       ["test", "rules", doubles.write("tests.yml", stringify(all))],
