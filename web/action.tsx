@@ -9,6 +9,7 @@ import { Loading } from "./components/States.tsx";
 import { Step, type StepState } from "./components/Step.tsx";
 import { WalletFailure } from "./components/WalletFailure.tsx";
 import { useWords } from "./language.tsx";
+import { useRefusalSentence } from "./refusal.ts";
 import { useWallet } from "./wallet.tsx";
 import { partsWords } from "./words/parts.ts";
 import { shellWords } from "./words/shell.ts";
@@ -313,15 +314,19 @@ function Failure({ failure }: { failure: FailedAction }) {
   const wallet = useWords(walletWords);
   const sentences: Partial<Record<string, string>> = { ...words.failures, ...wallet.faults };
   const sentence = sentences[failure.code];
-  const facts = Object.entries(failure.facts);
+  const told = useRefusalSentence(failure);
+  const facts = told === undefined ? Object.entries(failure.facts) : [];
   return (
     <Alert color="red" variant="light" title={words.actionFailed} role="alert">
       {sentence ?? (
         <Stack gap={4}>
-          <Text size="sm" className="mono" fw={600}>
+          {told !== undefined && <Text style={{ overflowWrap: "anywhere" }}>{told}</Text>}
+          <Text size="xs" className="mono">
             {failure.code}
           </Text>
-          {facts.length === 0 && failure.message !== failure.code && <Text size="sm">{failure.message}</Text>}
+          {told === undefined && facts.length === 0 && failure.message !== failure.code && (
+            <Text size="sm">{failure.message}</Text>
+          )}
           {facts.map(([name, value]) => (
             <Text key={name} size="sm" className="mono" style={{ wordBreak: "break-all" }}>
               {name} {value}

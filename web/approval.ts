@@ -1,5 +1,7 @@
+import { demand } from "../server/protocol/refusal.ts";
 import type { ActionStep } from "./action.tsx";
 import type { Chain } from "./chain.ts";
+import type { MoneyUnit } from "./components/Money.tsx";
 
 /**
  * The steps that let `spender` take `units` of a token: none if it may already, otherwise an approval of exactly that
@@ -24,4 +26,15 @@ export async function approvalOf(
     () => false,
   );
   return mayChange ? [approve(units)] : [{ ...approve(0n), label: `${label} (0)` }, approve(units)];
+}
+
+/** Refuses an amount that the wallet does not have, and names its token. */
+export function demandHeld(askedUnits: bigint, heldUnits: bigint, { unit: symbol, decimalCount }: MoneyUnit): void {
+  demand(askedUnits <= heldUnits, "Wallet_NotEnough", { askedUnits, heldUnits, symbol, decimalCount });
+}
+
+/** Asks the contract whether a call would succeed after these approvals, and throws its refusal. */
+export async function demandPossibleAfter(approvals: readonly ActionStep[], call: () => Promise<unknown>) {
+  const { demandPossible } = await import("../server/protocol/approvals.ts");
+  await demandPossible(call(), approvals.length === 0);
 }

@@ -1,4 +1,6 @@
-import type { Contracts } from "./contracts.ts";
+import { isError } from "ethers";
+
+import { explainRevert, type Contracts } from "./contracts.ts";
 
 /** The account that allows a contract to take its tokens. */
 export interface Owner {
@@ -24,4 +26,21 @@ export async function approvals(
     data: coin.interface.encodeFunctionData("approve", [spender, to]),
   });
   return allowedUnits === 0n ? [approve(units)] : [approve(0n), approve(units)];
+}
+
+/** The errors with which a token refuses to be taken without an approval. Other tokens give a text, or no reason. */
+const UNAPPROVED = ["ERC20InsufficientAllowance", "SafeERC20FailedOperation", "Error"];
+
+/**
+ * Throws what a call would be refused with, although its approval is not given yet. The contracts check before they
+ * take tokens. Only whether the account may hold what it gets comes afterwards, so the caller asks that itself.
+ */
+export async function demandPossible(call: Promise<unknown>, isApproved: boolean): Promise<void> {
+  try {
+    await call;
+  } catch (error) {
+    const refusal = explainRevert(error);
+    const isUnapproved = refusal === undefined ? isError(error, "CALL_EXCEPTION") : UNAPPROVED.includes(refusal.code);
+    if (isApproved || !isUnapproved) throw refusal ?? error;
+  }
 }

@@ -12,6 +12,8 @@ import type { Market } from "../../../server/protocol/api/markets.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { ActionButton } from "../../action.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
+import { clearing } from "../../components/clearing.ts";
+import { useRefusalSentence } from "../../refusal.ts";
 import { amountOf, marketAction, type Ask } from "./marketActions.ts";
 import { marketOf, type OwnMarket } from "./marketNow.ts";
 import type { MarketTalk } from "./talk.tsx";
@@ -91,6 +93,7 @@ function VerbForm({ market, own, input, verb, talk }: Omit<MarketFormsProps, "on
   const isOfShares = verb === "supplyCollateral" || verb === "withdrawCollateral";
   const most = own === undefined ? undefined : mostFor(verb, market, own);
   const ask = own === undefined ? undefined : askOf(verb, input, market, own);
+  const refusal = ask === undefined || own === undefined ? undefined : outcomeOf(ask, market, own).refusal;
   const isPaused = verb === "borrow" && market.isBorrowingPaused;
   return (
     <>
@@ -115,9 +118,9 @@ function VerbForm({ market, own, input, verb, talk }: Omit<MarketFormsProps, "on
           />
         </div>
       )}
-      {ask !== undefined && own !== undefined && <RefusalLine refusal={outcomeOf(ask, market, own).refusal} />}
+      {refusal !== undefined && <RefusalLine refusal={refusal} />}
       <ActionButton
-        action={marketAction(market, ask ?? { verb, units: 0n, isAll: false }, talk)}
+        action={clearing(marketAction(market, ask ?? { verb, units: 0n, isAll: false }, talk), input)}
         disabled={ask === undefined || isPaused}
         fullWidth
       >
@@ -127,14 +130,10 @@ function VerbForm({ market, own, input, verb, talk }: Omit<MarketFormsProps, "on
   );
 }
 
-function RefusalLine({ refusal }: { refusal: Refusal | undefined }) {
-  if (refusal === undefined) return null;
+function RefusalLine({ refusal }: { refusal: Refusal }) {
   return (
     <Text size="sm" className="bad" role="alert" style={{ wordBreak: "break-word" }}>
-      <span className="mono">{refusal.code}</span>{" "}
-      {Object.entries(refusal.facts)
-        .map(([name, value]) => `${name} ${String(value)}`)
-        .join(", ")}
+      {useRefusalSentence(refusal) ?? refusal.message}
     </Text>
   );
 }

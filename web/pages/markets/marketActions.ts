@@ -11,9 +11,8 @@ import {
   type MarketVerb,
 } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/protocol/api/markets.ts";
-import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { Action, ActionStep, Effect } from "../../action.tsx";
-import { approvalOf } from "../../approval.ts";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
 import type { Chain } from "../../chain.ts";
 import { marketNow, ownMarket, paramsOf, type OwnMarket } from "./marketNow.ts";
 import { toneOf, type MarketTalk } from "./talk.tsx";
@@ -51,11 +50,10 @@ export function marketAction(market: Market, ask: Ask, talk: MarketTalk): Action
       const [{ totals, price }, own] = await Promise.all([marketNow(chain, market), ownMarket(chain, market)]);
       const amount = amountOf(ask, own);
       const effect = effectOf(verb, amount, totals, own.position, price);
-      demandOwned(verb, effect, own);
+      demandOwned(verb, effect, own, talk);
       const send = sending(market, verb, amount);
       const approvals = await approvalsOf(chain, market, ask, effect, talk);
-      // If no approval is needed first, the contract itself can check everything.
-      if (approvals.length === 0) await send.staticCall(chain);
+      await demandPossibleAfter(approvals, () => send.staticCall(chain));
       const before = { totals, position: own.position };
       return {
         effects: effectsOf(market, verb, before, effect, own, price, talk),
@@ -67,14 +65,9 @@ export function marketAction(market: Market, ask: Ask, talk: MarketTalk): Action
 }
 
 /** Throws if the wallet does not have enough tokens or shares. */
-function demandOwned(verb: MarketVerb, { movedAssets, movedShares }: MarketEffect, own: OwnMarket): void {
-  const isPaying = verb === "supply" || verb === "repay";
-  const [asked, held] = isPaying
-    ? [movedAssets, own.cashAssets]
-    : verb === "supplyCollateral"
-      ? [movedShares, own.walletShares]
-      : [0n, 0n];
-  if (asked > held) throw new Refusal("Wallet_NotEnough", { askedUnits: asked, heldUnits: held });
+function demandOwned(verb: MarketVerb, effect: MarketEffect, own: OwnMarket, { coin, symbol }: MarketTalk): void {
+  if (verb === "supply" || verb === "repay") demandHeld(effect.movedAssets, own.cashAssets, coin);
+  if (verb === "supplyCollateral") demandHeld(effect.movedShares, own.walletShares, { ...coin, unit: symbol });
 }
 
 async function approvalsOf(

@@ -4,6 +4,7 @@ import { planOf, priceWad, type Book } from "../../../server/model/book.ts";
 import { DAY_SEC } from "../../../server/protocol/units.ts";
 import { ActionButton } from "../../action.tsx";
 import { AmountField, useAmountInput, type AmountInput } from "../../components/AmountField.tsx";
+import { clearing } from "../../components/clearing.ts";
 import { amountText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
@@ -104,7 +105,11 @@ function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
           )}
         </div>
       )}
-      <ActionButton action={fillAction(plan.fills, isBuying, talk)} disabled={plan.shares === 0n} fullWidth>
+      <ActionButton
+        action={clearing(fillAction(plan.fills, isBuying, talk), amount, price)}
+        disabled={plan.shares === 0n}
+        fullWidth
+      >
         {(isBuying ? words.buyTitle : words.sellTitle)(of.symbol)}
       </ActionButton>
     </>
@@ -132,15 +137,19 @@ function Place({ talk, amount, price, isBuying }: Omit<FromBookProps, "book" | "
         onChange={(event) => setAccrued(event.currentTarget.checked)}
       />
       <ActionButton
-        action={placeAction(
-          {
-            isSell: !isBuying,
-            shares: amount.units ?? 0n,
-            priceWad: priceUnits,
-            maxAccruedWad: hasAccrued ? priceUnits / MAX_ACCRUED_PARTS : 0n,
-            lifeSec: BigInt(days) * DAY_SEC,
-          },
-          talk,
+        action={clearing(
+          placeAction(
+            {
+              isSell: !isBuying,
+              shares: amount.units ?? 0n,
+              priceWad: priceUnits,
+              maxAccruedWad: hasAccrued ? priceUnits / MAX_ACCRUED_PARTS : 0n,
+              lifeSec: BigInt(days) * DAY_SEC,
+            },
+            talk,
+          ),
+          amount,
+          price,
         )}
         disabled={amount.units === undefined || price.units === undefined}
         fullWidth

@@ -3,7 +3,7 @@ import type { Order } from "../../../server/protocol/fill.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { Action, ActionStep } from "../../action.tsx";
 import { ApiProblem, tell } from "../../api.tsx";
-import { approvalOf } from "../../approval.ts";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
 import type { Chain } from "../../chain.ts";
 import { termsOf, type SignedOffer } from "./offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
@@ -62,18 +62,20 @@ export function fillAction(fills: readonly PlannedFill<SignedOffer>[], isBuying:
       const totalAssets = priceAssets + accruedAssets - (isBuying ? 0n : feeAssets);
       const mostAssets = sum(mostOf);
       const [held, needed] = isBuying ? [own.cashAssets, totalAssets] : [own.heldShares, filledShares];
-      if (needed > held) throw new Refusal("Wallet_NotEnough", { askedUnits: needed, heldUnits: held });
       const unit = isBuying ? of.coin.unit : of.symbol;
+      demandHeld(needed, held, { ...of.coin, unit });
       const approvals = await approvalOf(chain, {
         token: isBuying ? of.asset : of.token,
         spender: addresses.exchange,
         units: isBuying ? mostAssets : filledShares,
         label: field.allow(field.theExchange, unit),
       });
-      if (approvals.length === 0 && quoted[0] !== undefined) {
+      if (quoted[0] !== undefined) {
         const { offer, fillShares } = quoted[0];
         const limit = limitOf(quoted[0]);
-        await contracts.exchange.fill.staticCall(offer.order, offer.signature, fillShares, limit, account);
+        await demandPossibleAfter(approvals, () =>
+          contracts.exchange.fill.staticCall(offer.order, offer.signature, fillShares, limit, account),
+        );
       }
       const sign = isBuying ? 1n : -1n;
       return {
@@ -175,12 +177,13 @@ export function placeAction(placement: Placement, talk: TradeTalk): Action {
       });
       const givenUnits = order.isSell ? order.shares : order.assets + order.maxAccruedAssets;
       const held = order.isSell ? own.heldShares : own.cashAssets;
-      if (givenUnits > held) throw new Refusal("Wallet_NotEnough", { askedUnits: givenUnits, heldUnits: held });
+      const unit = order.isSell ? of.symbol : of.coin.unit;
+      demandHeld(givenUnits, held, { ...of.coin, unit });
       const approvals = await approvalOf(chain, {
         token: order.isSell ? of.token : of.asset,
         spender: addresses.exchange,
         units: givenUnits,
-        label: field.allow(field.theExchange, order.isSell ? of.symbol : of.coin.unit),
+        label: field.allow(field.theExchange, unit),
       });
       return {
         effects: [

@@ -1,5 +1,6 @@
 import type { ORDER_STATUSES } from "../../../server/protocol/api/exchange.ts";
 import { inBoth } from "../../language.tsx";
+import { JAPANESE_STATUSES } from "../../words/refusals.ts";
 
 type Status = (typeof ORDER_STATUSES)[number];
 
@@ -16,20 +17,6 @@ const STATUS_EN: Record<Status, string> = {
   MakerShort: "its owner's balance is too low",
   MayNotTransfer: "transfer not allowed",
   Repaid: "ended by a repayment of principal",
-};
-const STATUS_JA: Record<Status, string> = {
-  Open: "有効",
-  Expired: "期限切れ",
-  OtherTaker: "別の相手向け",
-  FeeAboveLimit: "手数料が上限超過",
-  NonceVoid: "無効",
-  Cancelled: "取消済み",
-  Filled: "約定済み",
-  BadSignature: "署名が無効",
-  NoClass: "経過利息が不明",
-  MakerShort: "発注者の残高不足",
-  MayNotTransfer: "譲渡制限により拒否",
-  Repaid: "元本返済により終了",
 };
 
 /** Texts about trading: orders, the order book, fills. */
@@ -188,7 +175,7 @@ export const tradeWords = inBoth({
     side: "売買",
     filled: "約定",
     status: "状態",
-    statuses: (status: Status): string => STATUS_JA[status],
+    statuses: (status: Status): string => JAPANESE_STATUSES[status],
     cancel: "取り消す",
     cancelTitle: "注文の取消",
     cancelAll: "すべて取り消す",

@@ -6,6 +6,7 @@ import { useAnswer } from "../../api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
+import { clearing } from "../../components/clearing.ts";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -217,7 +218,7 @@ function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; 
         <>
           <AmountField label={words.amount} input={assets} unit={coin.unit} most={own?.cashAssets} />
           <ActionButton
-            action={depositAction(assets.units ?? 0n, talk)}
+            action={clearing(depositAction(assets.units ?? 0n, talk), assets)}
             disabled={assets.units === undefined || vault.isPaused}
             fullWidth
           >
@@ -228,7 +229,7 @@ function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; 
         <>
           <AmountField label={words.sharesLabel} input={shares} unit={vault.symbol} most={own?.shares} />
           <ActionButton
-            action={requestAction(shares.units ?? 0n, talk)}
+            action={clearing(requestAction(shares.units ?? 0n, talk), shares)}
             disabled={shares.units === undefined}
             fullWidth
           >

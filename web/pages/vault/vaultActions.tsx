@@ -2,7 +2,7 @@ import { useMemo, type ReactNode } from "react";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { Action } from "../../action.tsx";
-import { approvalOf } from "../../approval.ts";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
 import type { Chain } from "../../chain.ts";
 import { useCoins } from "../../coins.ts";
 import type { MoneyUnit } from "../../components/Money.tsx";
@@ -96,19 +96,20 @@ export function depositAction(assets: bigint, talk: VaultTalk): Action {
     async plan(chain) {
       const { account, contracts, addresses } = chain;
       const { vault } = contracts;
-      const [own, maxAssets, newShares, isPaused] = await Promise.all([
+      const [own, maxAssets, mayHold, isPaused] = await Promise.all([
         ownVault(chain, facts),
         vault.maxDeposit(account),
-        vault.previewDeposit(assets),
+        vault.canReceive(account),
         vault.isPaused(),
       ]);
       if (isPaused) throw new Refusal("Vault_Paused", {});
+      if (!mayHold) throw new Refusal("ERC7943CannotReceive", { account });
       if (assets > maxAssets) throw new Refusal("ERC4626ExceededMaxDeposit", { receiver: account, assets, maxAssets });
-      if (assets > own.cashAssets)
-        throw new Refusal("Wallet_NotEnough", { askedUnits: assets, heldUnits: own.cashAssets });
+      demandHeld(assets, own.cashAssets, coin);
       const label = field.allow(field.theVault, coin.unit);
       const approvals = await approvalOf(chain, { token: facts.asset, spender: addresses.vault, units: assets, label });
-      if (approvals.length === 0) await vault.deposit.staticCall(assets, account);
+      await demandPossibleAfter(approvals, () => vault.deposit.staticCall(assets, account));
+      const newShares = await vault.previewDeposit(assets);
       const worthAssets = await vault.convertToAssets(own.shares + newShares);
       return {
         effects: [
@@ -131,8 +132,9 @@ export function requestAction(asked: bigint, talk: VaultTalk): Action {
     async plan(chain) {
       const { account, contracts } = chain;
       const { vault } = contracts;
-      const [own, requestId, pendingShares, worthAssets, block] = await Promise.all([
-        ownVault(chain, facts),
+      const own = await ownVault(chain, facts);
+      demandHeld(asked, own.shares, { unit: facts.symbol, decimalCount: facts.shareDecimalCount });
+      const [requestId, pendingShares, worthAssets, block] = await Promise.all([
         vault.requestRedeem.staticCall(asked, account, account),
         vault.pendingShares(),
         vault.convertToAssets(asked),

@@ -3,6 +3,7 @@ import { useState } from "react";
 import { ActionButton } from "../../../action.tsx";
 import type { MoneyUnit } from "../../../components/Money.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { clearing } from "../../../components/clearing.ts";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
@@ -108,7 +109,7 @@ function TransferForm({ place, talk }: { place: ClassPlace; talk: SharesTalk }) 
         }
       />
       <ActionButton
-        action={transferAction(place, receiver, input.units ?? 0n, talk)}
+        action={clearing(transferAction(place, receiver, input.units ?? 0n, talk), input, { set: setTo })}
         disabled={!isAddress || input.units === undefined}
       >
         {words.continue}

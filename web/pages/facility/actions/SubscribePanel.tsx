@@ -3,6 +3,7 @@ import { useState } from "react";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
 import { ActionButton } from "../../../action.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useOwn } from "../../../own.ts";
@@ -61,7 +62,10 @@ function Subscribe({ facility }: { facility: Facility }) {
               most={cashAssets === undefined ? openAssets : LEAST(openAssets, cashAssets)}
               mostLabel={cashAssets === undefined || openAssets < cashAssets ? words.open : field.most}
             />
-            <ActionButton action={subscribeAction(place, input.units ?? 0n, talk)} disabled={input.units === undefined}>
+            <ActionButton
+              action={clearing(subscribeAction(place, input.units ?? 0n, talk), input)}
+              disabled={input.units === undefined}
+            >
               {words.subscribe}
             </ActionButton>
           </>

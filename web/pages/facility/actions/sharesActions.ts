@@ -1,6 +1,6 @@
 import { Refusal } from "../../../../server/protocol/refusal.ts";
 import type { Action } from "../../../action.tsx";
-import { approvalOf } from "../../../approval.ts";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../../approval.ts";
 import type { SharesTalk } from "./sharesTalk.tsx";
 
 // An investor's actions on shares of a class. Each is one action with a preview of everything that it changes.
@@ -32,11 +32,10 @@ export function subscribeAction(place: ClassPlace, assets: bigint, talk: SharesT
       const openAssets = book.terms.targetAssets - book.raisedAssets;
       if (!mayReceive) throw new Refusal("ERC7943CannotReceive", { account });
       if (assets > openAssets) throw new Refusal("Facility_OverTarget", { classIndex, assets, openAssets });
-      if (assets > cashAssets) throw new Refusal("Wallet_NotEnough", { askedUnits: assets, heldUnits: cashAssets });
+      demandHeld(assets, cashAssets, coin);
       const label = field.allow(field.theFacility, coin.unit);
       const approvals = await approvalOf(chain, { token: place.asset, spender: facility, units: assets, label });
-      // If no approval is needed first, the contract itself can check everything else.
-      if (approvals.length === 0) await contracts.facility(facility).subscribe.staticCall(classIndex, assets);
+      await demandPossibleAfter(approvals, () => contracts.facility(facility).subscribe.staticCall(classIndex, assets));
       const raisedAssets = book.raisedAssets + assets;
       return {
         effects: [
@@ -98,12 +97,13 @@ export function transferAction({ token, symbol }: ClassPlace, to: string, shares
     title: words.transferTitle(symbol),
     async plan({ account, contracts }) {
       const held = contracts.classToken(token);
-      await held.transfer.staticCall(to, shares);
       const [ownShares, theirShares, claimableAssets] = await Promise.all([
         held.balanceOf(account),
         held.balanceOf(to),
         held.claimableAssets(account),
       ]);
+      demandHeld(shares, ownShares, { ...coin, unit: symbol });
+      await held.transfer.staticCall(to, shares);
       return {
         effects: [
           {

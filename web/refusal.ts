@@ -1,0 +1,22 @@
+import type { RefusalFacts } from "../server/protocol/refusal.ts";
+import { ENGLISH_REFUSALS } from "../server/protocol/refusals/sentences.ts";
+import { sentenceOf, type Unit } from "../server/protocol/refusals/telling.ts";
+import { useCoins } from "./coins.ts";
+import { useLanguage } from "./language.tsx";
+import { JAPANESE_REFUSALS } from "./words/refusals.ts";
+
+/**
+ * A refusal as a sentence in the visitor's language; undefined if there is none for it. Its amounts are in the token
+ * that its facts `symbol` and `decimalCount` name, or else in the settlement token.
+ */
+export function useRefusalSentence(refusal: { code: string; facts: RefusalFacts }): string | undefined {
+  const { language } = useLanguage();
+  const { unit, decimalCount } = useCoins().coinOf(undefined);
+  const { facts } = refusal;
+  const token: Unit | undefined =
+    facts["symbol"] === undefined
+      ? undefined
+      : { symbol: String(facts["symbol"]), decimalCount: Number(facts["decimalCount"] ?? decimalCount) };
+  const asset = { symbol: unit, decimalCount };
+  return sentenceOf(language === "ja" ? JAPANESE_REFUSALS : ENGLISH_REFUSALS, refusal, { asset, token });
+}

@@ -1,0 +1,103 @@
+import { statusIn, withSynonyms, type OrderStatus } from "../../server/protocol/refusals/sentences.ts";
+import type { Telling } from "../../server/protocol/refusals/telling.ts";
+
+// The refusals that an investor can meet, in Japanese. The English ones are shared with the command line.
+
+export const JAPANESE_STATUSES: Record<OrderStatus, string> = {
+  Open: "有効",
+  Expired: "期限切れ",
+  OtherTaker: "別の相手向け",
+  FeeAboveLimit: "手数料が上限超過",
+  NonceVoid: "無効",
+  Cancelled: "取消済み",
+  Filled: "約定済み",
+  BadSignature: "署名が無効",
+  NoClass: "経過利息が不明",
+  MakerShort: "発注者の残高不足",
+  MayNotTransfer: "譲渡制限により拒否",
+  Repaid: "元本返済により終了",
+};
+
+const statusText = (f: Telling) => JAPANESE_STATUSES[statusIn(f)];
+
+export const JAPANESE_REFUSALS = withSynonyms({
+  // Wallets and permission
+  Wallet_NotEnough: (f) =>
+    `${f.amount("askedUnits", "up")} が必要ですが、残高は ${f.number("heldUnits", "down")} です。`,
+  ERC20InsufficientBalance: () => "トークンの残高が足りません。数量を減らしてください。",
+  ERC20InsufficientAllowance: () => "トークンの使用許可が足りません。最初からやり直し、先に使用を許可してください。",
+  ERC20InvalidReceiver: () => "このアドレスはトークンを受け取れません。アドレスを確認してください。",
+  SafeERC20FailedOperation: () =>
+    "トークンが送金を拒否しました。残高と、発行者がアカウントを制限していないかを確認してください。",
+  ERC7943CannotReceive: (f) =>
+    `${f.text("account")} には持分を保有する許可がありません。KYC プロバイダーの有効な資格証明が必要です。`,
+  ERC7943CannotSend: (f) =>
+    `${f.text("account")} は持分を移転できません。凍結されているか、資格証明が無効です。KYC プロバイダーにお問い合わせください。`,
+  ERC7943CannotTransfer: () =>
+    "クラスの規則により、この譲渡はできません。双方に有効な資格証明が必要で、凍結中や譲渡制限中の持分は移転できません。",
+  ERC7943InsufficientUnfrozenBalance: (f) =>
+    `凍結されていない持分が ${f.number("amount", "up", "asset")} 口必要ですが、${f.number("unfrozen", "down", "asset")} 口しかありません。`,
+  // Classes
+  ClassToken_NothingToClaim: () => "受取可能額はありません。利息と元本は次回の支払日に支払われます。",
+  ClassToken_LockedUp: (f) => `この持分は ${f.time("unlockAt")} まで譲渡できません。`,
+  ClassToken_TooManyHolders: (f) =>
+    `このクラスの保有者数は上限の ${f.text("maxHolderCount")} に達しています。空きが出るまで参加できません。`,
+  Facility_WrongState: () =>
+    "ファシリティの現在の状態では実行できません。申込は募集中のみ、返金は募集が不成立の場合のみ可能です。",
+  Facility_Paused: () => "ファシリティは一時停止中です。再開後にお試しください。",
+  Facility_NoAmount: () => "0 より大きい数量を入力してください。",
+  Facility_RaiseOver: (f) => `申込は ${f.time("raiseUntilAt")} に締め切られました。保有者から購入することはできます。`,
+  Facility_OverTarget: (f) =>
+    `このクラスの残りの募集額は ${f.amount("openAssets", "down")} です。それ以下で申し込んでください。`,
+  Facility_NothingToRefund: () => "このアカウントには返金対象の申込がありません。",
+  // Values
+  Valuation_Stale: () => "現在、有効な評価額がありません。次回の評価の後にお試しください。",
+  Valuation_Held: (f) =>
+    `評価額が急変したため、${f.time("heldUntilAt")} まで保留されています。その後にお試しください。`,
+  Valuation_BadPrice: () => "この持分には、借入の基準にできる価格がありません。返済は可能です。",
+  ClassPrice_SequencerDown: () =>
+    "チェーンが直前まで停止していたため、価格はまだ使用できません。しばらくしてからお試しください。",
+  // The exchange
+  ShareExchange_NotFillable: (f) => `この注文は約定できません(${statusText(f)})。別の注文を選んでください。`,
+  Order_NotFillable: (f) => `この注文は注文板に掲載できません(${statusText(f)})。`,
+  ShareExchange_WrongShares: (f) => `この注文の残りは ${f.number("openShares", "down", "asset")} 口です。`,
+  ShareExchange_OverLimit: (f) =>
+    `現在の代金 ${f.amount("assets", "up")} は上限の ${f.number("limitAssets", "down")} を超えています。最初からやり直してください。`,
+  ShareExchange_UnderLimit: (f) =>
+    `現在の受取額 ${f.amount("assets", "down")} は下限の ${f.number("limitAssets", "up")} を下回っています。最初からやり直してください。`,
+  ShareExchange_SameAccount: () => "自分の注文とは取引できません。注文を取り消してください。",
+  ShareExchange_NotMaker: (f) => `この注文を取り消せるのは、署名した ${f.text("maker")} だけです。`,
+  ShareExchange_NonceNotAbove: () => "これらの注文はすでに取り消されています。",
+  Order_NoPrice: () => "この価格では注文の総額が 0 になります。価格か口数を増やしてください。",
+  Order_TooMany: (f) =>
+    `有効な注文は1アカウントあたり ${f.text("maxCount")} 件までです。先に一部を取り消してください。`,
+  Order_TooShort: () => "注文の有効期間は5分以上にしてください。",
+  Order_TooLong: () => "注文の有効期間は90日以内にしてください。",
+  // The vault
+  Vault_Paused: () => "現在、預入は停止されています。償還の申請と受取は可能です。",
+  Invest_OverDeposit: (f) =>
+    `現在の預入上限は ${f.amount("maxAssets", "down")} です。ボールト内のクラスに有効な評価額がない間は預入できません。`,
+  Vault_NoShares: () => "数量が小さすぎて、ボールトの持分になりません。",
+  Vault_OverLimit: () => "ボールトの上限を超えます。預入額を減らしてください。",
+  Vault_Worthless: () => "現在ボールトの評価額が 0 のため、持分に価格がありません。",
+  Vault_NotApproved: (f) =>
+    `${f.text("account")} に代わって操作する権限がありません。そのアカウントを使用してください。`,
+  Vault_TooManyRequests: () => "未完了の申請が多すぎます。支払済みの分を受け取ってから申請してください。",
+  Vault_NothingPending: () => "待機中の持分はありません。支払済みの場合は受け取ってください。",
+  Vault_NothingCancelled: () => "取り戻せる持分はありません。",
+  Invest_NothingReady: () =>
+    "受取可能額はありません。申請は、バッチの開始から1時間が経過し、ボールトに現金があるときに支払われます。",
+  // Lending markets
+  Market_Unhealthy: (f) =>
+    `債務が ${f.amount("owedAssets", "up")} になりますが、担保による借入上限は ${f.number("maxAssets", "down")} です。借入を減らすか、返済するか、担保を追加してください。`,
+  Market_NotEnoughLiquidity: () => "市場の資金が足りません。金額を減らすか、借り手の返済をお待ちください。",
+  Market_NotEnoughShares: () =>
+    "この市場での担保、貸出金または債務を超えています。数量を減らすか、全額を選んでください。",
+  Market_NotOneAmount: () => "金額、またはこの市場での債務や貸出金が 0 です。",
+  Market_TooMuchCollateral: () => "担保が市場の上限を超えます。数量を減らしてください。",
+  Market_BorrowingPaused: () => "この市場では新規の借入が停止されています。返済と引き出しは可能です。",
+  Market_NoIncome: () => "この市場の担保には収益がありません。",
+  Market_IncomeNotLoanToken: () => "収益と債務のトークンが異なるため、返済には使えません。収益を受け取ってください。",
+  Market_NotAuthorized: (f) =>
+    `${f.text("onBehalf")} に代わって操作する権限がありません。そのアカウントを使用してください。`,
+});
