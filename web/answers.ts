@@ -26,6 +26,7 @@ import type { Liquidation, Market, MarketPoint, Position } from "../server/proto
 import type { Flow, Portfolio, TaxYear } from "../server/protocol/api/money.ts";
 import type { Alert, Bond, Dispute, IdentitySearch, Model, NodeRecord, Site } from "../server/protocol/api/registry.ts";
 import type { MonthlyReport, ReportListItem } from "../server/protocol/api/reports.ts";
+import type { VaultOutlook } from "../server/protocol/api/vaultOutlook.ts";
 import type { WalletChain } from "../server/protocol/api/walletChain.ts";
 import type { Appraisal, FacilityTelemetry, FacilityValue } from "../server/protocol/api/values.ts";
 import type { DeviceProof } from "../server/protocol/audit/proof.ts";
@@ -103,5 +104,6 @@ export interface Answers {
   "/v1/summary": Summary;
   "/v1/vault": Vault;
   "/v1/vault/holdings": Page<VaultHolding>;
+  "/v1/vault/outlook": VaultOutlook;
   "/v1/vault/requests": Page<VaultRequest>;
 }

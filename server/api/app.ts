@@ -38,6 +38,7 @@ import { serviceRoutes } from "./routes/service.ts";
 import { sessionRoutes } from "./routes/session.ts";
 import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
+import { vaultOutlookRoutes } from "./routes/vault.ts";
 import type { Sinks } from "../ingest/sinks.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 
@@ -152,6 +153,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   if (sources.capital !== undefined) capitalRoutes(app, sources.capital);
   leaseRoutes(app, sources);
   accountRoutes(app, sources);
+  vaultOutlookRoutes(app, sources);
   reportRoutes(app, sources);
   telemetryRoutes(app, sources);
   if (options.peers !== undefined) peerRoutes(app, options.peers);

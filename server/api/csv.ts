@@ -35,6 +35,14 @@ export function csvOf(schema: TSchema, items: readonly unknown[]): string {
   return stringify([columns.map((column) => column.join(".")), ...rows], { record_delimiter: "\r\n" });
 }
 
+/** Rows of texts as CSV. */
+export function csvOfRows(rows: readonly (readonly string[])[]): string {
+  return stringify(
+    rows.map((row) => row.map(cellOf)),
+    { record_delimiter: "\r\n" },
+  );
+}
+
 /** The value at a path in an item; undefined if there is none. */
 export function valueAt(item: unknown, path: readonly string[]): unknown {
   return path.reduce<unknown>((value, name) => {

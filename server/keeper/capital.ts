@@ -21,7 +21,7 @@ const AGED_SEC = 90n;
 /** If turns are further apart than this, each reads up to the newest block. */
 const RARE_SEC = 600n;
 
-/** Claims the vault's income from the deployment's classes, then pays waiting redeemers. */
+/** Claims the vault's income from the deployment's classes, then pays waiting redeemers as far as the cash goes. */
 export async function keepVault(
   contracts: Contracts,
   deployment: Deployment,
@@ -40,13 +40,17 @@ export async function keepVault(
   }
   const subject = "requests of the vault";
   await apart(subject, async () => {
-    const filled = await answerOrRefusal(vault.fulfil.staticCall());
-    if (filled instanceof Refusal) {
-      if ((await answerOr(vault.pendingShares(), 0n)) > 0n) defer({ subject, cause: causeOfQueue(filled) });
-      return;
+    // Each call pays one batch. A batch that is offered again has got all the cash, or this is a dry run.
+    for (let lastId = 0n; ;) {
+      const filled = await answerOrRefusal(vault.fulfil.staticCall());
+      if (filled instanceof Refusal) {
+        if ((await answerOr(vault.pendingShares(), 0n)) > 0n) defer({ subject, cause: causeOfQueue(filled) });
+        return;
+      }
+      if (filled.shares === 0n || filled.requestId === lastId) return;
+      await act({ verb: "fulfil", subject: `request ${filled.requestId}` }, () => send(vault.fulfil()));
+      lastId = filled.requestId;
     }
-    if (filled.shares === 0n) return;
-    await act({ verb: "fulfil", subject: `request ${filled.requestId}` }, () => send(vault.fulfil()));
   });
 }
 

@@ -48,6 +48,9 @@ export function assetsAt(shares: bigint, atPriceWad: bigint, isSell: boolean): b
   return (shares * atPriceWad + (isSell ? WAD - 1n : 0n)) / WAD;
 }
 
+/** The accrued interest that an order usually allows beside its price: at most one part of the price in so many. */
+export const MAX_ACCRUED_PARTS = 50n;
+
 /** The fields of an order that its maker chooses. */
 export interface OrderDraft extends Omit<Order, "assets" | "maxAccruedAssets"> {
   readonly priceWad: bigint;

@@ -10,7 +10,7 @@ import {
   type Basis,
   type BasisMethod,
 } from "./basis.ts";
-import { HIGHEST, LOWEST, xirr, type Flow } from "./yields.ts";
+import { yearlyRate, type Flow } from "./yields.ts";
 
 // One account's shares of one class over time: their number, their cost and their income. Income is computed as in the
 // class token (docs/deal.md §8): with 27 decimals per share, and 12 per account.
@@ -40,8 +40,8 @@ export interface Holding {
   paidOutAssets: bigint;
   tradedIncomeAssets: bigint;
   realisedAssets: bigint;
-  /** All payments in and out; undefined once shares came or went without a price. */
-  flows: Flow[] | undefined;
+  /** All payments in and out. Shares that came or went without a price are not among them. */
+  readonly flows: Flow[];
 }
 
 export function openHolding(method: BasisMethod): Holding {
@@ -85,7 +85,7 @@ export function bring(holding: Holding, at: bigint, shares: bigint, { assets, in
   holding.heldShares += shares;
   holding.paidInAssets += assets + incomeAssets;
   holding.tradedIncomeAssets -= incomeAssets;
-  holding.flows?.push({ at: Number(at), assets: -(assets + incomeAssets) });
+  holding.flows.push({ at: Number(at), assets: -(assets + incomeAssets) });
   return { basisAssets: assets, gainAssets: 0n };
 }
 
@@ -103,7 +103,7 @@ export function take(
   holding.paidOutAssets += assets + incomeAssets;
   holding.tradedIncomeAssets += incomeAssets;
   holding.realisedAssets += gainAssets;
-  holding.flows?.push({ at: Number(at), assets: assets + incomeAssets });
+  holding.flows.push({ at: Number(at), assets: assets + incomeAssets });
   return { basisAssets, gainAssets };
 }
 
@@ -112,7 +112,6 @@ export function receive(holding: Holding, shares: bigint, into: "held" | "posted
   acquire(holding.basis, shares, 0n);
   if (into === "held") holding.heldShares += shares;
   else holding.postedShares += shares;
-  holding.flows = undefined;
   return NO_EFFECT;
 }
 
@@ -120,7 +119,6 @@ export function receive(holding: Holding, shares: bigint, into: "held" | "posted
 export function give(holding: Holding, shares: bigint, from: "held" | "posted"): Effect {
   const basisAssets = dispose(holding.basis, shares);
   leave(holding, shares, from);
-  holding.flows = undefined;
   return { basisAssets, gainAssets: 0n };
 }
 
@@ -164,7 +162,7 @@ export function accrueTo(
   const gainAssets = principalAssets - basisAssets;
   holding.realisedAssets += gainAssets;
   const assets = interestAssets + principalAssets;
-  if (assets > 0n) holding.flows?.push({ at: Number(at), assets });
+  if (assets > 0n) holding.flows.push({ at: Number(at), assets });
   return { interestAssets, principalAssets, principal: { basisAssets, gainAssets } };
 }
 
@@ -180,9 +178,8 @@ export function loseTo(holding: Holding, lossRay: bigint): { lossAssets: bigint 
   return { lossAssets, basisAssets, gainAssets: -basisAssets };
 }
 
-/** Principal of the shares that is neither repaid nor written off. */
-export function outstandingOf({ basis, principalRay, lossRay }: Holding): bigint {
-  const shares = sharesOf(basis);
+/** Principal of all shares, or of so many, that is neither repaid nor written off. */
+export function outstandingOf({ basis, principalRay, lossRay }: Holding, shares = sharesOf(basis)): bigint {
   const outstanding = shares - (shares * principalRay) / RAY - (shares * lossRay) / RAY;
   return outstanding > 0n ? outstanding : 0n;
 }
@@ -217,18 +214,13 @@ export function costIn({ basis }: Holding): bigint {
 const YOUNG_SEC = 7 * 86_400;
 
 /**
- * The yearly rate of return of all flows and the current value. Null if shares moved without a price, if there is no
- * value, in the first week, and if the rate is outside the range of `xirr`.
+ * The yearly rate of return of all flows and the current value. Null if there is no value, in the first week, and
+ * if the rate is outside the range of `xirr`.
  */
-export function rateOfReturn(
-  flows: readonly Flow[] | undefined,
-  valueAssets: bigint | null,
-  nowAt: bigint,
-): number | null {
-  if (flows === undefined || valueAssets === null) return null;
+export function rateOfReturn(flows: readonly Flow[], valueAssets: bigint | null, nowAt: bigint): number | null {
+  if (valueAssets === null) return null;
   const inOrder = [...flows].sort((a, b) => a.at - b.at);
   const [first] = inOrder;
   if (first === undefined || Number(nowAt) - first.at < YOUNG_SEC) return null;
-  const rate = xirr([...inOrder, { at: Number(nowAt), assets: valueAssets }]);
-  return rate === LOWEST || rate === HIGHEST ? null : rate;
+  return yearlyRate([...inOrder, { at: Number(nowAt), assets: valueAssets }]);
 }

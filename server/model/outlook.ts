@@ -3,7 +3,7 @@ import { periodInterest } from "./dates.ts";
 import { leftAfter, type Schedule } from "./schedule.ts";
 import type { ClassTerms } from "./types.ts";
 import { min } from "./waterfall.ts";
-import { xirr, type Flow } from "./yields.ts";
+import { yearlyRate, type Flow } from "./yields.ts";
 
 // The payments that a senior class can expect if every payment date pays what the schedule says (docs/deal.md §2).
 // Principal that is behind the schedule is due on the next date.
@@ -61,7 +61,7 @@ export function expectedDates(standing: Standing): ExpectedDate[] {
 
 /**
  * The yearly yield for a buyer who pays this price now and is paid on the future dates. Null if the next date is
- * already past, if nothing is outstanding, or if the price is zero.
+ * already past, if nothing is outstanding, or if the price is next to nothing.
  */
 export function scheduledYield(standing: Standing, nowAt: bigint, priceAssets: bigint): number | null {
   const dates = expectedDates(standing);
@@ -70,5 +70,5 @@ export function scheduledYield(standing: Standing, nowAt: bigint, priceAssets: b
     at: Number(dueAt),
     assets: interestAssets + principalAssets,
   }));
-  return xirr([{ at: Number(nowAt), assets: -priceAssets }, ...flows]);
+  return yearlyRate([{ at: Number(nowAt), assets: -priceAssets }, ...flows]);
 }

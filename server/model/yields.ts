@@ -25,6 +25,12 @@ export function xirr(flows: readonly Flow[]): number | null {
   return rateOf(points);
 }
 
+/** Like `xirr`, but null also for a rate beyond those that are looked for: a bound is not shown as a figure. */
+export function yearlyRate(flows: readonly Flow[]): number | null {
+  const rate = xirr(flows);
+  return rate === LOWEST || rate === HIGHEST ? null : rate;
+}
+
 /** Like `xirr`, for points in years, which is the form in which random paths keep their flows. */
 export function rateOf(points: readonly { years: number; amount: number }[]): number | null {
   const isPaidIn = points.some(({ amount }) => amount < 0);

@@ -34,3 +34,6 @@ export const PRINCIPAL_KINDS = ["LevelPay", "Scheduled", "Balloon", "Sequential"
 
 /** The categories of investors that a credential for the gate can state. */
 export const INVESTOR_CATEGORIES = ["None", "Retail", "Professional", "Institutional"] as const;
+
+/** States in which classes are repaid by their schedules. In other states, future amounts are not known. */
+export const SCHEDULED_STATES: readonly string[] = ["Raising", "Funding", "Performing", "CashTrap"];

@@ -1,8 +1,8 @@
 import type { Addresses } from "../protocol/deployment.ts";
 import type { Contracts } from "../protocol/contracts.ts";
-import type { BasisMethod } from "../protocol/api/money.ts";
+import type { BasisMethod, Portfolio } from "../protocol/api/money.ts";
 import type { PageAfter, PageBefore } from "./pages.ts";
-import type { BlockRow, View } from "../chain/events.ts";
+import { inTurn, type BlockRow, type View } from "../chain/events.ts";
 import { booksOf } from "./facility/books.ts";
 import { calendarOf, standingsOf } from "./facility/payments.ts";
 import { createdAt } from "./facility/deals.ts";
@@ -10,7 +10,13 @@ import { facilityAt } from "./facility/facilities.ts";
 import { holdersAfter } from "./facility/holders.ts";
 import { invoicesAfter, receivablesAfter, type ReceivableFilter } from "./lease/invoices.ts";
 import { leaseAt, leasesAfter, type LeaseFilter } from "./lease/leases.ts";
-import { flowsAfter, ledgersOf, portfolioOf, taxYearOf, type FlowFilter } from "./account/portfolio.ts";
+import { accountBooksOf, taxYearOf } from "./account/accountBooks.ts";
+import { yearOf } from "./account/entries.ts";
+import { classesHeld, flowsAfter, ledgersOf, type FlowFilter } from "./account/portfolio.ts";
+import { transfersOf } from "./account/transfers.ts";
+import { marketsOf, wealthOf } from "./account/wealth.ts";
+import { outlookFactsOf, vaultOutlookOf } from "./markets/vaultOutlook.ts";
+import type { VaultPrices } from "./markets/vaultPrices.ts";
 import { nextPaymentAt } from "./facility/nextPayment.ts";
 import { monthOfFacility, reportOf, reportsOf } from "./facility/reports.ts";
 import { telemetryOf, type TelemetryRange } from "./telemetry/telemetry.ts";
@@ -24,6 +30,7 @@ export interface MoneyOptions {
   readonly addresses: Addresses;
   readonly tokens: Tokens;
   readonly pastPrices: PastPrices;
+  readonly vaultPrices: VaultPrices;
   readonly contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts;
 }
 
@@ -33,7 +40,7 @@ export type MoneySources = ReturnType<typeof moneySources>;
  * The queries on money: values, payment dates, holders, leases, invoices, reports, and the money of one account, for
  * the account itself. What is asked about a facility is undefined for an address that is no facility.
  */
-export function moneySources({ view, addresses, tokens, pastPrices, contractsAfter }: MoneyOptions) {
+export function moneySources({ view, addresses, tokens, pastPrices, vaultPrices, contractsAfter }: MoneyOptions) {
   let minCategory: number | undefined;
 
   const valuedAt = async (now: View, address: string): Promise<Valued | undefined> => {
@@ -41,6 +48,13 @@ export function moneySources({ view, addresses, tokens, pastPrices, contractsAft
     const facility = await facilityAt(now, tokens, address);
     if (created === undefined || facility === undefined) return undefined;
     return { facility, standings: await standingsOf(now, created, await booksOf(now, address)), head: now.head };
+  };
+
+  /** The entries of an account in a year, and their sums. */
+  const taxBooks = async (account: string, year: number, method: BasisMethod) => {
+    const { entries } = await view((now) => accountBooksOf(now, tokens, { account, addresses, method }));
+    const sums = taxYearOf(entries, { account, year, method });
+    return { sums, entries: entries.filter(({ at }) => yearOf(at) === year) };
   };
 
   return {
@@ -77,19 +91,28 @@ export function moneySources({ view, addresses, tokens, pastPrices, contractsAft
       return told && (await reportOf(told, pastPrices));
     },
 
-    async portfolio(account: string, method: BasisMethod) {
-      const { head, ledgers } = await view(async (now) => ({
-        head: now.head,
-        ledgers: await ledgersOf(now, tokens, { account, addresses, method }),
-      }));
-      return await portfolioOf({ account, method, head, ledgers, pastPrices, contracts: contractsAfter(head) });
+    async portfolio(account: string, method: BasisMethod): Promise<Portfolio> {
+      const { head, books, transfers, markets } = await view(async (now) => {
+        const own = await accountBooksOf(now, tokens, { account, addresses, method });
+        return {
+          head: now.head,
+          books: own,
+          transfers: await inTurn(own.ledgers, (ledger) => transfersOf(now, ledger)),
+          markets: await marketsOf(now, account),
+        };
+      });
+      const contracts = contractsAfter(head);
+      const classes = await classesHeld({ account, head, ledgers: books.ledgers, transfers, pastPrices, contracts });
+      const others = await wealthOf({ account, addresses, head, contracts, tokens, books, markets }, classes.totals);
+      return { account, asOfAt: String(head.time), method, ...classes, ...others };
     },
     flows: (account: string, page: PageAfter<string>, { method, ...filter }: FlowFilter) =>
       view(async (now) => flowsAfter(await ledgersOf(now, tokens, { account, addresses, method }), page, filter)),
-    taxYear: (account: string, year: number, method: BasisMethod) =>
-      view(async (now) => {
-        const ledgers = await ledgersOf(now, tokens, { account, addresses, method });
-        return taxYearOf(ledgers, { account, year, method });
-      }),
+    taxYear: async (account: string, year: number, method: BasisMethod) => (await taxBooks(account, year, method)).sums,
+    taxBooks,
+    async vaultOutlook() {
+      const facts = await view((now) => outlookFactsOf(now, addresses));
+      return await vaultOutlookOf(facts, contractsAfter(facts.head), vaultPrices);
+    },
   };
 }

@@ -18,6 +18,7 @@ import { historyAfter } from "./facility/history.ts";
 import { paymentsBefore } from "./facility/payments.ts";
 import { reservesAfter, reservesOf } from "./facility/reserves.ts";
 import { answerOrNull } from "./markets/markets.ts";
+import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
@@ -67,6 +68,8 @@ export function readModel(options: ReadModelOptions) {
   const tokens = openTokens(contractsAfter);
   const pastPrices = openPastPrices({ db: store.db, view, contractsAfter });
   follower.afterEach(pastPrices.storeNew);
+  const vaultPrices = openVaultPrices({ db: store.db, view, contractsAfter });
+  follower.afterEach(vaultPrices.storeNew);
 
   /** A report from the events. Work on its readings comes afterwards, when no database connection is held. */
   const reportAt = async (epoch: bigint): Promise<PlacedReport | undefined> =>
@@ -87,7 +90,7 @@ export function readModel(options: ReadModelOptions) {
   };
 
   return {
-    ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, contractsAfter }),
+    ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, vaultPrices, contractsAfter }),
     ...platformSources({ ...options, view }),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */

@@ -22,6 +22,7 @@ const TABLES: Readonly<Record<string, string>> = {
   lease_drafts: "place",
   ended_sessions: "session_id",
   past_prices: "block_hash",
+  vault_prices: "day_index",
   equivocations: "epoch",
 };
 const ROWS_FILE = "rows.txt";

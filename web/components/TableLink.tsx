@@ -6,15 +6,20 @@ import { saveFile } from "../save.ts";
 import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
 
-/** Downloads a list as an Excel workbook with all its rows, and says why if the server refuses. */
+/** Downloads a list as an Excel workbook with all its rows. */
 export function TableLink({ href, label }: { href: string; label?: string }) {
+  return <FileLink href={workbookHref(href)} label={label} />;
+}
+
+/** Downloads a file under the name that the server gives it, and says why if the server refuses. */
+export function FileLink({ href, label }: { href: string; label: string | undefined }) {
   const words = useWords(partsWords);
   const [isLoading, setLoading] = useState(false);
   const [problem, setProblem] = useState<ApiProblem>();
   const download = async (): Promise<void> => {
     setLoading(true);
     setProblem(undefined);
-    await askFile(workbookHref(href)).then(saveFile, setProblem);
+    await askFile(href).then(saveFile, setProblem);
     setLoading(false);
   };
   return (

@@ -1,3 +1,4 @@
+import { Type } from "typebox";
 import { FacilityParamsSchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
 import { HolderSchema, HoldersQuerySchema } from "../../protocol/api/facilities.ts";
 import {
@@ -6,6 +7,7 @@ import {
   FlowsQuerySchema,
   PortfolioQuerySchema,
   PortfolioSchema,
+  TaxFileQuerySchema,
   TaxParamsSchema,
   TaxQuerySchema,
   TaxYearSchema,
@@ -14,6 +16,8 @@ import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
+import { taxFileOf } from "../tables/taxFile.ts";
+import { WORKBOOK_TYPE } from "../tables/workbook.ts";
 import { demandViewer } from "../viewer.ts";
 import { addressOf, pageOf } from "./parameters.ts";
 
@@ -54,7 +58,7 @@ export function accountRoutes(app: Api, sources: Sources): void {
       schema: {
         operationId: "getPortfolio",
         summary:
-          "An account's classes with cost, income, value and yearly return; only for the account itself and auditors",
+          "An account's classes, vault shares and loans, with value and return; only for the account itself and auditors",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: PortfolioQuerySchema,
@@ -75,8 +79,7 @@ export function accountRoutes(app: Api, sources: Sources): void {
       schema: {
         operationId: "listFlows",
         summary: "Everything that changed an account's shares, oldest first, with cost and gain",
-        description:
-          "With `year`, this is the list for a tax return: `format=xlsx` for people, `format=csv` for programs.",
+        description: "Only classes. `…/tax/{year}/file` has the vault and the markets too, in forms for a tax return.",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: FlowsQuerySchema,
@@ -117,6 +120,34 @@ export function accountRoutes(app: Api, sources: Sources): void {
       const address = addressOf(request.params.address, "address");
       demandViewer(request, { accounts: [address] });
       return await sources.taxYear(address, Number(request.params.year), request.query.method);
+    },
+  );
+
+  const text = { schema: Type.String() };
+  const file = Type.Unsafe<Buffer>({
+    description: "One row per event",
+    content: { [WORKBOOK_TYPE]: text, "text/csv": text },
+  });
+  app.get(
+    "/v1/accounts/:address/tax/:year/file",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "getTaxFile",
+        summary: "All that an account did in a year, in classes, vault and markets, for an adviser or a tax program",
+        tags: ["accounts"],
+        params: TaxParamsSchema,
+        querystring: TaxFileQuerySchema,
+        response: answers({ 200: file }, 401, 403),
+      },
+    },
+    async (request, reply) => {
+      const { params, query } = request;
+      const address = addressOf(params.address, "address");
+      demandViewer(request, { accounts: [address] });
+      const books = await sources.taxBooks(address, Number(params.year), query.method);
+      const { body, type, headers } = taxFileOf(books, query.form);
+      return await reply.type(type).headers(headers).header("cache-control", "private, no-store").send(body);
     },
   );
 }

@@ -6,9 +6,11 @@ import {
   VaultRequestsQuerySchema,
   VaultSchema,
 } from "../../protocol/api/exchange.ts";
+import { VaultOutlookSchema } from "../../protocol/api/vaultOutlook.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import { demandViewer } from "../viewer.ts";
 import { givenAddress, givenNumber, pageOf } from "./parameters.ts";
 
@@ -70,5 +72,22 @@ export function vaultRoutes(app: Api, sources: CapitalSources): void {
         ({ requestId }) => requestId,
       );
     },
+  );
+}
+
+/** What the vault earned and expects. */
+export function vaultOutlookRoutes(app: Api, sources: Pick<Sources, "vaultOutlook">): void {
+  app.get(
+    "/v1/vault/outlook",
+    {
+      schema: {
+        operationId: "getVaultOutlook",
+        summary: "What the vault earned in 7 and 30 days, who allocates, and the payments that it expects",
+        tags: ["vault"],
+        querystring: NoQuerySchema,
+        response: answers({ 200: VaultOutlookSchema }),
+      },
+    },
+    () => sources.vaultOutlook(),
   );
 }

@@ -181,7 +181,7 @@ export function timeCell(digits: string, unitSec: number): Cell {
 }
 
 /** An amount with all its digits. Two decimals are always shown, the others where they are not zero. */
-function amountCell(digits: string, decimalCount: number, unit = ""): Cell {
+export function amountCell(digits: string, decimalCount: number, unit = ""): Cell {
   const shownCount = Math.min(decimalCount, 18);
   const decimals =
     shownCount === 0 ? "" : `.${"0".repeat(Math.min(2, shownCount))}${"#".repeat(Math.max(0, shownCount - 2))}`;

@@ -73,6 +73,15 @@ const CovenantsSchema = Type.Object(
   strict,
 );
 
+/**
+ * Rent after fees against debt service over the newest payment dates. Unlike `dscrBps`, it is there before the covenant
+ * has all its dates.
+ */
+const CoverSchema = Type.Object(
+  { paymentCount: Count, netAssets: Amount, serviceAssets: Amount, ratioBps: Bps },
+  strict,
+);
+
 export const FacilitySchema = Type.Object(
   {
     address: Address,
@@ -109,6 +118,7 @@ export const FacilitySchema = Type.Object(
     nextPaymentAt: orNull(UnixTime),
     classes: Type.Array(ClassSchema),
     lotIds: Type.Array(U64),
+    cover: orNull(CoverSchema),
   },
   strict,
 );
@@ -148,6 +158,14 @@ const ClassDateSchema = Type.Object(
     principalPaidAssets: Amount,
     leftAssets: Type.Union([Amount, Type.Null()], {
       description: "amount outstanding after this date, by the schedule",
+    }),
+    interestMissedAssets: Type.String({ ...Amount, description: "interest that was due on this date and not paid" }),
+    principalMissedAssets: Type.String({
+      ...Amount,
+      description: "principal that was due on this date and not paid; early repayment is never missed",
+    }),
+    outstandingAssets: Type.Union([Amount, Type.Null()], {
+      description: "amount outstanding after this date: as it was for a past date, as expected for a coming one",
     }),
   },
   strict,

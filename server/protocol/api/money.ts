@@ -65,7 +65,7 @@ export const PositionSchema = Type.Object(
     valueComputedAt: orNull(UnixTime),
     isValueUsable: Type.Boolean(),
     xirrBps: Type.Union([SignedBps, Type.Null()], {
-      description: "yearly return (XIRR) of all payments and the present value",
+      description: "yearly return (XIRR) of all payments and the present value; transfers count with their value then",
     }),
   },
   strict,
@@ -90,6 +90,56 @@ const TotalSchema = Type.Object(
   strict,
 );
 
+/** An account's shares of the vault. The value is that of all shares at the exit price, also of those in the queue. */
+const VaultPositionSchema = Type.Object(
+  {
+    asset: Address,
+    symbol: Type.String(),
+    shareDecimalCount: Type.Integer({ minimum: 0, maximum: 24 }),
+    shares: Amount,
+    queuedShares: Amount,
+    valueAssets: Amount,
+    claimableAssets: Amount,
+    costAssets: Type.String({ ...Amount, description: "cost of the shares whose money was not claimed yet" }),
+    realisedAssets: SignedAmount,
+  },
+  strict,
+);
+
+/** What an account lent to a market and owes it. `symbol` and `incomeAssets` are those of the collateral. */
+const LoanSchema = Type.Object(
+  {
+    marketId: Hash,
+    asset: Address,
+    symbol: Type.String(),
+    supplyAssets: Amount,
+    borrowAssets: Amount,
+    healthWad: orNull(Wad),
+    incomeAssets: Amount,
+  },
+  strict,
+);
+
+/** All that an account has in one token: net = classes + vault + lent + claimable − debt. */
+const WealthSchema = Type.Object(
+  {
+    asset: Address,
+    assetSymbol: Type.String(),
+    assetDecimalCount: Type.Integer({ minimum: 0, maximum: 255 }),
+    classAssets: orNull(Amount),
+    vaultAssets: Amount,
+    lentAssets: Amount,
+    claimableAssets: Type.String({ ...Amount, description: "from classes, from collateral and from the vault" }),
+    debtAssets: Amount,
+    netAssets: orNull(SignedAmount),
+    marketInterestAssets: Type.String({
+      ...SignedAmount,
+      description: "interest on what was lent, less interest on what was borrowed, since the start",
+    }),
+  },
+  strict,
+);
+
 export const PortfolioSchema = Type.Object(
   {
     account: Address,
@@ -97,6 +147,9 @@ export const PortfolioSchema = Type.Object(
     method: oneOf(BASIS_METHODS),
     positions: Type.Array(PositionSchema),
     totals: Type.Array(TotalSchema),
+    vault: orNull(VaultPositionSchema),
+    loans: Type.Array(LoanSchema),
+    wealth: Type.Array(WealthSchema),
   },
   strict,
 );
@@ -187,7 +240,23 @@ export const TaxParamsSchema = Type.Object(
 );
 export const TaxQuerySchema = Type.Object({ method: Method }, strict);
 
-/** An account's taxable sums of one year, for each settlement token. */
+/** The forms of a year's file: for a person, and for the import of two tax programs. */
+export const TAX_FORMS = ["excel", "table", "koinly", "cointracking"] as const;
+
+export const TaxFileQuerySchema = Type.Object(
+  {
+    method: Method,
+    form: Type.Unsafe<(typeof TAX_FORMS)[number]>({
+      type: "string",
+      pattern: `^(${TAX_FORMS.join("|")})$`,
+      default: "excel",
+      description: "excel: a workbook with rows and totals; table: its rows as CSV; the others: CSV for these programs",
+    }),
+  },
+  strict,
+);
+
+/** An account's taxable sums of one year, for each settlement token. The first seven are those of its classes. */
 export const TaxYearSchema = Type.Object(
   {
     account: Address,
@@ -198,7 +267,7 @@ export const TaxYearSchema = Type.Object(
         {
           asset: Address,
           assetSymbol: Type.String(),
-          assetDecimalCount: Type.Integer({ minimum: 0, maximum: 18 }),
+          assetDecimalCount: Type.Integer({ minimum: 0, maximum: 255 }),
           interestAssets: SignedAmount,
           principalAssets: Amount,
           proceedsAssets: Amount,
@@ -206,6 +275,9 @@ export const TaxYearSchema = Type.Object(
           gainAssets: SignedAmount,
           lossAssets: Amount,
           feeAssets: Amount,
+          vaultGainAssets: SignedAmount,
+          lendingInterestAssets: SignedAmount,
+          loanInterestAssets: Type.String({ ...SignedAmount, description: "interest that was paid on loans" }),
         },
         strict,
       ),
@@ -218,6 +290,8 @@ export type BasisMethod = (typeof BASIS_METHODS)[number];
 export type FlowKind = (typeof FLOW_KINDS)[number];
 export type Position = Static<typeof PositionSchema>;
 export type PortfolioTotal = Static<typeof TotalSchema>;
+export type TaxForm = (typeof TAX_FORMS)[number];
+export type Wealth = Static<typeof WealthSchema>;
 export type Portfolio = Static<typeof PortfolioSchema>;
 export type Flow = Static<typeof FlowSchema>;
 export type TaxYear = Static<typeof TaxYearSchema>;

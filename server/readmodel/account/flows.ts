@@ -7,6 +7,7 @@ import {
   give,
   loseTo,
   openHolding,
+  outstandingOf,
   post,
   receive,
   sharesIn,
@@ -28,11 +29,13 @@ export interface Ledger {
   readonly asset: TokenFacts;
   readonly holding: Holding;
   readonly flows: readonly Flow[];
+  /** By the key of a flow: how much outstanding principal came with it; negative if some went. */
+  readonly principals: ReadonlyMap<string, bigint>;
 }
 
 export interface LedgerOptions {
   readonly account: string;
-  readonly addresses: Pick<Addresses, "markets" | "leverage">;
+  readonly addresses: Pick<Addresses, "markets" | "leverage" | "vault" | "asset">;
   readonly method: BasisMethod;
 }
 
@@ -58,12 +61,24 @@ export async function ledgerOf(
   const events = await shareEvents(view, { account, leverage: addresses.leverage }, held.token);
   const holding = openHolding(method);
   const transactions = Map.groupBy(events, ({ transactionHash }) => transactionHash);
+  const principals = new Map<string, bigint>();
   const flows = events.flatMap((event) => {
+    const before = outstandingOf(holding);
     const whole = transactions.get(event.transactionHash) ?? [];
     const told = tell(holding, event, { account, addresses, whole });
-    return told.map((each, part) => flowOf(held, asset, holding, event, each, part));
+    let unexplained = outstandingOf(holding) - before;
+    return told.map((each, part) => {
+      const flow = flowOf(held, asset, holding, event, each, part);
+      // The last part of an event takes the rest, so that the principals add up to the unit.
+      const { shares = 0n } = each;
+      const ofShares = shares < 0n ? -outstandingOf(holding, -shares) : outstandingOf(holding, shares);
+      const principal = part === told.length - 1 ? unexplained : ofShares;
+      unexplained -= principal;
+      principals.set(flow.key, principal);
+      return flow;
+    });
   });
-  return { held, asset, holding, flows };
+  return { held, asset, holding, flows, principals };
 }
 
 interface Telling {

@@ -8,19 +8,22 @@ import {
   rateOfReturn,
   sharesIn,
 } from "../../model/holding.ts";
-import type { BasisMethod, Flow, Portfolio, PortfolioTotal, Position, TaxYear } from "../../protocol/api/money.ts";
+import type { Flow as Payment } from "../../model/yields.ts";
+import type { BasisMethod, Flow, Portfolio, PortfolioTotal, Position } from "../../protocol/api/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
 import { nameOf } from "../facility/deals.ts";
+import { comparePlaces, yearOf } from "./entries.ts";
+import { paymentsOf, type Transfer } from "./transfers.ts";
 import { ledgerOf, type Ledger, type LedgerOptions } from "./flows.ts";
 import { heldClasses } from "./shareEvents.ts";
 import type { PastPrices } from "../facility/appraisals.ts";
 import { isUsable, priceWad } from "../facility/values.ts";
 import type { Tokens } from "../tokens.ts";
 
-// All classes of an account together: their value, their income and the taxable amounts of a year.
+// All classes of an account together: their value and their income.
 
 /** One ledger for each class that the account ever had. */
 export async function ledgersOf(view: View, tokens: Tokens, options: LedgerOptions): Promise<Ledger[]> {
@@ -31,33 +34,37 @@ export async function ledgersOf(view: View, tokens: Tokens, options: LedgerOptio
 
 interface PortfolioOptions {
   readonly account: string;
-  readonly method: BasisMethod;
   readonly head: BlockRow;
   readonly ledgers: readonly Ledger[];
+  /** For each ledger, its transfers. */
+  readonly transfers: readonly (readonly Transfer[])[];
   readonly pastPrices: PastPrices;
   readonly contracts: Contracts;
 }
 
 /** An account's classes with their present values, and the totals by settlement token. */
-export async function portfolioOf(options: PortfolioOptions): Promise<Portfolio> {
-  const { account, method, head, ledgers } = options;
-  const positions = await Promise.all(ledgers.map((ledger) => positionOf(options, ledger)));
-  const assets = Map.groupBy(positions, ({ asset }) => asset);
-  return {
-    account,
-    asOfAt: String(head.time),
-    method,
-    positions,
-    totals: [...assets].map(([asset, own]) => {
-      const of = ledgers.filter(({ held }) => held.deal.settings.asset === asset);
-      return totalOf(own, of, head.time);
+export async function classesHeld(options: PortfolioOptions): Promise<Pick<Portfolio, "positions" | "totals">> {
+  const { head, ledgers, transfers, pastPrices } = options;
+  const held = await Promise.all(
+    ledgers.map(async (ledger, place) => {
+      const payments = [...ledger.holding.flows, ...(await paymentsOf(ledger, transfers[place]!, pastPrices))];
+      return { position: await positionOf(options, ledger, payments), payments };
     }),
-  };
+  );
+  const totals = [...Map.groupBy(held, ({ position }) => position.asset).values()].map((own) =>
+    totalOf(
+      own.map(({ position }) => position),
+      own.flatMap(({ payments }) => payments),
+      head.time,
+    ),
+  );
+  return { positions: held.map(({ position }) => position), totals };
 }
 
 async function positionOf(
   { account, head, pastPrices, contracts }: PortfolioOptions,
   { held, asset, holding }: Ledger,
+  payments: readonly Payment[],
 ): Promise<Position> {
   const { deal, classIndex, token } = held;
   const settings = deal.settings.classes[classIndex]!;
@@ -99,7 +106,7 @@ async function positionOf(
     valueAssets: valueAssets === null ? null : String(valueAssets),
     valueComputedAt: prices === undefined || prices.computedAt === 0n ? null : String(prices.computedAt),
     isValueUsable: prices !== undefined && isUsable(prices, head.time),
-    xirrBps: bpsOf(rateOfReturn(holding.flows, valueAssets, head.time)),
+    xirrBps: bpsOf(rateOfReturn(payments, valueAssets, head.time)),
   };
 }
 
@@ -113,15 +120,12 @@ function bpsOf(rate: number | null): number | null {
   return rate === null ? null : Math.round(rate * 10_000);
 }
 
-function totalOf(positions: readonly Position[], ledgers: readonly Ledger[], nowAt: bigint): PortfolioTotal {
+function totalOf(positions: readonly Position[], payments: readonly Payment[], nowAt: bigint): PortfolioTotal {
   const [{ asset, assetSymbol, assetDecimalCount }] = positions as [Position];
   const sum = (field: (position: Position) => string) =>
     positions.reduce((total, position) => total + BigInt(field(position)), 0n);
   const isValued = positions.every(({ valueAssets }) => valueAssets !== null);
   const valueAssets = isValued ? sum((position) => position.valueAssets ?? "0") : null;
-  const flows = ledgers.every(({ holding }) => holding.flows !== undefined)
-    ? ledgers.flatMap(({ holding }) => holding.flows ?? [])
-    : undefined;
   return {
     asset,
     assetSymbol,
@@ -134,7 +138,7 @@ function totalOf(positions: readonly Position[], ledgers: readonly Ledger[], now
     lossAssets: String(sum((position) => position.lossAssets)),
     claimableAssets: String(sum((position) => position.claimableAssets)),
     valueAssets: valueAssets === null ? null : String(valueAssets),
-    xirrBps: bpsOf(rateOfReturn(flows, valueAssets, nowAt)),
+    xirrBps: bpsOf(rateOfReturn(payments, valueAssets, nowAt)),
   };
 }
 
@@ -158,45 +162,4 @@ export function flowsAfter(
     .sort((a, b) => comparePlaces(a.key, b.key));
   const rest = after === undefined ? flows : flows.filter(({ key }) => comparePlaces(key, after) > 0);
   return rest.slice(0, limit);
-}
-
-/** Compares two flow keys (`block-log-part`) by their place on the chain. */
-function comparePlaces(a: string, b: string): number {
-  const [one, other] = [a.split("-").map(Number), b.split("-").map(Number)];
-  const place = one.findIndex((part, at) => part !== other[at]);
-  return place === -1 ? 0 : one[place]! - other[place]!;
-}
-
-function yearOf(at: string): number {
-  return new Date(Number(at) * 1000).getUTCFullYear();
-}
-
-/** An account's taxable amounts in a calendar year (UTC), by settlement token. */
-export function taxYearOf(
-  ledgers: readonly Ledger[],
-  { account, year, method }: { readonly account: string; readonly year: number; readonly method: BasisMethod },
-): TaxYear {
-  const assets = Map.groupBy(ledgers, ({ held }) => held.deal.settings.asset);
-  const totals = [...assets].map(([asset, own]) => {
-    const flows = own.flatMap((ledger) => ledger.flows).filter(({ at }) => yearOf(at) === year);
-    const sum = (field: (flow: Flow) => string, kinds?: readonly Flow["kind"][]) => {
-      const counted = flows.filter(({ kind }) => kinds === undefined || kinds.includes(kind));
-      return String(counted.reduce((total, flow) => total + BigInt(field(flow)), 0n));
-    };
-    const [{ asset: facts }] = own as [Ledger];
-    const sales: readonly Flow["kind"][] = ["Sold", "Refunded", "Seized"];
-    return {
-      asset,
-      assetSymbol: facts.symbol,
-      assetDecimalCount: facts.decimalCount,
-      interestAssets: sum(({ incomeAssets }) => incomeAssets),
-      principalAssets: sum(({ accruedAssets }) => accruedAssets, ["Principal"]),
-      proceedsAssets: sum(({ assets: paid, incomeAssets }) => String(BigInt(paid) - BigInt(incomeAssets)), sales),
-      basisAssets: sum(({ basisAssets }) => basisAssets, sales),
-      gainAssets: sum(({ gainAssets }) => gainAssets),
-      lossAssets: sum(({ basisAssets }) => basisAssets, ["Loss"]),
-      feeAssets: sum(({ feeAssets }) => feeAssets),
-    };
-  });
-  return { account, year, method, totals };
 }

@@ -52,6 +52,8 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
   const isByDays = await tokens.accruesByDays(address, view.head);
   const lots = await lotsWith(view, [...books.lotIds]);
   const margin = marginOf(books, settings, books.paymentCount);
+  const periodCount = Number(settings.covenants.dscrPeriodCount);
+  const cover = coverOf(books, periodCount);
   const isOver = books.state === "Closed" || books.state === "Refunding";
   return {
     address,
@@ -73,7 +75,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     reserveTargetAssets: settings.reserveTargetAssets,
     trappedAssets: String(books.trapped),
     feesPaidAssets: String(books.feesPaid),
-    dscrBps: dscrOf(books, Number(settings.covenants.dscrPeriodCount)),
+    dscrBps: cover?.paymentCount === periodCount ? cover.ratioBps : null,
     marginBps: Number(margin),
     coverageBps: await coverageBpsOf(view, [...books.lotIds]),
     relatedPartyBps: await relatedPartyBps(view, address, settings.asset),
@@ -86,6 +88,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     nextPaymentAt: isOver ? null : String(nextPaymentAt(settings, books)),
     classes: await classesOf(view, created, books, { hasHolders, isByDays }),
     lotIds: [...books.lotIds],
+    cover,
   };
 }
 
@@ -179,14 +182,19 @@ function timeOrNull(at: string): string | null {
 }
 
 /**
- * Coverage (DSCR) over the last `periodCount` payment dates; null if there were fewer, or if no debt service was due.
+ * Coverage (DSCR) over the last `periodCount` payment dates, or over all if there were fewer or the covenant counts
+ * none. Null if no debt service was due.
  */
-function dscrOf({ covers }: Books, periodCount: number): number | null {
-  if (periodCount === 0 || covers.length < periodCount) return null;
+export function coverOf({ covers }: Pick<Books, "covers">, periodCount: number): Facility["cover"] {
   const last = covers.slice(-periodCount);
   const net = last.reduce((total, cover) => total + cover.net, 0n);
   const service = last.reduce((total, cover) => total + cover.service, 0n);
   if (service === 0n) return null;
-  const dscrBps = (net * BPS) / service;
-  return Number(dscrBps < MOST_BPS ? dscrBps : MOST_BPS);
+  const ratioBps = (net * BPS) / service;
+  return {
+    paymentCount: last.length,
+    netAssets: String(net),
+    serviceAssets: String(service),
+    ratioBps: Number(ratioBps < MOST_BPS ? ratioBps : MOST_BPS),
+  };
 }

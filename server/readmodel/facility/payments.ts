@@ -1,7 +1,7 @@
 import type { CalendarDate, ClassDate, Payment } from "../../protocol/api/facilities.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { addMonths } from "../../protocol/calendar.ts";
-import { STEP_KINDS } from "../../protocol/deal.ts";
+import { SCHEDULED_STATES, STEP_KINDS } from "../../protocol/deal.ts";
 import { expectedDates, isScheduled, type ExpectedDate, type Standing } from "../../model/outlook.ts";
 import { leftAfter, scheduleOf } from "../../model/schedule.ts";
 import { classTermsOf } from "../../model/settings.ts";
@@ -23,6 +23,7 @@ interface RunDate {
   cover: EventArgs<"facility", "CoverTested"> | null;
   steps: EventArgs<"facility", "StepPaid">[];
   accrued: (EventArgs<"classToken", "Accrued"> & { token: string })[];
+  block: bigint;
 }
 
 /** The payment dates that were run, the newest first. */
@@ -37,7 +38,7 @@ async function datesRun(
   const accrued = eventSql("classToken", "Accrued", "a");
   const paymentIndex = made.text("paymentIndex");
   const { rows } = await db.query<RunDate>(
-    `select p.args made, b.time "paidAt", p.tx_hash "transactionHash",
+    `select p.args made, p.block, b.time "paidAt", p.tx_hash "transactionHash",
        (select c.args from events c where c.address = p.address and ${covered.is}
           and ${covered.text("paymentIndex")} = ${paymentIndex}) cover,
        (select json_agg(s.args order by s.log_index) from events s where s.address = p.address
@@ -80,9 +81,6 @@ export async function paymentsBefore(
   }));
 }
 
-/** States in which classes are repaid by their schedules. In other states, future amounts are not known. */
-const SCHEDULED_STATES: readonly string[] = ["Raising", "Funding", "Performing", "CashTrap"];
-
 /** The state of each class before the next payment date. While money is being raised, the full target is assumed. */
 export async function standingsOf(
   view: View,
@@ -114,14 +112,36 @@ export async function calendarOf(view: View, address: string): Promise<CalendarD
   const books = await booksOf(view, address);
   const standings = await standingsOf(view, created, books);
   const run = await datesRun(view, created, { limit: ALL });
-  const paid = run.toReversed().map((date) => datePaid(date, created.tokens, standings));
+  const falls = await principalFallsOf(view, created.tokens);
+  const paid = run.toReversed().map((date) => datePaid(date, created.tokens, standings, falls));
   return [...paid, ...datesToCome(view, books, standings)];
 }
 
+/** Principal of a class that was repaid or written off in a block. */
+interface Fall {
+  token: string;
+  block: bigint;
+  repaidAssets: bigint;
+  lostAssets: bigint;
+}
+
+async function principalFallsOf({ db, head }: View, tokens: readonly string[]): Promise<Fall[]> {
+  const accrued = eventSql("classToken", "Accrued", "e");
+  const lost = eventSql("classToken", "LossAccrued", "e");
+  const { rows } = await db.query<Fall>(
+    `select e.address token, e.block, coalesce(${accrued.text("principalAssets")}::numeric, 0) "repaidAssets",
+       coalesce(${lost.text("lossAssets")}::numeric, 0) "lostAssets"
+     from events e where e.address = any($1) and (${accrued.is} or ${lost.is}) and e.block <= $2`,
+    [tokens, head.number],
+  );
+  return rows;
+}
+
 function datePaid(
-  { made, paidAt, transactionHash, steps, accrued }: RunDate,
+  { made, block, paidAt, transactionHash, steps, accrued }: RunDate,
   tokens: readonly string[],
   standings: readonly Standing[],
+  falls: readonly Fall[],
 ): CalendarDate {
   return {
     paymentIndex: made.paymentIndex,
@@ -132,11 +152,20 @@ function datePaid(
     classes: tokens.map((token, classIndex) => {
       const sum = (field: "interestAssets" | "principalAssets") =>
         accrued.filter((each) => each.token === token).reduce((total, each) => total + BigInt(each[field]), 0n);
-      const due = (kinds: string[]) =>
+      const ofSteps = (field: "dueAssets" | "paidAssets", kinds: string[]) =>
         steps
           .filter(({ step }) => kinds.includes(step.kind) && Number(step.subjectIndex) === classIndex)
-          .reduce((total, { dueAssets }) => total + BigInt(dueAssets), 0n);
-      const { terms, schedule } = standings[classIndex]!;
+          .reduce((total, each) => total + BigInt(each[field]), 0n);
+      const due = (kinds: string[]) => ofSteps("dueAssets", kinds);
+      const missed = (kind: string) => String(due([kind]) - ofSteps("paidAssets", [kind]));
+      const { terms, schedule, outstandingAssets } = standings[classIndex]!;
+      // The standing is that of today, before write-offs.
+      const outstandingThen = falls
+        .filter((fall) => fall.token === token)
+        .reduce(
+          (left, fall) => (fall.block > block ? left + fall.repaidAssets : left - fall.lostAssets),
+          outstandingAssets,
+        );
       const isSenior = terms.kind === "Senior";
       return {
         classIndex,
@@ -145,6 +174,9 @@ function datePaid(
         principalDueAssets: isSenior ? String(due([PRINCIPAL, TURBO])) : null,
         principalPaidAssets: String(sum("principalAssets")),
         leftAssets: isScheduled(terms) ? String(leftAfter(schedule, Number(made.paymentIndex))) : null,
+        interestMissedAssets: missed(INTEREST),
+        principalMissedAssets: missed(PRINCIPAL),
+        outstandingAssets: String(outstandingThen),
       };
     }),
   };
@@ -179,12 +211,16 @@ function datesToCome({ head }: View, books: Books, standings: readonly Standing[
 function dateToCome(classIndex: number, dates: ReadonlyMap<number, ExpectedDate> | null, index: number): ClassDate {
   const date = dates?.get(index);
   const none = dates === null ? null : "0"; // the class is repaid before this date
+  const leftAssets = date === undefined ? none : String(date.leftAssets);
   return {
     classIndex,
     interestDueAssets: date === undefined ? none : String(date.interestAssets),
     interestPaidAssets: "0",
     principalDueAssets: date === undefined ? none : String(date.principalAssets),
     principalPaidAssets: "0",
-    leftAssets: date === undefined ? none : String(date.leftAssets),
+    leftAssets,
+    interestMissedAssets: "0",
+    principalMissedAssets: "0",
+    outstandingAssets: leftAssets,
   };
 }

@@ -3,6 +3,7 @@ import type { FacilityClass } from "../../protocol/api/facilities.ts";
 import type { ClassValue, FacilityValue } from "../../protocol/api/values.ts";
 import type { Facility } from "../../protocol/api/api.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
+import { SCHEDULED_STATES } from "../../protocol/deal.ts";
 import { BPS, WAD } from "../../protocol/units.ts";
 import type { BlockRow } from "../../chain/events.ts";
 
@@ -48,7 +49,7 @@ export async function valueOf(contracts: Contracts, { facility, standings, head 
           valuation.classValue(address, each.classIndex),
           valuation.accruedAssets(each.token, BigInt(each.totalShares)),
         ]);
-        const yields = yieldsOf(each, facility.marginBps, worth.entryAssets, standings[each.classIndex]!, head.time);
+        const yields = yieldsOf(facility, each, worth, standings[each.classIndex]!, head.time);
         return classValueOf(each, worth, accrued, yields);
       }),
     ),
@@ -135,24 +136,37 @@ export function partBps(assets: bigint, wholeAssets: bigint): number | null {
   return Number(bps < MOST_BPS ? bps : MOST_BPS);
 }
 
+const NO_YIELDS = { runningYieldBps: null, scheduledYieldBps: null };
+
 /**
- * The yields of a senior class for someone who buys at the entry price. The running yield leaves out the interest
- * accrued in that price, because the next payment date pays it back.
+ * The yields of a senior class for someone who buys at the entry price, or who subscribes at par while money is raised.
+ * The running yield leaves out the interest accrued in that price, because the next payment date pays it back. A value
+ * without an appraisal is only the facility's cash, and gives no yield.
  */
-function yieldsOf(
-  { kind, couponBps, outstandingAssets, owedAssets }: FacilityClass,
-  marginBps: number,
-  entryAssets: bigint,
+export function yieldsOf(
+  { state, marginBps }: Pick<Facility, "state" | "marginBps">,
+  of: Pick<FacilityClass, "kind" | "couponBps" | "outstandingAssets" | "owedAssets">,
+  { entryAssets, computedAt }: { readonly entryAssets: bigint; readonly computedAt: bigint },
   standing: Standing,
   nowAt: bigint,
 ): Pick<ClassValue, "runningYieldBps" | "scheduledYieldBps"> {
-  if (kind === "Residual" || BigInt(outstandingAssets) === 0n)
-    return { runningYieldBps: null, scheduledYieldBps: null };
-  const interest = BigInt(outstandingAssets) * BigInt(couponBps + marginBps);
-  const cleanAssets = entryAssets - (BigInt(owedAssets) - BigInt(outstandingAssets));
-  const rate = isScheduled(standing.terms) ? scheduledYield(standing, nowAt, entryAssets) : null;
+  if (of.kind === "Residual" || state === "Refunding") return NO_YIELDS;
+  const scheduledBps = (fromAt: bigint, priceAssets: bigint) => {
+    const isByPlan = isScheduled(standing.terms) && SCHEDULED_STATES.includes(state);
+    const rate = isByPlan ? scheduledYield(standing, fromAt, priceAssets) : null;
+    return rate === null || rate < 0 ? null : Math.round(rate * FLOAT_BPS);
+  };
+  if (state === "Raising") {
+    // The standing is that of the whole target, and interest starts when the raise ends.
+    const scheduledYieldBps = scheduledBps(standing.periodStartAt, standing.outstandingAssets);
+    return { runningYieldBps: of.couponBps, scheduledYieldBps };
+  }
+  const outstandingAssets = BigInt(of.outstandingAssets);
+  if (outstandingAssets === 0n || computedAt === 0n) return NO_YIELDS;
+  const cleanAssets = entryAssets - (BigInt(of.owedAssets) - outstandingAssets);
   return {
-    runningYieldBps: cleanAssets <= 0n ? null : Number(interest / cleanAssets),
-    scheduledYieldBps: rate === null || rate < 0 ? null : Math.round(rate * FLOAT_BPS),
+    runningYieldBps:
+      cleanAssets <= 0n ? null : partBps(outstandingAssets * BigInt(of.couponBps + marginBps), cleanAssets * BPS),
+    scheduledYieldBps: scheduledBps(nowAt, entryAssets),
   };
 }

@@ -14,6 +14,13 @@ import { stateOf } from "./prices.ts";
 const OPEN_SEC = 3600n;
 const [VIRTUAL_ASSETS, VIRTUAL_SHARES] = [1n, 10n ** 6n];
 
+/**
+ * The price of one whole share in whole assets. Shares have more decimals than assets: `VIRTUAL_SHARES` says how many.
+ */
+export function sharePriceWad(assets: bigint, totalShares: bigint): bigint {
+  return ((assets + VIRTUAL_ASSETS) * VIRTUAL_SHARES * WAD) / (totalShares + VIRTUAL_SHARES);
+}
+
 /** The vault at a block. */
 export async function vaultNow(
   contracts: Contracts,
@@ -47,10 +54,6 @@ export async function vaultNow(
     holdingsNow(contracts, classes, head),
     queueOf(contracts, db),
   ]);
-  // The price of one whole share in whole assets. Shares have more decimals than assets: `VIRTUAL_SHARES` says how
-  // many.
-  const perShare = (assets: bigint | undefined) =>
-    String(((assets! + VIRTUAL_ASSETS) * VIRTUAL_SHARES * WAD) / (totalShares + VIRTUAL_SHARES));
   return {
     address,
     asset,
@@ -60,8 +63,8 @@ export async function vaultNow(
     totalShares: String(totalShares),
     exitAssets: String(exitAssets),
     entryAssets: String(entryAssets),
-    exitWad: perShare(exitAssets),
-    entryWad: perShare(entryAssets),
+    exitWad: String(sharePriceWad(exitAssets, totalShares)),
+    entryWad: String(sharePriceWad(entryAssets, totalShares)),
     isUsable: holdings.every(({ shares, isUsable }) => shares === "0" || isUsable),
     isPaused,
     cashAssets: String(cashAssets),

@@ -136,6 +136,7 @@ const facility: api.Facility = {
     },
   ],
   lotIds: ["1"],
+  cover: null,
 };
 
 const payment: Payment = {

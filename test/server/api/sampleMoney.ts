@@ -109,6 +109,9 @@ const date: CalendarDate = {
       principalDueAssets: null,
       principalPaidAssets: "1",
       leftAssets: null,
+      interestMissedAssets: "0",
+      principalMissedAssets: "0",
+      outstandingAssets: "5",
     },
   ],
 };
@@ -332,8 +335,27 @@ export function sampleMoney(): MoneySources {
     },
     report: (address, month) => of(address, month === sampleReport.month ? sampleReport : undefined),
     portfolio: (account, method) =>
-      Promise.resolve({ account, asOfAt: "1764000000", method, positions: [position], totals: [total] }),
+      Promise.resolve({
+        account,
+        asOfAt: "1764000000",
+        method,
+        positions: [position],
+        totals: [total],
+        vault: null,
+        loans: [],
+        wealth: [],
+      }),
     flows: () => Promise.resolve([flow]),
     taxYear: (account, year, method) => Promise.resolve({ account, year, method, totals: [] }),
+    taxBooks: (account, year, method) => Promise.resolve({ sums: { account, year, method, totals: [] }, entries: [] }),
+    vaultOutlook: () =>
+      Promise.resolve({
+        asOfAt: "1764000000",
+        earnings: [],
+        allocators: [],
+        curators: [],
+        incomeAssets: "0",
+        inflows: [],
+      }),
   };
 }

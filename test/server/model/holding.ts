@@ -121,7 +121,7 @@ describe("an account's shares of a class", () => {
     expect([outstandingOf(holding), holding.realisedAssets]).to.deep.equal([75n, -20n]);
   });
 
-  it("have a yearly rate of all flows and of the value now, but not once some moved without a price", () => {
+  it("have a yearly rate of all flows and of the value now; shares that move without a price are no payment", () => {
     const year = 31_536_000n;
     const holding = openHolding("fifo");
     bring(holding, 0n, 100n, flat(100n));
@@ -129,7 +129,7 @@ describe("an account's shares of a class", () => {
     expect(Math.abs(rateOfReturn(holding.flows, 100n, year)! - 0.1)).to.be.below(1e-9);
     expect(rateOfReturn(holding.flows, null, year)).to.equal(null);
     expect(give(holding, 40n, "held")).to.deep.equal({ basisAssets: 40n, gainAssets: 0n });
-    expect(rateOfReturn(holding.flows, 60n, year)).to.equal(null);
+    expect(holding.flows).to.have.length(2);
     receive(holding, 40n, "posted");
     expect([holding.heldShares, holding.postedShares, costIn(holding)]).to.deep.equal([60n, 40n, 60n]);
   });

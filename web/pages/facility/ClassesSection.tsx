@@ -7,7 +7,7 @@ import { Bar } from "../../components/Bar.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
-import { bpsOfWad, percentText, priceText } from "../../format.ts";
+import { bpsOfWad, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { facilityWords } from "./facilityWords.ts";
@@ -17,7 +17,7 @@ interface Row {
   value: ClassValue | undefined;
 }
 
-/** The classes in the order in which they are paid, with the price of a share of each. */
+/** The classes in the order in which they are paid. */
 export function ClassesSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const deal = useWords(dealWords);
@@ -28,7 +28,6 @@ export function ClassesSection({ facility }: { facility: Facility }) {
     value: value?.classes.find(({ classIndex }) => classIndex === of.classIndex),
   }));
   const percent = (bps: number | null = null) => (bps === null ? "—" : percentText(bps, language));
-  const price = (wad: string | null = null) => (wad === null ? "—" : priceText(wad, language));
   const columns: Column<Row>[] = [
     {
       key: "class",
@@ -50,8 +49,6 @@ export function ClassesSection({ facility }: { facility: Facility }) {
       cell: ({ of }) => (of.kind === "Senior" ? percent(of.couponBps) : "—"),
     },
     { key: "scheduled", title: words.scheduled, isFigure: true, cell: (row) => percent(row.value?.scheduledYieldBps) },
-    { key: "exit", title: words.exitPrice, isFigure: true, cell: (row) => price(row.value?.exitPriceWad) },
-    { key: "entry", title: words.entryPrice, isFigure: true, cell: (row) => price(row.value?.entryPriceWad) },
     {
       key: "outstanding",
       title: words.outstanding,

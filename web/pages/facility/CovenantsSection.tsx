@@ -19,8 +19,8 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
-  const { covenants, dscrBps, coverageBps } = facility;
-  const ltvBps = value?.ltvBps ?? null;
+  const { covenants, cover, dscrBps, coverageBps } = facility;
+  const ltvBps = value?.computedAt === null ? null : (value?.ltvBps ?? null);
   const times = (bps: number | null) => (bps === null ? "—" : timesText(bps, language));
   const percent = (bps: number | null) => (bps === null ? "—" : percentText(bps, language));
   const atLeast = (name: string, now: number | null, least: number, text: typeof times): Test => ({
@@ -29,9 +29,12 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
     now: text(now),
     holds: least === 0 || now === null ? undefined : now >= least,
   });
+  // Before the covenant has all its dates, the figure is shown, but nothing is met or broken.
+  const soFar = (test: Test): Test =>
+    dscrBps !== null || cover === null ? test : { ...test, now: words.soFar(times(cover.ratioBps)) };
   const tests: Test[] = [
-    atLeast(words.trapTest, dscrBps, covenants.trapDscrBps, times),
-    atLeast(words.amortiseTest, dscrBps, covenants.amortiseDscrBps, times),
+    soFar(atLeast(words.trapTest, dscrBps, covenants.trapDscrBps, times)),
+    soFar(atLeast(words.amortiseTest, dscrBps, covenants.amortiseDscrBps, times)),
     {
       name: words.ltvTest,
       limit: covenants.maxLtvBps === 0 ? words.untested : `≤ ${percent(covenants.maxLtvBps)}`,

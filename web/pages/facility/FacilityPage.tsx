@@ -1,4 +1,4 @@
-import { Alert, Anchor, Box, Group, Tabs, Text } from "@mantine/core";
+import { Alert, Anchor, Group, Tabs, Text } from "@mantine/core";
 import { useParams } from "wouter";
 import { useHashLocation } from "wouter/use-hash-location";
 import type { Facility } from "../../../server/protocol/api/api.ts";
@@ -20,6 +20,7 @@ import { SubscribePanel } from "./actions/SubscribePanel.tsx";
 import { CollateralTab } from "./CollateralTab.tsx";
 import { HoldersTab } from "./HoldersTab.tsx";
 import { KeyFigures } from "./KeyFigures.tsx";
+import { InAMinute } from "./minute/InAMinute.tsx";
 import { OverviewTab } from "./OverviewTab.tsx";
 import { PaymentsTab } from "./PaymentsTab.tsx";
 import { ReportsTab } from "./ReportsTab.tsx";
@@ -68,9 +69,9 @@ function Shown({ facility }: { facility: Facility }) {
         }
       />
       <Breaches facility={facility} />
-      <Box mb="xl">
+      <InAMinute facility={facility}>
         <KeyFigures facility={facility} />
-      </Box>
+      </InAMinute>
       <SubscribePanel facility={facility} />
       <OwnShares facility={facility} />
       <Tabs value={tab} onChange={(chosen) => navigate(`/${chosen ?? "overview"}`)} keepMounted={false}>

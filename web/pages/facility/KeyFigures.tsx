@@ -5,61 +5,23 @@ import { EvidenceText } from "../../components/Badges.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Money } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
-import { countText, percentText, timeText, timesText } from "../../format.ts";
+import { countText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 import { usePaymentWait } from "./paymentWait.ts";
 
-/** The figures that an investor looks for first. */
+/** The figures that follow the four explained ones. */
 export function KeyFigures({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const { data: value, isLoading } = useAnswer("/v1/facilities/:address/value", {
     params: { address: facility.address },
   });
-  const { covenants, dscrBps, coverageBps, nextPaymentAt, paymentCount } = facility;
+  const { covenants, coverageBps, nextPaymentAt, paymentCount } = facility;
   const paymentWait = usePaymentWait(facility);
-  const ltvBps = value?.ltvBps ?? null;
-  const senior = facility.classes.find(({ kind }) => kind === "Senior");
-  const yieldBps = value?.classes.find(({ classIndex }) => classIndex === senior?.classIndex)?.scheduledYieldBps;
-  const coupon = senior === undefined ? "—" : percentText(senior.couponBps, language);
-  const navNoteOf = (): string | undefined => {
-    if (isLoading) return undefined;
-    if (value === undefined || value.computedAt === null) return words.navNone;
-    const isUsable = value.isUsable && value.expiresAt !== null;
-    return isUsable ? words.navUsable(timeText(value.expiresAt!, language)) : words.navStale;
-  };
+  const ltvBps = value?.computedAt === null ? null : (value?.ltvBps ?? null);
   return (
-    <Figures perRow={4}>
-      {isLoading ? (
-        <Figure label={words.yield}>
-          <Pending />
-        </Figure>
-      ) : yieldBps === undefined || yieldBps === null ? (
-        <Figure label={words.couponOnly} note={words.couponNote}>
-          {coupon}
-        </Figure>
-      ) : (
-        <Figure label={words.yield} note={words.yieldNote(coupon)}>
-          {percentText(yieldBps, language)}
-        </Figure>
-      )}
-      <Figure label={words.nav} note={navNoteOf()} tone={value?.isUsable === false ? "warn" : undefined}>
-        {isLoading ? (
-          <Pending />
-        ) : value === undefined || value.computedAt === null ? (
-          "—"
-        ) : (
-          <Money assets={value.exitAssets} isShort />
-        )}
-      </Figure>
-      <Figure
-        label={words.dscr}
-        note={covenants.trapDscrBps === 0 ? words.untested : words.dscrNote(timesText(covenants.trapDscrBps, language))}
-        tone={dscrBps !== null && dscrBps < covenants.trapDscrBps ? "bad" : undefined}
-      >
-        {dscrBps === null ? "—" : timesText(dscrBps, language)}
-      </Figure>
+    <Figures perRow={5}>
       <Figure
         label={words.ltv}
         note={covenants.maxLtvBps === 0 ? words.untested : words.ltvNote(percentText(covenants.maxLtvBps, language, 0))}

@@ -2,6 +2,7 @@ import type { Facility } from "../../../server/protocol/api/api.ts";
 import { ClassesSection } from "./ClassesSection.tsx";
 import { CovenantsSection } from "./CovenantsSection.tsx";
 import { PricesSection } from "./PricesSection.tsx";
+import { QuotesSection } from "./QuotesSection.tsx";
 import { ValueSection } from "./ValueSection.tsx";
 
 /** The classes, their value, and the covenants that protect them. */
@@ -9,6 +10,7 @@ export function OverviewTab({ facility }: { facility: Facility }) {
   return (
     <>
       <ClassesSection facility={facility} />
+      <QuotesSection facility={facility} />
       <ValueSection facility={facility} />
       <PricesSection facility={facility} />
       <CovenantsSection facility={facility} />

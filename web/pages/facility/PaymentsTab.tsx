@@ -141,31 +141,48 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
   const rows = shown.flatMap((date) => date.classes.filter(isSaid).map((of): Row => ({ date, of })));
   const symbolOf = (classIndex: number) => facility.classes.find((one) => one.classIndex === classIndex)?.symbol;
   const isPaid = ({ date }: Row) => date.state === "Paid";
+  const amount = (assets: string | null, missedAssets: string) => (
+    <>
+      <Money assets={assets} />
+      {missedAssets !== "0" && (
+        <Text size="xs" className="bad">
+          {words.missed} <Money assets={missedAssets} />
+        </Text>
+      )}
+    </>
+  );
   const columns: Column<Row>[] = [
     { key: "due", title: words.due, cell: ({ date }) => <When at={date.dueAt} isDateOnly /> },
     {
       key: "state",
       title: words.state,
-      cell: (row) => (
-        <span className={isPaid(row) ? "good" : row.date.state === "Due" ? "warn" : ""}>
-          {deal.dateState[row.date.state]}
-        </span>
-      ),
+      cell: (row) =>
+        row.of.interestMissedAssets === "0" && row.of.principalMissedAssets === "0" ? (
+          <span className={isPaid(row) ? "good" : row.date.state === "Due" ? "warn" : ""}>
+            {deal.dateState[row.date.state]}
+          </span>
+        ) : (
+          <span className="bad">
+            {row.of.interestPaidAssets === "0" && row.of.principalPaidAssets === "0" ? words.unpaid : words.partlyPaid}
+          </span>
+        ),
     },
     { key: "class", title: words.className, cell: ({ of }) => symbolOf(of.classIndex) },
     {
       key: "interest",
       title: words.interest,
       isFigure: true,
-      cell: (row) => <Money assets={isPaid(row) ? row.of.interestPaidAssets : row.of.interestDueAssets} />,
+      cell: (row) =>
+        amount(isPaid(row) ? row.of.interestPaidAssets : row.of.interestDueAssets, row.of.interestMissedAssets),
     },
     {
       key: "principal",
       title: words.principal,
       isFigure: true,
-      cell: (row) => <Money assets={isPaid(row) ? row.of.principalPaidAssets : row.of.principalDueAssets} />,
+      cell: (row) =>
+        amount(isPaid(row) ? row.of.principalPaidAssets : row.of.principalDueAssets, row.of.principalMissedAssets),
     },
-    { key: "left", title: words.left, isFigure: true, cell: ({ of }) => <Money assets={of.leftAssets} /> },
+    { key: "left", title: words.left, isFigure: true, cell: ({ of }) => <Money assets={of.outstandingAssets} /> },
   ];
   return (
     <>
@@ -200,7 +217,7 @@ function ScheduleChart({ facility, dates }: { facility: Facility; dates: Calenda
   const { decimalCount, unit } = useMoney();
   const { times, series } = useMemo(() => {
     const leftOf = (date: CalendarDate, classIndex: number) => {
-      const left = date.classes.find((one) => one.classIndex === classIndex)?.leftAssets ?? null;
+      const left = date.classes.find((one) => one.classIndex === classIndex)?.outstandingAssets ?? null;
       return left === null ? null : Number(left) / 10 ** decimalCount;
     };
     return {

@@ -18,6 +18,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet.tsx";
 import { marketsWords } from "./marketsWords.ts";
+import { HealthAhead } from "./HealthAhead.tsx";
 import { HealthPanel } from "./HealthPanel.tsx";
 import { incomeAction } from "./marketActions.ts";
 import { askOf, MarketForms, outcomeOf } from "./MarketForms.tsx";
@@ -175,6 +176,7 @@ function Own({ market, own, after, talk }: OwnProps) {
         </Text>
       )}
       <HealthPanel totals={totals} position={position} price={price} after={after} talk={talk} />
+      <HealthAhead market={market} of={after ?? { totals, position }} incomeAssets={incomeAssets} talk={talk} />
       {market.paysIncome && position.collateralShares > 0n && (
         <div className="surface" style={{ padding: "10px 14px" }}>
           <Text size="sm" c="dimmed">

@@ -14,8 +14,9 @@ import { portfolioWords } from "./portfolioWords.ts";
 import { FlowsSection } from "./FlowsSection.tsx";
 import { PositionsSection } from "./PositionsSection.tsx";
 import { TaxSection } from "./TaxSection.tsx";
+import { LoansSection, VaultSection, WealthFigures } from "./WealthSection.tsx";
 
-/** The connected account's shares in facilities. */
+/** The connected account's shares in facilities and in the vault, and its loans. */
 export default function PortfolioPage() {
   const words = useWords(portfolioWords);
   const { account } = useWallet();
@@ -60,8 +61,11 @@ function Own({ account }: { account: string }) {
       <Answered of={portfolio}>
         {(shown) => (
           <>
-            <Totals portfolio={shown} />
+            <WealthFigures portfolio={shown} />
             <PositionsSection portfolio={shown} />
+            <Totals portfolio={shown} />
+            <VaultSection portfolio={shown} />
+            <LoansSection portfolio={shown} />
             <FlowsSection account={account} method={method} portfolio={shown} />
             <TaxSection account={account} method={method} portfolio={shown} />
           </>
@@ -77,18 +81,12 @@ function Totals({ portfolio }: { portfolio: Portfolio }) {
   return portfolio.totals.map((total) => (
     <InMoney key={total.asset} of={{ decimalCount: total.assetDecimalCount, unit: total.assetSymbol }}>
       <div style={{ marginBottom: 32 }}>
-        <Figures perRow={4}>
-          <Figure label={words.value} note={total.valueAssets === null ? words.noValue : words.valueNote}>
-            <Money assets={total.valueAssets} isShort />
-          </Figure>
+        <Figures perRow={3}>
           <Figure label={words.xirr} note={words.xirrNote}>
             {total.xirrBps === null ? "—" : percentText(total.xirrBps, language)}
           </Figure>
           <Figure label={words.interest} note={words.interestNote}>
             <Money assets={total.interestAssets} isShort />
-          </Figure>
-          <Figure label={words.claimable} note={words.claimableNote}>
-            <Money assets={total.claimableAssets} isShort />
           </Figure>
           <Figure label={words.paidIn}>
             <Money assets={total.paidInAssets} isShort />

@@ -1,9 +1,9 @@
 import { Group, Select } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
-import type { BasisMethod, Portfolio, TaxYear } from "../../../server/protocol/api/money.ts";
+import type { BasisMethod, Portfolio, TaxForm, TaxYear } from "../../../server/protocol/api/money.ts";
 import { hrefOf, useAnswer } from "../../api.tsx";
-import { TableLink } from "../../components/TableLink.tsx";
+import { FileLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -12,6 +12,12 @@ import { useWords } from "../../language.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 
 const YEARS = 5;
+const FORM_NAMES: Record<TaxForm, string> = {
+  excel: "Excel",
+  table: "CSV",
+  koinly: "Koinly",
+  cointracking: "CoinTracking",
+};
 
 interface TaxProps {
   account: string;
@@ -41,13 +47,13 @@ export function TaxSection({ account, method, portfolio }: TaxProps) {
             onChange={(chosen) => setYear(chosen ?? year)}
             data={Array.from({ length: YEARS }, (_, back) => String(thisYear - back))}
           />
-          <TableLink
-            href={hrefOf("/v1/accounts/:address/flows", {
-              params: { address: account },
-              query: { year, method },
-            })}
-            label={words.taxTable(year)}
-          />
+          {Object.entries(FORM_NAMES).map(([form, name]) => (
+            <FileLink
+              key={form}
+              href={`${hrefOf("/v1/accounts/:address/tax/:year", { params: { address: account, year } })}/file?form=${form}&method=${method}`}
+              label={words.taxTable(year, name)}
+            />
+          ))}
         </Group>
         <Answered of={tax} isEmpty={({ totals }) => totals.length === 0} empty={<Empty title={words.noTax} />}>
           {({ totals }) =>
@@ -77,7 +83,7 @@ export function TaxSection({ account, method, portfolio }: TaxProps) {
 function TaxFigures({ total }: { total: TaxYear["totals"][number] }) {
   const words = useWords(portfolioWords);
   return (
-    <Figures>
+    <Figures perRow={4}>
       <Figure label={words.taxInterest}>
         <Money assets={total.interestAssets} />
       </Figure>
@@ -92,6 +98,15 @@ function TaxFigures({ total }: { total: TaxYear["totals"][number] }) {
       </Figure>
       <Figure label={words.fees}>
         <Money assets={total.feeAssets} />
+      </Figure>
+      <Figure label={words.vaultGain}>
+        <Money assets={total.vaultGainAssets} />
+      </Figure>
+      <Figure label={words.lendingInterest}>
+        <Money assets={total.lendingInterestAssets} />
+      </Figure>
+      <Figure label={words.loanInterest}>
+        <Money assets={total.loanInterestAssets} />
       </Figure>
     </Figures>
   );

@@ -1,7 +1,7 @@
 import { SimpleGrid, Table, Text } from "@mantine/core";
 import { priceWad, type Book } from "../../../server/model/book.ts";
 import { useWallet } from "../../wallet.tsx";
-import type { SignedOffer } from "./offers.ts";
+import { maxAccruedWadOf, type SignedOffer } from "./offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 
 /** How many orders each side of the book shows. */
@@ -11,7 +11,7 @@ const DEPTH = 12;
 export function BookTables({ book, talk }: { book: Book<SignedOffer>; talk: TradeTalk }) {
   const { words } = talk;
   return (
-    <SimpleGrid cols={{ base: 1, lg: 2 }}>
+    <SimpleGrid cols={1}>
       <Side title={words.bids} empty={words.emptyBids} offers={book.bids} tone="good" talk={talk} />
       <Side title={words.asks} empty={words.emptyAsks} offers={book.asks} tone="bad" talk={talk} />
     </SimpleGrid>
@@ -48,6 +48,12 @@ function Side({ title, empty, offers, tone, talk }: SideProps) {
               <Table.Tr>
                 <Table.Th scope="col">{words.price}</Table.Th>
                 <Table.Th scope="col" className="end">
+                  {words.accrued}
+                </Table.Th>
+                <Table.Th scope="col" className="end">
+                  {words.yield}
+                </Table.Th>
+                <Table.Th scope="col" className="end">
                   {words.shares}
                 </Table.Th>
                 <Table.Th scope="col" className="end">
@@ -58,6 +64,7 @@ function Side({ title, empty, offers, tone, talk }: SideProps) {
             <Table.Tbody>
               {shown.map(({ order, orderHash, fillableShares }, place) => {
                 const depth = Number((sums[place]! * 100n) / deepest);
+                const quote = talk.quote(priceWad(order), maxAccruedWadOf(order));
                 return (
                   <Table.Tr
                     key={orderHash}
@@ -72,6 +79,8 @@ function Side({ title, empty, offers, tone, talk }: SideProps) {
                         </Text>
                       )}
                     </Table.Td>
+                    <Table.Td className="end">{quote === undefined ? "—" : price(quote.dirtyWad)}</Table.Td>
+                    <Table.Td className="end">{talk.yieldOf(quote)}</Table.Td>
                     <Table.Td className="end">{shares(fillableShares)}</Table.Td>
                     <Table.Td className="end">{shares(sums[place]!)}</Table.Td>
                   </Table.Tr>

@@ -1,6 +1,6 @@
 import { SegmentedControl, Select, Stack, Switch, Text } from "@mantine/core";
 import { useState } from "react";
-import { planOf, priceWad, type Book } from "../../../server/model/book.ts";
+import { MAX_ACCRUED_PARTS, planOf, priceWad, type Book } from "../../../server/model/book.ts";
 import { DAY_SEC } from "../../../server/protocol/units.ts";
 import { ActionButton } from "../../action.tsx";
 import { AmountField, useAmountInput, type AmountInput } from "../../components/AmountField.tsx";
@@ -14,8 +14,6 @@ import { fillAction, ownTrade, placeAction, type OwnTrade } from "./tradeActions
 import { WAD_DECIMALS, type TradeTalk } from "./tradeTalk.tsx";
 
 const LIVES_DAYS = [1, 7, 30] as const;
-/** The most accrued interest that an order allows beside its price: one part of the price in so many. */
-const MAX_ACCRUED_PARTS = 50n;
 const NOBODY = `0x${"00".repeat(20)}`;
 
 interface FormProps {

@@ -2,6 +2,7 @@ import { Grid, Select } from "@mantine/core";
 import { useEffect, useMemo } from "react";
 import { useSearchParams } from "wouter";
 import { bookOf, priceWad } from "../../../server/model/book.ts";
+import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
 import { useList } from "../../api.tsx";
 import { useCoins } from "../../coins.ts";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -9,7 +10,8 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { useWords } from "../../language.tsx";
+import { priceText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
 import { tradeWords } from "./tradeWords.ts";
 import { BookTables } from "./BookTables.tsx";
 import { offerOf } from "./offers.ts";
@@ -106,6 +108,8 @@ function TradedPlace({ of }: { of: TradedClass }) {
   );
 }
 
+const flatQuote = (wad: bigint): Quote => ({ cleanWad: wad, dirtyWad: wad, yieldBps: null });
+
 interface PricesProps {
   talk: TradeTalk;
   bestAsk: bigint | undefined;
@@ -118,7 +122,14 @@ function Prices({ talk, bestAsk, bestBid }: PricesProps) {
   const fills = useList("/v1/fills", "before", { query: { shareToken: of.token, limit: 1 } });
   const value = prices.data?.find(({ priceId }) => priceId.toLowerCase() === of.token.toLowerCase());
   const last = fills.data?.[0];
-  const shown = (wad: string | null | undefined) => (wad === null || wad === undefined ? "—" : price(BigInt(wad)));
+  const { language } = useLanguage();
+  // The valuation's prices have the accrued interest in them, and those of orders do not.
+  const quoted = (wad: string | null = null) =>
+    wad === null ? undefined : talk.plan ? quoteOfDirty(talk.plan, BigInt(wad)) : flatQuote(BigInt(wad));
+  const [exit, entry] = [quoted(value?.exitWad), quoted(value?.entryWad)];
+  const shown = (quote: Quote | undefined) => (quote === undefined ? "—" : price(quote.cleanWad));
+  const both = (quote: Quote | undefined) =>
+    quote && <div>{words.bothPrices(priceText(quote.dirtyWad, language), talk.yieldOf(quote))}</div>;
   const age = value && (
     <>
       {words.priceStates(value.state)}
@@ -132,11 +143,28 @@ function Prices({ talk, bestAsk, bestBid }: PricesProps) {
   return (
     <div style={{ marginBottom: "var(--mantine-spacing-xl)" }}>
       <Figures>
-        <Figure label={words.exit} note={age ?? words.exitNote} tone={value?.state === "Usable" ? undefined : "warn"}>
-          {shown(value?.exitWad)}
+        <Figure
+          label={words.exit}
+          note={
+            <>
+              {both(exit)}
+              {age ?? words.exitNote}
+            </>
+          }
+          tone={value?.state === "Usable" ? undefined : "warn"}
+        >
+          {shown(exit)}
         </Figure>
-        <Figure label={words.entry} note={words.entryNote}>
-          {shown(value?.entryWad)}
+        <Figure
+          label={words.entry}
+          note={
+            <>
+              {both(entry)}
+              {words.entryNote}
+            </>
+          }
+        >
+          {shown(entry)}
         </Figure>
         <Figure label={words.bid}>{bestBid === undefined ? words.none : price(bestBid)}</Figure>
         <Figure label={words.ask}>{bestAsk === undefined ? words.none : price(bestAsk)}</Figure>

@@ -1,4 +1,4 @@
-import type { Offer } from "../../../server/model/book.ts";
+import { priceWad, type Offer } from "../../../server/model/book.ts";
 import type { OrderRecord, OrderTerms } from "../../../server/protocol/api/exchange.ts";
 import type { Order } from "../../../server/protocol/fill.ts";
 
@@ -46,4 +46,9 @@ export function offerOf({ order, orderHash, signature, fillableShares }: OrderRe
     fillableShares: BigInt(fillableShares),
     accruedAssets: 0n,
   };
+}
+
+/** The most accrued interest for one share that is paid on top of an order's price. */
+export function maxAccruedWadOf({ maxAccruedAssets, shares }: Order): bigint {
+  return priceWad({ assets: maxAccruedAssets, shares });
 }

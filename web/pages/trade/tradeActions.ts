@@ -1,11 +1,11 @@
 import { orderOf, priceWad, type PlannedFill } from "../../../server/model/book.ts";
 import type { Order } from "../../../server/protocol/fill.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import type { Action, ActionStep } from "../../action.tsx";
+import type { Action, ActionStep, Effect } from "../../action.tsx";
 import { ApiProblem, tell } from "../../api.tsx";
 import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
 import type { Chain } from "../../chain.ts";
-import { termsOf, type SignedOffer } from "./offers.ts";
+import { maxAccruedWadOf, termsOf, type SignedOffer } from "./offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 
 // An account's actions on the exchange. Each is one action with a preview of everything that it changes.
@@ -91,6 +91,11 @@ export function fillAction(fills: readonly PlannedFill<SignedOffer>[], isBuying:
             after: cash(own.cashAssets - sign * totalAssets),
           },
           { label: words.averagePrice, after: price(priceWad({ assets: priceAssets, shares: filledShares })) },
+          ...quoteEffects(
+            priceWad({ assets: priceAssets, shares: filledShares }),
+            priceWad({ assets: accruedAssets, shares: filledShares }),
+            talk,
+          ),
           { label: words.priceAssets, after: cash(priceAssets) },
           { label: words.accruedAssets, after: cash(accruedAssets) },
           { label: isBuying ? words.feeBySeller : words.fee, after: cash(feeAssets) },
@@ -110,6 +115,16 @@ export function fillAction(fills: readonly PlannedFill<SignedOffer>[], isBuying:
       };
     },
   };
+}
+
+/** The price with accrued interest, and the buyer's yield at it. */
+function quoteEffects(cleanWad: bigint, maxAccruedWad: bigint, talk: TradeTalk): Effect[] {
+  const found = talk.quote(cleanWad, maxAccruedWad);
+  if (found === undefined) return [];
+  return [
+    { label: talk.words.accrued, after: talk.price(found.dirtyWad) },
+    { label: talk.words.yieldAtPrice, after: talk.yieldOf(found) },
+  ];
 }
 
 /** Asks the exchange for a fill's present price. Throws if the order can no longer be filled. */
@@ -190,6 +205,7 @@ export function placeAction(placement: Placement, talk: TradeTalk): Action {
           { label: words.side, after: order.isSell ? words.sell : words.buy },
           { label: words.shares, after: shares(order.shares) },
           { label: words.orderPrice, after: price(priceWad(order)) },
+          ...quoteEffects(priceWad(order), maxAccruedWadOf(order), talk),
           { label: order.isSell ? words.asked : words.bidFor, after: cash(order.assets) },
           { label: words.accruedMost, after: cash(order.maxAccruedAssets) },
           { label: words.fee, after: order.isSell ? `≤ ${talk.percent(maxFeeBps)}` : words.none },

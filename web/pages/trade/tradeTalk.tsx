@@ -1,10 +1,12 @@
 import { useMemo, type ReactNode } from "react";
+import { quoteOfClean, type ClassPlan, type Quote } from "../../../server/model/quote.ts";
 import type { MoneyUnit } from "../../components/Money.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fieldWords } from "../../words/field.ts";
+import { useClassPlans } from "../facility/classPlan.ts";
 import { tradeWords } from "./tradeWords.ts";
 
 /** A class that is traded: its token, its names and its settlement token. */
@@ -26,6 +28,11 @@ export interface TradeTalk {
   price: (wad: bigint) => ReactNode;
   percent: (bps: bigint) => string;
   when: (at: bigint) => ReactNode;
+  /** The quote for a price without accrued interest; undefined while the class's payments are not known. */
+  quote: (cleanWad: bigint, maxAccruedWad?: bigint) => Quote | undefined;
+  /** The yield of a quote as text. */
+  yieldOf: (quote: Quote | undefined) => string;
+  plan: ClassPlan | undefined;
 }
 
 export const WAD_DECIMALS = 18;
@@ -35,6 +42,7 @@ export function useTradeTalk(of: TradedClass): TradeTalk {
   const words = useWords(tradeWords) as TradeTalk["words"];
   const field = useWords(fieldWords) as TradeTalk["field"];
   const { language } = useLanguage();
+  const plan = useClassPlans(of.token).get(of.token);
   return useMemo(() => {
     const { decimalCount, unit } = of.coin;
     return {
@@ -46,6 +54,10 @@ export function useTradeTalk(of: TradedClass): TradeTalk {
       price: (wad) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={unit} digitCount={4} />,
       percent: (bps) => percentText(bps, language),
       when: (at) => <When at={at} />,
+      quote: (cleanWad, maxAccruedWad) => plan && quoteOfClean(plan, cleanWad, maxAccruedWad),
+      yieldOf: (quote) =>
+        quote === undefined || quote.yieldBps === null ? "—" : percentText(quote.yieldBps, language),
+      plan,
     };
-  }, [words, field, of, language]);
+  }, [words, field, of, language, plan]);
 }

@@ -1,4 +1,4 @@
-import { Alert, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
+import { Alert, Box, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
 import { ActionButton } from "../../action.tsx";
@@ -12,6 +12,7 @@ import { Figure, Figures } from "../../components/Figure.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
+import { When } from "../../components/When.tsx";
 import { amountText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
@@ -21,6 +22,7 @@ import {
   cancelAction,
   claimAction,
   depositAction,
+  moneyBackAt,
   ownVault,
   requestAction,
   useVaultTalk,
@@ -28,10 +30,11 @@ import {
   type VaultTalk,
 } from "./vaultActions.tsx";
 import { VaultLists } from "./VaultLists.tsx";
+import { VaultOffices, VaultRecord } from "./VaultRecord.tsx";
 
 const WAD_DECIMALS = 18;
 
-/** The income vault: its two prices, the visitor's shares, the queue and the holdings. */
+/** The income vault: what it earned, its two prices, the visitor's shares, the queue and the holdings. */
 export default function VaultPage() {
   const words = useWords(vaultWords);
   const answer = useAnswer("/v1/vault");
@@ -66,9 +69,15 @@ function Whole({ vault }: { vault: Vault }) {
           </Alert>
         )}
       </Stack>
+      {talk.outlook !== undefined && (
+        <Box mb="md">
+          <VaultRecord outlook={talk.outlook} talk={talk} />
+        </Box>
+      )}
       <Totals vault={vault} talk={talk} />
       <Desk vault={vault} talk={talk} />
       <VaultLists talk={talk} />
+      {talk.outlook !== undefined && <VaultOffices outlook={talk.outlook} talk={talk} />}
     </>
   );
 }
@@ -152,6 +161,14 @@ function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
         <dd>{cash(own.cashAssets)}</dd>
         <dt>{words.claimable}</dt>
         <dd>{cash(own.claimableAssets)}</dd>
+        {own.requests.some(({ pendingShares }) => pendingShares > 0n) && (
+          <>
+            <dt>{words.expected}</dt>
+            <dd>
+              <When at={moneyBackAt(talk, 0n)} />
+            </dd>
+          </>
+        )}
       </dl>
       <ActionButton
         action={claimAction(talk)}

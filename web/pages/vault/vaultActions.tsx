@@ -1,7 +1,10 @@
 import { useMemo, type ReactNode } from "react";
+import { paidInFullAt } from "../../../server/model/quote.ts";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
+import type { VaultOutlook } from "../../../server/protocol/api/vaultOutlook.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { Action } from "../../action.tsx";
+import { useAnswer } from "../../api.tsx";
 import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
 import type { Chain } from "../../chain.ts";
 import { useCoins } from "../../coins.ts";
@@ -20,6 +23,7 @@ export interface VaultTalk {
   field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
   vault: Vault;
+  outlook: VaultOutlook | undefined;
   cash: (assets: bigint) => ReactNode;
   shares: (shares: bigint) => ReactNode;
 }
@@ -29,17 +33,35 @@ export function useVaultTalk(vault: Vault): VaultTalk {
   const words = useWords(vaultWords) as VaultTalk["words"];
   const field = useWords(fieldWords) as VaultTalk["field"];
   const coin = useCoins().coinOf(vault.asset);
+  const outlook = useAnswer("/v1/vault/outlook").data;
   return useMemo(
     () => ({
       words,
       field,
       coin,
       vault,
+      outlook,
       cash: (assets) => <Amount assets={assets} decimalCount={coin.decimalCount} unit={coin.unit} />,
       shares: (shares) => <Amount assets={shares} decimalCount={vault.shareDecimalCount} unit={vault.symbol} />,
     }),
-    [words, field, coin, vault],
+    [words, field, coin, vault, outlook],
   );
+}
+
+/**
+ * When the queue and a further request worth `addedAssets` are paid in full, from cash and from what the vault's classes
+ * pay by their schedules. Null if that is not known.
+ */
+export function moneyBackAt({ vault, outlook }: VaultTalk, addedAssets: bigint): bigint | null {
+  if (outlook === undefined || vault.totalShares === "0") return null;
+  const waitingAssets = (BigInt(vault.pendingShares) * BigInt(vault.exitAssets)) / BigInt(vault.totalShares);
+  const cash = {
+    cashAssets: BigInt(vault.cashAssets) + BigInt(outlook.incomeAssets),
+    inflows: outlook.inflows.map(({ dueAt, assets }) => ({ dueAt: BigInt(dueAt), assets: BigInt(assets) })),
+  };
+  const isNew = addedAssets > 0n || vault.fillableAt === null;
+  const earliestAt = isNew ? BigInt(outlook.asOfAt) + OPEN_SEC : BigInt(vault.fillableAt ?? 0);
+  return paidInFullAt(cash, waitingAssets + addedAssets, earliestAt);
 }
 
 /** An account's request for redemption. */
@@ -150,6 +172,7 @@ export function requestAction(asked: bigint, talk: VaultTalk): Action {
           { label: words.ahead, before: shares(pendingShares), after: shares(pendingShares + asked) },
           { label: words.worthAtExit, after: cash(worthAssets) },
           { label: words.fillableFrom, after: <When at={firstAt + OPEN_SEC} /> },
+          { label: words.expected, after: <When at={moneyBackAt(talk, worthAssets)} /> },
         ],
         steps: [{ label: words.redeem, run: (now) => now.contracts.vault.requestRedeem(asked, account, account) }],
         warnings: [words.estimateNote],

@@ -1,0 +1,123 @@
+import { create } from "content-disposition";
+import type { TaxForm, TaxYear } from "../../protocol/api/money.ts";
+import { formatSigned } from "../../protocol/units.ts";
+import type { Entry } from "../../readmodel/account/entries.ts";
+import { csvOfRows } from "../csv.ts";
+import { amountCell, timeCell } from "./listTable.ts";
+import { coinTrackingRows, koinlyRows, utcText } from "./taxImports.ts";
+import { openWorkbook, WORKBOOK_TYPE, type Cell } from "./workbook.ts";
+
+// An account's year as a file for a tax adviser: all its entries, with dates in UTC and amounts in whole tokens.
+
+export interface TaxBooks {
+  readonly sums: TaxYear;
+  readonly entries: readonly Entry[];
+}
+
+export interface TaxFile {
+  readonly body: Buffer;
+  readonly type: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+const CSV_TYPE = "text/csv; charset=utf-8";
+/** Excel reads a CSV file as UTF-8 only if it begins with this. */
+const BYTE_ORDER_MARK = "\uFEFF";
+
+/** A value of a row: a text, a time, or an amount with the decimals of its token. */
+type Value = string | { readonly at: bigint } | { readonly units: bigint | string; readonly decimalCount: number };
+type Columns<Row> = readonly (readonly [title: string, of: (row: Row) => Value])[];
+
+const money = (field: keyof Entry & `${string}ssets`) => (entry: Entry) => ({
+  units: entry[field],
+  decimalCount: entry.coin.decimalCount,
+});
+
+const ENTRY_COLUMNS: Columns<Entry> = [
+  ["Time (UTC)", ({ at }) => ({ at })],
+  ["Product", ({ product }) => product],
+  ["Symbol", ({ token }) => token.symbol],
+  ["Activity", ({ kind }) => kind],
+  ["Shares", ({ shares, token }) => ({ units: shares, decimalCount: token.decimalCount })],
+  ["Currency", ({ coin }) => coin.symbol],
+  ["Cash", money("assets")],
+  ["Added to claim", money("accruedAssets")],
+  ["Of which interest", money("incomeAssets")],
+  ["Fee", money("feeAssets")],
+  ["Cost", money("basisAssets")],
+  ["Gain", money("gainAssets")],
+  ["Counterparty", ({ counterparty }) => counterparty ?? ""],
+  ["Transaction", ({ transactionHash }) => transactionHash],
+];
+
+type Total = TaxYear["totals"][number];
+
+const SUMS: readonly (readonly [title: string, field: keyof Total & `${string}Assets`])[] = [
+  ["Interest of classes", "interestAssets"],
+  ["Principal repaid", "principalAssets"],
+  ["Proceeds of shares sold", "proceedsAssets"],
+  ["Cost of shares sold", "basisAssets"],
+  ["Gain on classes, with write-offs", "gainAssets"],
+  ["Cost written off", "lossAssets"],
+  ["Fees", "feeAssets"],
+  ["Gain on the vault", "vaultGainAssets"],
+  ["Interest on money lent", "lendingInterestAssets"],
+  ["Interest paid on loans", "loanInterestAssets"],
+];
+
+/** The file of a year in one of its forms. Its name has the account and the year. */
+export function taxFileOf(books: TaxBooks, form: TaxForm): TaxFile {
+  const { sums, entries } = books;
+  const file = (ending: string, type: string, body: Buffer | string): TaxFile => ({
+    body: Buffer.from(body),
+    type,
+    headers: { "content-disposition": create(`Rackbond tax ${sums.year} ${sums.account.slice(0, 10)}${ending}`) },
+  });
+  switch (form) {
+    case "excel":
+      return file(".xlsx", WORKBOOK_TYPE, workbookOf(books));
+    case "table": {
+      const rows = entries.map((entry) => ENTRY_COLUMNS.map(([, of]) => textOf(of(entry))));
+      return file(".csv", CSV_TYPE, BYTE_ORDER_MARK + csvOfRows([ENTRY_COLUMNS.map(([title]) => title), ...rows]));
+    }
+    case "koinly":
+      return file(" Koinly.csv", CSV_TYPE, csvOfRows(koinlyRows(entries)));
+    case "cointracking":
+      return file(" CoinTracking.csv", CSV_TYPE, csvOfRows(coinTrackingRows(entries)));
+  }
+}
+
+function workbookOf({ sums, entries }: TaxBooks): Buffer {
+  const columns = (titles: readonly string[], width: number) => titles.map((title) => ({ title, width }));
+  const workbook = openWorkbook([
+    {
+      name: `Activity ${sums.year}`,
+      columns: columns(
+        ENTRY_COLUMNS.map(([title]) => title),
+        20,
+      ),
+    },
+    { name: `Totals ${sums.year}`, columns: columns(["Figure", "Amount", "Currency"], 34) },
+  ]);
+  for (const entry of entries)
+    workbook.add(
+      0,
+      ENTRY_COLUMNS.map(([, of]) => cellOf(of(entry))),
+    );
+  for (const total of sums.totals)
+    for (const [title, field] of SUMS)
+      workbook.add(1, [title, amountCell(total[field], total.assetDecimalCount), total.assetSymbol]);
+  workbook.add(1, ["Account", sums.account]);
+  workbook.add(1, ["Cost basis", sums.method === "fifo" ? "First in, first out" : "Average cost"]);
+  return workbook.end();
+}
+
+function textOf(value: Value): string {
+  if (typeof value === "string") return value;
+  return "at" in value ? utcText(value.at) : formatSigned(String(value.units), value.decimalCount);
+}
+
+function cellOf(value: Value): Cell {
+  if (typeof value === "string") return value;
+  return "at" in value ? timeCell(String(value.at), 1) : amountCell(String(value.units), value.decimalCount);
+}

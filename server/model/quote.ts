@@ -1,0 +1,136 @@
+import type { CalendarDate } from "../protocol/api/facilities.ts";
+import type { ClassValue } from "../protocol/api/values.ts";
+import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
+import { PRICE_SCALE } from "./market.ts";
+import { min } from "./waterfall.ts";
+import { yearlyRate } from "./yields.ts";
+
+// What follows for a holder from the coming payments of a class: the yield at a price, the health of a loan against it
+// after each payment date, and the day on which the vault can pay a redemption.
+
+/** A class now, and what it pays if it follows its schedule. Without a schedule it has no dates. */
+export interface ClassPlan {
+  readonly nowAt: bigint;
+  readonly shares: bigint;
+  /** Principal and interest that the class is owed now, and the interest in it that a buyer pays on top of a price. */
+  readonly owedAssets: bigint;
+  readonly accruedAssets: bigint;
+  readonly dates: readonly { readonly dueAt: bigint; readonly assets: bigint; readonly leftAssets: bigint }[];
+}
+
+/** The plan of a class, from the API's value and calendar. A date that is overdue counts as paid now. */
+export function classPlanOf(
+  {
+    classIndex,
+    totalShares,
+    owedAssets,
+    accruedAssets,
+  }: Pick<ClassValue, "classIndex" | "totalShares" | "owedAssets" | "accruedAssets">,
+  calendar: readonly CalendarDate[],
+  nowAt: bigint,
+): ClassPlan {
+  const dates = calendar.flatMap(({ state, dueAt, classes }) => {
+    const { interestDueAssets = null, principalDueAssets = null, leftAssets = null } = classes[classIndex] ?? {};
+    if (state === "Paid" || interestDueAssets === null || principalDueAssets === null || leftAssets === null) return [];
+    const assets = BigInt(interestDueAssets) + BigInt(principalDueAssets);
+    return [{ dueAt: BigInt(dueAt) < nowAt ? nowAt : BigInt(dueAt), assets, leftAssets: BigInt(leftAssets) }];
+  });
+  return {
+    nowAt,
+    shares: BigInt(totalShares),
+    owedAssets: BigInt(owedAssets),
+    accruedAssets: BigInt(accruedAssets),
+    dates,
+  };
+}
+
+/** One price of a share in its two forms, and the yearly return of a buyer who pays it. */
+export interface Quote {
+  readonly cleanWad: bigint;
+  /** With accrued interest. */
+  readonly dirtyWad: bigint;
+  readonly yieldBps: number | null;
+}
+
+/** The quote for a price without accrued interest. An order may limit the interest that is paid on top, per share. */
+export function quoteOfClean(plan: ClassPlan, cleanWad: bigint, maxAccruedWad?: bigint): Quote {
+  const dirtyWad = cleanWad + min(accruedWadOf(plan), maxAccruedWad ?? accruedWadOf(plan));
+  return { cleanWad, dirtyWad, yieldBps: yieldBpsAt(plan, dirtyWad) };
+}
+
+/** The quote for a price that has the accrued interest in it, as exit and entry prices do. */
+export function quoteOfDirty(plan: ClassPlan, dirtyWad: bigint): Quote {
+  return { cleanWad: dirtyWad - min(accruedWadOf(plan), dirtyWad), dirtyWad, yieldBps: yieldBpsAt(plan, dirtyWad) };
+}
+
+function accruedWadOf({ accruedAssets, shares }: ClassPlan): bigint {
+  return shares === 0n ? 0n : (accruedAssets * WAD) / shares;
+}
+
+function yieldBpsAt({ nowAt, shares, dates }: ClassPlan, dirtyWad: bigint): number | null {
+  const paid = { at: Number(nowAt), assets: -((shares * dirtyWad) / WAD) };
+  const rate = yearlyRate([paid, ...dates.map(({ dueAt, assets }) => ({ at: Number(dueAt), assets }))]);
+  return rate === null ? null : Math.round(rate * Number(BPS));
+}
+
+/** A loan against shares of a class. `price` is scaled as a market's. */
+export interface Loan {
+  readonly collateralShares: bigint;
+  readonly owedAssets: bigint;
+  readonly price: bigint;
+  readonly lltvWad: bigint;
+  /** Yearly and compounded. */
+  readonly borrowRateBps: number;
+  /** Income of the collateral that waits in the market. */
+  readonly incomeAssets: bigint;
+}
+
+/** A loan's health after a payment date: if nothing is repaid, and if all income repays it (null: no debt is left). */
+export interface HealthAhead {
+  readonly dueAt: bigint;
+  readonly keptWad: bigint;
+  readonly repaidWad: bigint | null;
+}
+
+/**
+ * The health after each coming payment date. A date takes its interest and principal out of the share's price, and the
+ * market does not count that income as collateral. The price keeps its ratio to what the class is owed, and the rate of
+ * the loan stays as it is.
+ */
+export function healthsAhead(plan: ClassPlan, loan: Loan): HealthAhead[] {
+  if (loan.owedAssets === 0n || plan.owedAssets === 0n) return [];
+  const worthAssets = (loan.collateralShares * loan.price) / PRICE_SCALE;
+  const grown = (assets: bigint, sec: bigint) =>
+    BigInt(Math.ceil(Number(assets) * (1 + loan.borrowRateBps / Number(BPS)) ** (Number(sec) / Number(YEAR_SEC))));
+  let [fromAt, keptAssets] = [plan.nowAt, loan.owedAssets];
+  let repaidAssets = loan.owedAssets - min(loan.incomeAssets, loan.owedAssets);
+  return plan.dates.map(({ dueAt, assets, leftAssets }) => {
+    keptAssets = grown(keptAssets, dueAt - fromAt);
+    repaidAssets = grown(repaidAssets, dueAt - fromAt);
+    repaidAssets -= min((assets * loan.collateralShares) / plan.shares, repaidAssets);
+    fromAt = dueAt;
+    const limitWad = (worthAssets * leftAssets * loan.lltvWad) / plan.owedAssets;
+    return { dueAt, keptWad: limitWad / keptAssets, repaidWad: repaidAssets === 0n ? null : limitWad / repaidAssets };
+  });
+}
+
+/** The money that a vault has now, and what it expects, the earliest first. */
+export interface VaultCash {
+  readonly cashAssets: bigint;
+  readonly inflows: readonly { readonly dueAt: bigint; readonly assets: bigint }[];
+}
+
+/** When a queue that needs so much is paid in full, but not before `earliestAt`. Null if the schedules never pay it. */
+export function paidInFullAt(
+  { cashAssets, inflows }: VaultCash,
+  neededAssets: bigint,
+  earliestAt: bigint,
+): bigint | null {
+  let missingAssets = neededAssets - cashAssets;
+  if (missingAssets <= 0n) return earliestAt;
+  for (const { dueAt, assets } of inflows) {
+    missingAssets -= assets;
+    if (missingAssets <= 0n) return dueAt > earliestAt ? dueAt : earliestAt;
+  }
+  return null;
+}

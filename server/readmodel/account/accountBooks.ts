@@ -1,0 +1,59 @@
+import type { BasisMethod, TaxYear } from "../../protocol/api/money.ts";
+import type { View } from "../../chain/events.ts";
+import type { Tokens } from "../tokens.ts";
+import { classEntries, comparePlaces, yearOf, type Entry } from "./entries.ts";
+import type { Ledger, LedgerOptions } from "./flows.ts";
+import { loanEntriesOf } from "./loanEntries.ts";
+import { ledgersOf } from "./portfolio.ts";
+import { vaultLedgerOf, type VaultLedger } from "./vaultEntries.ts";
+
+// All that an account did, in classes, in the vault and in lending markets, and the taxable amounts of a year.
+
+export interface AccountBooks {
+  readonly ledgers: readonly Ledger[];
+  readonly vault: VaultLedger;
+  /** Of all three, in the order of the chain. */
+  readonly entries: readonly Entry[];
+}
+
+export async function accountBooksOf(view: View, tokens: Tokens, options: LedgerOptions): Promise<AccountBooks> {
+  const ledgers = await ledgersOf(view, tokens, options);
+  const vault = await vaultLedgerOf(view, tokens, options);
+  const loans = await loanEntriesOf(view, tokens, options.account);
+  const entries = [...ledgers.flatMap(classEntries), ...vault.entries, ...loans];
+  return { ledgers, vault, entries: entries.sort((a, b) => comparePlaces(a.key, b.key)) };
+}
+
+const SALES: readonly Entry["kind"][] = ["Sold", "Refunded", "Seized"];
+
+/** An account's taxable amounts in a calendar year (UTC), by settlement token. */
+export function taxYearOf(
+  entries: readonly Entry[],
+  { account, year, method }: { readonly account: string; readonly year: number; readonly method: BasisMethod },
+): TaxYear {
+  const totals = [...Map.groupBy(entries, ({ asset }) => asset)].map(([asset, own]) => {
+    const sum = (product: Entry["product"], field: (entry: Entry) => bigint, kinds?: readonly Entry["kind"][]) => {
+      const counted = own.filter(
+        (entry) => entry.product === product && yearOf(entry.at) === year && (kinds?.includes(entry.kind) ?? true),
+      );
+      return String(counted.reduce((total, entry) => total + field(entry), 0n));
+    };
+    const { coin } = own[0]!;
+    return {
+      asset,
+      assetSymbol: coin.symbol,
+      assetDecimalCount: coin.decimalCount,
+      interestAssets: sum("Class", ({ incomeAssets }) => incomeAssets),
+      principalAssets: sum("Class", ({ accruedAssets }) => accruedAssets, ["Principal"]),
+      proceedsAssets: sum("Class", ({ assets, incomeAssets }) => assets - incomeAssets, SALES),
+      basisAssets: sum("Class", ({ basisAssets }) => basisAssets, SALES),
+      gainAssets: sum("Class", ({ gainAssets }) => gainAssets),
+      lossAssets: sum("Class", ({ basisAssets }) => basisAssets, ["Loss"]),
+      feeAssets: sum("Class", ({ feeAssets }) => feeAssets),
+      vaultGainAssets: sum("Vault", ({ gainAssets }) => gainAssets),
+      lendingInterestAssets: sum("Market", ({ incomeAssets }) => incomeAssets, ["Withdrawn"]),
+      loanInterestAssets: sum("Market", ({ incomeAssets }) => -incomeAssets, ["Repaid", "Liquidated"]),
+    };
+  });
+  return { account, year, method, totals };
+}

@@ -1,0 +1,83 @@
+import type { Flow, FlowKind } from "../../protocol/api/money.ts";
+import type { TokenFacts } from "../tokens.ts";
+import type { Ledger } from "./flows.ts";
+
+// One form for everything that an account did with its money: in classes, in the vault and in lending markets.
+
+/** The kinds of entries in a lending market. `Liquidated` is debt that was repaid with seized collateral. */
+export type LoanKind = "Lent" | "Withdrawn" | "Borrowed" | "Repaid" | "Liquidated";
+
+/** An event of an account. Amounts are positive to the account and negative from it. */
+export interface Entry {
+  /** Block, position in the block, and part. */
+  readonly key: string;
+  readonly at: bigint;
+  readonly transactionHash: string;
+  readonly product: "Class" | "Vault" | "Market";
+  readonly kind: FlowKind | LoanKind;
+  /** The settlement token. */
+  readonly asset: string;
+  readonly coin: TokenFacts;
+  /** The class or the vault; for a market, its collateral. */
+  readonly token: TokenFacts;
+  readonly shares: bigint;
+  /** Of a class, the change of its outstanding principal; of the vault, the shares. */
+  readonly quantityUnits: bigint;
+  /** Money that was paid or received, and money that was set aside to be claimed. */
+  readonly assets: bigint;
+  readonly accruedAssets: bigint;
+  /** The interest in that money. */
+  readonly incomeAssets: bigint;
+  readonly feeAssets: bigint;
+  readonly basisAssets: bigint;
+  readonly gainAssets: bigint;
+  readonly counterparty: string | null;
+}
+
+/** The figures of an entry that has none but those that it names. */
+export const NO_FIGURES = {
+  shares: 0n,
+  quantityUnits: 0n,
+  assets: 0n,
+  accruedAssets: 0n,
+  incomeAssets: 0n,
+  feeAssets: 0n,
+  basisAssets: 0n,
+  gainAssets: 0n,
+  counterparty: null,
+} as const;
+
+/** The flows of a class as entries. */
+export function classEntries({ flows, asset, principals }: Ledger): Entry[] {
+  return flows.map((flow: Flow) => ({
+    key: flow.key,
+    at: BigInt(flow.at),
+    transactionHash: flow.transactionHash,
+    product: "Class",
+    kind: flow.kind,
+    asset: flow.asset,
+    coin: asset,
+    token: { symbol: flow.symbol, decimalCount: asset.decimalCount },
+    shares: BigInt(flow.shares),
+    quantityUnits: principals.get(flow.key)!,
+    assets: BigInt(flow.assets),
+    accruedAssets: BigInt(flow.accruedAssets),
+    incomeAssets: BigInt(flow.incomeAssets),
+    feeAssets: BigInt(flow.feeAssets),
+    basisAssets: BigInt(flow.basisAssets),
+    gainAssets: BigInt(flow.gainAssets),
+    counterparty: flow.counterparty,
+  }));
+}
+
+/** Compares two keys (`block-log-part`) by their place on the chain. */
+export function comparePlaces(a: string, b: string): number {
+  const [one, other] = [a.split("-").map(Number), b.split("-").map(Number)];
+  const place = one.findIndex((part, at) => part !== other[at]);
+  return place === -1 ? 0 : one[place]! - other[place]!;
+}
+
+/** The calendar year of a time, in UTC. */
+export function yearOf(at: bigint | string): number {
+  return new Date(Number(at) * 1000).getUTCFullYear();
+}

@@ -1,0 +1,128 @@
+import type { Portfolio, PortfolioTotal, Wealth } from "../../protocol/api/money.ts";
+import type { Contracts } from "../../protocol/contracts.ts";
+import type { Addresses } from "../../protocol/deployment.ts";
+import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
+import { marketBookOf, marketIds, type MarketBook } from "../markets/books.ts";
+import { answerOrNull, marketNow, openPositions, shownPosition } from "../markets/markets.ts";
+import { ALL } from "../pages.ts";
+import type { TokenFacts, Tokens } from "../tokens.ts";
+import type { AccountBooks } from "./accountBooks.ts";
+import type { Entry } from "./entries.ts";
+
+// What an account has besides its classes, in the vault and in lending markets, and what all of it is worth together.
+
+/** The markets in which an account ever had a position. */
+export async function marketsOf({ db }: View, account: string): Promise<MarketBook[]> {
+  const books = await inTurn(await marketIds(db, { limit: ALL }), (id) => marketBookOf(db, id));
+  return books.filter((book): book is MarketBook => book?.positions.has(account) === true);
+}
+
+export interface WealthOptions {
+  readonly account: string;
+  readonly addresses: Addresses;
+  readonly head: BlockRow;
+  readonly contracts: Contracts;
+  readonly tokens: Tokens;
+  readonly books: AccountBooks;
+  readonly markets: readonly MarketBook[];
+}
+
+type Others = Pick<Portfolio, "vault" | "loans" | "wealth">;
+
+/** The parts of a portfolio that are not classes. `totals` are those of its classes. */
+export async function wealthOf(options: WealthOptions, totals: readonly PortfolioTotal[]): Promise<Others> {
+  const { addresses, head, tokens, books } = options;
+  const [vault, loans] = await Promise.all([vaultPositionOf(options), loansOf(options)]);
+  const assets = new Set([...books.entries, ...loans].map(({ asset }) => asset));
+  const wealth = await inTurn([...assets], async (asset) => {
+    const parts = {
+      total: totals.find((one) => one.asset === asset),
+      vault: asset === addresses.asset ? vault : null,
+      loans: loans.filter((one) => one.asset === asset),
+      entries: books.entries.filter((one) => one.asset === asset),
+    };
+    return wealthIn(asset, await tokens.factsOf(asset, head), parts);
+  });
+  return { vault, loans, wealth };
+}
+
+async function vaultPositionOf({ account, addresses, contracts, books }: WealthOptions): Promise<Portfolio["vault"]> {
+  const { entries, costAssets } = books.vault;
+  const [first] = entries;
+  if (first === undefined) return null;
+  const { vault } = contracts;
+  const [shares, claimableAssets, requestIds] = await Promise.all([
+    vault.balanceOf(account),
+    vault.maxWithdraw(account),
+    vault.requestIds(account),
+  ]);
+  const queued = await Promise.all(
+    requestIds.flatMap((id) => [
+      vault.pendingRedeemRequest(id, account),
+      vault.claimableCancelRedeemRequest(id, account),
+    ]),
+  );
+  const queuedShares = sumOf(queued);
+  return {
+    asset: addresses.asset,
+    symbol: first.token.symbol,
+    shareDecimalCount: first.token.decimalCount,
+    shares: String(shares),
+    queuedShares: String(queuedShares),
+    valueAssets: String(await vault.convertToAssets(shares + queuedShares)),
+    claimableAssets: String(claimableAssets),
+    costAssets: String(costAssets),
+    realisedAssets: String(sumOf(entries.map(({ gainAssets }) => gainAssets))),
+  };
+}
+
+async function loansOf({ account, head, contracts, tokens, markets }: WealthOptions): Promise<Portfolio["loans"]> {
+  const found = await inTurn(markets, async (book) => {
+    const own = openPositions(book, { limit: ALL }).find((position) => position.account === account);
+    const { loanToken, collateralToken } = book.params;
+    // Anyone can open a market for an address that is no token, and post to it in another's name.
+    if (own === undefined || (await answerOrNull(tokens.factsOf(loanToken, head))) === null) return [];
+    const collateral = await answerOrNull(tokens.factsOf(collateralToken, head));
+    const position = await shownPosition(contracts, await marketNow(contracts, book, head.time), own);
+    const { marketId, supplyAssets, borrowAssets, healthWad, incomeAssets } = position;
+    const symbol = collateral?.symbol ?? "";
+    return [{ marketId, asset: loanToken, symbol, supplyAssets, borrowAssets, healthWad, incomeAssets }];
+  });
+  return found.flat();
+}
+
+interface Parts extends Pick<Portfolio, "vault" | "loans"> {
+  readonly total: PortfolioTotal | undefined;
+  readonly entries: readonly Entry[];
+}
+
+/** Adds up what an account has in one token. */
+function wealthIn(asset: string, coin: TokenFacts, { total, vault, loans, entries }: Parts): Wealth {
+  const ofLoans = (field: "supplyAssets" | "borrowAssets" | "incomeAssets") =>
+    sumOf(loans.map((loan) => BigInt(loan[field])));
+  const classAssets = total === undefined ? "0" : total.valueAssets;
+  const vaultAssets = BigInt(vault?.valueAssets ?? 0);
+  const claimableAssets =
+    BigInt(total?.claimableAssets ?? 0) + BigInt(vault?.claimableAssets ?? 0) + ofLoans("incomeAssets");
+  const [lentAssets, debtAssets] = [ofLoans("supplyAssets"), ofLoans("borrowAssets")];
+  const otherAssets = vaultAssets + claimableAssets + lentAssets - debtAssets;
+  const inMarkets = entries.filter(({ product }) => product === "Market");
+  return {
+    asset,
+    assetSymbol: coin.symbol,
+    assetDecimalCount: coin.decimalCount,
+    classAssets,
+    vaultAssets: String(vaultAssets),
+    lentAssets: String(lentAssets),
+    claimableAssets: String(claimableAssets),
+    debtAssets: String(debtAssets),
+    netAssets: classAssets === null ? null : String(BigInt(classAssets) + otherAssets),
+    marketInterestAssets: String(
+      lentAssets - debtAssets + sumOf(inMarkets.map(({ assets, gainAssets }) => assets - gainAssets)),
+    ),
+  };
+}
+
+function sumOf(amounts: readonly bigint[]): bigint {
+  return amounts.reduce((total, amount) => total + amount, 0n);
+}

@@ -1,0 +1,66 @@
+import type { Contracts } from "../../protocol/contracts.ts";
+import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
+import type { BlockRow } from "../../chain/events.ts";
+import type { PastPriceOptions } from "../facility/appraisals.ts";
+import { sharePriceWad, holdingsNow } from "./vault.ts";
+
+// The past prices of a share of the vault. Chain nodes keep the states of old blocks for a short time, so one price is
+// stored each day.
+
+/** The exit price of a share at a time. */
+export interface DatedPrice {
+  readonly at: bigint;
+  readonly exitWad: bigint;
+}
+
+/** A stored price stands for a time up to so much later. */
+const NEAR_SEC = 3n * DAY_SEC;
+
+/** The price at a block; undefined if the vault is empty, or if a class in it has no valid value. */
+export async function vaultPriceAt(contracts: Contracts, block: BlockRow): Promise<DatedPrice | undefined> {
+  const [assets, totalShares, holdings] = await Promise.all([
+    contracts.vault.totalAssets(),
+    contracts.vault.totalSupply(),
+    holdingsNow(contracts, new Map(), block),
+  ]);
+  const isValued = totalShares > 0n && holdings.every(({ shares, isUsable }) => shares === "0" || isUsable);
+  return isValued ? { at: block.time, exitWad: sharePriceWad(assets, totalShares) } : undefined;
+}
+
+export type VaultPrices = ReturnType<typeof openVaultPrices>;
+
+export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions) {
+  /** The price at a block. A node that does not answer, or no longer has the block's state, leaves it unknown. */
+  const ask = (block: BlockRow) => vaultPriceAt(contractsAfter(block), block).catch(() => undefined);
+  const store = ({ at, exitWad }: DatedPrice) =>
+    db.query(`insert into vault_prices values ($1, $2, $3) on conflict do nothing`, [at / DAY_SEC, at, exitWad]);
+
+  let nextAt = 0n;
+  return {
+    /** Stores the first price of each day. While there is none, it is asked for once an hour. */
+    storeNew: async (): Promise<void> => {
+      const head = await view((now) => Promise.resolve(now.head));
+      if (head.time < nextAt) return;
+      const price = await ask(head);
+      if (price !== undefined) await store(price);
+      nextAt = price === undefined ? head.time + HOUR_SEC : (head.time / DAY_SEC + 1n) * DAY_SEC;
+    },
+
+    /** The last price up to a time: a stored one, or else what a node says about the last block before it. */
+    async before(at: bigint): Promise<DatedPrice | undefined> {
+      const { rows } = await db.query<DatedPrice>(
+        `select price_at at, exit_wad "exitWad" from vault_prices where price_at between $1 and $2
+         order by day_index desc limit 1`,
+        [at - NEAR_SEC, at],
+      );
+      if (rows[0] !== undefined) return rows[0];
+      const { rows: blocks } = await db.query<BlockRow>(
+        `select number, hash, time from blocks where time between $1 and $2 order by number desc limit 1`,
+        [at - NEAR_SEC, at],
+      );
+      const price = blocks[0] && (await ask(blocks[0]));
+      if (price !== undefined) await store(price);
+      return price;
+    },
+  };
+}

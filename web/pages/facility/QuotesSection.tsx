@@ -1,0 +1,53 @@
+import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
+import type { Facility } from "../../../server/protocol/api/api.ts";
+import { useAnswer } from "../../api.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Section } from "../../components/Section.tsx";
+import { percentText, priceText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { useClassPlans } from "./classPlan.ts";
+import { facilityWords } from "./facilityWords.ts";
+
+interface Row extends Quote {
+  symbol: string;
+  side: "entryPrice" | "exitPrice";
+}
+
+/** The two prices of each class, with and without accrued interest, and the yield at each. */
+export function QuotesSection({ facility }: { facility: Facility }) {
+  const words = useWords(facilityWords);
+  const { language } = useLanguage();
+  const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
+  const plans = useClassPlans(facility.classes[0]?.token);
+  if (value === undefined || value.computedAt === null) return null;
+  const rows = value.classes.flatMap((one) =>
+    (["entryPrice", "exitPrice"] as const).flatMap((side): Row[] => {
+      const [plan, priceWad] = [plans.get(one.token), one[`${side}Wad`]];
+      if (plan === undefined || priceWad === null) return [];
+      return [{ ...quoteOfDirty(plan, BigInt(priceWad)), symbol: one.symbol, side }];
+    }),
+  );
+  if (rows.length === 0) return null;
+  const columns: Column<Row>[] = [
+    { key: "class", title: words.className, cell: ({ symbol }) => <strong>{symbol}</strong> },
+    { key: "side", title: words.price, cell: ({ side }) => words[side] },
+    { key: "clean", title: words.clean, isFigure: true, cell: ({ cleanWad }) => priceText(cleanWad, language) },
+    { key: "dirty", title: words.dirty, isFigure: true, cell: ({ dirtyWad }) => priceText(dirtyWad, language) },
+    {
+      key: "yield",
+      title: words.yieldAtPrice,
+      isFigure: true,
+      cell: ({ yieldBps }) => (yieldBps === null ? "—" : percentText(yieldBps, language)),
+    },
+  ];
+  return (
+    <Section title={words.quotes} lead={words.quotesLead}>
+      <DataTable
+        caption={words.quotes}
+        columns={columns}
+        rows={rows}
+        rowKey={({ symbol, side }) => `${symbol} ${side}`}
+      />
+    </Section>
+  );
+}

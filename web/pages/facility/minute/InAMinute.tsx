@@ -1,0 +1,75 @@
+import { Grid, List, Stack, Text, Title } from "@mantine/core";
+import type { ReactNode } from "react";
+import type { Facility } from "../../../../server/protocol/api/api.ts";
+import { useAnswer } from "../../../api.tsx";
+import { Figure, Figures } from "../../../components/Figure.tsx";
+import { Answered } from "../../../components/States.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { explainedOf, risksOf, type Facts } from "./explained.ts";
+import { minuteWords } from "./minuteWords.ts";
+
+const LOCAL_CHAIN_ID = 31_337;
+
+/**
+ * A facility for a newcomer: how it works, its four main figures with their sentences, what can go wrong, and what is
+ * simulated. `children` are further figures.
+ */
+export function InAMinute({ facility, children }: { facility: Facility; children: ReactNode }) {
+  const words = useWords(minuteWords);
+  const { language } = useLanguage();
+  const asked = { params: { address: facility.address } };
+  const value = useAnswer("/v1/facilities/:address/value", asked);
+  const calendar = useAnswer("/v1/facilities/:address/calendar", asked);
+  return (
+    <Stack gap="md" mb="xl">
+      <Text maw={860}>{words.how}</Text>
+      <Answered of={value}>
+        {(worth) => (
+          <Answered of={calendar}>
+            {({ items }) => <Told facts={{ facility, value: worth, calendar: items, language }}>{children}</Told>}
+          </Answered>
+        )}
+      </Answered>
+    </Stack>
+  );
+}
+
+function Told({ facts, children }: { facts: Facts; children: ReactNode }) {
+  const words = useWords(minuteWords);
+  const isLocal = useAnswer("/v1/deployment").data?.chainId === LOCAL_CHAIN_ID;
+  return (
+    <>
+      <Figures perRow={4}>
+        {explainedOf(facts).map(({ label, figure, sentence, tone }) => (
+          <Figure key={label} label={label} note={sentence} tone={tone}>
+            {figure}
+          </Figure>
+        ))}
+      </Figures>
+      {children}
+      <Grid gap="md">
+        <Grid.Col span={{ base: 12, md: 8 }}>
+          <Title order={2} size="h5" mb={4}>
+            {words.risks}
+          </Title>
+          <List size="sm" spacing={2}>
+            {risksOf(facts).map((risk) => (
+              <List.Item key={risk}>{risk}</List.Item>
+            ))}
+          </List>
+        </Grid.Col>
+        <Grid.Col span={{ base: 12, md: 4 }}>
+          <Title order={2} size="h5" mb={4}>
+            {words.simulated}
+          </Title>
+          {isLocal && (
+            <Text size="sm" mb={4}>
+              {words.onLocalChain}
+            </Text>
+          )}
+          <Text size="sm">{words.projected}</Text>
+        </Grid.Col>
+      </Grid>
+    </>
+  );
+}

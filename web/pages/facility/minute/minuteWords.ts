@@ -1,0 +1,100 @@
+import { inBoth } from "../../../language.tsx";
+
+/** The sentences that explain a facility to a newcomer. */
+export const minuteWords = inBoth({
+  en: {
+    how: "Investors' money pays for GPUs, and lessees pay rent for them. Each month the rent pays fees, then interest and principal of the senior class. The residual class gets what is left, and loses first.",
+    yield: "Senior yield",
+    coupon: "Senior coupon",
+    yieldBought: (price: string, coupon: string, until: string) =>
+      `Your yearly return if you pay ${price} a share, the entry price, and get ${coupon} interest and all principal on schedule until ${until}.`,
+    yieldSubscribed: (coupon: string, until: string) =>
+      `Your yearly return if you subscribe at 1.00 a share, and get ${coupon} interest, paid monthly, and all principal on schedule until ${until}.`,
+    couponOnly:
+      "The yearly interest on the principal that is not repaid yet. A yield needs a valid value and a schedule that still holds.",
+    nav: "Net asset value",
+    navParts: (lots: string, cash: string, invoices: string, owed: string) =>
+      `GPU lots with their future rent (${lots}), cash (${cash}) and unpaid invoices (${invoices}). The senior class is owed ${owed} of it.`,
+    navRaising: (raised: string, target: string) =>
+      `So far only the money subscribed: ${raised} of ${target}. Subscribers get it back if the raise fails.`,
+    navNone: "There is no valid appraisal. Anyone can start a new one.",
+    navStale: "This value is too old or on hold, so no loan or deposit is based on it now.",
+    reserve: "Reserve",
+    reserveCovers: (target: string, months: string, service: string) =>
+      `Cash that pays the senior class when rent is short. It covers ${months} monthly payments of ${service}; its target is ${target}.`,
+    reserveTarget: (target: string) =>
+      `Cash that pays the senior class when rent is short. It is filled up to ${target} before the residual class gets anything.`,
+    reserveNone: "This facility keeps no reserve: when rent is short, the senior class gets less at once.",
+    dscr: "Debt service coverage",
+    dscrParts: (net: string, service: string, count: number) =>
+      `Rent after fees (${net}) divided by the senior interest and principal due (${service}), over ${count === 1 ? "the last payment date" : `the last ${count} payment dates`}.`,
+    dscrNone:
+      "Rent after fees divided by the senior interest and principal due. It is known after the first payment date.",
+    dscrTrap: (trap: string) => `Below ${trap}, the residual class gets nothing.`,
+    dscrLater: (count: number) => `The covenant is tested once there are ${count} dates.`,
+    risks: "What can go wrong",
+    rentRisk:
+      "A lessee stops paying. The reserve pays for a while. Then payments are missed, and the GPUs can be sold.",
+    valueRisk: (room: string, hardware: string) =>
+      `GPUs lose value. The net asset value can fall by ${room} before it is less than the senior debt. Without leases, the hardware covers ${hardware} of that debt.`,
+    valueRiskPlain:
+      "GPUs lose value. If rent and a sale of the hardware bring less than the debt, holders lose the difference.",
+    relatedRisk: (part: string) =>
+      `${part} of the rent comes from companies related to the sponsor, which may fail together with it.`,
+    evidenceRisk: (evidence: string) =>
+      `The GPUs may not be what their operator says. The weakest evidence for a lot is: ${evidence}.`,
+    saleRisk: "You may not find a buyer. Before the last payment date, you get out only by selling to another holder.",
+    codeRisk: "The contracts, the oracles or the settlement token can fail. No deposit insurance covers this.",
+    simulated: "What is simulated",
+    onLocalChain:
+      "This is a local test chain. The money is worthless, and GPUs, lessees and other investors are played by a program, with a fast clock. The contracts and every calculation are the real ones.",
+    projected:
+      "Past payments and balances are read from the chain. Yields, coming payments and the value of the GPUs are estimates, not promises.",
+  },
+  ja: {
+    how: "投資家の資金で GPU を購入し、借主がその賃料を支払います。賃料は毎月、費用、シニアクラスの利息と元本の順に充てられます。劣後持分は残りを受け取り、損失を最初に負担します。",
+    yield: "シニア利回り",
+    coupon: "シニア利率",
+    yieldBought: (price: string, coupon: string, until: string) =>
+      `1口をエントリー価格 ${price} で購入し、${until} まで利率 ${coupon} の利息と元本を予定どおり受け取った場合の年率リターンです。`,
+    yieldSubscribed: (coupon: string, until: string) =>
+      `1口 1.00 で申し込み、${until} まで利率 ${coupon} の利息(毎月)と元本を予定どおり受け取った場合の年率リターンです。`,
+    couponOnly: "未返済の元本に対する年利です。利回りの計算には、有効な評価額と返済予定が必要です。",
+    nav: "純資産価額 (NAV)",
+    navParts: (lots: string, cash: string, invoices: string, owed: string) =>
+      `将来賃料を含む GPU ロット(${lots})、現金(${cash})、未払い請求(${invoices})の合計です。うち ${owed} はシニアクラスへの債務です。`,
+    navRaising: (raised: string, target: string) =>
+      `現在は申込金のみで、目標 ${target} のうち ${raised} です。募集が不成立の場合は返金されます。`,
+    navNone: "有効な評価がありません。評価は誰でも開始できます。",
+    navStale: "この評価額は期限切れまたは保留中のため、現在は借入や預入に使われません。",
+    reserve: "準備金",
+    reserveCovers: (target: string, months: string, service: string) =>
+      `賃料が不足したときにシニアクラスへ支払う現金です。月々の支払い ${service} の ${months} 回分にあたり、目標額は ${target} です。`,
+    reserveTarget: (target: string) =>
+      `賃料が不足したときにシニアクラスへ支払う現金です。劣後持分への支払いより先に、${target} まで積み立てられます。`,
+    reserveNone: "このファシリティに準備金はありません。賃料が不足すると、シニアクラスへの支払いが直ちに減ります。",
+    dscr: "DSCR",
+    dscrParts: (net: string, service: string, count: number) =>
+      `直近 ${count} 回の支払日について、費用控除後賃料(${net})をシニア元利払い(${service})で割った値です。`,
+    dscrNone: "費用控除後賃料をシニア元利払いで割った値です。最初の支払日の後に表示されます。",
+    dscrTrap: (trap: string) => `${trap} 未満では劣後持分への支払いを留保します。`,
+    dscrLater: (count: number) => `コベナンツの判定は、支払日が ${count} 回に達してから行われます。`,
+    risks: "想定されるリスク",
+    rentRisk:
+      "借主が支払いを止める。しばらくは準備金から支払われますが、その後は不払いとなり、GPU が売却されることがあります。",
+    valueRisk: (room: string, hardware: string) =>
+      `GPU の価値が下がる。純資産価額が ${room} 下落すると、シニアクラスへの債務を下回ります。リースがない場合、ハードウェアはその債務の ${hardware} にあたります。`,
+    valueRiskPlain:
+      "GPU の価値が下がる。賃料とハードウェアの売却代金が債務に満たない場合、差額は保有者の損失になります。",
+    relatedRisk: (part: string) =>
+      `賃料の ${part} はスポンサーの関連会社からのもので、スポンサーと同時に破綻するおそれがあります。`,
+    evidenceRisk: (evidence: string) => `GPU が申告どおりでない。ロットのうち最も弱い証拠は「${evidence}」です。`,
+    saleRisk: "買い手が見つからない。最終支払日より前に換金するには、他の保有者に売却するしかありません。",
+    codeRisk: "コントラクト、オラクル、決済トークンに障害が起きる。預金保険の対象ではありません。",
+    simulated: "シミュレーションの範囲",
+    onLocalChain:
+      "これはローカルのテストチェーンです。資金に価値はなく、GPU・借主・他の投資家はプログラムが演じ、時計は速く進みます。コントラクトとすべての計算は本物です。",
+    projected:
+      "過去の支払いと残高はチェーンから読み取った値です。利回り、今後の支払い、GPU の評価額は見積もりであり、保証ではありません。",
+  },
+});
