@@ -25,6 +25,7 @@ import type { Invoice, Lease, Receivable } from "../server/protocol/api/leases.t
 import type { Liquidation, Market, MarketPoint, Position } from "../server/protocol/api/markets.ts";
 import type { Flow, Portfolio, TaxYear } from "../server/protocol/api/money.ts";
 import type { Alert, Bond, Dispute, IdentitySearch, Model, NodeRecord, Site } from "../server/protocol/api/registry.ts";
+import type { Profile } from "../server/protocol/api/profiles.ts";
 import type { MonthlyReport, ReportListItem } from "../server/protocol/api/reports.ts";
 import type { VaultOutlook } from "../server/protocol/api/vaultOutlook.ts";
 import type { WalletChain } from "../server/protocol/api/walletChain.ts";
@@ -95,6 +96,7 @@ export interface Answers {
   "/v1/orders": Page<OrderRecord>;
   "/v1/orders/:orderHash": OrderRecord;
   "/v1/prices": Page<Price>;
+  "/v1/profiles": Page<Profile>;
   "/v1/receivables": Page<Receivable>;
   "/v1/reserves": Page<Reserve>;
   "/v1/search/identity/:anchor": IdentitySearch;

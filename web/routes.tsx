@@ -17,6 +17,7 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/", page: lazily(() => import("./pages/home/HomePage.tsx")) },
   { path: "/facilities/:address", page: lazily(() => import("./pages/facility/FacilityPage.tsx")) },
   { path: "/portfolio", page: lazily(() => import("./pages/portfolio/PortfolioPage.tsx")) },
+  { path: "/profile", page: lazily(() => import("./pages/profile/ProfilePage.tsx")) },
   { path: "/trade", page: lazily(() => import("./pages/trade/TradePage.tsx")) },
   { path: "/vault", page: lazily(() => import("./pages/vault/VaultPage.tsx")) },
   { path: "/markets", page: lazily(() => import("./pages/markets/MarketsPage.tsx")) },
@@ -43,6 +44,7 @@ export const NAVIGATION: readonly { role?: Named; links: readonly { href: string
       { href: "/trade", name: "trade" },
       { href: "/vault", name: "vault" },
       { href: "/markets", name: "markets" },
+      { href: "/profile", name: "profile" },
     ],
   },
   {

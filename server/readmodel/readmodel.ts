@@ -22,6 +22,7 @@ import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
+import { profilesAfter } from "./registry/profiles.ts";
 import {
   absenceProofIn,
   deviceProofIn,
@@ -140,6 +141,9 @@ export function readModel(options: ReadModelOptions) {
       }));
       return asked && (await reservesOf(asked, head, { contracts: contractsAfter(head), tokens }));
     },
+
+    profiles: (page: PageAfter<string>, accounts?: readonly string[]) =>
+      view((now) => profilesAfter(now, page, accounts)),
 
     lots: (page: PageAfter<bigint>, filter?: LotFilter) => view((now) => lotsAfter(now, page, filter)),
     lot: (lotId: bigint) => view((now) => lotAt(now, lotId)),

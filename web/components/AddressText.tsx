@@ -1,6 +1,7 @@
 import { ActionIcon, CopyButton, Tooltip } from "@mantine/core";
 import { shortHex } from "../format.ts";
 import { useWords } from "../language.tsx";
+import { useProfile } from "../profiles.ts";
 import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
 
@@ -12,10 +13,14 @@ interface AddressTextProps {
   isWhole?: boolean;
 }
 
-/** A shortened address or hash, with a button that copies all of it. */
+/**
+ * A shortened address or hash, with a button that copies all of it. The name that an account gave itself stands before
+ * its address, never instead of it, and is marked.
+ */
 export function AddressText({ value, name, isWhole = false }: AddressTextProps) {
   const words = useWords(partsWords);
-  return (
+  const profile = useProfile(name === undefined ? value : "");
+  const address = (
     <span style={{ whiteSpace: isWhole ? "normal" : "nowrap" }}>
       <span
         className={name === undefined ? "mono" : ""}
@@ -40,6 +45,16 @@ export function AddressText({ value, name, isWhole = false }: AddressTextProps) 
           </Tooltip>
         )}
       </CopyButton>
+    </span>
+  );
+  if (profile === undefined) return address;
+  return (
+    <span>
+      <span title={[words.selfDeclaredHint, profile.website].join(" ").trim()}>
+        <bdi style={{ overflowWrap: "anywhere" }}>{profile.name}</bdi>
+        <span className="unit">{words.selfDeclared}</span>
+      </span>{" "}
+      {address}
     </span>
   );
 }

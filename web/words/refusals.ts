@@ -37,6 +37,11 @@ export const JAPANESE_REFUSALS = withSynonyms({
     "クラスの規則により、この譲渡はできません。双方に有効な資格証明が必要で、凍結中や譲渡制限中の持分は移転できません。",
   ERC7943InsufficientUnfrozenBalance: (f) =>
     `凍結されていない持分が ${f.number("amount", "up", "asset")} 口必要ですが、${f.number("unfrozen", "down", "asset")} 口しかありません。`,
+  // Names
+  Profile_BadName: () =>
+    "この名前は表示されません。紛らわしい文字の混在や記号、アドレスに見える文字列は避けてください。",
+  Profile_BadWebsite: () => "ウェブサイトは https:// で始まり、ユーザー名を含まないアドレスにしてください。",
+  Profile_TooLong: (f) => `${f.text("byteCount")} バイトあります。${f.text("maxCount")} バイト以内に短くしてください。`,
   // Classes
   ClassToken_NothingToClaim: () => "受取可能額はありません。利息と元本は次回の支払日に支払われます。",
   ClassToken_LockedUp: (f) => `この持分は ${f.time("unlockAt")} まで譲渡できません。`,

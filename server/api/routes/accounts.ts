@@ -12,6 +12,7 @@ import {
   TaxQuerySchema,
   TaxYearSchema,
 } from "../../protocol/api/money.ts";
+import { ProfileSchema, ProfilesQuerySchema } from "../../protocol/api/profiles.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
@@ -21,8 +22,27 @@ import { WORKBOOK_TYPE } from "../tables/workbook.ts";
 import { demandViewer } from "../viewer.ts";
 import { addressOf, pageOf } from "./parameters.ts";
 
-/** Private routes: the holders of a facility's classes, and an account's portfolio, flows and taxable sums. */
+/** The names of accounts, and the private routes: holders, and an account's portfolio, flows and taxable sums. */
 export function accountRoutes(app: Api, sources: Sources): void {
+  app.get(
+    "/v1/profiles",
+    {
+      schema: {
+        operationId: "listProfiles",
+        summary: "Names that accounts gave themselves, by account",
+        tags: ["accounts"],
+        querystring: ProfilesQuerySchema,
+        response: answers({ 200: pageSchemaOf(ProfileSchema) }),
+      },
+    },
+    ({ query }) =>
+      pageOf(
+        query.limit,
+        (limit) => sources.profiles({ limit, after: query.after }, query.accounts?.split(",")),
+        ({ account }) => account,
+      ),
+  );
+
   app.get(
     "/v1/facilities/:address/holders",
     {

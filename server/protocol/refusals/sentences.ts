@@ -46,6 +46,11 @@ const OWN = {
     "The rules of the class do not allow this transfer. Both accounts need a valid credential, and the shares must not be frozen or locked.",
   ERC7943InsufficientUnfrozenBalance: (f) =>
     `You need ${f.number("amount", "up", "asset")} shares that are not frozen; you have ${f.number("unfrozen", "down", "asset")}.`,
+  // Names
+  Profile_BadName: () =>
+    "This name would not be shown. Use letters of one alphabet, digits and plain punctuation, and nothing that looks like an address.",
+  Profile_BadWebsite: () => "The website must be an address that begins with https://, without a user name.",
+  Profile_TooLong: (f) => `The text has ${f.text("byteCount")} bytes; at most ${f.text("maxCount")} fit. Shorten it.`,
   // Classes
   ClassToken_NothingToClaim: () => "There is nothing to claim. Interest and principal come on the next payment date.",
   ClassToken_LockedUp: (f) => `These shares are locked until ${f.time("unlockAt")}.`,

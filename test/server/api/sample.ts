@@ -297,6 +297,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
       return give(range.slice(0, limit).map(meterRecord));
     },
     ...sampleMoney(),
+    profiles: () => give([{ account: ADDRESS, name: "Demo Operator", website: null, setAt: "1764000000" }]),
     epochs: ({ before, limit }) =>
       give(
         EPOCHS.filter((number) => before === undefined || number < before)

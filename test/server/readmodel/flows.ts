@@ -3,10 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { getAddress, ZeroAddress } from "ethers";
+import { readSheet } from "read-excel-file/node";
+import { taxFileOf } from "../../../server/api/tables/taxFile.ts";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
 import { openStore, type Store } from "../../../server/store/store.ts";
-import type { Flow } from "../../../server/protocol/api/money.ts";
+import type { Flow, TaxForm } from "../../../server/protocol/api/money.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
@@ -16,7 +18,7 @@ import { silentContracts } from "./silent.ts";
 
 const word = (n: number): Hex => `0x${n.toString(16).padStart(64, "0")}`;
 const account = (n: number) => getAddress(`0x${n.toString(16).padStart(40, "0")}`);
-const names = ["asset", "facility", "token", "holder", "other", "markets", "leverage", "exchange"] as const;
+const names = ["asset", "facility", "token", "holder", "other", "markets", "leverage", "exchange", "vault"] as const;
 const at = Object.fromEntries(names.map((name, place) => [name, account(place + 1)])) as Record<
   (typeof names)[number],
   string
@@ -86,7 +88,12 @@ describe("flows out of events", () => {
       "FacilityCreated",
       { facility: at.facility, classTokens: [at.token], settings },
     ]);
-    await tell(["markets", at.markets, "CreateMarket", { id: word(7), params: { collateralToken: at.token } }]);
+    await tell([
+      "markets",
+      at.markets,
+      "CreateMarket",
+      { id: word(7), params: { loanToken: at.asset, collateralToken: at.token } },
+    ]);
     await tell(moved(ZeroAddress, at.holder, "1000"), moved(ZeroAddress, at.other, "1000"));
   });
 
@@ -103,7 +110,11 @@ describe("flows out of events", () => {
     await tell(market("WithdrawCollateral", back), moved(at.markets, at.holder, "100"));
     expect(shown(await newest())).to.equal("Returned 0 0 0 0 1000 1000");
     const seized = { caller: at.other, borrower: at.holder, seizedCollateralShares: "200", repaidAssets: "190" };
-    await tell(market("Liquidate", seized), moved(at.markets, at.other, "200"));
+    await tell(market("Borrow", { onBehalf: at.holder, assets: "180", shares: "18" }));
+    await tell(
+      market("Liquidate", { ...seized, repaidShares: "18", badDebtShares: "0" }),
+      moved(at.markets, at.other, "200"),
+    );
     expect(shown(await newest())).to.equal("Seized -200 190 200 -10 800 800");
     const liquidator = (await model.flows(at.other, { limit: 10 }, { method: "fifo" })).at(-1)!;
     expect(shown(liquidator)).to.equal("Bought 200 -190 190 0 1200 1190");
@@ -157,5 +168,98 @@ describe("flows out of events", () => {
     const year = await model.taxYear(at.holder, 1970, "fifo");
     expect(year.totals[0]).to.include({ principalAssets: "440", lossAssets: "396", proceedsAssets: "207" });
     expect(year.totals[0]).to.include({ gainAssets: String(-10 - 1 - 2 + 40 - 396), basisAssets: "220" });
+  });
+
+  describe("of a year, with the vault and loans", () => {
+    const saver = account(30);
+    const vault = (name: string, args: Record<string, string>): Told => ["vault", at.vault, name, args];
+    const fileOf = async (form: TaxForm, of = saver, year = 1970) =>
+      taxFileOf(await model.taxBooks(of, year, "fifo"), form);
+    const rowsOf = async (form: TaxForm, of = saver) =>
+      (await fileOf(form, of)).body
+        .toString()
+        .trim()
+        .split("\r\n")
+        .map((line) => line.split(","));
+
+    before(async () => {
+      block = 40n;
+      const [money, shares] = ["1000500000", "1000000000"];
+      await tell(
+        vault("Transfer", { from: ZeroAddress, to: saver, value: shares }),
+        vault("Deposit", { sender: saver, owner: saver, assets: money, shares }),
+      );
+      await tell(
+        vault("Transfer", { from: saver, to: at.vault, value: "400000000" }),
+        vault("RedeemRequest", { owner: saver, controller: saver, shares: "400000000" }),
+      );
+      await tell(vault("Withdraw", { receiver: saver, owner: saver, assets: "410200000", shares: "400000000" }));
+      await tell(market("Supply", { onBehalf: saver, assets: "100000000", shares: "100" }));
+      await tell(market("Withdraw", { onBehalf: saver, assets: "51000000", shares: "50" }));
+      await tell(market("Borrow", { onBehalf: saver, assets: "40000000", shares: "40" }));
+      await tell(market("Repay", { onBehalf: saver, assets: "40250000", shares: "40" }));
+    });
+
+    it("have the vault's gain and the interest of both sides of a market", async () => {
+      const [total] = (await model.taxYear(saver, 1970, "fifo")).totals;
+      expect(total).to.include({ vaultGainAssets: "10000000", lendingInterestAssets: "1000000" });
+      expect(total).to.include({ loanInterestAssets: "250000", interestAssets: "0" });
+    });
+
+    it("are a workbook with dates and whole tokens, named for the year", async () => {
+      const { body, headers } = await fileOf("excel");
+      expect(headers["content-disposition"]).to.include("Rackbond tax 1970 0x00000000.xlsx");
+      const [titles, ...rows] = await readSheet(body);
+      const column = (title: string) => rows.map((row) => row[titles!.indexOf(title)]);
+      expect(column("Activity")).to.deep.equal(["Bought", "Sold", "Lent", "Withdrawn", "Borrowed", "Repaid"]);
+      expect(column("Cash")).to.deep.equal([-1000.5, 410.2, -100, 51, 40, -40.25]);
+      expect(column("Time (UTC)")[0]).to.deep.equal(new Date("1970-02-11T00:00:00Z"));
+      expect(await readSheet(body, "Totals 1970")).to.deep.include(["Gain on the vault", 10, "USDX"]);
+      expect(await readSheet((await fileOf("excel", saver, 1971)).body)).to.have.length(1);
+      expect((await rowsOf("table"))[2]!.slice(0, 7).join()).to.equal(
+        "1970-02-13 00:00:00,Vault,USDX,Sold,-400,USDX,410.2",
+      );
+    });
+
+    it("are the rows that Koinly imports", async () => {
+      const rows = (await rowsOf("koinly")).map((row) => [...row.slice(0, 5), row[9]].join());
+      expect(rows).to.deep.equal([
+        "Date,Sent Amount,Sent Currency,Received Amount,Received Currency,Label",
+        "1970-02-11 00:00:00,1000.5,USDX,1000,USDX,",
+        "1970-02-13 00:00:00,400,USDX,410.2,USDX,",
+        "1970-02-14 00:00:00,100,USDX,,,",
+        "1970-02-15 00:00:00,,,50,USDX,",
+        "1970-02-15 00:00:00,,,1,USDX,lending interest",
+        "1970-02-16 00:00:00,,,40,USDX,loan",
+        "1970-02-17 00:00:00,40,USDX,,,loan repayment",
+        "1970-02-17 00:00:00,0.25,USDX,,,loan fee",
+      ]);
+    });
+
+    it("are the rows that CoinTracking imports, in which a class is its outstanding principal", async () => {
+      const [header, ...rows] = await rowsOf("cointracking", at.holder);
+      expect(header!.join()).to.equal(
+        "Type,Buy Amount,Buy Currency,Sell Amount,Sell Currency,Fee,Fee Currency,Exchange,Trade-Group,Comment,Date",
+      );
+      expect(rows[0]!.at(-1)).to.equal("04.01.1970 00:00:00");
+      expect(rows.slice(-2).map((row) => row.slice(0, 5).join())).to.deep.equal([
+        "Trade,0.00044,USDX,0.00044,A",
+        "Lost,,,0.00044,A",
+      ]);
+      const unitsOf = (amount: number, currency: number) =>
+        rows
+          .filter((row) => row[currency] === "A")
+          .reduce((sum, row) => sum + Math.round(Number(row[amount]) * 1e6), 0);
+      expect(unitsOf(1, 2), "nothing is left of a class that was repaid and written off").to.equal(unitsOf(3, 4));
+    });
+
+    it("keep a symbol as text, whatever it begins with", async () => {
+      const { sums, entries } = await model.taxBooks(saver, 1970, "fifo");
+      const named = entries.map((entry) => ({ ...entry, token: { symbol: "=1+1", decimalCount: 6 } }));
+      for (const form of ["table", "koinly", "cointracking"] as const)
+        expect(taxFileOf({ sums, entries: named }, form).body.toString())
+          .to.include(",'=1+1")
+          .and.not.include(",=");
+    });
   });
 });

@@ -8,6 +8,7 @@ import type { Program } from "../../../server/main.ts";
 import type * as api from "../../../server/protocol/api/api.ts";
 import type { CalendarDate, Holder, Payment } from "../../../server/protocol/api/facilities.ts";
 import type { Flow, Portfolio, TaxYear } from "../../../server/protocol/api/money.ts";
+import type { Profile } from "../../../server/protocol/api/profiles.ts";
 import type { MonthlyReport, ReportListItem } from "../../../server/protocol/api/reports.ts";
 import type { Appraisal, FacilityTelemetry, FacilityValue } from "../../../server/protocol/api/values.ts";
 import { contractsAt, send, sendAppraisal, type Contracts } from "../../../server/protocol/contracts.ts";
@@ -189,6 +190,7 @@ describe("read model of money", () => {
       const { items: payments } = await get<Page<Payment>>(`/v1/facilities/${facility}/payments`);
       const paid = (kind: string) => payments[0]!.steps.find((step) => step.kind === kind)!.paidAssets;
       expect(senior).to.include({ interestPaidAssets: paid("Interest"), principalPaidAssets: paid("Principal") });
+      expect(senior).to.include({ principalMissedAssets: "0", outstandingAssets: String(outstandingAssets) });
       const toCome = items.slice(1).map(({ classes }) => classes[0]!);
       expect(total(toCome.map(({ principalDueAssets }) => principalDueAssets!))).to.equal(outstandingAssets);
       expect(items[1]!.classes[1]).to.include({ interestDueAssets: null, principalDueAssets: null });
@@ -196,6 +198,22 @@ describe("read model of money", () => {
   });
 
   describe("an account", () => {
+    it("has the name that it gave itself last, if that can be shown", async () => {
+      const names = async (query = "") => {
+        await program.follow();
+        return (await get<Page<Profile>>(`/v1/profiles${query}`)).items.map(({ name, website }) => [name, website]);
+      };
+      const both = `?accounts=${seller.address.toLowerCase()},${buyer.address}`;
+      await send(as(seller).profiles!.setProfile("First", ""));
+      await send(as(seller).profiles!.setProfile("Demo\u202e Seller", "https://example.test"));
+      await send(as(buyer).profiles!.setProfile("Dem\u043e Seller", ""));
+      expect(await names(both)).to.deep.equal([["Demo Seller", "https://example.test/"]]);
+      expect(await names()).to.deep.include(["Demo Seller", "https://example.test/"]);
+      expect(await names(`?accounts=${buyer.address}`)).to.deep.equal([]);
+      await send(as(seller).profiles!.setProfile("", ""));
+      expect(await names(both)).to.deep.equal([]);
+    });
+
     it("has what the class token says, with what it cost and brought", async () => {
       const { body } = await getAs<Portfolio>(seller, `/v1/accounts/${seller.address}/portfolio`);
       expect(body.positions.length).to.equal(1);
@@ -282,7 +300,7 @@ describe("read model of money", () => {
     });
 
     it("S21: is shown to itself and to auditors, and to nobody else", async () => {
-      for (const path of ["portfolio", "flows", "tax/2026"]) {
+      for (const path of ["portfolio", "flows", "tax/2026", "tax/2026/file"]) {
         const url = `/v1/accounts/${seller.address}/${path}`;
         expect((await fetch(program.apiUrl + url)).status, path).to.equal(401);
         expect((await getAs(buyer, url)).status, path).to.equal(403);

@@ -115,7 +115,7 @@ export const portfolioWords = inBoth({
     market: "市場",
     lent: "貸出額",
     debt: "債務",
-    health: "健全性",
+    health: "健全度",
     collateralIncome: "担保の収益",
     marketInterest: "これまでの受取利息と支払利息の差額:",
     noValue: "有効な価格がありません",

@@ -18,7 +18,7 @@ export const vaultWords = inBoth({
     offices: "Who decides",
     allocator: "Allocator:",
     allocatorNote: (discount: string, loss: string) =>
-      `buys and sells classes for the vault. It may sell at most ${discount} below the exit price, and its trades may cost the vault at most ${loss} a day.`,
+      `buys and sells classes for the vault. It may sell at most ${discount} below the exit price, and its sales may cost the vault at most ${loss} a day.`,
     curator: "Curator:",
     curatorNote: "decides which classes the vault may hold, and the limit for each facility.",
     announces: (span: string) => `must announce each decision ${span} ahead`,
@@ -110,7 +110,7 @@ export const vaultWords = inBoth({
     offices: "運用の決定者",
     allocator: "アロケーター:",
     allocatorNote: (discount: string, loss: string) =>
-      `ボールトのためにクラスを売買します。売却はエグジット価格から最大 ${discount} 安まで、売買による損失は1日あたり最大 ${loss} です。`,
+      `ボールトのためにクラスを売買します。売却はエグジット価格から最大 ${discount} 安まで、売却による損失は1日あたり最大 ${loss} です。`,
     curator: "キュレーター:",
     curatorNote: "ボールトが保有できるクラスと、ファシリティごとの上限を決めます。",
     announces: (span: string) => `決定は ${span} 前に予告が必要`,

@@ -52,7 +52,7 @@ export const minuteWords = inBoth({
       "Past payments and balances are read from the chain. Yields, coming payments and the value of the GPUs are estimates, not promises.",
   },
   ja: {
-    how: "投資家の資金で GPU を購入し、借主がその賃料を支払います。賃料は毎月、費用、シニアクラスの利息と元本の順に充てられます。劣後持分は残りを受け取り、損失を最初に負担します。",
+    how: "投資家の資金で GPU を購入し、賃借人がその賃料を支払います。賃料は毎月、費用、シニアクラスの利息と元本の順に充てられます。劣後持分は残りを受け取り、損失を最初に負担します。",
     yield: "シニア利回り",
     coupon: "シニア利率",
     yieldBought: (price: string, coupon: string, until: string) =>
@@ -81,7 +81,7 @@ export const minuteWords = inBoth({
     dscrLater: (count: number) => `コベナンツの判定は、支払日が ${count} 回に達してから行われます。`,
     risks: "想定されるリスク",
     rentRisk:
-      "借主が支払いを止める。しばらくは準備金から支払われますが、その後は不払いとなり、GPU が売却されることがあります。",
+      "賃借人が支払いを止める。しばらくは準備金から支払われますが、その後は不払いとなり、GPU が売却されることがあります。",
     valueRisk: (room: string, hardware: string) =>
       `GPU の価値が下がる。純資産価額が ${room} 下落すると、シニアクラスへの債務を下回ります。リースがない場合、ハードウェアはその債務の ${hardware} にあたります。`,
     valueRiskPlain:
@@ -93,7 +93,7 @@ export const minuteWords = inBoth({
     codeRisk: "コントラクト、オラクル、決済トークンに障害が起きる。預金保険の対象ではありません。",
     simulated: "シミュレーションの範囲",
     onLocalChain:
-      "これはローカルのテストチェーンです。資金に価値はなく、GPU・借主・他の投資家はプログラムが演じ、時計は速く進みます。コントラクトとすべての計算は本物です。",
+      "これはローカルのテストチェーンです。資金に価値はなく、GPU・賃借人・他の投資家はプログラムが演じ、時計は速く進みます。コントラクトとすべての計算は本物です。",
     projected:
       "過去の支払いと残高はチェーンから読み取った値です。利回り、今後の支払い、GPU の評価額は見積もりであり、保証ではありません。",
   },

@@ -1,0 +1,52 @@
+import { expect } from "chai";
+import { AbiCoder, zeroPadValue } from "ethers";
+import { INTERFACES } from "../../../server/protocol/contracts.ts";
+import { jsonOfLog } from "../../../server/protocol/eventJson.ts";
+import { profileOf, shownName, shownWebsite } from "../../../server/protocol/profile.ts";
+
+describe("the name of an account", () => {
+  it("is shown as it is, in any one alphabet", () => {
+    const names = [
+      "Demo Operator",
+      "Müller & Søn, Ltd.",
+      "デモ・データセンター GPU 株式会社",
+      "ООО Ромашка",
+      "شركة",
+      "Oxford",
+    ];
+    for (const name of names) expect(shownName(name)).to.equal(name);
+  });
+
+  it("loses what cannot be seen, what turns the text around, and what piles up", () => {
+    expect(shownName("De\u200bmo\u202e \n Oper\u2066ator\u3164")).to.equal("Demo Operator");
+    expect(shownName("Ｄｅｍｏ")).to.equal("Demo");
+    expect(shownName(`x${"\u0301".repeat(30)}`)).to.equal("x\u0301\u0301");
+  });
+
+  it("is not shown if it imitates Latin letters, an address or a badge", () => {
+    const imitations = ["Dem\u043e Operator", "\u0430\u0440\u0440\u04cf\u0435", "Demo \u039fperator", "\u1d05emo"];
+    for (const name of [...imitations, "0x1234", "Demo Ox12ab", "Demo ✔", "<b>Demo</b>", "\u200b", ""])
+      expect(shownName(name), name).to.equal(undefined);
+  });
+
+  it("has a website only with https, and with a host that shows its disguise", () => {
+    expect(shownWebsite("https://ex\u0430mple.test")).to.match(/^https:\/\/xn--/);
+    for (const given of ["javascript:alert(1)", "http://example.test", "https://bank.test@example.test", "example"])
+      expect(shownWebsite(given), given).to.equal(undefined);
+  });
+
+  it("is refused before it is sent if it would not be shown", () => {
+    expect(profileOf(" Demo  Lessee ", "")).to.deep.equal({ name: "Demo Lessee", website: "" });
+    expect(() => profileOf("0x1234", "")).to.throw("Profile_BadName");
+    expect(() => profileOf("Demo", "example")).to.throw("Profile_BadWebsite");
+    expect(() => profileOf("あ".repeat(33), "")).to.throw("Profile_TooLong: byteCount 99, maxCount 96");
+  });
+
+  it("can be read from its event even if it is not UTF-8", () => {
+    const account = `0x${"11".repeat(20)}`;
+    const data = AbiCoder.defaultAbiCoder().encode(["bytes", "string"], ["0x41ff42", "site"]);
+    const topics = [INTERFACES.profiles.getEvent("ProfileSet").topicHash, zeroPadValue(account, 32)];
+    const { fragment, args } = INTERFACES.profiles.parseLog({ topics, data })!;
+    expect(jsonOfLog(fragment.inputs, args, data)).to.deep.equal({ account, name: "A\ufffdB", website: "site" });
+  });
+});

@@ -1,0 +1,86 @@
+import { Group, Stack, Text, TextInput } from "@mantine/core";
+import { useQueryClient } from "@tanstack/react-query";
+import { useEffect, useState } from "react";
+import { profileOf } from "../../../server/protocol/profile.ts";
+import { ActionButton, type Action } from "../../action.tsx";
+import { useAnswer } from "../../api.tsx";
+import { AddressText } from "../../components/AddressText.tsx";
+import { clearing } from "../../components/clearing.ts";
+import { PageHead } from "../../components/PageHead.tsx";
+import { Answered, Empty } from "../../components/States.tsx";
+import { useWords } from "../../language.tsx";
+import { PROFILE_KEY } from "../../profiles.ts";
+import { useWallet } from "../../wallet.tsx";
+import { profileWords } from "./profileWords.ts";
+
+/** The name that the connected account gives itself. */
+export default function ProfilePage() {
+  const words = useWords(profileWords);
+  const { account } = useWallet();
+  const deployment = useAnswer("/v1/deployment");
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      <Answered of={deployment}>
+        {({ addresses }) => {
+          if (addresses.profiles === undefined) return <Empty title={words.tooOld} />;
+          return account === undefined ? <Empty title={words.connect} /> : <ProfileForm account={account} />;
+        }}
+      </Answered>
+    </>
+  );
+}
+
+function ProfileForm({ account }: { account: string }) {
+  const words = useWords(profileWords);
+  const [name, setName] = useState("");
+  const [website, setWebsite] = useState("");
+  const { data } = useAnswer("/v1/profiles", { query: { accounts: account } });
+  const now = data?.items[0];
+  // This answer follows the blocks, so the name beside the address changes with it.
+  const client = useQueryClient();
+  useEffect(() => {
+    if (data !== undefined) client.setQueryData([PROFILE_KEY, account.toLowerCase()], data.items[0] ?? null);
+  }, [client, account, data]);
+  const setting = (title: string, givenName: string): Action => ({
+    title,
+    async plan({ contracts }) {
+      const next = profileOf(givenName, website);
+      await contracts.profiles!.setProfile.staticCall(next.name, next.website);
+      return {
+        effects: [
+          { label: words.name, before: now?.name ?? words.none, after: next.name || words.none },
+          { label: words.website, before: now?.website ?? words.none, after: next.website || words.none },
+        ],
+        steps: [{ label: title, run: (chain) => chain.contracts.profiles!.setProfile(next.name, next.website) }],
+        warnings: [words.forever],
+      };
+    },
+  });
+  return (
+    <Stack maw={520}>
+      <Text component="div">
+        {words.shown}: <AddressText value={account} />
+      </Text>
+      <TextInput label={words.name} value={name} onChange={(event) => setName(event.currentTarget.value)} />
+      <TextInput
+        label={words.website}
+        description={words.websiteHint}
+        type="url"
+        value={website}
+        onChange={(event) => setWebsite(event.currentTarget.value)}
+      />
+      <Group>
+        <ActionButton
+          action={clearing(setting(words.save, name), { set: setName }, { set: setWebsite })}
+          disabled={name.trim() === ""}
+        >
+          {words.save}
+        </ActionButton>
+        <ActionButton action={setting(words.remove, "")} variant="default" disabled={now === undefined}>
+          {words.remove}
+        </ActionButton>
+      </Group>
+    </Stack>
+  );
+}

@@ -1,0 +1,32 @@
+import { inBoth } from "../../language.tsx";
+
+export const profileWords = inBoth({
+  en: {
+    title: "Your name",
+    lead: "Sponsors, operators and lessees can show a name beside their address. Nobody checks it, so it is marked as self-declared.",
+    connect: "Connect a wallet to give its account a name",
+    tooOld: "This deployment has no names: an older version made it",
+    shown: "Others see you as",
+    name: "Name",
+    website: "Website",
+    websiteHint: "optional; begins with https://",
+    save: "Publish the name",
+    remove: "Remove the name",
+    none: "none",
+    forever: "The name is written to the chain. Everybody can read it there, also after you change or remove it.",
+  },
+  ja: {
+    title: "表示名",
+    lead: "スポンサー、運用者、賃借人は、アドレスの横に名前を表示できます。誰も確認しないため、自己申告と表示されます。",
+    connect: "名前を付けるにはウォレットを接続してください",
+    tooOld: "このデプロイは古いバージョンのため、表示名に対応していません",
+    shown: "他の人への表示",
+    name: "名前",
+    website: "ウェブサイト",
+    websiteHint: "任意。https:// で始まるアドレス",
+    save: "名前を公開",
+    remove: "名前を削除",
+    none: "なし",
+    forever: "名前はチェーンに記録されます。変更や削除をした後も、誰でも閲覧できます。",
+  },
+});
