@@ -4,7 +4,7 @@ import { Failure, codeOf } from "../failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES, type ContractName } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
-import { jsonOfLog } from "../protocol/eventJson.ts";
+import { jsonFields } from "../protocol/eventJson.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { deployedContracts } from "../protocol/systemContracts.ts";
 import { openQueue } from "../queue.ts";
@@ -405,7 +405,7 @@ function decode(contract: ContractName, log: RpcLog): Omit<Event, "block" | "add
     txHash,
     blockHash: log.blockHash as Hex,
     logIndex: Number(log.logIndex),
-    args: jsonOfLog(fragment.inputs, args, log.data),
+    args: jsonFields(fragment.inputs, args),
   };
 }
 

@@ -1,7 +1,4 @@
 import { expect } from "chai";
-import { AbiCoder, zeroPadValue } from "ethers";
-import { INTERFACES } from "../../../server/protocol/contracts.ts";
-import { jsonOfLog } from "../../../server/protocol/eventJson.ts";
 import { profileOf, shownName, shownWebsite } from "../../../server/protocol/profile.ts";
 
 describe("the name of an account", () => {
@@ -40,13 +37,5 @@ describe("the name of an account", () => {
     expect(() => profileOf("0x1234", "")).to.throw("Profile_BadName");
     expect(() => profileOf("Demo", "example")).to.throw("Profile_BadWebsite");
     expect(() => profileOf("あ".repeat(33), "")).to.throw("Profile_TooLong: byteCount 99, maxCount 96");
-  });
-
-  it("can be read from its event even if it is not UTF-8", () => {
-    const account = `0x${"11".repeat(20)}`;
-    const data = AbiCoder.defaultAbiCoder().encode(["bytes", "string"], ["0x41ff42", "site"]);
-    const topics = [INTERFACES.profiles.getEvent("ProfileSet").topicHash, zeroPadValue(account, 32)];
-    const { fragment, args } = INTERFACES.profiles.parseLog({ topics, data })!;
-    expect(jsonOfLog(fragment.inputs, args, data)).to.deep.equal({ account, name: "A\ufffdB", website: "site" });
   });
 });

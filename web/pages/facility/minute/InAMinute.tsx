@@ -4,11 +4,10 @@ import type { Facility } from "../../../../server/protocol/api/api.ts";
 import { useAnswer } from "../../../api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Answered } from "../../../components/States.tsx";
+import { useDemo } from "../../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { explainedOf, risksOf, type Facts } from "./explained.ts";
 import { minuteWords } from "./minuteWords.ts";
-
-const LOCAL_CHAIN_ID = 31_337;
 
 /**
  * A facility for a newcomer: how it works, its four main figures with their sentences, what can go wrong, and what is
@@ -36,7 +35,7 @@ export function InAMinute({ facility, children }: { facility: Facility; children
 
 function Told({ facts, children }: { facts: Facts; children: ReactNode }) {
   const words = useWords(minuteWords);
-  const isLocal = useAnswer("/v1/deployment").data?.chainId === LOCAL_CHAIN_ID;
+  const isLocal = useDemo() !== undefined;
   return (
     <>
       <Figures perRow={4}>

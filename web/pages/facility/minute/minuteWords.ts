@@ -47,7 +47,7 @@ export const minuteWords = inBoth({
     codeRisk: "The contracts, the oracles or the settlement token can fail. No deposit insurance covers this.",
     simulated: "What is simulated",
     onLocalChain:
-      "This is a local test chain. The money is worthless, and GPUs, lessees and other investors are played by a program, with a fast clock. The contracts and every calculation are the real ones.",
+      "This is a local test chain. The money is worthless, and GPUs, lessees and other investors are played by a program, and the clock can be moved ahead. The contracts and every calculation are the real ones.",
     projected:
       "Past payments and balances are read from the chain. Yields, coming payments and the value of the GPUs are estimates, not promises.",
   },
@@ -93,7 +93,7 @@ export const minuteWords = inBoth({
     codeRisk: "コントラクト、オラクル、決済トークンに障害が起きる。預金保険の対象ではありません。",
     simulated: "シミュレーションの範囲",
     onLocalChain:
-      "これはローカルのテストチェーンです。資金に価値はなく、GPU・賃借人・他の投資家はプログラムが演じ、時計は速く進みます。コントラクトとすべての計算は本物です。",
+      "これはローカルのテストチェーンです。資金に価値はなく、GPU・賃借人・他の投資家はプログラムが演じ、時計は先に進められます。コントラクトとすべての計算は本物です。",
     projected:
       "過去の支払いと残高はチェーンから読み取った値です。利回り、今後の支払い、GPU の評価額は見積もりであり、保証ではありません。",
   },
