@@ -18,6 +18,11 @@ export function answers<const T extends Record<number, TSchema>>(given: T, ...st
   return { ...Object.fromEntries(problems), ...given } as T;
 }
 
+/** The type of a file, which is not serialised by a schema. */
+export function document<T>(type: string, description: string) {
+  return Type.Unsafe<T>({ description, content: { [type]: { schema: Type.String({ description }) } } });
+}
+
 const PROBLEMS: Record<number, string> = {
   400: "The request does not match its schema",
   401: "Not signed in, or the signature is not valid",

@@ -11,16 +11,20 @@ import {
 } from "../model/market.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
-import { Refusal } from "../protocol/refusal.ts";
+import { demand, Refusal } from "../protocol/refusal.ts";
 import { approvals } from "../protocol/approvals.ts";
 import { demandHeld, type Investor, type Plan } from "./investPlans.ts";
 
 // An investor's transactions in a lending market, and the positions of an account.
 
-/** The market with this id, or the only one. */
-export function marketOf({ facilities }: Deployment, id: string | undefined): MarketPlace {
+/** The market with this id or this collateral, or the only one. */
+export function marketOf({ facilities }: Deployment, id: string | undefined, collateralToken?: string): MarketPlace {
   const markets = facilities.flatMap((place) => place.markets);
-  const found = id === undefined ? markets : markets.filter((market) => market.id === id.toLowerCase());
+  const found = markets.filter(
+    (market) =>
+      market.id === (id?.toLowerCase() ?? market.id) &&
+      market.collateralToken === (collateralToken ?? market.collateralToken),
+  );
   const [only] = found;
   if (only === undefined || found.length > 1) throw new Refusal("Invest_WhichMarket", { marketCount: markets.length });
   const { id: own, ...params } = only;
@@ -58,6 +62,27 @@ export async function marketPlan(
       { to: markets, data: callOf(contracts, place, verb, amount, account) },
     ],
     preview: { verb, market: place.id, ...shownEffect(effect, totals, position, price) },
+  };
+}
+
+/** Pays out the income of the posted collateral, or repays the debt with it. */
+export async function incomePlan(investor: Investor, place: MarketPlace, to: "claim" | "repay"): Promise<Plan> {
+  const { contracts, account, deployment } = investor;
+  const { markets } = contracts;
+  const incomeAssets = await markets.claimableIncome(place.params, account);
+  demand(incomeAssets > 0n, "Invest_NoIncome", { account });
+  const { totals, position, price } = await marketNow(investor, place, account);
+  const { owedAssets } = healthOf(totals, position, price);
+  demand(to === "claim" || owedAssets > 0n, "Market_NotOneAmount", { assets: 0n, shares: 0n });
+  const data =
+    to === "claim"
+      ? markets.interface.encodeFunctionData("claimIncome", [place.params, account, account])
+      : markets.interface.encodeFunctionData("repayFromIncome", [place.params, account]);
+  const repaidAssets = incomeAssets < owedAssets ? incomeAssets : owedAssets;
+  return {
+    calls: [{ to: deployment.addresses.markets, data }],
+    preview:
+      to === "claim" ? { gotAssets: incomeAssets } : { repaidAssets, owedAfterAssets: owedAssets - repaidAssets },
   };
 }
 

@@ -1,3 +1,4 @@
+import { priceWad } from "../model/book.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Hex } from "../protocol/bytes.ts";
@@ -83,6 +84,16 @@ export async function subscribePlan(
   };
 }
 
+/** Takes back all subscriptions to a facility whose raise failed. */
+export async function refundPlan({ contracts, account }: Investor, { address }: Place): Promise<Plan> {
+  const facility = contracts.facility(address);
+  const gotAssets = await facility.refund.staticCall(account, { from: account });
+  return {
+    calls: [{ to: address, data: facility.interface.encodeFunctionData("refund", [account]) }],
+    preview: { facility: address, gotAssets },
+  };
+}
+
 export async function claimPlan({ contracts, account }: Investor, token: string): Promise<Plan> {
   const class_ = contracts.classToken(token);
   const claimableAssets = await class_.claimableAssets(account);
@@ -123,6 +134,7 @@ export async function orderPlan(investor: Investor, order: Order): Promise<Plan>
       side: order.isSell ? "sell" : "buy",
       token: order.shareToken,
       shares: order.shares,
+      pricePerShareWad: priceWad(order),
       assets: order.assets,
       maxAccruedAssets: order.maxAccruedAssets,
       expiresAt: order.expiresAt,
@@ -130,37 +142,68 @@ export async function orderPlan(investor: Investor, order: Order): Promise<Plan>
   };
 }
 
+/** Fills an order: with so many shares, or with all that it still offers. */
 export async function fillPlan(investor: Investor, order: Order, signature: Hex, asked?: bigint): Promise<Plan> {
+  const shares =
+    asked ?? (await investor.contracts.exchange.statusOf(order, signature, investor.account)).fillableShares;
+  return await fillsPlan(investor, [{ order, signature, shares }]);
+}
+
+/** Shares to take from a signed order. */
+interface Fill {
+  readonly order: Order;
+  readonly signature: string;
+  readonly shares: bigint;
+}
+
+/** Fills orders of one side of one class, one after the other, with one approval for all. */
+export async function fillsPlan(investor: Investor, fills: readonly Fill[]): Promise<Plan> {
   const { contracts, account, deployment } = investor;
-  const { exchange } = contracts;
+  const { isSell, shareToken, asset } = fills[0]!.order;
+  const quotes = await Promise.all(fills.map((fill) => quoteOf(investor, fill)));
+  const sum = (field: Exclude<keyof (typeof quotes)[number], "data">) =>
+    quotes.reduce((total, quote) => total + quote[field], 0n);
+  const [shares, priceAssets, accruedAssets, feeAssets] = [
+    sum("shares"),
+    sum("priceAssets"),
+    sum("accruedAssets"),
+    sum("feeAssets"),
+  ];
+  const [token, units] = isSell ? [asset, priceAssets + accruedAssets] : [shareToken, shares];
+  if (isSell) demand(await contracts.classToken(shareToken).canReceive(account), "Invest_NoCredential", { account });
+  await demandHeld(investor, token, units);
+  const { exchange } = deployment.addresses;
+  return {
+    calls: [
+      ...(await approvals(investor, token, exchange, isSell ? sum("limitAssets") : units)),
+      ...quotes.map(({ data }) => ({ to: exchange, data })),
+    ],
+    preview: {
+      you: isSell ? "buy" : "sell",
+      token: shareToken,
+      shares,
+      pricePerShareWad: priceWad({ assets: priceAssets, shares }),
+      priceAssets,
+      accruedAssets,
+      ...(isSell ? { paidAssets: units } : { gotAssets: priceAssets + accruedAssets - feeAssets, feeAssets }),
+    },
+  };
+}
+
+async function quoteOf({ contracts: { exchange }, account }: Investor, { order, signature, shares }: Fill) {
   const [status, fillableShares] = await exchange.statusOf(order, signature, account);
-  const shares = asked ?? fillableShares;
   demand(fillableShares >= shares && shares > 0n, "Invest_NotFillable", {
     status,
     askedShares: shares,
     fillableShares,
   });
   const { priceAssets, accruedAssets, feeAssets } = await exchange.quote(order, shares);
-  const [token, units] = order.isSell ? [order.asset, priceAssets + accruedAssets] : [order.shareToken, shares];
-  await demandHeld(investor, token, units);
   // Interest accrues until the block, and the buyer pays it too. So a hundredth more, or less, is still accepted.
-  const spareAssets = (priceAssets + accruedAssets) / 100n;
-  const limitAssets = order.isSell ? units + spareAssets : priceAssets + accruedAssets - feeAssets - spareAssets;
-  const args = [order, signature, shares, limitAssets, account] as const;
-  return {
-    calls: [
-      ...(await approvals(investor, token, deployment.addresses.exchange, order.isSell ? limitAssets : units)),
-      { to: deployment.addresses.exchange, data: exchange.interface.encodeFunctionData("fill", [...args]) },
-    ],
-    preview: {
-      you: order.isSell ? "buy" : "sell",
-      token: order.shareToken,
-      shares,
-      priceAssets,
-      accruedAssets,
-      ...(order.isSell ? { paidAssets: units } : { gotAssets: priceAssets + accruedAssets - feeAssets, feeAssets }),
-    },
-  };
+  const totalAssets = priceAssets + accruedAssets;
+  const spareAssets = totalAssets / 100n;
+  const limitAssets = order.isSell ? totalAssets + spareAssets : totalAssets - feeAssets - spareAssets;
+  const data = exchange.interface.encodeFunctionData("fill", [order, signature, shares, limitAssets, account]);
+  return { shares, priceAssets, accruedAssets, feeAssets, limitAssets, data };
 }
 
 // The vault
@@ -168,6 +211,8 @@ export async function fillPlan(investor: Investor, order: Order, signature: Hex,
 export async function depositPlan(investor: Investor, assets: bigint): Promise<Plan> {
   const { contracts, account, deployment } = investor;
   const { vault, asset } = deployment.addresses;
+  demand(await contracts.vault.canReceive(account), "Invest_NoCredential", { account });
+  demand(!(await contracts.vault.isPaused()), "Vault_Paused", {});
   const maxAssets = await contracts.vault.maxDeposit(account);
   demand(assets <= maxAssets, "Invest_OverDeposit", { askedAssets: assets, maxAssets });
   await demandHeld(investor, asset, assets);
@@ -184,11 +229,13 @@ export async function depositPlan(investor: Investor, assets: bigint): Promise<P
 }
 
 /** Asks the vault for money back. The vault pays when it has cash, and `takePlan` then collects the money. */
-export async function redeemPlan({ contracts, account, deployment }: Investor, asked?: bigint): Promise<Plan> {
+export async function redeemPlan(investor: Investor, asked?: bigint): Promise<Plan> {
+  const { contracts, account, deployment } = investor;
   const { vault } = contracts;
   const heldShares = await vault.balanceOf(account);
   const shares = asked ?? heldShares;
-  demand(shares > 0n && shares <= heldShares, "Invest_NotEnough", { askedShares: shares, heldShares });
+  demand(shares > 0n, "Invest_NoVaultShares", { heldShares });
+  await demandHeld(investor, deployment.addresses.vault, shares);
   return {
     calls: [
       {
@@ -202,6 +249,24 @@ export async function redeemPlan({ contracts, account, deployment }: Investor, a
       leftVaultShares: heldShares - shares,
     },
   };
+}
+
+/** Takes the shares that still wait out of the queue, and back into the wallet. */
+export async function cancelRedemptionPlan({ contracts: { vault }, account, deployment }: Investor): Promise<Plan> {
+  const to = deployment.addresses.vault;
+  const calls: Call[] = [];
+  let gotVaultShares = 0n;
+  for (const id of await vault.requestIds(account)) {
+    const pendingShares = await vault.pendingRedeemRequest(id, account);
+    const shares = pendingShares + (await vault.claimableCancelRedeemRequest(id, account));
+    if (pendingShares > 0n)
+      calls.push({ to, data: vault.interface.encodeFunctionData("cancelRedeemRequest", [id, account]) });
+    if (shares > 0n)
+      calls.push({ to, data: vault.interface.encodeFunctionData("claimCancelRedeemRequest", [id, account, account]) });
+    gotVaultShares += shares;
+  }
+  demand(gotVaultShares > 0n, "Vault_NothingPending", { controller: account });
+  return { calls, preview: { gotVaultShares } };
 }
 
 /** Collects what the vault paid for redeemed shares. */

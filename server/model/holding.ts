@@ -29,11 +29,6 @@ export interface Holding {
   interestFine: bigint;
   principalFine: bigint;
   lossFine: bigint;
-  /**
-   * Income that the class token lets the account claim, including what it claimed already. It counts only shares in the
-   * account, not posted ones.
-   */
-  claimableFine: bigint;
   claimedAssets: bigint;
   /** Money paid for shares that were bought, and received for shares that were sold. */
   paidInAssets: bigint;
@@ -55,7 +50,6 @@ export function openHolding(method: BasisMethod): Holding {
     interestFine: 0n,
     principalFine: 0n,
     lossFine: 0n,
-    claimableFine: 0n,
     claimedAssets: 0n,
     paidInAssets: 0n,
     paidOutAssets: 0n,
@@ -154,7 +148,6 @@ export function accrueTo(
   const [interestBefore, principalBefore] = [holding.interestFine / FINE, holding.principalFine / FINE];
   holding.interestFine += (shares * interestRay * FINE) / RAY;
   holding.principalFine += (shares * principalRay * FINE) / RAY;
-  holding.claimableFine += (holding.heldShares * (interestRay + principalRay) * FINE) / RAY;
   [holding.interestRay, holding.principalRay] = [now.interestRay, now.principalRay];
   const interestAssets = holding.interestFine / FINE - interestBefore;
   const principalAssets = holding.principalFine / FINE - principalBefore;
@@ -182,11 +175,6 @@ export function loseTo(holding: Holding, lossRay: bigint): { lossAssets: bigint 
 export function outstandingOf({ basis, principalRay, lossRay }: Holding, shares = sharesOf(basis)): bigint {
   const outstanding = shares - (shares * principalRay) / RAY - (shares * lossRay) / RAY;
   return outstanding > 0n ? outstanding : 0n;
-}
-
-/** The money that the account can claim from the class token now. */
-export function claimableOf({ claimableFine, claimedAssets }: Holding): bigint {
-  return claimableFine / FINE - claimedAssets;
 }
 
 /** Interest on the shares, plus accrued interest that was received in trades, less what was paid for it. */

@@ -17,7 +17,8 @@ describe("the guides of the roles", () => {
     for (const { path, words } of commands) {
       let command: Command | undefined = await program();
       const names = words.slice(0, words.findIndex((word) => word.startsWith("-")) >>> 0);
-      for (const name of names) command = command?.commands.find((one) => one.name() === name);
+      for (const name of names)
+        command = command?.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
       const where = `${path}: ${words.join(" ")}`;
       expect(command, where).not.to.equal(undefined);
       const given = words.filter((word) => word.startsWith("--"));

@@ -1,4 +1,4 @@
-import { Type } from "typebox";
+import type { FastifyReply, FastifyRequest } from "fastify";
 import { FacilityParamsSchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
 import { HolderSchema, HoldersQuerySchema } from "../../protocol/api/facilities.ts";
 import {
@@ -7,14 +7,16 @@ import {
   FlowsQuerySchema,
   PortfolioQuerySchema,
   PortfolioSchema,
-  TaxFileQuerySchema,
+  TaxCsvQuerySchema,
   TaxParamsSchema,
   TaxQuerySchema,
   TaxYearSchema,
+  type BasisMethod,
 } from "../../protocol/api/money.ts";
 import { ProfileSchema, ProfilesQuerySchema } from "../../protocol/api/profiles.ts";
+import type { TaxForm } from "../../protocol/api/taxForms.ts";
 import type { Api } from "../http.ts";
-import { answers } from "../openapi.ts";
+import { answers, document } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { taxFileOf } from "../tables/taxFile.ts";
@@ -99,7 +101,7 @@ export function accountRoutes(app: Api, sources: Sources): void {
       schema: {
         operationId: "listFlows",
         summary: "Everything that changed an account's shares, oldest first, with cost and gain",
-        description: "Only classes. `…/tax/{year}/file` has the vault and the markets too, in forms for a tax return.",
+        description: "Only classes. The files of `…/tax/{year}` have the vault and the markets too.",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: FlowsQuerySchema,
@@ -143,31 +145,45 @@ export function accountRoutes(app: Api, sources: Sources): void {
     },
   );
 
-  const text = { schema: Type.String() };
-  const file = Type.Unsafe<Buffer>({
-    description: "One row per event",
-    content: { [WORKBOOK_TYPE]: text, "text/csv": text },
-  });
+  const giveTaxFile = async (request: TaxRequest, reply: FastifyReply, form: TaxForm) => {
+    const { params, query } = request;
+    const address = addressOf(params.address, "address");
+    demandViewer(request, { accounts: [address] });
+    const { body, type, headers } = taxFileOf(await sources.taxBooks(address, Number(params.year), query.method), form);
+    return await reply.type(type).headers(headers).header("cache-control", "private, no-store").send(body);
+  };
+
   app.get(
-    "/v1/accounts/:address/tax/:year/file",
+    "/v1/accounts/:address/tax/:year.xlsx",
     {
       config: { isPrivate: true },
       schema: {
-        operationId: "getTaxFile",
-        summary: "All that an account did in a year, in classes, vault and markets, for an adviser or a tax program",
+        operationId: "getTaxWorkbook",
+        summary: "All that an account did in a year, in classes, vault and markets, as a workbook for a tax adviser",
         tags: ["accounts"],
         params: TaxParamsSchema,
-        querystring: TaxFileQuerySchema,
-        response: answers({ 200: file }, 401, 403),
+        querystring: TaxQuerySchema,
+        response: answers({ 200: document<Buffer>(WORKBOOK_TYPE, "One row per event, and the totals") }, 401, 403),
       },
     },
-    async (request, reply) => {
-      const { params, query } = request;
-      const address = addressOf(params.address, "address");
-      demandViewer(request, { accounts: [address] });
-      const books = await sources.taxBooks(address, Number(params.year), query.method);
-      const { body, type, headers } = taxFileOf(books, query.form);
-      return await reply.type(type).headers(headers).header("cache-control", "private, no-store").send(body);
+    (request, reply) => giveTaxFile(request, reply, "excel"),
+  );
+
+  app.get(
+    "/v1/accounts/:address/tax/:year.csv",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "getTaxCsv",
+        summary: "The same year as CSV: for a spreadsheet, or for the import of Koinly or CoinTracking",
+        tags: ["accounts"],
+        params: TaxParamsSchema,
+        querystring: TaxCsvQuerySchema,
+        response: answers({ 200: document<Buffer>("text/csv", "Dates in UTC, amounts in whole tokens") }, 401, 403),
+      },
     },
+    (request, reply) => giveTaxFile(request, reply, request.query.form),
   );
 }
+
+type TaxRequest = FastifyRequest<{ Params: { address: string; year: string }; Querystring: { method: BasisMethod } }>;

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { LRUCache } from "lru-cache";
-import { Type } from "typebox";
 import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
 import {
   MonthlyReportSchema,
@@ -11,7 +10,7 @@ import {
 } from "../../protocol/api/reports.ts";
 import { namesTag } from "../answering.ts";
 import type { Api } from "../http.ts";
-import { answers } from "../openapi.ts";
+import { answers, document } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import { reportPdf } from "../reportPaper.ts";
 import { reportCsv, reportWorkbook } from "../reportTable.ts";
@@ -19,10 +18,6 @@ import { workbookHeaders } from "../tables/table.ts";
 import { WORKBOOK_TYPE } from "../tables/workbook.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { addressOf } from "./parameters.ts";
-
-// The type of a file, which is not serialised by a schema.
-const document = <T>(type: string, description: string) =>
-  Type.Unsafe<T>({ description, content: { [type]: { schema: Type.String({ description }) } } });
 
 /** The number of files that are cached. The report of a month that is over never changes. */
 const KEPT_COUNT = 64;

@@ -1,4 +1,5 @@
 import { Type, type Static } from "typebox";
+import type { TaxForm } from "./taxForms.ts";
 import {
   Address,
   Amount,
@@ -240,17 +241,14 @@ export const TaxParamsSchema = Type.Object(
 );
 export const TaxQuerySchema = Type.Object({ method: Method }, strict);
 
-/** The forms of a year's file: for a person, and for the import of two tax programs. */
-export const TAX_FORMS = ["excel", "table", "koinly", "cointracking"] as const;
-
-export const TaxFileQuerySchema = Type.Object(
+export const TaxCsvQuerySchema = Type.Object(
   {
     method: Method,
-    form: Type.Unsafe<(typeof TAX_FORMS)[number]>({
+    form: Type.Unsafe<Exclude<TaxForm, "excel">>({
       type: "string",
-      pattern: `^(${TAX_FORMS.join("|")})$`,
-      default: "excel",
-      description: "excel: a workbook with rows and totals; table: its rows as CSV; the others: CSV for these programs",
+      pattern: "^(table|koinly|cointracking)$",
+      default: "table",
+      description: "table: the rows of the workbook; the others: the import forms of these programs",
     }),
   },
   strict,
@@ -290,7 +288,6 @@ export type BasisMethod = (typeof BASIS_METHODS)[number];
 export type FlowKind = (typeof FLOW_KINDS)[number];
 export type Position = Static<typeof PositionSchema>;
 export type PortfolioTotal = Static<typeof TotalSchema>;
-export type TaxForm = (typeof TAX_FORMS)[number];
 export type Wealth = Static<typeof WealthSchema>;
 export type Portfolio = Static<typeof PortfolioSchema>;
 export type Flow = Static<typeof FlowSchema>;

@@ -1,13 +1,4 @@
-import {
-  claimableOf,
-  costIn,
-  interestOf,
-  lossOf,
-  outstandingOf,
-  principalOf,
-  rateOfReturn,
-  sharesIn,
-} from "../../model/holding.ts";
+import { costIn, interestOf, lossOf, outstandingOf, principalOf, rateOfReturn, sharesIn } from "../../model/holding.ts";
 import type { Flow as Payment } from "../../model/yields.ts";
 import type { BasisMethod, Flow, Portfolio, PortfolioTotal, Position } from "../../protocol/api/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
@@ -69,10 +60,11 @@ async function positionOf(
   const { deal, classIndex, token } = held;
   const settings = deal.settings.classes[classIndex]!;
   const live = contracts.classToken(token);
-  const [prices, frozenShares, unlockAt] = await Promise.all([
+  const [prices, frozenShares, unlockAt, claimableAssets] = await Promise.all([
     pastPrices.at(deal.address, deal.tokens, head),
     live.getFrozenTokens(account),
     live.unlockAt(account),
+    live.claimableAssets(account), // the successor of a lost wallet can claim income that it did not earn
   ]);
   const worth = prices?.classes[classIndex];
   const shares = sharesIn(holding);
@@ -100,7 +92,7 @@ async function positionOf(
     principalAssets: String(principalOf(holding)),
     lossAssets: String(lossOf(holding)),
     realisedAssets: String(holding.realisedAssets),
-    claimableAssets: String(claimableOf(holding)),
+    claimableAssets: String(claimableAssets),
     claimedAssets: String(holding.claimedAssets),
     exitPriceWad: worth === undefined ? null : priceWad(worth.exitAssets, worth.shares),
     valueAssets: valueAssets === null ? null : String(valueAssets),

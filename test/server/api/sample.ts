@@ -136,7 +136,7 @@ const facility: api.Facility = {
     },
   ],
   lotIds: ["1"],
-  cover: null,
+  cover: { paymentCount: 1, netAssets: "3", serviceAssets: "2", ratioBps: 15_000 },
 };
 
 const payment: Payment = {

@@ -13,7 +13,6 @@ import {
 import {
   accrueTo,
   bring,
-  claimableOf,
   costIn,
   give,
   interestOf,
@@ -84,13 +83,13 @@ describe("what shares cost", () => {
 });
 
 describe("an account's shares of a class", () => {
-  it("earn what accrues while they are there, whether in the account or posted; only the account's own are claimed", () => {
+  it("earn what accrues while they are there, whether in the account or posted", () => {
     const holding = openHolding("fifo");
     bring(holding, 0n, 1_000n, flat(1_000n));
     post(holding, 400n);
     const first = accrueTo(holding, 10n, { interestRay: RAY / 100n, principalRay: RAY / 10n });
     expect(first).to.include({ interestAssets: 10n, principalAssets: 100n });
-    expect([claimableOf(holding), costIn(holding), outstandingOf(holding)]).to.deep.equal([66n, 900n, 900n]);
+    expect([costIn(holding), outstandingOf(holding)]).to.deep.equal([900n, 900n]);
     take(holding, 20n, 500n, flat(440n));
     expect(holding.realisedAssets).to.equal(-10n);
     const second = accrueTo(holding, 30n, { interestRay: (RAY * 3n) / 100n, principalRay: RAY / 10n });

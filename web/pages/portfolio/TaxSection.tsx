@@ -1,8 +1,9 @@
 import { Group, Select } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
-import type { BasisMethod, Portfolio, TaxForm, TaxYear } from "../../../server/protocol/api/money.ts";
-import { hrefOf, useAnswer } from "../../api.tsx";
+import type { BasisMethod, Portfolio, TaxYear } from "../../../server/protocol/api/money.ts";
+import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/protocol/api/taxForms.ts";
+import { useAnswer } from "../../api.tsx";
 import { FileLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
@@ -12,12 +13,6 @@ import { useWords } from "../../language.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 
 const YEARS = 5;
-const FORM_NAMES: Record<TaxForm, string> = {
-  excel: "Excel",
-  table: "CSV",
-  koinly: "Koinly",
-  cointracking: "CoinTracking",
-};
 
 interface TaxProps {
   account: string;
@@ -47,10 +42,10 @@ export function TaxSection({ account, method, portfolio }: TaxProps) {
             onChange={(chosen) => setYear(chosen ?? year)}
             data={Array.from({ length: YEARS }, (_, back) => String(thisYear - back))}
           />
-          {Object.entries(FORM_NAMES).map(([form, name]) => (
+          {Object.entries(TAX_FORMS).map(([form, name]) => (
             <FileLink
               key={form}
-              href={`${hrefOf("/v1/accounts/:address/tax/:year", { params: { address: account, year } })}/file?form=${form}&method=${method}`}
+              href={taxFilePath(account, year, form as TaxForm, method)}
               label={words.taxTable(year, name)}
             />
           ))}

@@ -1,7 +1,7 @@
 import { SimpleGrid, Table, Text } from "@mantine/core";
 import { priceWad, type Book } from "../../../server/model/book.ts";
 import { useWallet } from "../../wallet.tsx";
-import { maxAccruedWadOf, type SignedOffer } from "./offers.ts";
+import { maxAccruedWadOf, type SignedOffer } from "../../../server/model/offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 
 /** How many orders each side of the book shows. */

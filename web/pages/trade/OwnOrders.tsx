@@ -8,7 +8,7 @@ import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { useWallet } from "../../wallet.tsx";
-import { offerOf, orderOfTerms } from "./offers.ts";
+import { offerOf, orderOfTerms } from "../../../server/model/offers.ts";
 import { cancelAction, cancelAllAction } from "./tradeActions.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 

@@ -9,7 +9,7 @@ import { amountText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet.tsx";
-import type { SignedOffer } from "./offers.ts";
+import type { SignedOffer } from "../../../server/model/offers.ts";
 import { fillAction, ownTrade, placeAction, type OwnTrade } from "./tradeActions.ts";
 import { WAD_DECIMALS, type TradeTalk } from "./tradeTalk.tsx";
 

@@ -14,7 +14,7 @@ import { priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { tradeWords } from "./tradeWords.ts";
 import { BookTables } from "./BookTables.tsx";
-import { offerOf } from "./offers.ts";
+import { offerOf } from "../../../server/model/offers.ts";
 import { OwnOrders } from "./OwnOrders.tsx";
 import { TradeForm } from "./TradeForm.tsx";
 import { useTradeTalk, type TradedClass, type TradeTalk } from "./tradeTalk.tsx";

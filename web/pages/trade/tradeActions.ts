@@ -5,7 +5,7 @@ import type { Action, ActionStep, Effect } from "../../action.tsx";
 import { ApiProblem, tell } from "../../api.tsx";
 import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
 import type { Chain } from "../../chain.ts";
-import { maxAccruedWadOf, termsOf, type SignedOffer } from "./offers.ts";
+import { maxAccruedWadOf, termsOf, type SignedOffer } from "../../../server/model/offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 
 // An account's actions on the exchange. Each is one action with a preview of everything that it changes.

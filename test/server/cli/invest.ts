@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { recoverAddress, type Wallet } from "ethers";
+import { recoverAddress, Wallet } from "ethers";
 import { Value } from "typebox/value";
 import { fixDay } from "../../../scripts/world/quotes.ts";
 import { fund } from "../../../scripts/world/seed.ts";
@@ -13,7 +13,7 @@ import { orderHash, signedDigest, type Order } from "../../../server/protocol/or
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
 
-// The guide for investors, followed to the letter on a chain: each block of commands in turn.
+// The commands of an investor that need only a chain. test/e2e/investorGuide.ts follows the guide, with a portal.
 
 const ROOT = join(import.meta.dirname, "../../..");
 const PROGRAM = join(ROOT, "server/cli/rackbond.ts");
@@ -22,16 +22,37 @@ const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 const DAY_SEC = 86_400;
 const HOUR_SEC = 3600;
 
-/** The blocks of a guide that are followed, each with what happens before it. */
-function blocksOf(page: string): { before: string; commands: string[] }[] {
-  const text = readFileSync(join(ROOT, page), "utf8");
-  return [...text.matchAll(/^```sh follow ?(\w*)\n([^]*?)^```/gm)].map(([, before, body]) => ({
-    before: before!,
-    commands: body!.trim().split("\n"),
-  }));
-}
+/** Commands in the forms that were released, each block with what happens before it. */
+const BLOCKS = [
+  {
+    before: "",
+    commands: ["positions", "deposit --amount 1000 --dry-run", "deposit --amount 1000", "redeem --shares 400"],
+  },
+  {
+    before: "keeper",
+    commands: [
+      "take",
+      "order --class 0 --side sell --shares 100 --price 99.50 --accrued 5 --days 7 --out order.json",
+      "fill --order order.json --shares 60",
+      "cancel --order order.json",
+      "transfer --class 0 --to $OTHER --shares 10",
+      "supply-collateral --shares 100",
+      "borrow --amount 40",
+    ],
+  },
+  {
+    before: "payment",
+    commands: [
+      "claim --class 0",
+      "repay-from-income",
+      "repay --amount all",
+      "withdraw-collateral --shares all",
+      "cancel --all",
+    ],
+  },
+];
 
-describe("the guide for investors", function () {
+describe("rackbond invest", function () {
   this.timeout(600_000);
   let stage: Stage;
   let settings: Record<string, string>;
@@ -58,18 +79,17 @@ describe("the guide for investors", function () {
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: stage.chain.url,
       RACKBOND_GAS_KEY: `plain:${investor.privateKey}`,
-      OTHER_KEY: `plain:${other.privateKey}`,
       OTHER: other.address,
     };
     await run("npm run rackbond -- keeper --once", keeper); // values everything
   });
   after(() => stage.stop());
 
-  /** Runs a command of the guide as it stands there; gives what it says and how it ends. */
+  /** Runs a command; gives what it says and how it ends. */
   async function run(command: string, by?: Wallet, isJson = true) {
     const line = `${command.replace("npm run rackbond --", `"$NODE" "${PROGRAM}"`)}${isJson ? " --json" : ""}`;
     const own = by === undefined ? {} : { RACKBOND_GAS_KEY: `plain:${by.privateKey}` };
-    // Settings that are the guide's own are none of the program's.
+    // Settings that are the test's own are none of the program's.
     const child = spawn("sh", ["-euc", line], {
       cwd: stage.folder,
       env: { ...settings, ...own, NODE: process.execPath },
@@ -96,7 +116,7 @@ describe("the guide for investors", function () {
   it("every command does what it says", async () => {
     const [before, otherBefore] = [await sharesOf(investor), await sharesOf(other)];
     let isClaimed = false;
-    for (const block of blocksOf("docs/guide/investor.md")) {
+    for (const block of BLOCKS) {
       if (block.before === "keeper") {
         await stage.advanceTo((await stage.provider.getBlock("latest"))!.timestamp + HOUR_SEC);
         const would = await done("npm run rackbond -- keeper --dry-run", keeper);
@@ -111,7 +131,10 @@ describe("the guide for investors", function () {
         isClaimed = true;
       }
       for (const command of block.commands) {
-        const [result] = await done(command);
+        const [result] = await done(
+          `npm run rackbond -- invest ${command}`,
+          command.startsWith("fill") ? other : undefined,
+        );
         if (command.includes("--dry-run")) expect(result).to.include({ dryRun: true });
         if (command.includes("borrow"))
           expect(result!["preview"]).to.include({ movedAssets: "40000000", owedBeforeAssets: "0" });
@@ -136,6 +159,31 @@ describe("the guide for investors", function () {
     expect((await run("npm run rackbond -- invest transfer --class 7 --to nobody --shares 1")).code).to.equal(1);
     expect((await run("npm run rackbond -- invest deposit")).code).to.equal(2);
     expect(await stage.provider.getTransactionCount(investor.address)).to.equal(nonce);
+  });
+
+  it("a refusal is a sentence first, with amounts in whole tokens", async () => {
+    const { code, said } = await run("npm run rackbond -- invest supply --amount 103.02", stage.world.cast.trustee);
+    expect(code).to.equal(1);
+    expect(said).to.match(/^rackbond: You need 103\.02 tUSD; you have [\d.]+\.\n {2}Invest_NotEnough: /);
+  });
+
+  it("a dry run refuses what the run refuses, also behind an approval that is not given yet", async () => {
+    const nonce = await stage.provider.getTransactionCount(investor.address);
+    for (const flag of ["--dry-run", ""]) {
+      const { code, said } = await run(`npm run rackbond -- invest subscribe --class RB1A --amount 1 ${flag}`);
+      expect([code, said.includes("It takes subscriptions only while it raises")], said).to.deep.equal([1, true]);
+    }
+    expect(await stage.provider.getTransactionCount(investor.address)).to.equal(nonce);
+    const poor = await run("npm run rackbond -- invest cancel --all --dry-run", new Wallet(`0x${"42".repeat(32)}`));
+    expect(poor.said).to.include("to pay for gas");
+  });
+
+  it("an order has one price: that of a share, or of all", async () => {
+    const order = "npm run rackbond -- invest order --side sell --shares 100 --dry-run";
+    const [result] = await done(`${order} --price-per-share 0.995 --with-accrued`);
+    expect(result!["preview"]).to.include({ assets: "99500000", maxAccruedAssets: "1990000" });
+    for (const flags of ["", "--price 1 --price-per-share 1", "--total-price 1 --out no/folder.json"])
+      expect((await run(`${order} ${flags}`)).code, flags).to.equal(2);
   });
 
   it("people read amounts with their decimals", async () => {

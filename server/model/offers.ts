@@ -1,6 +1,6 @@
-import { priceWad, type Offer } from "../../../server/model/book.ts";
-import type { OrderRecord, OrderTerms } from "../../../server/protocol/api/exchange.ts";
-import type { Order } from "../../../server/protocol/fill.ts";
+import { priceWad, type Offer } from "./book.ts";
+import type { OrderRecord, OrderTerms } from "../protocol/api/exchange.ts";
+import type { Order } from "../protocol/fill.ts";
 
 /** An order from the API with its amounts as numbers, and its signature. */
 export interface SignedOffer extends Offer {

@@ -1,0 +1,72 @@
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect } from "chai";
+import { readSheet } from "read-excel-file/node";
+
+import { theStage } from "./stage.ts";
+
+// The guide for investors, followed to the letter: it begins in a browser, and goes on in one shell.
+
+const ROOT = join(import.meta.dirname, "../..");
+const GUIDE = readFileSync(join(ROOT, "docs/guide/investor.md"), "utf8");
+const UNIT = 1_000_000n;
+const FOLLOW_MS = 500;
+
+describe("the guide for investors", function () {
+  this.timeout(1_800_000);
+  const folder = mkdtempSync(join(tmpdir(), "rackbond-guide-"));
+  after(() => rmSync(folder, { recursive: true, force: true }));
+
+  /** Runs lines in a shell that has the variables of the lines before, and returns what they print. */
+  const shell = async (lines: string): Promise<string> => {
+    const script = [
+      "set -a; [ ! -f variables ] || . ./variables",
+      `npm() { shift 3; "${process.execPath}" "${join(ROOT, "server/cli/rackbond.ts")}" "$@"; }`,
+      lines,
+      "export -p > variables",
+    ].join("\n");
+    const options = { cwd: folder, env: { PATH: process.env["PATH"] } };
+    return (await promisify(execFile)("bash", ["-euo", "pipefail", "-c", script], options)).stdout;
+  };
+
+  it("takes a newcomer from the first page to a tax file", async () => {
+    const stage = await theStage();
+    const { contracts } = stage.job.program;
+    const { page, context, account } = await stage.tryAs("investor");
+    const lines = await page.getByText(/^curl --fail --output deployment\.json/).innerText();
+    await context.close();
+    await shell(lines);
+
+    const senior = contracts.classToken(await contracts.facility(stage.performing).classToken(0));
+    const givenShares = await senior.balanceOf(account);
+    const year = new Date((await stage.job.provider.getBlock("latest"))!.timestamp * 1000).getUTCFullYear();
+    const following = setInterval(() => void stage.job.program.follow(), FOLLOW_MS);
+    let printed = "";
+    try {
+      for (const [, before, block] of GUIDE.matchAll(/^```sh follow ?(\w*)\n([^]*?)^```/gm)) {
+        if (before === "hours") await stage.passHours(2).then(() => stage.answer());
+        printed += await shell(
+          block!.replace("http://127.0.0.1:3000", stage.url).replaceAll("--year 2026", `--year ${year}`),
+        );
+      }
+    } finally {
+      clearInterval(following);
+    }
+
+    const raised = contracts.classToken(await contracts.facility(stage.raising).classToken(0));
+    expect(await raised.balanceOf(account)).to.equal(10_000n * UNIT);
+    expect(givenShares - (await senior.balanceOf(account)), "60 sold, 10 sent").to.equal(70n * UNIT);
+    expect(await senior.claimableAssets(account)).to.equal(0n);
+    expect(printed, "the book").to.match(/pricePerShareWad: 0\.99\n +withAccruedWad: 0\.99\d*\n +yieldBps: \d+\.\d+ %/);
+    const [titles, ...rows] = await readSheet(readFileSync(join(folder, `rackbond-tax-${year}.xlsx`)));
+    const done = rows.map((row) =>
+      ["Product", "Activity"].map((title) => row[titles!.indexOf(title)] as string).join(" "),
+    );
+    const inMarket = ["Market Borrowed", "Market Repaid", "Market Lent", "Market Withdrawn"];
+    expect(done).to.include.members(["Class Subscribed", "Class Sold", "Vault Bought", "Vault Sold", ...inMarket]);
+    expect(readFileSync(join(folder, `rackbond-tax-${year}-koinly.csv`), "utf8")).to.include(",10000,tUSD,10000,RB2A,");
+  });
+});
