@@ -10,7 +10,7 @@ import {
   type Basis,
   type BasisMethod,
 } from "./basis.ts";
-import { HIGHEST, LOWEST, xirr, type Flow } from "./yields.ts";
+import { yearlyRate, type Flow } from "./yields.ts";
 
 // One account's shares of one class over time: their number, their cost and their income. Income is computed as in the
 // class token (docs/deal.md §8): with 27 decimals per share, and 12 per account.
@@ -29,19 +29,14 @@ export interface Holding {
   interestFine: bigint;
   principalFine: bigint;
   lossFine: bigint;
-  /**
-   * Income that the class token lets the account claim, including what it claimed already. It counts only shares in the
-   * account, not posted ones.
-   */
-  claimableFine: bigint;
   claimedAssets: bigint;
   /** Money paid for shares that were bought, and received for shares that were sold. */
   paidInAssets: bigint;
   paidOutAssets: bigint;
   tradedIncomeAssets: bigint;
   realisedAssets: bigint;
-  /** All payments in and out; undefined once shares came or went without a price. */
-  flows: Flow[] | undefined;
+  /** All payments in and out. Shares that came or went without a price are not among them. */
+  readonly flows: Flow[];
 }
 
 export function openHolding(method: BasisMethod): Holding {
@@ -55,7 +50,6 @@ export function openHolding(method: BasisMethod): Holding {
     interestFine: 0n,
     principalFine: 0n,
     lossFine: 0n,
-    claimableFine: 0n,
     claimedAssets: 0n,
     paidInAssets: 0n,
     paidOutAssets: 0n,
@@ -85,7 +79,7 @@ export function bring(holding: Holding, at: bigint, shares: bigint, { assets, in
   holding.heldShares += shares;
   holding.paidInAssets += assets + incomeAssets;
   holding.tradedIncomeAssets -= incomeAssets;
-  holding.flows?.push({ at: Number(at), assets: -(assets + incomeAssets) });
+  holding.flows.push({ at: Number(at), assets: -(assets + incomeAssets) });
   return { basisAssets: assets, gainAssets: 0n };
 }
 
@@ -103,7 +97,7 @@ export function take(
   holding.paidOutAssets += assets + incomeAssets;
   holding.tradedIncomeAssets += incomeAssets;
   holding.realisedAssets += gainAssets;
-  holding.flows?.push({ at: Number(at), assets: assets + incomeAssets });
+  holding.flows.push({ at: Number(at), assets: assets + incomeAssets });
   return { basisAssets, gainAssets };
 }
 
@@ -112,7 +106,6 @@ export function receive(holding: Holding, shares: bigint, into: "held" | "posted
   acquire(holding.basis, shares, 0n);
   if (into === "held") holding.heldShares += shares;
   else holding.postedShares += shares;
-  holding.flows = undefined;
   return NO_EFFECT;
 }
 
@@ -120,7 +113,6 @@ export function receive(holding: Holding, shares: bigint, into: "held" | "posted
 export function give(holding: Holding, shares: bigint, from: "held" | "posted"): Effect {
   const basisAssets = dispose(holding.basis, shares);
   leave(holding, shares, from);
-  holding.flows = undefined;
   return { basisAssets, gainAssets: 0n };
 }
 
@@ -156,7 +148,6 @@ export function accrueTo(
   const [interestBefore, principalBefore] = [holding.interestFine / FINE, holding.principalFine / FINE];
   holding.interestFine += (shares * interestRay * FINE) / RAY;
   holding.principalFine += (shares * principalRay * FINE) / RAY;
-  holding.claimableFine += (holding.heldShares * (interestRay + principalRay) * FINE) / RAY;
   [holding.interestRay, holding.principalRay] = [now.interestRay, now.principalRay];
   const interestAssets = holding.interestFine / FINE - interestBefore;
   const principalAssets = holding.principalFine / FINE - principalBefore;
@@ -164,7 +155,7 @@ export function accrueTo(
   const gainAssets = principalAssets - basisAssets;
   holding.realisedAssets += gainAssets;
   const assets = interestAssets + principalAssets;
-  if (assets > 0n) holding.flows?.push({ at: Number(at), assets });
+  if (assets > 0n) holding.flows.push({ at: Number(at), assets });
   return { interestAssets, principalAssets, principal: { basisAssets, gainAssets } };
 }
 
@@ -180,16 +171,10 @@ export function loseTo(holding: Holding, lossRay: bigint): { lossAssets: bigint 
   return { lossAssets, basisAssets, gainAssets: -basisAssets };
 }
 
-/** Principal of the shares that is neither repaid nor written off. */
-export function outstandingOf({ basis, principalRay, lossRay }: Holding): bigint {
-  const shares = sharesOf(basis);
+/** Principal of all shares, or of so many, that is neither repaid nor written off. */
+export function outstandingOf({ basis, principalRay, lossRay }: Holding, shares = sharesOf(basis)): bigint {
   const outstanding = shares - (shares * principalRay) / RAY - (shares * lossRay) / RAY;
   return outstanding > 0n ? outstanding : 0n;
-}
-
-/** The money that the account can claim from the class token now. */
-export function claimableOf({ claimableFine, claimedAssets }: Holding): bigint {
-  return claimableFine / FINE - claimedAssets;
 }
 
 /** Interest on the shares, plus accrued interest that was received in trades, less what was paid for it. */
@@ -217,18 +202,13 @@ export function costIn({ basis }: Holding): bigint {
 const YOUNG_SEC = 7 * 86_400;
 
 /**
- * The yearly rate of return of all flows and the current value. Null if shares moved without a price, if there is no
- * value, in the first week, and if the rate is outside the range of `xirr`.
+ * The yearly rate of return of all flows and the current value. Null if there is no value, in the first week, and
+ * if the rate is outside the range of `xirr`.
  */
-export function rateOfReturn(
-  flows: readonly Flow[] | undefined,
-  valueAssets: bigint | null,
-  nowAt: bigint,
-): number | null {
-  if (flows === undefined || valueAssets === null) return null;
+export function rateOfReturn(flows: readonly Flow[], valueAssets: bigint | null, nowAt: bigint): number | null {
+  if (valueAssets === null) return null;
   const inOrder = [...flows].sort((a, b) => a.at - b.at);
   const [first] = inOrder;
   if (first === undefined || Number(nowAt) - first.at < YOUNG_SEC) return null;
-  const rate = xirr([...inOrder, { at: Number(nowAt), assets: valueAssets }]);
-  return rate === LOWEST || rate === HIGHEST ? null : rate;
+  return yearlyRate([...inOrder, { at: Number(nowAt), assets: valueAssets }]);
 }

@@ -1,6 +1,6 @@
-import type { Offer } from "../../../server/model/book.ts";
-import type { OrderRecord, OrderTerms } from "../../../server/protocol/api/exchange.ts";
-import type { Order } from "../../../server/protocol/fill.ts";
+import { priceWad, type Offer } from "./book.ts";
+import type { OrderRecord, OrderTerms } from "../protocol/api/exchange.ts";
+import type { Order } from "../protocol/fill.ts";
 
 /** An order from the API with its amounts as numbers, and its signature. */
 export interface SignedOffer extends Offer {
@@ -46,4 +46,9 @@ export function offerOf({ order, orderHash, signature, fillableShares }: OrderRe
     fillableShares: BigInt(fillableShares),
     accruedAssets: 0n,
   };
+}
+
+/** The most accrued interest for one share that is paid on top of an order's price. */
+export function maxAccruedWadOf({ maxAccruedAssets, shares }: Order): bigint {
+  return priceWad({ assets: maxAccruedAssets, shares });
 }
