@@ -15,7 +15,7 @@ import { Failure, codeOf, messageOf } from "./failure.ts";
 // attacker gains nothing by changing a name's address after a check.
 
 export interface Outbound {
-  readonly method?: "GET" | "POST" | "PUT";
+  readonly method?: "GET" | "POST" | "PUT" | "DELETE";
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
   /** For the whole request: looking up the name, connecting, and reading the answer. */

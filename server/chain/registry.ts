@@ -5,6 +5,7 @@ import { Failure } from "../failure.ts";
 import { keyOf } from "../nodekey.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Deployment } from "../protocol/deployment.ts";
+import { isSameLeaf } from "../protocol/hardware/keptRoot.ts";
 import { identityAnchor } from "../protocol/telemetry/identity.ts";
 import {
   identityLines,
@@ -22,6 +23,7 @@ import type { Files } from "../store/files.ts";
 import {
   apply,
   attestedAt,
+  isKept,
   isWanted,
   FACT_NAMES,
   type Facts,
@@ -53,6 +55,8 @@ export interface DirectoryLot extends Standing {
   readonly attestedAt: bigint | undefined;
   readonly retiredAt: bigint | undefined;
   readonly devices: readonly DirectoryDevice[];
+  /** After a swap: by index, whether the device was in the root that was attested last. */
+  readonly hasStayed?: readonly boolean[] | undefined;
 }
 
 /** Who may report what. `nodes` has only nodes that have devices and are not revoked. */
@@ -165,10 +169,9 @@ export function openRegistry(options: DirectoryOptions): Registry {
   };
 
   /** Loads the identities of the wanted lots: from our files, the deployment, or peers. */
-  const learnAll = async ({ nodes, lots }: Facts, wanted: readonly bigint[]): Promise<void> => {
+  const learnAll = async ({ nodes }: Facts, wanted: readonly (readonly [lotId: bigint, root: Hex])[]): Promise<void> => {
     const asked: Promise<void>[] = [];
-    for (const lotId of wanted) {
-      const { identityRoot: root } = lots.get(lotId)!;
+    for (const [lotId, root] of wanted) {
       if (known.has(root)) continue;
       const own = async () =>
         (await files.has("identities", root)) ? await parseIdentities(files.open("identities", root)) : [];
@@ -192,16 +195,21 @@ export function openRegistry(options: DirectoryOptions): Registry {
     const facts: Facts = { sites: new Map(), nodes: new Map(), firstNodes: new Map(), lots: new Map() };
     for (const event of events) apply(facts, event, keyOfPoint);
     const newestAt = events.at(-1)?.time ?? 0n;
-    const wanted = [...facts.lots].flatMap(([lotId, lot]) => (isWanted(lot, newestAt) ? [lotId] : []));
+    const wanted = [...facts.lots].flatMap(([lotId, lot]) => [
+      ...(isWanted(lot, newestAt) ? [[lotId, lot.identityRoot] as const] : []),
+      ...(isKept(lot, newestAt) ? [[lotId, lot.kept!.identityRoot] as const] : []),
+    ]);
     await learnAll(facts, wanted);
     const lots = new Map<bigint, DirectoryLot>();
     for (const [lotId, { gpuCount, tdpW, ...lot }] of facts.lots) {
       const operator = facts.sites.get(lot.siteId);
       const boards = isWanted(lot, newestAt) ? (known.get(lot.identityRoot) ?? []) : [];
+      const former = lot.kept && known.get(lot.kept.identityRoot);
       lots.set(lotId, {
         lot: { lotId, gpuCount, tdpW, site: factorsOf(methodology, lot.siteId) },
         ...lot,
         attestedAt: attestedAt(lot.attestations),
+        hasStayed: former && boards.map((board, index) => isSameLeaf(board, former[index])),
         devices: boards.map(({ deviceId, name, keyHash }) => {
           return { deviceId, name, nodeId: facts.firstNodes.get(`${operator} ${keyHash}`) ?? 0n };
         }),
@@ -214,7 +222,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
         if (node?.isRevoked === false) nodes.set(nodeId, node);
       }
     }
-    const isWhole = wanted.every((lotId) => lots.get(lotId)!.devices.length > 0);
+    const isWhole = wanted.every(([, root]) => known.has(root));
     return { directory: { lots, nodes }, isWhole, builtMs };
   };
 

@@ -1,6 +1,7 @@
 import type { KeyObject } from "node:crypto";
 
 import type { Hex } from "../protocol/bytes.ts";
+import { keptAfterSwap, type KeptRoot } from "../protocol/hardware/keptRoot.ts";
 import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
 import { EPOCH_SEC } from "../protocol/units.ts";
 import type { EventArgs, EventName } from "./eventFields.ts";
@@ -52,6 +53,8 @@ export interface Attestation {
 export interface Standing {
   /** Only attestations of level 1. */
   readonly attestations: readonly Attestation[];
+  /** After a swap, until the next attestation. */
+  readonly kept?: KeptRoot | undefined;
   readonly isFrozen: boolean;
   readonly isRetired: boolean;
 }
@@ -62,6 +65,7 @@ interface LotFacts {
   readonly tdpW: bigint;
   identityRoot: Hex;
   readonly attestations: { readonly fromAt: bigint; untilAt: bigint }[];
+  kept?: KeptRoot | undefined;
   isFrozen: boolean;
   isRetired: boolean;
   retiredAt: bigint | undefined;
@@ -104,22 +108,24 @@ export function apply({ sites, nodes, firstNodes, lots }: Facts, event: Registry
     const standing = { attestations: [], isFrozen: false, isRetired: false, retiredAt: undefined };
     lots.set(BigInt(args.lotId), { ...facts, ...standing });
   } else if (lot === undefined) return;
-  else if (name === "DuplicateProven") lot.isFrozen = true;
+  else if (name === "DuplicateProven") [lot.isFrozen, lot.kept] = [true, undefined];
   else if (name === "Unfrozen") lot.isFrozen = false;
   else if (name === "LotRetired") [lot.isRetired, lot.retiredAt] = [true, time];
   else if (name === "LotMoved") lot.siteId = BigInt(args.siteId);
   else if (name === "DevicesSwapped") {
+    lot.kept = keptAfterSwap(lot, lot.attestations.at(-1)?.untilAt, time);
     lot.identityRoot = args.identityRoot as Hex;
     voidLevel1();
   } else if (name === "Attested") {
     if (args.level !== "1") return;
     voidLevel1();
+    lot.kept = undefined;
     lot.attestations.push({ fromAt: time, untilAt: BigInt(args.expiresAt) });
   } else if (args.level === "1") voidLevel1();
 }
 
 /** The first end of an epoch at which one of the attestations was valid. */
-export function attestedAt(attestations: LotFacts["attestations"]): bigint | undefined {
+export function attestedAt(attestations: readonly Attestation[]): bigint | undefined {
   const ends = attestations.flatMap(({ fromAt, untilAt }) => {
     const endAt = ((fromAt + EPOCH_SEC - 1n) / EPOCH_SEC) * EPOCH_SEC;
     return endAt < untilAt ? [endAt] : [];
@@ -128,8 +134,14 @@ export function attestedAt(attestations: LotFacts["attestations"]): bigint | und
 }
 
 /** Whether readings of a lot can count at or after the newest event, so that its devices are needed. */
-export function isWanted({ attestations, isFrozen, isRetired }: Standing, newestAt: bigint): boolean {
-  return !isFrozen && !isRetired && attestations.some(({ untilAt }) => untilAt > newestAt);
+export function isWanted(standing: Standing, newestAt: bigint): boolean {
+  const { attestations, isFrozen, isRetired } = standing;
+  return isKept(standing, newestAt) || (!isFrozen && !isRetired && attestations.some(({ untilAt }) => untilAt > newestAt));
+}
+
+/** Whether the boards that stayed in a lot over a swap count at a time. They do only in a lot that reports name. */
+export function isKept({ attestations, kept, isFrozen, isRetired }: Standing, at: bigint): boolean {
+  return kept !== undefined && at < kept.untilAt && !isFrozen && !isRetired && attestedAt(attestations) !== undefined;
 }
 
 /**

@@ -1,16 +1,16 @@
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 
 import { messageOf } from "../failure.ts";
 import { textOf } from "../protocol/files/text.ts";
-import type { DeviceList, ListOptions } from "../protocol/telemetry/deviceList.ts";
-import { MAX_LIST_BYTES, readDeviceTable } from "../protocol/telemetry/deviceTable.ts";
+import type { DeviceList } from "../protocol/telemetry/deviceList.ts";
+import { MAX_LIST_BYTES, readDeviceTable, type TableOptions } from "../protocol/telemetry/deviceTable.ts";
 import { MAX_KEY_FILE_BYTES, pointOfPem, type NodePoint } from "../protocol/telemetry/nodePoint.ts";
 
 // Reads a list of devices from a stream, and the keys of its hosts from files.
 
-export interface FileListOptions extends Omit<ListOptions, "pointOfFile"> {
+export interface FileListOptions extends Omit<TableOptions, "pointOfFile"> {
   /** The folder from which relative paths of key files start. */
   readonly folder: string;
 }
@@ -27,7 +27,10 @@ export async function readDeviceList(input: Readable, { folder, ...options }: Fi
   }
   return readDeviceTable(Buffer.concat(pieces), {
     ...options,
-    pointOfFile: (name) => pointOfFile(resolve(folder, name)),
+    pointOfFile: (name) => {
+      const file = resolve(folder, name);
+      return pointOfFile(!existsSync(file) && existsSync(`${file}.pem`) ? `${file}.pem` : file);
+    },
   });
 }
 

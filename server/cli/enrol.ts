@@ -3,7 +3,7 @@ import { toBeHex, type JsonRpcProvider } from "ethers";
 import { Failure, messageOf } from "../failure.ts";
 import type { Files } from "../store/files.ts";
 import type { Hex } from "../protocol/bytes.ts";
-import { contractsAt, explainRevert } from "../protocol/contracts.ts";
+import { contractsAt, explainRevert, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { knownNames, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import type { DeviceList } from "../protocol/telemetry/deviceList.ts";
@@ -42,6 +42,9 @@ export interface Enrolment {
   readonly onProgress?: (what: string, count: number, total: number) => void;
 }
 
+/** The chain, and the operator whose events are read. */
+type OperatorChain = Pick<Enrolment, "provider" | "deployment" | "operator">;
+
 /** What is registered already, and what is missing. */
 export interface Plan {
   /** The hosts' node ids; 0 for a host that is not registered yet. */
@@ -79,6 +82,7 @@ export async function planEnrolment(enrolment: Enrolment): Promise<Plan> {
   const missingCount = nodeIds.filter((nodeId) => nodeId === 0n).length;
   const lotId = await findLot(enrolment, siteId);
   if (lotId === undefined) await requireNewBoards(enrolment);
+  else await requireSameTerms(enrolment, lotId);
   const lotTransactions = lotId === undefined ? 1 : 0;
   return {
     nodeIds,
@@ -95,19 +99,56 @@ async function checkedSite({ provider, deployment, goal, list, operator }: Enrol
   if (goal.kind === "register") {
     const { siteId, modelId } = goal.terms;
     const [site, model] = await Promise.all([registry.sites(siteId), registry.models(modelId)]);
-    demand(site.operator === operator, "Registry_NotOperator", { siteId, caller: operator, operator: site.operator });
-    demand(model.tdpW !== 0n, "Registry_UnknownModel", { modelId });
+    demand(site.operator === operator, "Registry_NotOperator", {
+      siteId,
+      caller: operator,
+      operator: site.operator,
+      remedy: "name a site of this key, or register one with: rackbond operator site",
+    });
+    if (model.tdpW === 0n) {
+      const models = (await modelNames({ provider, deployment })).map((name) => JSON.stringify(name)).join(", ");
+      throw new Refusal("Registry_UnknownModel", { modelId, remedy: `--model must be one of ${models}` });
+    }
+    demand(goal.terms.costAssets > 0n, "Registry_BadLot", { costAssets: 0n, remedy: "the cost must be above zero" });
     return siteId;
   }
   const { lotId } = goal;
-  const lot = await registry.lot(lotId).catch((error: unknown) => {
-    throw explainRevert(error) ?? error;
-  });
+  const lot = await knownLot({ registry }, lotId);
   demand(lot.operator === operator, "Registry_NotOperator", { lotId, caller: operator, operator: lot.operator });
   demand(!(await registry.isRetired(lotId)), "Registry_Retired", { lotId });
   const deviceCount = list.names.length;
   demand(lot.gpuCount === BigInt(deviceCount), "Enrol_OtherCount", { lotId, deviceCount, gpuCount: lot.gpuCount });
   return lot.siteId;
+}
+
+/** A lot as the registry has it. Refuses an id that is no lot's. */
+export async function knownLot({ registry }: Pick<Contracts, "registry">, lotId: bigint) {
+  return await registry.lot(lotId).catch((error: unknown) => {
+    throw explainRevert(error) ?? error;
+  });
+}
+
+/** The names of all models in the registry. */
+export async function modelNames(chain: Omit<OperatorChain, "operator">): Promise<string[]> {
+  const { registry } = contractsAt(chain.deployment.addresses, chain.provider);
+  const names: string[] = [];
+  await eachRange(chain, async (from, to) => {
+    const events = await registry.queryFilter(registry.filters.ModelAdded(), from, to);
+    names.push(...events.map(({ args }) => args.name));
+    return events.length;
+  });
+  return names;
+}
+
+/** Refuses to take a lot as done that has the list's devices, but another cost or day. */
+async function requireSameTerms({ provider, deployment, goal }: Enrolment, lotId: bigint): Promise<void> {
+  if (goal.kind === "swap") return;
+  const { costAssets, commissionedAt } = await contractsAt(deployment.addresses, provider).registry.lot(lotId);
+  if (costAssets !== goal.terms.costAssets || commissionedAt !== goal.terms.commissionedAt)
+    throw new Failure(
+      "Enrol_OtherTerms",
+      `lot ${lotId} has these devices already, with another cost or day; to change them, use: rackbond operator correct --lot ${lotId}`,
+    );
 }
 
 /** Registers the missing hosts, publishes the identities, then registers the lot or swaps its devices. */
@@ -147,7 +188,7 @@ export async function enrol(enrolment: Enrolment, sender: Sender, files: Files):
 /**
  * The operator's nodes at all its sites, by the hash of their key. A key is registered once, even if its host moves.
  */
-async function readNodes(enrolment: Enrolment): Promise<Map<Hex, KnownNode>> {
+export async function readNodes(enrolment: OperatorChain): Promise<Map<Hex, KnownNode>> {
   const { registry } = contractsAt(enrolment.deployment.addresses, enrolment.provider);
   const siteIds: bigint[] = [];
   const nodes = new Map<Hex, KnownNode>();
@@ -180,14 +221,18 @@ async function readNodes(enrolment: Enrolment): Promise<Map<Hex, KnownNode>> {
  * site.
  */
 async function findLot(enrolment: Enrolment, siteId: bigint): Promise<bigint | undefined> {
-  const { deployment, provider, goal, list, operator } = enrolment;
-  const { registry } = contractsAt(deployment.addresses, provider);
-  const { identityRoot } = list;
-  if (goal.kind === "swap")
-    return (await registry.lot(goal.lotId)).identityRoot === identityRoot ? goal.lotId : undefined;
+  const { deployment, provider, goal, list } = enrolment;
+  if (goal.kind === "register") return await liveLotWith(enrolment, siteId, list.identityRoot);
+  const { identityRoot } = await contractsAt(deployment.addresses, provider).registry.lot(goal.lotId);
+  return identityRoot === list.identityRoot ? goal.lotId : undefined;
+}
+
+/** The operator's live lot that was registered at a site with an identity root. */
+export async function liveLotWith(chain: OperatorChain, siteId: bigint, identityRoot: string): Promise<bigint | undefined> {
+  const { registry } = contractsAt(chain.deployment.addresses, chain.provider);
   let found: bigint | undefined;
-  await eachRange(enrolment, async (from, to) => {
-    const registered = registry.filters.LotRegistered(undefined, siteId, operator);
+  await eachRange(chain, async (from, to) => {
+    const registered = registry.filters.LotRegistered(undefined, siteId, chain.operator);
     const events = await registry.queryFilter(registered, from, to);
     for (const { args } of events) {
       if (args[3].identityRoot === identityRoot && !(await registry.isRetired(args.lotId))) found = args.lotId;
@@ -201,7 +246,9 @@ async function findLot(enrolment: Enrolment, siteId: bigint): Promise<bigint | u
  * Refuses boards that are in another live lot of the operator, under whatever name. Lots whose boards are not known here
  * are not compared.
  */
-async function requireNewBoards(enrolment: Enrolment): Promise<void> {
+export async function requireNewBoards(
+  enrolment: OperatorChain & Pick<Enrolment, "goal" | "boardsOf"> & { list: Pick<DeviceList, "names" | "boards" | "lines"> },
+): Promise<void> {
   const { deployment, provider, goal, list, operator, boardsOf } = enrolment;
   if (boardsOf === undefined) return;
   const { registry } = contractsAt(deployment.addresses, provider);
@@ -236,8 +283,8 @@ async function requireNewBoards(enrolment: Enrolment): Promise<void> {
  * Reads the chain's events in ranges of blocks. Ranges get shorter if there are many events or the node does not
  * answer.
  */
-async function eachRange(
-  { provider, deployment }: Enrolment,
+export async function eachRange(
+  { provider, deployment }: Omit<OperatorChain, "operator">,
   read: (fromBlock: number, toBlock: number) => Promise<number>,
 ): Promise<void> {
   const head = await provider.getBlockNumber();

@@ -1,7 +1,8 @@
+import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { Failure, messageOf } from "../failure.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { ask, isOwnHost, isPrivate, outboundUrl } from "../outbound.ts";
 import type { Files } from "../store/files.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -32,6 +33,16 @@ export function oracleUrls(text = ""): URL[] {
   return each
     .filter((one) => one !== "")
     .map((one) => outboundUrl(one.endsWith("/") ? one : `${one}/`, "an oracle's address"));
+}
+
+/** Refuses an oracle that will not be asked because its address is private, before anything is sent to the chain. */
+export function requireReachable(oracles: readonly URL[], isPrivateAllowed: boolean): void {
+  const shut = oracles.find(({ hostname }) => {
+    const host = hostname.replace(/^\[|\]$/g, "");
+    return isOwnHost(host) || (isIP(host) !== 0 && isPrivate(host));
+  });
+  if (shut !== undefined && !isPrivateAllowed)
+    throw new Failure("Url_Private", `the oracle ${shut.host} is in a private network; add --allow-private to use it`);
 }
 
 /** Sends the identities to every oracle and returns their answers. Throws at the end if one did not accept them. */

@@ -7,40 +7,48 @@ import { id, type JsonRpcProvider } from "ethers";
 import { startBar } from "../bar.ts";
 import { Failure, messageOf } from "../failure.ts";
 import { GasSigner } from "../keys/gasSigner.ts";
-import { connectFirst, decimalCountOf } from "../chain/provider.ts";
+import { connectFirst } from "../chain/provider.ts";
 import { filesIn, openFiles } from "../store/files.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { contractsAt } from "../protocol/contracts.ts";
-import type { Deployment } from "../protocol/deployment.ts";
+import { parsePublished, type Deployment } from "../protocol/deployment.ts";
 import { namesDomain } from "../protocol/audit/signedNames.ts";
 import { knownNames, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import type { DeviceList } from "../protocol/telemetry/deviceList.ts";
+import { DEVICE_COLUMNS, type ColumnChoice } from "../protocol/telemetry/deviceTable.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
+import { nextUnbonding } from "../protocol/hardware/unbonding.ts";
 import { approvals } from "../protocol/approvals.ts";
 import {
-  amountOf,
   printResult,
   readDeployment,
   wholeNumber,
   wholeOption,
-  withContext,
   withKey,
   withPlace,
-  type CommandContext,
   type PlaceOptions,
   type SendingOptions,
 } from "./commandContext.ts";
 import { keepBoards, keptBoards, signedNamesFile } from "./boardFiles.ts";
 import { readDeviceList } from "./deviceList.ts";
-import { enrol, planEnrolment, type Enrolment, type Goal } from "./enrol.ts";
+import { enrol, knownLot, planEnrolment, type Enrolment, type Goal } from "./enrol.ts";
 import { openGasKey } from "./gasKey.ts";
-import { handFile, handOver, oracleUrls } from "./handOver.ts";
-import { addPledging } from "./pledge.ts";
+import { handFile, handOver, oracleUrls, requireReachable } from "./handOver.ts";
+import { addBeginning } from "./operator/beginning.ts";
+import { addFinancing } from "./operator/financing.ts";
+import { addFleet } from "./operator/fleet.ts";
+import { nameHosts } from "./operator/hostnames.ts";
+import { addLeasing } from "./operator/leasing.ts";
+import { correct, demandCommissioned, replace, type Correcting, type Replacing } from "./operator/mending.ts";
+import { portalAt } from "./operator/portalClient.ts";
+import { apiOption, lookOf, runVerb, withLot, type Told, type VerbContext } from "./operator/verb.ts";
 
 // `rackbond operator`: the transactions of a hardware operator (docs/operator.md).
 
 interface ListOptions extends SendingOptions {
   readonly devices: string;
+  readonly column?: ColumnChoice;
+  readonly api?: string;
   readonly publish: string;
   readonly batch: bigint;
   readonly oracles?: string;
@@ -67,14 +75,28 @@ const LIST_COLUMNS =
 
 /** `rackbond operator` and its verbs. */
 export function operatorCommand(): Command {
-  const command = new Command("operator").description("register GPUs and manage their lots and bonds");
+  const command = new Command("operator").description("register GPUs, lease them, and have them financed");
+  addBeginning(command);
   withList(command.command("register"))
     .description("register a lot from a CSV file of its devices, together with their hosts")
     .requiredOption("--site <id>", "id of the site where the devices are", wholeNumber)
-    .requiredOption("--model <name>", "name of the GPU model, as in the registry")
+    .requiredOption("--model <name>", "name of the GPU model, as `rackbond operator models` lists it")
     .requiredOption("--cost <amount>", "purchase price of the whole lot, in the settlement asset")
     .requiredOption("--commissioned <date>", "day on which the lot went into service, YYYY-MM-DD (UTC)", dayStart)
     .action(register);
+  withLot(withOperatorKey(command.command("correct")))
+    .description("mend a wrong cost or day before it counts: retire the lot, and register it again with the same nodes")
+    .option("--cost <amount>", "the right purchase price of the whole lot")
+    .option("--commissioned <date>", "the right first day of service, YYYY-MM-DD (UTC)", dayStart)
+    .action((options: SendingOptions & Correcting, self: Command) => runVerb(options, self, (context) => correct(context, options)));
+  withLot(withOracles(withOperatorKey(command.command("replace"))))
+    .description("replace one board of a lot by a new one in the same host; the other boards keep reporting")
+    .requiredOption("--old <name>", "UUID or serial of the board that was taken out")
+    .option("--uuid <uuid>", "UUID of the new board")
+    .option("--serial <serial>", "serial number of the new board")
+    .action((options: ListOptions & Replacing, self: Command) =>
+      runVerb(options, self, (context) => replace(context, options, { ...handing(options), oracles: oracleUrls(options.oracles) })),
+    );
   withList(command.command("swap"))
     .description("replace the devices of a lot by those of a CSV file; its evidence of levels 1 and 2 becomes invalid")
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
@@ -91,6 +113,10 @@ export function operatorCommand(): Command {
     .requiredOption("--devices <file>", `the lot's ${LIST_COLUMNS}`)
     .option("--publish <folder>", "folder with the published identities", "published")
     .action(addNames);
+  withColumns(withOperatorKey(command.command("hosts")))
+    .description("tell the portal the host names of a list, so that it shows them to you beside your nodes")
+    .addOption(apiOption("which keeps the names").makeOptionMandatory())
+    .action(hosts);
   withOperatorKey(command.command("retire"))
     .description("retire a lot permanently; its devices may then be registered in another lot")
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
@@ -100,7 +126,12 @@ export function operatorCommand(): Command {
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
     .option("--amount <amount>", "amount to pay, in the settlement asset")
     .action(bond);
-  addPledging(command);
+  withLot(withOperatorKey(command.command("unbond")))
+    .description("take back the bond of a lot that no longer needs it: the first run gives notice, a later one withdraws")
+    .action(unbond);
+  addFleet(command);
+  addLeasing(command);
+  addFinancing(command);
   return command;
 }
 
@@ -119,33 +150,48 @@ function withOracles(command: Command): Command {
     .option("--allow-private", "allow oracles on this machine or in a private network");
 }
 
-function withList(command: Command): Command {
-  return withOracles(withOperatorKey(command))
+function withColumns(command: Command): Command {
+  return command
     .requiredOption("--devices <file>", LIST_COLUMNS)
+    .option("--column <ours=theirs>", 'a column under another name, such as "hostname=Server"; may be repeated', columnOf);
+}
+
+function columnOf(text: string, before: ColumnChoice | undefined): ColumnChoice {
+  const [ours = "", ...theirs] = text.split("=");
+  if (theirs.length === 0 || !DEVICE_COLUMNS.some((column) => column === ours))
+    throw new InvalidArgumentError(`must be one of ${DEVICE_COLUMNS.join(", ")}, then =, then the name in the file`);
+  return { ...before, [ours]: theirs.join("=") };
+}
+
+function withList(command: Command): Command {
+  return withColumns(withOracles(withOperatorKey(command)))
+    .addOption(apiOption("which then shows you the host names beside your nodes"))
     .addOption(wholeOption("--batch <count>", "hosts to register in one transaction", 400n));
 }
 
 async function register(options: RegisterOptions, command: Command): Promise<void> {
-  await withContext(options, command, async (context) => {
-    const decimalCount = await decimalCountOf(context.provider, context.deployment.addresses.asset);
+  await runVerb(options, command, async (context) => {
+    const look = await lookOf(context, context.deployment.addresses.asset);
     const terms = {
       siteId: options.site,
       modelId: id(options.model) as Hex,
-      costAssets: amountOf(options.cost, decimalCount),
+      costAssets: look.read(options.cost, "--cost"),
       commissionedAt: options.commissioned,
     };
+    await demandCommissioned(context, terms.commissionedAt);
+    process.stderr.write(`cost: ${look.inWords(terms.costAssets)}\n`);
     return await enrolList(context, options, { kind: "register", terms });
   });
 }
 
 async function swap(options: ListOptions & { readonly lot: bigint }, command: Command): Promise<void> {
-  await withContext(options, command, (context) => enrolList(context, options, { kind: "swap", lotId: options.lot }));
+  await runVerb(options, command, (context) => enrolList(context, options, { kind: "swap", lotId: options.lot }));
 }
 
-async function enrolList(context: CommandContext, options: ListOptions, goal: Goal): Promise<object> {
+async function enrolList(context: VerbContext, options: ListOptions, goal: Goal): Promise<Told> {
   const bar = startBar();
   const onProgress = (what: string, count: number, total: number | undefined) => bar.show(count, total, what);
-  const list = await readList(options.devices, (count) => onProgress("devices read", count, undefined));
+  const list = await readList(options, (count) => onProgress("devices read", count, undefined));
   demand(options.batch > 0n && options.batch <= 10_000n, "Operator_BadBatch", { batch: options.batch });
   const { deployment, provider, signer } = context;
   const enrolment: Enrolment = {
@@ -160,14 +206,18 @@ async function enrolList(context: CommandContext, options: ListOptions, goal: Go
   };
   const counts = { deviceCount: list.names.length, hostCount: list.hosts.length, identityRoot: list.identityRoot };
   if (list.withoutUuidCount > 0) process.stderr.write(`${whatToAdd(list)}\n`);
-  if (options.dryRun === true) {
+  const oracles = oracleUrls(options.oracles);
+  requireReachable(oracles, options.allowPrivate === true);
+  const portal = options.api === undefined ? undefined : portalAt(options.api);
+  await portal?.signIn(signer);
+  await context.demandGas();
+  if (context.isDryRun) {
     bar.end();
     const { missingCount, transactionCount, lotId } = await planEnrolment(enrolment);
-    return { dryRun: true, ...counts, missingHostCount: missingCount, transactionCount, lotId: shown(lotId) };
+    return { result: { ...counts, missingHostCount: missingCount, transactionCount, lotId: shown(lotId) } };
   }
   const sender = context.sender();
   const files = await openFiles(options.publish);
-  const oracles = oracleUrls(options.oracles);
   const { lotId, registeredHostCount, gasUsed } = await enrol(enrolment, sender, files);
   bar.end();
   if (list.boards.length > 0) {
@@ -182,7 +232,17 @@ async function enrolList(context: CommandContext, options: ListOptions, goal: Go
       `no oracle has the identities yet; send them with: rackbond operator publish --lot ${lotId} --oracles …\n`,
     );
   const handed = await handOver({ ...handing(options), oracles, files, lotId, identityRoot: list.identityRoot });
-  return { ...counts, lotId: String(lotId), registeredHostCount, gasUsed: String(gasUsed), handedTo: handed.length };
+  if (portal !== undefined) await nameHosts(context, portal, list);
+  return { result: { ...counts, lotId: String(lotId), registeredHostCount, gasUsed: String(gasUsed), handedTo: handed.length } };
+}
+
+async function hosts(options: ListOptions & { readonly api: string }, command: Command): Promise<void> {
+  await runVerb(options, command, async (context) => {
+    const list = await readList(options, () => undefined);
+    const portal = portalAt(options.api);
+    await portal.signIn(context.signer);
+    return { result: { hostCount: list.hosts.length, namedCount: await nameHosts(context, portal, list) } };
+  });
 }
 
 async function publish(options: PublishOptions, command: Command): Promise<void> {
@@ -190,7 +250,7 @@ async function publish(options: PublishOptions, command: Command): Promise<void>
   const oracles = oracleUrls(options.oracles);
   if (oracles.length === 0)
     throw new Failure("Config_Missing", "name the oracles that should get the identities with --oracles");
-  const deployment = readDeployment(options.deployment);
+  const deployment = readDeployment(options.deployment, parsePublished);
   const provider = await connectFirst(options.rpc, deployment);
   try {
     const { registry } = contractsAt(deployment.addresses, provider);
@@ -234,8 +294,8 @@ async function addNames(
   options: PlaceOptions & { readonly lot: bigint; readonly devices: string; readonly publish: string },
 ): Promise<void> {
   const { lot: lotId, publish: folder } = options;
-  const list = await readList(options.devices, () => undefined);
-  const deployment = readDeployment(options.deployment);
+  const list = await readList(options, () => undefined);
+  const deployment = readDeployment(options.deployment, parsePublished);
   const provider = await connectFirst(options.rpc, deployment);
   try {
     const { registry } = contractsAt(deployment.addresses, provider);
@@ -294,17 +354,11 @@ function handing({ allowPrivate }: Pick<ListOptions, "allowPrivate">) {
 }
 
 async function retire(options: SendingOptions & { readonly lot: bigint }, command: Command): Promise<void> {
-  await withContext(options, command, async ({ deployment, contracts, sender: open }) => {
-    const { lot: lotId } = options;
-    const result = { lotId: String(lotId) };
-    if (options.dryRun !== true) {
-      const sender = open();
-      await sender.resume();
-      if (await contracts.registry.isRetired(lotId)) return { ...result, retired: true };
-      const data = contracts.registry.interface.encodeFunctionData("retireLot", [lotId]);
-      await sender.send({ to: deployment.addresses.registry, data });
-    }
-    return { ...result, retired: await contracts.registry.isRetired(lotId) };
+  await runVerb(options, command, async (context) => {
+    const { registry } = context.contracts;
+    await context.resume();
+    if (!(await registry.isRetired(options.lot))) await context.send(registry.retireLot.populateTransaction(options.lot));
+    return { result: { lotId: String(options.lot), retired: await registry.isRetired(options.lot) } };
   });
 }
 
@@ -312,35 +366,65 @@ async function bond(
   options: SendingOptions & { readonly lot: bigint; readonly amount?: string },
   command: Command,
 ): Promise<void> {
-  await withContext(options, command, async (context) => {
-    const { deployment, provider, contracts, signer } = context;
-    const { addresses } = deployment;
+  await runVerb(options, command, async (context) => {
+    const { contracts, signer, isDryRun } = context;
+    const { addresses } = context.deployment;
+    await knownLot(contracts, options.lot);
     const bondId = await contracts.bonds.lotBondId(options.lot);
-    const sender = options.dryRun === true ? undefined : context.sender();
-    await sender?.resume();
+    const look = await lookOf(context, addresses.asset);
+    await context.resume();
     const [standingAssets, requiredAssets] = await Promise.all([
       contracts.bonds.standingAssets(bondId),
       contracts.bonds.requiredLotAssets(options.lot),
     ]);
     const lackingAssets = requiredAssets > standingAssets ? requiredAssets - standingAssets : 0n;
-    const assets =
-      options.amount === undefined
-        ? lackingAssets
-        : amountOf(options.amount, await decimalCountOf(provider, addresses.asset));
-    const result = { lotId: String(options.lot), bondId, requiredAssets: String(requiredAssets) };
-    if (sender !== undefined && assets > 0n) {
+    const assets = options.amount === undefined ? lackingAssets : look.read(options.amount, "--amount");
+    await look.demandBalance(signer.address, assets);
+    if (assets > 0n) process.stderr.write(`into the bond: ${look.inWords(assets)}\n`);
+    if (!isDryRun && assets > 0n) {
       const owner = { contracts, account: signer.address };
-      for (const call of await approvals(owner, addresses.asset, addresses.bonds, assets)) await sender.send(call);
-      const data = contracts.bonds.interface.encodeFunctionData("post", [bondId, assets]);
-      await sender.send({ to: addresses.bonds, data });
+      for (const call of await approvals(owner, addresses.asset, addresses.bonds, assets)) await context.send(call);
+      await context.send(contracts.bonds.post.populateTransaction(bondId, assets));
     }
-    const shownAssets = String(await contracts.bonds.standingAssets(bondId));
-    return { ...result, postedAssets: sender === undefined ? "0" : String(assets), standingAssets: shownAssets };
+    return {
+      result: {
+        lotId: String(options.lot),
+        bondId,
+        requiredAssets: String(requiredAssets),
+        postedAssets: isDryRun ? "0" : String(assets),
+        standingAssets: String(await contracts.bonds.standingAssets(bondId)),
+      },
+    };
   });
 }
 
-async function readList(file: string, onProgress: (deviceCount: number) => void): Promise<DeviceList> {
-  const options = { folder: dirname(resolve(file)), maxFaults: SHOWN_FAULTS, onProgress };
+async function unbond(options: SendingOptions & { readonly lot: bigint }, command: Command): Promise<void> {
+  await runVerb(options, command, async (context) => {
+    const { contracts, signer } = context;
+    await knownLot(contracts, options.lot);
+    const look = await lookOf(context, context.deployment.addresses.asset);
+    await context.resume();
+    const next = await nextUnbonding(contracts, options.lot, signer.address);
+    const result = { lotId: String(options.lot), step: next.step };
+    if (next.step === "None") return { result, lines: ["the bond of this lot is empty"] };
+    if (next.step === "Wait") return { result, lines: [`notice was given; run this again from ${look.time(next.untilAt)}`] };
+    const { bondId, assets } = next;
+    const isNotice = next.step === "Notice";
+    await context.send(
+      isNotice
+        ? contracts.bonds.startUnbonding.populateTransaction(bondId, assets)
+        : contracts.bonds.withdraw.populateTransaction(bondId, signer.address),
+    );
+    const line = isNotice ? `notice for ${look.amount(assets)}; run this again to withdraw it` : `withdrawal: ${look.amount(assets)}`;
+    return { result: { ...result, assets: String(assets) }, lines: [line] };
+  });
+}
+
+async function readList(
+  { devices: file, column: columns = {} }: Pick<ListOptions, "devices" | "column">,
+  onProgress: (deviceCount: number) => void,
+): Promise<DeviceList> {
+  const options = { folder: dirname(resolve(file)), columns, maxFaults: SHOWN_FAULTS, onProgress };
   let list: DeviceList;
   try {
     list = await readDeviceList(createReadStream(file), options);

@@ -2,7 +2,7 @@ import { isSignedBy } from "../nodekey.ts";
 import { reportedReadings, type ReportedReading } from "../store/ballots.ts";
 import { isNamed, type Directory, type Registry } from "../chain/registry.ts";
 import { insertReadings, readingsOf, type Outcome, type ReadingRow } from "../store/queries.ts";
-import { isCounted } from "../chain/registryFacts.ts";
+import { isCounted, isKept } from "../chain/registryFacts.ts";
 import type { Store } from "../store/store.ts";
 import type { VerifiedReading } from "../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../protocol/bytes.ts";
@@ -72,7 +72,8 @@ export function startReadings(options: ReadingsOptions): Readings {
     const place = directory.lots.get(lotId);
     if (place === undefined) throw new Refusal("Reading_WrongLot", { nodeId, lotId, epoch });
     const endAt = epochEndAt(epoch);
-    const isInForce = isCounted(place, endAt) && isNamed(directory, lotId, endAt);
+    const hasStayed = () => isKept(place, endAt) && reading.devices.every(({ deviceIndex }) => place.hasStayed?.[deviceIndex] === true);
+    const isInForce = (isCounted(place, endAt) || hasStayed()) && isNamed(directory, lotId, endAt);
     demand(isInForce, "Reading_LotNotInForce", { nodeId, lotId, epoch });
     const node = directory.nodes.get(nodeId);
     if (node === undefined) throw new Refusal("Reading_UnknownNode", { nodeId, epoch });

@@ -2,6 +2,7 @@ import { openRegistry, type Registry } from "../chain/registry.ts";
 import type { Follower } from "../chain/follow.ts";
 import type { Files } from "../store/files.ts";
 import { tradingSources } from "./marketSources.ts";
+import { operatorSources } from "./operator/operatorSources.ts";
 import { factSources, type FactsOptions } from "./registrySources.ts";
 
 export type CapitalOptions = Omit<FactsOptions, "files" | "registry"> & {
@@ -32,5 +33,5 @@ export function openCapital(options: CapitalOptions) {
       version: () => follower.version(),
       methodology: { factors: NO_FACTORS, exceptions: new Map() },
     });
-  return { ...tradingSources(options), ...factSources({ ...options, registry }) };
+  return { ...tradingSources(options), ...factSources({ ...options, registry }), ...operatorSources({ ...options, registry }) };
 }

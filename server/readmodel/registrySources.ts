@@ -16,10 +16,11 @@ import { accessNow, operationsBefore, rolesNow, type AccessFilter } from "./acce
 import { openDeployedCode } from "./access/deployedCode.ts";
 import { alertsNow, type AlertFilter } from "./registry/alerts.ts";
 import { bondPage, bondsOf, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
-import { checkedDraft, draftOf, draftsBefore, insertDraft, keepSignature, type DraftFilter } from "./lease/drafts.ts";
+import { checkedDraft, draftOf, draftsBefore, insertDraft, keepSignature, keepWithdrawal, type DraftFilter } from "./lease/drafts.ts";
 import { findBoards } from "./registry/boardSearch.ts";
 import { rootsOf, searchOf } from "./registry/identities.ts";
 import { lotAt } from "./registry/lots.ts";
+import { lotsOfNodes, waitingPlaces } from "./registry/waitingNodes.ts";
 import { modelsAfter, nodesAfter, sitesAfter, type NodeFilter } from "./registry/sites.ts";
 import { statementsBefore, type StatementFilter } from "./access/statements.ts";
 import { keyOf, openRecent } from "./recent.ts";
@@ -59,7 +60,8 @@ export function factSources(options: FactsOptions) {
     nodes: (page: PageAfter<bigint>, filter: NodeFilter) =>
       recent.of(keyOf("nodes", page, filter), async () => {
         const directory = await directoryNow();
-        return await view((now) => nodesAfter(now, directory, page, filter));
+        const waiting = await waitingPlaces(index, directory, await view((now) => lotsOfNodes(now, filter)));
+        return await view((now) => nodesAfter(now, directory, page, filter, waiting));
       }),
     models: (page: PageAfter<Hex>) => view((now) => modelsAfter(now, page)),
     identity: (anchor: Hex) =>
@@ -114,6 +116,7 @@ export function factSources(options: FactsOptions) {
     async signDraft(draftId: Hex, signature: Hex): Promise<LeaseDraft | undefined> {
       const draft = await draftAt(draftId);
       if (draft === undefined) return undefined;
+      demand(draft.state !== "Withdrawn", "Draft_Withdrawn", { draftId, remedy: "ask the operator for a new draft" });
       const { lessee } = draft.terms;
       // The account may have been deployed since it signed. The contract takes the inner signature then.
       const undeployed = undeployedSignature(signature);
@@ -126,6 +129,19 @@ export function factSources(options: FactsOptions) {
       demand(isSigned, "Draft_BadSignature", { lessee });
       const { time } = await view((now) => Promise.resolve(now.head));
       await keepSignature(store.db, draftId, taken, time);
+      return await draftAt(draftId);
+    },
+
+    /** Withdraws a draft. Undefined for an unknown draft; throws a `Refusal` if its lease was opened. */
+    async withdrawDraft(draftId: Hex): Promise<LeaseDraft | undefined> {
+      const draft = await draftAt(draftId);
+      if (draft === undefined) return undefined;
+      demand(draft.state !== "Opened", "Draft_Opened", {
+        leaseId: draft.leaseId ?? "",
+        remedy: "an open lease ends by its terms, or by the lessee's notice",
+      });
+      const { time } = await view((now) => Promise.resolve(now.head));
+      await keepWithdrawal(store.db, draftId, time);
       return await draftAt(draftId);
     },
   };

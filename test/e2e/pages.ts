@@ -50,6 +50,7 @@ const PAGES: readonly Shown[] = [
   { name: "operator", path: fixed("/operator"), wallet: operator },
   { name: "operator-register", path: fixed("/operator/register"), wallet: operator },
   { name: "operator-agent", path: fixed("/operator/agent"), wallet: operator },
+  { name: "operator-financing", path: fixed("/operator/financing"), wallet: operator },
   { name: "operator-leases", path: fixed("/operator/leases"), wallet: operator },
   { name: "audit", path: fixed("/audit") },
   { name: "audit-search", path: fixed("/audit/search") },

@@ -22,6 +22,7 @@ import { identityLines, namedIdentityRoot, type NamedDevice } from "../../server
 import { readingDomain, readingHash } from "../../server/protocol/telemetry/reading.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { REPORT_STRUCT } from "../../server/oracle/filing.ts";
+import { registryClock, type ContractEvent } from "../../server/protocol/audit/registryHistory.ts";
 import { epochEndAt, epochStartAt } from "../../server/protocol/units.ts";
 
 // Found by a hostile review of 22 November: what one operator registers must cost no other operator anything, and halt
@@ -160,7 +161,7 @@ describe("findings: directory and judging", () => {
   });
 
   it("boards that nobody attested, frozen lots and retired ones earn nothing, and stay in the report", async () => {
-    const swapped = [board("3", 1n), board("2", 2n)];
+    const swapped = [board("3", 1n), board("4", 2n)];
     await publish(ours);
     await publish(swapped);
     const base = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)];
@@ -181,6 +182,58 @@ describe("findings: directory and judging", () => {
         reportedLots(directory, END).map(({ lotId }) => lotId),
         name,
       ).to.deep.equal([1n]);
+    }
+  });
+
+  describe("a swapped board does not darken its lot", () => {
+    const swapped = [board("3", 1n), board("2", 2n)];
+    const DAY = 86_400n;
+    const swap = (devices: readonly NamedDevice[], time: bigint) => [
+      at("DevicesSwapped", { lotId: "1", identityRoot: rootOf(devices) }, time),
+      at("AttestationVoided", { lotId: "1", level: "1" }, time),
+    ];
+    const again = [board("4", 1n), board("2", 2n)];
+    const moved = [board("3", 1n), board("2", 1n)];
+    const renewed = (time: bigint, untilAt: bigint) => ({ ...attested(1, untilAt), time });
+    const NO = "Reading_LotNotInForce";
+    const cases: [name: string, events: Told[], stayed: string | undefined, untilAt?: bigint][] = [
+      ["a minute after the swap", swap(swapped, END - 60n), undefined],
+      ["just before 14 days are over", swap(swapped, END - 14n * DAY + 1n), undefined],
+      ["after 14 days", swap(swapped, END - 14n * DAY), NO],
+      ["after a second swap", [...swap(again, END - DAY), ...swap(swapped, END - 60n)], undefined],
+      ["a second swap prolongs nothing", [...swap(again, END - 15n * DAY), ...swap(swapped, END - 60n)], NO],
+      ["when the attestation would have expired", swap(swapped, END - 60n), NO, END],
+      ["when it had expired before the swap", swap(swapped, END - 60n), NO, END - DAY],
+      ["in another host", swap(moved, END - 60n), NO],
+      ["when an auditor ended it", [...swap(swapped, END - DAY), renewed(END - 90n, END - 30n)], NO],
+      [
+        "after a freeze",
+        [...swap(swapped, END - DAY), at("DuplicateProven", { lotId: "1" }, END - 90n), at("Unfrozen", { lotId: "1" }, END - 9n)],
+        NO,
+      ],
+      ["in a retired lot", [...swap(swapped, END - DAY), at("LotRetired", { lotId: "1" }, END - 9n)], NO],
+      ["in a lot that no report names", swap(swapped, 9n), NO],
+    ];
+    for (const [name, events, code, untilAt = END + 30n * DAY] of cases) {
+      it(`the board that stayed ${code === undefined ? "counts" : "does not count"} ${name}, for oracles and audits`, async () => {
+        for (const devices of [ours, swapped, again, moved]) await publish(devices);
+        const all = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1, untilAt), ...events];
+        const { registry } = registryOf(all);
+        const directory = await registry.at(END);
+        expect(refusalOf(directory, registry, signed(name === "in another host" ? 1n : 2n, 1n, [1, "2"]))).to.equal(code);
+        expect(refusalOf(directory, registry, signed(1n, 1n, [0, "3"])), "the new board").to.equal(NO);
+        const clock = registryClock(all.map(eventOf));
+        clock.moveTo(END);
+        expect(clock.keptRoot(1n)).to.equal(code === undefined || name === "in another host" ? rootOf(ours) : undefined);
+      });
+    }
+
+    /** An event as an audit reads it: with numbers, not their digits. */
+    function eventOf({ name, args, time }: Told): ContractEvent {
+      const read = JSON.parse(JSON.stringify(args), (_key, value: unknown) =>
+        typeof value === "string" && /^\d+$/.test(value) ? BigInt(value) : value,
+      ) as ContractEvent["args"];
+      return { contract: "registry", name, args: read, blockAt: time, block: 0n, txHash: ZERO_BYTES32 };
     }
   });
 

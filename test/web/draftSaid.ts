@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { termsFaults } from "../../server/protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../../server/protocol/api/drafts.ts";
-import { USUAL, fieldOf, termsSaid, type DraftSaid } from "../../web/pages/operator/leases/draftSaid.ts";
+import { USUAL, fieldOf, termsSaid, type DraftSaid } from "../../server/protocol/leasing/draftSaid.ts";
 
 const [LESSEE, PAYEE, ASSET, INDEX] = ["11", "22", "33", "44"].map((pair) => `0x${pair.repeat(20)}`) as [
   string,
@@ -21,14 +21,14 @@ const contract = {
 const SAID: DraftSaid = { ...USUAL, lotId: "7", lessee: ` ${LESSEE} `, startDay: "2026-02-15", baseRent: "12,500.25" };
 
 const made = (said: Partial<DraftSaid>): LeaseTermsJson => {
-  const terms = termsSaid({ ...SAID, ...said }, place);
+  const terms = termsSaid({ ...SAID, ...said }, place, "en-US");
   if (Array.isArray(terms)) throw new Error(JSON.stringify(terms));
   return terms;
 };
 
 describe("portal: what a form says of a lease", () => {
   it("is the terms that the contract takes: percent as basis points, days as seconds, amounts exact", () => {
-    const terms = made({ deposit: "0.000001", sla: [{ availability: "99.5", credit: "10" }], countries: "us, ca" });
+    const terms = made({ deposit: "0.000001", sla: [{ availability: "99.5", credit: "10" }], countries: "us, Canada" });
     expect(terms).to.deep.equal({
       lotId: "7",
       lessee: LESSEE,
@@ -122,7 +122,7 @@ describe("portal: what a form says of a lease", () => {
         baseRent: "1.0000001",
         lateFee: "-1",
         sla: [{ availability: "99,9,x", credit: "10" }],
-        countries: "USA",
+        countries: "Atlantis",
         documentHash: "0x12",
         bucket: "256",
       },

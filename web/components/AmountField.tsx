@@ -1,5 +1,6 @@
 import { Button, Group, Text, TextInput } from "@mantine/core";
 import { useState, type ReactNode } from "react";
+import { amountWords } from "../../server/protocol/wording/amountWords.ts";
 import { textOfAmount, typedAmount } from "../amount.ts";
 import { amountText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
@@ -51,7 +52,7 @@ interface AmountFieldProps {
   hint?: ReactNode;
 }
 
-/** A field for an amount, with its unit and the maximum. */
+/** A field for an amount, with its unit and the maximum. It says in words how it has read the amount. */
 export function AmountField({ label, input, unit, most, mostLabel, hint }: AmountFieldProps) {
   const words = useWords(fieldWords);
   const { language } = useLanguage();
@@ -61,6 +62,7 @@ export function AmountField({ label, input, unit, most, mostLabel, hint }: Amoun
     most === undefined
       ? ""
       : `${amountText(most, decimalCount, language, decimalCount > 2 ? 2 : decimalCount)} ${unit}`;
+  const inWords = input.units === undefined ? undefined : `${amountWords(input.units, decimalCount, language)} ${unit}`;
   const error =
     input.meanings !== undefined
       ? words.twoMeanings(...input.meanings)
@@ -86,8 +88,9 @@ export function AmountField({ label, input, unit, most, mostLabel, hint }: Amoun
       }
       rightSectionWidth={`${Math.max(unit.length, 3) + 3}ch`}
       description={
-        most === undefined && hint === undefined ? undefined : (
+        most === undefined && hint === undefined && inWords === undefined ? undefined : (
           <Group component="span" gap={6} justify="space-between">
+            {inWords !== undefined && <span style={{ width: "100%" }}>{inWords}</span>}
             <span>
               {most !== undefined && `${mostLabel ?? words.most}: ${mostText}`}
               {most !== undefined && hint !== undefined && " · "}

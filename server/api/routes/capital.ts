@@ -4,6 +4,7 @@ import { accessRoutes } from "./access.ts";
 import { draftRoutes } from "./drafts.ts";
 import { exchangeRoutes } from "./exchange.ts";
 import { marketRoutes } from "./markets.ts";
+import { operatorRoutes } from "./operators.ts";
 import { registryRoutes } from "./registry.ts";
 import { vaultRoutes } from "./vault.ts";
 
@@ -12,4 +13,5 @@ export function capitalRoutes(app: Api, capital: CapitalSources): void {
   for (const add of [marketRoutes, exchangeRoutes, vaultRoutes, registryRoutes, accessRoutes, draftRoutes]) {
     add(app, capital);
   }
+  operatorRoutes(app, capital);
 }

@@ -9,6 +9,7 @@ import {
   type LeaseTermsJson,
 } from "../../protocol/api/drafts.ts";
 import type { Hex } from "../../protocol/bytes.ts";
+import { demand } from "../../protocol/refusal.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
@@ -115,6 +116,30 @@ export function draftRoutes(app: Api, sources: CapitalSources): void {
       demandViewer(request, partiesOf(draft));
       const signature = request.body.signature.toLowerCase() as Hex;
       return known(await sources.signDraft(draftId as Hex, signature), draftId);
+    },
+  );
+
+  app.delete(
+    "/v1/lease-drafts/:draftId",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "withdrawLeaseDraft",
+        summary: "Withdraws a draft; for either of its parties",
+        description: "A signature that was given stays valid on the chain until the lessee calls Leases.withdrawTerms.",
+        tags: ["leases"],
+        params: DraftParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: LeaseDraftSchema }, 401, 403, 404, 422),
+      },
+    },
+    async (request) => {
+      const { address } = demandViewer(request);
+      const { draftId } = request.params;
+      const draft = known(await sources.draft(draftId as Hex), draftId);
+      // Auditors may read a draft, but not withdraw it.
+      demand(partiesOf(draft).accounts.includes(address), "Viewer_NotAllowed", { address });
+      return known(await sources.withdrawDraft(draftId as Hex), draftId);
     },
   );
 }

@@ -33,6 +33,7 @@ export function lotRoutes(app: Api, sources: Sources): void {
         operator: givenAddress(query.operator, "operator"),
         modelId: query.modelId as Hex | undefined,
         facility: givenAddress(query.facility, "facility"),
+        offeredTo: givenAddress(query.offeredTo, "offeredTo"),
         isFrozen: flagOf(query.isFrozen),
         isRetired: flagOf(query.isRetired),
         evidenceClass: query.evidenceClass === undefined ? undefined : Number(query.evidenceClass),

@@ -71,7 +71,7 @@ export const LeaseTermsSchema = Type.Object(
   strict,
 );
 
-export const DRAFT_STATES = ["Drafted", "Signed", "Opened"] as const;
+export const DRAFT_STATES = ["Drafted", "Signed", "Opened", "Withdrawn"] as const;
 
 /** A draft; its id is the digest that the lessee signs. */
 export const LeaseDraftSchema = Type.Object(

@@ -16,6 +16,7 @@ import {
   type OnDifference,
 } from "./auditHistory.ts";
 import type { Hex } from "../bytes.ts";
+import { isSameLeaf } from "../hardware/keptRoot.ts";
 import { identityAnchor } from "../telemetry/identity.ts";
 import { identityRootOf, parseIdentities } from "../telemetry/identityTree.ts";
 import { keccakText } from "../keccak.ts";
@@ -94,6 +95,7 @@ export function startAudit(options: AuditOptions): Auditor {
   };
   const newest = new Map<bigint, { reading: Reading; hash: Hex }>();
   const identities = new Map<bigint, { root: Hex; places: readonly Place[] | undefined }>();
+  const keptIdentities: typeof identities = new Map();
   const methodologies = new Map<Hex, Methodology>();
   let state: AggregateState | undefined;
   /** True after an epoch whose files are missing. Meters cannot be recomputed then until the next published state. */
@@ -148,10 +150,12 @@ export function startAudit(options: AuditOptions): Auditor {
       checkReadingSet(domain, dataHash, lines, Number(devicesReportingCount)),
     );
 
-  const placesOf = async (epoch: bigint, lotId: bigint): Promise<readonly Place[] | undefined> => {
-    const root = registry.lot(lotId)?.identityRoot;
+  /** The leaves of a lot's root, or of the root that it keeps after a swap. */
+  const placesOf = async (epoch: bigint, lotId: bigint, keptRoot?: Hex): Promise<readonly Place[] | undefined> => {
+    const root = keptRoot ?? registry.lot(lotId)?.identityRoot;
     if (root === undefined) return undefined;
-    const known = identities.get(lotId);
+    const read = keptRoot === undefined ? identities : keptIdentities;
+    const known = read.get(lotId);
     if (known?.root === root) return known.places;
     const places = await fileOf(epoch, "identities", root, async (lines) => {
       const devices = (await parseIdentities(lines)).map(({ name, nodeId }) => {
@@ -165,7 +169,7 @@ export function startAudit(options: AuditOptions): Auditor {
       if (found !== root) throw new Refusal("Identities_WrongRoot", { lotId, found });
       return devices;
     });
-    identities.set(lotId, { root, places });
+    read.set(lotId, { root, places });
     return places;
   };
 
@@ -186,9 +190,15 @@ export function startAudit(options: AuditOptions): Auditor {
     await told(epoch, subject, where, async () => {
       const lot = lots.get(lotId);
       if (lot === undefined) throw new Refusal("Reading_WrongLot", { nodeId, lotId, epoch });
-      demand(registry.isCounted(lotId), "Reading_LotNotInForce", { nodeId, lotId, epoch });
+      const keptRoot = registry.keptRoot(lotId);
+      demand(registry.isCounted(lotId) || keptRoot !== undefined, "Reading_LotNotInForce", { nodeId, lotId, epoch });
       checkReading(reading, epoch, lot);
       const places = await placesOf(epoch, lotId);
+      const former = keptRoot && (await placesOf(epoch, lotId, keptRoot));
+      if (places !== undefined && former !== undefined) {
+        const hasStayed = devices.every(({ deviceIndex }) => isSameLeaf(places[deviceIndex], former[deviceIndex]));
+        demand(hasStayed, "Reading_LotNotInForce", { nodeId, lotId, epoch });
+      }
       const { siteId } = registry.lot(lotId)!;
       // The identity root commits to a key, not to a node id. The node that counts is the operator's first one with
       // that key.

@@ -1,4 +1,5 @@
 import type { Hex } from "../bytes.ts";
+import { keptAfterSwap, type KeptRoot } from "../hardware/keptRoot.ts";
 import { nodeKeyHash } from "../telemetry/identity.ts";
 import { lotList } from "../telemetry/lotList.ts";
 import { EPOCH_SEC } from "../units.ts";
@@ -47,6 +48,8 @@ export interface RegistryClock {
   nodeOf(siteId: bigint, keyHash: Hex): bigint | undefined;
   /** Whether a lot's readings count: level 1 is in force, and it is neither frozen nor retired. */
   isCounted(lotId: bigint): boolean;
+  /** After a swap: the root that was attested last, while the boards that stayed still count. */
+  keptRoot(lotId: bigint): Hex | undefined;
   /**
    * The lots that the report of an epoch must name, by id. A report may go on naming retired lots, which add nothing to
    * it: lots in `namedIds` are included even if they were retired long ago.
@@ -66,6 +69,7 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
   const firstNodes = new Map<string, bigint>(); // by operator and key hash
   const lots = new Map<bigint, RegisteredLot>();
   const attestations = new Map<bigint, Attestation[]>();
+  const kept = new Map<bigint, KeptRoot | undefined>();
   let next = 0;
   let nowAt = 0n;
 
@@ -104,9 +108,12 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
     if (lot === undefined || lotId === undefined) return;
     if (name === "LotMoved" && siteId !== undefined) lots.set(lotId, { ...lot, siteId });
     if (name === "DuplicateProven") lots.set(lotId, { ...lot, isFrozen: true });
+    if (name === "DuplicateProven" || (name === "Attested" && level === 1n)) kept.delete(lotId);
     if (name === "Unfrozen") lots.set(lotId, { ...lot, isFrozen: false });
     if (name === "LotRetired") lots.set(lotId, { ...lot, isRetired: true, retiredAt: blockAt });
     if (name === "DevicesSwapped") {
+      const attestedUntilAt = attestations.get(lotId)?.at(-1)?.untilAt;
+      kept.set(lotId, keptAfterSwap({ ...lot, kept: kept.get(lotId) }, attestedUntilAt, blockAt));
       lots.set(lotId, { ...lot, identityRoot: args["identityRoot"] as Hex });
       endLevel1(lotId, blockAt);
     }
@@ -136,6 +143,11 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
       const lot = lots.get(lotId);
       const isInForce = (attestations.get(lotId) ?? []).some((one) => one.fromAt <= nowAt && nowAt < one.untilAt);
       return isInForce && lot !== undefined && !lot.isFrozen && !lot.isRetired;
+    },
+    keptRoot(lotId) {
+      const root = kept.get(lotId);
+      const isReported = attestedAt(attestations.get(lotId) ?? []) !== undefined && lots.get(lotId)?.isRetired === false;
+      return root !== undefined && nowAt < root.untilAt && isReported ? root.identityRoot : undefined;
     },
     reportedLots: (namedIds = new Set()) =>
       lotList(

@@ -1,4 +1,4 @@
-import { readTable } from "../files/table.ts";
+import { readTable, type TakeRow } from "../files/table.ts";
 import { FileFault } from "../files/text.ts";
 import { DeviceListReader, type DeviceList, type ListOptions } from "./deviceList.ts";
 
@@ -18,16 +18,78 @@ const COLUMNS = {
   node_point: ["public point"],
 } as const;
 
+export type DeviceColumn = keyof typeof COLUMNS;
+export const DEVICE_COLUMNS = Object.keys(COLUMNS) as DeviceColumn[];
+
+/** For some columns of a list: the file's column that has them, or "" for none. The others are found by their names. */
+export type ColumnChoice = Partial<Record<DeviceColumn, string>>;
+
+/** The header of a file, with the list's own names where they were recognised, and its first row as an example. */
+export interface TableHead {
+  readonly header: readonly string[];
+  readonly example: readonly string[];
+}
+
+export interface TableOptions extends ListOptions {
+  readonly columns?: ColumnChoice;
+}
+
 /** Reads a list of devices from the bytes of its file, to the end, so that all its faults are found at once. */
-export function readDeviceTable(bytes: Uint8Array, options: ListOptions): DeviceList {
+export function readDeviceTable(bytes: Uint8Array, options: TableOptions): DeviceList {
   const reader = new DeviceListReader(options);
+  const { columns = {} } = options;
   try {
     if (bytes.length > MAX_LIST_BYTES)
       throw new FileFault(`the file has ${bytes.length} bytes; a list may have ${MAX_LIST_BYTES}`);
-    readTable(bytes, COLUMNS, (row, line) => reader.take(row, line));
+    const isChosen = Object.keys(columns).length > 0;
+    readTable(bytes, COLUMNS, isChosen ? takeChosen(reader, columns) : (row, line) => reader.take(row, line));
   } catch (error) {
     if (!(error instanceof FileFault)) throw error;
     reader.fault(error.line ?? 1, "DeviceList_NotCsv", error.message);
   }
   return reader.end();
+}
+
+/** The head of a file, for choosing its columns; undefined if the file is no table. */
+export function headOfTable(bytes: Uint8Array): TableHead | undefined {
+  const rows: string[][] = [];
+  try {
+    if (bytes.length <= MAX_LIST_BYTES) readTable(bytes, COLUMNS, (row) => rows.push(row) < 2);
+  } catch (error) {
+    if (!(error instanceof FileFault)) throw error;
+  }
+  const [header, example = []] = rows;
+  return header && { header, example };
+}
+
+/** Passes on the list's own columns only. One column of the file may serve twice: as hostname and as name of a key file. */
+function takeChosen(reader: DeviceListReader, columns: ColumnChoice): TakeRow {
+  let layout: { readonly width: number; readonly places: readonly number[] } | undefined;
+  return (row, line) => {
+    if (layout !== undefined) {
+      const { width, places } = layout;
+      if (row.length === width) return reader.take(places.map((place) => row[place]!), line);
+      reader.fault(line, "DeviceList_BadRow", `the line has ${row.length} fields, but the header has ${width}`);
+      return true;
+    }
+    const wrong = Object.values(columns).find((name) => name !== "" && placeIn(row, name) === -1);
+    if (wrong !== undefined) {
+      const what = `the file has no column ${JSON.stringify(wrong)}; it has ${JSON.stringify(row.slice(0, 40))}`;
+      reader.fault(line, "DeviceList_BadHeader", what);
+      return false;
+    }
+    const found = DEVICE_COLUMNS.flatMap((column) => {
+      const place = columns[column] === "" ? -1 : placeIn(row, columns[column] ?? column);
+      return place === -1 ? [] : [{ column, place }];
+    });
+    layout = { width: row.length, places: found.map(({ place }) => place) };
+    return reader.take(found.map(({ column }) => column), line);
+  };
+}
+
+/** The place of a column in a header that has the list's own name wherever another one was recognised. */
+function placeIn(header: readonly string[], given: string): number {
+  const name = given.trim().toLowerCase();
+  const own = DEVICE_COLUMNS.find((column) => (COLUMNS[column] as readonly string[]).includes(name));
+  return header.includes(name) || own === undefined ? header.indexOf(name) : header.indexOf(own);
 }

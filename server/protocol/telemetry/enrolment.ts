@@ -92,3 +92,10 @@ export function* listedDevices(list: DeviceList, nodeIds: readonly bigint[]): Ge
   for (const [index, name] of list.names.entries())
     yield { name, nodeId: nodeIds[list.hostIndexes[index]!]!, ...list.boards[index] };
 }
+
+/** The hosts of a list that are registered, each with its node. */
+export function namedHosts(list: DeviceList, nodeIds: readonly bigint[]): { nodeId: string; hostname: string }[] {
+  return list.hosts.flatMap(({ hostname }, place) =>
+    nodeIds[place] === 0n ? [] : [{ nodeId: String(nodeIds[place]), hostname }],
+  );
+}

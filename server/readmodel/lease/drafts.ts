@@ -22,6 +22,7 @@ interface DraftRow {
   draftedAt: bigint;
   signature: Hex | null;
   signedAt: bigint | null;
+  isWithdrawn: boolean;
   /**
    * Opened leases with the lot and the salt of this draft. The draft's own lease is the one whose terms have its
    * digest.
@@ -36,7 +37,7 @@ const IS_OPENED = `${opened.is} and ${opened.text("lotId")} = d.lot_id::text
     and ${opened.text("terms.salt")} = d.terms ->> 'salt'`;
 
 const DRAFT = `select d.draft_id "draftId", d.place, d.operator, d.terms, d.drafted_at "draftedAt", d.signature,
-    d.signed_at "signedAt",
+    d.signed_at "signedAt", d.withdrawn_at is not null "isWithdrawn",
     (select coalesce(jsonb_agg(
         jsonb_build_object('leaseId', ${opened.text("leaseId")}, 'terms', ${opened.json("terms")})), '[]')
      from events e where ${IS_OPENED}) opened
@@ -44,13 +45,14 @@ const DRAFT = `select d.draft_id "draftId", d.place, d.operator, d.terms, d.draf
 
 function shown(domain: Domain, { draftId, operator, terms, opened, ...row }: DraftRow): LeaseDraft {
   const lease = opened.find((one) => structDigest(TERMS, domain, one.terms) === draftId);
-  const { draftedAt, signature, signedAt } = row;
+  const { draftedAt, signature, signedAt, isWithdrawn } = row;
+  const unopened = isWithdrawn ? "Withdrawn" : signature !== null ? "Signed" : "Drafted";
   return {
     draftId,
-    state: lease !== undefined ? "Opened" : signature !== null ? "Signed" : "Drafted",
+    state: lease !== undefined ? "Opened" : unopened,
     operator,
     terms,
-    signature,
+    signature: isWithdrawn ? null : signature,
     draftedAt: String(draftedAt),
     signedAt: signedAt === null ? null : String(signedAt),
     leaseId: lease?.leaseId ?? null,
@@ -155,6 +157,14 @@ export async function keepSignature(db: Db, draftId: Hex, signature: Hex, at: bi
   await db.query("update lease_drafts set signature = $2, signed_at = $3 where draft_id = $1 and signature is null", [
     bytes(draftId),
     bytes(signature),
+    at,
+  ]);
+}
+
+/** Marks a draft as withdrawn, once. */
+export async function keepWithdrawal(db: Db, draftId: Hex, at: bigint): Promise<void> {
+  await db.query("update lease_drafts set withdrawn_at = $2 where draft_id = $1 and withdrawn_at is null", [
+    bytes(draftId),
     at,
   ]);
 }

@@ -10,6 +10,8 @@ import type { Files } from "../../store/files.ts";
 export interface IdentityIndex {
   /** The places of an anchor in the list of a root; undefined if that list is not published here. */
   placesIn(root: Hex, anchor: Hex): Promise<readonly IdentityPlace[] | undefined>;
+  /** The node of each device in the list of a root; undefined if that list is not published here. */
+  nodeIdsIn(root: Hex): Promise<Iterable<bigint> | undefined>;
 }
 
 export interface IdentityPlace {
@@ -72,6 +74,8 @@ export function openIdentityIndex(files: Pick<Files, "has" | "open">): IdentityI
   };
 
   return {
+    nodeIdsIn: async (root) => (await listOf(root))?.nodeIds,
+
     async placesIn(root, anchor) {
       const list = await listOf(root);
       if (list === undefined) return undefined;

@@ -38,6 +38,8 @@ const anyRoot = eventSql("registry", ["LotRegistered", "DevicesSwapped"], "e");
 const anyLevel = eventSql("registry", ["Attested", "AttestationVoided"], "e");
 const anyFreeze = eventSql("registry", ["DuplicateProven", "Unfrozen"], "e");
 const anyLien = eventSql("registry", ["LienTaken", "LienReleased"], "e");
+const lienOffered = eventSql("registry", "LienOffered", "e");
+const anyOffer = eventSql("registry", ["LienOffered", "LienTaken"], "e");
 
 /** An event, or several, that name their lot. */
 interface OfLot {
@@ -100,6 +102,7 @@ const LOT = `select ${LOT_ID}::int8 "lotId", l.block, ${registered.json("lot")} 
     coalesce(${newest(anyFreeze, duplicateProven.is)}, false) "isFrozen",
     ${lotIsRetired(LOT_ID)} "isRetired",
     ${newest(anyLien, `case when ${lienTaken.is} then ${lienTaken.text("holder")} end`)} "lienHolder",
+    ${newest(anyOffer, lienOffered.text("to"))} "offeredTo",
     (${LEASE}) lease
   from events l where ${registered.is}`;
 
@@ -110,6 +113,8 @@ export interface LotFilter {
   readonly modelId?: Hex | undefined;
   /** The holder of the lien on the lot. */
   readonly facility?: string | undefined;
+  /** The address to which the lien is offered. */
+  readonly offeredTo?: string | undefined;
   readonly isFrozen?: boolean | undefined;
   readonly isRetired?: boolean | undefined;
   /** The lowest class to return. */
@@ -118,14 +123,15 @@ export interface LotFilter {
 
 /** One page of the lots that match a filter, sorted by id. */
 export async function lotsAfter(view: View, page: PageAfter<bigint>, filter: LotFilter = {}): Promise<LotDetail[]> {
-  const { siteId, operator, modelId, facility, isFrozen, isRetired, evidenceClass = 0 } = filter;
+  const { siteId, operator, modelId, facility, offeredTo, isFrozen, isRetired, evidenceClass = 0 } = filter;
   const found: LotDetail[] = [];
   for (let after = page.after ?? -1n; found.length < page.limit;) {
     const { rows } = await view.db.query<LotRow>(
       `select * from (${LOT}) o where "lotId" > $1 and ($2::text is null or "siteId" = $2)
          and ($3::text is null or operator = $3) and ($4::text is null or entry ->> 'modelId' = $4)
          and ($5::text is null or "lienHolder" = $5) and ($6::bool is null or "isFrozen" = $6)
-         and ($7::bool is null or "isRetired" = $7) order by "lotId" limit $8`,
+         and ($7::bool is null or "isRetired" = $7) and ($9::text is null or "offeredTo" = $9)
+       order by "lotId" limit $8`,
       [
         after,
         siteId === undefined ? null : String(siteId),
@@ -135,6 +141,7 @@ export async function lotsAfter(view: View, page: PageAfter<bigint>, filter: Lot
         isFrozen ?? null,
         isRetired ?? null,
         page.limit,
+        offeredTo ?? null,
       ],
     );
     found.push(...rows.map((row) => lotOf(view, row)).filter((lot) => lot.evidenceClass >= evidenceClass));

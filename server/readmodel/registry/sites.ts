@@ -139,21 +139,22 @@ export interface NodeFilter {
   readonly isMissing?: boolean | undefined;
 }
 
-/** Nodes by id; `directory` is the registry at the view's head. */
+/** Nodes by id. `directory` is the registry at the view's head; `waiting` has the nodes of lots that do not report. */
 export async function nodesAfter(
   view: View,
   directory: Directory,
   page: PageAfter<bigint>,
   filter: NodeFilter,
+  waiting: NodePlaces = new Map(),
 ): Promise<NodeRecord[]> {
-  const nodeIds = filter.lotId === undefined ? undefined : nodesOfLot(directory, filter.lotId);
+  const nodeIds = filter.lotId === undefined ? undefined : nodesOfLot([...placesOf(directory), ...waiting], filter.lotId);
   if (nodeIds?.length === 0) return [];
   const { lastEpoch } = await newestEpochs(view);
   const found: NodeRecord[] = [];
   const limit = filter.isMissing === undefined ? page.limit : Math.max(page.limit, MIN_ROUND_COUNT);
   for (let after = page.after ?? -1n; found.length < page.limit;) {
     const rows = await nodeRows(view, { limit, after }, filter, nodeIds);
-    for (const record of await shownNodes(view.db, directory, lastEpoch, rows)) {
+    for (const record of await shownNodes(view.db, directory, waiting, lastEpoch, rows)) {
       if (filter.isMissing !== undefined && record.isMissing !== filter.isMissing) continue;
       found.push(record);
     }
@@ -164,8 +165,8 @@ export async function nodesAfter(
   return found.slice(0, page.limit);
 }
 
-function nodesOfLot(directory: Directory, lotId: bigint): bigint[] {
-  return [...placesOf(directory)].flatMap(([nodeId, place]) => (place.lotId === lotId ? [nodeId] : []));
+function nodesOfLot(places: readonly [bigint, { readonly lotId: bigint }][], lotId: bigint): bigint[] {
+  return places.flatMap(([nodeId, place]) => (place.lotId === lotId ? [nodeId] : []));
 }
 
 async function nodeRows(
@@ -203,6 +204,7 @@ async function nodeRows(
 async function shownNodes(
   db: Db,
   directory: Directory,
+  waiting: NodePlaces,
   lastEpoch: bigint | null,
   rows: readonly NodeRow[],
 ): Promise<NodeRecord[]> {
@@ -215,9 +217,9 @@ async function shownNodes(
     rows.map(({ nodeId }) => nodeId),
   );
   return rows.map(({ nodeId, at, ...row }) => {
-    const place = places.get(nodeId);
+    const place = places.get(nodeId) ?? waiting.get(nodeId);
     const last = newest.get(nodeId);
-    const isDue = place !== undefined && !row.isRevoked && reported.has(place.lotId);
+    const isDue = place !== undefined && places.has(nodeId) && !row.isRevoked && reported.has(place.lotId);
     return {
       ...row,
       nodeId: String(nodeId),

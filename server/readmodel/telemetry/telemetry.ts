@@ -34,7 +34,7 @@ const EPOCH = `${submitted.text("epoch")}::int8`;
 /**
  * For each of some epochs: the newest report up to it that was not rolled back, and when the epoch itself was filed.
  */
-async function reportsUpTo({ db, head }: View, epochs: readonly bigint[]): Promise<MarkRow[]> {
+export async function reportsUpTo({ db, head }: View, epochs: readonly bigint[]): Promise<MarkRow[]> {
   const { rows } = await db.query<MarkRow>(
     `select m.mark, r.epoch, r.words,
        (select ${filed.text("submittedAt")}::int8 from events e where ${filed.is}
@@ -50,7 +50,7 @@ async function reportsUpTo({ db, head }: View, epochs: readonly bigint[]): Promi
 }
 
 /** The epoch of the first report that was not rolled back. */
-async function firstReported({ db, head }: View): Promise<bigint | null> {
+export async function firstReported({ db, head }: View): Promise<bigint | null> {
   const { rows } = await db.query<{ epoch: bigint }>(
     `select ${EPOCH} epoch from events e where ${submitted.is} and e.block <= $1 and ${isStanding("e")}
      order by ${EPOCH} limit 1`,

@@ -74,6 +74,13 @@ export function sampleCapital(replaced: Partial<CapitalSources> = {}): CapitalSo
     draft: unknown,
     putDraft: refused,
     signDraft: unknown,
+    withdrawDraft: unknown,
+    financing: unknown,
+    comparison: unknown,
+    maintenance: unknown,
+    waitingRent: (payee) => Promise.resolve({ payee, asset: NOBODY, collectableAssets: "0" }),
+    hosts: none,
+    putHosts: () => Promise.resolve(),
     ...replaced,
   };
 }

@@ -4,7 +4,7 @@ import { Link, useSearchParams } from "wouter";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
-import { useAnswer, useList, type ListAnswer } from "../../api.tsx";
+import { useAnswer, useList } from "../../api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -14,6 +14,7 @@ import { countText, epochText, shortHex } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { agentWords } from "./agentWords.ts";
 import { CopyBlock } from "./CopyBlock.tsx";
+import { useHostnames } from "./useHostnames.ts";
 import { useWhose } from "./whose.ts";
 
 const MAKE_KEY = `openssl ecparam -name prime256v1 -genkey -noout | openssl pkcs8 -topk8 -nocrypt -out ${AGENT_PLACES.key}
@@ -50,17 +51,6 @@ export default function AgentPage() {
   );
 }
 
-/**
- * The nodes of a lot. A lot that has just been registered has none yet: then the nodes of its site that are in no lot.
- */
-function useNodes({ lotId, siteId }: LotDetail): ListAnswer<NodeRecord> {
-  const ofLot = useList("/v1/nodes", "after", { query: { lotId, limit: 200 } });
-  const isNew = ofLot.data?.length === 0;
-  const atSite = useList("/v1/nodes", "after", isNew ? { query: { siteId, limit: 200 } } : null);
-  const isFree = (node: NodeRecord) => node.lotId === null && !node.isRevoked;
-  return isNew ? { ...atSite, data: atSite.data?.filter(isFree) } : ofLot;
-}
-
 function Setup({ lots }: { lots: LotDetail[] }) {
   const words = useWords(agentWords);
   const { language } = useLanguage();
@@ -68,7 +58,9 @@ function Setup({ lots }: { lots: LotDetail[] }) {
   const [chosenLotId, chooseLot] = useState(search.get("lot"));
   const [chosenNodeId, chooseNode] = useState<string | null>(null);
   const lot = lots.find(({ lotId }) => lotId === chosenLotId) ?? lots[0]!;
-  const nodes = useNodes(lot);
+  const ofLot = useList("/v1/nodes", "after", { query: { lotId: lot.lotId, limit: 200 } });
+  const nodes = { ...ofLot, data: ofLot.data?.filter(({ isRevoked }) => !isRevoked) };
+  const hostnames = useHostnames(nodes.data);
   const node = nodes.data?.find(({ nodeId }) => nodeId === chosenNodeId) ?? nodes.data?.[0];
   return (
     <>
@@ -95,7 +87,7 @@ function Setup({ lots }: { lots: LotDetail[] }) {
                 label={words.node}
                 data={list.map(({ nodeId, nodeKeyHash, deviceCount }) => ({
                   value: nodeId,
-                  label: words.nodeOption(nodeId, shortHex(nodeKeyHash), countText(deviceCount, language)),
+                  label: words.nodeOption(hostnames.get(nodeId) ?? words.ofKey(shortHex(nodeKeyHash)), nodeId, countText(deviceCount, language)),
                 }))}
                 value={node?.nodeId ?? null}
                 onChange={chooseNode}
@@ -105,6 +97,11 @@ function Setup({ lots }: { lots: LotDetail[] }) {
               />
             )}
           </Answered>
+          {nodes.hasMore && (
+            <Button variant="default" mt={25} loading={nodes.isLoadingMore} onClick={nodes.more}>
+              {words.moreNodes}
+            </Button>
+          )}
         </Group>
       </Section>
       {node !== undefined && (

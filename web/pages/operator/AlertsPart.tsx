@@ -11,19 +11,21 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
 import { useMoney } from "./money.ts";
+import { useHostnames } from "./useHostnames.ts";
 
 const TONES = { critical: "bad", warning: "warn", notice: "plain" } as const;
 
 /** Alerts that need attention now, the most serious first. */
 export function AlertsPart({ alerts }: { alerts: ListAnswer<Alert> }) {
   const words = useWords(fleetWords);
+  const hostnames = useHostnames(alerts.data);
   return (
     <Section title={words.alertsTitle}>
       <Answered of={alerts} empty={<Calm />}>
         {(list) => (
           <Stack gap="sm" component="ul" m={0} p={0} style={{ listStyle: "none" }} data-testid="alerts">
             {list.map((alert) => (
-              <AlertLine key={alert.alertId} alert={alert} />
+              <AlertLine key={alert.alertId} alert={alert} hostname={hostnames.get(alert.nodeId ?? "")} />
             ))}
           </Stack>
         )}
@@ -49,13 +51,14 @@ function Calm() {
   );
 }
 
-function AlertLine({ alert }: { alert: Alert }) {
+function AlertLine({ alert, hostname }: { alert: Alert; hostname: string | undefined }) {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
   const money = useMoney();
   const { kind, severity, lotId, nodeId, disputeId, level, epoch, assets, sinceAt, deadlineAt } = alert;
   const about = [
     lotId !== null && words.ofLot(lotId),
+    hostname ?? false,
     nodeId !== null && words.ofNode(nodeId),
     disputeId !== null && words.ofDispute(disputeId),
     level !== null && words.ofLevel(String(level)),

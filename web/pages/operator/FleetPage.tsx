@@ -1,5 +1,5 @@
 import { Button, SegmentedControl } from "@mantine/core";
-import { useState } from "react";
+import { Fragment, useState } from "react";
 import { Link } from "wouter";
 import { useAnswer, useList } from "../../api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -12,7 +12,10 @@ import { useWallet } from "../../wallet.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { AlertsPart } from "./AlertsPart.tsx";
 import { BondsPart } from "./BondsPart.tsx";
+import { ComparisonPart } from "./ComparisonPart.tsx";
 import { LotsPart } from "./LotsPart.tsx";
+import { MendingPart } from "./mending/MendingPart.tsx";
+import { useMoney } from "./money.ts";
 import { NodesPart } from "./NodesPart.tsx";
 import { SitesPart } from "./SitesPart.tsx";
 import { TelemetryPart } from "./TelemetryPart.tsx";
@@ -28,7 +31,12 @@ export default function FleetPage() {
   const lots = useList("/v1/lots", "after", { query });
   const sites = useList("/v1/sites", "after", { query });
   const alerts = useList("/v1/alerts", "after", { query });
-  const lotId = chosenLotId ?? lots.data?.find(({ isRetired }) => !isRetired)?.lotId;
+  const money = useMoney();
+  const firstLot = lots.data?.find(({ isRetired }) => !isRetired) ?? lots.data?.[0];
+  // The first choice stays, so that a dialog about a lot outlives the lot's retirement.
+  if (chosenLotId === undefined && firstLot !== undefined) chooseLot(firstLot.lotId);
+  const lot = lots.data?.find((one) => one.lotId === chosenLotId) ?? firstLot;
+  const lotId = lot?.lotId;
   const register = (
     <Button component={Link} href="/operator/register">
       {words.register}
@@ -76,7 +84,13 @@ export default function FleetPage() {
             />
             <AlertsPart alerts={alerts} />
             <LotsPart lots={lots} query={query} chosenLotId={lotId} onChoose={chooseLot} />
-            {lotId !== undefined && <TelemetryPart key={lotId} lotId={lotId} />}
+            {lotId !== undefined && <TelemetryPart key={`telemetry ${lotId}`} lotId={lotId} />}
+            {lot !== undefined && money !== undefined && (
+              <Fragment key={lot.lotId}>
+                <ComparisonPart lotId={lot.lotId} money={money} />
+                {lot.operator === account && <MendingPart lot={lot} money={money} onCorrected={chooseLot} />}
+              </Fragment>
+            )}
             <NodesPart operator={operator} />
             <BondsPart operator={operator} />
           </>

@@ -13,6 +13,7 @@ import { DraftsPart } from "./leases/DraftsPart.tsx";
 import { LeasePart } from "./leases/LeasePart.tsx";
 import { LeasesPart } from "./leases/LeasesPart.tsx";
 import { useMoney } from "./money.ts";
+import { RentPart } from "./RentPart.tsx";
 import { useWhose } from "./whose.ts";
 
 /** Leases, from the draft to the last invoice. */
@@ -75,6 +76,7 @@ export default function LeasesPage() {
             onChoose={(chosen) => setSearch({ lease: chosen })}
           />
           {leaseId !== undefined && <LeasePart key={leaseId} leaseId={leaseId} money={money} />}
+          {account !== undefined && <RentPart account={account} money={money} />}
         </>
       )}
     </>

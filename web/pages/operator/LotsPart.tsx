@@ -1,6 +1,7 @@
 import { Anchor, UnstyledButton } from "@mantine/core";
 import { Link } from "wouter";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import { countryName } from "../../../server/protocol/wording/countries.ts";
 import { hrefOf, type ListAnswer } from "../../api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
@@ -11,8 +12,8 @@ import { When } from "../../components/When.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
-import { Mark } from "./Mark.tsx";
 import { useMoney } from "./money.ts";
+import { useLotStatus } from "./useLotStatus.ts";
 
 interface LotsPartProps {
   lots: ListAnswer<LotDetail>;
@@ -26,6 +27,7 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
   const words = useWords(fleetWords);
   const { language } = useLanguage();
   const money = useMoney();
+  const statusOf = useLotStatus();
   return (
     <Section title={words.lotsTitle}>
       <DataTable<LotDetail>
@@ -53,6 +55,17 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
               </UnstyledButton>
             ),
           },
+          {
+            key: "state",
+            title: words.state,
+            wraps: true,
+            cell: (lot) => {
+              const status = statusOf(lot);
+              if (status === undefined) return "…";
+              const tone = lot.isRetired ? "" : lot.isFrozen ? "bad" : status.isWell ? "good" : "warn";
+              return <span className={tone}>{status.text}</span>;
+            },
+          },
           { key: "model", title: words.model, sortBy: (lot) => lot.modelName, cell: (lot) => lot.modelName },
           {
             key: "gpus",
@@ -61,7 +74,7 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
             sortBy: ({ gpuCount }) => gpuCount,
             cell: ({ gpuCount }) => countText(gpuCount, language),
           },
-          { key: "site", title: words.site, cell: ({ siteId, country }) => words.place(siteId, country) },
+          { key: "site", title: words.site, cell: ({ siteId, country }) => words.place(siteId, countryName(country, language)) },
           {
             key: "evidence",
             title: words.evidence,
@@ -80,7 +93,16 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
           {
             key: "lien",
             title: words.lien,
-            cell: ({ lienHolder }) => (lienHolder === null ? words.unpledged : <AddressText value={lienHolder} />),
+            cell: ({ lotId, lienHolder, isRetired }) =>
+              lienHolder !== null ? (
+                <AddressText value={lienHolder} />
+              ) : isRetired ? (
+                words.unpledged
+              ) : (
+                <Anchor component={Link} href={`/operator/financing?lot=${lotId}`} fz="inherit">
+                  {words.finance}
+                </Anchor>
+              ),
           },
           {
             key: "lease",
@@ -94,15 +116,8 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
                 </Anchor>
               ),
           },
-          { key: "state", title: words.state, cell: (lot) => <LotState lot={lot} /> },
         ]}
       />
     </Section>
   );
-}
-
-function LotState({ lot: { isFrozen, isRetired } }: { lot: LotDetail }) {
-  const words = useWords(fleetWords);
-  if (isFrozen) return <Mark tone="bad">{words.frozen}</Mark>;
-  return isRetired ? <Mark tone="plain">{words.retired}</Mark> : <Mark tone="good">{words.live}</Mark>;
 }

@@ -11,6 +11,7 @@ import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
+import { useHostnames } from "./useHostnames.ts";
 
 /** Nodes and their newest reading. The visitor can choose to see only those that are missing. */
 export function NodesPart({ operator }: { operator: string | undefined }) {
@@ -19,6 +20,7 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   const [isMissingOnly, setMissingOnly] = useState(false);
   const query = { operator, isMissing: isMissingOnly ? "true" : undefined };
   const nodes = useList("/v1/nodes", "after", { query });
+  const hostnames = useHostnames(nodes.data);
   const only = (
     <Switch
       size="xs"
@@ -38,6 +40,12 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
             listHref={hrefOf("/v1/nodes", { query })}
             more={nodes}
             columns={[
+              {
+                key: "host",
+                title: words.host,
+                sortBy: ({ nodeId }) => hostnames.get(nodeId) ?? "",
+                cell: ({ nodeId }) => hostnames.get(nodeId) ?? "—",
+              },
               { key: "node", title: words.node, sortBy: (row) => BigInt(row.nodeId), cell: ({ nodeId }) => nodeId },
               {
                 key: "lot",
@@ -69,9 +77,10 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   );
 }
 
-function NodeState({ node: { isRevoked, isMissing, lotId } }: { node: NodeRecord }) {
+function NodeState({ node: { isRevoked, isMissing, lotId, lastEpoch } }: { node: NodeRecord }) {
   const words = useWords(fleetWords);
   if (isRevoked) return <Mark tone="plain">{words.revoked}</Mark>;
   if (isMissing) return <Mark tone="bad">{words.missing}</Mark>;
-  return lotId === null ? <Mark tone="plain">{words.idle}</Mark> : <Mark tone="good">{words.reports}</Mark>;
+  if (lotId === null) return <Mark tone="plain">{words.idle}</Mark>;
+  return lastEpoch === null ? <Mark tone="warn">{words.waits}</Mark> : <Mark tone="good">{words.reports}</Mark>;
 }

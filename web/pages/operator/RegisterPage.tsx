@@ -5,6 +5,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { LotTerms } from "../../../server/protocol/telemetry/enrolment.ts";
 import { ActionButton } from "../../action.tsx";
 import { useList } from "../../api.tsx";
+import { useAmountInput } from "../../components/AmountField.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -12,14 +13,15 @@ import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet.tsx";
 import { registerWords } from "./register/registerWords.ts";
-import { useMoney } from "./money.ts";
+import { useMoney, type Money } from "./money.ts";
+import { useLook } from "./useLook.ts";
 import { DevicesPart } from "./register/DevicesPart.tsx";
 import { planEnrolling, type EnrolledLot } from "./register/enrolAction.ts";
-import { LotPart, costOf, dayOf, type LotSaid } from "./register/LotPart.tsx";
+import { LotPart, useDayOf, type LotSaid } from "./register/LotPart.tsx";
 import { SitePart } from "./register/SitePart.tsx";
 import { useDeviceList } from "./register/useDeviceList.ts";
 
-const NOTHING: LotSaid = { modelId: null, cost: "", day: "" };
+const NOTHING: LotSaid = { modelId: null, day: "" };
 
 /** Registers a site, its hosts and a lot, from a CSV that is read in the browser. */
 export default function RegisterPage() {
@@ -28,14 +30,16 @@ export default function RegisterPage() {
   const sites = useList("/v1/sites", "after", account === undefined ? null : { query: { operator: account } });
   const models = useList("/v1/models", "after");
   const money = useMoney();
-  const { reading, take, clear } = useDeviceList();
+  const { reading, take, chooseColumns, clear } = useDeviceList();
   const [chosenSiteId, chooseSite] = useState<string | null>(null);
   const [said, setSaid] = useState(NOTHING);
+  const cost = useAmountInput(money?.decimalCount ?? 0);
+  const dayOf = useDayOf();
   const [enrolled, setEnrolled] = useState<EnrolledLot>();
 
   const siteId = chosenSiteId ?? (sites.data?.length === 1 ? sites.data[0]!.siteId : null);
   const list = reading.kind === "read" && reading.list.faultCount === 0 ? reading.list : undefined;
-  const [costAssets, commissionedAt] = [costOf(said, money), dayOf(said)];
+  const [costAssets, commissionedAt] = [money && cost.units, dayOf(said.day)];
   const missing = [
     account === undefined && words.missingWallet,
     siteId === null && words.missingSite,
@@ -52,6 +56,7 @@ export default function RegisterPage() {
   const restart = () => {
     setEnrolled(undefined);
     setSaid(NOTHING);
+    cost.set("");
     clear();
   };
   if (enrolled !== undefined) return <Enrolled lot={enrolled} onAnother={restart} />;
@@ -59,10 +64,11 @@ export default function RegisterPage() {
     <>
       <PageHead title={words.title} lead={words.lead} />
       <SitePart account={account} sites={sites} siteId={siteId} onChoose={chooseSite} />
-      <LotPart said={said} models={models} money={money} onChange={setSaid} />
-      <DevicesPart reading={reading} onFiles={(files) => void take(files)} onClear={clear} />
+      <LotPart said={said} cost={cost} models={models} money={money} onChange={setSaid} />
+      <DevicesPart reading={reading} onFiles={(files) => void take(files)} onColumns={chooseColumns} onClear={clear} />
       <SendPart
         missing={missing}
+        money={money}
         given={
           list === undefined || terms === undefined || account === undefined ? undefined : { list, terms, account }
         }
@@ -74,14 +80,17 @@ export default function RegisterPage() {
 
 interface SendPartProps {
   missing: string[];
+  money: Money | undefined;
   given: { list: Parameters<typeof planEnrolling>[1]["list"]; terms: LotTerms; account: string } | undefined;
   onEnrolled: (lot: EnrolledLot) => void;
 }
 
-function SendPart({ missing, given, onEnrolled }: SendPartProps) {
+function SendPart({ missing, money, given, onEnrolled }: SendPartProps) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const count = (value: number) => countText(value, language);
+  const look = useLook(money ?? { unit: "", decimalCount: 0 });
+  const { viewer } = useWallet();
   const lot = useRef<EnrolledLot>(undefined);
   return (
     <Section title={words.sendTitle} lead={words.sendLead}>
@@ -97,7 +106,7 @@ function SendPart({ missing, given, onEnrolled }: SendPartProps) {
               if (given === undefined) throw new Error(missing.join(", "));
               const { list, terms, account: operator } = given;
               const onEnrolledLot = (enrolled: EnrolledLot) => (lot.current = enrolled);
-              return planEnrolling(chain, { list, terms, operator, words, count, onEnrolled: onEnrolledLot });
+              return planEnrolling(chain, { list, terms, operator, words, look, count, isSignedIn: viewer?.address === operator, onEnrolled: onEnrolledLot });
             },
             onDone: () => lot.current !== undefined && onEnrolled(lot.current),
           }}
@@ -130,6 +139,9 @@ function Enrolled({ lot, onAnother }: { lot: EnrolledLot; onAnother: () => void 
         <Group gap="xs">
           <Button component={Link} href={`/operator/agent?lot=${id}`}>
             {words.toAgent}
+          </Button>
+          <Button component={Link} href={`/operator/financing?lot=${id}`} variant="default">
+            {words.toFinancing}
           </Button>
           <Button component={Link} href="/operator" variant="default">
             {words.toFleet}

@@ -1,4 +1,5 @@
 import type { Site } from "../../../server/protocol/api/registry.ts";
+import { countryName } from "../../../server/protocol/wording/countries.ts";
 import { hrefOf, type ListAnswer } from "../../api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
@@ -30,7 +31,7 @@ export function SitesPart({ sites, query }: SitesPartProps) {
             more={sites}
             columns={[
               { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-              { key: "country", title: words.country, cell: ({ country }) => country },
+              { key: "country", title: words.country, cell: ({ country }) => countryName(country, language) },
               { key: "zone", title: words.gridZone, cell: ({ gridZone }) => gridZone },
               { key: "operator", title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
               { key: "since", title: words.registeredAt, cell: (site) => <When at={site.registeredAt} isDateOnly /> },

@@ -4,6 +4,7 @@ import {
   Checkbox,
   FileButton,
   Group,
+  MultiSelect,
   Select,
   SimpleGrid,
   Stack,
@@ -11,19 +12,21 @@ import {
   TextInput,
 } from "@mantine/core";
 import { EFFICIENCY_METRICS } from "../../../../server/protocol/lease.ts";
+import type { SaidStep } from "../../../../server/protocol/leasing/draftSaid.ts";
 import { keccakHex } from "../../../../server/protocol/keccak.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { useWords } from "../../../language.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { countryOptions } from "../countryOptions.ts";
 import { draftWords } from "./draftWords.ts";
 import { Field, type FormHold } from "./Field.tsx";
-import type { SaidStep } from "./draftSaid.ts";
 
 const MAX_STEPS = 8;
 
 /** The clauses of a lease that are optional. */
 export function ClausesPart({ hold }: { hold: FormHold }) {
   const words = useWords(draftWords);
+  const { language } = useLanguage();
   const { said, change, fault } = hold;
   const hashDocument = async (file: File | null) => {
     if (file !== null) change({ documentHash: keccakHex(new Uint8Array(await file.arrayBuffer())) });
@@ -67,7 +70,16 @@ export function ClausesPart({ hold }: { hold: FormHold }) {
       <Section title={words.otherTitle}>
         <Stack gap="sm">
           <SimpleGrid cols={{ base: 1, sm: 3 }} spacing="sm">
-            <Field hold={hold} name="countries" label={words.countries} description={words.countriesHint} />
+            <MultiSelect
+              label={words.countries}
+              description={words.countriesHint}
+              inputWrapperOrder={["label", "input", "description", "error"]}
+              data={countryOptions(language)}
+              value={said.countries === "" ? [] : said.countries.split(",")}
+              onChange={(codes) => change({ countries: codes.join(",") })}
+              error={fault("countries")}
+              searchable
+            />
             <Field hold={hold} name="bucket" label={words.bucket} description={words.bucketHint} />
             <TextInput
               label={words.document}

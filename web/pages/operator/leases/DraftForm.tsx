@@ -4,6 +4,7 @@ import { useState } from "react";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import { PRICINGS } from "../../../../server/protocol/lease.ts";
 import { openingAssets, termsFaults } from "../../../../server/protocol/leaseTerms.ts";
+import { USUAL, fieldOf, termsSaid, type DraftSaid, type SaidField } from "../../../../server/protocol/leasing/draftSaid.ts";
 import { API_KEY, tell, useAnswer } from "../../../api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -15,7 +16,6 @@ import { draftWords } from "./draftWords.ts";
 import type { Money } from "../money.ts";
 import { ClausesPart } from "./ClausesPart.tsx";
 import { Field, type FormHold } from "./Field.tsx";
-import { USUAL, fieldOf, termsSaid, type DraftSaid, type SaidField } from "./draftSaid.ts";
 
 interface DraftFormProps {
   lots: readonly LotDetail[];
@@ -46,7 +46,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
     salt,
     indexSource: addresses?.computeIndex ?? "",
   };
-  const read = termsSaid(said, place);
+  const read = termsSaid(said, place, navigator.language);
   const terms = Array.isArray(read) ? undefined : read;
   const nowAt = BigInt(summary?.chainTimeAt ?? 0);
   const refused =

@@ -1,14 +1,15 @@
-import { Group } from "@mantine/core";
+import { Button, Group, Modal, Text } from "@mantine/core";
+import { useQueryClient } from "@tanstack/react-query";
+import { useState } from "react";
 import type { LeaseDraft } from "../../../../server/protocol/api/drafts.ts";
 import { contractTerms, openingAssets, signTerms, termsDigest } from "../../../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../../../server/protocol/typed.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
 import type { Plan } from "../../../action.tsx";
 import { approvalOf } from "../../../approval.ts";
-import { tell, useList } from "../../../api.tsx";
+import { API_KEY, tell, useList } from "../../../api.tsx";
 import type { Chain } from "../../../chain.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
-import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -19,7 +20,9 @@ import { leasesWords } from "./leasesWords.ts";
 import { LastingAction } from "../LastingAction.tsx";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
+import { useLook } from "../useLook.ts";
 import { RentText } from "./RentText.tsx";
+import { TermsList, moneyOfTerms, useTermLines } from "./TermsList.tsx";
 
 interface DraftsPartProps {
   account: string;
@@ -54,7 +57,7 @@ export function DraftsPart({ account, money }: DraftsPartProps) {
                 key: "rent",
                 title: words.rent,
                 isFigure: true,
-                cell: ({ terms }) => <RentText terms={terms} money={money} />,
+                cell: ({ terms }) => <RentText terms={terms} money={moneyOfTerms(terms, money)} />,
               },
               { key: "state", title: words.state, cell: (draft) => <DraftState draft={draft} /> },
               {
@@ -73,6 +76,7 @@ export function DraftsPart({ account, money }: DraftsPartProps) {
 function DraftState({ draft: { state, leaseId } }: { draft: LeaseDraft }) {
   const words = useWords(leasesWords);
   if (state === "Drafted") return <Mark tone="warn">{words.Drafted}</Mark>;
+  if (state === "Withdrawn") return <Mark tone="plain">{words.Withdrawn}</Mark>;
   if (state === "Signed") return <Mark tone="news">{words.Signed}</Mark>;
   return (
     <Mark tone="good">
@@ -89,7 +93,9 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
   const words = useWords(leasesWords);
   const { terms, state, signature } = draft;
   const isSame = (address: string) => address.toLowerCase() === account.toLowerCase();
-  const amount = (assets: bigint | string) => <Amount assets={assets} {...money} />;
+  const look = useLook(moneyOfTerms(terms, money));
+  const lines = useTermLines(terms, money);
+  const [isShown, setShown] = useState(false);
 
   const planSigning = async (chain: Chain): Promise<Plan> => {
     const { leases, classToken } = chain.contracts;
@@ -112,14 +118,10 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
     };
     return {
       effects: [
-        { label: words.rent, after: <RentText terms={terms} money={money} /> },
-        { label: words.start, after: <When at={terms.startAt} isDateOnly /> },
-        { label: words.months, after: terms.periodCount },
-        { label: words.willPay, after: amount(assets) },
-        { label: words.ofThatDeposit, after: amount(terms.payment.depositAssets) },
-        { label: words.exitFee, after: amount(terms.exit.terminationFeeAssets) },
-        { label: words.payee, after: <AddressText value={terms.payee} /> },
-        { label: words.digest, after: <AddressText value={digest} /> },
+        look.final(words.willPay, assets),
+        ...(terms.baseRentAssets === "0" ? [] : [look.final(words.rent, terms.baseRentAssets)]),
+        ...lines.map(({ label, text }) => ({ label, after: <Wrapped text={text} /> })),
+        { label: words.digest, after: <Wrapped text={digest} /> },
       ],
       steps: [...allow, { label: words.stepSign, run: sign }],
       ...(balance < assets ? { warnings: [words.lacksBalance] } : {}),
@@ -133,7 +135,8 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
       effects: [
         { label: words.lease, after: String(leaseId) },
         { label: words.lessee, after: <AddressText value={terms.lessee} /> },
-        { label: words.willPay, after: amount(openingAssets(terms)) },
+        look.final(words.willPay, openingAssets(terms)),
+        ...(terms.baseRentAssets === "0" ? [] : [look.final(words.rent, terms.baseRentAssets)]),
         { label: words.payee, after: <AddressText value={terms.payee} /> },
       ],
       steps: [{ label: words.open, run: () => contracts.leases.open(given, signature as Hex) }],
@@ -142,6 +145,12 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
 
   return (
     <Group gap={4} wrap="nowrap">
+      <Button size="xs" variant="default" onClick={() => setShown(true)}>
+        {words.termsTitle}
+      </Button>
+      <Modal opened={isShown} onClose={() => setShown(false)} title={words.termsOf(terms.lotId)} size="xl" closeButtonProps={{ "aria-label": words.close }}>
+        <TermsList terms={terms} money={money} />
+      </Modal>
       <LastingAction
         size="xs"
         isOpen={state === "Drafted" && isSame(terms.lessee)}
@@ -156,6 +165,58 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
       >
         {words.open}
       </LastingAction>
+      <Withdrawal draft={draft} isLessee={isSame(terms.lessee)} isOperator={isSame(draft.operator)} />
     </Group>
+  );
+}
+
+/** A text that may break anywhere, for hashes in a narrow table. */
+function Wrapped({ text }: { text: string }) {
+  return <span style={{ whiteSpace: "normal", overflowWrap: "anywhere" }}>{text}</span>;
+}
+
+/** Either party withdraws a draft. A signature stays valid until its lessee voids it on the chain. */
+function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLessee: boolean; isOperator: boolean }) {
+  const words = useWords(leasesWords);
+  const client = useQueryClient();
+  const [failure, setFailure] = useState<string>();
+  const { draftId, state, terms, signedAt } = draft;
+  const withdraw = async () => {
+    await tell("DELETE", `/v1/lease-drafts/${draftId}`);
+    await client.invalidateQueries({ queryKey: [API_KEY] });
+    return undefined;
+  };
+  const plan = async ({ contracts: { leases } }: Chain): Promise<Plan> => {
+    await leases.withdrawTerms.staticCall(contractTerms(terms));
+    return {
+      effects: [{ label: words.state, before: words.Signed, after: words.Withdrawn }],
+      steps: [
+        { label: words.voidSignature, run: () => leases.withdrawTerms(contractTerms(terms)) },
+        { label: words.withdraw, run: withdraw },
+      ],
+    };
+  };
+  if (isLessee && signedAt !== null)
+    return (
+      <LastingAction size="xs" variant="default" isOpen={state !== "Opened"} action={{ title: words.voidSignature, plan }}>
+        {words.voidSignature}
+      </LastingAction>
+    );
+  if (state === "Opened" || state === "Withdrawn" || !(isLessee || isOperator)) return null;
+  return (
+    <>
+      <Button
+        size="xs"
+        variant="default"
+        onClick={() => void withdraw().catch((error: unknown) => setFailure(error instanceof Error ? error.message : String(error)))}
+      >
+        {words.withdraw}
+      </Button>
+      {failure !== undefined && (
+        <Text size="xs" className="bad" role="alert">
+          {failure}
+        </Text>
+      )}
+    </>
   );
 }

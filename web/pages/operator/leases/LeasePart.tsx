@@ -1,24 +1,25 @@
-import { Group, SimpleGrid, Stack, Text } from "@mantine/core";
-import type { ReactNode } from "react";
+import { Group } from "@mantine/core";
 import { addMonths } from "../../../../server/protocol/calendar.ts";
 import type { Invoice, Lease } from "../../../../server/protocol/api/leases.ts";
+import { downGpuSecOf } from "../../../../server/protocol/leasing/maintenance.ts";
 import { ActionButton } from "../../../action.tsx";
 import { hrefOf, useAnswer, useList } from "../../../api.tsx";
-import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
-import { countText, percentText, spanText } from "../../../format.ts";
+import { amountText, countText, percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { LastingAction } from "../LastingAction.tsx";
 import type { Money } from "../money.ts";
 import { LeaseState } from "./LeasesPart.tsx";
-import { RentText } from "./RentText.tsx";
+import { MaintenancePart } from "./MaintenancePart.tsx";
+import { maintenanceWords } from "./maintenanceWords.ts";
+import { TermsList } from "./TermsList.tsx";
 import { payAction, settleAction, terminateAction } from "./leaseActions.tsx";
 
 /** One lease: its terms, its state and its invoices. */
@@ -32,8 +33,11 @@ export function LeasePart({ leaseId, money }: { leaseId: string; money: Money })
           <>
             <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} money={money} />} isBare>
               <Sums lease={data} money={money} />
-              <Agreed lease={data} money={money} />
+              <div className="surface" style={{ padding: "14px 16px" }}>
+<TermsList terms={data} money={money} />
+</div>
             </Section>
+<MaintenancePart lease={data} />
             <Invoices lease={data} money={money} />
           </>
         )}
@@ -92,49 +96,6 @@ function Sums({ lease, money }: LeaseProps) {
   );
 }
 
-function Agreed({ lease, money }: LeaseProps) {
-  const words = useWords(leasesWords);
-  const { language } = useLanguage();
-  const percent = (bps: number) => percentText(bps, language, 1);
-  const lines: [string, ReactNode][] = [
-    [words.lot, lease.lotId],
-    [words.lessee, <AddressText key="lessee" value={lease.lessee} />],
-    [words.payee, <AddressText key="payee" value={lease.payee} />],
-    [words.pricing, words[lease.pricing]],
-    [words.rent, <RentText key="rent" terms={lease} money={money} />],
-    [words.start, <When key="start" at={lease.startAt} isDateOnly />],
-    [words.due, spanText(lease.payment.dueSec, language)],
-    [words.cure, spanText(lease.payment.cureSec, language)],
-    [words.notice, spanText(lease.exit.noticeSec, language)],
-    [words.exitFee, <Amount key="fee" assets={lease.exit.terminationFeeAssets} {...money} />],
-    [
-      words.services,
-      lease.sla.length === 0
-        ? words.none
-        : lease.sla.map((step) => words.service(percent(step.availabilityBps), percent(step.creditBps))).join("; "),
-    ],
-    [words.countries, lease.countries.length === 0 ? words.anywhere : lease.countries.join(", ")],
-    [words.related, lease.relatedParty ? <span className="warn">{words.yes}</span> : words.no],
-    [words.document, <AddressText key="document" value={lease.documentHash} />],
-  ];
-  return (
-    <div className="surface" style={{ padding: "14px 16px" }}>
-      <SimpleGrid component="dl" cols={{ base: 1, xs: 2, md: 3 }} spacing="sm" verticalSpacing="xs" m={0}>
-        {lines.map(([label, value]) => (
-          <Stack key={label} gap={0}>
-            <Text component="dt" size="xs" c="dimmed">
-              {label}
-            </Text>
-            <Text component="dd" size="sm" m={0}>
-              {value}
-            </Text>
-          </Stack>
-        ))}
-      </SimpleGrid>
-    </div>
-  );
-}
-
 function Invoices({ lease, money }: LeaseProps) {
   const words = useWords(leasesWords);
   const { language } = useLanguage();
@@ -142,6 +103,11 @@ function Invoices({ lease, money }: LeaseProps) {
   const asked = { params: { leaseId }, query: { limit: 200 } };
   const invoices = useList("/v1/leases/:leaseId/invoices", "after", asked);
   const amount = (assets: string) => <Amount assets={assets} {...money} />;
+  const down = useWords(maintenanceWords);
+  const excused = useAnswer("/v1/leases/:leaseId/maintenance", { params: { leaseId } }).data?.excused;
+  const gpuHours = (gpuSec: bigint | string) => amountText((BigInt(gpuSec) * 100n) / 3600n, 2, language);
+  const excusedIn = ({ periodIndex }: Invoice) =>
+    excused === undefined ? "…" : gpuHours(excused.find((one) => one.periodIndex === periodIndex)?.gpuSec ?? 0n);
   return (
     <Section title={words.invoicesTitle}>
       <Answered of={invoices} empty={<Empty title={words.noInvoices}>{words.noInvoicesHint}</Empty>}>
@@ -170,6 +136,18 @@ function Invoices({ lease, money }: LeaseProps) {
                 title: words.availability,
                 isFigure: true,
                 cell: (row) => (row.kind === "Rent" ? percentText(row.availabilityBps, language) : "—"),
+              },
+              {
+                key: "maintenance",
+                title: down.maintenance,
+                isFigure: true,
+                cell: (row) => (row.kind === "Rent" ? excusedIn(row) : "—"),
+              },
+              {
+                key: "downtime",
+                title: down.downtime,
+                isFigure: true,
+                cell: (row) => (row.kind === "Rent" ? gpuHours(downGpuSecOf(row)) : "—"),
               },
               {
                 key: "rent",

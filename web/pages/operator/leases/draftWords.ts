@@ -1,3 +1,4 @@
+import { DRAFT_FAULT_WORDS } from "../../../../server/protocol/leasing/draftFaultWords.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the form that drafts a lease. */
@@ -58,7 +59,7 @@ export const draftWords = inBoth({
     purchaseHint: "0 for no purchase option",
     otherTitle: "Other terms",
     countries: "Allowed countries",
-    countriesHint: "Codes of two letters; leave empty to allow all",
+    countriesHint: "Leave empty to allow all",
     bucket: "Credit rating",
     bucketHint: "0 is the best",
     isTripleNet: "Triple net: the lessee pays the operating costs of the lot",
@@ -69,34 +70,7 @@ export const draftWords = inBoth({
     save: "Save draft",
     cancel: "Cancel",
     opening: "The lessee pays at the start",
-    // fields that cannot be read
-    number: "Enter an amount",
-    whole: "Enter a whole number",
-    address: "Enter an address",
-    day: "Enter a day",
-    country: "Enter codes of two letters",
-    hash: "Enter 0x and 64 hexadecimal digits",
-    // terms that the contract refuses
-    Lease_WrongPayee: "The rent must go to the holder of the lot's lien, or without a lien to the operator",
-    Lease_LotRetired: "The lot is retired",
-    Lease_NoAsset: "Choose the token for payments",
-    Lease_BadPeriods: "Enter 1 to 240 months",
-    Lease_NotMidnight: "The lease must start at midnight UTC",
-    Lease_StartPassed: "The start is in the past",
-    Lease_StartTooFar: "The start is more than a year away",
-    Lease_BadRent: "Enter a rent above zero",
-    Lease_BadIndex: "Enter a share, and a highest rate that is not below the lowest rate",
-    Lease_BadEfficiency: "Enter target, share, limit and price above zero, and at most 100 %",
-    Lease_BadPayment:
-      "At most 91 days to pay, a late fee of at most 100 %, and no more months in advance than the lease has",
-    Lease_BadExit: "At most a year of notice. A renewal needs a rent, and the lease can have at most 240 months in all",
-    Lease_TooLarge: "The amount is too large",
-    Lease_NotNet: "Triple net is possible only with a fixed rent, without service levels and efficiency target",
-    Lease_TooManyCountries: "Enter at most 16 countries",
-    Lease_WrongCountry: "Add the country where the lot is",
-    Lease_SlaTooLong: "Enter at most 8 limits",
-    Lease_SlaUnsorted:
-      "Start with the highest availability. Each further limit needs a lower availability and a higher credit, both at most 100 %",
+    ...DRAFT_FAULT_WORDS,
   },
   ja: {
     title: "リースの草案を作成",
@@ -154,7 +128,7 @@ export const draftWords = inBoth({
     purchaseHint: "購入権がない場合は 0",
     otherTitle: "その他の条件",
     countries: "設置可能な国",
-    countriesHint: "2文字コード。空欄は制限なし",
+    countriesHint: "空欄は制限なし",
     bucket: "信用格付け",
     bucketHint: "0 が最良",
     isTripleNet: "トリプルネット(ロットの運用費用は賃借人が負担)",
@@ -169,7 +143,7 @@ export const draftWords = inBoth({
     whole: "整数を入力してください",
     address: "アドレスを入力してください",
     day: "日付を入力してください",
-    country: "2文字のコードを入力してください",
+    country: "国名またはコードをカンマで区切って入力してください",
     hash: "0x と64桁の16進数を入力してください",
     Lease_WrongPayee: "賃料の受取人は、ロットの担保権者、担保権がない場合は運用者でなければなりません",
     Lease_LotRetired: "ロットは除却済みです",

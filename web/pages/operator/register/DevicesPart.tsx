@@ -1,6 +1,7 @@
 import { Alert, Button, FileButton, Group, Loader, Stack, Text } from "@mantine/core";
 import { useState, type DragEvent } from "react";
 import type { DeviceList, LineFault, ListedHost } from "../../../../server/protocol/telemetry/deviceList.ts";
+import type { ColumnChoice } from "../../../../server/protocol/telemetry/deviceTable.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
@@ -8,6 +9,7 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { ColumnsPart } from "./ColumnsPart.tsx";
 import { registerWords } from "./registerWords.ts";
 import type { Reading } from "./useDeviceList.ts";
 
@@ -22,11 +24,12 @@ const SHOWN_HOSTS = 50;
 interface DevicesPartProps {
   reading: Reading;
   onFiles: (files: readonly File[]) => void;
+  onColumns: (columns: ColumnChoice) => void;
   onClear: () => void;
 }
 
 /** The list of devices: the visitor drops a file, it is read row by row, and its faults are shown. */
-export function DevicesPart({ reading, onFiles, onClear }: DevicesPartProps) {
+export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPartProps) {
   const words = useWords(registerWords);
   const template = (
     <Button
@@ -49,13 +52,14 @@ export function DevicesPart({ reading, onFiles, onClear }: DevicesPartProps) {
           {reading.what === "files" ? words.notOneList : reading.detail}
         </Alert>
       )}
+      {"mapping" in reading && reading.mapping !== undefined && <ColumnsPart {...reading.mapping} onChoose={onColumns} />}
       {reading.kind === "read" &&
         (reading.list.faultCount > 0 ? <Faults list={reading.list} /> : <Sound list={reading.list} />)}
     </Section>
   );
 }
 
-function Drop({ reading, onFiles, onClear }: DevicesPartProps) {
+function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const [isOver, setOver] = useState(false);

@@ -1,13 +1,15 @@
 import { Button, Group, Select, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import type { Site } from "../../../../server/protocol/api/registry.ts";
+import { countryName } from "../../../../server/protocol/wording/countries.ts";
 import { ActionButton, type Plan } from "../../../action.tsx";
 import type { ListAnswer } from "../../../api.tsx";
 import type { Chain } from "../../../chain.ts";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
-import { useWords } from "../../../language.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { partsWords } from "../../../words/parts.ts";
+import { countryOptions } from "../countryOptions.ts";
 import { registerWords } from "./registerWords.ts";
 
 interface SitePartProps {
@@ -20,6 +22,7 @@ interface SitePartProps {
 /** The site of a lot: one of the account's sites or a new one. */
 export function SitePart({ account, sites, siteId, onChoose }: SitePartProps) {
   const words = useWords(registerWords);
+  const { language } = useLanguage();
   const [isNew, setNew] = useState(false);
   const open = (
     <Button size="xs" variant="default" onClick={() => setNew(!isNew)} aria-expanded={isNew}>
@@ -47,7 +50,7 @@ export function SitePart({ account, sites, siteId, onChoose }: SitePartProps) {
                 label={words.site}
                 data={list.map((site) => ({
                   value: site.siteId,
-                  label: words.siteOption(site.siteId, site.country, site.gridZone),
+                  label: words.siteOption(site.siteId, countryName(site.country, language), site.gridZone),
                 }))}
                 value={siteId}
                 onChange={onChoose}
@@ -66,10 +69,9 @@ export function SitePart({ account, sites, siteId, onChoose }: SitePartProps) {
 function NewSite({ onRegistered }: { onRegistered: () => void }) {
   const words = useWords(registerWords);
   const parts = useWords(partsWords);
-  const [country, setCountry] = useState("");
+  const { language } = useLanguage();
+  const [code, setCode] = useState("");
   const [zone, setZone] = useState("");
-  const code = country.trim().toUpperCase();
-  const isCountry = /^[A-Z]{2}$/.test(code);
   const isZone = zone.trim() !== "" && new TextEncoder().encode(zone.trim()).length <= 31;
   const plan = async ({ contracts, account }: Chain): Promise<Plan> => {
     const [{ encodeBytes32String }, { countryBytes }] = await Promise.all([
@@ -80,27 +82,28 @@ function NewSite({ onRegistered }: { onRegistered: () => void }) {
     const siteId = await contracts.registry.registerSite.staticCall(...named);
     return {
       effects: [
-        { label: words.siteEffect, before: parts.none, after: words.siteOption(String(siteId), code, zone.trim()) },
+        { label: words.siteEffect, before: parts.none, after: words.siteOption(String(siteId), countryName(code, language), zone.trim()) },
         { label: words.siteOperator, before: parts.none, after: `${account.slice(0, 8)}…` },
       ],
       steps: [{ label: words.registerSite, run: () => contracts.registry.registerSite(...named) }],
     };
   };
   const onDone = () => {
-    setCountry("");
+    setCode("");
     setZone("");
     onRegistered();
   };
   return (
     <Group align="flex-start" gap="sm">
-      <TextInput
+      <Select
         label={words.country}
         description={words.countryHint}
-        value={country}
-        onChange={(event) => setCountry(event.currentTarget.value)}
-        error={country !== "" && !isCountry && words.badCountry}
-        maxLength={2}
-        w={170}
+        data={countryOptions(language)}
+        value={code === "" ? null : code}
+        onChange={(chosen) => setCode(chosen ?? "")}
+        nothingFoundMessage={words.badCountry}
+        searchable
+        w={260}
       />
       <TextInput
         label={words.gridZone}
@@ -113,7 +116,7 @@ function NewSite({ onRegistered }: { onRegistered: () => void }) {
       <ActionButton
         mt={{ base: 0, sm: 44 }}
         action={{ title: words.registerSite, plan, onDone }}
-        disabled={!isCountry || !isZone}
+        disabled={code === "" || !isZone}
       >
         {words.registerSite}
       </ActionButton>

@@ -1,10 +1,13 @@
 import type { TransactionReceipt } from "ethers";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
 import type { KnownNode, LotTerms } from "../../../../server/protocol/telemetry/enrolment.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
 import type { ActionStep, Plan } from "../../../action.tsx";
-import { ApiProblem, ask } from "../../../api.tsx";
+import { ApiProblem, ask, tell } from "../../../api.tsx";
 import type { Chain } from "../../../chain.ts";
+import { HOSTS_PER_REQUEST } from "../useHostnames.ts";
+import type { Look } from "../useLook.ts";
 
 // Registers a list without faults: hosts, lot and identities. What is already registered is not sent again.
 
@@ -20,6 +23,9 @@ export interface EnrolWords {
   readonly newHosts: string;
   readonly knownHosts: string;
   readonly transactions: string;
+  readonly cost: string;
+  readonly commissioned: string;
+  otherTerms(lotId: string): string;
   readonly lot: string;
   readonly lotNew: string;
   lotKnown(lotId: string): string;
@@ -33,6 +39,9 @@ export interface Enrolling {
   readonly terms: LotTerms;
   readonly operator: string;
   readonly words: EnrolWords;
+  readonly look: Look;
+  /** Only an operator that is signed in can tell the server the names of its hosts. */
+  readonly isSignedIn: boolean;
   readonly count: (count: number) => string;
   readonly onEnrolled: (lot: EnrolledLot) => void;
 }
@@ -43,10 +52,15 @@ const WAIT_MS = 1000;
 
 /** Plans what has to be sent, after asking the contracts whether they would accept it. */
 export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise<Plan> {
-  const { list, terms, operator, words, count } = enrolling;
+  const { list, terms, operator, words, look, count } = enrolling;
   const protocol = await import("../../../../server/protocol/telemetry/enrolment.ts");
   const { registry } = chain.contracts;
-  const [known, knownLotId] = await Promise.all([knownNodes(operator), lotWith(operator, terms, list.identityRoot)]);
+  const [known, knownLot] = await Promise.all([knownNodes(operator), lotWith(operator, terms, list.identityRoot)]);
+  if (knownLot && (BigInt(knownLot.costAssets) !== terms.costAssets || BigInt(knownLot.commissionedAt) !== terms.commissionedAt)) {
+    const { FailedAction } = await import("../../../chain.ts");
+    throw new FailedAction("Enrol_OtherTerms", {}, words.otherTerms(knownLot.lotId));
+  }
+  const knownLotId = knownLot && BigInt(knownLot.lotId);
   const nodeIds = protocol.nodeIdsOf(list, known);
   const portions = protocol.missingPlaces(nodeIds, protocol.HOSTS_PER_TRANSACTION);
   const lot = protocol.lotArguments(terms, list);
@@ -71,6 +85,9 @@ export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise
     run: async () => {
       const identities = await identitiesOf(protocol.listedDevices(list, nodeIds));
       await handOver(list.identityRoot, identities);
+      const hosts = enrolling.isSignedIn ? protocol.namedHosts(list, nodeIds) : [];
+      for (let at = 0; at < hosts.length; at += HOSTS_PER_REQUEST)
+        await tell("POST", "/v1/hosts", { hosts: hosts.slice(at, at + HOSTS_PER_REQUEST) });
       const lotId = knownLotId ?? lotIn(chain, lotReceipt);
       enrolling.onEnrolled({ lotId, identities });
       return undefined;
@@ -80,6 +97,8 @@ export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise
   return {
     steps,
     effects: [
+      look.final(words.cost, terms.costAssets),
+      { label: words.commissioned, after: look.time(terms.commissionedAt) },
       { label: words.newHosts, after: count(newHostCount) },
       { label: words.knownHosts, after: count(list.hosts.length - newHostCount) },
       { label: words.lot, after: knownLotId === undefined ? words.lotNew : words.lotKnown(String(knownLotId)) },
@@ -89,7 +108,7 @@ export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise
 }
 
 /** The operator's nodes at all its sites, by the hash of their key. */
-async function knownNodes(operator: string): Promise<Map<Hex, KnownNode>> {
+export async function knownNodes(operator: string): Promise<Map<Hex, KnownNode>> {
   const nodes = new Map<Hex, KnownNode>();
   let after: string | undefined;
   do {
@@ -102,19 +121,20 @@ async function knownNodes(operator: string): Promise<Map<Hex, KnownNode>> {
 }
 
 /** The operator's live lot at the site with these devices, if there is one. */
-async function lotWith(operator: string, { siteId }: LotTerms, identityRoot: Hex): Promise<bigint | undefined> {
+export async function lotWith(operator: string, { siteId }: Pick<LotTerms, "siteId">, identityRoot: Hex): Promise<LotDetail | undefined> {
   let after: string | undefined;
   do {
     const query = { operator, siteId: String(siteId), limit: PAGE, after };
     const page = await ask("/v1/lots", { query });
     const found = page.items.find((lot) => lot.identityRoot === identityRoot && !lot.isRetired);
-    if (found !== undefined) return BigInt(found.lotId);
+    if (found !== undefined) return found;
     after = page.next ?? undefined;
   } while (after !== undefined);
   return undefined;
 }
 
-async function identitiesOf(devices: Iterable<{ name: string; nodeId: bigint }>): Promise<Blob> {
+/** The published identities of some devices. */
+export async function identitiesOf(devices: Iterable<{ name: string; nodeId: bigint }>): Promise<Blob> {
   const { identityLines } = await import("../../../../server/protocol/telemetry/identityTree.ts");
   const lines: string[] = [];
   for (const line of identityLines(devices)) lines.push(`${line}\n`);
@@ -125,7 +145,7 @@ async function identitiesOf(devices: Iterable<{ name: string; nodeId: bigint }>)
  * Sends the identities to the oracle behind this API. It tries again while the oracle has not yet read the lot from the
  * chain.
  */
-async function handOver(identityRoot: Hex, identities: Blob): Promise<void> {
+export async function handOver(identityRoot: Hex, identities: Blob): Promise<void> {
   const untilMs = Date.now() + PATIENCE_MS;
   for (;;) {
     const response = await fetch(`/v1/files/identities/${identityRoot}`, {
@@ -145,7 +165,8 @@ async function handOver(identityRoot: Hex, identities: Blob): Promise<void> {
   }
 }
 
-function lotIn(chain: Chain, receipt: TransactionReceipt | undefined): bigint {
+/** The lot that a transaction registered. */
+export function lotIn(chain: Chain, receipt: TransactionReceipt | undefined): bigint {
   const { registry } = chain.contracts;
   for (const { address, topics, data } of receipt?.logs ?? []) {
     if (address.toLowerCase() !== chain.addresses.registry.toLowerCase()) continue;

@@ -1,6 +1,6 @@
 import { textOf } from "../../../../server/protocol/files/text.ts";
 import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
-import { readDeviceTable } from "../../../../server/protocol/telemetry/deviceTable.ts";
+import { readDeviceTable, type ColumnChoice } from "../../../../server/protocol/telemetry/deviceTable.ts";
 import { pointOfPem } from "../../../../server/protocol/telemetry/nodePoint.ts";
 
 // Reads a list of devices from a file that was dropped on the page. The hosts' keys come from the files dropped with
@@ -14,12 +14,14 @@ export function readListFile(
   list: Uint8Array,
   keyFiles: ReadonlyMap<string, Uint8Array>,
   onProgress?: (deviceCount: number) => void,
+  columns: ColumnChoice = {},
 ): DeviceList {
   return readDeviceTable(list, {
+    columns,
     maxFaults: SHOWN_FAULTS,
     pointOfFile: (path) => {
       const name = path.split(/[\\/]/).at(-1)!;
-      const pem = keyFiles.get(name);
+      const pem = keyFiles.get(name) ?? keyFiles.get(`${name}.pem`);
       if (pem === undefined) throw new Error(`the key file ${name} is missing; drop it together with the list`);
       return pointOfPem(textOf(pem));
     },

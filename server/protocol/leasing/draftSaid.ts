@@ -1,8 +1,9 @@
-import type { LeaseTermsJson } from "../../../../server/protocol/api/drafts.ts";
-import { DAY_SEC } from "../../../../server/protocol/seconds.ts";
-import { typedAmount } from "../../../amount.ts";
+import type { LeaseTermsJson } from "../api/drafts.ts";
+import { DAY_SEC } from "../seconds.ts";
+import { countryCodeOf } from "../wording/countries.ts";
+import { amountIn } from "../wording/typedAmount.ts";
 
-// Converts the fields of the lease form to the terms of a lease.
+// Converts the fields of the lease form, or the options of the command, to the terms of a lease.
 
 /** One step of the service levels, in percent. */
 export interface SaidStep {
@@ -41,6 +42,7 @@ export interface DraftSaid {
   readonly isTripleNet: boolean;
   readonly isRelated: boolean;
   readonly bucket: string;
+  /** Names or codes, separated by commas. */
   readonly countries: string;
   readonly sla: readonly SaidStep[];
   readonly documentHash: string;
@@ -112,17 +114,17 @@ export const USUAL: DraftSaid = {
   documentHash: "",
 };
 
-/** The terms from the form, or the list of fields that cannot be read. */
+/** The terms from the form, or the list of fields that cannot be read. `locale` decides about decimal marks. */
 export function termsSaid(
   said: DraftSaid,
   place: DraftPlace,
-  locale = navigator.language,
+  locale?: string,
 ): LeaseTermsJson | SaidFault[] {
   const faults: SaidFault[] = [];
   const refuse = (at: SaidField, what: SaidFault["what"]) => void faults.push({ at, what });
   /** A decimal number in units of its last digit. */
   const units = (at: SaidField, digitCount: number, what: "number" | "whole", text = said[at] as string): bigint => {
-    const typed = typedAmount(text, digitCount, locale);
+    const typed = amountIn(text, digitCount, locale);
     if (typed.kind === "amount") return typed.units;
     faults.push({ at, what, ...(typed.kind === "two" ? { meanings: typed.meanings } : {}) });
     return 0n;
@@ -145,8 +147,9 @@ export function termsSaid(
   if (!/^\d{4}-\d{2}-\d{2}$/.test(said.startDay) || !(startMs > 0)) refuse("startDay", "day");
   if (!/^0x[0-9a-fA-F]{40}$/.test(said.lessee.trim())) refuse("lessee", "address");
   if (said.lotId === "") refuse("lotId", "whole");
-  const countries = said.countries.toUpperCase().split(/[\s,]+/).filter((code) => code !== ""); // prettier-ignore
-  if (countries.some((code) => !/^[A-Z]{2}$/.test(code))) refuse("countries", "country");
+  const named = said.countries.split(",").filter((name) => name.trim() !== "");
+  const countries = named.flatMap((name) => countryCodeOf(name) ?? []);
+  if (countries.length < named.length) refuse("countries", "country");
   const documentHash = said.documentHash.trim().toLowerCase() || NO_HASH;
   if (!/^0x[0-9a-f]{64}$/.test(documentHash)) refuse("documentHash", "hash");
   const renewalPeriodCount = whole("renewalMonths");

@@ -1,0 +1,133 @@
+import { LotParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
+import { LeaseParamsSchema } from "../../protocol/api/leases.ts";
+import {
+  ComparisonQuerySchema,
+  ComparisonSchema,
+  FinancingSchema,
+  HostsQuerySchema,
+  HostsSchema,
+  MaintenanceSchema,
+  PayeeParamsSchema,
+  WaitingRentSchema,
+} from "../../protocol/api/operators.ts";
+import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Api } from "../http.ts";
+import { answers } from "../openapi.ts";
+import { unknown } from "../problems.ts";
+import { demandViewer } from "../viewer.ts";
+import { addressOf, numberOf } from "./parameters.ts";
+
+/** What an operator asks: financing, waiting rent, maintenance, comparisons, and the names of its hosts. */
+export function operatorRoutes(app: Api, sources: CapitalSources): void {
+  app.get(
+    "/v1/lots/:lotId/financing",
+    {
+      schema: {
+        operationId: "getFinancing",
+        summary: "What facilities would advance on a lot and what is in the way; its offers, draws and releases",
+        tags: ["lots"],
+        params: LotParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: FinancingSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const lotId = numberOf(params.lotId, "lotId");
+      const financing = await sources.financing(lotId);
+      if (financing === undefined) throw unknown("Lot", { lotId });
+      return financing;
+    },
+  );
+
+  app.get(
+    "/v1/lots/:lotId/comparison",
+    {
+      schema: {
+        operationId: "getComparison",
+        summary: "Availability, utilization, efficiency and earnings of all lots with the same GPU model as a lot",
+        tags: ["lots"],
+        params: LotParamsSchema,
+        querystring: ComparisonQuerySchema,
+        response: answers({ 200: ComparisonSchema }, 404),
+      },
+    },
+    async ({ params, query }) => {
+      const lotId = numberOf(params.lotId, "lotId");
+      const comparison = await sources.comparison(lotId, BigInt(query.dayCount));
+      if (comparison === undefined) throw unknown("Lot", { lotId });
+      return comparison;
+    },
+  );
+
+  app.get(
+    "/v1/payees/:address/rent",
+    {
+      schema: {
+        operationId: "getWaitingRent",
+        summary: "Rent and other income that wait in the lease contract until their payee collects them",
+        tags: ["leases"],
+        params: PayeeParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: WaitingRentSchema }),
+      },
+    },
+    ({ params }) => sources.waitingRent(addressOf(params.address, "address")),
+  );
+
+  app.get(
+    "/v1/leases/:leaseId/maintenance",
+    {
+      schema: {
+        operationId: "getMaintenance",
+        summary: "Hours of maintenance that the lessee agreed to, the announced windows, and what invoices excused",
+        tags: ["leases"],
+        params: LeaseParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: MaintenanceSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const leaseId = numberOf(params.leaseId, "leaseId");
+      const maintenance = await sources.maintenance(leaseId);
+      if (maintenance === undefined) throw unknown("Lease", { leaseId });
+      return maintenance;
+    },
+  );
+
+  app.get(
+    "/v1/hosts",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "getHosts",
+        summary: "The host names that the signed-in operator gave to some of its nodes",
+        tags: ["registry"],
+        querystring: HostsQuerySchema,
+        response: answers({ 200: HostsSchema }, 401),
+      },
+    },
+    async (request) => {
+      const { address } = demandViewer(request);
+      return { hosts: await sources.hosts(address, request.query.nodeIds.split(",").map(BigInt)) };
+    },
+  );
+
+  app.post(
+    "/v1/hosts",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "nameHosts",
+        summary: "Stores the host names of the signed-in operator's nodes; nobody else can read them",
+        tags: ["registry"],
+        querystring: NoQuerySchema,
+        body: HostsSchema,
+        response: answers({ 200: HostsSchema }, 401, 413, 415, 422),
+      },
+    },
+    async (request) => {
+      await sources.putHosts(demandViewer(request).address, request.body.hosts);
+      return request.body;
+    },
+  );
+}

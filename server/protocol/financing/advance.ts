@@ -1,0 +1,162 @@
+import { ZeroAddress } from "ethers";
+
+import type { Advance } from "../api/operators.ts";
+import { addMonths } from "../calendar.ts";
+import { answerOr, answerOrRefusal, type Contracts } from "../contracts.ts";
+import { FACILITY_STATES, PAYING_STATES } from "../deal.ts";
+import { PRICINGS } from "../lease.ts";
+import { Refusal } from "../refusal.ts";
+import { BPS } from "../units.ts";
+
+// What a facility would advance on a lot. `Facility.draw` stops at the first thing that is wrong, and only answers its
+// sponsor after an offer. This names all of them, to anybody, before the lot is offered (contracts/facility/Raise.sol).
+
+/** The settings of a facility that only the event of its creation has. */
+export interface Lender {
+  readonly address: string;
+  readonly name: string;
+  readonly sponsor: string;
+  readonly asset: string;
+  readonly advanceBps: bigint;
+  readonly minEvidenceClass: bigint;
+  readonly countries: readonly string[];
+}
+
+type Obstacle = Advance["obstacles"][number];
+type Terms = Awaited<ReturnType<Contracts["leases"]["lease"]>>["terms"];
+
+const MAX_LOT_COUNT = 100n;
+const YEAR_HOURS = 8760n;
+const DELIVERED_BPS = 9900n;
+
+/** The errors of `Facility.requireLetting`. Each has the lot, what its lease has, and what the facility demands. */
+const LETTING_OBSTACLES: Readonly<Record<string, Obstacle["code"]>> = {
+  Facility_RentTooLow: "RentTooLow",
+  Facility_OptionTooLow: "OptionTooLow",
+  Facility_LeaseTooLong: "LeaseTooLong",
+  Facility_UnpaidTooLong: "UnpaidTooLong",
+};
+
+/** Asks the contracts what a facility would advance on a lot, and what is in the way. */
+export async function advanceOf(contracts: Contracts, lender: Lender, lotId: bigint): Promise<Advance> {
+  const { registry, facilities, leases } = contracts;
+  const { address, advanceBps, minEvidenceClass } = lender;
+  const facility = contracts.facility(address);
+  const [lot, evidenceClass, isFrozen, isRetired, holder, offeredTo, leaseId] = await Promise.all([
+    registry.lot(lotId),
+    registry.evidenceClass(lotId),
+    registry.isFrozen(lotId),
+    registry.isRetired(lotId),
+    registry.lienHolder(lotId),
+    registry.lienOfferedTo(lotId),
+    leases.leaseOf(lotId),
+  ]);
+  const [stateIndex, escrowAssets, drawnAssets, lotCount, isPaused] = await Promise.all([
+    facility.state(),
+    facility.escrowAssets(),
+    facility.drawnAssets(lotId),
+    facility.lotCount(),
+    answerOr(facilities.isPaused(), false),
+  ]);
+  const state = FACILITY_STATES[Number(stateIndex)]!;
+  const isPledged = holder === address;
+  const limitAssets = (lot.costAssets * advanceBps) / BPS;
+  const openAssets = limitAssets > drawnAssets ? limitAssets - drawnAssets : 0n;
+  // While a facility raises, its escrow still grows.
+  const advanceAssets = state === "Raising" || openAssets < escrowAssets ? openAssets : escrowAssets;
+  const obstacles: Obstacle[] = [
+    isRetired && obstacle("Retired"),
+    isFrozen && obstacle("Frozen"),
+    holder !== ZeroAddress && !isPledged && obstacle("OtherLien"),
+    state === "Raising" && obstacle("StillRaising"),
+    state !== "Raising" && state !== "Funding" && obstacle("FundingOver"),
+    isPaused && obstacle("Paused"),
+    state === "Funding" && escrowAssets === 0n && obstacle("NoMoney"),
+    !isPledged && lotCount >= MAX_LOT_COUNT && obstacle("Full", lotCount, MAX_LOT_COUNT),
+    evidenceClass < minEvidenceClass && obstacle("WeakEvidence", evidenceClass, minEvidenceClass),
+    openAssets === 0n && obstacle("AllDrawn", drawnAssets, limitAssets),
+  ].filter((one) => one !== false);
+  if (leaseId !== 0n) obstacles.push(...(await leaseObstacles(contracts, lender, leaseId, lot)));
+  return {
+    facility: address,
+    name: lender.name,
+    state,
+    sponsor: lender.sponsor,
+    asset: lender.asset,
+    stage: isPledged ? "Pledged" : offeredTo === address ? "Offered" : "Open",
+    costAssets: String(lot.costAssets),
+    advanceBps: Number(advanceBps),
+    limitAssets: String(limitAssets),
+    drawnAssets: String(drawnAssets),
+    escrowAssets: String(escrowAssets),
+    advanceAssets: String(advanceAssets),
+    minEvidenceClass: Number(minEvidenceClass),
+    obstacles,
+    allowedCountries: [...lender.countries],
+    releaseObstacles: isPledged ? await releaseObstacles(contracts, address, state, leaseId) : [],
+  };
+}
+
+function obstacle<const Code extends string>(code: Code, found?: bigint | string, needed?: bigint | string) {
+  return { code, found: found?.toString() ?? null, needed: needed?.toString() ?? null };
+}
+
+/** A facility takes over the rent of a lot that is let, so the lease has to suit it. */
+async function leaseObstacles(
+  contracts: Contracts,
+  { address, asset }: Lender,
+  leaseId: bigint,
+  lot: { readonly operator: string; readonly gpuCount: bigint },
+): Promise<Obstacle[]> {
+  const { leases } = contracts;
+  const [{ terms, status }, purchaser] = await Promise.all([leases.lease(leaseId), leases.purchaserOf(leaseId)]);
+  const obstacles: Obstacle[] = [];
+  if (purchaser !== ZeroAddress) obstacles.push(obstacle("Bought"));
+  if (status.payee !== address && status.payee !== lot.operator) obstacles.push(obstacle("RentElsewhere"));
+  if (terms.asset !== asset) obstacles.push(obstacle("RentInOther"));
+  const asked = contracts.facility(address).requireLetting(lettingOf(terms, lot.gpuCount));
+  const answer = await answerOrRefusal(answerOr(asked, undefined));
+  if (!(answer instanceof Refusal)) return obstacles;
+  const code = LETTING_OBSTACLES[answer.code];
+  if (code === undefined) throw answer;
+  const [, found, needed] = Object.values(answer.facts).map(String);
+  return [...obstacles, obstacle(code, found, needed)];
+}
+
+/** The worst-case figures of a lease, as `lettingOf` in contracts/lease/letting.sol computes them. */
+function lettingOf(terms: Terms, gpuCount: bigint) {
+  const { exit, payment } = terms;
+  const rateAssets = PRICINGS[Number(terms.pricing)] === "IndexLinked" ? terms.index.floorAssets : terms.gpuHourRateAssets;
+  let yearAssets = 12n * terms.baseRentAssets + YEAR_HOURS * gpuCount * rateAssets;
+  if (exit.renewalPeriodCount > 0n && exit.renewalRentBps < BPS) yearAssets = (yearAssets * exit.renewalRentBps) / BPS;
+  const missed = [...terms.sla].findLast(({ availabilityBps }) => availabilityBps > DELIVERED_BPS);
+  const creditBps = (missed?.creditBps ?? 0n) + terms.efficiency.maxBps;
+  return {
+    lotId: terms.lotId,
+    asset: terms.asset,
+    endAt: addMonths(terms.startAt, Number(terms.periodCount + exit.renewalPeriodCount)),
+    unpaidSec: payment.dueSec + payment.cureSec,
+    yearRentAssets: creditBps < BPS ? (yearAssets * (BPS - creditBps)) / BPS : 0n,
+    purchaseAssets: exit.purchaseAssets,
+  };
+}
+
+/** The conditions of `Facility.release` that are not met. */
+async function releaseObstacles(
+  contracts: Contracts,
+  address: string,
+  state: string,
+  leaseId: bigint,
+): Promise<Advance["releaseObstacles"]> {
+  const facility = contracts.facility(address);
+  const residualIndex = Number(await facility.classCount()) - 1;
+  const owed = await Promise.all(Array.from({ length: residualIndex }, (_, index) => facility.owedAssets(index)));
+  const seniorAssets = owed.reduce((sum, assets) => sum + assets, 0n);
+  const residualAssets = await facility.outstandingAssets(residualIndex);
+  return [
+    !PAYING_STATES.includes(state) && obstacle("NotPaying"),
+    seniorAssets > 0n && obstacle("SeniorsOwed", seniorAssets),
+    residualAssets > 0n && obstacle("ResidualOwed", residualAssets),
+    leaseId !== 0n && obstacle("Leased", leaseId),
+  ].filter((one) => one !== false);
+}

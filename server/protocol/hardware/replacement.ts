@@ -1,0 +1,63 @@
+import { FileFault } from "../files/text.ts";
+import { Refusal } from "../refusal.ts";
+import { knownNames, nameInField, namesOf, type Board, type BoardNames } from "../telemetry/boardNames.ts";
+
+// Replaces one board of a lot. The new board takes the index and the host of the old one, so all other leaves of the
+// identity tree stay as they are, and with them the evidence of the other boards.
+
+/** One replaced board, as people type it. */
+export interface ReplacedRow {
+  /** Any name of the board that was taken out. */
+  readonly old: string;
+  readonly uuid: string;
+  readonly serial: string;
+}
+
+/** Why a row cannot be used, in English. The portal has this in Japanese too. */
+export const REPLACEMENT_FAULT_WORDS = {
+  BadName: (name: string) => `${name} is neither a UUID nor a serial number.`,
+  NoName: (name: string) => `Give the UUID or the serial number of the board that replaces ${name}.`,
+  NotInLot: (name: string) => `The lot has no board ${name}. Try its UUID; the serial number may not be known here.`,
+  InLot: (name: string) => `The board ${name} is in the lot already.`,
+};
+
+export interface ReplacementFault {
+  readonly code: keyof typeof REPLACEMENT_FAULT_WORDS;
+  readonly name: string;
+}
+
+export interface Replacement {
+  readonly deviceIndex: number;
+  /** All boards of the lot afterwards. */
+  readonly boards: readonly Board[];
+  /** The new board is in the lot and the old one is not: an earlier attempt came that far. */
+  readonly isDone: boolean;
+}
+
+/** The boards of a lot with one replaced, or why that is not possible. */
+export function replaceBoard(boards: readonly Board[], row: ReplacedRow): Replacement | ReplacementFault {
+  const bad = [row.old, row.uuid, row.serial].find((text) => nameOf(text) === null);
+  const [old, uuid, serial] = [nameOf(row.old), nameOf(row.uuid), nameOf(row.serial)];
+  if (bad !== undefined || typeof old !== "string") return { code: "BadName", name: JSON.stringify(bad ?? row.old) };
+  const names: BoardNames = { ...(typeof uuid === "string" && { uuid }), ...(typeof serial === "string" && { serial }) };
+  const [name, ...others] = knownNames(names);
+  if (name === undefined) return { code: "NoName", name: old };
+  const indexOf = (wanted: string) => boards.findIndex((board) => namesOf(board).includes(wanted));
+  const [deviceIndex, newIndex] = [indexOf(old), indexOf(name)];
+  if (deviceIndex === -1)
+    return newIndex === -1 ? { code: "NotInLot", name: old } : { deviceIndex: newIndex, boards, isDone: true };
+  const doubled = newIndex === -1 ? others.find((one) => indexOf(one) !== -1) : name;
+  if (doubled !== undefined) return { code: "InLot", name: doubled };
+  const board = { name, nodeId: boards[deviceIndex]!.nodeId, ...names };
+  return { deviceIndex, boards: boards.with(deviceIndex, board), isDone: false };
+}
+
+/** A name in its one spelling; undefined for an empty field, null for a text that is no name. */
+function nameOf(text: string): string | undefined | null {
+  try {
+    return nameInField(text);
+  } catch (error) {
+    if (error instanceof Refusal || error instanceof FileFault) return null;
+    throw error;
+  }
+}

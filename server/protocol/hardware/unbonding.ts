@@ -1,0 +1,19 @@
+import { answerOrRefusal, type Contracts } from "../contracts.ts";
+import { Refusal } from "../refusal.ts";
+
+/** The next step in taking back a lot's bond: to give notice, to wait, or to withdraw. */
+export type Unbonding =
+  | { readonly step: "Notice" | "Withdraw"; readonly bondId: string; readonly assets: bigint }
+  | { readonly step: "Wait"; readonly untilAt: bigint }
+  | { readonly step: "None" };
+
+/** Asks the bond contract how far an account is. The contract has no view of a stake, so its refusals tell. */
+export async function nextUnbonding({ bonds }: Pick<Contracts, "bonds">, lotId: bigint, account: string): Promise<Unbonding> {
+  const bondId = await bonds.lotBondId(lotId);
+  const answer = await answerOrRefusal(bonds.withdraw.staticCall(bondId, account, { from: account }));
+  if (!(answer instanceof Refusal)) return { step: "Withdraw", bondId, assets: answer };
+  if (answer.code === "Bonds_StillUnbonding") return { step: "Wait", untilAt: BigInt(Object.values(answer.facts)[1]!) };
+  if (answer.code !== "Bonds_NotUnbonding") throw answer;
+  const assets = await bonds.standingAssets(bondId);
+  return assets === 0n ? { step: "None" } : { step: "Notice", bondId, assets };
+}

@@ -1,0 +1,98 @@
+import { addMonths } from "../calendar.ts";
+import { DAY_SEC, EPOCH_SEC } from "../units.ts";
+
+// Announced maintenance of a leased lot (contracts/lease/Maintenance.sol).
+
+/** In the order of the contract's enum. */
+export const MAINTENANCE_REASONS = ["Firmware", "Hardware", "Network", "Power", "Cooling", "Other"] as const;
+export type MaintenanceReason = (typeof MAINTENANCE_REASONS)[number];
+
+export const MAINTENANCE_NOTICE_SEC = 2n * DAY_SEC;
+export const MAX_MAINTENANCE_HOUR_COUNT = 720;
+const YEAR_PERIOD_COUNT = 12;
+
+/** A window as `Maintenance.announce` takes it. */
+export interface MaintenanceWindow {
+  readonly periodIndex: number;
+  readonly fromAt: bigint;
+  readonly untilAt: bigint;
+}
+
+/** Why a window cannot be announced, with the time or the hours that would be right. */
+export type WindowFault =
+  | { readonly code: "NotWhole" }
+  | { readonly code: "TooSoon"; readonly at: bigint }
+  | { readonly code: "AfterLease"; readonly at: bigint }
+  | { readonly code: "OverPeriod"; readonly at: bigint }
+  | { readonly code: "NotAgreed"; readonly leftHourCount: number };
+
+/** A lease, as far as it decides about windows. */
+export interface MaintainedLease {
+  readonly startAt: bigint;
+  readonly endCount: number;
+  readonly agreedHourCount: number;
+  readonly windows: readonly MaintenanceWindow[];
+}
+
+/** The period of a lease that has a time; 0 before the lease starts. */
+export function periodIndexAt(startAt: bigint, at: bigint, endCount: number): number {
+  let periodIndex = 0;
+  while (periodIndex + 1 < endCount && addMonths(startAt, periodIndex + 1) <= at) periodIndex++;
+  return periodIndex;
+}
+
+/** The hours that can still be announced in the lease's year that has a period. */
+export function leftHourCount({ agreedHourCount, windows }: MaintainedLease, periodIndex: number): number {
+  const yearOf = (index: number) => Math.floor(index / YEAR_PERIOD_COUNT);
+  return windows
+    .filter((window) => yearOf(window.periodIndex) === yearOf(periodIndex))
+    .reduce((left, { fromAt, untilAt }) => left - Number((untilAt - fromAt) / EPOCH_SEC), agreedHourCount);
+}
+
+/** The window of so many hours from a time, or why the contract would refuse it. */
+export function windowFrom(
+  lease: MaintainedLease,
+  fromAt: bigint,
+  hourCount: number,
+  nowAt: bigint,
+): MaintenanceWindow | WindowFault {
+  if (fromAt % EPOCH_SEC !== 0n || !Number.isSafeInteger(hourCount) || hourCount < 1) return { code: "NotWhole" };
+  const noticedAt = ((nowAt + MAINTENANCE_NOTICE_SEC) / EPOCH_SEC + 1n) * EPOCH_SEC;
+  const earliestAt = noticedAt > lease.startAt ? noticedAt : lease.startAt;
+  if (fromAt < earliestAt) return { code: "TooSoon", at: earliestAt };
+  const untilAt = fromAt + BigInt(hourCount) * EPOCH_SEC;
+  const endAt = addMonths(lease.startAt, lease.endCount);
+  if (untilAt > endAt) return { code: "AfterLease", at: endAt };
+  const periodIndex = periodIndexAt(lease.startAt, fromAt, lease.endCount);
+  const periodEndAt = addMonths(lease.startAt, periodIndex + 1);
+  if (untilAt > periodEndAt) return { code: "OverPeriod", at: periodEndAt };
+  const left = leftHourCount(lease, periodIndex);
+  return hourCount > left ? { code: "NotAgreed", leftHourCount: left } : { periodIndex, fromAt, untilAt };
+}
+
+/** The GPU-seconds of an invoice in which the lot was down and nothing excused it. */
+export function downGpuSecOf(invoice: {
+  readonly gpuCount: number;
+  readonly periodSec: string;
+  readonly availableGpuSec: string;
+  /** With the time that announced maintenance excused. */
+  readonly curtailedGpuSec: string;
+}): bigint {
+  const wholeGpuSec = BigInt(invoice.gpuCount) * BigInt(invoice.periodSec);
+  const downGpuSec = wholeGpuSec - BigInt(invoice.availableGpuSec) - BigInt(invoice.curtailedGpuSec);
+  return downGpuSec > 0n ? downGpuSec : 0n;
+}
+
+/** Why a window cannot be announced, in English. The portal has this in Japanese too. */
+export const WINDOW_FAULT_WORDS: Record<WindowFault["code"], (figure: string) => string> = {
+  NotWhole: () => "A window begins at a full hour and lasts whole hours.",
+  TooSoon: (at) => `The earliest start is ${at}: a window needs two days of notice and lies within the lease.`,
+  AfterLease: (at) => `The lease ends ${at}. The window has to end by then.`,
+  OverPeriod: (at) => `A new month of the lease begins ${at}. Announce one window up to then, and one from then.`,
+  NotAgreed: (hours) => `Only ${hours} agreed hours are left in that year of the lease. Ask the lessee to agree to more.`,
+};
+
+/** A fault as a sentence. */
+export function windowFaultText(fault: WindowFault, words: typeof WINDOW_FAULT_WORDS, time: (at: bigint) => string) {
+  return words[fault.code]("at" in fault ? time(fault.at) : "leftHourCount" in fault ? String(fault.leftHourCount) : "");
+}

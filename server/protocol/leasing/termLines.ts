@@ -1,0 +1,139 @@
+import type { LeaseTermsJson } from "../api/drafts.ts";
+import { formatAssets } from "../units.ts";
+
+// Every term of a lease as a line for people. The portal and the command line show these lines before a lessee signs.
+
+/** The names of the terms in English. The portal has them in Japanese too. */
+export const TERM_WORDS = {
+  lotId: "Lot",
+  lessee: "Lessee",
+  payee: "Rent goes to",
+  asset: "Token for payments",
+  pricing: "Pricing",
+  TakeOrPay: "fixed monthly rent, whether or not the GPUs are used",
+  Metered: "by use, per GPU-hour",
+  IndexLinked: "by use, linked to the compute index",
+  startAt: "Start",
+  periodCount: "Months",
+  baseRent: "Rent per month",
+  gpuHourRate: "Rate per GPU-hour",
+  index: "Index",
+  indexClause: (share: string, floor: string, cap: string, source: string) =>
+    `${share} of the index at ${source}, at least ${floor} and at most ${cap} per GPU-hour`,
+  efficiency: "Efficiency",
+  Pue: "PUE",
+  WhPerGpuHour: "Wh per GPU-hour",
+  efficiencyClause: (metric: string, target: string, shared: string, price: string, most: string) =>
+    `${metric} ${target}; ${shared} of the cost difference at ${price} per kWh is shared, at most ${most} of the rent`,
+  due: "Time to pay",
+  lateFee: "Late fee per year",
+  cure: "Grace period before default",
+  prepaid: "Months paid in advance",
+  deposit: "Deposit",
+  minPeriods: "Earliest end after (months)",
+  notice: "Notice",
+  terminationFee: "Fee per remaining month",
+  renewal: "Possible renewal",
+  renewalClause: (months: string, share: string) => `${months} months at ${share} of the rent`,
+  purchase: "Purchase price",
+  tripleNet: "The lessee pays the operating costs (triple net)",
+  relatedParty: "Related party",
+  lesseeBucket: "Credit rating (0 is the best)",
+  countries: "Allowed countries",
+  sla: "Service levels",
+  slaStep: (availability: string, credit: string) => `availability below ${availability}: ${credit} credit`,
+  documentHash: "Hash of the legal contract",
+  salt: "Random number of this draft",
+  none: "none",
+  anywhere: "anywhere",
+  yes: "yes",
+  no: "no",
+};
+
+/** How the figures of terms are written. Each must be exact: nothing that is signed may be rounded away. */
+export interface TermLook {
+  readonly words: typeof TERM_WORDS;
+  /** An amount with its unit. */
+  amount(assets: string): string;
+  time(at: string): string;
+  span(sec: number): string;
+  country(code: string): string;
+}
+
+export interface TermLine {
+  readonly label: string;
+  readonly text: string;
+}
+
+/** An opened lease has all terms but the salt. */
+export type ShownTerms = Omit<LeaseTermsJson, "salt"> & Partial<Pick<LeaseTermsJson, "salt">>;
+
+const PUE_DIGITS = 4;
+
+/** The lines of the terms. A clause that the lease does not have is named too, so that its absence is seen. */
+export function termLines(terms: ShownTerms, look: TermLook): TermLine[] {
+  const { words } = look;
+  const { payment, exit } = terms;
+  const amountOrNone = (assets: string) => (assets === "0" ? words.none : look.amount(assets));
+  const flag = (isSo: boolean) => (isSo ? words.yes : words.no);
+  const hasRenewal = exit.renewalPeriodCount > 0 || exit.renewalRentBps > 0;
+  const steps = terms.sla.map((step) => words.slaStep(percent(step.availabilityBps), percent(step.creditBps)));
+  const lines: [label: string, text: string | undefined][] = [
+    [words.lotId, terms.lotId],
+    [words.lessee, terms.lessee],
+    [words.payee, terms.payee],
+    [words.startAt, look.time(terms.startAt)],
+    [words.periodCount, String(terms.periodCount)],
+    [words.pricing, words[terms.pricing]],
+    [words.baseRent, amountOrNone(terms.baseRentAssets)],
+    [words.gpuHourRate, amountOrNone(terms.gpuHourRateAssets)],
+    [words.index, indexText(terms, look)],
+    [words.prepaid, String(payment.prepaidMonthCount)],
+    [words.deposit, amountOrNone(payment.depositAssets)],
+    [words.due, look.span(payment.dueSec)],
+    [words.lateFee, percent(payment.lateFeeBps)],
+    [words.cure, look.span(payment.cureSec)],
+    [words.sla, steps.join("; ") || words.none],
+    [words.efficiency, efficiencyText(terms, look)],
+    [words.minPeriods, String(exit.minPeriodCount)],
+    [words.notice, look.span(exit.noticeSec)],
+    [words.terminationFee, amountOrNone(exit.terminationFeeAssets)],
+    [
+      words.renewal,
+      hasRenewal ? words.renewalClause(String(exit.renewalPeriodCount), percent(exit.renewalRentBps)) : words.none,
+    ],
+    [words.purchase, amountOrNone(exit.purchaseAssets)],
+    [words.tripleNet, flag(terms.tripleNet)],
+    [words.relatedParty, flag(terms.relatedParty)],
+    [words.lesseeBucket, String(terms.lesseeBucket)],
+    [words.countries, terms.countries.map((code) => look.country(code)).join(", ") || words.anywhere],
+    [words.asset, terms.asset],
+    [words.documentHash, BigInt(terms.documentHash) === 0n ? words.none : terms.documentHash],
+    [words.salt, terms.salt],
+  ];
+  return lines.flatMap(([label, text]) => (text === undefined ? [] : [{ label, text }]));
+}
+
+/** A length of time without rounding: in days, hours or seconds, whichever is the largest that divides it. */
+export function exactSpan(sec: number, language: "en" | "ja"): string {
+  const [unit, unitSec] = sec % 86_400 === 0 ? ["day", 86_400] : sec % 3600 === 0 ? ["hour", 3600] : ["second", 1];
+  return new Intl.NumberFormat(language, { style: "unit", unit, unitDisplay: "long" }).format(sec / unitSec);
+}
+
+function indexText({ index }: ShownTerms, look: TermLook): string {
+  const { source, participationBps, floorAssets, capAssets } = index;
+  if (Object.values(index).every((value) => BigInt(value) === 0n)) return look.words.none;
+  return look.words.indexClause(percent(participationBps), look.amount(floorAssets), look.amount(capAssets), source);
+}
+
+function efficiencyText({ efficiency }: ShownTerms, look: TermLook): string {
+  const { metric, targetUnits, sharedBps, maxBps, kWhRateAssets } = efficiency;
+  const { words } = look;
+  if (metric === "None") return words.none; // the contract refuses figures without a metric
+  const target = formatAssets(BigInt(targetUnits), metric === "Pue" ? PUE_DIGITS : 0);
+  return words.efficiencyClause(words[metric], target, percent(sharedBps), look.amount(kWhRateAssets), percent(maxBps));
+}
+
+function percent(bps: number): string {
+  return `${formatAssets(BigInt(bps), 2)}%`;
+}

@@ -1,0 +1,67 @@
+import { ZeroAddress } from "ethers";
+
+import { eventSql } from "../../chain/eventFields.ts";
+import type { View } from "../../chain/events.ts";
+import type { Financing } from "../../protocol/api/operators.ts";
+import { countryText, type Hex } from "../../protocol/bytes.ts";
+import type { Lender } from "../../protocol/financing/advance.ts";
+import { CREATED, facilityCreated, nameOf, type Created } from "../facility/deals.ts";
+
+// The facilities that could finance a lot, and what happened to its lien, from events.
+
+const MAX_LENDER_COUNT = 20;
+const MAX_EVENT_COUNT = 100;
+
+const fundingEnded = eventSql("facility", ["PerformingStarted", "RefundingStarted"], "x");
+const offered = eventSql("registry", "LienOffered", "e");
+const held = eventSql("registry", ["LienTaken", "LienReleased"], "e");
+const drawn = eventSql("facility", "Drawn", "e");
+
+/** The facilities at these addresses, then the newest that have not ended their funding. */
+export async function lendersOf({ db }: View, addresses: readonly string[]): Promise<Lender[]> {
+  const address = facilityCreated.text("facility");
+  const { rows } = await db.query<Created>(
+    `${CREATED} and (${address} = any ($1::text[])
+       or not exists (select from events x where ${fundingEnded.is} and x.address = ${address}))
+     order by ${address} = any ($1::text[]) desc, e.block desc, e.log_index desc limit $2`,
+    [addresses, addresses.length + MAX_LENDER_COUNT],
+  );
+  return rows.map(({ address: at, settings }) => ({
+    address: at,
+    name: nameOf(settings.classes.map(({ name }) => name)),
+    sponsor: settings.sponsor,
+    asset: settings.asset,
+    advanceBps: BigInt(settings.advanceBps),
+    minEvidenceClass: BigInt(settings.minEvidenceClass),
+    countries: settings.covenants.countries.map(countryText),
+  }));
+}
+
+interface EventRow {
+  name: "LienOffered" | "LienTaken" | "LienReleased" | "Drawn";
+  facility: string;
+  assets: string | null;
+  at: bigint;
+  transactionHash: Hex;
+}
+
+const KINDS = { LienOffered: "Offered", LienTaken: "Pledged", LienReleased: "Released", Drawn: "Drawn" } as const;
+
+/** Offers, pledges, draws and releases of a lot, the newest first. */
+export async function financingEvents({ db }: View, lotId: bigint): Promise<Financing["events"]> {
+  const { rows } = await db.query<EventRow>(
+    `select e.name, coalesce(${offered.text("to")}, ${held.text("holder")}, e.address) facility,
+       ${drawn.text("assets")} assets, b.time at, e.tx_hash "transactionHash"
+     from events e join blocks b on b.number = e.block
+     where ((${offered.is}) or (${held.is}) or (${drawn.is})) and ${offered.text("lotId")} = $1
+     order by e.block desc, e.log_index desc limit $2`,
+    [String(lotId), MAX_EVENT_COUNT],
+  );
+  return rows.map(({ name, facility, assets, at, transactionHash }) => ({
+    kind: facility === ZeroAddress ? "OfferWithdrawn" : KINDS[name],
+    facility: facility === ZeroAddress ? null : facility,
+    assets,
+    at: String(at),
+    transactionHash,
+  }));
+}

@@ -1,0 +1,76 @@
+import { ZeroAddress } from "ethers";
+
+import { contractsAfter } from "../../chain/contractsAt.ts";
+import type { BlockRow } from "../../chain/events.ts";
+import type { Registry } from "../../chain/registry.ts";
+import type { Comparison, Financing, Host, Maintenance, WaitingRent } from "../../protocol/api/operators.ts";
+import { advanceOf } from "../../protocol/financing/advance.ts";
+import { invoicesAfter } from "../lease/invoices.ts";
+import type { ChainOptions } from "../marketSources.ts";
+import { ALL } from "../pages.ts";
+import { lotAt } from "../registry/lots.ts";
+import { viewsOf } from "../views.ts";
+import { comparisonOf } from "./comparison.ts";
+import { financingEvents, lendersOf } from "./financing.ts";
+import { hostsOf, keepHosts } from "./hosts.ts";
+import { announcedOf } from "./maintenance.ts";
+
+/** The queries of an operator. An answer is undefined if its lot or lease does not exist. */
+export function operatorSources(options: ChainOptions & { readonly registry: Registry }) {
+  const { store, provider, deployment, registry } = options;
+  const { addresses } = deployment;
+  const view = viewsOf(store);
+  const contractsAt = (head: BlockRow) => contractsAfter(provider, addresses, head);
+  const headNow = () => view((now) => Promise.resolve(now.head));
+
+  return {
+    async financing(lotId: bigint): Promise<Financing | undefined> {
+      const found = await view(async (now) => {
+        const lot = await lotAt(now, lotId);
+        if (lot === undefined) return undefined;
+        const events = await financingEvents(now, lotId);
+        // An offer stands until the lien is taken or the operator changes it, so it is the newest event.
+        const offeredTo = events[0]?.kind === "Offered" ? events[0].facility : null;
+        const lenders = await lendersOf(now, [lot.lienHolder ?? offeredTo ?? ZeroAddress]);
+        return { head: now.head, events, offeredTo, lenders };
+      });
+      if (found === undefined) return undefined;
+      const { head, events, offeredTo, lenders } = found;
+      const advances = await Promise.all(lenders.map((lender) => advanceOf(contractsAt(head), lender, lotId)));
+      return { lotId: String(lotId), offeredTo, advances, events };
+    },
+
+    async waitingRent(payee: string): Promise<WaitingRent> {
+      const assets = await contractsAt(await headNow()).leases.collectableAssets(payee, addresses.asset);
+      return { payee, asset: addresses.asset, collectableAssets: String(assets) };
+    },
+
+    async maintenance(leaseId: bigint): Promise<Maintenance | undefined> {
+      const { head, invoices, announced } = await view(async (now) => ({
+        head: now.head,
+        invoices: await invoicesAfter(now, leaseId, { limit: ALL }),
+        announced: await announcedOf(now, leaseId),
+      }));
+      if (invoices === undefined) return undefined;
+      const { maintenance } = contractsAt(head);
+      const excused: Maintenance["excused"] = [];
+      for (const { periodIndex, untilAt } of invoices) {
+        const hasWindow = announced.windows.some((window) => window.periodIndex === periodIndex);
+        if (maintenance === undefined || untilAt === null || !hasWindow) continue;
+        excused.push({ periodIndex, gpuSec: String(await maintenance.excusedGpuSec(leaseId, periodIndex, untilAt)) });
+      }
+      return { leaseId: String(leaseId), isPossible: maintenance !== undefined, ...announced, excused };
+    },
+
+    async comparison(lotId: bigint, dayCount: bigint): Promise<Comparison | undefined> {
+      const directory = await registry.at((await headNow()).time);
+      return await view(async (now) => {
+        const lot = await lotAt(now, lotId);
+        return lot && (await comparisonOf(now, directory, lot, { dayCount, asset: addresses.asset }));
+      });
+    },
+
+    hosts: (operator: string, nodeIds: readonly bigint[]) => hostsOf(store.db, operator, nodeIds),
+    putHosts: (operator: string, hosts: readonly Host[]) => keepHosts(store.db, operator, hosts),
+  };
+}

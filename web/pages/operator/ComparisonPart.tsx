@@ -1,0 +1,101 @@
+import { SegmentedControl, Text } from "@mantine/core";
+import { useState } from "react";
+import type { ComparedLot } from "../../../server/protocol/api/operators.ts";
+import { countryName } from "../../../server/protocol/wording/countries.ts";
+import { useAnswer } from "../../api.tsx";
+import { AddressText } from "../../components/AddressText.tsx";
+import { Amount } from "../../components/Amount.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered, Empty } from "../../components/States.tsx";
+import { countText, percentText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { fleetWords } from "./fleetWords.ts";
+import { Mark } from "./Mark.tsx";
+import type { Money } from "./money.ts";
+
+const DAY_COUNTS = ["1", "7", "30", "90"];
+const E4 = 10_000;
+
+/** A lot beside all lots of the same GPU model. */
+export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }) {
+  const words = useWords(fleetWords);
+  const { language } = useLanguage();
+  const [dayCount, setDayCount] = useState("30");
+  const comparison = useAnswer("/v1/lots/:lotId/comparison", { params: { lotId }, query: { dayCount } });
+  const share = (key: "availabilityBps" | "allocationBps" | "smActiveBps", title: string): Column<ComparedLot> => ({
+    key,
+    title,
+    isFigure: true,
+    sortBy: (lot) => lot[key],
+    cell: (lot) => percentText(lot[key], language, 1),
+  });
+  const span = (
+    <SegmentedControl
+      size="xs"
+      aria-label={words.span}
+      value={dayCount}
+      onChange={setDayCount}
+      data={DAY_COUNTS.map((value) => ({ value, label: words.days(value) }))}
+    />
+  );
+  return (
+    <Section title={words.comparisonTitle(lotId)} lead={words.comparisonLead} actions={span}>
+      <Answered of={comparison} isEmpty={({ lots }) => lots.length === 0} empty={<Empty title={words.noComparison} />}>
+        {({ lots, modelName }) => (
+          <div data-testid="comparison">
+            {!lots.some((lot) => lot.lotId === lotId) && (
+              <Text size="sm" c="dimmed">
+                {words.notCompared}
+              </Text>
+            )}
+            <DataTable<ComparedLot>
+              caption={modelName}
+              rows={lots.toSorted((one, other) => Number(other.lotId === lotId) - Number(one.lotId === lotId))}
+              rowKey={(lot) => lot.lotId}
+              columns={[
+                {
+                  key: "lot",
+                  title: words.lot,
+                  cell: (lot) => (
+                    <>
+                      {lot.lotId} {lot.lotId === lotId && <Mark tone="news">{words.thisLot}</Mark>}
+                    </>
+                  ),
+                },
+                { key: "operator", title: words.operator, cell: (lot) => <AddressText value={lot.operator} /> },
+                { key: "country", title: words.country, cell: (lot) => countryName(lot.country, language) },
+                { key: "gpus", title: words.gpus, isFigure: true, cell: (lot) => countText(lot.gpuCount, language) },
+                share("availabilityBps", words.available),
+                share("allocationBps", words.allocated),
+                share("smActiveBps", words.smActive),
+                {
+                  key: "pue",
+                  title: words.pue,
+                  isFigure: true,
+                  sortBy: ({ pueE4 }) => pueE4,
+                  cell: ({ pueE4 }) => (pueE4 === 0 ? "—" : (pueE4 / E4).toFixed(2)),
+                },
+                {
+                  key: "energy",
+                  title: words.whPerGpuHour,
+                  isFigure: true,
+                  sortBy: ({ whPerGpuHour }) => BigInt(whPerGpuHour ?? 0),
+                  cell: ({ whPerGpuHour }) => (whPerGpuHour === null ? "—" : countText(whPerGpuHour, language)),
+                },
+                {
+                  key: "earnings",
+                  title: words.earnings,
+                  isFigure: true,
+                  sortBy: ({ gpuHourAssets }) => BigInt(gpuHourAssets ?? 0),
+                  cell: ({ gpuHourAssets }) =>
+                    gpuHourAssets === null ? "—" : <Amount assets={gpuHourAssets} {...money} digitCount={4} />,
+                },
+              ]}
+            />
+          </div>
+        )}
+      </Answered>
+    </Section>
+  );
+}

@@ -1,0 +1,90 @@
+import { Button, Select, Text } from "@mantine/core";
+import { useQueries } from "@tanstack/react-query";
+import { Link, useSearchParams } from "wouter";
+import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import { API_KEY, ask, useList } from "../../api.tsx";
+import { PageHead } from "../../components/PageHead.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered, Empty, Loading } from "../../components/States.tsx";
+import { countText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { useWallet } from "../../wallet.tsx";
+import { financingWords } from "./financing/financingWords.ts";
+import { LotFinancing } from "./financing/LotFinancing.tsx";
+import { SponsorPart } from "./financing/SponsorPart.tsx";
+import { useMoney } from "./money.ts";
+import { RentPart } from "./RentPart.tsx";
+import { useLotStatus } from "./useLotStatus.ts";
+
+/** The financing of lots, for their operator and for the sponsor of a facility. Without a wallet, any lot can be read. */
+export default function FinancingPage() {
+  const words = useWords(financingWords);
+  const { account } = useWallet();
+  const money = useMoney();
+  const own = useList("/v1/lots", "after", { query: { operator: account, isRetired: "false", limit: 200 } });
+  const facilities = useList("/v1/facilities", "after", { query: { limit: 200 } });
+  const sponsored = facilities.data?.filter(({ sponsor }) => sponsor === account) ?? [];
+  const taken = useQueries({
+    queries: sponsored
+      .flatMap(({ address }) => [{ offeredTo: address }, { facility: address }])
+      .map((filter) => ({
+        queryKey: [API_KEY, "sponsored", filter],
+        queryFn: () => ask("/v1/lots", { query: { ...filter, limit: 200 } }),
+      })),
+  }).flatMap(({ data }) => data?.items ?? []);
+  const offered = taken.filter(({ lienHolder }) => lienHolder === null);
+  const byId = new Map([...offered, ...(own.data ?? []), ...taken].map((lot) => [lot.lotId, lot]));
+  const none = (
+    <Empty title={words.noLots}>
+      <Button component={Link} href="/operator/register" size="xs" variant="default" mt="sm">
+        {words.register}
+      </Button>
+    </Empty>
+  );
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      {money === undefined ? (
+        <Loading />
+      ) : (
+        <>
+          <SponsorPart facilities={sponsored} offered={offered} />
+          <Answered of={own} isEmpty={() => byId.size === 0} empty={none}>
+            {() => <ChosenLot lots={[...byId.values()]} />}
+          </Answered>
+          {account !== undefined && <RentPart account={account} money={money} />}
+        </>
+      )}
+    </>
+  );
+}
+
+function ChosenLot({ lots }: { lots: readonly LotDetail[] }) {
+  const words = useWords(financingWords);
+  const { language } = useLanguage();
+  const statusOf = useLotStatus();
+  const [search, setSearch] = useSearchParams();
+  const lot = lots.find(({ lotId }) => lotId === search.get("lot")) ?? lots[0]!;
+  return (
+    <>
+      <Section title={words.lot}>
+        <Select
+          aria-label={words.lot}
+          data={lots.map(({ lotId, modelName, gpuCount }) => ({
+            value: lotId,
+            label: words.lotOption(lotId, modelName, countText(gpuCount, language)),
+          }))}
+          value={lot.lotId}
+          onChange={(lotId) => setSearch({ lot: lotId ?? lot.lotId })}
+          allowDeselect={false}
+          searchable
+          maw={420}
+        />
+        <Text size="sm" c="dimmed" mt="xs" data-testid="lot-status">
+          {statusOf(lot)?.text ?? "…"}
+        </Text>
+      </Section>
+      <LotFinancing key={lot.lotId} lot={lot} />
+    </>
+  );
+}

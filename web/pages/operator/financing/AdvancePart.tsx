@@ -1,0 +1,145 @@
+import { Anchor, Checkbox, Group, List, Stack, Text } from "@mantine/core";
+import { useState } from "react";
+import { Link } from "wouter";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { Advance } from "../../../../server/protocol/api/operators.ts";
+import { obstacleText, type AnyObstacle } from "../../../../server/protocol/financing/obstacleWords.ts";
+import { ActionButton } from "../../../action.tsx";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { Amount } from "../../../components/Amount.tsx";
+import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { StateBadge } from "../../../components/Badges.tsx";
+import { Figure, Figures } from "../../../components/Figure.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Step } from "../../../components/Step.tsx";
+import { percentText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet.tsx";
+import { LastingAction } from "../LastingAction.tsx";
+import type { Money } from "../money.ts";
+import { useLook } from "../useLook.ts";
+import { drawAction, offerAction, releaseAction, withdrawOfferAction, type Dealing } from "./financingActions.ts";
+import { financingWords, obstacleWords } from "./financingWords.ts";
+
+interface AdvancePartProps {
+  lot: LotDetail;
+  advance: Advance;
+  money: Money;
+}
+
+/** One facility and one lot: what it would advance and why, and the steps from the offer to the release. */
+export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
+  const words = useWords(financingWords);
+  const sentences = useWords(obstacleWords);
+  const { language } = useLanguage();
+  const { account } = useWallet();
+  const look = useLook(money);
+  const { stage, state, allowedCountries } = advance;
+  const said = (obstacles: readonly AnyObstacle[]) => obstacles.map((one) => obstacleText(one, { ...look, words: sentences }));
+  const isDrawnOut = stage === "Pledged" && advance.obstacles.some(({ code }) => code === "AllDrawn" || code === "FundingOver");
+  const missing = isDrawnOut ? [] : said(advance.obstacles);
+  const isElsewhere = allowedCountries.length > 0 && !allowedCountries.includes(lot.country);
+  const cautions = isElsewhere ? [words.elsewhere(look.country(lot.country), allowedCountries.map(look.country).join(", "))] : [];
+  const dealing: Dealing = { words, look, lot, advance };
+  const isOperator = account === lot.operator;
+  const amount = (assets: string) => <Amount assets={assets} {...money} />;
+  return (
+    <div data-testid={`advance-${advance.facility}`}>
+      <Section
+        title={advance.name}
+        lead={
+          <>
+            <StateBadge state={state} /> {words.sponsor} <AddressText value={advance.sponsor} />{" "}
+            <Anchor component={Link} href={`/facilities/${advance.facility}`} fz="inherit">
+              {words.toFacility}
+            </Anchor>
+          </>
+        }
+        isBare
+      >
+        <Figures perRow={4}>
+          <Figure
+            label={words.limit}
+            note={words.limitNote(percentText(advance.advanceBps, language), look.amount(advance.costAssets))}
+          >
+            {amount(advance.limitAssets)}
+          </Figure>
+          <Figure label={words.drawn}>{amount(advance.drawnAssets)}</Figure>
+          <Figure label={words.escrow}>{amount(advance.escrowAssets)}</Figure>
+          <Figure
+            label={missing.length === 0 ? words.advanceNow : words.advanceLater}
+            tone={isDrawnOut ? undefined : missing.length === 0 ? "good" : "warn"}
+            note={words.advanceNote}
+          >
+            {amount(isDrawnOut ? "0" : advance.advanceAssets)}
+          </Figure>
+        </Figures>
+        <Stack gap="md" className="surface" p="md">
+          <Step place={1} title={words.offerStep} state={stage === "Open" ? "waiting" : "done"}>
+            <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
+            <Group gap="xs">
+              <LastingAction isOpen={isOperator && stage === "Open"} action={offerAction(dealing, [...missing, ...cautions])}>
+                {words.offer}
+              </LastingAction>
+              <LastingAction variant="default" isOpen={isOperator && stage === "Offered"} action={withdrawOfferAction(dealing)}>
+                {words.withdrawOffer}
+              </LastingAction>
+            </Group>
+          </Step>
+          <Step place={2} title={words.drawStep} state={stage === "Pledged" ? "done" : "waiting"}>
+            <Text size="sm" role="status">
+              {missing.length > 0 ? words.missing : stage === "Pledged" ? words.financed(look.amount(advance.drawnAssets)) : words.ready[stage]}
+            </Text>
+            {missing.length > 0 && (
+              <List size="sm" data-testid="obstacles">
+                {missing.map((line) => (
+                  <List.Item key={line}>{line}</List.Item>
+                ))}
+              </List>
+            )}
+            {account === advance.sponsor && stage !== "Open" && state === "Funding" && <DrawForm dealing={dealing} money={money} />}
+          </Step>
+          <Step place={3} title={words.releaseStep} state="waiting">
+            <Lines lines={[words.releaseHint, ...said(advance.releaseObstacles)]} />
+            <Group>
+              <LastingAction isOpen={stage === "Pledged" && advance.releaseObstacles.length === 0} action={releaseAction(dealing)}>
+                {words.release}
+              </LastingAction>
+            </Group>
+          </Step>
+        </Stack>
+      </Section>
+    </div>
+  );
+}
+
+function Lines({ lines }: { lines: readonly string[] }) {
+  return lines.map((line) => (
+    <Text key={line} size="sm" c="dimmed">
+      {line}
+    </Text>
+  ));
+}
+
+/** The sponsor's draw. */
+function DrawForm({ dealing, money }: { dealing: Dealing; money: Money }) {
+  const { words, lot, advance } = dealing;
+  const input = useAmountInput(money.decimalCount);
+  const [isPaying, setPaying] = useState(true);
+  const isOwn = lot.operator === advance.sponsor;
+  const most = BigInt(advance.advanceAssets);
+  const action = { ...drawAction(dealing, input.units ?? 0n, isPaying && !isOwn), onDone: () => input.set("") };
+  return (
+    <Stack gap="xs" maw={420} mt="xs">
+      <AmountField label={words.drawAmount} input={input} unit={money.unit} most={most} />
+      {!isOwn && (
+        <Checkbox label={words.payOperator} checked={isPaying} onChange={(event) => setPaying(event.currentTarget.checked)} />
+      )}
+      <Group>
+        <ActionButton action={action} disabled={input.units === undefined || input.units > most || advance.obstacles.length > 0}>
+          {words.draw}
+        </ActionButton>
+      </Group>
+    </Stack>
+  );
+}

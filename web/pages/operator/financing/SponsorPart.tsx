@@ -1,0 +1,83 @@
+import { Anchor, Group, Stack, Text } from "@mantine/core";
+import { Link } from "wouter";
+import type { Facility, LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { Action } from "../../../action.tsx";
+import { StateBadge } from "../../../components/Badges.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { useWords } from "../../../language.tsx";
+import { dealWords } from "../../../words/deal.ts";
+import { LastingAction } from "../LastingAction.tsx";
+import { useLook } from "../useLook.ts";
+import { financingWords } from "./financingWords.ts";
+
+/** The facilities that the account sponsors, and the lots that wait for its draw. Nothing for other accounts. */
+export function SponsorPart({ facilities, offered }: { facilities: readonly Facility[]; offered: readonly LotDetail[] }) {
+  const words = useWords(financingWords);
+  if (facilities.length === 0) return null;
+  return (
+    <Section title={words.sponsorTitle} lead={words.sponsorLead}>
+      <Stack gap="sm">
+        {facilities.map((facility) => (
+          <Sponsored key={facility.address} facility={facility} />
+        ))}
+        <Group gap="xs" fz="sm">
+          {offered.length === 0 ? words.noOffers : words.offers}
+          {offered.map(({ lotId }) => (
+            <Anchor key={lotId} component={Link} href={`/operator/financing?lot=${lotId}`} fz="inherit">
+              {words.ofLot(lotId)}
+            </Anchor>
+          ))}
+        </Group>
+      </Stack>
+    </Section>
+  );
+}
+
+function Sponsored({ facility }: { facility: Facility }) {
+  const words = useWords(financingWords);
+  const states = useWords(dealWords).state;
+  const { address, name, state, escrowAssets, drawnAssets } = facility;
+  const look = useLook({ unit: facility.assetSymbol, decimalCount: facility.assetDecimalCount });
+  const start = (call: "startFunding" | "startPerforming", after: Facility["state"], warnings: string[]): Action => ({
+    title: `${words[call]}: ${name}`,
+    async plan({ contracts }) {
+      await contracts.facility(address)[call].staticCall();
+      return {
+        effects: [{ label: words.state, before: states[state], after: states[after] }],
+        steps: [{ label: words[call], run: () => contracts.facility(address)[call]() }],
+        warnings,
+      };
+    },
+  });
+  const withdraw: Action = {
+    title: `${words.withdraw}: ${name}`,
+    async plan({ contracts, account }) {
+      const assets = await contracts.facility(address).claimableAssets(account);
+      const step = { label: words.withdraw, run: () => contracts.facility(address).withdraw(account) };
+      return { effects: [{ label: words.claim, after: look.amount(assets) }], steps: assets === 0n ? [] : [step] };
+    },
+  };
+  return (
+    <Group justify="space-between" gap="sm">
+      <Text size="sm" component="div">
+        <b>{name}</b> <StateBadge state={state} /> {words.escrowOf(look.amount(escrowAssets), look.amount(drawnAssets))}
+      </Text>
+      <Group gap="xs">
+        <LastingAction size="xs" variant="default" isOpen={state === "Raising"} action={start("startFunding", "Funding", [])}>
+          {words.startFunding}
+        </LastingAction>
+        <LastingAction
+          size="xs"
+          variant="default"
+          isOpen={state === "Funding" && drawnAssets !== "0"}
+          action={start("startPerforming", "Performing", [words.performingWarning(look.amount(escrowAssets))])}
+        >
+          {words.startPerforming}
+        </LastingAction>
+        <LastingAction size="xs" variant="default" isOpen={drawnAssets !== "0"} action={withdraw}>
+          {words.withdraw}
+        </LastingAction>
+      </Group>
+    </Group>
+  );
+}

@@ -1,0 +1,91 @@
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { Advance } from "../../../../server/protocol/api/operators.ts";
+import type { Action, ActionStep } from "../../../action.tsx";
+import type { Look } from "../useLook.ts";
+import type { financingWords } from "./financingWords.ts";
+
+/** A lot and a facility, and the words to speak about them. */
+export interface Dealing {
+  readonly words: (typeof financingWords)["ja"];
+  readonly look: Look;
+  readonly lot: LotDetail;
+  readonly advance: Advance;
+}
+
+const NOBODY = `0x${"0".repeat(40)}`;
+
+/** Offers the lot's lien to the facility. `cautions`: what is still in the way. */
+export function offerAction({ words, look, lot: { lotId }, advance }: Dealing, cautions: readonly string[]): Action {
+  return {
+    title: words.offerTitle(lotId, advance.name),
+    async plan({ contracts: { registry } }) {
+      await registry.offerLien.staticCall(lotId, advance.facility);
+      const isMoved = (await registry.lienOfferedTo(lotId)) !== NOBODY;
+      return {
+        effects: [
+          { label: words.offeredTo, after: advance.name },
+          look.final(words.mayDraw, advance.advanceAssets),
+        ],
+        steps: [{ label: words.offer, run: () => registry.offerLien(lotId, advance.facility) }],
+        warnings: [words.lienWarning, words.sponsorWarning(advance.sponsor), ...(isMoved ? [words.movedWarning] : []), ...cautions],
+      };
+    },
+  };
+}
+
+export function withdrawOfferAction({ words, lot: { lotId }, advance }: Dealing): Action {
+  return {
+    title: words.withdrawOffer,
+    async plan({ contracts: { registry } }) {
+      await registry.offerLien.staticCall(lotId, NOBODY);
+      return {
+        effects: [{ label: words.offeredTo, before: advance.name, after: words.nobody }],
+        steps: [{ label: words.withdrawOffer, run: () => registry.offerLien(lotId, NOBODY) }],
+      };
+    },
+  };
+}
+
+/** The sponsor draws and withdraws. Its claim may hold draws on other lots too, so the operator is paid by itself. */
+export function drawAction({ words, look, lot, advance }: Dealing, assets: bigint, isPaying: boolean): Action {
+  return {
+    title: words.drawTitle(lot.lotId),
+    async plan({ contracts, account }) {
+      const facility = contracts.facility(advance.facility);
+      await facility.draw.staticCall(lot.lotId, assets);
+      const [drawn, escrow] = await Promise.all([facility.drawnAssets(lot.lotId), facility.escrowAssets()]);
+      const pay: ActionStep = {
+        label: words.payOperator,
+        run: () => contracts.classToken(advance.asset).transfer(lot.operator, assets), // `classToken` fits any ERC-20
+      };
+      return {
+        effects: [
+          look.final(words.drawAmount, assets),
+          { label: words.drawn, before: look.amount(drawn), after: look.amount(drawn + assets) },
+          { label: words.escrow, before: look.amount(escrow), after: look.amount(escrow - assets) },
+          { label: words.paidTo, after: isPaying ? lot.operator : account },
+        ],
+        steps: [
+          { label: words.draw, run: () => facility.draw(lot.lotId, assets) },
+          { label: words.withdraw, run: () => facility.withdraw(account) },
+          ...(isPaying ? [pay] : []),
+        ],
+      };
+    },
+  };
+}
+
+/** Ends the lien. Anyone may do this. */
+export function releaseAction({ words, lot: { lotId }, advance }: Dealing): Action {
+  return {
+    title: words.release,
+    async plan({ contracts }) {
+      const facility = contracts.facility(advance.facility);
+      await facility.release.staticCall(lotId);
+      return {
+        effects: [{ label: words.lien, before: advance.name, after: words.nobody, tone: "good" }],
+        steps: [{ label: words.release, run: () => facility.release(lotId) }],
+      };
+    },
+  };
+}

@@ -1,0 +1,161 @@
+import { Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
+import { useState } from "react";
+import type { Lease } from "../../../../server/protocol/api/leases.ts";
+import type { Maintenance } from "../../../../server/protocol/api/operators.ts";
+import {
+  MAINTENANCE_REASONS,
+  MAX_MAINTENANCE_HOUR_COUNT,
+  leftHourCount,
+  periodIndexAt,
+  windowFaultText,
+  windowFrom,
+  type MaintainedLease,
+  type MaintenanceReason,
+} from "../../../../server/protocol/leasing/maintenance.ts";
+import { ActionButton, type Plan } from "../../../action.tsx";
+import { useAnswer } from "../../../api.tsx";
+import type { Chain } from "../../../chain.ts";
+import { DataTable } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { When } from "../../../components/When.tsx";
+import { timeText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet.tsx";
+import { maintenanceWords, windowFaultWords } from "./maintenanceWords.ts";
+
+/** The maintenance of a lease: the lessee agrees to hours, the operator announces windows, and both see them. */
+export function MaintenancePart({ lease }: { lease: Lease }) {
+  const words = useWords(maintenanceWords);
+  const { account } = useWallet();
+  const { leaseId, lotId, endCount } = lease;
+  const maintenance = useAnswer("/v1/leases/:leaseId/maintenance", { params: { leaseId } });
+  const operator = useAnswer("/v1/lots/:lotId", { params: { lotId } }).data?.operator;
+  const nowAt = BigInt(useAnswer("/v1/summary").data?.chainTimeAt ?? 0);
+  if (maintenance.data?.isPossible === false) return null;
+  const isRunning = account !== undefined && lease.state === "Running";
+  return (
+    <Section title={words.title} lead={words.lead}>
+      <Answered of={maintenance}>
+        {({ agreedHourCount, windows }) => {
+          const maintained: MaintainedLease = {
+            startAt: BigInt(lease.startAt),
+            endCount,
+            agreedHourCount,
+            windows: windows.map((one) => ({ ...one, fromAt: BigInt(one.fromAt), untilAt: BigInt(one.untilAt) })),
+          };
+          const left = leftHourCount(maintained, periodIndexAt(maintained.startAt, nowAt, endCount));
+          return (
+            <Stack gap="sm" data-testid="maintenance">
+              <Text size="sm">{agreedHourCount === 0 ? words.notAgreed : words.agreed(String(agreedHourCount), String(left))}</Text>
+              {isRunning && account === lease.lessee && <AgreeForm leaseId={leaseId} agreedHourCount={agreedHourCount} />}
+              {isRunning && account === operator && agreedHourCount > 0 && (
+                <AnnounceForm leaseId={leaseId} lease={maintained} nowAt={nowAt} />
+              )}
+              <DataTable<Maintenance["windows"][number]>
+                caption={words.title}
+                rows={windows}
+                rowKey={({ fromAt }) => fromAt}
+                empty={agreedHourCount > 0 ? <Empty title={words.noWindows} /> : <></>}
+                columns={[
+                  { key: "from", title: words.from, cell: ({ fromAt }) => <When at={fromAt} /> },
+                  { key: "until", title: words.until, cell: ({ untilAt }) => <When at={untilAt} /> },
+                  { key: "reason", title: words.reason, cell: ({ reason }) => words.reasons[reason] },
+                  { key: "at", title: words.announcedAt, cell: ({ announcedAt }) => <When at={announcedAt} /> },
+                ]}
+              />
+            </Stack>
+          );
+        }}
+      </Answered>
+    </Section>
+  );
+}
+
+function wholeOf(text: string): number {
+  return /^\d{1,6}$/.test(text.normalize("NFKC").trim()) ? Number(text.normalize("NFKC")) : Number.NaN;
+}
+
+function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCount: number }) {
+  const words = useWords(maintenanceWords);
+  const [hours, setHours] = useState("");
+  const hourCount = wholeOf(hours);
+  const isSound = hourCount > agreedHourCount && hourCount <= MAX_MAINTENANCE_HOUR_COUNT;
+  const plan = async ({ contracts }: Chain): Promise<Plan> => {
+    const maintenance = contracts.maintenance!; // the form is shown only where there is one
+    await maintenance.agree.staticCall(leaseId, hourCount);
+    return {
+      effects: [{ label: words.hoursAYear, before: agreedHourCount, after: hourCount }],
+      steps: [{ label: words.agree, run: () => maintenance.agree(leaseId, hourCount) }],
+      warnings: [words.agreeWarning],
+    };
+  };
+  return (
+    <Group align="flex-start" gap="sm">
+      <TextInput
+        label={words.hoursAYear}
+        inputMode="numeric"
+        value={hours}
+        onChange={(event) => setHours(event.currentTarget.value)}
+        error={hours !== "" && !isSound && words.badHours(String(agreedHourCount), String(MAX_MAINTENANCE_HOUR_COUNT))}
+        w={220}
+      />
+      <ActionButton mt={25} disabled={!isSound} action={{ title: words.agreeTitle(leaseId), plan, onDone: () => setHours("") }}>
+        {words.agree}
+      </ActionButton>
+    </Group>
+  );
+}
+
+function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: MaintainedLease; nowAt: bigint }) {
+  const words = useWords(maintenanceWords);
+  const faults = useWords(windowFaultWords);
+  const { language } = useLanguage();
+  const [from, setFrom] = useState("");
+  const [hours, setHours] = useState("");
+  const [reason, setReason] = useState<MaintenanceReason>("Firmware");
+  const fromMs = Date.parse(`${from}Z`);
+  const hourCount = wholeOf(hours);
+  const found = hours === "" || !(fromMs > 0) ? undefined : windowFrom(lease, BigInt(Math.floor(fromMs / 1000)), hourCount, nowAt);
+  const window = found === undefined || "code" in found ? undefined : found;
+  const time = (at: bigint) => timeText(at, language);
+  const plan = async ({ contracts }: Chain): Promise<Plan> => {
+    const maintenance = contracts.maintenance!; // the form is shown only where there is one
+    const { periodIndex, fromAt, untilAt } = window!;
+    const figures = [leaseId, periodIndex, fromAt, untilAt, MAINTENANCE_REASONS.indexOf(reason)] as const;
+    await maintenance.announce.staticCall(...figures);
+    const left = leftHourCount(lease, periodIndex);
+    return {
+      effects: [
+        { label: words.from, after: time(fromAt) },
+        { label: words.until, after: time(untilAt) },
+        { label: words.reason, after: words.reasons[reason] },
+        { label: words.left, before: left, after: left - hourCount },
+      ],
+      steps: [{ label: words.announce, run: () => maintenance.announce(...figures) }],
+      warnings: [words.announceWarning],
+    };
+  };
+  return (
+    <Stack gap={4}>
+      <Group align="flex-end" gap="sm">
+        <TextInput type="datetime-local" label={words.fromField} value={from} onChange={(event) => setFrom(event.currentTarget.value)} />
+        <TextInput label={words.hours} inputMode="numeric" value={hours} onChange={(event) => setHours(event.currentTarget.value)} w={100} />
+        <NativeSelect
+          label={words.reason}
+          data={MAINTENANCE_REASONS.map((value) => ({ value, label: words.reasons[value] }))}
+          value={reason}
+          onChange={(event) => setReason(event.currentTarget.value as MaintenanceReason)}
+        />
+        <ActionButton disabled={window === undefined} action={{ title: words.announceTitle(leaseId), plan, onDone: () => setHours("") }}>
+          {words.announce}
+        </ActionButton>
+      </Group>
+      {found !== undefined && "code" in found && (
+        <Text size="sm" className="bad" role="alert">
+          {windowFaultText(found, faults, time)}
+        </Text>
+      )}
+    </Stack>
+  );
+}

@@ -1,0 +1,52 @@
+import { TERM_WORDS } from "../../../../server/protocol/leasing/termLines.ts";
+import { inBoth } from "../../../language.tsx";
+
+/** The names of a lease's terms. */
+export const termWords = inBoth({
+  en: TERM_WORDS,
+  ja: {
+    lotId: "ロット",
+    lessee: "賃借人",
+    payee: "賃料の受取人",
+    asset: "支払いに使うトークン",
+    pricing: "料金方式",
+    TakeOrPay: "固定賃料(GPU の使用の有無を問わない)",
+    Metered: "従量制(GPU 時間あたり)",
+    IndexLinked: "従量制(計算指数連動)",
+    startAt: "開始日",
+    periodCount: "期間(月)",
+    baseRent: "月額賃料",
+    gpuHourRate: "GPU 時間あたりの単価",
+    index: "指数",
+    indexClause: (share: string, floor: string, cap: string, source: string) =>
+      `${source} の指数の ${share}。GPU 時間あたり下限 ${floor}、上限 ${cap}`,
+    efficiency: "効率",
+    Pue: "PUE",
+    WhPerGpuHour: "GPU 時間あたり Wh",
+    efficiencyClause: (metric: string, target: string, shared: string, price: string, most: string) =>
+      `${metric} ${target}。1 kWh あたり ${price} で計算した費用差額の ${shared} を分担(賃料の ${most} まで)`,
+    due: "支払期限",
+    lateFee: "遅延損害金(年率)",
+    cure: "不履行までの猶予期間",
+    prepaid: "前払い月数",
+    deposit: "敷金",
+    minPeriods: "最短の契約期間(月)",
+    notice: "予告",
+    terminationFee: "残りの月あたりの解約金",
+    renewal: "更新",
+    renewalClause: (months: string, share: string) => `${months} か月、賃料の ${share}`,
+    purchase: "購入価格",
+    tripleNet: "運用費用は賃借人が負担(トリプルネット)",
+    relatedParty: "関連当事者",
+    lesseeBucket: "信用格付け(0 が最良)",
+    countries: "設置可能な国",
+    sla: "サービス水準",
+    slaStep: (availability: string, credit: string) => `利用可能率 ${availability} 未満: ${credit} 減額`,
+    documentHash: "契約書のハッシュ",
+    salt: "この草案の乱数",
+    none: "なし",
+    anywhere: "制限なし",
+    yes: "はい",
+    no: "いいえ",
+  },
+});

@@ -1,0 +1,39 @@
+import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../../server/protocol/wording/lotStatus.ts";
+import { useAnswer } from "../../api.tsx";
+import { countText } from "../../format.ts";
+import { inBoth, useLanguage, useWords } from "../../language.tsx";
+import { useState } from "react";
+
+const statusWords = inBoth({
+  en: LOT_STATUS_WORDS,
+  ja: {
+    registered: "登録済み",
+    retired: "除却",
+    frozen: "凍結",
+    notAttested: "未証明",
+    attested: (evidenceClass: string) => `証明済み(クラス ${evidenceClass})`,
+    reporting: (some: string, all: string) => `${all} 基中 ${some} 基が報告中`,
+    leased: "リース中",
+    pledged: "担保提供中",
+    separator: "、",
+  },
+});
+
+/** Says in a line how far a lot is, and whether all is well with it. Undefined until the newest report is read. */
+export function useLotStatus(): (lot: LotDetail) => { text: string; isWell: boolean } | undefined {
+  const words = useWords(statusWords);
+  const { language } = useLanguage();
+  const epoch = useAnswer("/v1/summary").data?.lastEpoch;
+  const { data } = useAnswer("/v1/epochs/:epoch", epoch === undefined || epoch === null ? null : { params: { epoch } });
+  // The report before stays while the next one is read, so that the lines do not flicker.
+  const [newest, setNewest] = useState(data);
+  if (data !== undefined && data !== newest) setNewest(data);
+  const counts = reportingCounts(newest);
+  return (lot) => {
+    if (newest === undefined && epoch !== null) return undefined;
+    const count = counts.get(lot.lotId) ?? 0;
+    const text = lotStatus(lot, count, words, (value) => countText(value, language));
+    return { text, isWell: lot.evidenceClass > 0 && count === lot.gpuCount };
+  };
+}
