@@ -169,7 +169,10 @@ export function openRegistry(options: DirectoryOptions): Registry {
   };
 
   /** Loads the identities of the wanted lots: from our files, the deployment, or peers. */
-  const learnAll = async ({ nodes }: Facts, wanted: readonly (readonly [lotId: bigint, root: Hex])[]): Promise<void> => {
+  const learnAll = async (
+    { nodes }: Facts,
+    wanted: readonly (readonly [lotId: bigint, root: Hex])[],
+  ): Promise<void> => {
     const asked: Promise<void>[] = [];
     for (const [lotId, root] of wanted) {
       if (known.has(root)) continue;

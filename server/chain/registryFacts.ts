@@ -136,7 +136,9 @@ export function attestedAt(attestations: readonly Attestation[]): bigint | undef
 /** Whether readings of a lot can count at or after the newest event, so that its devices are needed. */
 export function isWanted(standing: Standing, newestAt: bigint): boolean {
   const { attestations, isFrozen, isRetired } = standing;
-  return isKept(standing, newestAt) || (!isFrozen && !isRetired && attestations.some(({ untilAt }) => untilAt > newestAt));
+  return (
+    isKept(standing, newestAt) || (!isFrozen && !isRetired && attestations.some(({ untilAt }) => untilAt > newestAt))
+  );
 }
 
 /** Whether the boards that stayed in a lot over a swap count at a time. They do only in a lot that reports name. */

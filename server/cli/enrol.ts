@@ -228,7 +228,11 @@ async function findLot(enrolment: Enrolment, siteId: bigint): Promise<bigint | u
 }
 
 /** The operator's live lot that was registered at a site with an identity root. */
-export async function liveLotWith(chain: OperatorChain, siteId: bigint, identityRoot: string): Promise<bigint | undefined> {
+export async function liveLotWith(
+  chain: OperatorChain,
+  siteId: bigint,
+  identityRoot: string,
+): Promise<bigint | undefined> {
   const { registry } = contractsAt(chain.deployment.addresses, chain.provider);
   let found: bigint | undefined;
   await eachRange(chain, async (from, to) => {
@@ -247,7 +251,8 @@ export async function liveLotWith(chain: OperatorChain, siteId: bigint, identity
  * are not compared.
  */
 export async function requireNewBoards(
-  enrolment: OperatorChain & Pick<Enrolment, "goal" | "boardsOf"> & { list: Pick<DeviceList, "names" | "boards" | "lines"> },
+  enrolment: OperatorChain &
+    Pick<Enrolment, "goal" | "boardsOf"> & { list: Pick<DeviceList, "names" | "boards" | "lines"> },
 ): Promise<void> {
   const { deployment, provider, goal, list, operator, boardsOf } = enrolment;
   if (boardsOf === undefined) return;

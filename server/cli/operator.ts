@@ -11,7 +11,7 @@ import { connectFirst } from "../chain/provider.ts";
 import { filesIn, openFiles } from "../store/files.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { contractsAt } from "../protocol/contracts.ts";
-import { parsePublished, type Deployment } from "../protocol/deployment.ts";
+import type { Deployment } from "../protocol/deployment.ts";
 import { namesDomain } from "../protocol/audit/signedNames.ts";
 import { knownNames, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import type { DeviceList } from "../protocol/telemetry/deviceList.ts";
@@ -40,7 +40,7 @@ import { addFleet } from "./operator/fleet.ts";
 import { nameHosts } from "./operator/hostnames.ts";
 import { addLeasing } from "./operator/leasing.ts";
 import { correct, demandCommissioned, replace, type Correcting, type Replacing } from "./operator/mending.ts";
-import { portalAt } from "./operator/portalClient.ts";
+import { apiAt } from "../apiClient.ts";
 import { apiOption, lookOf, runVerb, withLot, type Told, type VerbContext } from "./operator/verb.ts";
 
 // `rackbond operator`: the transactions of a hardware operator (docs/operator.md).
@@ -88,14 +88,18 @@ export function operatorCommand(): Command {
     .description("mend a wrong cost or day before it counts: retire the lot, and register it again with the same nodes")
     .option("--cost <amount>", "the right purchase price of the whole lot")
     .option("--commissioned <date>", "the right first day of service, YYYY-MM-DD (UTC)", dayStart)
-    .action((options: SendingOptions & Correcting, self: Command) => runVerb(options, self, (context) => correct(context, options)));
+    .action((options: SendingOptions & Correcting, self: Command) =>
+      runVerb(options, self, (context) => correct(context, options)),
+    );
   withLot(withOracles(withOperatorKey(command.command("replace"))))
     .description("replace one board of a lot by a new one in the same host; the other boards keep reporting")
     .requiredOption("--old <name>", "UUID or serial of the board that was taken out")
     .option("--uuid <uuid>", "UUID of the new board")
     .option("--serial <serial>", "serial number of the new board")
     .action((options: ListOptions & Replacing, self: Command) =>
-      runVerb(options, self, (context) => replace(context, options, { ...handing(options), oracles: oracleUrls(options.oracles) })),
+      runVerb(options, self, (context) =>
+        replace(context, options, { ...handing(options), oracles: oracleUrls(options.oracles) }),
+      ),
     );
   withList(command.command("swap"))
     .description("replace the devices of a lot by those of a CSV file; its evidence of levels 1 and 2 becomes invalid")
@@ -127,7 +131,9 @@ export function operatorCommand(): Command {
     .option("--amount <amount>", "amount to pay, in the settlement asset")
     .action(bond);
   withLot(withOperatorKey(command.command("unbond")))
-    .description("take back the bond of a lot that no longer needs it: the first run gives notice, a later one withdraws")
+    .description(
+      "take back the bond of a lot that no longer needs it: the first run gives notice, a later one withdraws",
+    )
     .action(unbond);
   addFleet(command);
   addLeasing(command);
@@ -153,7 +159,11 @@ function withOracles(command: Command): Command {
 function withColumns(command: Command): Command {
   return command
     .requiredOption("--devices <file>", LIST_COLUMNS)
-    .option("--column <ours=theirs>", 'a column under another name, such as "hostname=Server"; may be repeated', columnOf);
+    .option(
+      "--column <ours=theirs>",
+      'a column under another name, such as "hostname=Server"; may be repeated',
+      columnOf,
+    );
 }
 
 function columnOf(text: string, before: ColumnChoice | undefined): ColumnChoice {
@@ -208,7 +218,7 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
   if (list.withoutUuidCount > 0) process.stderr.write(`${whatToAdd(list)}\n`);
   const oracles = oracleUrls(options.oracles);
   requireReachable(oracles, options.allowPrivate === true);
-  const portal = options.api === undefined ? undefined : portalAt(options.api);
+  const portal = options.api === undefined ? undefined : apiAt(options.api);
   await portal?.signIn(signer);
   await context.demandGas();
   if (context.isDryRun) {
@@ -233,13 +243,15 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     );
   const handed = await handOver({ ...handing(options), oracles, files, lotId, identityRoot: list.identityRoot });
   if (portal !== undefined) await nameHosts(context, portal, list);
-  return { result: { ...counts, lotId: String(lotId), registeredHostCount, gasUsed: String(gasUsed), handedTo: handed.length } };
+  return {
+    result: { ...counts, lotId: String(lotId), registeredHostCount, gasUsed: String(gasUsed), handedTo: handed.length },
+  };
 }
 
 async function hosts(options: ListOptions & { readonly api: string }, command: Command): Promise<void> {
   await runVerb(options, command, async (context) => {
     const list = await readList(options, () => undefined);
-    const portal = portalAt(options.api);
+    const portal = apiAt(options.api);
     await portal.signIn(context.signer);
     return { result: { hostCount: list.hosts.length, namedCount: await nameHosts(context, portal, list) } };
   });
@@ -250,7 +262,7 @@ async function publish(options: PublishOptions, command: Command): Promise<void>
   const oracles = oracleUrls(options.oracles);
   if (oracles.length === 0)
     throw new Failure("Config_Missing", "name the oracles that should get the identities with --oracles");
-  const deployment = readDeployment(options.deployment, parsePublished);
+  const deployment = readDeployment(options.deployment);
   const provider = await connectFirst(options.rpc, deployment);
   try {
     const { registry } = contractsAt(deployment.addresses, provider);
@@ -295,7 +307,7 @@ async function addNames(
 ): Promise<void> {
   const { lot: lotId, publish: folder } = options;
   const list = await readList(options, () => undefined);
-  const deployment = readDeployment(options.deployment, parsePublished);
+  const deployment = readDeployment(options.deployment);
   const provider = await connectFirst(options.rpc, deployment);
   try {
     const { registry } = contractsAt(deployment.addresses, provider);
@@ -357,7 +369,8 @@ async function retire(options: SendingOptions & { readonly lot: bigint }, comman
   await runVerb(options, command, async (context) => {
     const { registry } = context.contracts;
     await context.resume();
-    if (!(await registry.isRetired(options.lot))) await context.send(registry.retireLot.populateTransaction(options.lot));
+    if (!(await registry.isRetired(options.lot)))
+      await context.send(registry.retireLot.populateTransaction(options.lot));
     return { result: { lotId: String(options.lot), retired: await registry.isRetired(options.lot) } };
   });
 }
@@ -407,7 +420,8 @@ async function unbond(options: SendingOptions & { readonly lot: bigint }, comman
     const next = await nextUnbonding(contracts, options.lot, signer.address);
     const result = { lotId: String(options.lot), step: next.step };
     if (next.step === "None") return { result, lines: ["the bond of this lot is empty"] };
-    if (next.step === "Wait") return { result, lines: [`notice was given; run this again from ${look.time(next.untilAt)}`] };
+    if (next.step === "Wait")
+      return { result, lines: [`notice was given; run this again from ${look.time(next.untilAt)}`] };
     const { bondId, assets } = next;
     const isNotice = next.step === "Notice";
     await context.send(
@@ -415,7 +429,9 @@ async function unbond(options: SendingOptions & { readonly lot: bigint }, comman
         ? contracts.bonds.startUnbonding.populateTransaction(bondId, assets)
         : contracts.bonds.withdraw.populateTransaction(bondId, signer.address),
     );
-    const line = isNotice ? `notice for ${look.amount(assets)}; run this again to withdraw it` : `withdrawal: ${look.amount(assets)}`;
+    const line = isNotice
+      ? `notice for ${look.amount(assets)}; run this again to withdraw it`
+      : `withdrawal: ${look.amount(assets)}`;
     return { result: { ...result, assets: String(assets) }, lines: [line] };
   });
 }

@@ -72,7 +72,8 @@ export function startReadings(options: ReadingsOptions): Readings {
     const place = directory.lots.get(lotId);
     if (place === undefined) throw new Refusal("Reading_WrongLot", { nodeId, lotId, epoch });
     const endAt = epochEndAt(epoch);
-    const hasStayed = () => isKept(place, endAt) && reading.devices.every(({ deviceIndex }) => place.hasStayed?.[deviceIndex] === true);
+    const hasStayed = () =>
+      isKept(place, endAt) && reading.devices.every(({ deviceIndex }) => place.hasStayed?.[deviceIndex] === true);
     const isInForce = (isCounted(place, endAt) || hasStayed()) && isNamed(directory, lotId, endAt);
     demand(isInForce, "Reading_LotNotInForce", { nodeId, lotId, epoch });
     const node = directory.nodes.get(nodeId);

@@ -33,5 +33,9 @@ export function openCapital(options: CapitalOptions) {
       version: () => follower.version(),
       methodology: { factors: NO_FACTORS, exceptions: new Map() },
     });
-  return { ...tradingSources(options), ...factSources({ ...options, registry }), ...operatorSources({ ...options, registry }) };
+  return {
+    ...tradingSources(options),
+    ...factSources({ ...options, registry }),
+    ...operatorSources({ ...options, registry }),
+  };
 }

@@ -16,7 +16,15 @@ import { accessNow, operationsBefore, rolesNow, type AccessFilter } from "./acce
 import { openDeployedCode } from "./access/deployedCode.ts";
 import { alertsNow, type AlertFilter } from "./registry/alerts.ts";
 import { bondPage, bondsOf, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
-import { checkedDraft, draftOf, draftsBefore, insertDraft, keepSignature, keepWithdrawal, type DraftFilter } from "./lease/drafts.ts";
+import {
+  checkedDraft,
+  draftOf,
+  draftsBefore,
+  insertDraft,
+  keepSignature,
+  keepWithdrawal,
+  type DraftFilter,
+} from "./lease/drafts.ts";
 import { findBoards } from "./registry/boardSearch.ts";
 import { rootsOf, searchOf } from "./registry/identities.ts";
 import { lotAt } from "./registry/lots.ts";

@@ -208,7 +208,11 @@ describe("findings: directory and judging", () => {
       ["when an auditor ended it", [...swap(swapped, END - DAY), renewed(END - 90n, END - 30n)], NO],
       [
         "after a freeze",
-        [...swap(swapped, END - DAY), at("DuplicateProven", { lotId: "1" }, END - 90n), at("Unfrozen", { lotId: "1" }, END - 9n)],
+        [
+          ...swap(swapped, END - DAY),
+          at("DuplicateProven", { lotId: "1" }, END - 90n),
+          at("Unfrozen", { lotId: "1" }, END - 9n),
+        ],
         NO,
       ],
       ["in a retired lot", [...swap(swapped, END - DAY), at("LotRetired", { lotId: "1" }, END - 9n)], NO],
@@ -220,11 +224,15 @@ describe("findings: directory and judging", () => {
         const all = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1, untilAt), ...events];
         const { registry } = registryOf(all);
         const directory = await registry.at(END);
-        expect(refusalOf(directory, registry, signed(name === "in another host" ? 1n : 2n, 1n, [1, "2"]))).to.equal(code);
+        expect(refusalOf(directory, registry, signed(name === "in another host" ? 1n : 2n, 1n, [1, "2"]))).to.equal(
+          code,
+        );
         expect(refusalOf(directory, registry, signed(1n, 1n, [0, "3"])), "the new board").to.equal(NO);
         const clock = registryClock(all.map(eventOf));
         clock.moveTo(END);
-        expect(clock.keptRoot(1n)).to.equal(code === undefined || name === "in another host" ? rootOf(ours) : undefined);
+        expect(clock.keptRoot(1n)).to.equal(
+          code === undefined || name === "in another host" ? rootOf(ours) : undefined,
+        );
       });
     }
 

@@ -4,13 +4,14 @@ import { existsSync, writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { Wallet, encodeBytes32String, encryptKeystoreJson } from "ethers";
 
+import { printable } from "../../apiClient.ts";
 import { Failure } from "../../failure.ts";
 import { readSecret } from "../../keys/secrets.ts";
 import { countryBytes } from "../../protocol/leaseTerms.ts";
 import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
 import { printResult, withKey, type SendingOptions } from "../commandContext.ts";
 import { eachRange, modelNames } from "../enrol.ts";
-import { printable, runVerb, type VerbContext } from "./verb.ts";
+import { runVerb, type VerbContext } from "./verb.ts";
 
 // What an operator needs before the first lot: a key, a site, and the name of a model.
 
@@ -45,7 +46,10 @@ export function addBeginning(command: Command): void {
 async function makeKey(options: { out: string; passwordFile: string; json?: boolean }): Promise<void> {
   const { out, passwordFile } = options;
   if (existsSync(out))
-    throw new Failure("Config_KeyExists", `${out} exists, and a key is never overwritten; name another file with --out`);
+    throw new Failure(
+      "Config_KeyExists",
+      `${out} exists, and a key is never overwritten; name another file with --out`,
+    );
   if (!existsSync(passwordFile)) writeFileSync(passwordFile, `${randomBytes(24).toString("base64url")}\n`, OWNER_ONLY);
   const { address, privateKey } = new Wallet(`0x${randomBytes(32).toString("hex")}`);
   const password = readSecret(passwordFile, "--password-file");
@@ -85,8 +89,13 @@ async function siteAt(context: VerbContext, [country, gridZone]: readonly [strin
   const { registry } = context.contracts;
   let siteId: bigint | undefined;
   await eachRange(context, async (from, to) => {
-    const events = await registry.queryFilter(registry.filters.SiteRegistered(undefined, context.signer.address), from, to);
-    siteId = events.findLast(({ args }) => args.country === country && args.gridZone === gridZone)?.args.siteId ?? siteId;
+    const events = await registry.queryFilter(
+      registry.filters.SiteRegistered(undefined, context.signer.address),
+      from,
+      to,
+    );
+    siteId =
+      events.findLast(({ args }) => args.country === country && args.gridZone === gridZone)?.args.siteId ?? siteId;
     return events.length;
   });
   return siteId;

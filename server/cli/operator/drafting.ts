@@ -10,14 +10,21 @@ import { countryText, hexOf } from "../../protocol/bytes.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
 import { contractTerms, openingAssets, signTerms, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
 import { DRAFT_FAULT_WORDS } from "../../protocol/leasing/draftFaultWords.ts";
-import { USUAL, fieldOf, termsSaid, type DraftSaid, type SaidField, type SaidStep } from "../../protocol/leasing/draftSaid.ts";
+import {
+  USUAL,
+  fieldOf,
+  termsSaid,
+  type DraftSaid,
+  type SaidField,
+  type SaidStep,
+} from "../../protocol/leasing/draftSaid.ts";
 import { TERM_WORDS, termLines, type ShownTerms } from "../../protocol/leasing/termLines.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { knownLot } from "../enrol.ts";
-import { portalAt, type PortalClient } from "./portalClient.ts";
+import { apiAt, type ApiClient } from "../../apiClient.ts";
 import { apiOption, chainTimeAt, lookOf, runVerb, twoMeanings, withLot, type Look, type VerbContext } from "./verb.ts";
 
 // A lease before it is on the chain: the operator drafts it, the lessee signs it, and the operator opens it. The portal's
@@ -69,9 +76,14 @@ export function addDrafting(lease: Command): void {
     command
       .option("--draft <id>", "id of the draft", draftIdOf)
       .option("--lot <id>", "in place of --draft: the only such draft of this lot", wholeNumber);
-  const drafting = withLot(verb("draft", "operator")).description("draft a lease, for its lessee to sign").action(draft);
-  for (const [field, [flags, what]] of Object.entries(FIELD_OPTIONS)) drafting.addOption(fieldOption(field, flags, what));
-  verb("drafts", "operator").description("show the drafts of this key with all their terms; sends nothing").action(list);
+  const drafting = withLot(verb("draft", "operator"))
+    .description("draft a lease, for its lessee to sign")
+    .action(draft);
+  for (const [field, [flags, what]] of Object.entries(FIELD_OPTIONS))
+    drafting.addOption(fieldOption(field, flags, what));
+  verb("drafts", "operator")
+    .description("show the drafts of this key with all their terms; sends nothing")
+    .action(list);
   verb("sign", "lessee")
     .description("sign a draft as its lessee, and allow the lease contract to take deposit and advance rent")
     .requiredOption("--draft <id>", "id of the draft, which is the hash of its terms", draftIdOf)
@@ -149,7 +161,9 @@ async function checkedTerms(context: VerbContext, options: Partial<DraftSaid> & 
     return new Failure("Config_Terms", faults.map(([field, what]) => `${flagOf(field)}: ${what}`).join("\n"));
   };
   if (Array.isArray(terms))
-    throw refuse(terms.map(({ at, what, meanings }) => [at, meanings ? twoMeanings(meanings) : DRAFT_FAULT_WORDS[what]]));
+    throw refuse(
+      terms.map(({ at, what, meanings }) => [at, meanings ? twoMeanings(meanings) : DRAFT_FAULT_WORDS[what]]),
+    );
   const [country, isRetired] = [countryText(await registry.country(lotId)), await registry.isRetired(lotId)];
   const faults = termsFaults(terms, { nowAt, payee, country, isRetired, assetDecimalCount });
   const sentences: Partial<Record<string, string>> = DRAFT_FAULT_WORDS;
@@ -170,7 +184,8 @@ async function list(options: ApiOptions, command: Command): Promise<void> {
     const lines: string[] = [];
     for (const { draftId, state, terms } of drafts) {
       lines.push(`draft ${draftId} of lot ${terms.lotId}: ${STATES[state]}`);
-      if (state === "Drafted" || state === "Signed") lines.push(...linesOfTerms(terms, await lookOf(context, terms.asset)));
+      if (state === "Drafted" || state === "Signed")
+        lines.push(...linesOfTerms(terms, await lookOf(context, terms.asset)));
     }
     return { result: { drafts }, lines: drafts.length === 0 ? ["there are no drafts"] : lines };
   });
@@ -188,7 +203,8 @@ async function sign(options: ChoiceOptions, command: Command): Promise<void> {
     await context.resume();
     if (!context.isDryRun) {
       const owner = { contracts, account: signer.address };
-      for (const call of await approvals(owner, terms.asset, deployment.addresses.leases, assets)) await context.send(call);
+      for (const call of await approvals(owner, terms.asset, deployment.addresses.leases, assets))
+        await context.send(call);
       const signature = await signTerms(signer, domainOf(await contracts.leases.eip712Domain()), terms);
       await portal.request("POST", `v1/lease-drafts/${draftId}/signature`, { signature });
     }
@@ -226,15 +242,15 @@ async function voidSignature(context: VerbContext, terms: LeaseTermsJson): Promi
   if (answer instanceof Refusal && answer.code !== "Lease_TermsWithdrawn") throw answer;
 }
 
-async function signedIn({ api }: ApiOptions, { signer }: VerbContext): Promise<PortalClient> {
-  const portal = portalAt(api);
+async function signedIn({ api }: ApiOptions, { signer }: VerbContext): Promise<ApiClient> {
+  const portal = apiAt(api);
   await portal.signIn(signer);
   return portal;
 }
 
 /** The draft that the options name, in one of some states. Its terms are checked against its id. */
 async function draftIn(
-  portal: PortalClient,
+  portal: ApiClient,
   { contracts }: VerbContext,
   { draft: draftId, lot }: ChoiceOptions,
   states: readonly LeaseDraft["state"][],

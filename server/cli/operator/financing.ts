@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { ZeroAddress, getAddress, isAddress } from "ethers";
 
+import { printable } from "../../apiClient.ts";
 import { Failure } from "../../failure.ts";
 import type { Advance } from "../../protocol/api/operators.ts";
 import { countryText } from "../../protocol/bytes.ts";
@@ -10,7 +11,7 @@ import { formatAssets } from "../../protocol/units.ts";
 import { nameOf } from "../../readmodel/facility/deals.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { eachRange, knownLot } from "../enrol.ts";
-import { lookOf, printable, runVerb, withLot, type Look, type VerbContext } from "./verb.ts";
+import { chainTimeAt, lookOf, runVerb, withLot, type Look, type VerbContext } from "./verb.ts";
 
 // Makes a lot the collateral of a facility: its operator pledges it, the facility's sponsor draws on it, and the facility
 // releases it when all is repaid.
@@ -91,6 +92,10 @@ async function lenderIn(context: VerbContext, given: string | undefined): Promis
   throw new Failure("Invest_UnknownFacility", `Invest_UnknownFacility: name one facility with --facility: ${known}`);
 }
 
+async function advanceNow(context: VerbContext, lender: Lender, lotId: bigint): Promise<Advance> {
+  return await advanceOf(context.contracts, lender, lotId, await chainTimeAt(context));
+}
+
 /** The address that holds the lien on a lot, or else was offered it. */
 async function lienOf({ contracts: { registry } }: VerbContext, lotId: bigint): Promise<string | undefined> {
   const both = await Promise.all([registry.lienHolder(lotId), registry.lienOfferedTo(lotId)]);
@@ -103,7 +108,7 @@ async function advance(options: LotOptions, command: Command): Promise<void> {
     await knownLot(contracts, options.lot);
     const isNamed = options.facility !== undefined;
     const lenders = isNamed ? [await lenderIn(context, options.facility)] : await lendersOf(context);
-    const all = await Promise.all(lenders.map((lender) => advanceOf(contracts, lender, options.lot)));
+    const all = await Promise.all(lenders.map((lender) => advanceNow(context, lender, options.lot)));
     const advances = all.filter(
       ({ stage, obstacles }) => isNamed || stage !== "Open" || !obstacles.some(({ code }) => code === "FundingOver"),
     );
@@ -153,7 +158,7 @@ async function pledge(options: LotOptions & { readonly withdraw?: boolean }, com
     const lien = await lienOf(context, lotId);
     if (lien !== lender?.address) await offer(lender?.address ?? ZeroAddress);
     if (lender === undefined) return { result: { lotId: String(lotId), withdrawnFrom: lien ?? null } };
-    const advanced = await advanceOf(contracts, lender, lotId);
+    const advanced = await advanceNow(context, lender, lotId);
     const look = await lookOf(context, lender.asset);
     const notes = [
       `the sponsor ${lender.sponsor} can draw up to ${look.inWords(BigInt(advanced.advanceAssets))}. The facility pays the sponsor, and the sponsor pays you`,
@@ -179,7 +184,7 @@ async function draw(
     const lender = await lenderIn(context, options.facility ?? (await lienOf(context, lotId)));
     const facility = contracts.facility(lender.address);
     const look = await lookOf(context, lender.asset);
-    const { obstacles, drawnAssets: before, advanceAssets } = await advanceOf(contracts, lender, lotId);
+    const { obstacles, drawnAssets: before, advanceAssets } = await advanceNow(context, lender, lotId);
     const openAssets =
       options.amount === undefined ? BigInt(advanceAssets) : look.read(options.amount, "--amount") - BigInt(before);
     if ((openAssets > 0n || before === "0") && obstacles.length > 0)
@@ -224,7 +229,7 @@ async function release(options: LotOptions, command: Command): Promise<void> {
     const holder = await contracts.registry.lienHolder(lotId);
     if (holder === ZeroAddress) return { result: { lotId: String(lotId), released: true } };
     const lender = await lenderIn(context, holder);
-    const { releaseObstacles } = await advanceOf(contracts, lender, lotId);
+    const { releaseObstacles } = await advanceNow(context, lender, lotId);
     if (releaseObstacles.length > 0) {
       const why = sentences(releaseObstacles, await lookOf(context, lender.asset)).join(" ");
       throw new Failure("Operator_CannotRelease", `${lender.name} cannot release lot ${lotId} yet. ${why}`);

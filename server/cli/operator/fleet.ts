@@ -5,8 +5,8 @@ import type { Comparison } from "../../protocol/api/operators.ts";
 import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../protocol/wording/lotStatus.ts";
 import { E4, formatAssets } from "../../protocol/units.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
-import { portalAt } from "./portalClient.ts";
-import { apiOption, lookOf, printable, runVerb, withLot } from "./verb.ts";
+import { apiAt, printable } from "../../apiClient.ts";
+import { apiOption, lookOf, runVerb, withLot } from "./verb.ts";
 
 // How an operator's lots are doing, by themselves and beside others.
 
@@ -16,7 +16,9 @@ type FleetOptions = SendingOptions & { readonly api: string };
 export function addFleet(command: Command): void {
   const verb = (name: string) =>
     withKey(command.command(name), "operator").addOption(apiOption("which has the reports").makeOptionMandatory());
-  verb("status").description("show how far each lot of this key is, and the rent that waits; sends nothing").action(status);
+  verb("status")
+    .description("show how far each lot of this key is, and the rent that waits; sends nothing")
+    .action(status);
   withLot(verb("compare"))
     .description("compare a lot with all lots of the same GPU model; sends nothing")
     .addOption(new Option("--days <count>", "days to look back").choices(["1", "7", "30", "90"]).default("30"))
@@ -25,7 +27,7 @@ export function addFleet(command: Command): void {
 
 async function status(options: FleetOptions, command: Command): Promise<void> {
   await runVerb(options, command, async (context) => {
-    const portal = portalAt(options.api);
+    const portal = apiAt(options.api);
     const operator = context.signer.address;
     const { lastEpoch, asset } = await portal.request<Summary>("GET", "v1/summary");
     const epoch = lastEpoch === null ? undefined : await portal.request<EpochDetail>("GET", `v1/epochs/${lastEpoch}`);
@@ -43,7 +45,10 @@ async function status(options: FleetOptions, command: Command): Promise<void> {
     );
     return {
       result: { operator, lots, waitingAssets: String(waitingAssets) },
-      lines: [...(lots.length === 0 ? [`${operator} has no lots`] : lines), `rent to collect: ${look.amount(waitingAssets)}`],
+      lines: [
+        ...(lots.length === 0 ? [`${operator} has no lots`] : lines),
+        `rent to collect: ${look.amount(waitingAssets)}`,
+      ],
     };
   });
 }
@@ -51,7 +56,7 @@ async function status(options: FleetOptions, command: Command): Promise<void> {
 async function compare(options: FleetOptions & { lot: bigint; days: string }, command: Command): Promise<void> {
   await runVerb(options, command, async (context) => {
     const path = `v1/lots/${options.lot}/comparison?dayCount=${options.days}`;
-    const comparison = await portalAt(options.api).request<Comparison>("GET", path);
+    const comparison = await apiAt(options.api).request<Comparison>("GET", path);
     const look = await lookOf(context, context.deployment.addresses.asset);
     const percent = (bps: number) => `${formatAssets(BigInt(bps), 2)}%`;
     const rows = comparison.lots.map((lot) => [

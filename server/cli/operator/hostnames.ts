@@ -5,7 +5,7 @@ import { MAX_HOST_COUNT } from "../../protocol/api/operators.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { namedHosts, nodeIdsOf } from "../../protocol/telemetry/enrolment.ts";
 import { readNodes } from "../enrol.ts";
-import type { PortalClient } from "./portalClient.ts";
+import type { ApiClient } from "../../apiClient.ts";
 import type { VerbContext } from "./verb.ts";
 
 /** How often a server is asked again that has not read the nodes from the chain yet. */
@@ -13,7 +13,7 @@ const TRY_COUNT = 30;
 const WAIT_MS = 2_000;
 
 /** Tells the portal the names of a list's registered hosts, and returns how many there are. The key must be signed in. */
-export async function nameHosts(context: VerbContext, portal: PortalClient, list: DeviceList): Promise<number> {
+export async function nameHosts(context: VerbContext, portal: ApiClient, list: DeviceList): Promise<number> {
   const named = namedHosts(list, nodeIdsOf(list, await readNodes({ ...context, operator: context.signer.address })));
   for (let [at, tryCount] = [0, 0]; at < named.length && !context.isDryRun;) {
     try {

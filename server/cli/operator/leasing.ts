@@ -10,6 +10,7 @@ import {
   MAX_MAINTENANCE_HOUR_COUNT,
   WINDOW_FAULT_WORDS,
   downGpuSecOf,
+  earliestWindowAt,
   windowFaultText,
   windowFrom,
   type MaintenanceWindow,
@@ -18,7 +19,7 @@ import { demandContract } from "../../protocol/systemContracts.ts";
 import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { addDrafting, linesOfTerms } from "./drafting.ts";
-import { portalAt } from "./portalClient.ts";
+import { apiAt } from "../../apiClient.ts";
 import { apiOption, chainTimeAt, lookOf, runVerb, timeText, type Look } from "./verb.ts";
 
 // `rackbond operator lease`: a lease from its draft to its last invoice, for both parties.
@@ -35,7 +36,9 @@ export function addLeasing(command: Command): void {
     .description("show the terms of a lease, its maintenance and its invoices; sends nothing")
     .addOption(apiOption("which has the invoices").makeOptionMandatory())
     .action(show);
-  verb("settle", "operator").description("invoice the next month, once it is over and final; anyone may").action(settle);
+  verb("settle", "operator")
+    .description("invoice the next month, once it is over and final; anyone may")
+    .action(settle);
   verb("pay", "lessee")
     .description("pay what is left of an invoice, with its late fee")
     .requiredOption("--month <number>", "month of the lease; the first is 1", wholeNumber)
@@ -47,7 +50,7 @@ export function addLeasing(command: Command): void {
     .action(agree);
   verb("announce", "operator")
     .description("announce a window of maintenance, at least two days ahead; it cannot be taken back")
-    .requiredOption("--from <time>", "its start at a full hour, such as 2026-03-14T02:00 (UTC)", timeOf)
+    .requiredOption("--from <time>", 'its start at a full hour, such as 2026-03-14T02:00 (UTC), or "earliest"', timeOf)
     .requiredOption("--hours <count>", "its length", wholeNumber)
     .addOption(
       new Option("--reason <reason>", "why the lot will be down")
@@ -57,7 +60,8 @@ export function addLeasing(command: Command): void {
     .action(announce);
 }
 
-function timeOf(text: string): bigint {
+function timeOf(text: string): bigint | "earliest" {
+  if (text === "earliest") return text;
   const { first, second } = momentReadings(text);
   if (first === undefined || first.ms !== second?.ms)
     throw new InvalidArgumentError("must be a day and a time, such as 2026-03-14T02:00");
@@ -66,7 +70,7 @@ function timeOf(text: string): bigint {
 
 async function show(options: LeaseOptions & { readonly api: string }, command: Command): Promise<void> {
   await runVerb(options, command, async (context) => {
-    const portal = portalAt(options.api);
+    const portal = apiAt(options.api);
     const path = `v1/leases/${options.lease}`;
     const lease = await portal.request<Lease>("GET", path);
     const maintenance = await portal.request<Maintenance>("GET", `${path}/maintenance`);
@@ -122,7 +126,8 @@ async function pay(options: LeaseOptions & { readonly month: bigint }, command: 
     await look.demandBalance(signer.address, assets);
     if (assets > 0n && !context.isDryRun) {
       const owner = { contracts, account: signer.address };
-      for (const call of await approvals(owner, look.asset, deployment.addresses.leases, assets)) await context.send(call);
+      for (const call of await approvals(owner, look.asset, deployment.addresses.leases, assets))
+        await context.send(call);
       await context.send(leases.pay.populateTransaction(options.lease, periodIndex, assets));
     }
     return {
@@ -151,14 +156,16 @@ async function agree(options: LeaseOptions & { readonly hours: bigint }, command
 }
 
 async function announce(
-  options: LeaseOptions & { readonly from: bigint; readonly hours: bigint; readonly reason: string },
+  options: LeaseOptions & { readonly from: bigint | "earliest"; readonly hours: bigint; readonly reason: string },
   command: Command,
 ): Promise<void> {
   await runVerb(options, command, async (context) => {
-    const { lease: leaseId, from, hours } = options;
+    const { lease: leaseId, hours } = options;
     const maintenance = demandContract(context.contracts, "maintenance");
     await context.resume();
     const { terms, status } = await context.contracts.leases.lease(leaseId);
+    const nowAt = await chainTimeAt(context);
+    const from = options.from === "earliest" ? earliestWindowAt(terms.startAt, nowAt) : options.from;
     const endCount = Number(status.endCount);
     const periods = Array.from({ length: endCount }, async (_, periodIndex): Promise<MaintenanceWindow[]> => {
       const found = await maintenance.windowsOf(leaseId, periodIndex);
@@ -166,11 +173,13 @@ async function announce(
     });
     const windows = (await Promise.all(periods)).flat();
     const result = { leaseId: String(leaseId), from: timeText(from), until: timeText(from + hours * EPOCH_SEC) };
-    if (windows.some(({ fromAt, untilAt }) => fromAt === from && untilAt === from + hours * EPOCH_SEC)) return { result };
+    if (windows.some(({ fromAt, untilAt }) => fromAt === from && untilAt === from + hours * EPOCH_SEC))
+      return { result };
     const agreedHourCount = Number(await maintenance.agreedHourCount(leaseId));
     const lease = { startAt: terms.startAt, endCount, agreedHourCount, windows };
-    const window = windowFrom(lease, from, Number(hours), await chainTimeAt(context));
-    if ("code" in window) throw new Failure("Maintenance_BadWindow", windowFaultText(window, WINDOW_FAULT_WORDS, timeText));
+    const window = windowFrom(lease, from, Number(hours), nowAt);
+    if ("code" in window)
+      throw new Failure("Maintenance_BadWindow", windowFaultText(window, WINDOW_FAULT_WORDS, timeText));
     const reason = MAINTENANCE_REASONS.findIndex((one) => one.toLowerCase() === options.reason);
     const { periodIndex, fromAt, untilAt } = window;
     await context.send(maintenance.announce.populateTransaction(leaseId, periodIndex, fromAt, untilAt, reason));

@@ -36,7 +36,11 @@ export async function replace(context: VerbContext, options: Replacing, handing:
   requireReachable(handing.oracles, handing.isPrivateAllowed);
   await context.resume();
   const lot = await knownLot(contracts, lotId);
-  demand(lot.operator === signer.address, "Registry_NotOperator", { lotId, caller: signer.address, operator: lot.operator });
+  demand(lot.operator === signer.address, "Registry_NotOperator", {
+    lotId,
+    caller: signer.address,
+    operator: lot.operator,
+  });
   const nodes = await readNodes({ ...context, operator: (await contracts.registry.sites(lot.siteId)).operator });
   const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
   const rootOf = (boards: readonly Board[]) =>
@@ -48,7 +52,8 @@ export async function replace(context: VerbContext, options: Replacing, handing:
   const before = await boardsUnder(lot.identityRoot as Hex, folder, handing);
   demand(rootOf(before) === lot.identityRoot, "Identities_WrongRoot", { lotId, identityRoot: lot.identityRoot });
   const replaced = replaceBoard(before, { old, uuid, serial });
-  if ("code" in replaced) throw new Failure("Operator_BadReplacement", REPLACEMENT_FAULT_WORDS[replaced.code](replaced.name));
+  if ("code" in replaced)
+    throw new Failure("Operator_BadReplacement", REPLACEMENT_FAULT_WORDS[replaced.code](replaced.name));
   const { boards, deviceIndex, isDone } = replaced;
   const board = boards[deviceIndex]!;
   const identityRoot = rootOf(boards);
@@ -77,7 +82,11 @@ export async function replace(context: VerbContext, options: Replacing, handing:
 }
 
 /** The boards under a root: from the folder, or else from an oracle, for a lot that was registered in the portal. */
-async function boardsUnder(identityRoot: Hex, folder: string, { oracles, isPrivateAllowed }: Handing): Promise<Board[]> {
+async function boardsUnder(
+  identityRoot: Hex,
+  folder: string,
+  { oracles, isPrivateAllowed }: Handing,
+): Promise<Board[]> {
   const kept = await keptBoards(folder, identityRoot);
   if (kept !== undefined) return kept;
   for (const oracle of oracles) {
@@ -109,7 +118,11 @@ export async function correct(context: VerbContext, options: Correcting): Promis
     throw new Failure("Config_Missing", "give the right --cost, the right --commissioned, or both");
   await context.resume();
   const lot = await knownLot(contracts, lotId);
-  demand(lot.operator === signer.address, "Registry_NotOperator", { lotId, caller: signer.address, operator: lot.operator });
+  demand(lot.operator === signer.address, "Registry_NotOperator", {
+    lotId,
+    caller: signer.address,
+    operator: lot.operator,
+  });
   const look = await lookOf(context, context.deployment.addresses.asset);
   const costAssets = options.cost === undefined ? lot.costAssets : look.read(options.cost, "--cost");
   const commissionedAt = options.commissioned ?? lot.commissionedAt;
@@ -122,7 +135,10 @@ export async function correct(context: VerbContext, options: Correcting): Promis
   const liveId = isRetired ? await find() : lotId;
   const live = liveId === undefined ? undefined : await registry.lot(liveId);
   const isRight = live?.costAssets === costAssets && live.commissionedAt === commissionedAt;
-  if (isRight) return { result: { lotId: String(liveId), costAssets: String(costAssets), retiredLotId: isRetired ? String(lotId) : null } };
+  if (isRight)
+    return {
+      result: { lotId: String(liveId), costAssets: String(costAssets), retiredLotId: isRetired ? String(lotId) : null },
+    };
   if (isRetired && liveId !== undefined)
     throw new Failure("Operator_Corrected", `lot ${liveId} has the devices of lot ${lotId} now; correct that one`);
   if (!isRetired) await demandUncounted(context, lotId);

@@ -3,7 +3,6 @@ import type { TransactionReceipt } from "ethers";
 
 import { Failure } from "../../failure.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
-import { parsePublished } from "../../protocol/deployment.ts";
 import { exactSpan } from "../../protocol/leasing/termLines.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { amountWords } from "../../protocol/wording/amountWords.ts";
@@ -50,7 +49,7 @@ export async function runVerb(
     if (isJson || lines === undefined) printResult(isDryRun ? { dryRun: true, ...result } : result, isJson);
     else process.stdout.write([...lines, ...(isDryRun ? ["dry run: nothing was sent"] : []), ""].join("\n"));
   };
-  await withContext(options, command, (context) => work(verbContext(context, isDryRun)), print, parsePublished);
+  await withContext(options, command, (context) => work(verbContext(context, isDryRun)), print);
 }
 
 function verbContext(context: CommandContext, isDryRun: boolean): VerbContext {
@@ -144,9 +143,4 @@ export function timeText(at: bigint | string): string {
 /** The time of the chain's newest block. */
 export async function chainTimeAt({ provider }: Pick<CommandContext, "provider">): Promise<bigint> {
   return BigInt((await provider.getBlock("latest"))?.timestamp ?? 0);
-}
-
-/** Text that others chose, without the characters that would command a terminal. */
-export function printable(text: string): string {
-  return text.replace(/\p{C}/gu, " ");
 }

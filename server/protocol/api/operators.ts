@@ -1,7 +1,19 @@
 import { Type, type Static } from "typebox";
 import { FACILITY_STATES } from "../deal.ts";
 import { MAINTENANCE_REASONS } from "../leasing/maintenance.ts";
-import { Address, Amount, Bps, Count, CountryCode, Hash, U64, UnixTime, oneOf, orNull, strict } from "../schemaTypes.ts";
+import {
+  Address,
+  Amount,
+  Bps,
+  Count,
+  CountryCode,
+  Hash,
+  U64,
+  UnixTime,
+  oneOf,
+  orNull,
+  strict,
+} from "../schemaTypes.ts";
 
 // The REST API's answers for operators: financing, waiting rent, maintenance, comparisons, and the names of hosts.
 
@@ -19,6 +31,7 @@ export const DRAW_OBSTACLES = [
   "Full",
   "WeakEvidence",
   "AllDrawn",
+  "HoursIssued",
   "Bought",
   "RentElsewhere",
   "RentInOther",
@@ -29,7 +42,7 @@ export const DRAW_OBSTACLES = [
 ] as const;
 
 /** What keeps a facility from releasing a lot. */
-export const RELEASE_OBSTACLES = ["NotPaying", "SeniorsOwed", "ResidualOwed", "Leased"] as const;
+export const RELEASE_OBSTACLES = ["NotPaying", "SeniorsOwed", "ResidualOwed", "Leased", "HoursUnsettled"] as const;
 
 const obstacleOf = <const T extends readonly string[]>(codes: T) =>
   Type.Object(
@@ -122,7 +135,8 @@ export const MaintenanceSchema = Type.Object(
       ),
     ),
     excused: Type.Array(Type.Object({ periodIndex: Count, gpuSec: U64 }, strict), {
-      description: "for each invoiced period with windows: the part of the invoice's curtailedGpuSec that is maintenance",
+      description:
+        "for each invoiced period with windows: the part of the invoice's curtailedGpuSec that is maintenance",
     }),
   },
   strict,

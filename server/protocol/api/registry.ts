@@ -93,7 +93,9 @@ export const LotsQuerySchema = Type.Object(
     siteId: Type.Optional(U64),
     modelId: Type.Optional(Hash),
     facility: Type.Optional(Address),
-    offeredTo: Type.Optional(Type.String({ ...Address, description: "only lots whose lien is offered to this facility" })),
+    offeredTo: Type.Optional(
+      Type.String({ ...Address, description: "only lots whose lien is offered to this facility" }),
+    ),
     isFrozen: Type.Optional(Flag),
     isRetired: Type.Optional(Flag),
     evidenceClass: Type.Optional(

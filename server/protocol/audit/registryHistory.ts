@@ -146,7 +146,8 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
     },
     keptRoot(lotId) {
       const root = kept.get(lotId);
-      const isReported = attestedAt(attestations.get(lotId) ?? []) !== undefined && lots.get(lotId)?.isRetired === false;
+      const isReported =
+        attestedAt(attestations.get(lotId) ?? []) !== undefined && lots.get(lotId)?.isRetired === false;
       return root !== undefined && nowAt < root.untilAt && isReported ? root.identityRoot : undefined;
     },
     reportedLots: (namedIds = new Set()) =>

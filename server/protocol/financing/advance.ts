@@ -1,4 +1,4 @@
-import { ZeroAddress } from "ethers";
+import { MaxUint256, ZeroAddress } from "ethers";
 
 import type { Advance } from "../api/operators.ts";
 import { addMonths } from "../calendar.ts";
@@ -6,7 +6,7 @@ import { answerOr, answerOrRefusal, type Contracts } from "../contracts.ts";
 import { FACILITY_STATES, PAYING_STATES } from "../deal.ts";
 import { PRICINGS } from "../lease.ts";
 import { Refusal } from "../refusal.ts";
-import { BPS } from "../units.ts";
+import { BPS, DAY_SEC } from "../units.ts";
 
 // What a facility would advance on a lot. `Facility.draw` stops at the first thing that is wrong, and only answers its
 // sponsor after an offer. This names all of them, to anybody, before the lot is offered (contracts/facility/Raise.sol).
@@ -26,6 +26,7 @@ type Obstacle = Advance["obstacles"][number];
 type Terms = Awaited<ReturnType<Contracts["leases"]["lease"]>>["terms"];
 
 const MAX_LOT_COUNT = 100n;
+const ISSUED_SEC = 31n * DAY_SEC;
 const YEAR_HOURS = 8760n;
 const DELIVERED_BPS = 9900n;
 
@@ -37,8 +38,8 @@ const LETTING_OBSTACLES: Readonly<Record<string, Obstacle["code"]>> = {
   Facility_UnpaidTooLong: "UnpaidTooLong",
 };
 
-/** Asks the contracts what a facility would advance on a lot, and what is in the way. */
-export async function advanceOf(contracts: Contracts, lender: Lender, lotId: bigint): Promise<Advance> {
+/** Asks the contracts what a facility would advance on a lot, and what is in the way at the chain's time `nowAt`. */
+export async function advanceOf(contracts: Contracts, lender: Lender, lotId: bigint, nowAt: bigint): Promise<Advance> {
   const { registry, facilities, leases } = contracts;
   const { address, advanceBps, minEvidenceClass } = lender;
   const facility = contracts.facility(address);
@@ -75,6 +76,7 @@ export async function advanceOf(contracts: Contracts, lender: Lender, lotId: big
     !isPledged && lotCount >= MAX_LOT_COUNT && obstacle("Full", lotCount, MAX_LOT_COUNT),
     evidenceClass < minEvidenceClass && obstacle("WeakEvidence", evidenceClass, minEvidenceClass),
     openAssets === 0n && obstacle("AllDrawn", drawnAssets, limitAssets),
+    !isPledged && (await isIssuedAfter(contracts, lotId, nowAt + ISSUED_SEC)) && obstacle("HoursIssued"),
   ].filter((one) => one !== false);
   if (leaseId !== 0n) obstacles.push(...(await leaseObstacles(contracts, lender, leaseId, lot)));
   return {
@@ -93,12 +95,19 @@ export async function advanceOf(contracts: Contracts, lender: Lender, lotId: big
     minEvidenceClass: Number(minEvidenceClass),
     obstacles,
     allowedCountries: [...lender.countries],
-    releaseObstacles: isPledged ? await releaseObstacles(contracts, address, state, leaseId) : [],
+    releaseObstacles: isPledged ? await releaseObstacles(contracts, address, state, { lotId, leaseId }) : [],
   };
 }
 
 function obstacle<const Code extends string>(code: Code, found?: bigint | string, needed?: bigint | string) {
   return { code, found: found?.toString() ?? null, needed: needed?.toString() ?? null };
+}
+
+/** Whether the compute market has an unsettled series of a lot that ends after a time. */
+async function isIssuedAfter({ compute }: Contracts, lotId: bigint, at: bigint): Promise<boolean> {
+  return (
+    compute !== undefined && (await answerOrRefusal(compute.requireUnissued(lotId, at, MaxUint256))) instanceof Refusal
+  );
 }
 
 /** A facility takes over the rent of a lot that is let, so the lease has to suit it. */
@@ -126,7 +135,8 @@ async function leaseObstacles(
 /** The worst-case figures of a lease, as `lettingOf` in contracts/lease/letting.sol computes them. */
 function lettingOf(terms: Terms, gpuCount: bigint) {
   const { exit, payment } = terms;
-  const rateAssets = PRICINGS[Number(terms.pricing)] === "IndexLinked" ? terms.index.floorAssets : terms.gpuHourRateAssets;
+  const rateAssets =
+    PRICINGS[Number(terms.pricing)] === "IndexLinked" ? terms.index.floorAssets : terms.gpuHourRateAssets;
   let yearAssets = 12n * terms.baseRentAssets + YEAR_HOURS * gpuCount * rateAssets;
   if (exit.renewalPeriodCount > 0n && exit.renewalRentBps < BPS) yearAssets = (yearAssets * exit.renewalRentBps) / BPS;
   const missed = [...terms.sla].findLast(({ availabilityBps }) => availabilityBps > DELIVERED_BPS);
@@ -146,7 +156,7 @@ async function releaseObstacles(
   contracts: Contracts,
   address: string,
   state: string,
-  leaseId: bigint,
+  { lotId, leaseId }: { readonly lotId: bigint; readonly leaseId: bigint },
 ): Promise<Advance["releaseObstacles"]> {
   const facility = contracts.facility(address);
   const residualIndex = Number(await facility.classCount()) - 1;
@@ -158,5 +168,6 @@ async function releaseObstacles(
     seniorAssets > 0n && obstacle("SeniorsOwed", seniorAssets),
     residualAssets > 0n && obstacle("ResidualOwed", residualAssets),
     leaseId !== 0n && obstacle("Leased", leaseId),
+    (await isIssuedAfter(contracts, lotId, 0n)) && obstacle("HoursUnsettled"),
   ].filter((one) => one !== false);
 }

@@ -17,17 +17,21 @@ export const OBSTACLE_WORDS: ObstacleWords = {
   WeakEvidence: (found, needed) =>
     `The lot has evidence class ${found}, and the facility needs ${needed}. Ask an auditor to attest it.`,
   AllDrawn: (_found, needed) => `All ${needed} that the facility may draw on this lot are drawn.`,
+  HoursIssued: () =>
+    "Hours of the lot are on the compute market for more than 31 days ahead. Wait until they are nearer.",
   Bought: () => "The lessee has bought the lot.",
   RentElsewhere: () => "The rent of the lot goes to a third party. That party has to assign it to the operator.",
   RentInOther: () => "The lot's rent is paid in another token than the facility's.",
   RentTooLow: (found, needed) => `The lease brings ${found} a year at worst, and the facility needs ${needed}.`,
-  OptionTooLow: (found, needed) => `The lessee may buy the lot for ${found}, and the facility needs at least ${needed}.`,
+  OptionTooLow: (found, needed) =>
+    `The lessee may buy the lot for ${found}, and the facility needs at least ${needed}.`,
   LeaseTooLong: (found, needed) => `The lease can last until ${found}, and the facility allows only until ${needed}.`,
   UnpaidTooLong: (found, needed) =>
     `The lessee may leave an invoice unpaid for ${found}, and the facility allows ${needed}.`,
   NotPaying: () => "The facility has not begun to pay its investors.",
   SeniorsOwed: (found) => `The senior classes are still owed ${found}.`,
   ResidualOwed: (found) => `The residual class is still owed ${found}.`,
+  HoursUnsettled: () => "Hours of the lot are on the compute market and not settled yet.",
   Leased: (found) => `Lease ${found} of the lot has not ended.`,
 };
 

@@ -39,7 +39,10 @@ export function replaceBoard(boards: readonly Board[], row: ReplacedRow): Replac
   const bad = [row.old, row.uuid, row.serial].find((text) => nameOf(text) === null);
   const [old, uuid, serial] = [nameOf(row.old), nameOf(row.uuid), nameOf(row.serial)];
   if (bad !== undefined || typeof old !== "string") return { code: "BadName", name: JSON.stringify(bad ?? row.old) };
-  const names: BoardNames = { ...(typeof uuid === "string" && { uuid }), ...(typeof serial === "string" && { serial }) };
+  const names: BoardNames = {
+    ...(typeof uuid === "string" && { uuid }),
+    ...(typeof serial === "string" && { serial }),
+  };
   const [name, ...others] = knownNames(names);
   if (name === undefined) return { code: "NoName", name: old };
   const indexOf = (wanted: string) => boards.findIndex((board) => namesOf(board).includes(wanted));

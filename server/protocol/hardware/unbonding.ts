@@ -8,7 +8,11 @@ export type Unbonding =
   | { readonly step: "None" };
 
 /** Asks the bond contract how far an account is. The contract has no view of a stake, so its refusals tell. */
-export async function nextUnbonding({ bonds }: Pick<Contracts, "bonds">, lotId: bigint, account: string): Promise<Unbonding> {
+export async function nextUnbonding(
+  { bonds }: Pick<Contracts, "bonds">,
+  lotId: bigint,
+  account: string,
+): Promise<Unbonding> {
   const bondId = await bonds.lotBondId(lotId);
   const answer = await answerOrRefusal(bonds.withdraw.staticCall(bondId, account, { from: account }));
   if (!(answer instanceof Refusal)) return { step: "Withdraw", bondId, assets: answer };

@@ -115,11 +115,7 @@ export const USUAL: DraftSaid = {
 };
 
 /** The terms from the form, or the list of fields that cannot be read. `locale` decides about decimal marks. */
-export function termsSaid(
-  said: DraftSaid,
-  place: DraftPlace,
-  locale?: string,
-): LeaseTermsJson | SaidFault[] {
+export function termsSaid(said: DraftSaid, place: DraftPlace, locale?: string): LeaseTermsJson | SaidFault[] {
   const faults: SaidFault[] = [];
   const refuse = (at: SaidField, what: SaidFault["what"]) => void faults.push({ at, what });
   /** A decimal number in units of its last digit. */

@@ -7,7 +7,7 @@ import { DAY_SEC, EPOCH_SEC } from "../units.ts";
 export const MAINTENANCE_REASONS = ["Firmware", "Hardware", "Network", "Power", "Cooling", "Other"] as const;
 export type MaintenanceReason = (typeof MAINTENANCE_REASONS)[number];
 
-export const MAINTENANCE_NOTICE_SEC = 2n * DAY_SEC;
+const MAINTENANCE_NOTICE_SEC = 2n * DAY_SEC;
 export const MAX_MAINTENANCE_HOUR_COUNT = 720;
 const YEAR_PERIOD_COUNT = 12;
 
@@ -49,6 +49,12 @@ export function leftHourCount({ agreedHourCount, windows }: MaintainedLease, per
     .reduce((left, { fromAt, untilAt }) => left - Number((untilAt - fromAt) / EPOCH_SEC), agreedHourCount);
 }
 
+/** The first hour at which a window can begin that is announced now. */
+export function earliestWindowAt(startAt: bigint, nowAt: bigint): bigint {
+  const noticedAt = ((nowAt + MAINTENANCE_NOTICE_SEC) / EPOCH_SEC + 1n) * EPOCH_SEC;
+  return noticedAt > startAt ? noticedAt : startAt;
+}
+
 /** The window of so many hours from a time, or why the contract would refuse it. */
 export function windowFrom(
   lease: MaintainedLease,
@@ -57,8 +63,7 @@ export function windowFrom(
   nowAt: bigint,
 ): MaintenanceWindow | WindowFault {
   if (fromAt % EPOCH_SEC !== 0n || !Number.isSafeInteger(hourCount) || hourCount < 1) return { code: "NotWhole" };
-  const noticedAt = ((nowAt + MAINTENANCE_NOTICE_SEC) / EPOCH_SEC + 1n) * EPOCH_SEC;
-  const earliestAt = noticedAt > lease.startAt ? noticedAt : lease.startAt;
+  const earliestAt = earliestWindowAt(lease.startAt, nowAt);
   if (fromAt < earliestAt) return { code: "TooSoon", at: earliestAt };
   const untilAt = fromAt + BigInt(hourCount) * EPOCH_SEC;
   const endAt = addMonths(lease.startAt, lease.endCount);
@@ -89,10 +94,13 @@ export const WINDOW_FAULT_WORDS: Record<WindowFault["code"], (figure: string) =>
   TooSoon: (at) => `The earliest start is ${at}: a window needs two days of notice and lies within the lease.`,
   AfterLease: (at) => `The lease ends ${at}. The window has to end by then.`,
   OverPeriod: (at) => `A new month of the lease begins ${at}. Announce one window up to then, and one from then.`,
-  NotAgreed: (hours) => `Only ${hours} agreed hours are left in that year of the lease. Ask the lessee to agree to more.`,
+  NotAgreed: (hours) =>
+    `Only ${hours} agreed hours are left in that year of the lease. Ask the lessee to agree to more.`,
 };
 
 /** A fault as a sentence. */
 export function windowFaultText(fault: WindowFault, words: typeof WINDOW_FAULT_WORDS, time: (at: bigint) => string) {
-  return words[fault.code]("at" in fault ? time(fault.at) : "leftHourCount" in fault ? String(fault.leftHourCount) : "");
+  return words[fault.code](
+    "at" in fault ? time(fault.at) : "leftHourCount" in fault ? String(fault.leftHourCount) : "",
+  );
 }

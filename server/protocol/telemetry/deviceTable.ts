@@ -68,7 +68,11 @@ function takeChosen(reader: DeviceListReader, columns: ColumnChoice): TakeRow {
   return (row, line) => {
     if (layout !== undefined) {
       const { width, places } = layout;
-      if (row.length === width) return reader.take(places.map((place) => row[place]!), line);
+      if (row.length === width)
+        return reader.take(
+          places.map((place) => row[place]!),
+          line,
+        );
       reader.fault(line, "DeviceList_BadRow", `the line has ${row.length} fields, but the header has ${width}`);
       return true;
     }
@@ -83,7 +87,10 @@ function takeChosen(reader: DeviceListReader, columns: ColumnChoice): TakeRow {
       return place === -1 ? [] : [{ column, place }];
     });
     layout = { width: row.length, places: found.map(({ place }) => place) };
-    return reader.take(found.map(({ column }) => column), line);
+    return reader.take(
+      found.map(({ column }) => column),
+      line,
+    );
   };
 }
 

@@ -24,7 +24,9 @@ export function amountWords(units: bigint, decimalCount: number, language: "en" 
   const places = Array.from(fraction, Number);
   if (language === "ja")
     return `${japanese(BigInt(whole))}${fraction === "" ? "" : "点"}${places.map((digit) => KANJI[digit]).join("")}`;
-  return [english(BigInt(whole)), ...(fraction === "" ? [] : ["point"]), ...places.map((digit) => ONES[digit])].join(" ");
+  return [english(BigInt(whole)), ...(fraction === "" ? [] : ["point"]), ...places.map((digit) => ONES[digit])].join(
+    " ",
+  );
 }
 
 function english(whole: bigint): string {
@@ -39,7 +41,9 @@ function belowThousand(count: number): string {
 }
 
 function japanese(whole: bigint): string {
-  return spelled(whole, 10_000n, (group, place) => `${belowMyriad(group, place > 0)}${MYRIADS[place]}`).join("") || "〇";
+  return (
+    spelled(whole, 10_000n, (group, place) => `${belowMyriad(group, place > 0)}${MYRIADS[place]}`).join("") || "〇"
+  );
 }
 
 /** Ten and a hundred have no "one" before them. A thousand has it only before 万 and the larger units. */

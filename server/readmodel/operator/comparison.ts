@@ -44,7 +44,10 @@ export async function comparisonOf(
       const attestedEpoch = (directory.lots.get(BigInt(lot.lotId))?.attestedAt ?? 0n) / EPOCH_SEC - 1n;
       const hourCount = larger(1n, lastEpoch + 1n - larger(fromEpoch, attestedEpoch));
       const growth = subtractMeter(meter, before!.get(lot.lotId) ?? emptyMeter(meter.gpuCount));
-      return comparedLot(lot, growth, hourCount, { invoice: invoices.get(lot.lotId), otherAssets: others.get(lot.lotId) });
+      return comparedLot(lot, growth, hourCount, {
+        invoice: invoices.get(lot.lotId),
+        otherAssets: others.get(lot.lotId),
+      });
     });
   return { lotId, modelName, fromEpoch: String(fromEpoch), toEpoch: String(lastEpoch), lots };
 }
@@ -75,7 +78,9 @@ export function comparedLot(
     pueE4: Number(pueE4),
     whPerGpuHour: allocatedGpuSec === 0n ? null : String((facilityEnergyWh * EPOCH_SEC) / allocatedGpuSec),
     gpuHourAssets:
-      invoice === undefined && otherAssets === undefined ? null : String(rentAssets + (otherAssets ?? 0n) / gpuHourCount),
+      invoice === undefined && otherAssets === undefined
+        ? null
+        : String(rentAssets + (otherAssets ?? 0n) / gpuHourCount),
   };
 }
 

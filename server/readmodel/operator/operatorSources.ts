@@ -36,7 +36,9 @@ export function operatorSources(options: ChainOptions & { readonly registry: Reg
       });
       if (found === undefined) return undefined;
       const { head, events, offeredTo, lenders } = found;
-      const advances = await Promise.all(lenders.map((lender) => advanceOf(contractsAt(head), lender, lotId)));
+      const advances = await Promise.all(
+        lenders.map((lender) => advanceOf(contractsAt(head), lender, lotId, head.time)),
+      );
       return { lotId: String(lotId), offeredTo, advances, events };
     },
 

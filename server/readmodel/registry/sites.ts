@@ -147,7 +147,8 @@ export async function nodesAfter(
   filter: NodeFilter,
   waiting: NodePlaces = new Map(),
 ): Promise<NodeRecord[]> {
-  const nodeIds = filter.lotId === undefined ? undefined : nodesOfLot([...placesOf(directory), ...waiting], filter.lotId);
+  const nodeIds =
+    filter.lotId === undefined ? undefined : nodesOfLot([...placesOf(directory), ...waiting], filter.lotId);
   if (nodeIds?.length === 0) return [];
   const { lastEpoch } = await newestEpochs(view);
   const found: NodeRecord[] = [];

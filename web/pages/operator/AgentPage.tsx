@@ -87,7 +87,11 @@ function Setup({ lots }: { lots: LotDetail[] }) {
                 label={words.node}
                 data={list.map(({ nodeId, nodeKeyHash, deviceCount }) => ({
                   value: nodeId,
-                  label: words.nodeOption(hostnames.get(nodeId) ?? words.ofKey(shortHex(nodeKeyHash)), nodeId, countText(deviceCount, language)),
+                  label: words.nodeOption(
+                    hostnames.get(nodeId) ?? words.ofKey(shortHex(nodeKeyHash)),
+                    nodeId,
+                    countText(deviceCount, language),
+                  ),
                 }))}
                 value={node?.nodeId ?? null}
                 onChange={chooseNode}

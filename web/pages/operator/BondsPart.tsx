@@ -8,18 +8,18 @@ import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { LastingAction } from "./LastingAction.tsx";
 import { Mark } from "./Mark.tsx";
 import { useMoney, type Money } from "./money.ts";
 import { useLook } from "./useLook.ts";
+import { useIsOwn } from "./whose.ts";
 
 /** The bonds of lots, and how much is missing. */
 export function BondsPart({ operator }: { operator: string | undefined }) {
   const words = useWords(fleetWords);
   const money = useMoney();
-  const { account } = useWallet();
+  const isOwn = useIsOwn();
   const query = { operator, kind: "lot" };
   const bonds = useList("/v1/bonds", "after", { query });
   const shown = (assets: string) => (money === undefined ? "…" : <Amount assets={assets} {...money} digitCount={0} />);
@@ -49,7 +49,7 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
                 key: "act",
                 title: "",
                 cell: (bond) =>
-                  bond.operator === account && money !== undefined && <PostButton bond={bond} money={money} />,
+                  isOwn(bond.operator ?? undefined) && money !== undefined && <PostButton bond={bond} money={money} />,
               },
             ]}
           />

@@ -15,15 +15,17 @@ import { SponsorPart } from "./financing/SponsorPart.tsx";
 import { useMoney } from "./money.ts";
 import { RentPart } from "./RentPart.tsx";
 import { useLotStatus } from "./useLotStatus.ts";
+import { useIsOwn } from "./whose.ts";
 
 /** The financing of lots, for their operator and for the sponsor of a facility. Without a wallet, any lot can be read. */
 export default function FinancingPage() {
   const words = useWords(financingWords);
   const { account } = useWallet();
+  const isOwn = useIsOwn();
   const money = useMoney();
   const own = useList("/v1/lots", "after", { query: { operator: account, isRetired: "false", limit: 200 } });
   const facilities = useList("/v1/facilities", "after", { query: { limit: 200 } });
-  const sponsored = facilities.data?.filter(({ sponsor }) => sponsor === account) ?? [];
+  const sponsored = facilities.data?.filter(({ sponsor }) => isOwn(sponsor)) ?? [];
   const taken = useQueries({
     queries: sponsored
       .flatMap(({ address }) => [{ offeredTo: address }, { facility: address }])

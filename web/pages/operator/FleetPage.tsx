@@ -19,7 +19,7 @@ import { useMoney } from "./money.ts";
 import { NodesPart } from "./NodesPart.tsx";
 import { SitesPart } from "./SitesPart.tsx";
 import { TelemetryPart } from "./TelemetryPart.tsx";
-import { useWhose } from "./whose.ts";
+import { useIsOwn, useWhose } from "./whose.ts";
 
 /** An operator's hardware: what there is, what it reports, and what needs attention. */
 export default function FleetPage() {
@@ -31,6 +31,7 @@ export default function FleetPage() {
   const lots = useList("/v1/lots", "after", { query });
   const sites = useList("/v1/sites", "after", { query });
   const alerts = useList("/v1/alerts", "after", { query });
+  const isOwn = useIsOwn();
   const money = useMoney();
   const firstLot = lots.data?.find(({ isRetired }) => !isRetired) ?? lots.data?.[0];
   // The first choice stays, so that a dialog about a lot outlives the lot's retirement.
@@ -88,7 +89,7 @@ export default function FleetPage() {
             {lot !== undefined && money !== undefined && (
               <Fragment key={lot.lotId}>
                 <ComparisonPart lotId={lot.lotId} money={money} />
-                {lot.operator === account && <MendingPart lot={lot} money={money} onCorrected={chooseLot} />}
+                {isOwn(lot.operator) && <MendingPart lot={lot} money={money} onCorrected={chooseLot} />}
               </Fragment>
             )}
             <NodesPart operator={operator} />

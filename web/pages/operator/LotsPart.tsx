@@ -74,7 +74,11 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
             sortBy: ({ gpuCount }) => gpuCount,
             cell: ({ gpuCount }) => countText(gpuCount, language),
           },
-          { key: "site", title: words.site, cell: ({ siteId, country }) => words.place(siteId, countryName(country, language)) },
+          {
+            key: "site",
+            title: words.site,
+            cell: ({ siteId, country }) => words.place(siteId, countryName(country, language)),
+          },
           {
             key: "evidence",
             title: words.evidence,

@@ -15,6 +15,7 @@ import { useWallet } from "../../wallet.tsx";
 import { registerWords } from "./register/registerWords.ts";
 import { useMoney, type Money } from "./money.ts";
 import { useLook } from "./useLook.ts";
+import { useIsOwn } from "./whose.ts";
 import { DevicesPart } from "./register/DevicesPart.tsx";
 import { planEnrolling, type EnrolledLot } from "./register/enrolAction.ts";
 import { LotPart, useDayOf, type LotSaid } from "./register/LotPart.tsx";
@@ -90,7 +91,7 @@ function SendPart({ missing, money, given, onEnrolled }: SendPartProps) {
   const { language } = useLanguage();
   const count = (value: number) => countText(value, language);
   const look = useLook(money ?? { unit: "", decimalCount: 0 });
-  const { viewer } = useWallet();
+  const isSignedIn = useIsOwn()(useWallet().viewer?.address);
   const lot = useRef<EnrolledLot>(undefined);
   return (
     <Section title={words.sendTitle} lead={words.sendLead}>
@@ -106,7 +107,16 @@ function SendPart({ missing, money, given, onEnrolled }: SendPartProps) {
               if (given === undefined) throw new Error(missing.join(", "));
               const { list, terms, account: operator } = given;
               const onEnrolledLot = (enrolled: EnrolledLot) => (lot.current = enrolled);
-              return planEnrolling(chain, { list, terms, operator, words, look, count, isSignedIn: viewer?.address === operator, onEnrolled: onEnrolledLot });
+              return planEnrolling(chain, {
+                list,
+                terms,
+                operator,
+                words,
+                look,
+                count,
+                isSignedIn,
+                onEnrolled: onEnrolledLot,
+              });
             },
             onDone: () => lot.current !== undefined && onEnrolled(lot.current),
           }}

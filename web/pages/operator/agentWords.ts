@@ -9,7 +9,8 @@ export const agentWords = inBoth({
     noLotsHint: "Register hardware first. You then get the settings for each host here.",
     register: "Register hardware",
     hostTitle: "1 · Host",
-    hostLead: "Choose the host. Its name is shown if you are signed in and registered it here, or ran rackbond operator hosts.",
+    hostLead:
+      "Choose the host. Its name is shown if you are signed in and registered it here, or ran rackbond operator hosts.",
     lot: "Lot",
     lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${gpus} GPUs`,
     node: "Node",
@@ -63,7 +64,8 @@ export const agentWords = inBoth({
     noLotsHint: "先にハードウェアを登録してください。登録後、各ホストの設定がここに表示されます。",
     register: "ハードウェアを登録",
     hostTitle: "1 · ホスト",
-    hostLead: "ホストを選択してください。サインイン中で、ここで登録したか rackbond operator hosts を実行した場合は、ホスト名が表示されます。",
+    hostLead:
+      "ホストを選択してください。サインイン中で、ここで登録したか rackbond operator hosts を実行した場合は、ホスト名が表示されます。",
     lot: "ロット",
     lotOption: (id: string, model: string, gpus: string) => `ロット ${id} · ${model} · ${gpus} GPU`,
     node: "ノード",

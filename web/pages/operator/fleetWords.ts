@@ -246,7 +246,8 @@ export const fleetWords = inBoth({
     host: "ホスト",
     waits: "報告前",
     comparisonTitle: (id: string) => `ロット ${id} と同じ GPU モデルのロットの比較`,
-    comparisonLead: "署名済みの報告に基づきます。収入は、最新の請求書とこの期間のその他の収入を、設置 GPU 時間で割ったものです。",
+    comparisonLead:
+      "署名済みの報告に基づきます。収入は、最新の請求書とこの期間のその他の収入を、設置 GPU 時間で割ったものです。",
     span: "対象期間",
     days: (count: string) => `${count} 日`,
     noComparison: "このモデルで報告済みのロットはまだありません",

@@ -6,9 +6,13 @@ import { useWallet } from "../../wallet.tsx";
 export const HOSTS_PER_REQUEST = 200;
 
 /** By node id: the host names that the signed-in operator gave to its own among these nodes. */
-export function useHostnames(nodes: readonly { nodeId: string | null; operator: string | null }[] | undefined): ReadonlyMap<string, string> {
+export function useHostnames(
+  nodes: readonly { nodeId: string | null; operator: string | null }[] | undefined,
+): ReadonlyMap<string, string> {
   const { viewer } = useWallet();
-  const own = (nodes ?? []).filter(({ operator }) => operator === viewer?.address).flatMap(({ nodeId }) => nodeId ?? []);
+  const own = (nodes ?? [])
+    .filter(({ operator }) => operator === viewer?.address)
+    .flatMap(({ nodeId }) => nodeId ?? []);
   const answers = useQueries({
     queries: Array.from({ length: Math.ceil(own.length / HOSTS_PER_REQUEST) }, (_, place) => {
       const nodeIds = own.slice(place * HOSTS_PER_REQUEST, (place + 1) * HOSTS_PER_REQUEST).join(",");

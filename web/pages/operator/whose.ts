@@ -16,3 +16,9 @@ export function useWhose(): Whose {
   const isMine = chosen && account !== undefined;
   return { isMine, operator: isMine ? account : undefined, choose };
 }
+
+/** Whether an address is the connected account's. Wallets spell it without its checksum. */
+export function useIsOwn(): (address: string | undefined) => boolean {
+  const account = useWallet().account?.toLowerCase();
+  return (address) => account !== undefined && address?.toLowerCase() === account;
+}

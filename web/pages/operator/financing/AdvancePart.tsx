@@ -14,10 +14,10 @@ import { Section } from "../../../components/Section.tsx";
 import { Step } from "../../../components/Step.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet.tsx";
 import { LastingAction } from "../LastingAction.tsx";
 import type { Money } from "../money.ts";
 import { useLook } from "../useLook.ts";
+import { useIsOwn } from "../whose.ts";
 import { drawAction, offerAction, releaseAction, withdrawOfferAction, type Dealing } from "./financingActions.ts";
 import { financingWords, obstacleWords } from "./financingWords.ts";
 
@@ -32,16 +32,20 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
   const words = useWords(financingWords);
   const sentences = useWords(obstacleWords);
   const { language } = useLanguage();
-  const { account } = useWallet();
+  const isOwn = useIsOwn();
   const look = useLook(money);
   const { stage, state, allowedCountries } = advance;
-  const said = (obstacles: readonly AnyObstacle[]) => obstacles.map((one) => obstacleText(one, { ...look, words: sentences }));
-  const isDrawnOut = stage === "Pledged" && advance.obstacles.some(({ code }) => code === "AllDrawn" || code === "FundingOver");
+  const said = (obstacles: readonly AnyObstacle[]) =>
+    obstacles.map((one) => obstacleText(one, { ...look, words: sentences }));
+  const isDrawnOut =
+    stage === "Pledged" && advance.obstacles.some(({ code }) => code === "AllDrawn" || code === "FundingOver");
   const missing = isDrawnOut ? [] : said(advance.obstacles);
   const isElsewhere = allowedCountries.length > 0 && !allowedCountries.includes(lot.country);
-  const cautions = isElsewhere ? [words.elsewhere(look.country(lot.country), allowedCountries.map(look.country).join(", "))] : [];
+  const cautions = isElsewhere
+    ? [words.elsewhere(look.country(lot.country), allowedCountries.map(look.country).join(", "))]
+    : [];
   const dealing: Dealing = { words, look, lot, advance };
-  const isOperator = account === lot.operator;
+  const isOperator = isOwn(lot.operator);
   const amount = (assets: string) => <Amount assets={assets} {...money} />;
   return (
     <div data-testid={`advance-${advance.facility}`}>
@@ -78,17 +82,28 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
           <Step place={1} title={words.offerStep} state={stage === "Open" ? "waiting" : "done"}>
             <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
             <Group gap="xs">
-              <LastingAction isOpen={isOperator && stage === "Open"} action={offerAction(dealing, [...missing, ...cautions])}>
+              <LastingAction
+                isOpen={isOperator && stage === "Open"}
+                action={offerAction(dealing, [...missing, ...cautions])}
+              >
                 {words.offer}
               </LastingAction>
-              <LastingAction variant="default" isOpen={isOperator && stage === "Offered"} action={withdrawOfferAction(dealing)}>
+              <LastingAction
+                variant="default"
+                isOpen={isOperator && stage === "Offered"}
+                action={withdrawOfferAction(dealing)}
+              >
                 {words.withdrawOffer}
               </LastingAction>
             </Group>
           </Step>
           <Step place={2} title={words.drawStep} state={stage === "Pledged" ? "done" : "waiting"}>
             <Text size="sm" role="status">
-              {missing.length > 0 ? words.missing : stage === "Pledged" ? words.financed(look.amount(advance.drawnAssets)) : words.ready[stage]}
+              {missing.length > 0
+                ? words.missing
+                : stage === "Pledged"
+                  ? words.financed(look.amount(advance.drawnAssets))
+                  : words.ready[stage]}
             </Text>
             {missing.length > 0 && (
               <List size="sm" data-testid="obstacles">
@@ -97,12 +112,17 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
                 ))}
               </List>
             )}
-            {account === advance.sponsor && stage !== "Open" && state === "Funding" && <DrawForm dealing={dealing} money={money} />}
+            {isOwn(advance.sponsor) && stage !== "Open" && state === "Funding" && (
+              <DrawForm dealing={dealing} money={money} />
+            )}
           </Step>
           <Step place={3} title={words.releaseStep} state="waiting">
             <Lines lines={[words.releaseHint, ...said(advance.releaseObstacles)]} />
             <Group>
-              <LastingAction isOpen={stage === "Pledged" && advance.releaseObstacles.length === 0} action={releaseAction(dealing)}>
+              <LastingAction
+                isOpen={stage === "Pledged" && advance.releaseObstacles.length === 0}
+                action={releaseAction(dealing)}
+              >
                 {words.release}
               </LastingAction>
             </Group>
@@ -133,10 +153,17 @@ function DrawForm({ dealing, money }: { dealing: Dealing; money: Money }) {
     <Stack gap="xs" maw={420} mt="xs">
       <AmountField label={words.drawAmount} input={input} unit={money.unit} most={most} />
       {!isOwn && (
-        <Checkbox label={words.payOperator} checked={isPaying} onChange={(event) => setPaying(event.currentTarget.checked)} />
+        <Checkbox
+          label={words.payOperator}
+          checked={isPaying}
+          onChange={(event) => setPaying(event.currentTarget.checked)}
+        />
       )}
       <Group>
-        <ActionButton action={action} disabled={input.units === undefined || input.units > most || advance.obstacles.length > 0}>
+        <ActionButton
+          action={action}
+          disabled={input.units === undefined || input.units > most || advance.obstacles.length > 0}
+        >
           {words.draw}
         </ActionButton>
       </Group>

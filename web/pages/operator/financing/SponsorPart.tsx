@@ -11,7 +11,13 @@ import { useLook } from "../useLook.ts";
 import { financingWords } from "./financingWords.ts";
 
 /** The facilities that the account sponsors, and the lots that wait for its draw. Nothing for other accounts. */
-export function SponsorPart({ facilities, offered }: { facilities: readonly Facility[]; offered: readonly LotDetail[] }) {
+export function SponsorPart({
+  facilities,
+  offered,
+}: {
+  facilities: readonly Facility[];
+  offered: readonly LotDetail[];
+}) {
   const words = useWords(financingWords);
   if (facilities.length === 0) return null;
   return (
@@ -63,7 +69,12 @@ function Sponsored({ facility }: { facility: Facility }) {
         <b>{name}</b> <StateBadge state={state} /> {words.escrowOf(look.amount(escrowAssets), look.amount(drawnAssets))}
       </Text>
       <Group gap="xs">
-        <LastingAction size="xs" variant="default" isOpen={state === "Raising"} action={start("startFunding", "Funding", [])}>
+        <LastingAction
+          size="xs"
+          variant="default"
+          isOpen={state === "Raising"}
+          action={start("startFunding", "Funding", [])}
+        >
           {words.startFunding}
         </LastingAction>
         <LastingAction

@@ -22,12 +22,14 @@ export function offerAction({ words, look, lot: { lotId }, advance }: Dealing, c
       await registry.offerLien.staticCall(lotId, advance.facility);
       const isMoved = (await registry.lienOfferedTo(lotId)) !== NOBODY;
       return {
-        effects: [
-          { label: words.offeredTo, after: advance.name },
-          look.final(words.mayDraw, advance.advanceAssets),
-        ],
+        effects: [{ label: words.offeredTo, after: advance.name }, look.final(words.mayDraw, advance.advanceAssets)],
         steps: [{ label: words.offer, run: () => registry.offerLien(lotId, advance.facility) }],
-        warnings: [words.lienWarning, words.sponsorWarning(advance.sponsor), ...(isMoved ? [words.movedWarning] : []), ...cautions],
+        warnings: [
+          words.lienWarning,
+          words.sponsorWarning(advance.sponsor),
+          ...(isMoved ? [words.movedWarning] : []),
+          ...cautions,
+        ],
       };
     },
   };

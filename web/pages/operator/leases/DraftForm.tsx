@@ -4,12 +4,19 @@ import { useState } from "react";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import { PRICINGS } from "../../../../server/protocol/lease.ts";
 import { openingAssets, termsFaults } from "../../../../server/protocol/leaseTerms.ts";
-import { USUAL, fieldOf, termsSaid, type DraftSaid, type SaidField } from "../../../../server/protocol/leasing/draftSaid.ts";
+import {
+  USUAL,
+  fieldOf,
+  termsSaid,
+  type DraftSaid,
+  type SaidField,
+} from "../../../../server/protocol/leasing/draftSaid.ts";
 import { API_KEY, tell, useAnswer } from "../../../api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
+import { useDemo } from "../../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { fieldWords } from "../../../words/field.ts";
 import { draftWords } from "./draftWords.ts";
@@ -30,6 +37,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
   const { language } = useLanguage();
   const client = useQueryClient();
   const addresses = useAnswer("/v1/deployment").data?.addresses;
+  const demo = useDemo();
   const summary = useAnswer("/v1/summary").data;
   const [said, setSaid] = useState<DraftSaid>({ ...USUAL, lotId: lots[0]?.lotId ?? "" });
   const [salt] = useState(() => hexOf(crypto.getRandomValues(new Uint8Array(32))));
@@ -113,7 +121,15 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
           />
           <TextInput
             label={words.lessee}
-            description={words.lesseeHint}
+            description={
+              demo === undefined ? (
+                words.lesseeHint
+              ) : (
+                <Button variant="subtle" size="compact-xs" onClick={() => hold.change({ lessee: demo.lessee })}>
+                  {words.demoLessee}
+                </Button>
+              )
+            }
             inputWrapperOrder={["label", "input", "description", "error"]}
             className="mono"
             value={said.lessee}

@@ -148,7 +148,13 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
       <Button size="xs" variant="default" onClick={() => setShown(true)}>
         {words.termsTitle}
       </Button>
-      <Modal opened={isShown} onClose={() => setShown(false)} title={words.termsOf(terms.lotId)} size="xl" closeButtonProps={{ "aria-label": words.close }}>
+      <Modal
+        opened={isShown}
+        onClose={() => setShown(false)}
+        title={words.termsOf(terms.lotId)}
+        size="xl"
+        closeButtonProps={{ "aria-label": words.close }}
+      >
         <TermsList terms={terms} money={money} />
       </Modal>
       <LastingAction
@@ -198,7 +204,12 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
   };
   if (isLessee && signedAt !== null)
     return (
-      <LastingAction size="xs" variant="default" isOpen={state !== "Opened"} action={{ title: words.voidSignature, plan }}>
+      <LastingAction
+        size="xs"
+        variant="default"
+        isOpen={state !== "Opened"}
+        action={{ title: words.voidSignature, plan }}
+      >
         {words.voidSignature}
       </LastingAction>
     );
@@ -208,7 +219,9 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
       <Button
         size="xs"
         variant="default"
-        onClick={() => void withdraw().catch((error: unknown) => setFailure(error instanceof Error ? error.message : String(error)))}
+        onClick={() =>
+          void withdraw().catch((error: unknown) => setFailure(error instanceof Error ? error.message : String(error)))
+        }
       >
         {words.withdraw}
       </Button>

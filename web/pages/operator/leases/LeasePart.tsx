@@ -34,10 +34,10 @@ export function LeasePart({ leaseId, money }: { leaseId: string; money: Money })
             <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} money={money} />} isBare>
               <Sums lease={data} money={money} />
               <div className="surface" style={{ padding: "14px 16px" }}>
-<TermsList terms={data} money={money} />
-</div>
+                <TermsList terms={data} money={money} />
+              </div>
             </Section>
-<MaintenancePart lease={data} />
+            <MaintenancePart lease={data} />
             <Invoices lease={data} money={money} />
           </>
         )}

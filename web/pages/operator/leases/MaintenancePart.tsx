@@ -21,19 +21,19 @@ import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet.tsx";
+import { useIsOwn } from "../whose.ts";
 import { maintenanceWords, windowFaultWords } from "./maintenanceWords.ts";
 
 /** The maintenance of a lease: the lessee agrees to hours, the operator announces windows, and both see them. */
 export function MaintenancePart({ lease }: { lease: Lease }) {
   const words = useWords(maintenanceWords);
-  const { account } = useWallet();
+  const isOwn = useIsOwn();
   const { leaseId, lotId, endCount } = lease;
   const maintenance = useAnswer("/v1/leases/:leaseId/maintenance", { params: { leaseId } });
   const operator = useAnswer("/v1/lots/:lotId", { params: { lotId } }).data?.operator;
   const nowAt = BigInt(useAnswer("/v1/summary").data?.chainTimeAt ?? 0);
   if (maintenance.data?.isPossible === false) return null;
-  const isRunning = account !== undefined && lease.state === "Running";
+  const isRunning = lease.state === "Running";
   return (
     <Section title={words.title} lead={words.lead}>
       <Answered of={maintenance}>
@@ -47,9 +47,11 @@ export function MaintenancePart({ lease }: { lease: Lease }) {
           const left = leftHourCount(maintained, periodIndexAt(maintained.startAt, nowAt, endCount));
           return (
             <Stack gap="sm" data-testid="maintenance">
-              <Text size="sm">{agreedHourCount === 0 ? words.notAgreed : words.agreed(String(agreedHourCount), String(left))}</Text>
-              {isRunning && account === lease.lessee && <AgreeForm leaseId={leaseId} agreedHourCount={agreedHourCount} />}
-              {isRunning && account === operator && agreedHourCount > 0 && (
+              <Text size="sm">
+                {agreedHourCount === 0 ? words.notAgreed : words.agreed(String(agreedHourCount), String(left))}
+              </Text>
+              {isRunning && isOwn(lease.lessee) && <AgreeForm leaseId={leaseId} agreedHourCount={agreedHourCount} />}
+              {isRunning && isOwn(operator) && agreedHourCount > 0 && (
                 <AnnounceForm leaseId={leaseId} lease={maintained} nowAt={nowAt} />
               )}
               <DataTable<Maintenance["windows"][number]>
@@ -100,7 +102,11 @@ function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCo
         error={hours !== "" && !isSound && words.badHours(String(agreedHourCount), String(MAX_MAINTENANCE_HOUR_COUNT))}
         w={220}
       />
-      <ActionButton mt={25} disabled={!isSound} action={{ title: words.agreeTitle(leaseId), plan, onDone: () => setHours("") }}>
+      <ActionButton
+        mt={25}
+        disabled={!isSound}
+        action={{ title: words.agreeTitle(leaseId), plan, onDone: () => setHours("") }}
+      >
         {words.agree}
       </ActionButton>
     </Group>
@@ -116,7 +122,8 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
   const [reason, setReason] = useState<MaintenanceReason>("Firmware");
   const fromMs = Date.parse(`${from}Z`);
   const hourCount = wholeOf(hours);
-  const found = hours === "" || !(fromMs > 0) ? undefined : windowFrom(lease, BigInt(Math.floor(fromMs / 1000)), hourCount, nowAt);
+  const found =
+    hours === "" || !(fromMs > 0) ? undefined : windowFrom(lease, BigInt(Math.floor(fromMs / 1000)), hourCount, nowAt);
   const window = found === undefined || "code" in found ? undefined : found;
   const time = (at: bigint) => timeText(at, language);
   const plan = async ({ contracts }: Chain): Promise<Plan> => {
@@ -139,15 +146,29 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
   return (
     <Stack gap={4}>
       <Group align="flex-end" gap="sm">
-        <TextInput type="datetime-local" label={words.fromField} value={from} onChange={(event) => setFrom(event.currentTarget.value)} />
-        <TextInput label={words.hours} inputMode="numeric" value={hours} onChange={(event) => setHours(event.currentTarget.value)} w={100} />
+        <TextInput
+          type="datetime-local"
+          label={words.fromField}
+          value={from}
+          onChange={(event) => setFrom(event.currentTarget.value)}
+        />
+        <TextInput
+          label={words.hours}
+          inputMode="numeric"
+          value={hours}
+          onChange={(event) => setHours(event.currentTarget.value)}
+          w={100}
+        />
         <NativeSelect
           label={words.reason}
           data={MAINTENANCE_REASONS.map((value) => ({ value, label: words.reasons[value] }))}
           value={reason}
           onChange={(event) => setReason(event.currentTarget.value as MaintenanceReason)}
         />
-        <ActionButton disabled={window === undefined} action={{ title: words.announceTitle(leaseId), plan, onDone: () => setHours("") }}>
+        <ActionButton
+          disabled={window === undefined}
+          action={{ title: words.announceTitle(leaseId), plan, onDone: () => setHours("") }}
+        >
           {words.announce}
         </ActionButton>
       </Group>

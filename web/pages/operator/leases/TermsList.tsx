@@ -8,7 +8,9 @@ import { shortHex } from "../../../format.ts";
 
 /** The token of a lease. The decimals of another token than the settlement token are not known, so it counts in base units. */
 export function moneyOfTerms({ asset }: Pick<ShownTerms, "asset">, money: Money): Money {
-  return asset.toLowerCase() === money.asset.toLowerCase() ? money : { asset, unit: `× ${shortHex(asset)}`, decimalCount: 0 };
+  return asset.toLowerCase() === money.asset.toLowerCase()
+    ? money
+    : { asset, unit: `× ${shortHex(asset)}`, decimalCount: 0 };
 }
 
 /** Every term of a lease as a line. */
@@ -19,7 +21,14 @@ export function useTermLines(terms: ShownTerms, money: Money): TermLine[] {
 /** Every term of a lease. */
 export function TermsList({ terms, money }: { terms: ShownTerms; money: Money }) {
   return (
-    <SimpleGrid component="dl" cols={{ base: 1, xs: 2, md: 3 }} spacing="sm" verticalSpacing="xs" m={0} data-testid="terms">
+    <SimpleGrid
+      component="dl"
+      cols={{ base: 1, xs: 2, md: 3 }}
+      spacing="sm"
+      verticalSpacing="xs"
+      m={0}
+      data-testid="terms"
+    >
       {useTermLines(terms, money).map(({ label, text }) => (
         <Stack key={label} gap={0}>
           <Text component="dt" size="xs" c="dimmed">

@@ -6,7 +6,8 @@ export const maintenanceWords = inBoth({
   en: {
     title: "Announced maintenance",
     lead: "Time that the lot is down inside an announced window is not downtime, so it causes no service credit.",
-    agreed: (hours: string, left: string) => `The lessee has agreed to ${hours} hours a year; ${left} are left in this year of the lease.`,
+    agreed: (hours: string, left: string) =>
+      `The lessee has agreed to ${hours} hours a year; ${left} are left in this year of the lease.`,
     notAgreed: "The lessee has not agreed to any hours of maintenance. Only the lessee can do that, on this page.",
     hoursAYear: "Hours a year",
     badHours: (agreed: string, most: string) => `Enter a whole number above ${agreed}, at most ${most}`,
@@ -18,7 +19,14 @@ export const maintenanceWords = inBoth({
     until: "Until",
     hours: "Hours",
     reason: "Reason",
-    reasons: { Firmware: "firmware", Hardware: "hardware", Network: "network", Power: "power", Cooling: "cooling", Other: "other" },
+    reasons: {
+      Firmware: "firmware",
+      Hardware: "hardware",
+      Network: "network",
+      Power: "power",
+      Cooling: "cooling",
+      Other: "other",
+    },
     announcedAt: "Announced",
     announce: "Announce",
     announceTitle: (id: string) => `Announce maintenance in lease ${id}`,
@@ -31,7 +39,8 @@ export const maintenanceWords = inBoth({
   ja: {
     title: "予告メンテナンス",
     lead: "予告した時間帯のロットの停止は、ダウンタイムに数えられず、サービス減額の対象になりません。",
-    agreed: (hours: string, left: string) => `賃借人は年 ${hours} 時間に同意しています。リースの今年度の残りは ${left} 時間です。`,
+    agreed: (hours: string, left: string) =>
+      `賃借人は年 ${hours} 時間に同意しています。リースの今年度の残りは ${left} 時間です。`,
     notAgreed: "賃借人はまだメンテナンス時間に同意していません。同意できるのは賃借人だけで、このページから行います。",
     hoursAYear: "年間の時間数",
     badHours: (agreed: string, most: string) => `${agreed} より大きく ${most} 以下の整数を入力してください`,
@@ -43,7 +52,14 @@ export const maintenanceWords = inBoth({
     until: "終了",
     hours: "時間数",
     reason: "理由",
-    reasons: { Firmware: "ファームウェア", Hardware: "ハードウェア", Network: "ネットワーク", Power: "電力", Cooling: "冷却", Other: "その他" },
+    reasons: {
+      Firmware: "ファームウェア",
+      Hardware: "ハードウェア",
+      Network: "ネットワーク",
+      Power: "電力",
+      Cooling: "冷却",
+      Other: "その他",
+    },
     announcedAt: "予告日時",
     announce: "予告する",
     announceTitle: (id: string) => `リース ${id} のメンテナンスを予告`,

@@ -115,7 +115,11 @@ function CorrectForm({ mending, money, onCorrected }: Omit<MendingPartProps, "lo
         />
       </SimpleGrid>
       <Group gap="xs">
-        <ActionButton variant="default" disabled={!isChanged || cost.units === undefined || commissionedAt === undefined} action={action}>
+        <ActionButton
+          variant="default"
+          disabled={!isChanged || cost.units === undefined || commissionedAt === undefined}
+          action={action}
+        >
           {lot.isRetired ? words.again : words.correct}
         </ActionButton>
         <LastingAction variant="default" isOpen={!lot.isRetired} action={retireAction(mending)}>

@@ -25,7 +25,11 @@ async function refuse(sentence: string): Promise<never> {
 }
 
 /** Replaces one board: a swap to the root that differs in one leaf, then the new identities. */
-export function replaceAction({ words, lot }: Mending, row: ReplacedRow, faults: (typeof replacementWords)["en"]): Action {
+export function replaceAction(
+  { words, lot }: Mending,
+  row: ReplacedRow,
+  faults: (typeof replacementWords)["en"],
+): Action {
   return {
     title: words.replace,
     async plan({ contracts: { registry } }) {
@@ -34,7 +38,8 @@ export function replaceAction({ words, lot }: Mending, row: ReplacedRow, faults:
       const nodes = await knownNodes((await registry.sites(siteId)).operator);
       const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
       const rootOf = (boards: readonly Board[]) => namedIdentityRoot(boards, (nodeId) => keyHashes.get(nodeId)!);
-      if (before.some(({ nodeId }) => !keyHashes.has(nodeId)) || rootOf(before) !== formerRoot) await refuse(words.wrongIdentities);
+      if (before.some(({ nodeId }) => !keyHashes.has(nodeId)) || rootOf(before) !== formerRoot)
+        await refuse(words.wrongIdentities);
       const replaced = replaceBoard(before, row);
       if ("code" in replaced) return await refuse(faults[replaced.code](replaced.name));
       const { boards, deviceIndex, isDone } = replaced;
@@ -47,7 +52,11 @@ export function replaceAction({ words, lot }: Mending, row: ReplacedRow, faults:
       };
       return {
         effects: [
-          { label: words.board(String(deviceIndex + 1)), before: before[deviceIndex]!.name, after: boards[deviceIndex]!.name },
+          {
+            label: words.board(String(deviceIndex + 1)),
+            before: before[deviceIndex]!.name,
+            after: boards[deviceIndex]!.name,
+          },
           { label: words.evidence, before: lot.evidenceClass, after: 0, tone: "warn" },
         ],
         steps: [
@@ -70,7 +79,10 @@ async function boardsUnder(identityRoot: string): Promise<Board[] | undefined> {
 }
 
 /** The steps that retire a lot; none if it is retired. */
-async function retiring({ contracts: { registry, leases } }: Chain, { words, lot: { lotId } }: Mending): Promise<ActionStep[]> {
+async function retiring(
+  { contracts: { registry, leases } }: Chain,
+  { words, lot: { lotId } }: Mending,
+): Promise<ActionStep[]> {
   if (await registry.isRetired(lotId)) return [];
   if ((await registry.lienHolder(lotId)) !== NOBODY) await refuse(words.pledged);
   if ((await leases.leaseOf(lotId)) !== 0n) await refuse(words.leased);

@@ -72,7 +72,8 @@ export const mendingWords = inBoth({
     stepSwap: "新しいボードを登録",
     stepPublish: "識別子をオラクルに送信",
     correctTitle: "取得原価・供用開始日の訂正",
-    correctLead: "レジストリはロットを変更しません。そのためロットを除却し、同じノードとボードを新しい ID で登録し直します。",
+    correctLead:
+      "レジストリはロットを変更しません。そのためロットを除却し、同じノードとボードを新しい ID で登録し直します。",
     againLead: "このロットは除却済みです。ノードとボードは新しい ID で登録し直せます。",
     cost: "正しい取得原価",
     day: "正しい供用開始日",
@@ -84,7 +85,8 @@ export const mendingWords = inBoth({
     leased: "リース中のため、リースが終了するまで訂正も除却もできません。",
     frozen: "ロットは凍結されています。別のロットにもあるボードを交換してください。",
     registeredAgain: (id: string) => `これらのボードは現在ロット ${id} にあります。`,
-    correctWarning: "新しいロットには改めて証明と保証金が必要で、エージェントには新しい ID が必要です。古いロットの保証金は取り戻せます。",
+    correctWarning:
+      "新しいロットには改めて証明と保証金が必要で、エージェントには新しい ID が必要です。古いロットの保証金は取り戻せます。",
     stepUnoffer: "ファシリティへの申し出を取り下げる",
     stepRetire: "ロットを除却",
     stepRegister: "ロットを登録し直す",
@@ -108,7 +110,8 @@ export const replacementWords = inBoth({
   ja: {
     BadName: (name: string) => `${name} は UUID でもシリアル番号でもありません。`,
     NoName: (name: string) => `${name} と交換するボードの UUID またはシリアル番号を入力してください。`,
-    NotInLot: (name: string) => `ロットにボード ${name} はありません。シリアル番号が未登録の場合は UUID を入力してください。`,
+    NotInLot: (name: string) =>
+      `ロットにボード ${name} はありません。シリアル番号が未登録の場合は UUID を入力してください。`,
     InLot: (name: string) => `ボード ${name} は既にロットにあります。`,
   },
 });

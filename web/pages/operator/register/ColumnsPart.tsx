@@ -17,7 +17,9 @@ export function ColumnsPart({ head: { header, example }, columns, onChoose }: Co
   const words = useWords(registerWords);
   const options = header.flatMap((name, place) => {
     const shown = (example[place] ?? "").slice(0, EXAMPLE_LENGTH);
-    return name === "" || header.indexOf(name) !== place ? [] : [{ value: name, label: shown === "" ? name : `${name}: ${shown}` }];
+    return name === "" || header.indexOf(name) !== place
+      ? []
+      : [{ value: name, label: shown === "" ? name : `${name}: ${shown}` }];
   });
   return (
     <Stack gap="xs" className="surface" p="md" data-testid="columns">

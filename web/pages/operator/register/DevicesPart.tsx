@@ -52,7 +52,9 @@ export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPar
           {reading.what === "files" ? words.notOneList : reading.detail}
         </Alert>
       )}
-      {"mapping" in reading && reading.mapping !== undefined && <ColumnsPart {...reading.mapping} onChoose={onColumns} />}
+      {"mapping" in reading && reading.mapping !== undefined && (
+        <ColumnsPart {...reading.mapping} onChoose={onColumns} />
+      )}
       {reading.kind === "read" &&
         (reading.list.faultCount > 0 ? <Faults list={reading.list} /> : <Sound list={reading.list} />)}
     </Section>

@@ -82,7 +82,11 @@ function NewSite({ onRegistered }: { onRegistered: () => void }) {
     const siteId = await contracts.registry.registerSite.staticCall(...named);
     return {
       effects: [
-        { label: words.siteEffect, before: parts.none, after: words.siteOption(String(siteId), countryName(code, language), zone.trim()) },
+        {
+          label: words.siteEffect,
+          before: parts.none,
+          after: words.siteOption(String(siteId), countryName(code, language), zone.trim()),
+        },
         { label: words.siteOperator, before: parts.none, after: `${account.slice(0, 8)}…` },
       ],
       steps: [{ label: words.registerSite, run: () => contracts.registry.registerSite(...named) }],

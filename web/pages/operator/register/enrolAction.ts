@@ -56,7 +56,10 @@ export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise
   const protocol = await import("../../../../server/protocol/telemetry/enrolment.ts");
   const { registry } = chain.contracts;
   const [known, knownLot] = await Promise.all([knownNodes(operator), lotWith(operator, terms, list.identityRoot)]);
-  if (knownLot && (BigInt(knownLot.costAssets) !== terms.costAssets || BigInt(knownLot.commissionedAt) !== terms.commissionedAt)) {
+  if (
+    knownLot &&
+    (BigInt(knownLot.costAssets) !== terms.costAssets || BigInt(knownLot.commissionedAt) !== terms.commissionedAt)
+  ) {
     const { FailedAction } = await import("../../../chain.ts");
     throw new FailedAction("Enrol_OtherTerms", {}, words.otherTerms(knownLot.lotId));
   }
@@ -121,7 +124,11 @@ export async function knownNodes(operator: string): Promise<Map<Hex, KnownNode>>
 }
 
 /** The operator's live lot at the site with these devices, if there is one. */
-export async function lotWith(operator: string, { siteId }: Pick<LotTerms, "siteId">, identityRoot: Hex): Promise<LotDetail | undefined> {
+export async function lotWith(
+  operator: string,
+  { siteId }: Pick<LotTerms, "siteId">,
+  identityRoot: Hex,
+): Promise<LotDetail | undefined> {
   let after: string | undefined;
   do {
     const query = { operator, siteId: String(siteId), limit: PAGE, after };

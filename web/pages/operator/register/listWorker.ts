@@ -36,6 +36,11 @@ async function answer({ list, keyFiles, columns }: ListQuestion): Promise<void> 
   const { readListFile } = await import("./readList.ts");
   const { headOfTable } = await import("../../../../server/protocol/telemetry/deviceTable.ts");
   const bytes = new Uint8Array(await list.arrayBuffer());
-  const read = readListFile(bytes, keyFiles, (deviceCount) => scope.postMessage({ kind: "progress", deviceCount }), columns);
+  const read = readListFile(
+    bytes,
+    keyFiles,
+    (deviceCount) => scope.postMessage({ kind: "progress", deviceCount }),
+    columns,
+  );
   scope.postMessage({ kind: "list", list: read, head: headOfTable(bytes) });
 }

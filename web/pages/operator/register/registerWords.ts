@@ -48,7 +48,8 @@ export const registerWords = inBoth({
     keyFiles: (count: string) => `${count} key files`,
     remove: "Remove",
     faultsTitle: (count: string) => `${count} errors`,
-    faultsLead: "Nothing can be registered yet. Choose other columns above, or correct the file and drop it here again.",
+    faultsLead:
+      "Nothing can be registered yet. Choose other columns above, or correct the file and drop it here again.",
     faultsMore: (count: string) => `${count} more errors are not shown`,
     line: "Line",
     fault: "Error",
@@ -122,7 +123,8 @@ export const registerWords = inBoth({
       node_key: "Column with the name of the key file",
     },
     noColumn: "none",
-    otherTerms: (id: string) => `Lot ${id} has these devices already, with another cost or day. Correct it on the page Fleet.`,
+    otherTerms: (id: string) =>
+      `Lot ${id} has these devices already, with another cost or day. Correct it on the page Fleet.`,
     toFinancing: "Finance the lot",
   },
   ja: {
@@ -145,7 +147,8 @@ export const registerWords = inBoth({
     siteEffect: "拠点",
     siteOperator: "運用者",
     lotTitle: "2 · ロット",
-    lotLead: "取得原価と供用開始日は、減価償却と保証金の額を決めます。訂正できるのは、ロットをリースするか担保に提供するまでです。",
+    lotLead:
+      "取得原価と供用開始日は、減価償却と保証金の額を決めます。訂正できるのは、ロットをリースするか担保に提供するまでです。",
     model: "GPU モデル",
     modelHint: (tdp: string) => `熱設計電力 ${tdp} W`,
     noModels: "GPU モデルはまだ登録されていません",
@@ -237,7 +240,8 @@ export const registerWords = inBoth({
       node_key: "鍵ファイル名の列",
     },
     noColumn: "なし",
-    otherTerms: (id: string) => `これらのデバイスは、別の取得原価または供用開始日で既にロット ${id} にあります。設備ページで訂正してください。`,
+    otherTerms: (id: string) =>
+      `これらのデバイスは、別の取得原価または供用開始日で既にロット ${id} にあります。設備ページで訂正してください。`,
     toFinancing: "ロットで資金を調達",
   },
 });

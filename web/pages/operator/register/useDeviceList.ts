@@ -14,8 +14,19 @@ interface Mapping {
 export type Reading =
   | { readonly kind: "none" }
   | { readonly kind: "refused"; readonly what: "files" | "unreadable"; readonly detail?: string }
-  | { readonly kind: "reading"; readonly file: string; readonly deviceCount: number; readonly mapping?: Mapping | undefined }
-  | { readonly kind: "read"; readonly file: string; readonly keyFileCount: number; readonly list: DeviceList; readonly mapping?: Mapping | undefined };
+  | {
+      readonly kind: "reading";
+      readonly file: string;
+      readonly deviceCount: number;
+      readonly mapping?: Mapping | undefined;
+    }
+  | {
+      readonly kind: "read";
+      readonly file: string;
+      readonly keyFileCount: number;
+      readonly list: DeviceList;
+      readonly mapping?: Mapping | undefined;
+    };
 
 /** Reads a list of devices in a worker. One of the dropped files must be the list; the others are public keys. */
 export function useDeviceList() {
@@ -47,16 +58,25 @@ export function useDeviceList() {
     worker.current = fresh;
     fresh.onerror = () => setReading({ kind: "refused", what: "unreadable" });
     fresh.onmessage = ({ data }: MessageEvent<ListReply>) => {
-      if (data.kind === "progress") setReading({ kind: "reading", file: list.name, deviceCount: data.deviceCount, mapping });
+      if (data.kind === "progress")
+        setReading({ kind: "reading", file: list.name, deviceCount: data.deviceCount, mapping });
       else if (data.kind === "failed") setReading({ kind: "refused", what: "unreadable", detail: data.what });
-      else setReading({ kind: "read", file: list.name, keyFileCount: keys.length, list: data.list, mapping: data.head && { head: data.head, columns } });
+      else
+        setReading({
+          kind: "read",
+          file: list.name,
+          keyFileCount: keys.length,
+          list: data.list,
+          mapping: data.head && { head: data.head, columns },
+        });
     };
     fresh.postMessage({ list, keyFiles: new Map(keyFiles), columns } satisfies ListQuestion);
   };
 
   /** Reads the same files again, with other columns. */
   const chooseColumns = (columns: ColumnChoice) => {
-    if ("mapping" in reading && reading.mapping !== undefined) void take(dropped.current, { ...reading.mapping, columns });
+    if ("mapping" in reading && reading.mapping !== undefined)
+      void take(dropped.current, { ...reading.mapping, columns });
   };
 
   const clear = () => {
