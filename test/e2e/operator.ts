@@ -1,175 +1,312 @@
+import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import type { Page } from "playwright-core";
-import { id, type Wallet } from "ethers";
+import { JsonRpcSigner, id, toQuantity } from "ethers";
+import type { Locator, Page } from "playwright-core";
 
 import { fund } from "../../scripts/world/seed.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
-import { theStage, type Stage, type Visitor } from "./stage.ts";
+import { TERM_WORDS } from "../../server/protocol/leasing/termLines.ts";
+import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { confirm, confirmAll, connect, settled } from "./visiting.ts";
 
-// An operator's afternoon: a site and a lot from a CSV, a lease that its lessee signs, an agent, and telemetry that
-// arrives and is final.
+// An operator's afternoon, from a browser without a wallet: a site and a lot from an export, a cost that is corrected, a
+// lease with maintenance, telemetry that arrives, a facility that finances the lot, and a board that is replaced.
 
 const SHOWN_MS = 20_000;
 const SENT_MS = 120_000;
 const DAY_MS = 86_400_000;
-const YEAR_SEC = 31_536_000;
-const COST = 240_000;
-const RENT = 8_400;
 const UNITS = 10n ** 6n;
+const NEW_BOARD = "GPU-5F2C9A10-77AA-4C1E-9D3B-1B0F6E2D4A01";
 
 describe("an operator", function () {
   this.timeout(1_800_000);
   let stage: Stage;
-  let visitor: Visitor;
+  let visitor: Newcomer;
   let page: Page;
+  /** The simulated host's list without its header: uuid, hostname, node_point. */
+  let rows: string[];
   let lotId: string;
-  let leaseId: string;
-  const operator = () => stage.job.world.cast.operator;
-  const lessee = () => stage.job.world.cast.lessees[0] as Wallet;
+  const contracts = () => stage.job.program.contracts;
+  const dialog = () => page.getByRole("dialog");
+  const button = (name: string, within: Page | Locator = page) => within.getByRole("button", { name, exact: true });
+  const balance = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(visitor.account);
 
   before(async () => {
     stage = await theStage();
-    visitor = await stage.visit("/operator/register", { wallet: operator() });
+    visitor = await stage.tryAs("operator");
     page = visitor.page;
     page.setDefaultTimeout(SHOWN_MS);
-    await connect(visitor);
+    rows = readFileSync(await stage.download(visitor, /device list/i), "utf8")
+      .trimEnd()
+      .split("\n")
+      .slice(1);
   });
   after(async () => {
     await visitor.context.close();
   });
 
   async function choose(label: string, option: string | RegExp): Promise<void> {
-    await page.getByRole("combobox", { name: label }).click();
+    await page.getByRole("combobox", { name: label, exact: true }).click();
     await page.getByRole("option", { name: option }).click();
   }
 
-  it("registers a site, after seeing what it will be", async () => {
-    await page.getByRole("button", { name: "Register a site" }).click();
-    await page.getByLabel("Country").fill("fi");
-    await page.getByLabel("Grid zone").fill("FI");
-    await page.getByRole("button", { name: "Register site" }).click();
-    const { registry } = contractsAt(stage.job.world.deployment.addresses, stage.job.provider);
-    const siteId = (await registry.siteCount()) + 1n;
-    await page.getByRole("dialog").getByText(`Site ${siteId} · FI · FI`).waitFor();
-    await confirmAll(page);
-    await choose("Site", `Site ${siteId} · FI · FI`);
-    expect((await registry.sites(siteId)).operator).to.equal(operator().address);
-  });
-
-  it("is told every wrong row of a CSV, and can send nothing of it", async () => {
-    await choose("GPU model", /H100/);
-    await page.getByLabel("Acquisition cost of the lot").fill(String(COST));
-    await page.getByLabel("In service since").fill("2026-01-01");
-    const { rows } = stage.newHost(0);
-    const [first = "", second = ""] = rows;
-    const wrong = ["uuid,hostname,node_point", first, first, second.replace("GPU-", "MIG-"), "GPU-1,x"];
-    await drop("wrong.csv", wrong);
-    const faults = page.getByTestId("faults");
-    await faults.waitFor();
-    const lines = await faults.locator("tbody tr td:first-child").allInnerTexts();
-    expect(lines).to.deep.equal(["3", "4", "5"]);
-    expect(await page.getByRole("button", { name: "Register lot" }).isDisabled()).to.equal(true);
-  });
-
-  it("registers hosts and lot out of a sound one, and the oracle has its identities", async () => {
-    const host = stage.newHost(0);
-    await drop("fleet.csv", ["uuid,hostname,node_point", ...host.rows]);
-    await page.getByTestId("sound").waitFor();
-    await page.getByRole("button", { name: "Register lot" }).click();
-    await page.getByRole("dialog").getByText("Hosts to register").waitFor();
-    await confirm(page);
-    const enrolled = page.getByTestId("enrolled");
-    await enrolled.waitFor({ timeout: SENT_MS });
-    lotId = (await enrolled.getAttribute("data-lot"))!;
-    const { registry } = contractsAt(stage.job.world.deployment.addresses, stage.job.provider);
-    const lot = await registry.lot(BigInt(lotId));
-    expect([lot.gpuCount, lot.costAssets]).to.deep.equal([8n, BigInt(COST) * UNITS]);
-    const published = await fetch(`${stage.url}/v1/files/identities/${lot.identityRoot}`);
-    expect((await published.text()).trimEnd().split("\n")).to.have.length(8);
-  });
-
-  it("copies the set-up of the host's agent", async () => {
-    await page.getByRole("link", { name: "Set up the agents" }).click();
-    const settings = page.getByLabel("Environment file");
-    await settings.waitFor();
-    const text = await settings.innerText();
-    expect(text).to.include(`RACKBOND_AGENT_LOT_ID=${lotId}`);
-    expect(text).to.include(`RACKBOND_AGENT_ORACLE=${stage.url}`);
-    // A lot reports from the first hour that begins after an auditor attested its devices.
-    const { addresses } = stage.job.world.deployment;
-    const auditor = contractsAt(addresses, stage.job.world.cast.auditor.connect(stage.job.provider));
-    const { timestamp } = (await stage.job.provider.getBlock("latest"))!;
-    await send(auditor.registry.attest(lotId, 1, timestamp + YEAR_SEC, id("inventory")));
-    await stage.passHours(1);
-    await stage.plugIn(stage.newHost(0));
-  });
-
-  it("drafts a lease, which its lessee signs, and opens it", async () => {
-    await page.getByRole("link", { name: "Leases" }).click();
-    await page.getByRole("button", { name: "Draft a lease" }).click();
-    const form = page.getByTestId("draft");
-    await form.waitFor();
-    await choose("Lot", new RegExp(`^Lot ${lotId} `));
-    await form.getByLabel("Lessee", { exact: true }).fill(lessee().address);
-    const { timestamp } = (await stage.job.provider.getBlock("latest"))!;
-    await form.getByLabel("Start").fill(new Date(timestamp * 1000 + DAY_MS).toISOString().slice(0, 10));
-    await form.getByRole("button", { name: "Save draft" }).click();
-    await form.getByText("Enter an amount").first().waitFor(); // the rent is not said yet
-    await form.getByLabel("Rent per month").fill(String(RENT));
-    await form.getByRole("button", { name: "Save draft" }).click();
-    await page.getByText("waiting for the lessee").waitFor();
-
-    const { addresses } = stage.job.world.deployment;
-    await fundLessee(stage, lessee());
-    const other = await stage.visit("/operator/leases", { wallet: lessee() });
-    try {
-      await connect(other);
-      await other.page.getByRole("button", { name: "Sign", exact: true }).click();
-      await confirmAll(other.page);
-      expect(other.wallet!.requests).to.include("eth_signTypedData_v4");
-      expect(other.complaints).to.deep.equal([]);
-    } finally {
-      await other.context.close();
-    }
-
-    await page.getByRole("button", { name: "Open", exact: true }).click();
-    await confirmAll(page);
-    const { leases } = contractsAt(addresses, stage.job.provider);
-    const opened = await leases.leaseOf(BigInt(lotId));
-    leaseId = String(opened);
-    const { terms, status } = await leases.lease(opened);
-    expect([terms.lessee, terms.payee]).to.deep.equal([lessee().address, operator().address]);
-    expect([terms.baseRentAssets, status.prepaidAssets]).to.deep.equal([BigInt(RENT) * UNITS, BigInt(RENT) * UNITS]);
-    await page.getByRole("button", { name: `Show lease ${leaseId}` }).click();
-    await page.getByTestId("lease").getByText("running").waitFor();
-  });
-
-  it("sees the first telemetry within the hour, and a day later it is final", async () => {
-    await stage.passHours(2);
-    await page.goto("/operator");
+  async function open(path: string): Promise<void> {
+    await stage.job.program.follow();
+    await page.goto(path);
     await settled(page);
-    await page.getByRole("button", { name: `Show telemetry of lot ${lotId}` }).click();
-    const telemetry = page.getByTestId("telemetry");
-    await telemetry.getByText("8 of 8").waitFor();
-    await telemetry.getByText("In the challenge window").waitFor();
-    expect(await telemetry.getByTestId("newest-final").innerText()).to.equal("—");
-    await stage.passChallenge();
-    await page.reload();
-    await settled(page);
-    await page.getByRole("button", { name: `Show telemetry of lot ${lotId}` }).click();
-    await page.getByTestId("newest-final").filter({ hasText: "UTC" }).waitFor();
-    expect(visitor.complaints).to.deep.equal([]);
-  });
+  }
 
   async function drop(name: string, lines: readonly string[]): Promise<void> {
     const buffer = Buffer.from(`${lines.join("\n")}\n`);
     await page.locator("input[type=file]").first().setInputFiles({ name, mimeType: "text/csv", buffer });
   }
+
+  /** The day so many days after the chain's, as YYYY-MM-DD. */
+  async function dayIn(dayCount: number): Promise<string> {
+    const { timestamp } = (await stage.job.provider.getBlock("latest"))!;
+    return new Date(timestamp * 1000 + dayCount * DAY_MS).toISOString().slice(0, 10);
+  }
+
+  it("registers a site in a country that it finds by name", async () => {
+    await open("/operator/register");
+    await page.getByRole("combobox", { name: "Country" }).fill("united sta");
+    await page.getByRole("option", { name: "United States (US)" }).click();
+    await page.getByLabel("Grid zone").fill("ERCOT");
+    await button("Register site").click();
+    const siteId = (await contracts().registry.siteCount()) + 1n;
+    await dialog().getByText(`Site ${siteId} · United States · ERCOT`).waitFor();
+    await confirmAll(page);
+    await choose("Site", `Site ${siteId} · United States · ERCOT`);
+    expect((await contracts().registry.sites(siteId)).operator).to.equal(visitor.account);
+  });
+
+  it("is told that a cost has two meanings, and every wrong row of a CSV", async () => {
+    await choose("GPU model", /H100/);
+    await page.getByLabel("Acquisition cost of the lot").fill("240.000");
+    await page.getByText("This can mean 240 or 240000").waitFor();
+    await page.getByLabel("Acquisition cost of the lot").fill("24000");
+    await page.getByText("twenty-four thousand tUSD").waitFor();
+    await page.getByLabel("In service since").fill("2025-12-01");
+    const [first = "", second = ""] = rows;
+    await drop("wrong.csv", ["uuid,hostname,node_point", first, first, second.replace("GPU-", "MIG-"), "GPU-1,x"]);
+    const faults = page.getByTestId("faults");
+    await faults.waitFor();
+    expect(await faults.locator("tbody tr td:first-child").allInnerTexts()).to.deep.equal(["3", "4", "5"]);
+    expect(await button("Register lot").isDisabled()).to.equal(true);
+  });
+
+  it("maps the columns of an export, and registers hosts and lot", async () => {
+    await drop("export.csv", ["Board,Server,Public key", ...rows]);
+    await page.getByLabel("Column with the UUID").selectOption("board");
+    await page.getByLabel("Column with the host", { exact: true }).selectOption("server");
+    await page.getByLabel("Column with the host's public key").selectOption("public key");
+    await page.getByTestId("sound").waitFor();
+    await button("Register lot").click();
+    await dialog().getByText("twenty-four thousand tUSD").waitFor();
+    await confirm(page);
+    const enrolled = page.getByTestId("enrolled");
+    await enrolled.waitFor({ timeout: SENT_MS });
+    lotId = (await enrolled.getAttribute("data-lot"))!;
+    const { identityRoot } = await contracts().registry.lot(lotId);
+    const published = await fetch(`${stage.url}/v1/files/identities/${identityRoot}`);
+    expect((await published.text()).trimEnd().split("\n")).to.have.length(8);
+  });
+
+  it("corrects the cost before it counts, and posts the bond", async () => {
+    await open("/operator");
+    await page.getByText("registered, not attested, 0 of 8 reporting").waitFor();
+    await page.getByLabel("Right cost of the lot").fill("240,000");
+    await button("Correct the lot").click();
+    await dialog().getByText("two hundred forty thousand tUSD").waitFor();
+    await confirm(page);
+    const [wrongId, rightId] = [lotId, String(BigInt(lotId) + 1n)];
+    await page.getByRole("heading", { name: `Change lot ${rightId}` }).waitFor({ timeout: SENT_MS });
+    lotId = rightId;
+    const { registry } = contracts();
+    const [wrong, right] = [await registry.lot(wrongId), await registry.lot(lotId)];
+    expect([await registry.isRetired(wrongId), right.costAssets]).to.deep.equal([true, 240_000n * UNITS]);
+    expect(right.identityRoot).to.equal(wrong.identityRoot);
+    await open("/operator");
+    await button("Add what is missing").click();
+    await confirmAll(page);
+  });
+
+  it("finds its host by name, and no other node, and copies the set-up of its agent", async () => {
+    await open(`/operator/agent?lot=${lotId}`);
+    await page.getByRole("combobox", { name: "Node" }).click();
+    await page.getByRole("option", { name: `${rows[0]!.split(",")[1]!.toLowerCase()} · node` }).waitFor();
+    expect(await page.getByRole("option").count()).to.equal(1);
+    const text = await page.getByLabel("Environment file").innerText();
+    expect(text).to.include(`RACKBOND_AGENT_LOT_ID=${lotId}`).and.to.include(`RACKBOND_AGENT_ORACLE=${stage.url}`);
+  });
+
+  it("sees what a facility would advance, and that evidence is missing until an auditor came", async () => {
+    await open(`/operator/financing?lot=${lotId}`);
+    const advance = page.getByTestId(`advance-${stage.funding}`);
+    await advance.getByText("70.00% of its cost of 240,000.00 tUSD").waitFor();
+    await advance.getByText("The lot has evidence class 0, and the facility needs 2").waitFor();
+    await stage.answer();
+    await advance.getByText("Nothing is in the way.").waitFor();
+  });
+
+  it("withdraws a wrong draft; the lessee of the next one sees every term, and the lease is opened", async () => {
+    await open("/operator/leases");
+    const form = page.getByTestId("draft");
+    const draft = async (rent: string) => {
+      await button("Draft a lease").click();
+      await button("Use the simulated lessee").click();
+      await form.getByLabel("Start").fill(await dayIn(1));
+      await button("Save draft").click();
+      await form.getByText("Enter an amount").first().waitFor(); // the rent is not said yet
+      await form.getByLabel("Rent per month").fill(rent);
+      await button("Save draft").click();
+      await page.getByText("waiting for the lessee").waitFor();
+    };
+    await draft("840");
+    await button("Withdraw").click();
+    await page.getByText("withdrawn", { exact: true }).waitFor();
+    await draft("8400");
+
+    const wallet = stage.job.world.cast.lessees.find(({ address }) => address === stage.lessee)!;
+    const lessee = await stage.visit("/operator/leases", { wallet });
+    try {
+      await connect(lessee);
+      await button("Sign", lessee.page).click();
+      const shown = lessee.page.getByRole("dialog");
+      await shown.getByText("Rent (eight thousand four hundred tUSD)").waitFor();
+      const { lateFee, cure, sla, renewal, purchase, countries, documentHash, salt } = TERM_WORDS;
+      for (const label of [lateFee, cure, sla, renewal, purchase, countries, documentHash, salt])
+        expect(await shown.getByText(label, { exact: true }).count(), label).to.equal(1);
+      expect(lessee.complaints).to.deep.equal([]);
+    } finally {
+      await lessee.context.close();
+    }
+
+    await stage.answer();
+    await open("/operator/leases");
+    await button("Open").click();
+    await confirmAll(page);
+    const { terms } = await contracts().leases.lease(await contracts().leases.leaseOf(lotId));
+    expect([terms.lessee, terms.payee, terms.baseRentAssets]).to.deep.equal([
+      stage.lessee,
+      visitor.account,
+      8_400n * UNITS,
+    ]);
+  });
+
+  it("announces maintenance within the hours that the lessee agreed to", async () => {
+    await stage.answer();
+    await open(`/operator/leases?lease=${await contracts().leases.leaseOf(lotId)}`);
+    const maintenance = page.getByTestId("maintenance");
+    await maintenance.getByLabel("From (UTC)").fill(`${await dayIn(1)}T02:00`);
+    await maintenance.getByLabel("Hours", { exact: true }).fill("4");
+    await maintenance.getByText("a window needs two days of notice").waitFor();
+    await maintenance.getByLabel("From (UTC)").fill(`${await dayIn(5)}T02:00`);
+    await maintenance.getByLabel("Reason").selectOption("Cooling");
+    await button("Announce", maintenance).click();
+    await confirmAll(page);
+    await maintenance.getByRole("cell", { name: "cooling" }).waitFor();
+    await maintenance.getByText("44 are left").waitFor();
+  });
+
+  it("sees the first telemetry within the hour, beside that of other lots; a day later it is final", async () => {
+    await stage.passHours(2);
+    await open("/operator");
+    await page.getByText("registered, attested (class 2), 8 of 8 reporting, leased").waitFor();
+    const telemetry = page.getByTestId("telemetry");
+    await telemetry.getByText("In the challenge window").waitFor();
+    expect(await telemetry.getByTestId("newest-final").innerText()).to.equal("—");
+    await page.getByTestId("comparison").getByText("this lot", { exact: true }).waitFor();
+    expect(await page.getByTestId("comparison").locator("tbody tr").count()).to.be.above(1);
+    await stage.passChallenge();
+    await open("/operator");
+    await page.getByTestId("newest-final").filter({ hasText: "UTC" }).waitFor();
+  });
+
+  it("replaces one board with one row", async () => {
+    const [old = ""] = rows[2]!.split(",");
+    await page.getByLabel("Old board (UUID or serial)").fill(old);
+    await page.getByLabel("UUID of the new board").fill(NEW_BOARD);
+    await button("Replace the board").click();
+    await dialog().getByText("Board 3").waitFor();
+    await confirmAll(page);
+    const published = await fetch(
+      `${stage.url}/v1/files/identities/${(await contracts().registry.lot(lotId)).identityRoot}`,
+    );
+    const names = (await published.text())
+      .trimEnd()
+      .split("\n")
+      .map((line) => (JSON.parse(line) as { name: string }).name);
+    expect(names).to.deep.equal(rows.map((row) => row.split(",")[0]!.toUpperCase()).with(2, NEW_BOARD));
+    await stage.answer();
+  });
+
+  it("offers the lot, and is paid when the sponsor has drawn", async () => {
+    const before = await balance();
+    await open(`/operator/financing?lot=${lotId}`);
+    const advance = page.getByTestId(`advance-${stage.funding}`);
+    await button("Offer the lot", advance).click();
+    await dialog().getByText("one hundred sixty-eight thousand tUSD").waitFor();
+    await confirmAll(page);
+    await stage.answer();
+    await advance.getByText("The lot is financed with 168,000.00 tUSD").waitFor();
+    await advance.getByText("The senior classes are still owed").waitFor();
+    expect(await contracts().registry.lienHolder(lotId)).to.equal(stage.funding);
+    expect((await balance()) - before).to.equal(168_000n * UNITS);
+    expect(visitor.complaints).to.deep.equal([]);
+  });
 });
 
-/** Money for deposit and rent in advance; the wallet gives the allowance itself. */
-async function fundLessee({ job }: Stage, wallet: Wallet): Promise<void> {
-  const { addresses } = job.world.deployment;
-  await fund({ provider: job.provider, addresses }, wallet, addresses.bonds, BigInt(10 * RENT) * UNITS);
-}
+describe("the sponsor of a facility", function () {
+  this.timeout(1_800_000);
+
+  it("finds the lot that is offered, draws on it and pays its operator, who then collects rent", async () => {
+    const stage = await theStage();
+    const { provider, world } = stage.job;
+    const { operator, auditor, sponsor } = world.cast;
+    const { addresses } = world.deployment;
+    const { registry, leases, classToken } = contractsAt(addresses, operator.connect(provider));
+    const { siteId, modelId, commissionedAt } = await registry.lot(1);
+    await send(registry.registerLot(siteId, modelId, 1, 10_000n * UNITS, commissionedAt, id("a board")));
+    const lotId = await registry.lotCount();
+    const { timestamp } = (await provider.getBlock("latest"))!;
+    await send(registry.connect(auditor.connect(provider)).attest(lotId, 2, timestamp + 3600, id("inventory")));
+    await send(registry.offerLien(lotId, stage.funding));
+
+    // Income of the lot before its pledge, as the compute market passes it on.
+    const market = new JsonRpcSigner(provider, addresses.compute!);
+    await provider.send("hardhat_impersonateAccount", [market.address]);
+    await provider.send("hardhat_setBalance", [market.address, toQuantity(10n ** 18n)]);
+    const coin = classToken(addresses.asset);
+    await fund({ provider, addresses }, operator, addresses.asset, 50n * UNITS);
+    await send(coin.transfer(market.address, 50n * UNITS));
+    await send(coin.connect(market).approve(addresses.leases, 50n * UNITS));
+    await send(leases.connect(market).remit(lotId, addresses.asset, 0, 50n * UNITS, timestamp));
+    await stage.job.program.follow();
+    const before =
+      (await coin.balanceOf(operator.address)) + (await leases.collectableAssets(operator, addresses.asset));
+
+    const drawing = await stage.visit("/operator/financing", { wallet: sponsor });
+    const collecting = await stage.visit("/operator/financing", { wallet: operator });
+    try {
+      const { page } = drawing;
+      await connect(drawing);
+      await page.getByRole("link", { name: `Lot ${lotId}`, exact: true }).click();
+      await page.getByLabel("Amount to draw", { exact: true }).fill("6000");
+      await page.getByRole("button", { name: "Draw", exact: true }).click();
+      await page.getByRole("dialog").getByText("six thousand tUSD").waitFor();
+      await confirmAll(page);
+      await page.getByText("The lot is financed with 6,000.00 tUSD").waitFor();
+
+      await connect(collecting);
+      await collecting.page.getByRole("button", { name: "Collect the rent" }).click();
+      await confirmAll(collecting.page);
+      expect(await leases.collectableAssets(operator, addresses.asset)).to.equal(0n);
+      expect((await coin.balanceOf(operator.address)) - before).to.equal(6_000n * UNITS);
+      expect([...drawing.complaints, ...collecting.complaints]).to.deep.equal([]);
+    } finally {
+      await drawing.context.close();
+      await collecting.context.close();
+    }
+  });
+});
