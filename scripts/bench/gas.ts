@@ -55,5 +55,18 @@ export function snapshotRows(snapshot: Record<string, number>, transferGas: numb
       target: 800_000,
       value: measured(`${YEAR}, 5 signatures, lots: 100`),
     }),
+    rowOf({ name: "buying an hour", unit, target: 250_000, value: measured("ComputeMarket.buy, an hour") }),
+    rowOf({
+      name: "transferring a right",
+      unit,
+      target: 60_000,
+      value: measured("ComputeMarket.safeTransferFrom, to a new holder"),
+    }),
+    rowOf({
+      name: "settling 30 days of a series",
+      unit,
+      target: 4_500_000,
+      value: measured("ComputeMarket.settle, 30 days"),
+    }),
   ];
 }

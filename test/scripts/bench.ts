@@ -65,6 +65,9 @@ describe("npm run bench", () => {
       [`${year}, 3 signatures, lots: 1`]: 100_000,
       [`${year}, 3 signatures, lots: 10`]: 163_001,
       [`${year}, 5 signatures, lots: 100`]: 800_000,
+      "ComputeMarket.buy, an hour": 250_000,
+      "ComputeMarket.safeTransferFrom, to a new holder": 60_001,
+      "ComputeMarket.settle, 30 days": 4_000_000,
     };
     const rows = snapshotRows(snapshot, 28_000);
     expect(rows.map(({ value, target, met }) => [value, target, met])).to.deep.equal([
@@ -73,8 +76,11 @@ describe("npm run bench", () => {
       [110_000, 110_000, true],
       [7_001, 7_000, false], // a ninth of 63,001, rounded up
       [800_000, 800_000, true],
+      [250_000, 250_000, true],
+      [60_001, 60_000, false],
+      [4_000_000, 4_500_000, true],
     ]);
-    expect(rows.map(({ ratio }) => ratio)).to.deep.equal([2, 2.5, null, null, null]);
+    expect(rows.map(({ ratio }) => ratio)).to.deep.equal([2, 2.5, null, null, null, null, null, null]);
     expect(() => snapshotRows({}, 1)).to.throw("gas.json has no row Telemetry.submit after a year");
   });
 

@@ -1,8 +1,9 @@
 import { expect } from "chai";
 import { encodeBytes32String, id, type ContractTransactionResponse } from "ethers";
 import { network } from "hardhat";
+import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import { filingCall } from "../../server/protocol/telemetry/report.ts";
-import { AUCTIONED, computeStage, floorOf, hour, partOf } from "../contracts/compute/stage.ts";
+import { ALL, AUCTIONED, computeStage, floorOf, hour, partOf } from "../contracts/compute/stage.ts";
 import { networkHelpers as exchangeClock, SHARES, stage } from "../contracts/exchange-world.ts";
 import { createWorld, US, USD } from "../contracts/facility-world.ts";
 import { ENDS, leasedStage, networkHelpers as leaseClock } from "../contracts/leasesStage.ts";
@@ -103,6 +104,28 @@ describe("gas of the hot paths", () => {
     await verb("settle, 30 days", market.settle(seriesId, 30));
     await verb("refundRight", market.refundRight(s.carol, seriesId));
     await verb("refundAllocation", market.refundAllocation(1));
+  });
+
+  it("Power", async () => {
+    const s = await computeStage();
+    const [payer, operator] = [s.power.connect(s.alice), s.power.connect(s.sponsor)];
+    const verb = (name: string, sent: Promise<ContractTransactionResponse>) => gas(`Power.${name}`, sent);
+    const terms = { siteId: 1, kind: 0, minEvidenceClass: 3, toleranceBps: 2_000, utcOffsetSec: 0 };
+    await verb("open", payer.open({ ...terms, capAssetsPerMWh: 5_000n * USD }, "programme"));
+    await verb("join", operator.join(1));
+    const hours = { fromAt: hour(398), untilAt: hour(400) };
+    await verb("announce", payer.announce({ programmeId: 1, ...hours, wantedWh: 50_000, assetsPerMWh: 1_000n * USD }, "event"));
+    await verb("commit, 2 hours", operator.commit(1, 1, 30_000));
+    await s.record([1]);
+    const metered = (await s.power.meterEpochs(1)).map((epoch) => Number(epoch) + 1 - hour(0) / 3600);
+    for (const until of metered) {
+      const facilityEnergyWh = 8_000 * until - (until >= 400 ? 14_000 : 0);
+      await s.meters.record(1, hour(until) / 3600 - 1, { ...emptyMeter(8n), availableGpuSec: until * ALL, facilityEnergyWh });
+    }
+    await s.reach(hour(403));
+    await verb("settle, ten like days", s.power.settle(1));
+    await verb("reclaim", payer.reclaim(1, s.alice));
+    await verb("quit", operator.quit(1));
   });
 
   it("Leases", async () => {
