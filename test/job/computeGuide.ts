@@ -114,9 +114,8 @@ describe("the guide to buying and selling GPU-hours", function () {
     );
     expect(gains).to.deep.equal([
       -76n * USD - bidAssets + resaleAssets + 3_300_000n,
-      -resaleAssets,
-      // Alice has not had her refund yet. It keeps 0.60 of the bond locked.
-      72n * USD - 300_000n - 600_000n - funds.bondAssets,
+      -resaleAssets + 1_100_000n,
+      72n * USD - 400_000n - funds.bondAssets,
     ]);
   });
 });

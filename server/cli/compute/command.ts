@@ -162,7 +162,10 @@ function addHolding(parent: Command): void {
     "id of the allocation",
     idIn,
   );
-  sending(parent, "refund", "have your refunds for missed hours paid", refund);
+  sending(parent, "refund", "have your refunds for missed hours paid", refund).option(
+    SERIES[0],
+    "have the refunds of all holders of this series paid, which frees its bond",
+  );
   sending(parent, "collect", "take your income, and payments that the token once refused", collect).option(
     "--to <address>",
     "account that gets the refused payments, if yours is still frozen",

@@ -3,10 +3,12 @@ import { owedOf } from "../../model/compute/claims.ts";
 import { max, min } from "../../model/waterfall.ts";
 import { rightName } from "../../protocol/compute/book.ts";
 import { rightIdOf, rightOf } from "../../protocol/compute/rights.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { accessKeyIn } from "./accessKeys.ts";
 import { callOf, eventsIn } from "./calls.ts";
-import { rightNamed, type Held, type OwnDesk } from "./desk.ts";
+import { rightNamed, seriesNamed, type Held, type OwnDesk } from "./desk.ts";
 import { priceIn, type When } from "./input.ts";
 import type { Plan } from "./running.ts";
 
@@ -75,32 +77,34 @@ export async function assign(desk: OwnDesk, options: { readonly allocation: bigi
   };
 }
 
-/** Has all the account's refunds paid that are due. */
-export async function refund({ book, market, account }: OwnDesk): Promise<Plan> {
-  const owed = [...book.series.values()]
-    .flatMap(owedOf)
-    .filter(({ holder, refundAssets }) => holder === account && refundAssets > 0n);
-  const due = owed.filter(({ isOver }) => isOver);
-  if (due.length === 0) {
+/** Has the refunds paid that are due: the account's own, or those of all holders of a series, which lock its bond. */
+export async function refund(desk: OwnDesk, options: { readonly series?: string }): Promise<Plan> {
+  const { book, market, provider, account } = desk;
+  const all =
+    options.series === undefined
+      ? [...book.series.values()].flatMap(owedOf).filter(({ holder }) => holder === account)
+      : owedOf(seriesNamed(desk, options.series));
+  const owed = all.filter(({ refundAssets }) => refundAssets > 0n);
+  const refunds = [];
+  const calls = [];
+  for (const { holder, rightId, allocationId, gpuCount, refundAssets } of owed.filter(({ isOver }) => isOver)) {
+    const call = await callOf(
+      allocationId === undefined
+        ? market.refundRight.populateTransaction(holder, rightId)
+        : market.refundAllocation.populateTransaction(allocationId),
+    );
+    // For 90 days, a contract that holds a right has to ask for its refund itself.
+    if (holder !== account && (await answerOrRefusal(provider.call({ from: account, ...call }))) instanceof Refusal)
+      continue;
+    refunds.push({ right: rightName(rightId), rightId, allocationId, holder, gpuCount, refundAssets });
+    calls.push(call);
+  }
+  if (calls.length === 0) {
     const why =
-      owed.length === 0 ? "no settled hour of the account was missed" : "not all hours of its rights are settled";
+      owed.length === 0 ? "nothing is owed for missed hours" : "a right is refunded once all its hours are settled";
     throw new Failure("Compute_NoRefund", `no refund is due: ${why}`);
   }
-  const refunds = due.map(({ rightId, allocationId, gpuCount, refundAssets }) => ({
-    right: rightName(rightId),
-    allocationId,
-    gpuCount,
-    refundAssets,
-  }));
-  const calls = due.map(({ rightId, allocationId }) =>
-    callOf(
-      allocationId === undefined
-        ? market.refundRight.populateTransaction(account, rightId)
-        : market.refundAllocation.populateTransaction(allocationId),
-    ),
-  );
-  const gotAssets = due.reduce((sum, { refundAssets }) => sum + refundAssets, 0n);
-  return { preview: { refunds, gotAssets }, calls: await Promise.all(calls) };
+  return { preview: { refunds, totalAssets: refunds.reduce((sum, one) => sum + one.refundAssets, 0n) }, calls };
 }
 
 /** Takes what the token once refused to pay, and the income that waits in the leases. */
