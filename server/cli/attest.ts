@@ -1,18 +1,14 @@
-import { mkdirSync } from "node:fs";
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Command } from "commander";
 
-import { replaceFile } from "../disk.ts";
 import { Failure, messageOf } from "../failure.ts";
 import { NVIDIA_ROOT } from "../gpuEvidence.ts";
 import { evidenceMadeAt, expiryOf } from "../protocol/audit/attestation.ts";
-import type { Hex } from "../protocol/bytes.ts";
 import { keccakText } from "../protocol/keccak.ts";
 import { boardLine, namesOf } from "../protocol/telemetry/boardNames.ts";
 import { canonicalDeviceName } from "../protocol/telemetry/identity.ts";
+import { keepEvidence } from "./attestation/evidenceFile.ts";
 import { fromNodes } from "./attestation/fromNodes.ts";
 import {
   VENDOR_LEVEL,
@@ -20,6 +16,7 @@ import {
   callOf,
   openLotChain,
   sendAttestation,
+  tryAttestation,
   type LotChain,
 } from "./attestation/lotChain.ts";
 import { attestOptions, everyHoursOf, lotIdOf, validDaysOf, type AttestOptions } from "./attestation/options.ts";
@@ -112,17 +109,19 @@ async function attest(options: AttestOptions, chain: LotChain | undefined, rootF
     expiresAt: String(expiresAt),
   });
   const evidenceHash = keccakText(text);
-  await keep(out, evidenceHash, text);
+  const file = await keepEvidence(out, evidenceHash, text);
   const attestation = [lotId, VENDOR_LEVEL, expiresAt, evidenceHash] as const;
-  const txHash = chain?.canSend === true ? await sendAttestation(chain, withInventory, attestation, seen) : null;
   const { verb, data } = callOf(withInventory, attestation, seen);
+  let txHash: string | null = null;
+  if (chain?.hasKey === true && options.dryRun) await tryAttestation(chain, data);
+  else if (chain?.hasKey === true) txHash = await sendAttestation(chain, withInventory, attestation, seen);
   const result = {
     lotId: String(lotId),
     deviceCount: devices.length,
     madeAt: String(madeAt),
     expiresAt: String(expiresAt),
     evidenceHash,
-    file: join(out, `${evidenceHash}.ndjson`),
+    file,
     verb,
     data,
     notChecked: notChecked ?? null,
@@ -153,15 +152,4 @@ function evidenceText(
     ...(boardKeys.length === 0 ? {} : { boardKeys }),
   };
   return `${[JSON.stringify(header), ...lines].join("\n")}\n`;
-}
-
-/**
- * Stores the evidence durably under its hash. Anyone who has the hash from the chain can check the file and its tokens.
- */
-async function keep(folder: string, hash: Hex, text: string): Promise<void> {
-  mkdirSync(folder, { recursive: true });
-  const file = join(folder, `${hash}.ndjson`);
-  const known = await readFile(file, "utf8").catch(() => undefined);
-  if (known === text) return;
-  await replaceFile(file, text, 0o644);
 }

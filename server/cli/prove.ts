@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 
 import { Command, Option } from "commander";
-import { getAddress, type JsonRpcProvider } from "ethers";
+import { getAddress } from "ethers";
 
 import { openClosing } from "../closing.ts";
 import { Failure, messageOf } from "../failure.ts";
@@ -10,16 +10,18 @@ import { GasSigner } from "../keys/gasSigner.ts";
 import { connectChain } from "../chain/provider.ts";
 import { chainReader } from "../chain/chainReader.ts";
 import { fileSources } from "../store/fileSources.ts";
-import { explainRevert } from "../protocol/contracts.ts";
+import { contractsAt } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { textOf as textOfFile } from "../protocol/files/text.ts";
 import { registryClock } from "../protocol/audit/registryHistory.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import { moneyTextOf } from "./auditor/money.ts";
 import { deploymentIn, epochIn } from "./audit.ts";
 import { feeRules, openGasKey } from "./gasKey.ts";
 import { claimedBoards, claimText, type BoardClaims } from "./proveClaims.ts";
-import { duplicates, rootedLots } from "./proveDuplicates.ts";
+import { duplicates, owedSlashes, rootedLots } from "./proveDuplicates.ts";
 import { reportFaults, type Found } from "./proveSearch.ts";
-import { openSender, type Call, type Sender } from "./sender.ts";
+import { openSender, type Sender } from "./sender.ts";
 
 // `rackbond prove`: finds the faults that the chain decides (docs/telemetry.md §7) in its events and transactions and
 // in published files, and sends the proofs.
@@ -36,7 +38,7 @@ export interface ProveRequest {
   readonly inputs: readonly string[];
   /** Sends the proofs. Without it, the chain is only asked whether it would accept them. */
   readonly sender?: Sender;
-  /** Gets the bounties; by default the sender. */
+  /** Gets the bounties; by default the treasury. */
   readonly bountyTo?: string;
   /** Called before each proof is sent, with what it shows and whom it punishes. */
   readonly onSending?: (line: string) => void;
@@ -49,9 +51,9 @@ export interface ProveRequest {
 export type FaultStatus = "open" | "sent" | "proven" | "refused";
 
 /** A fault, and the result of its proof. */
-export interface ProvenFault extends Omit<Found, "calls" | "punishes"> {
+export interface ProvenFault extends Omit<Found, "trial"> {
   readonly status: FaultStatus;
-  /** Whom the proof punishes, if the chain accepts it. */
+  /** Whom the proof punishes and by how much, if the chain accepts it. */
   readonly punishes?: string;
   /** The chain's reason for rejecting the proof. */
   readonly refusal?: string;
@@ -64,12 +66,11 @@ export interface ProveResult extends BoardClaims {
   readonly reportCount: number;
 }
 
-const ANYONE = `0x${"0".repeat(39)}1`; // a bounty's receiver while a proof is only tried
 const BEFORE = new Set(["Faults_AlreadyProven", "Registry_Frozen"]);
 
 /** Searches for faults and tries each proof on the chain. If there is a sender, it sends the proofs. */
 export async function prove(request: ProveRequest): Promise<ProveResult> {
-  const { deployment, rpcUrl, sender } = request;
+  const { deployment, rpcUrl } = request;
   const events = await chainReader({ rpcUrl, deployment }).events(() => undefined);
   const files = await fileSources(request);
   const provider = await connectChain(rpcUrl, deployment.chainId, { startBlock: deployment.startBlock });
@@ -79,16 +80,22 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
   try {
     const registry = registryClock(events.filter(({ contract }) => contract === "registry"));
     registry.moveTo(events.at(-1)?.blockAt ?? 0n);
-    const search = { ...request, events, files, provider, registry, unseen };
+    const contracts = contractsAt(deployment.addresses, provider);
+    const treasury = await contracts.bonds.treasury();
+    const search = {
+      ...request,
+      events,
+      files,
+      provider,
+      registry,
+      unseen,
+      bountyTo: request.bountyTo ?? treasury,
+      moneyText: await moneyTextOf(contracts, deployment.addresses.asset),
+      nameOf: (account: string) => (account === treasury ? "the treasury" : account),
+    };
     const lots = await rootedLots(search);
-    const found = [...(await reportFaults(search)), ...(await duplicates(search, lots))];
-    const bountyTo = request.bountyTo ?? sender?.address ?? ANYONE;
-    for (const { calls, punishes, ...fault } of found) {
-      const from = sender?.address ?? bountyTo;
-      const onSending = (whom: string) => request.onSending?.(`sending a proof: ${fault.says}; it ${whom}`);
-      const settling = { provider, from, sender, punishes, onSending };
-      faults.push({ ...fault, ...(await settle(calls(bountyTo), settling)) });
-    }
+    const found = [...(await reportFaults(search)), ...(await owedSlashes(search)), ...(await duplicates(search, lots))];
+    for (const one of found) faults.push(await settle(one, request));
     claimed = await claimedBoards(search, lots);
   } finally {
     provider.destroy();
@@ -97,41 +104,16 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
   return { faults, unseen, reportCount, ...claimed };
 }
 
-interface Settling {
-  readonly provider: JsonRpcProvider;
-  readonly from: string;
-  readonly sender: Sender | undefined;
-  readonly punishes: Found["punishes"];
-  readonly onSending: (whom: string) => void;
-}
-
-/**
- * Sends the first call that the chain accepts, or without a sender only reports it as open. If the chain accepts none,
- * returns its reason against the last.
- */
-async function settle(
-  calls: readonly Call[],
-  { provider, from, sender, ...settling }: Settling,
-): Promise<Pick<ProvenFault, "status" | "refusal" | "punishes">> {
-  let refusal = "";
-  for (const call of calls) {
-    let answer: string;
-    try {
-      answer = await provider.call({ ...call, from });
-    } catch (error) {
-      const refused = explainRevert(error);
-      if (refused === undefined) throw error;
-      if (BEFORE.has(refused.code)) return { status: "proven" };
-      refusal = refused.message;
-      continue;
-    }
-    const punishes = await settling.punishes(answer);
-    if (sender === undefined) return { status: "open", punishes };
-    settling.onSending(punishes);
-    await sender.send(call);
-    return { status: "sent", punishes };
-  }
-  return { status: "refused", refusal };
+/** Says what a proof does and sends it, or without a sender only reports it as open. */
+async function settle({ trial, ...fault }: Found, { sender, onSending }: ProveRequest): Promise<ProvenFault> {
+  const tried = await trial();
+  if (tried instanceof Refusal)
+    return BEFORE.has(tried.code) ? { ...fault, status: "proven" } : { ...fault, status: "refused", refusal: tried.message };
+  const { punishes, calls } = tried;
+  if (sender === undefined) return { ...fault, status: "open", punishes };
+  onSending?.(`sending a proof: ${fault.says}; it ${punishes}`);
+  for (const call of calls) await sender.send(call);
+  return { ...fault, status: "sent", punishes };
 }
 
 interface Given {
@@ -153,8 +135,12 @@ interface Given {
 export function proveCommand(): Command {
   return new Command("prove")
     .description("find faults that the chain can punish; with a gas key, send the proofs")
-    .requiredOption("--deployment <file>", "deployment file")
-    .requiredOption("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")
+    .addOption(new Option("--deployment <file>", "deployment file").env("RACKBOND_DEPLOYMENT").makeOptionMandatory())
+    .addOption(
+      new Option("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")
+        .env("RACKBOND_RPC_URL")
+        .makeOptionMandatory(),
+    )
     .requiredOption("--files <source...>", "source of the published files: addresses of oracles, or a folder")
     .option("--from <epoch>", "first epoch to search")
     .option("--to <epoch>", "last epoch to search")
@@ -167,7 +153,7 @@ export function proveCommand(): Command {
         "RACKBOND_GAS_KEY",
       ),
     )
-    .option("--bounty-to <address>", "address that receives the bounties; default: the address of the gas key")
+    .option("--bounty-to <address>", "address that receives the bounties; default: the treasury")
     .option(
       "--state <file>",
       "file that keeps unfinished transactions, so that an interrupted command can be run again",
@@ -195,10 +181,10 @@ async function run(given: Given, command: Command): Promise<void> {
   const closing = openClosing();
   try {
     let result: ProveResult;
-    if (given.gasKey === undefined || given.dryRun === true) result = await prove(request);
+    const key = given.gasKey === undefined ? undefined : await openGasKey(given.gasKey, command);
+    closing.add(() => key?.close());
+    if (key === undefined || given.dryRun === true) result = await prove(request);
     else {
-      const key = await openGasKey(given.gasKey, command);
-      closing.add(() => key.close());
       const { chainId } = deployment;
       const provider = await connectChain(given.rpc, chainId, { startBlock: deployment.startBlock });
       closing.add(() => provider.destroy());

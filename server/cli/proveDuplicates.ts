@@ -1,27 +1,22 @@
-import { AbiCoder } from "ethers";
-
 import type { Hex } from "../protocol/bytes.ts";
-import { INTERFACES, answerOr, contractsAt, type Contracts } from "../protocol/contracts.ts";
-import { doubledDevices, type Place, type PublishedLot } from "../protocol/audit/duplicates.ts";
-import { identityAnchor } from "../protocol/telemetry/identity.ts";
+import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import {
-  identifiedLeaf,
-  identityRootOf,
-  parseIdentities,
-  type IdentifiedDevice,
-  type IdentifiedLeaf,
-} from "../protocol/telemetry/identityTree.ts";
-import { Refusal, demand } from "../protocol/refusal.ts";
-import type { RegistryClock } from "../protocol/audit/registryHistory.ts";
-import type { Found, Search } from "./proveSearch.ts";
-import type { Call } from "./sender.ts";
+  freezeCall,
+  slashCall,
+  slashOwed,
+  stayOf,
+  verdictOn,
+  type DevicesOf,
+  type Slash,
+  type Stay,
+} from "../protocol/audit/duplicateProof.ts";
+import { doubledDevices, type Place, type PublishedLot } from "../protocol/audit/duplicates.ts";
+import { devicesUnder } from "../protocol/audit/lotRecord.ts";
+import { identifiedLeaf, parseIdentities, type IdentifiedDevice } from "../protocol/telemetry/identityTree.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import type { Found, Search, Trial } from "./proveSearch.ts";
 
 // Finds devices that are in two lots (docs/telemetry.md §1), and since when.
-
-/** The most roots of a lot that are searched for when a device came. Their proofs must fit into one transaction. */
-const STAY_COUNT = 400;
-
-type DevicesOf = (root: Hex) => Promise<readonly IdentifiedDevice[] | undefined>;
 
 /**
  * A lot with one of its roots: the current one, or one before a swap under a lien that still holds the removed devices.
@@ -58,43 +53,58 @@ export async function rootedLots(search: Search): Promise<RootedLots> {
 }
 
 /** Devices that are in two places, one for each pair of lots. Lots without published identities are skipped. */
-export async function duplicates(
-  { deployment, provider }: Search,
-  { current, bound, roots, devicesOf }: RootedLots,
-): Promise<Found[]> {
-  const { addresses } = deployment;
-  const contracts = contractsAt(addresses, provider);
+export async function duplicates(search: Search, { current, bound, roots, devicesOf }: RootedLots): Promise<Found[]> {
+  const stayAt = ({ lot, deviceIndex }: Place) => {
+    const { lotId, devices, root } = lot as RootedLot;
+    const list = roots.get(lotId) ?? [];
+    return stayOf(identifiedLeaf(lotId, devices, deviceIndex), list.slice(0, list.lastIndexOf(root)), devicesOf);
+  };
   const found = new Map<string, Found>();
   for (const [a, b] of doubledDevices([...current, ...bound])) {
     const key = `${a.lot.lotId} ${b.lot.lotId}`;
     const isSwapped = a.lot.lotId === b.lot.lotId && a.lot !== b.lot; // a board that stayed or came back
     if (found.has(key) || isSwapped) continue;
     const says = `one device in ${[a, b].map(({ lot, deviceIndex }) => `lot ${lot.lotId}, index ${deviceIndex}`).join(" and ")}`;
-    const leaves = [a, b].map(({ lot, deviceIndex }: Place) => identifiedLeaf(lot.lotId, lot.devices, deviceIndex));
-    const stays = await Promise.all(
-      [a, b].map(({ lot }, place) => stayOf(leaves[place]!, (lot as RootedLot).root, roots, devicesOf)),
-    );
-    const calls = (bountyTo: string): Call[] => [
-      { to: addresses.bonds, data: INTERFACES.bonds.encodeFunctionData("proveDuplicate", leaves as never) },
-      // For a lot that was swapped after the device came into it.
-      { to: addresses.bonds, data: INTERFACES.bonds.encodeFunctionData("proveCopy", stays as never) },
-      // For a lot at fault that has no bond.
-      {
-        to: addresses.registry,
-        data: INTERFACES.registry.encodeFunctionData("proveDuplicate", [...leaves, bountyTo] as never),
-      },
-    ];
-    const punishes = (answer: string) => punished(contracts, answer);
-    found.set(key, { kind: "proveDuplicate", epoch: undefined, says, calls, punishes });
+    const stays = [await stayAt(a), await stayAt(b)] as const;
+    found.set(key, { kind: "proveDuplicate", epoch: undefined, says, trial: () => trialOf(search, stays) });
   }
   return [...found.values()];
 }
 
-/** What a proof does, by the chain's answer: which lot it freezes, and how much it takes from the operator's bond. */
-async function punished({ registry }: Contracts, answer: string): Promise<string> {
-  const [lotId, takenAssets] = AbiCoder.defaultAbiCoder().decode(["uint64", "uint256"], answer.padEnd(130, "0"));
-  const { operator } = await registry.lot(lotId as bigint);
-  return `freezes lot ${lotId} of ${operator}, and takes ${takenAssets} units of the bond that answers for it`;
+async function trialOf(search: Search, stays: readonly [Stay, Stay]): Promise<Trial | Refusal> {
+  const { deployment, provider, bountyTo } = search;
+  const { addresses } = deployment;
+  const contracts = contractsAt(addresses, provider);
+  const verdict = await verdictOn(contracts, stays);
+  if (verdict instanceof Refusal) return verdict;
+  return {
+    punishes: `freezes lot ${verdict.lotId} of ${verdict.operator}, and ${slashText(search, verdict, bountyTo)}`,
+    calls: [freezeCall(addresses, verdict, stays, bountyTo), slashCall(addresses, verdict.lotId)],
+  };
+}
+
+/** Lots that were frozen for a duplicate before this run, and whose bond was not slashed for it. */
+export async function owedSlashes(search: Search): Promise<Found[]> {
+  const { deployment, provider, events } = search;
+  const contracts = contractsAt(deployment.addresses, provider);
+  const frozen = events.filter(({ name }) => name === "DuplicateProven").map(({ args }) => args["lotId"] as bigint);
+  const found: Found[] = [];
+  for (const lotId of new Set(frozen)) {
+    const slash = await slashOwed(contracts, lotId);
+    if (slash === undefined) continue;
+    const trial = { punishes: slashText(search, slash, slash.bountyTo), calls: [slashCall(deployment.addresses, lotId)] };
+    const says = `lot ${lotId} of ${slash.operator} was frozen for a duplicate, but its bond was not slashed`;
+    found.push({ kind: "slashDuplicate", epoch: undefined, says, trial: () => Promise.resolve(trial) });
+  }
+  return found;
+}
+
+function slashText({ moneyText, nameOf }: Search, slash: Slash, bountyTo: string): string {
+  const { takenAssets, bountyAssets, injured } = slash;
+  return (
+    `takes ${moneyText(takenAssets)} of the bond that answers for it: ` +
+    `${moneyText(takenAssets - bountyAssets)} to ${nameOf(injured)}, a bounty of ${moneyText(bountyAssets)} to ${nameOf(bountyTo)}`
+  );
 }
 
 /** The roots of every lot, the oldest first. */
@@ -113,7 +123,9 @@ function devicesIn({ files, registry }: Search): DevicesOf {
   const known = new Map<Hex, Promise<readonly IdentifiedDevice[] | undefined>>();
   const read = async (root: Hex) => {
     try {
-      return await files.file("identities", root, (lines) => devicesFrom(lines, root, registry));
+      return await files.file("identities", root, async (lines) =>
+        devicesUnder(root, await parseIdentities(lines), (nodeId) => registry.node(nodeId)?.keyHash),
+      );
     } catch (error) {
       if (error instanceof Refusal) return undefined;
       throw error;
@@ -124,38 +136,4 @@ function devicesIn({ files, registry }: Search): DevicesOf {
     known.set(root, devices);
     return devices;
   };
-}
-
-async function devicesFrom(lines: AsyncIterable<string>, root: Hex, registry: RegistryClock) {
-  const devices = (await parseIdentities(lines)).map(({ name, nodeId }) => {
-    const nodeKeyHash = registry.node(nodeId)?.keyHash;
-    demand(nodeKeyHash !== undefined, "Identities_UnknownNode", { nodeId });
-    return { anchor: identityAnchor(name), nodeKeyHash };
-  });
-  const found = identityRootOf(devices);
-  demand(found === root, "Identities_WrongRoot", { root, found });
-  return devices;
-}
-
-/**
- * A device's leaves in this root and in the earlier roots that contain it. Before them comes the leaf that was at its
- * index before the device came, if that root can be read.
- */
-async function stayOf(
-  leaf: IdentifiedLeaf,
-  root: Hex,
-  roots: ReadonlyMap<bigint, readonly Hex[]>,
-  devicesOf: DevicesOf,
-): Promise<IdentifiedLeaf[]> {
-  const { lotId, anchor } = leaf;
-  const stay = [leaf];
-  const list = roots.get(lotId) ?? [];
-  for (const before of list.slice(0, list.lastIndexOf(root)).reverse()) {
-    const devices = stay.length < STAY_COUNT ? await devicesOf(before) : undefined;
-    if (devices === undefined) break;
-    const deviceIndex = devices.findIndex((device) => device.anchor === anchor);
-    stay.unshift(identifiedLeaf(lotId, devices, deviceIndex < 0 ? stay[0]!.deviceIndex : deviceIndex));
-    if (deviceIndex < 0) break;
-  }
-  return stay;
 }

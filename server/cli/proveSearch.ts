@@ -1,9 +1,10 @@
 import type { Interface, JsonRpcProvider } from "ethers";
 
+import { min } from "../model/waterfall.ts";
 import { isSignedBy, keyOf } from "../nodekey.ts";
 import type { FileSources } from "../store/fileSources.ts";
 import type { Hex } from "../protocol/bytes.ts";
-import { INTERFACES } from "../protocol/contracts.ts";
+import { INTERFACES, answerOrRefusal, contractsAt } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import {
   findFaults,
@@ -22,18 +23,25 @@ import { readingDomain } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { ContractEvent, RegistryClock } from "../protocol/audit/registryHistory.ts";
 import { reportFrom, type Report } from "../protocol/telemetry/report.ts";
+import { BPS } from "../protocol/units.ts";
 import type { Call } from "./sender.ts";
 
 // Finds the faults in reports and readings for `rackbond prove`.
 
-/** A fault and the calls that prove it, the preferred one first. */
+/** A fault, with the function that asks the chain what its proof would do now. */
 export interface Found {
-  readonly kind: FaultProof["verb"] | "proveDuplicate";
+  readonly kind: FaultProof["verb"] | "proveDuplicate" | "slashDuplicate";
   readonly epoch: bigint | undefined;
   readonly says: string;
-  readonly calls: (bountyTo: string) => Call[];
-  /** Whom the proof punishes, in words. `answer` is the chain's answer to the call. */
-  readonly punishes: (answer: string) => Promise<string> | string;
+  readonly trial: () => Promise<Trial | Refusal>;
+}
+
+/** A proof that the chain would accept. */
+export interface Trial {
+  /** Whom it punishes and by how much, in words. */
+  readonly punishes: string;
+  /** The calls that carry it out, in their order. */
+  readonly calls: readonly Call[];
 }
 
 interface Submitted {
@@ -56,6 +64,11 @@ export interface Search {
   readonly registry: RegistryClock;
   /** Collects what could not be searched, and why. */
   readonly unseen: string[];
+  readonly bountyTo: string;
+  /** An amount of the settlement token in whole units, with its symbol. */
+  readonly moneyText: (assets: bigint) => string;
+  /** An address, or "the treasury". */
+  readonly nameOf: (account: string) => string;
 }
 
 /** The faults in reports that are or were on-chain, also in comparison with reports that were signed but not filed. */
@@ -96,15 +109,41 @@ export async function reportFaults(search: Search): Promise<Found[]> {
     const config = configs.get(one.report.configDigest);
     if (config !== undefined) keep(outside.slice(place + 1).map((other) => twoReports(config, one, other)));
   }
-  const { faults } = deployment.addresses;
+  return found.map((proof) => {
+    const { verb: kind, epoch, says } = proof;
+    return { kind, epoch, says, trial: () => trialOf(search, proof) };
+  });
+}
+
+/** The kinds of Faults.sol, by the function that proves each. */
+const KINDS: Readonly<Record<FaultProof["verb"], number>> = {
+  proveTwoReports: 1,
+  proveFalseLeaf: 2,
+  proveDoubled: 3,
+  proveFallenCounter: 4,
+  proveFalseSignature: 5,
+};
+
+async function trialOf(search: Search, { verb, args, epoch }: FaultProof): Promise<Trial | Refusal> {
+  const { deployment, provider, bountyTo, moneyText, nameOf } = search;
   const faultsInterface: Interface = INTERFACES.faults; // this type accepts a verb that is known only at run time
-  return found.map(({ verb, args, epoch, says }) => ({
-    kind: verb,
-    epoch,
-    says,
-    calls: (bountyTo) => [{ to: faults, data: faultsInterface.encodeFunctionData(verb, [...args, bountyTo]) }],
-    punishes: () => `slashes the bonds of oracles ${signersOf(verb, args).join(", ")}`,
-  }));
+  const call = { to: deployment.addresses.faults, data: faultsInterface.encodeFunctionData(verb, [...args, bountyTo]) };
+  const answer = await answerOrRefusal(provider.call(call));
+  if (answer instanceof Refusal) return answer;
+  const { bonds, faults } = contractsAt(deployment.addresses, provider);
+  const [askedAssets, bountyBps] = await Promise.all([bonds.requiredOracleAssets(), bonds.proverBountyBps()]);
+  const slashes: string[] = [];
+  let bountyAssets = 0n;
+  for (const signer of signersOf(verb, args)) {
+    if (await faults.isProven(await faults.faultIdOf(KINDS[verb], args[1].report.configDigest, epoch, signer))) continue;
+    const takenAssets = min(askedAssets, await bonds.slashableAssets(await bonds.oracleBondId(signer)));
+    slashes.push(`${signer} by ${moneyText(takenAssets)}`);
+    bountyAssets += (takenAssets * bountyBps) / BPS;
+  }
+  const punishes =
+    `slashes the bonds of oracles ${slashes.join(", ") || "no further"}, with a bounty of ${moneyText(bountyAssets)} ` +
+    `to ${nameOf(bountyTo)}; if a quorum signed the fault, it can halt the telemetry from epoch ${epoch} on`;
+  return { punishes, calls: [call] };
 }
 
 /** The oracles whose signatures prove a fault. For two reports, those that signed both. */

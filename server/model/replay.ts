@@ -2,6 +2,7 @@ import { FACILITY_STATES, TRIGGERS } from "../protocol/deal.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { payLast, redeem, writeOff } from "./enforcement.ts";
 import * as model from "./facility.ts";
+import { formulasOf, type Formula } from "./formulas.ts";
 import { distribute, moveTrap, type PaymentDate } from "./payment.ts";
 import { stepOf, termsOf, type SettingsJson } from "./settings.ts";
 import type { State, Step } from "./types.ts";
@@ -29,6 +30,8 @@ export interface Beside<T extends string | bigint = bigint> {
 /** One step of a payment date. */
 export interface ReplayedStep {
   readonly step: Step;
+  /** How the model came to the amount due. */
+  readonly formula: Formula;
   readonly due: Beside;
   readonly paid: Beside;
 }
@@ -39,6 +42,8 @@ export interface ReplayedDate {
   /** `close`: the payment with which a facility ends. */
   readonly kind: "date" | "close";
   readonly dueAt: bigint;
+  /** When it was run. */
+  readonly paidAt: bigint;
   readonly transactionHash: string;
   /** The cash that the date could use: collections, reserve and trapped cash. */
   readonly cashAssets: bigint;
@@ -82,6 +87,8 @@ interface Play {
   cover: { readonly netAssets: bigint; readonly serviceAssets: bigint } | undefined;
   /** The model's result for a payment date, until the chain's events about that date are complete. */
   run: PaymentDate | undefined;
+  /** The facility just before that date. */
+  before: model.Facility | undefined;
   /** The money that, according to the chain, belongs to later dates than the current one. */
   later: Later | undefined;
   cashAssets: bigint;
@@ -89,8 +96,14 @@ interface Play {
   startDifferenceCount: number;
 }
 
-/** Replays a facility. The events must be in the order of the chain, with its creation first. */
-export function replay(events: readonly FacilityEvent[]): Replay {
+/**
+ * Replays a facility. The events must be in the order of the chain, with its creation first. `onEvent` sees the facility
+ * after each further one.
+ */
+export function replay(
+  events: readonly FacilityEvent[],
+  onEvent?: (event: FacilityEvent, facility: model.Facility) => void,
+): Replay {
   const [created, ...rest] = events;
   if (created?.name !== "FacilityCreated") throw new Refusal("Replay_NoCreation", { name: created?.name ?? "none" });
   const { settings, classTokens } = created.args as { settings: SettingsJson; classTokens: string[] };
@@ -104,12 +117,16 @@ export function replay(events: readonly FacilityEvent[]): Replay {
     isDscrOpen: false,
     cover: undefined,
     run: undefined,
+    before: undefined,
     later: undefined,
     cashAssets: 0n,
     shown: [],
     startDifferenceCount: 0,
   };
-  for (const event of rest) MOVES[event.name]?.(play, event);
+  for (const event of rest) {
+    MOVES[event.name]?.(play, event);
+    onEvent?.(event, play.facility);
+  }
   const { facility, dates } = play;
   const differenceCount = dates.reduce((sum, date) => sum + date.differenceCount, play.startDifferenceCount);
   return { facility, settings, tokens: classTokens, dates, differenceCount };
@@ -248,6 +265,7 @@ const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
     play.cover = { netAssets: amountOf(event, "netAssets"), serviceAssets: amountOf(event, "serviceAssets") };
     const [before, nowAt] = [model.cashAssets(play.facility), BigInt(event.blockAt)];
     sortReceipts(play.facility, play.later, nowAt);
+    play.before = model.cloneFacility(play.facility);
     play.run = distribute(play.facility, nowAt);
     play.cashAssets = before - play.facility.collectionsAssets;
     play.later = undefined;
@@ -305,7 +323,9 @@ function compare(play: Play, event: FacilityEvent): void {
   // The last payment, at a close, has no coverage test.
   const isClose = run === undefined;
   if (isClose) play.cashAssets = model.cashAssets(facility);
+  const before = play.before ?? model.cloneFacility(facility);
   const done = run ?? payLast(facility, BigInt(event.blockAt));
+  const formulas = formulasOf({ ...done, before, cashAssets: play.cashAssets, isClose });
   const steps = done.steps.map((step, at): ReplayedStep => {
     const said = shown[at];
     const paidAssets = done.paidAssets[at]!;
@@ -314,6 +334,7 @@ function compare(play: Play, event: FacilityEvent): void {
     const dueAssets = isAll ? paidAssets : done.dueAssets[at]!;
     return {
       step,
+      formula: formulas[at]!,
       due: { name: "dueAssets", modelled: dueAssets, onChain: said?.dueAssets ?? 0n },
       paid: { name: "paidAssets", modelled: paidAssets, onChain: said?.paidAssets ?? 0n },
     };
@@ -344,6 +365,7 @@ function compare(play: Play, event: FacilityEvent): void {
     index: indexOf(event, "paymentIndex"),
     kind: isClose ? "close" : "date",
     dueAt,
+    paidAt: BigInt(event.blockAt),
     steps,
     figures,
     isSameList,
@@ -352,5 +374,5 @@ function compare(play: Play, event: FacilityEvent): void {
     transactionHash: event.transactionHash,
     differenceCount: unequalCount + Number(!isSameList) + Number(state.modelled !== state.onChain),
   });
-  [play.run, play.cover, play.shown] = [undefined, undefined, []];
+  [play.run, play.before, play.cover, play.shown] = [undefined, undefined, undefined, []];
 }

@@ -20,6 +20,7 @@ import type { Store } from "./store.ts";
 const TABLES: Readonly<Record<string, string>> = {
   orders: "place",
   lease_drafts: "place",
+  findings: "findings_hash",
   ended_sessions: "session_id",
   past_prices: "block_hash",
   equivocations: "epoch",

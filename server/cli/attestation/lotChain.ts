@@ -5,8 +5,9 @@ import { connectChain } from "../../chain/provider.ts";
 import { Failure } from "../../failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
+import type { Seen } from "../../protocol/audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { INTERFACES, answerOr, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
+import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
 import { parseDeployment } from "../../protocol/deployment.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { NodePoint } from "../../protocol/telemetry/nodePoint.ts";
@@ -23,8 +24,8 @@ const DEPLOYMENT_LIMIT_BYTES = 8 << 20;
 /** The chain with the lot that is attested. */
 export interface LotChain {
   readonly contracts: Contracts;
-  /** Whether there is a key that sends the attestation. */
-  readonly canSend: boolean;
+  /** Whether there is a key that can send the attestation. */
+  readonly hasKey: boolean;
   /** How often the lot has changed; undefined if the registry does not count it. */
   readonly changeCount: bigint | undefined;
   /** The domain that nodes sign in. */
@@ -40,21 +41,14 @@ export interface LotChain {
   close(): Promise<void>;
 }
 
-/** The state of the lot when it was checked (Registry.Seen). The attestation counts only for this state. */
-export interface Seen {
-  readonly identityRoot: Hex;
-  readonly siteId: bigint;
-  readonly changeCount: bigint;
-}
-
 /** What is recorded in the registry: the lot, the level, the expiry and the hash of the evidence. */
 export type Attestation = readonly [lotId: bigint, level: number, expiresAt: bigint, evidenceHash: Hex];
 
 /** Connects to the chain that the auditor named; undefined if none was named. */
 export async function openLotChain(options: AttestOptions): Promise<LotChain | undefined> {
-  const { deployment: file, rpcUrl, key, dryRun } = options;
+  const { deployment: file, rpcUrl, key } = options;
   if (file === undefined || rpcUrl === undefined) {
-    if (key !== undefined && !dryRun) throw new Failure("Config_Chain", "--key needs --deployment and --rpc-url");
+    if (key !== undefined) throw new Failure("Config_Chain", "--key (or RACKBOND_AUDITOR_KEY) needs --deployment and --rpc-url; without a key, only the evidence is checked");
     return undefined;
   }
   const config = settings();
@@ -62,7 +56,7 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
   const deployment = parseDeployment(await readJson(file, DEPLOYMENT_LIMIT_BYTES));
   const provider = await connectChain(rpcUrl, deployment.chainId, { startBlock: deployment.startBlock });
   const signer =
-    key === undefined || dryRun
+    key === undefined
       ? undefined
       : await openSigner(key, { isProduction: mode === "production", passwordFile }, "--key");
   const close = async () => {
@@ -82,7 +76,7 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     const newest = await provider.getBlock("latest");
     return {
       contracts,
-      canSend: signer !== undefined,
+      hasKey: signer !== undefined,
       changeCount,
       domain: readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry),
       nowAt: BigInt(newest?.timestamp ?? 0),
@@ -132,6 +126,12 @@ export async function attestedUntil(
   if (!withInventory) return expiresAt;
   const { expiresAt: inventoriedUntil } = await registry.attestations(lotId, 1);
   return inventoriedUntil < expiresAt ? inventoriedUntil : expiresAt;
+}
+
+/** Asks the registry whether it would accept the attestation from the key. Throws its refusal if not. */
+export async function tryAttestation({ contracts: { registry } }: LotChain, data: string): Promise<void> {
+  const answer = await answerOrRefusal(registry.runner!.call!({ to: await registry.getAddress(), data }));
+  if (answer instanceof Refusal) throw answer;
 }
 
 /** Sends the attestation, and returns the transaction's hash. */

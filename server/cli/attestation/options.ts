@@ -86,7 +86,7 @@ export function attestOptions(): Command {
         "URI of the auditor's key (docs/keys.md); with it, the attestation is sent to the chain",
       ).env("RACKBOND_AUDITOR_KEY"),
     )
-    .option("--dry-run", "check and store the evidence, but send nothing", false)
+    .option("--dry-run", "check and store the evidence and, with a key, ask the registry; but send nothing", false)
     .option("--json", "print the result as JSON", false);
 }
 

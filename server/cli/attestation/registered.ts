@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { ZeroAddress } from "ethers";
 
 import { requireModel, type AttestedDevice } from "../../protocol/audit/attestation.ts";
+import type { Seen } from "../../protocol/audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
@@ -12,7 +13,7 @@ import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/board
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import { namedIdentityRoot, parseIdentities } from "../../protocol/telemetry/identityTree.ts";
 import { fileSources } from "../../store/fileSources.ts";
-import { VENDOR_LEVEL, type LotChain, type Seen } from "./lotChain.ts";
+import { VENDOR_LEVEL, type LotChain } from "./lotChain.ts";
 import type { AttestOptions } from "./options.ts";
 
 /**

@@ -93,6 +93,7 @@ export const StatementSchema = Type.Object(
     withdrawnAt: orNull(UnixTime),
     reasonHash: orNull(Hash),
     transactionHash: Hash,
+    findings: orNull(Type.String({ description: "the text that has findingsHash, if it was handed to this server" })),
   },
   strict,
 );

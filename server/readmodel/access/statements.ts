@@ -6,6 +6,7 @@ import type { PageBefore } from "../pages.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { kindsOf } from "./access.ts";
+import { findingsText } from "../audit/findings.ts";
 import { EVENT_ID } from "../eventIds.ts";
 import { filedSql, isStanding } from "../telemetry/epochs.ts";
 
@@ -16,6 +17,7 @@ interface StatementRow {
   hash: Hex;
   statement: EventArgs<"statements", "Recorded">["statement"];
   isHeadOnChain: boolean;
+  findingsHex: string | null;
   withdrawal: { at: string; reasonHash: Hex } | null;
 }
 
@@ -45,6 +47,8 @@ export async function statementsBefore(
          and ${filed.text("epoch")}::int8 = ${recorded.text("statement.toEpoch")}::int8
          and coalesce(${reportHash}, ${skipHash}) = ${recorded.text("statement.headHash")}
          and ${isStanding("t")}) "isHeadOnChain",
+       (select encode(f.text, 'hex') from findings f
+         where f.findings_hash = decode(substr(${recorded.text("statement.findingsHash")}, 3), 'hex')) "findingsHex",
        (select jsonb_build_object('at', v.time::text, 'reasonHash', ${withdrawn.text("reasonHash")}) from events w
          join blocks v on v.number = w.block where ${withdrawn.is}
          and ${withdrawn.text("statementHash")} = ${recorded.text("statementHash")}) withdrawal
@@ -53,7 +57,7 @@ export async function statementsBefore(
        and ($3::text is null or ${recorded.text("subject")} = $3) order by ${EVENT_ID} desc limit $4`,
     [before ?? null, auditor ?? null, subject ?? null, limit],
   );
-  return rows.map(({ eventId, at, transactionHash, hash, statement, isHeadOnChain, withdrawal }) => ({
+  return rows.map(({ eventId, at, transactionHash, hash, statement, isHeadOnChain, findingsHex, withdrawal }) => ({
     eventId: String(eventId),
     statementHash: hash,
     auditor: statement.auditor,
@@ -70,5 +74,6 @@ export async function statementsBefore(
     transactionHash,
     withdrawnAt: withdrawal?.at ?? null,
     reasonHash: withdrawal?.reasonHash ?? null,
+    findings: findingsHex === null ? null : findingsText(findingsHex),
   }));
 }

@@ -1,0 +1,153 @@
+import { days30360 } from "../protocol/calendar.ts";
+import { DAY_SEC } from "../protocol/units.ts";
+import { dayOf, marginBps, paymentAt, periodOf, type Facility } from "./facility.ts";
+import type { PaymentDate } from "./payment.ts";
+import { leftAfter } from "./schedule.ts";
+import type { Step } from "./types.ts";
+import { min } from "./waterfall.ts";
+
+// Says how the amount due of each step of a payment date comes about, so that a person can compute it with a
+// calculator. Products are rounded down to the token's smallest unit.
+
+/** The figures from which a step's amount due follows. `arrearsAssets` is what earlier dates left unpaid. */
+export type Formula =
+  | {
+      readonly kind: "interest";
+      readonly balanceAssets: bigint;
+      /** The coupon with the margin of the period. */
+      readonly rateBps: bigint;
+      /** The length of the period by the class's day count. */
+      readonly periodSec: bigint;
+      readonly arrearsAssets: bigint;
+    }
+  /** At a close, which is not on a payment date. */
+  | { readonly kind: "accrued"; readonly accruedAssets: bigint; readonly arrearsAssets: bigint }
+  | {
+      readonly kind: "fee" | "feeExcess";
+      readonly fixedAssets: bigint;
+      readonly rentAssets: bigint;
+      readonly rateBps: bigint;
+      readonly arrearsAssets: bigint;
+      readonly capAssets: bigint;
+    }
+  /** `lowered`: the price of a lot, or the place of a sequential class, changes what the schedule leaves. */
+  | { readonly kind: "scheduled" | "lowered"; readonly balanceAssets: bigint; readonly staysAssets: bigint }
+  | { readonly kind: "whole"; readonly balanceAssets: bigint }
+  | { readonly kind: "reserve"; readonly targetAssets: bigint; readonly balanceAssets: bigint }
+  | { readonly kind: "rest"; readonly cashAssets: bigint; readonly aboveAssets: bigint }
+  | { readonly kind: "none" };
+
+/** A payment date that was run: the facility just before it, and the cash that it could use. */
+export interface RunDate extends Pick<PaymentDate, "steps" | "dueAssets" | "paidAssets"> {
+  readonly before: Facility;
+  readonly cashAssets: bigint;
+  readonly isClose: boolean;
+}
+
+/** The formula of each step of a payment date. */
+export function formulasOf(date: RunDate): Formula[] {
+  let aboveAssets = 0n;
+  return date.steps.map((step, place) => {
+    const formula = formulaOf(date, step, date.dueAssets[place]!, aboveAssets);
+    aboveAssets += date.paidAssets[place]!;
+    return formula;
+  });
+}
+
+function formulaOf(date: RunDate, { kind, subjectIndex }: Step, dueAssets: bigint, aboveAssets: bigint): Formula {
+  const { before, cashAssets } = date;
+  switch (kind) {
+    case "Fee":
+    case "FeeExcess":
+      return feeFormula(date, kind === "Fee" ? "fee" : "feeExcess", subjectIndex);
+    case "Interest":
+      return interestFormula(date, subjectIndex, dueAssets);
+    case "Principal": {
+      const { outstandingAssets: balanceAssets, schedule } = before.classes[subjectIndex]!;
+      const staysAssets = balanceAssets - dueAssets;
+      if (staysAssets === min(balanceAssets, leftAfter(schedule, before.nextIndex)))
+        return { kind: "scheduled", balanceAssets, staysAssets };
+      return staysAssets === 0n ? { kind: "whole", balanceAssets } : { kind: "lowered", balanceAssets, staysAssets };
+    }
+    case "Turbo":
+      return dueAssets === 0n ? { kind: "none" } : { kind: "whole", balanceAssets: dueAssets };
+    case "Reserve": {
+      const seniors = before.classes.filter(({ terms }) => terms.kind === "Senior");
+      const balanceAssets = seniors.reduce((sum, { outstandingAssets }) => sum + outstandingAssets, 0n);
+      const targetAssets = before.terms.reserveTargetAssets;
+      return dueAssets === 0n ? { kind: "none" } : { kind: "reserve", targetAssets, balanceAssets };
+    }
+    case "Trap":
+    case "Residual":
+      return dueAssets === 0n ? { kind: "none" } : { kind: "rest", cashAssets, aboveAssets };
+  }
+}
+
+function feeFormula({ before, isClose }: RunDate, kind: "fee" | "feeExcess", feeIndex: number): Formula {
+  const { fixedAssets, collectionsBps: rateBps, capAssets } = before.terms.fees[feeIndex]!;
+  const dueDay = dayOf(paymentAt(before, before.nextIndex));
+  const own = isClose ? [] : before.receipts.filter(({ dayIndex }) => dayIndex <= dueDay); // a close adds no fee
+  return {
+    kind,
+    fixedAssets: isClose ? 0n : fixedAssets,
+    rentAssets: own.reduce((sum, { rentAssets }) => sum + rentAssets, 0n),
+    rateBps,
+    arrearsAssets: before.fees[feeIndex]!.dueAssets,
+    capAssets,
+  };
+}
+
+function interestFormula({ before, isClose }: RunDate, classIndex: number, dueAssets: bigint): Formula {
+  const { terms, outstandingAssets: balanceAssets, interestDueAssets: arrearsAssets } = before.classes[classIndex]!;
+  if (isClose) return { kind: "accrued", accruedAssets: dueAssets - arrearsAssets, arrearsAssets };
+  const { fromAt, untilAt, isFirst } = periodOf(before, before.nextIndex);
+  const dayCount = isFirst ? days30360(fromAt, untilAt) : 30n;
+  const periodSec = terms.dayCount === "Actual360" ? untilAt - fromAt : dayCount * DAY_SEC;
+  return { kind: "interest", balanceAssets, rateBps: terms.couponBps + marginBps(before), periodSec, arrearsAssets };
+}
+
+/** A formula with its figures, in signs that every language reads. `money` must write every digit of an amount. */
+export function formulaText(formula: Formula, money: (assets: bigint) => string): string {
+  const percent = (bps: bigint) => `${bps / 100n}.${String(bps % 100n).padStart(2, "0")} %`;
+  const plus = (assets: bigint) => (assets === 0n ? "" : ` + ${money(assets)}`);
+  switch (formula.kind) {
+    case "interest": {
+      const { balanceAssets, rateBps, periodSec, arrearsAssets } = formula;
+      const days = periodSec % DAY_SEC === 0n ? String(periodSec / DAY_SEC) : `(${periodSec} / ${DAY_SEC})`;
+      return `${money(balanceAssets)} × ${percent(rateBps)} × ${days} / 360${plus(arrearsAssets)}`;
+    }
+    case "accrued":
+      return `${money(formula.accruedAssets)}${plus(formula.arrearsAssets)}`;
+    case "fee":
+    case "feeExcess": {
+      const { fixedAssets, rentAssets, rateBps, arrearsAssets, capAssets } = formula;
+      const fee = `${money(fixedAssets)} + ${money(rentAssets)} × ${percent(rateBps)}${plus(arrearsAssets)}`;
+      return formula.kind === "fee" ? `min(${fee}; ${money(capAssets)})` : `max(${fee} - ${money(capAssets)}; 0)`;
+    }
+    case "scheduled":
+    case "lowered":
+      return `${money(formula.balanceAssets)} - ${money(formula.staysAssets)}`;
+    case "whole":
+      return money(formula.balanceAssets);
+    case "reserve":
+      return `min(${money(formula.targetAssets)}; ${money(formula.balanceAssets)})`;
+    case "rest":
+      return `${money(formula.cashAssets)} - ${money(formula.aboveAssets)}`;
+    case "none":
+      return money(0n);
+  }
+}
+
+/** Each kind of formula in English words. */
+export const FORMULA_WORDS: Readonly<Record<Formula["kind"], string>> = {
+  interest: "balance × rate × days / 360 + arrears",
+  accrued: "interest accrued until the close + arrears",
+  fee: "fixed fee + income × rate + arrears, at most the cap",
+  feeExcess: "fixed fee + income × rate + arrears, above the cap",
+  scheduled: "balance - balance that the schedule leaves",
+  lowered: "balance - balance that may stay after sales and senior classes",
+  whole: "the whole balance that is left",
+  reserve: "target of the reserve, at most the senior balance",
+  rest: "cash available - payments above",
+  none: "nothing is due on this date",
+};

@@ -1,0 +1,161 @@
+import { FORMULA_WORDS, formulaText } from "../../model/formulas.ts";
+import type { LedgerPart, ReplayedDate } from "../../model/replay.ts";
+import type { SettingsJson } from "../../model/settings.ts";
+import type { Step } from "../../model/types.ts";
+import type { Reserve } from "../../protocol/api/history.ts";
+import { exactText } from "../../protocol/audit/exactAmounts.ts";
+import { columnsOf, totalOf, type Checked, type PaperRow, type PaperTable } from "./paperTable.ts";
+import { LEDGER_PARTS, ledgerTotal, type Ledger, type PeriodBooks } from "./periodBooks.ts";
+
+// The tables of working papers about a facility's money: balances, their movements, the classes and the payment dates.
+
+const PARTS: Readonly<Record<LedgerPart, string>> = {
+  escrow: "Raised, not yet drawn",
+  collections: "Collected, not yet paid out",
+  reserve: "Liquidity reserve",
+  trapped: "Cash held back",
+  payees: "Owed to sponsor and payees",
+  holders: "Owed to holders",
+};
+
+const MOVEMENTS: Readonly<Record<string, string>> = {
+  Subscribed: "Subscriptions",
+  RefundingStarted: "Raise failed",
+  Refunded: "Refunds",
+  Drawn: "Drawn on lots",
+  Refinanced: "Refinancing paid",
+  PerformingStarted: "Start of performing",
+  Collected: "Income collected",
+  SurplusBooked: "Other money received",
+  LotSold: "Lots sold",
+  Redeemed: "Redemption",
+  CoverTested: "Payment date",
+  PaymentMade: "Last payment",
+  Withdrawn: "Withdrawn by payees",
+  Claimed: "Claimed by holders",
+};
+
+const money = (assets: bigint) => ({ assets });
+
+/** The balances at both ends, beside the contract's own at the end. `onChain` is undefined if no node has that state. */
+export function balancesTable({ opening, closing }: PeriodBooks, onChain: Reserve | undefined): Checked {
+  const verdicts: string[] = [];
+  const rows = LEDGER_PARTS.map((part): PaperRow => {
+    const [before, after] = [opening.ledger[part], closing.ledger[part]];
+    const recorded = onChain?.parts.find((one) => one.part === part)?.assets;
+    const verdict = recorded === undefined ? "not compared" : BigInt(recorded) === after ? "equal" : "DIFFERS";
+    verdicts.push(verdict);
+    const chain = recorded === undefined ? null : money(BigInt(recorded));
+    return { cells: [PARTS[part], money(before), money(after - before), money(after), chain, verdict] };
+  });
+  rows.push(totalOf(rows, "Total owed"));
+  if (onChain !== undefined) {
+    const heldAssets = BigInt(onChain.balanceAssets);
+    const overAssets = heldAssets - BigInt(onChain.bookedAssets);
+    verdicts.push(overAssets < 0n ? "DIFFERS" : "covered");
+    rows.push({ cells: ["Tokens beyond what is owed", null, null, null, money(overAssets), verdicts.at(-1)!] });
+    rows.push({ cells: ["Tokens held", null, null, null, money(heldAssets), null], isTotal: true });
+  }
+  const source =
+    onChain === undefined
+      ? "The contract's own figures are missing, because the server's node of the chain no longer has the state of that day."
+      : "The contract's figures and its tokens were read from the chain at the last block of the period.";
+  const table = {
+    name: "balances",
+    title: "Balances",
+    lead: `The money that the facility holds for others, computed from its events. ${source}`,
+    columns: columnsOf({ Part: 4, Opening: 3, Change: 3, Closing: 3, "Closing, by the contract": 3, Check: 2 }),
+    rows,
+  };
+  return { table, exceptionCount: verdicts.filter((verdict) => verdict === "DIFFERS").length };
+}
+
+/** From the opening to the closing balances, day by day. Holders are not named. */
+export function movementsTable({ opening, movements }: PeriodBooks): PaperTable {
+  const cellsOf = (ledger: Ledger) => [...LEDGER_PARTS.map((part) => money(ledger[part])), money(ledgerTotal(ledger))];
+  const rows: PaperRow[] = [
+    { cells: [null, "Opening balance", null, ...cellsOf(opening.ledger)] },
+    ...movements.map(({ dayAt, eventName, eventCount, change }) => ({
+      cells: [{ dayAt }, MOVEMENTS[eventName] ?? eventName, { count: eventCount }, ...cellsOf(change)],
+    })),
+  ];
+  const parts = Object.fromEntries(LEDGER_PARTS.map((part) => [PARTS[part], 3]));
+  return {
+    name: "movements",
+    title: "Movements",
+    lead: "What changed the balances, summed by day and kind. The last column is what came into the facility or left it.",
+    columns: columnsOf({ Day: 2, Movement: 3.4, Events: 0, ...parts, Total: 3 }),
+    rows: [...rows, totalOf(rows, null, "Closing balance")],
+  };
+}
+
+/** The principal of each class from the start of the period to its end, and its interest. */
+export function classesTable({ opening, closing, replayed }: PeriodBooks): PaperTable {
+  const rows = replayed.settings.classes.map(({ symbol }, index): PaperRow => {
+    const [before, after] = [opening.classes[index]!, closing.classes[index]!];
+    const grown = (figure: keyof typeof before) => after[figure] - before[figure];
+    // Principal that left a class without a loss was repaid, or refunded after a failed raise.
+    const repaidAssets = grown("raisedAssets") - grown("lossAssets") - grown("outstandingAssets");
+    const principal = [before.outstandingAssets, grown("raisedAssets"), -repaidAssets, -grown("lossAssets"), after.outstandingAssets];
+    return { cells: [symbol, ...[...principal, grown("interestPaidAssets"), after.interestDueAssets].map(money)] };
+  });
+  return {
+    name: "classes",
+    title: "Classes",
+    lead: "The principal that the facility owes each class: opening + raised + repaid + written off = closing.",
+    columns: columnsOf({ Class: 2, Opening: 3, Raised: 3, Repaid: 3, "Written off": 3, Closing: 3, "Interest and income paid": 3, "Interest in arrears": 3 }),
+    rows: [...rows, totalOf(rows, "Total")],
+  };
+}
+
+/** What payment dates are written with. */
+export interface DateTerms {
+  readonly settings: SettingsJson;
+  readonly decimalCount: number;
+  /** An account's name, or its address. */
+  readonly nameOf: (account: string) => string;
+}
+
+/** Each step of these payment dates with its formula, recomputed and compared with the chain. */
+export function paymentsTable(dates: readonly ReplayedDate[], terms: DateTerms): Checked {
+  const table = {
+    name: "payments",
+    title: "Payment dates",
+    lead:
+      "The payment dates that were run in the period, recomputed by a second implementation of the rules. Each step gets " +
+      "its amount due, or what the steps above have left. Products are rounded down to the token's smallest unit.",
+    columns: columnsOf({ Date: 2, Step: 3.4, Rule: 5, Formula: 6.4, Due: 2.9, Paid: 2.9, "Due on the chain": 0, "Paid on the chain": 0, Check: 1.7, Transaction: 0 }),
+    rows: dates.flatMap((date) => dateRows(date, terms)),
+  };
+  return { table, exceptionCount: dates.reduce((sum, { differenceCount }) => sum + differenceCount, 0) };
+}
+
+function dateRows(date: ReplayedDate, terms: DateTerms): PaperRow[] {
+  const { dueAt: dayAt, cashAssets, transactionHash } = date;
+  const rows = date.steps.map(({ step, formula, due, paid }): PaperRow => {
+    const text = formulaText(formula, (assets) => exactText(assets, terms.decimalCount));
+    const amounts = [due.modelled, paid.modelled, due.onChain, paid.onChain].map(money);
+    const verdict = due.modelled === due.onChain && paid.modelled === paid.onChain ? "equal" : "DIFFERS";
+    return { cells: [{ dayAt }, stepName(step, terms), FORMULA_WORDS[formula.kind], text, ...amounts, verdict, transactionHash] };
+  });
+  const keptAssets = date.steps.reduce((left, { paid }) => left - paid.modelled, cashAssets);
+  const paidRow = (name: string, assets: bigint, verdict: string | null) => [{ dayAt }, name, null, null, null, money(assets), null, null, verdict, transactionHash];
+  if (keptAssets !== 0n) rows.push({ cells: paidRow("Stays in the reserve", keptAssets, null) });
+  const verdict = date.differenceCount === 0 ? "equal" : "DIFFERS";
+  return [...rows, { cells: paidRow("Cash available", cashAssets, verdict), isTotal: true }];
+}
+
+function stepName({ kind, subjectIndex }: Step, { settings, nameOf }: DateTerms): string {
+  const symbol = settings.classes[subjectIndex]?.symbol ?? "";
+  const payee = nameOf(settings.fees[subjectIndex]?.payee ?? "");
+  return {
+    Fee: `Fee to ${payee}`,
+    FeeExcess: `Fee above its cap to ${payee}`,
+    Interest: `Interest of ${symbol}`,
+    Principal: `Principal of ${symbol}`,
+    Turbo: `Early repayment of ${symbol}`,
+    Residual: `Remainder to ${symbol}`,
+    Reserve: PARTS.reserve,
+    Trap: PARTS.trapped,
+  }[kind];
+}
