@@ -30,6 +30,7 @@ import { identityRoutes } from "./routes/identities.ts";
 import { leaseRoutes } from "./routes/leases.ts";
 import { lotRoutes } from "./routes/lots.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
+import { paperRoutes } from "./routes/papers.ts";
 import { peerRoutes, type PeerSources } from "./routes/peers.ts";
 import { proofRoutes } from "./routes/proofs.ts";
 import { readingRoutes } from "./routes/readings.ts";
@@ -153,6 +154,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   leaseRoutes(app, sources);
   accountRoutes(app, sources);
   reportRoutes(app, sources);
+  paperRoutes(app, sources);
   telemetryRoutes(app, sources);
   if (options.peers !== undefined) peerRoutes(app, options.peers);
   proofRoutes(app, sources);

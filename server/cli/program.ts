@@ -6,6 +6,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   api: async () => (await import("./api.ts")).apiCommand(),
   attest: async () => (await import("./attest.ts")).attestCommand(),
   audit: async () => (await import("./audit.ts")).auditCommand(),
+  auditor: async () => (await import("./auditor/command.ts")).auditorCommand(),
   backup: async () => (await import("./backup/command.ts")).backupCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
   exit: async () => (await import("./exit/command.ts")).exitCommand(),

@@ -10,6 +10,7 @@ import type { Follower } from "../chain/follow.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
 import type { ProofIndex } from "./telemetry/proofIndex.ts";
 import type { Proofs } from "./telemetry/proofIndexes.ts";
+import { auditSources } from "./audit/auditSources.ts";
 import type { CapitalSources } from "./capital.ts";
 import { cashOf } from "./facility/cash.ts";
 import { epochAt, epochsBefore, newestEpochs } from "./telemetry/epochs.ts";
@@ -85,6 +86,10 @@ export function readModel(options: ReadModelOptions) {
     const index = report && (await indexFor(options.proofs, report));
     return index && prove(index, report);
   };
+  const deviceProof = (epoch: bigint, deviceId: Hex) =>
+    proven(epoch, (index, report) => deviceProofIn(index, report, deviceId));
+  const absenceProof = (epoch: bigint, lotId: bigint, deviceIndex: number) =>
+    proven(epoch, (index, report) => absenceProofIn(index, report, lotId, deviceIndex));
 
   return {
     ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, contractsAfter }),
@@ -154,10 +159,9 @@ export function readModel(options: ReadModelOptions) {
 
     file: (kind: FileKind, hash: Hex) => options.files.find(kind, hash),
 
-    deviceProof: (epoch: bigint, deviceId: Hex) =>
-      proven(epoch, (index, report) => deviceProofIn(index, report, deviceId)),
-    absenceProof: (epoch: bigint, lotId: bigint, deviceIndex: number) =>
-      proven(epoch, (index, report) => absenceProofIn(index, report, lotId, deviceIndex)),
+    deviceProof,
+    absenceProof,
+    ...auditSources({ ...options, view, tokens, deviceProof, absenceProof }),
     lotProof: (epoch: bigint, lotId: bigint): Promise<Iterable<string> | undefined> =>
       proven(epoch, (index, report) => lotProofLines(index, report, lotId)),
     lotHour: (epoch: bigint, lotId: bigint) => proven(epoch, (index) => lotHourIn(index, lotId)),

@@ -30,6 +30,21 @@ export function statementHash(domain: Domain, statement: AuditStatement): Hex {
   return structDigest(STATEMENT, domain, statement);
 }
 
+/** A statement as the API lists it, in the form that the contract takes. */
+export function statementCall(listed: Record<Exclude<keyof AuditStatement, "opinion">, string> & { opinion: Opinion }): AuditStatement {
+  const { auditor, subject, headHash, findingsHash } = listed;
+  return {
+    auditor,
+    subject,
+    fromEpoch: BigInt(listed.fromEpoch),
+    toEpoch: BigInt(listed.toEpoch),
+    headHash,
+    findingsHash,
+    opinion: BigInt(OPINIONS.indexOf(listed.opinion)),
+    signedAt: BigInt(listed.signedAt),
+  };
+}
+
 /** An auditor's signature of a statement. */
 export async function signStatement(signer: TypedSigner, domain: Domain, statement: AuditStatement): Promise<Hex> {
   return (await signer.signTypedData(domain, STATEMENT.types, { ...statement })) as Hex;

@@ -62,10 +62,11 @@ export async function stayOf(leaf: IdentifiedLeaf, earlierRoots: readonly Hex[],
 export async function verdictOn(contracts: Contracts, [a, b]: readonly [Stay, Stay]): Promise<Verdict | Refusal> {
   const { bonds } = contracts;
   const plain = await answerOrRefusal(bonds.proveDuplicate.staticCall(a.at(-1)!, b.at(-1)!));
-  if (!(plain instanceof Refusal)) return { verb: "proveDuplicate", ...(await slashOf(contracts, ...plain)) };
+  if (!(plain instanceof Refusal)) return { verb: "proveDuplicate", ...(await slashOf(contracts, plain.faultLotId, plain.takenAssets)) };
   // If a lot was swapped since, the registry needs to be shown when the device came. Older ones cannot be shown that.
   const shown = await answerOrRefusal(answerOr(bonds.proveCopy.staticCall([...a], [...b]), plain));
-  return shown instanceof Refusal ? shown : { verb: "proveCopy", ...(await slashOf(contracts, ...shown)) };
+  if (shown instanceof Refusal) return shown;
+  return { verb: "proveCopy", ...(await slashOf(contracts, shown.faultLotId, shown.takenAssets)) };
 }
 
 /** The slash that a lot still owes for a proven duplicate; undefined if there is none. Anyone may carry it out. */

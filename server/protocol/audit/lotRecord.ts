@@ -1,17 +1,22 @@
 import type { Hex } from "../bytes.ts";
-import { answerOr, type Contracts } from "../contracts.ts";
+import { INTERFACES, answerOr, type Contracts } from "../contracts.ts";
 import { demand } from "../refusal.ts";
 import { identityAnchor, nodeKeyHash } from "../telemetry/identity.ts";
 import { identityRootOf, type IdentifiedDevice, type NamedDevice } from "../telemetry/identityTree.ts";
-import type { Seen } from "./inventory.ts";
+import { INVENTORY_LEVEL, type Seen } from "./inventory.ts";
 
 // What the registry itself says about a lot, read from a node of the chain. Published identities are believed only if
 // they give the root that the registry has.
 
 type Registry = Contracts["registry"];
 
-/** The state of a lot now, and whether the registry counts its changes: those of older deployments do not. */
-export async function seenNow(registry: Registry, lotId: bigint): Promise<{ seen: Seen; isCounted: boolean }> {
+/** The state of a lot, and whether the registry counts its changes: those of older deployments do not. */
+export interface LotNow {
+  readonly seen: Seen;
+  readonly isCounted: boolean;
+}
+
+export async function seenNow(registry: Registry, lotId: bigint): Promise<LotNow> {
   // The count is read first: if the lot changes after that, the registry refuses the attestation.
   const changeCount = await answerOr(registry.changeCount(lotId), undefined);
   const { identityRoot, siteId } = await registry.lot(lotId);
@@ -49,4 +54,12 @@ export async function rootsOfLot(registry: Registry, lotId: bigint): Promise<Hex
   ]);
   const first = registered.map(({ args }) => args.lot.identityRoot);
   return [...first, ...swapped.map(({ args }) => args.identityRoot)] as Hex[];
+}
+
+/** The call that attests a lot's inventory. It leaves the higher levels as they are. */
+export function inventoryCall(lotId: bigint, expiresAt: bigint, evidenceHash: Hex, { seen, isCounted }: LotNow): string {
+  const attestation = [lotId, INVENTORY_LEVEL, expiresAt, evidenceHash] as const;
+  return isCounted
+    ? INTERFACES.registry.encodeFunctionData("attestSeen", [...attestation, seen])
+    : INTERFACES.registry.encodeFunctionData("attest", [...attestation]);
 }

@@ -30,11 +30,11 @@ export interface BoardPlace {
   readonly deviceIndex: number;
 }
 
-/** All items of a list of the API. The path must have a query. */
+/** All items of a list of the API. */
 export async function allItems<T>(read: ReadPath, path: string, paging: "after" | "before" = "after"): Promise<T[]> {
   const items: T[] = [];
   for (let next: string | null = ""; next !== null;) {
-    const text = await read(`${path}&limit=200${next === "" ? "" : `&${paging}=${encodeURIComponent(next)}`}`);
+    const text = await read(`${path}${path.includes("?") ? "&" : "?"}limit=200${next === "" ? "" : `&${paging}=${encodeURIComponent(next)}`}`);
     const page = JSON.parse(text ?? '{"items":[],"next":null}') as { items: T[]; next: string | null };
     items.push(...page.items);
     next = page.next;

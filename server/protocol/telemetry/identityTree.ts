@@ -107,3 +107,15 @@ export function namedIdentityRoot(devices: readonly NamedDevice[], keyHashOf: (n
     devices.map(({ name, nodeId }) => ({ anchor: identityAnchor(name), nodeKeyHash: keyHashOf(nodeId) })),
   );
 }
+
+/** Devices with the hashes of their nodes' keys; undefined if a node is not known. */
+export function identified(
+  named: readonly NamedDevice[],
+  keyHashes: ReadonlyMap<bigint, Hex>,
+): IdentifiedDevice[] | undefined {
+  const devices = named.flatMap(({ name, nodeId }) => {
+    const hash = keyHashes.get(nodeId);
+    return hash === undefined ? [] : [{ anchor: identityAnchor(name), nodeKeyHash: hash }];
+  });
+  return devices.length === named.length ? devices : undefined;
+}

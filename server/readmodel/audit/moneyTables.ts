@@ -35,6 +35,9 @@ const MOVEMENTS: Readonly<Record<string, string>> = {
   Claimed: "Claimed by holders",
 };
 
+/** The result for a balance that the contract could not be asked for. */
+export const NOT_COMPARED = "not compared";
+
 const money = (assets: bigint) => ({ assets });
 
 /** The balances at both ends, beside the contract's own at the end. `onChain` is undefined if no node has that state. */
@@ -43,7 +46,7 @@ export function balancesTable({ opening, closing }: PeriodBooks, onChain: Reserv
   const rows = LEDGER_PARTS.map((part): PaperRow => {
     const [before, after] = [opening.ledger[part], closing.ledger[part]];
     const recorded = onChain?.parts.find((one) => one.part === part)?.assets;
-    const verdict = recorded === undefined ? "not compared" : BigInt(recorded) === after ? "equal" : "DIFFERS";
+    const verdict = recorded === undefined ? NOT_COMPARED : BigInt(recorded) === after ? "equal" : "DIFFERS";
     verdicts.push(verdict);
     const chain = recorded === undefined ? null : money(BigInt(recorded));
     return { cells: [PARTS[part], money(before), money(after - before), money(after), chain, verdict] };

@@ -1,10 +1,11 @@
 import type { HistoryEvent, Reserve } from "../../../server/protocol/api/history.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { AbsenceProof, DeviceProof } from "../../../server/protocol/audit/proof.ts";
+import { columnsOf, type PaperRow, type Papers } from "../../../server/readmodel/audit/paperTable.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 
 /** What an auditor asks, of the sample's one facility. */
-export function sampleAudit(address: string, hash: Hex): Pick<Sources, "history" | "reserves"> {
+export function sampleAudit(address: string, hash: Hex): Pick<Sources, "history" | "reserves" | "papers" | "findings" | "keepFindings"> {
   const historyEvent: HistoryEvent = {
     eventId: "7000003",
     block: "7",
@@ -37,6 +38,26 @@ export function sampleAudit(address: string, hash: Hex): Pick<Sources, "history"
   return {
     history: (given) => Promise.resolve(given === address ? [historyEvent] : undefined),
     reserves: ({ after }) => Promise.resolve(after === undefined ? [reserve] : []),
+    papers: (given) => Promise.resolve(given === address ? samplePapers(address, hash) : undefined),
+    findings: (given) => Promise.resolve(given === hash ? "Nothing differed." : undefined),
+    keepFindings: (given) => Promise.resolve(given === hash),
+  };
+}
+
+/** Working papers with one table. */
+export function samplePapers(address: string, hash: Hex, rows: readonly PaperRow[] = []): Papers {
+  const columns = columnsOf({ Text: 3, Amount: 1, Day: 1 });
+  return {
+    facility: address,
+    name: "Rackbond One",
+    fromDay: "2026-01-01",
+    toDay: "2026-01-31",
+    assetSymbol: "USDX",
+    assetDecimalCount: 6,
+    block: { number: 7n, hash, time: 1_770_000_000n },
+    exceptionCount: 0,
+    tables: [{ name: "table", title: "Table", lead: "Its rows.", columns, rows }],
+    attachments: new Map(),
   };
 }
 

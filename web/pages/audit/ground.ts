@@ -1,17 +1,13 @@
 import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
-import {
-  parseIdentities,
-  type IdentifiedDevice,
-  type NamedDevice,
-} from "../../../server/protocol/telemetry/identityTree.ts";
+import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
+import { identified, type NamedDevice } from "../../../server/protocol/telemetry/identityTree.ts";
 import type { DeviceProof, ReportFacts } from "../../../server/protocol/audit/proof.ts";
 import type { ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
 import type { ProofGround } from "../../../server/protocol/audit/proofSteps.ts";
 import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
-import { Refusal } from "../../../server/protocol/refusal.ts";
-import { ApiProblem, ask } from "../../api.tsx";
+import { servedBoards, type ReadPath } from "../../../server/protocol/audit/servedLots.ts";
+import { ApiProblem, ask, askFile } from "../../api.tsx";
 
 // The facts that a proof is compared with: what the API says about the chain, or what the visitor read there and typed
 // in.
@@ -148,27 +144,10 @@ async function nodeKeys(lotId: string, proof: DeviceProof): Promise<Map<bigint, 
   ]);
 }
 
-/** Devices with the hashes of their nodes' keys; undefined if a node is not known. */
-export function identified(
-  named: readonly NamedDevice[],
-  keyHashes: ReadonlyMap<bigint, Hex>,
-): IdentifiedDevice[] | undefined {
-  const devices = named.flatMap(({ name, nodeId }) => {
-    const hash = keyHashes.get(nodeId);
-    return hash === undefined ? [] : [{ anchor: identityAnchor(name), nodeKeyHash: hash }];
-  });
-  return devices.length === named.length ? devices : undefined;
-}
+/** The text at a path of this server; undefined if there is nothing. */
+export const readPath: ReadPath = async (path) => await (await found(askFile(path)))?.text();
 
 /** The devices published under an identity root; undefined if this server does not have them. */
-export async function identitiesUnder(root: string): Promise<NamedDevice[] | undefined> {
-  const response = await fetch(`/v1/files/identities/${root}`);
-  if (!response.ok) return undefined;
-  const text = await response.text();
-  try {
-    return await parseIdentities(text.trimEnd().split("\n"));
-  } catch (error) {
-    if (error instanceof Refusal) return undefined;
-    throw error;
-  }
+export function identitiesUnder(root: string): Promise<NamedDevice[] | undefined> {
+  return servedBoards(readPath, root);
 }

@@ -1,0 +1,110 @@
+import { Type } from "typebox";
+import { FacilityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
+import { FindingsParamsSchema, FindingsSchema, NewFindingsSchema, PapersQuerySchema } from "../../protocol/api/papers.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { openQueue } from "../../queue.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
+import { RetryLater } from "../../retryLater.ts";
+import type { Api } from "../http.ts";
+import { answers } from "../openapi.ts";
+import { papersPdf } from "../papers/papersPdf.ts";
+import { papersZip } from "../papers/papersZip.ts";
+import { HttpProblem, unknown } from "../problems.ts";
+import { addressOf } from "./parameters.ts";
+
+const FORMS = [
+  { ending: "zip", id: "getPapers", type: "application/zip", make: papersZip, has: "a PDF, CSV files, a workbook, proofs and statements" },
+  { ending: "pdf", id: "getPapersPdf", type: "application/pdf", make: papersPdf, has: "the PDF alone" },
+] as const;
+
+// Papers read the readings of up to a hundred hours, so they are made one after the other, and few may wait.
+const PAPERS_LIMITS = { rateLimit: { max: 12, timeWindow: 60_000 } };
+const MAX_WAITING_COUNT = 4;
+const RETRY_MS = 10_000;
+
+/** An auditor's working papers, and the texts of statements. */
+export function paperRoutes(app: Api, sources: Sources): void {
+  const queue = openQueue();
+  let waitingCount = 0;
+  const inTurn = async <T>(work: () => Promise<T>): Promise<T> => {
+    if (waitingCount >= MAX_WAITING_COUNT)
+      throw new RetryLater("Papers_Busy", "the server is making other working papers; try again in a moment", false, RETRY_MS);
+    waitingCount++;
+    return await queue.run(work).finally(() => waitingCount--);
+  };
+
+  for (const { ending, id, type, make, has } of FORMS)
+    app.get(
+      `/v1/facilities/:address/papers.${ending}`,
+      {
+        config: PAPERS_LIMITS,
+        schema: {
+          operationId: id,
+          summary: `A facility's working papers for a period: ${has}`,
+          description: "The header `x-exception-count` says how many of their checks failed.",
+          tags: ["facilities"],
+          params: FacilityParamsSchema,
+          querystring: PapersQuerySchema,
+          response: answers(
+            { 200: Type.Unsafe<Buffer>({ description: has, content: { [type]: { schema: Type.String({ description: has }) } } }) },
+            404,
+            422,
+          ),
+        },
+      },
+      async ({ params, query }, reply) => {
+        const address = addressOf(params.address, "address");
+        const papers = await inTurn(() => sources.papers(address, query));
+        if (papers === undefined) throw unknown("Facility", { address });
+        const name = `working-papers-${address.slice(2, 10).toLowerCase()}-${papers.fromDay}-to-${papers.toDay}.${ending}`;
+        const file = await make(papers);
+        reply.type(type).headers({
+          "content-disposition": `attachment; filename="${name}"`,
+          "cache-control": "no-cache",
+          "x-block-number": String(papers.block.number),
+          "x-exception-count": String(papers.exceptionCount),
+        });
+        return await reply.send(file);
+      },
+    );
+
+  app.get(
+    "/v1/findings/:findingsHash",
+    {
+      config: { isLive: true },
+      schema: {
+        operationId: "getFindings",
+        summary: "The text of a statement, by the hash that the chain has",
+        tags: ["access"],
+        params: FindingsParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: FindingsSchema }, 404),
+      },
+    },
+    async ({ params: { findingsHash } }) => {
+      const text = await sources.findings(findingsHash as Hex);
+      if (text === undefined) throw unknown("Text", { findingsHash });
+      return { findingsHash, text };
+    },
+  );
+
+  app.put(
+    "/v1/findings/:findingsHash",
+    {
+      schema: {
+        operationId: "putFindings",
+        summary: "Stores and publishes the text of a statement, if a recorded statement has its keccak256",
+        tags: ["access"],
+        params: FindingsParamsSchema,
+        querystring: NoQuerySchema,
+        body: NewFindingsSchema,
+        response: answers({ 200: FindingsSchema }, 404, 413, 415, 422),
+      },
+    },
+    async ({ params: { findingsHash }, body: { text } }) => {
+      if (await sources.keepFindings(findingsHash as Hex, text)) return { findingsHash, text };
+      const detail = "no recorded statement has the hash of this text; record the statement first, or wait for its block";
+      throw new HttpProblem(404, "Findings_NotRecorded", detail, { findingsHash });
+    },
+  );
+}

@@ -1,0 +1,69 @@
+import { writeFile } from "node:fs/promises";
+
+import { connectFirst } from "../../chain/provider.ts";
+import { Failure } from "../../failure.ts";
+import type { Summary } from "../../protocol/api/api.ts";
+import { chainGround } from "../../protocol/audit/chainGround.ts";
+import type { DeviceProof } from "../../protocol/audit/proof.ts";
+import { proofFileText, readProofFile } from "../../protocol/audit/proofFile.ts";
+import { proveHour } from "../../protocol/audit/proofSteps.ts";
+import { servedBoards } from "../../protocol/audit/servedLots.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { parsePublished } from "../../protocol/deployment.ts";
+import { identityAnchor } from "../../protocol/telemetry/identity.ts";
+import { epochStartAt } from "../../protocol/units.ts";
+import { readBounded } from "../attestation/boundedFiles.ts";
+import { readDeployment, type PlaceOptions } from "../commandContext.ts";
+import type { Outcome } from "./outcome.ts";
+import { openApi, type PortalApi } from "./portalApi.ts";
+
+// `rackbond auditor hour`: proves one GPU's hour against the auditor's own node of the chain.
+
+const MAX_PROOF_BYTES = 1 << 20;
+
+export interface HourOptions extends PlaceOptions {
+  readonly api?: string;
+  readonly proof?: string;
+  readonly gpu?: string;
+  readonly hour?: bigint;
+  readonly out?: string;
+}
+
+export async function proveOneHour(options: HourOptions): Promise<Outcome> {
+  const deployment = readDeployment(options.deployment, parsePublished);
+  const { telemetry, registry } = deployment.addresses;
+  const origin = { chainId: deployment.chainId, telemetry, registry };
+  const api = options.api === undefined ? undefined : openApi({ api: options.api });
+  const given = await proofOf(options, api);
+  let proven = await proveHour(given, {});
+  const { proof } = proven;
+  if (proof !== undefined) {
+    const provider = await connectFirst(options.rpc, deployment);
+    const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
+    proven = await proveHour(proof, await chainGround(provider, origin, proof, boardsUnder).finally(() => provider.destroy()));
+    if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
+  }
+  const { verdict, leaf } = proven;
+  const steps = proven.steps.map(({ name, state, refusal }) => ({ name, state, refusal: refusal?.message }));
+  const about =
+    leaf === undefined
+      ? "the file is no proof of a GPU's hour"
+      : `lot ${leaf.lotId}, index ${leaf.device.deviceIndex}, ${utcText(epochStartAt(leaf.epoch))}: ` +
+        `available ${leaf.device.availableSec} s, allocated ${leaf.device.allocatedSec} s`;
+  const lines = steps.map(({ name, state, refusal }) => `${name}: ${state}${refusal === undefined ? "" : ` (${refusal})`}`);
+  return { result: { verdict, steps, leaf }, lines: [...lines, `${verdict}: ${about}`], isAmiss: verdict !== "proven" };
+}
+
+async function proofOf({ proof: file, gpu, hour }: HourOptions, api: PortalApi | undefined): Promise<unknown> {
+  if (file !== undefined) return readProofFile(await readBounded(file, MAX_PROOF_BYTES)).proof;
+  if (gpu === undefined || api === undefined)
+    throw new Failure("Config_NoProof", "name a proof file with --proof, or a GPU with --gpu and the portal with --api");
+  const epoch = hour ?? (await api.json<Summary>("/v1/summary")).lastEpoch ?? 0;
+  const anchor = identityAnchor(gpu);
+  const text = await api.read(`/v1/epochs/${epoch}/devices/${anchor}/proof`);
+  const proof = text === undefined ? undefined : (JSON.parse(text) as DeviceProof);
+  // A true proof of another GPU or hour would pass every step.
+  if (proof?.leaf.device.deviceId === anchor && proof.leaf.epoch === String(epoch)) return proof;
+  const remedy = "name it as its lot registered it (rackbond auditor search shows how), or name another hour with --hour";
+  throw new Failure("Proof_NotReported", `the API has no reading of ${gpu} for ${utcText(epochStartAt(BigInt(epoch)))}; ${remedy}`);
+}

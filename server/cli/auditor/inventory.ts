@@ -1,0 +1,98 @@
+import { readFile, stat } from "node:fs/promises";
+
+import { Failure, messageOf } from "../../failure.ts";
+import {
+  MAX_INVENTORY_BYTES,
+  MAX_INVENTORY_DAYS,
+  compareInventory,
+  inventoryEvidence,
+  readInventory,
+  type BoardDifference,
+  type SeenBoard,
+} from "../../protocol/audit/inventory.ts";
+import { devicesUnder, inventoryCall, nodeKeyHashes, seenNow } from "../../protocol/audit/lotRecord.ts";
+import { otherAttestedLots, servedBoards } from "../../protocol/audit/servedLots.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { FileFault } from "../../protocol/files/text.ts";
+import { keccakText } from "../../protocol/keccak.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import { DAY_SEC } from "../../protocol/units.ts";
+import { keepEvidence } from "../attestation/evidenceFile.ts";
+import type { CommandContext, SendingOptions } from "../commandContext.ts";
+import { sendOrTry, sentText, type Outcome } from "./outcome.ts";
+import { openApi, type ApiOptions } from "./portalApi.ts";
+
+// `rackbond auditor inventory`: compares the auditor's own list with a lot, and attests level 1 if nothing differs.
+
+export interface InventoryOptions extends SendingOptions, ApiOptions {
+  readonly lot: bigint;
+  readonly list: string;
+  readonly validDays: bigint;
+  readonly out: string;
+}
+
+export async function attestInventory(context: CommandContext, options: InventoryOptions): Promise<Outcome> {
+  const { lot: lotId, validDays } = options;
+  if (validDays === 0n || validDays > MAX_INVENTORY_DAYS)
+    throw new Failure("Config_ValidDays", `--valid-days must be a whole number from 1 to ${MAX_INVENTORY_DAYS}`);
+  const listed = await inventoryIn(options.list);
+  const { registry } = context.contracts;
+  const { read } = openApi(options);
+  const lot = await answerOrRefusal(seenNow(registry, lotId));
+  if (lot instanceof Refusal) throw new Failure(lot.code, `there is no lot ${lotId}; the newest is lot ${await registry.lotCount()}`);
+  const { identityRoot } = lot.seen;
+  const boards = await servedBoards(read, identityRoot);
+  if (boards === undefined)
+    throw new Failure("Inventory_NotPublished", `the boards of lot ${lotId} are not published at this API; ask its operator to run: rackbond operator publish`);
+  const keyHashes = await nodeKeyHashes(registry);
+  devicesUnder(identityRoot, boards, (nodeId) => keyHashes.get(nodeId));
+  const { compared, uncomparedIds } = await otherAttestedLots(read, lotId);
+  const { foundCount, differences, lacksUuids } = compareInventory(listed, boards, compared);
+
+  const result = { lotId, identityRoot, registeredCount: boards.length, foundCount, differences, uncomparedIds };
+  const lines = [
+    ...differences.map(differenceText),
+    ...(lacksUuids ? ["the lot registered its boards by UUID; add the column uuid to your list (nvidia-smi -L shows them)"] : []),
+    ...(uncomparedIds.length === 0 ? [] : [`not compared with lots ${uncomparedIds.join(", ")}, whose boards could not be read`]),
+    `lot ${lotId}: ${foundCount} of ${boards.length} registered boards are in your list; differences: ${differences.length}`,
+  ];
+  if (differences.length > 0) return { result: { ...result, txHash: null }, lines: [...lines, "nothing was attested"], isAmiss: true };
+
+  const evidence = inventoryEvidence(lotId, lot.seen, listed);
+  const evidenceHash = keccakText(evidence);
+  const file = await keepEvidence(options.out, evidenceHash, evidence);
+  const expiresAt = BigInt((await context.provider.getBlock("latest"))?.timestamp ?? 0) + validDays * DAY_SEC;
+  const call = { to: context.deployment.addresses.registry, data: inventoryCall(lotId, expiresAt, evidenceHash, lot) };
+  const txHash = await sendOrTry(context, options, call);
+  return {
+    result: { ...result, expiresAt, evidenceHash, file, txHash },
+    lines: [...lines, `level 1 until ${utcText(expiresAt)}, with the evidence ${file}`, sentText(txHash)],
+  };
+}
+
+async function inventoryIn(file: string): Promise<SeenBoard[]> {
+  try {
+    const { size } = await stat(file);
+    if (size > MAX_INVENTORY_BYTES) throw new FileFault(`the file has ${size} bytes; a list may have ${MAX_INVENTORY_BYTES}`);
+    return readInventory(await readFile(file));
+  } catch (error) {
+    throw new Failure("File_Unreadable", error instanceof FileFault ? error.in(file) : `cannot read ${file}: ${messageOf(error)}`);
+  }
+}
+
+function differenceText(difference: BoardDifference): string {
+  const { name } = difference;
+  switch (difference.kind) {
+    case "missing":
+      return `${name}: registered (index ${difference.deviceIndex}, node ${difference.nodeId}), but not in your list`;
+    case "extra":
+      return `${name}: in your list (line ${difference.line}), but not registered in this lot`;
+    case "repeated":
+      return `${name}: twice in your list (lines ${difference.firstLine} and ${difference.line})`;
+    case "registeredTwice":
+      return `${name}: the board of line ${difference.line} is registered a second time (index ${difference.deviceIndex})`;
+    case "elsewhere":
+      return `${name}: in your list (line ${difference.line}), but lot ${difference.lotId} was attested with it`;
+  }
+}

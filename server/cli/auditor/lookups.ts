@@ -1,0 +1,94 @@
+import { formulaText } from "../../model/formulas.ts";
+import { ledgerOf, replay } from "../../model/replay.ts";
+import type { Access } from "../../protocol/api/access.ts";
+import type { HistoryEvent, Reserve } from "../../protocol/api/history.ts";
+import type { IdentitySearch } from "../../protocol/api/registry.ts";
+import { exactText } from "../../protocol/audit/exactAmounts.ts";
+import { allItems } from "../../protocol/audit/servedLots.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { identityAnchor } from "../../protocol/telemetry/identity.ts";
+import type { Outcome } from "./outcome.ts";
+import { facilityNamed, openApi, type ApiOptions, type PortalApi } from "./portalApi.ts";
+
+// The verbs of `rackbond auditor` that only read: what the portal's pages for search, payments, reserves and access show.
+
+export async function searchBoard(options: ApiOptions & { readonly gpu: string }): Promise<Outcome> {
+  const anchor = /^0x[0-9a-f]{64}$/i.test(options.gpu) ? options.gpu.toLowerCase() : identityAnchor(options.gpu);
+  const found = await openApi(options).json<IdentitySearch>(`/v1/search/identity/${anchor}`);
+  const { places, claims, duplicates, unknownRoots } = found;
+  const placeText = (place: IdentitySearch["places"][number]) =>
+    `lot ${place.lotId}, index ${place.deviceIndex}, as ${place.registeredName}: ${place.state}${place.isFrozen ? ", frozen" : ""}, ` +
+    `evidence class ${place.evidenceClass}, operator ${place.operator}, lien ${place.lienHolder ?? "none"}`;
+  const liveCount = places.filter(({ state }) => state === "Live").length;
+  const lines = [
+    ...places.map((place) => `registered in ${placeText(place)}`),
+    ...claims.map((place) => `by an operator's word also in ${placeText(place)}`),
+    ...duplicates.map(({ lotId, injuredLotId, provenAt }) => `proven on ${utcText(provenAt)}: lot ${lotId} copied it from lot ${injuredLotId}`),
+    `live registrations: ${liveCount}; lists that could not be searched: ${unknownRoots.length}`,
+  ];
+  return { result: found, lines, isAmiss: liveCount > 1 };
+}
+
+export async function checkPayments(options: ApiOptions & { readonly facility?: string }): Promise<Outcome> {
+  const api = openApi(options);
+  const facility = await facilityNamed(api, options.facility);
+  const { dates, differenceCount, settings } = await replayed(api, facility.address);
+  const money = (assets: bigint) => exactText(assets, facility.assetDecimalCount);
+  const lines = dates.flatMap((date) => [
+    `${utcText(date.dueAt)}: ${money(date.cashAssets)} ${facility.assetSymbol} available; differences: ${date.differenceCount}`,
+    ...date.steps.map(({ step: { kind, subjectIndex }, formula, due, paid }) => {
+      const isOwn = kind === "Reserve" || kind === "Trap";
+      const subject = kind.startsWith("Fee") ? settings.fees[subjectIndex]?.payee : settings.classes[subjectIndex]?.symbol;
+      const isEqual = due.modelled === due.onChain && paid.modelled === paid.onChain;
+      const chain = isEqual ? "" : `; THE CHAIN HAS ${money(due.onChain)} due, ${money(paid.onChain)} paid`;
+      return `  ${isOwn ? kind : `${kind} ${subject}`}: ${formulaText(formula, money)} = ${money(due.modelled)} due, ${money(paid.modelled)} paid${chain}`;
+    }),
+  ]);
+  return {
+    result: { facility: facility.address, dates, differenceCount },
+    lines: [...lines, `${facility.name}: payment dates: ${dates.length}; differences: ${differenceCount}`],
+    isAmiss: differenceCount > 0,
+  };
+}
+
+export async function checkReserves(options: ApiOptions): Promise<Outcome> {
+  const api = openApi(options);
+  const reserves: (Reserve & { owedAssets: bigint; isWhole: boolean })[] = [];
+  for (let after: string | null = ""; after !== null; ) {
+    const { body, headers } = await api.get(`/v1/reserves?limit=200${after === "" ? "" : `&after=${after}`}`);
+    const page = JSON.parse(body.toString()) as { items: Reserve[]; next: string | null };
+    for (const reserve of page.items) {
+      const owedAssets = await owedBy(api, reserve, Number(headers["x-block-number"] ?? Infinity));
+      const isWhole = owedAssets === BigInt(reserve.bookedAssets) && BigInt(reserve.balanceAssets) >= owedAssets;
+      reserves.push({ ...reserve, owedAssets, isWhole });
+    }
+    after = page.next;
+  }
+  const lines = reserves.map(({ kind, address, owedAssets, bookedAssets, balanceAssets, isWhole, ...token }) => {
+    const money = (assets: bigint | string) => `${exactText(BigInt(assets), token.assetDecimalCount)} ${token.assetSymbol}`;
+    const owed = kind === "facility" ? `owes ${money(owedAssets)} by its events, ` : "";
+    return `${kind} ${address}: ${owed}has recorded ${money(bookedAssets)}, holds ${money(balanceAssets)}: ${isWhole ? "covered" : "DIFFERS"}`;
+  });
+  return { result: { reserves }, lines, isAmiss: reserves.some(({ isWhole }) => !isWhole) };
+}
+
+/** What a contract owes at a block: a facility by its events, any other by its own books. */
+async function owedBy(api: PortalApi, { kind, address, bookedAssets }: Reserve, block: number): Promise<bigint> {
+  if (kind !== "facility") return BigInt(bookedAssets);
+  const { facility } = await replayed(api, address, block);
+  return Object.values(ledgerOf(facility)).reduce((sum, assets) => sum + assets);
+}
+
+export async function listAccess(options: ApiOptions): Promise<Outcome> {
+  const functions = await allItems<Access>(openApi(options).read, "/v1/access");
+  const lines = functions.map(({ contract, signature, role, members, isTargetClosed }) => {
+    const who = members.map(({ account, name, delaySec }) => `${name ?? account}${delaySec === 0 ? "" : ` after ${delaySec} s`}`);
+    return `${contract}.${signature}: ${role}: ${isTargetClosed ? "closed" : who.join(", ") || "nobody"}`;
+  });
+  return { result: { functions }, lines };
+}
+
+async function replayed(api: PortalApi, address: string, lastBlock = Infinity) {
+  const events = await allItems<HistoryEvent>(api.read, `/v1/facilities/${address}/events`);
+  return replay(events.filter(({ block }) => Number(block) <= lastBlock));
+}
