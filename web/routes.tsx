@@ -26,6 +26,9 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/operator/agent", page: lazily(() => import("./pages/operator/AgentPage.tsx")) },
   { path: "/operator/leases", page: lazily(() => import("./pages/operator/LeasesPage.tsx")) },
   { path: "/audit", page: lazily(() => import("./pages/audit/ProofPage.tsx")) },
+  { path: "/audit/attest", page: lazily(() => import("./pages/audit/attest/AttestPage.tsx")) },
+  { path: "/audit/duplicates", page: lazily(() => import("./pages/audit/duplicates/DuplicatesPage.tsx")) },
+  { path: "/audit/papers", page: lazily(() => import("./pages/audit/papers/PapersPage.tsx")) },
   { path: "/audit/search", page: lazily(() => import("./pages/audit/SearchPage.tsx")) },
   { path: "/audit/reserves", page: lazily(() => import("./pages/audit/ReservesPage.tsx")) },
   { path: "/audit/waterfall", page: lazily(() => import("./pages/audit/WaterfallPage.tsx")) },
@@ -57,12 +60,15 @@ export const NAVIGATION: readonly { role?: Named; links: readonly { href: string
   {
     role: "auditor",
     links: [
+      { href: "/audit/attest", name: "attest" },
       { href: "/audit", name: "prove" },
       { href: "/audit/search", name: "search" },
+      { href: "/audit/duplicates", name: "duplicates" },
       { href: "/audit/reserves", name: "reserves" },
       { href: "/audit/waterfall", name: "waterfall" },
       { href: "/audit/access", name: "access" },
       { href: "/audit/statements", name: "statements" },
+      { href: "/audit/papers", name: "papers" },
     ],
   },
 ];

@@ -6,7 +6,7 @@ import type { ContractName, Contracts } from "../protocol/contracts.ts";
 
 type ContractOf<Name extends ContractName> = Contracts[Name] extends (address: string) => infer Contract
   ? Contract
-  : Contracts[Name];
+  : NonNullable<Contracts[Name]>;
 type EventsOf<Name extends ContractName> =
   ContractOf<Name> extends { readonly filters: infer Filters } ? Filters : never;
 

@@ -94,7 +94,11 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
       nameOf: (account: string) => (account === treasury ? "the treasury" : account),
     };
     const lots = await rootedLots(search);
-    const found = [...(await reportFaults(search)), ...(await owedSlashes(search)), ...(await duplicates(search, lots))];
+    const found = [
+      ...(await reportFaults(search)),
+      ...(await owedSlashes(search)),
+      ...(await duplicates(search, lots)),
+    ];
     for (const one of found) faults.push(await settle(one, request));
     claimed = await claimedBoards(search, lots);
   } finally {
@@ -108,7 +112,9 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
 async function settle({ trial, ...fault }: Found, { sender, onSending }: ProveRequest): Promise<ProvenFault> {
   const tried = await trial();
   if (tried instanceof Refusal)
-    return BEFORE.has(tried.code) ? { ...fault, status: "proven" } : { ...fault, status: "refused", refusal: tried.message };
+    return BEFORE.has(tried.code)
+      ? { ...fault, status: "proven" }
+      : { ...fault, status: "refused", refusal: tried.message };
   const { punishes, calls } = tried;
   if (sender === undefined) return { ...fault, status: "open", punishes };
   onSending?.(`sending a proof: ${fault.says}; it ${punishes}`);

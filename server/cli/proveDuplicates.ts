@@ -92,7 +92,10 @@ export async function owedSlashes(search: Search): Promise<Found[]> {
   for (const lotId of new Set(frozen)) {
     const slash = await slashOwed(contracts, lotId);
     if (slash === undefined) continue;
-    const trial = { punishes: slashText(search, slash, slash.bountyTo), calls: [slashCall(deployment.addresses, lotId)] };
+    const trial = {
+      punishes: slashText(search, slash, slash.bountyTo),
+      calls: [slashCall(deployment.addresses, lotId)],
+    };
     const says = `lot ${lotId} of ${slash.operator} was frozen for a duplicate, but its bond was not slashed`;
     found.push({ kind: "slashDuplicate", epoch: undefined, says, trial: () => Promise.resolve(trial) });
   }

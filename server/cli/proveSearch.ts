@@ -135,7 +135,8 @@ async function trialOf(search: Search, { verb, args, epoch }: FaultProof): Promi
   const slashes: string[] = [];
   let bountyAssets = 0n;
   for (const signer of signersOf(verb, args)) {
-    if (await faults.isProven(await faults.faultIdOf(KINDS[verb], args[1].report.configDigest, epoch, signer))) continue;
+    if (await faults.isProven(await faults.faultIdOf(KINDS[verb], args[1].report.configDigest, epoch, signer)))
+      continue;
     const takenAssets = min(askedAssets, await bonds.slashableAssets(await bonds.oracleBondId(signer)));
     slashes.push(`${signer} by ${moneyText(takenAssets)}`);
     bountyAssets += (takenAssets * bountyBps) / BPS;

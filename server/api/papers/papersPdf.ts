@@ -49,8 +49,15 @@ export async function papersPdf(papers: Papers): Promise<Buffer> {
   });
   const done = buffer(pdf);
   pdf.font("Helvetica-Bold").fontSize(9).fillColor(ACCENT).text("WORKING PAPERS", { characterSpacing: 0.8 });
-  pdf.moveDown(0.3).fontSize(20).fillColor(INK).text(printable(name.slice(0, 200)));
-  pdf.font("Helvetica").fontSize(10).fillColor(exceptionCount === 0 ? PALE : BAD);
+  pdf
+    .moveDown(0.3)
+    .fontSize(20)
+    .fillColor(INK)
+    .text(printable(name.slice(0, 200)));
+  pdf
+    .font("Helvetica")
+    .fontSize(10)
+    .fillColor(exceptionCount === 0 ? PALE : BAD);
   pdf.text(`${fromDay} to ${toDay}; ${exceptionCount === 0 ? "no exceptions" : `exceptions: ${exceptionCount}`}`);
   for (const [place, table] of papers.tables.entries()) writeTable(pdf, table, place + 1, papers);
   writeFeet(pdf, papers);
@@ -59,7 +66,9 @@ export async function papersPdf(papers: Papers): Promise<Buffer> {
 }
 
 function writeTable(pdf: Pdf, table: PaperTable, number: number, { assetDecimalCount, assetSymbol }: Papers): void {
-  const shown = table.columns.flatMap(({ title, width }, place) => (width === undefined ? [] : [{ title, width, place }]));
+  const shown = table.columns.flatMap(({ title, width }, place) =>
+    width === undefined ? [] : [{ title, width, place }],
+  );
   const amounts = table.rows.flatMap(({ cells }) => cells.flatMap((cell) => assetsIn(cell) ?? []));
   const digitCount = exactDigitCount(amounts, assetDecimalCount);
   const rows = table.rows.map(({ cells, isTotal }) => ({
@@ -87,13 +96,26 @@ function writeTable(pdf: Pdf, table: PaperTable, number: number, { assetDecimalC
   ];
   pdf.moveDown(0.2).font("Helvetica").fontSize(8).fillColor(PALE);
   pdf.text(printable(notes.filter((note) => note !== "").join(" ")), { width: pageWidth }).moveDown(0.4);
-  const writeHead = () => writeRow(pdf, columns, shown.map(({ title }) => title), "head", () => undefined);
+  const writeHead = () =>
+    writeRow(
+      pdf,
+      columns,
+      shown.map(({ title }) => title),
+      "head",
+      () => undefined,
+    );
   writeHead();
   if (rows.length === 0) writeRow(pdf, columns, ["None"], "plain", writeHead);
   for (const { texts, isTotal } of rows) writeRow(pdf, columns, texts, isTotal ? "total" : "plain", writeHead);
 }
 
-function writeRow(pdf: Pdf, columns: readonly Column[], texts: readonly string[], look: "head" | "plain" | "total", onPage: () => void): void {
+function writeRow(
+  pdf: Pdf,
+  columns: readonly Column[],
+  texts: readonly string[],
+  look: "head" | "plain" | "total",
+  onPage: () => void,
+): void {
   const useFont = () => pdf.font(look === "plain" ? "Helvetica" : "Helvetica-Bold").fontSize(SIZE);
   const turnPage = () => {
     pdf.addPage();
@@ -120,7 +142,10 @@ function writeRow(pdf: Pdf, columns: readonly Column[], texts: readonly string[]
   pdf.y = y + PADDING - 2;
   const last = columns.at(-1)!;
   pdf.moveTo(MARGIN, pdf.y).lineTo(last.x + last.width, pdf.y);
-  pdf.lineWidth(look === "plain" ? 0.4 : 0.8).strokeColor(look === "plain" ? RULE : ACCENT).stroke();
+  pdf
+    .lineWidth(look === "plain" ? 0.4 : 0.8)
+    .strokeColor(look === "plain" ? RULE : ACCENT)
+    .stroke();
 }
 
 /** A text in lines that fit a width. A word is broken only if it is wider than a line. */
@@ -155,7 +180,9 @@ function writeFeet(pdf: Pdf, { facility, block }: Papers): void {
     const y = pdf.page.height - MARGIN;
     const number = `${page + 1} / ${count}`;
     pdf.font("Helvetica").fontSize(7).fillColor(PALE);
-    pdf.text(`Facility ${facility}, from the events up to block ${block.number}, ${block.hash}`, MARGIN, y, { lineBreak: false });
+    pdf.text(`Facility ${facility}, from the events up to block ${block.number}, ${block.hash}`, MARGIN, y, {
+      lineBreak: false,
+    });
     pdf.text(number, pdf.page.width - MARGIN - pdf.widthOfString(number), y, { lineBreak: false });
   }
 }

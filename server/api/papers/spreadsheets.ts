@@ -17,7 +17,11 @@ type Money = Pick<Papers, "assetSymbol" | "assetDecimalCount">;
 /** A table as CSV for Excel: UTF-8 with its mark, dates by ISO 8601 in UTC, amounts in whole units with every digit. */
 export function paperCsv(table: PaperTable, money: Money): string {
   const rows = table.rows.map(({ cells }) => cells.map((cell) => csvCell(cell, money.assetDecimalCount)));
-  return stringify([titlesOf(table, money).map(asText), ...rows], { bom: true, record_delimiter: "\r\n", quoted_match: /[;\t\r\n]/ });
+  return stringify([titlesOf(table, money).map(asText), ...rows], {
+    bom: true,
+    record_delimiter: "\r\n",
+    quoted_match: /[;\t\r\n]/,
+  });
 }
 
 function csvCell(cell: PaperCell, decimalCount: number): string {
@@ -25,7 +29,9 @@ function csvCell(cell: PaperCell, decimalCount: number): string {
   if (typeof cell === "string") return asText(cell);
   if ("assets" in cell) return formatSigned(String(cell.assets), decimalCount);
   if ("count" in cell) return String(cell.count);
-  return "dayAt" in cell ? dayText(cell.dayAt) : new Date(Number(cell.timeAt) * 1000).toISOString().slice(0, 19).replace("T", " ");
+  return "dayAt" in cell
+    ? dayText(cell.dayAt)
+    : new Date(Number(cell.timeAt) * 1000).toISOString().slice(0, 19).replace("T", " ");
 }
 
 function asText(text: string): string {
@@ -51,13 +57,20 @@ export function papersWorkbook(papers: Papers): Buffer {
     })),
   );
   for (const [sheetIndex, { rows }] of papers.tables.entries())
-    for (const { cells } of rows) workbook.add(sheetIndex, cells.map((cell) => sheetCell(cell, papers.assetDecimalCount)));
+    for (const { cells } of rows)
+      workbook.add(
+        sheetIndex,
+        cells.map((cell) => sheetCell(cell, papers.assetDecimalCount)),
+      );
   return workbook.end();
 }
 
 function widthOf({ rows }: PaperTable, place: number): number {
   const lengths = rows.map(({ cells }) => (typeof cells[place] === "string" ? cells[place].length + 2 : 0));
-  return Math.min(70, lengths.reduce((most, length) => Math.max(most, length), 22));
+  return Math.min(
+    70,
+    lengths.reduce((most, length) => Math.max(most, length), 22),
+  );
 }
 
 function sheetCell(cell: PaperCell, decimalCount: number): Cell {

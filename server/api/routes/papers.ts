@@ -1,6 +1,11 @@
 import { Type } from "typebox";
 import { FacilityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
-import { FindingsParamsSchema, FindingsSchema, NewFindingsSchema, PapersQuerySchema } from "../../protocol/api/papers.ts";
+import {
+  FindingsParamsSchema,
+  FindingsSchema,
+  NewFindingsSchema,
+  PapersQuerySchema,
+} from "../../protocol/api/papers.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { openQueue } from "../../queue.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
@@ -13,7 +18,13 @@ import { HttpProblem, unknown } from "../problems.ts";
 import { addressOf } from "./parameters.ts";
 
 const FORMS = [
-  { ending: "zip", id: "getPapers", type: "application/zip", make: papersZip, has: "a PDF, CSV files, a workbook, proofs and statements" },
+  {
+    ending: "zip",
+    id: "getPapers",
+    type: "application/zip",
+    make: papersZip,
+    has: "a PDF, CSV files, a workbook, proofs and statements",
+  },
   { ending: "pdf", id: "getPapersPdf", type: "application/pdf", make: papersPdf, has: "the PDF alone" },
 ] as const;
 
@@ -28,7 +39,12 @@ export function paperRoutes(app: Api, sources: Sources): void {
   let waitingCount = 0;
   const inTurn = async <T>(work: () => Promise<T>): Promise<T> => {
     if (waitingCount >= MAX_WAITING_COUNT)
-      throw new RetryLater("Papers_Busy", "the server is making other working papers; try again in a moment", false, RETRY_MS);
+      throw new RetryLater(
+        "Papers_Busy",
+        "the server is making other working papers; try again in a moment",
+        false,
+        RETRY_MS,
+      );
     waitingCount++;
     return await queue.run(work).finally(() => waitingCount--);
   };
@@ -46,7 +62,12 @@ export function paperRoutes(app: Api, sources: Sources): void {
           params: FacilityParamsSchema,
           querystring: PapersQuerySchema,
           response: answers(
-            { 200: Type.Unsafe<Buffer>({ description: has, content: { [type]: { schema: Type.String({ description: has }) } } }) },
+            {
+              200: Type.Unsafe<Buffer>({
+                description: has,
+                content: { [type]: { schema: Type.String({ description: has }) } },
+              }),
+            },
             404,
             422,
           ),
@@ -103,7 +124,8 @@ export function paperRoutes(app: Api, sources: Sources): void {
     },
     async ({ params: { findingsHash }, body: { text } }) => {
       if (await sources.keepFindings(findingsHash as Hex, text)) return { findingsHash, text };
-      const detail = "no recorded statement has the hash of this text; record the statement first, or wait for its block";
+      const detail =
+        "no recorded statement has the hash of this text; record the statement first, or wait for its block";
       throw new HttpProblem(404, "Findings_NotRecorded", detail, { findingsHash });
     },
   );

@@ -48,7 +48,11 @@ export type Attestation = readonly [lotId: bigint, level: number, expiresAt: big
 export async function openLotChain(options: AttestOptions): Promise<LotChain | undefined> {
   const { deployment: file, rpcUrl, key } = options;
   if (file === undefined || rpcUrl === undefined) {
-    if (key !== undefined) throw new Failure("Config_Chain", "--key (or RACKBOND_AUDITOR_KEY) needs --deployment and --rpc-url; without a key, only the evidence is checked");
+    if (key !== undefined)
+      throw new Failure(
+        "Config_Chain",
+        "--key (or RACKBOND_AUDITOR_KEY) needs --deployment and --rpc-url; without a key, only the evidence is checked",
+      );
     return undefined;
   }
   const config = settings();

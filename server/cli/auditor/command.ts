@@ -4,7 +4,15 @@ import { MAX_SAMPLE_COUNT, PapersQuerySchema, SAMPLE_COUNT } from "../../protoco
 import { OPINIONS } from "../../protocol/audit/auditStatement.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../protocol/audit/inventory.ts";
 import { parsePublished } from "../../protocol/deployment.ts";
-import { wholeNumber, wholeOption, withContext, withKey, withPlace, type CommandContext, type SendingOptions } from "../commandContext.ts";
+import {
+  wholeNumber,
+  wholeOption,
+  withContext,
+  withKey,
+  withPlace,
+  type CommandContext,
+  type SendingOptions,
+} from "../commandContext.ts";
 import { proveOneHour } from "./hour.ts";
 import { attestInventory } from "./inventory.ts";
 import { checkPayments, checkReserves, listAccess, searchBoard } from "./lookups.ts";
@@ -19,33 +27,64 @@ const GPU = ["--gpu <name>", "UUID, serial or attestation id of a GPU"] as const
 
 /** `rackbond auditor`: what the auditor's pages of the portal do (docs/guide/auditor.md). */
 export function auditorCommand(): Command {
-  const command = new Command("auditor").description("attest inventories, check hours, payments and reserves, record statements, save working papers");
-  const sending = <O extends SendingOptions>(name: string, description: string, work: (context: CommandContext, options: O) => Promise<Outcome>) =>
+  const command = new Command("auditor").description(
+    "attest inventories, check hours, payments and reserves, record statements, save working papers",
+  );
+  const sending = <O extends SendingOptions>(
+    name: string,
+    description: string,
+    work: (context: CommandContext, options: O) => Promise<Outcome>,
+  ) =>
     withApi(withKey(command.command(name), "auditor"))
       .description(description)
-      .action((options: O, own: Command) => withContext(options, own, (context) => work(context, options), printOutcome, parsePublished));
+      .action((options: O, own: Command) =>
+        withContext(options, own, (context) => work(context, options), printOutcome, parsePublished),
+      );
   const printing =
     <O extends { readonly json?: boolean }>(work: (options: O) => Promise<Outcome>) =>
     async (options: O) =>
       printOutcome(await work(options), options.json === true);
-  const reading = <O extends { readonly json?: boolean }>(name: string, description: string, work: (options: O) => Promise<Outcome>) =>
-    withApi(command.command(name)).description(description).option("--json", "print the result as one line of JSON").action(printing(work));
+  const reading = <O extends { readonly json?: boolean }>(
+    name: string,
+    description: string,
+    work: (options: O) => Promise<Outcome>,
+  ) =>
+    withApi(command.command(name))
+      .description(description)
+      .option("--json", "print the result as one line of JSON")
+      .action(printing(work));
 
-  sending("inventory", "compare your own list of boards with a lot, and attest level 1 if nothing differs", attestInventory)
+  sending(
+    "inventory",
+    "compare your own list of boards with a lot, and attest level 1 if nothing differs",
+    attestInventory,
+  )
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
     .requiredOption("--list <file>", "your list (CSV) with the column uuid or serial, or both; a row for each board")
-    .addOption(wholeOption("--valid-days <n>", `days that the attestation counts; at most ${MAX_INVENTORY_DAYS}`, BigInt(INVENTORY_DAYS)))
+    .addOption(
+      wholeOption(
+        "--valid-days <n>",
+        `days that the attestation counts; at most ${MAX_INVENTORY_DAYS}`,
+        BigInt(INVENTORY_DAYS),
+      ),
+    )
     .option("--out <folder>", "folder for the evidence; its hash is the file's name", "evidence");
   reading("search", "show the lots in which a GPU is and was registered", searchBoard).requiredOption(...GPU);
   withPlace(command.command("hour"))
     .description("prove one GPU's hour against your own node of the chain")
     .option("--proof <file>", "a proof file, from the portal or from working papers")
     .addOption(new Option(...GPU).conflicts("proof"))
-    .addOption(new Option("--hour <time>", "hour in UTC, as 2026-01-31T13:00; default: the newest").argParser(hourIn).conflicts("proof"))
+    .addOption(
+      new Option("--hour <time>", "hour in UTC, as 2026-01-31T13:00; default: the newest")
+        .argParser(hourIn)
+        .conflicts("proof"),
+    )
     .option("--api <url>", "address of the portal; gives the proof for --gpu, and the lot's identities")
     .option("--out <file>", "save the proof in this file")
     .action(printing(proveOneHour));
-  reading("payments", "recompute a facility's payment dates, with the formula of each step", checkPayments).option(...FACILITY);
+  reading("payments", "recompute a facility's payment dates, with the formula of each step", checkPayments).option(
+    ...FACILITY,
+  );
   reading("reserves", "compare what each contract owes with the tokens that it holds", checkReserves);
   reading("access", "list who may call each restricted function, and after which delay", listAccess);
   sending("statement", "sign a statement, record it on the chain, and publish its text", recordStatement)
@@ -55,14 +94,35 @@ export function auditorCommand(): Command {
     .option("--from <hour>", "first hour in UTC, as 2026-01-01T00:00; default: 23 hours before the last", hourIn)
     .option("--to <hour>", "last hour in UTC; default: the newest that is reported", hourIn);
   reading("statements", "list the recorded statements with their texts", listStatements);
-  reading("publish", "publish the text of a statement that is recorded already", publishFindings).requiredOption(...FINDINGS);
-  sending("withdraw", "withdraw one of your statements; this cannot be undone", withdrawStatement).requiredOption("--statement <hash>", "hash of the statement");
+  reading("publish", "publish the text of a statement that is recorded already", publishFindings).requiredOption(
+    ...FINDINGS,
+  );
+  sending("withdraw", "withdraw one of your statements; this cannot be undone", withdrawStatement).requiredOption(
+    "--statement <hash>",
+    "hash of the statement",
+  );
   reading("papers", "save a facility's working papers for a period: a PDF, CSV files and proofs", savePapers)
     .option(...FACILITY)
-    .option("--from <day>", "first day in UTC, as 2026-01-01; default: the facility's first", asQuery("from", "name a day as 2026-01-01"))
-    .option("--to <day>", "last day in UTC, which the balances are of; default: the chain's today", asQuery("to", "name a day as 2026-01-31"))
-    .option("--samples <count>", `GPU-hours in the sample; default: ${SAMPLE_COUNT}`, asQuery("samples", `name a whole number up to ${MAX_SAMPLE_COUNT}`))
-    .option("--seed <text>", "text from which the sample is drawn; default: the hash of the period's last report", asQuery("seed", "use up to 80 letters, digits, dots and hyphens"))
+    .option(
+      "--from <day>",
+      "first day in UTC, as 2026-01-01; default: the facility's first",
+      asQuery("from", "name a day as 2026-01-01"),
+    )
+    .option(
+      "--to <day>",
+      "last day in UTC, which the balances are of; default: the chain's today",
+      asQuery("to", "name a day as 2026-01-31"),
+    )
+    .option(
+      "--samples <count>",
+      `GPU-hours in the sample; default: ${SAMPLE_COUNT}`,
+      asQuery("samples", `name a whole number up to ${MAX_SAMPLE_COUNT}`),
+    )
+    .option(
+      "--seed <text>",
+      "text from which the sample is drawn; default: the hash of the period's last report",
+      asQuery("seed", "use up to 80 letters, digits, dots and hyphens"),
+    )
     .option("--out <folder>", "a new folder for the papers", "working-papers");
   return command;
 }

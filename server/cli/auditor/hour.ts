@@ -40,7 +40,10 @@ export async function proveOneHour(options: HourOptions): Promise<Outcome> {
   if (proof !== undefined) {
     const provider = await connectFirst(options.rpc, deployment);
     const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
-    proven = await proveHour(proof, await chainGround(provider, origin, proof, boardsUnder).finally(() => provider.destroy()));
+    proven = await proveHour(
+      proof,
+      await chainGround(provider, origin, proof, boardsUnder).finally(() => provider.destroy()),
+    );
     if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
   }
   const { verdict, leaf } = proven;
@@ -50,20 +53,29 @@ export async function proveOneHour(options: HourOptions): Promise<Outcome> {
       ? "the file is no proof of a GPU's hour"
       : `lot ${leaf.lotId}, index ${leaf.device.deviceIndex}, ${utcText(epochStartAt(leaf.epoch))}: ` +
         `available ${leaf.device.availableSec} s, allocated ${leaf.device.allocatedSec} s`;
-  const lines = steps.map(({ name, state, refusal }) => `${name}: ${state}${refusal === undefined ? "" : ` (${refusal})`}`);
+  const lines = steps.map(
+    ({ name, state, refusal }) => `${name}: ${state}${refusal === undefined ? "" : ` (${refusal})`}`,
+  );
   return { result: { verdict, steps, leaf }, lines: [...lines, `${verdict}: ${about}`], isAmiss: verdict !== "proven" };
 }
 
 async function proofOf({ proof: file, gpu, hour }: HourOptions, api: PortalApi | undefined): Promise<unknown> {
   if (file !== undefined) return readProofFile(await readBounded(file, MAX_PROOF_BYTES)).proof;
   if (gpu === undefined || api === undefined)
-    throw new Failure("Config_NoProof", "name a proof file with --proof, or a GPU with --gpu and the portal with --api");
+    throw new Failure(
+      "Config_NoProof",
+      "name a proof file with --proof, or a GPU with --gpu and the portal with --api",
+    );
   const epoch = hour ?? (await api.json<Summary>("/v1/summary")).lastEpoch ?? 0;
   const anchor = identityAnchor(gpu);
   const text = await api.read(`/v1/epochs/${epoch}/devices/${anchor}/proof`);
   const proof = text === undefined ? undefined : (JSON.parse(text) as DeviceProof);
   // A true proof of another GPU or hour would pass every step.
   if (proof?.leaf.device.deviceId === anchor && proof.leaf.epoch === String(epoch)) return proof;
-  const remedy = "name it as its lot registered it (rackbond auditor search shows how), or name another hour with --hour";
-  throw new Failure("Proof_NotReported", `the API has no reading of ${gpu} for ${utcText(epochStartAt(BigInt(epoch)))}; ${remedy}`);
+  const remedy =
+    "name it as its lot registered it (rackbond auditor search shows how), or name another hour with --hour";
+  throw new Failure(
+    "Proof_NotReported",
+    `the API has no reading of ${gpu} for ${utcText(epochStartAt(BigInt(epoch)))}; ${remedy}`,
+  );
 }

@@ -40,11 +40,15 @@ export async function attestInventory(context: CommandContext, options: Inventor
   const { registry } = context.contracts;
   const { read } = openApi(options);
   const lot = await answerOrRefusal(seenNow(registry, lotId));
-  if (lot instanceof Refusal) throw new Failure(lot.code, `there is no lot ${lotId}; the newest is lot ${await registry.lotCount()}`);
+  if (lot instanceof Refusal)
+    throw new Failure(lot.code, `there is no lot ${lotId}; the newest is lot ${await registry.lotCount()}`);
   const { identityRoot } = lot.seen;
   const boards = await servedBoards(read, identityRoot);
   if (boards === undefined)
-    throw new Failure("Inventory_NotPublished", `the boards of lot ${lotId} are not published at this API; ask its operator to run: rackbond operator publish`);
+    throw new Failure(
+      "Inventory_NotPublished",
+      `the boards of lot ${lotId} are not published at this API; ask its operator to run: rackbond operator publish`,
+    );
   const keyHashes = await nodeKeyHashes(registry);
   devicesUnder(identityRoot, boards, (nodeId) => keyHashes.get(nodeId));
   const { compared, uncomparedIds } = await otherAttestedLots(read, lotId);
@@ -53,11 +57,16 @@ export async function attestInventory(context: CommandContext, options: Inventor
   const result = { lotId, identityRoot, registeredCount: boards.length, foundCount, differences, uncomparedIds };
   const lines = [
     ...differences.map(differenceText),
-    ...(lacksUuids ? ["the lot registered its boards by UUID; add the column uuid to your list (nvidia-smi -L shows them)"] : []),
-    ...(uncomparedIds.length === 0 ? [] : [`not compared with lots ${uncomparedIds.join(", ")}, whose boards could not be read`]),
+    ...(lacksUuids
+      ? ["the lot registered its boards by UUID; add the column uuid to your list (nvidia-smi -L shows them)"]
+      : []),
+    ...(uncomparedIds.length === 0
+      ? []
+      : [`not compared with lots ${uncomparedIds.join(", ")}, whose boards could not be read`]),
     `lot ${lotId}: ${foundCount} of ${boards.length} registered boards are in your list; differences: ${differences.length}`,
   ];
-  if (differences.length > 0) return { result: { ...result, txHash: null }, lines: [...lines, "nothing was attested"], isAmiss: true };
+  if (differences.length > 0)
+    return { result: { ...result, txHash: null }, lines: [...lines, "nothing was attested"], isAmiss: true };
 
   const evidence = inventoryEvidence(lotId, lot.seen, listed);
   const evidenceHash = keccakText(evidence);
@@ -74,10 +83,14 @@ export async function attestInventory(context: CommandContext, options: Inventor
 async function inventoryIn(file: string): Promise<SeenBoard[]> {
   try {
     const { size } = await stat(file);
-    if (size > MAX_INVENTORY_BYTES) throw new FileFault(`the file has ${size} bytes; a list may have ${MAX_INVENTORY_BYTES}`);
+    if (size > MAX_INVENTORY_BYTES)
+      throw new FileFault(`the file has ${size} bytes; a list may have ${MAX_INVENTORY_BYTES}`);
     return readInventory(await readFile(file));
   } catch (error) {
-    throw new Failure("File_Unreadable", error instanceof FileFault ? error.in(file) : `cannot read ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "File_Unreadable",
+      error instanceof FileFault ? error.in(file) : `cannot read ${file}: ${messageOf(error)}`,
+    );
   }
 }
 

@@ -23,7 +23,10 @@ export async function searchBoard(options: ApiOptions & { readonly gpu: string }
   const lines = [
     ...places.map((place) => `registered in ${placeText(place)}`),
     ...claims.map((place) => `by an operator's word also in ${placeText(place)}`),
-    ...duplicates.map(({ lotId, injuredLotId, provenAt }) => `proven on ${utcText(provenAt)}: lot ${lotId} copied it from lot ${injuredLotId}`),
+    ...duplicates.map(
+      ({ lotId, injuredLotId, provenAt }) =>
+        `proven on ${utcText(provenAt)}: lot ${lotId} copied it from lot ${injuredLotId}`,
+    ),
     `live registrations: ${liveCount}; lists that could not be searched: ${unknownRoots.length}`,
   ];
   return { result: found, lines, isAmiss: liveCount > 1 };
@@ -38,7 +41,9 @@ export async function checkPayments(options: ApiOptions & { readonly facility?: 
     `${utcText(date.dueAt)}: ${money(date.cashAssets)} ${facility.assetSymbol} available; differences: ${date.differenceCount}`,
     ...date.steps.map(({ step: { kind, subjectIndex }, formula, due, paid }) => {
       const isOwn = kind === "Reserve" || kind === "Trap";
-      const subject = kind.startsWith("Fee") ? settings.fees[subjectIndex]?.payee : settings.classes[subjectIndex]?.symbol;
+      const subject = kind.startsWith("Fee")
+        ? settings.fees[subjectIndex]?.payee
+        : settings.classes[subjectIndex]?.symbol;
       const isEqual = due.modelled === due.onChain && paid.modelled === paid.onChain;
       const chain = isEqual ? "" : `; THE CHAIN HAS ${money(due.onChain)} due, ${money(paid.onChain)} paid`;
       return `  ${isOwn ? kind : `${kind} ${subject}`}: ${formulaText(formula, money)} = ${money(due.modelled)} due, ${money(paid.modelled)} paid${chain}`;
@@ -54,7 +59,7 @@ export async function checkPayments(options: ApiOptions & { readonly facility?: 
 export async function checkReserves(options: ApiOptions): Promise<Outcome> {
   const api = openApi(options);
   const reserves: (Reserve & { owedAssets: bigint; isWhole: boolean })[] = [];
-  for (let after: string | null = ""; after !== null; ) {
+  for (let after: string | null = ""; after !== null;) {
     const { body, headers } = await api.get(`/v1/reserves?limit=200${after === "" ? "" : `&after=${after}`}`);
     const page = JSON.parse(body.toString()) as { items: Reserve[]; next: string | null };
     for (const reserve of page.items) {
@@ -65,7 +70,8 @@ export async function checkReserves(options: ApiOptions): Promise<Outcome> {
     after = page.next;
   }
   const lines = reserves.map(({ kind, address, owedAssets, bookedAssets, balanceAssets, isWhole, ...token }) => {
-    const money = (assets: bigint | string) => `${exactText(BigInt(assets), token.assetDecimalCount)} ${token.assetSymbol}`;
+    const money = (assets: bigint | string) =>
+      `${exactText(BigInt(assets), token.assetDecimalCount)} ${token.assetSymbol}`;
     const owed = kind === "facility" ? `owes ${money(owedAssets)} by its events, ` : "";
     return `${kind} ${address}: ${owed}has recorded ${money(bookedAssets)}, holds ${money(balanceAssets)}: ${isWhole ? "covered" : "DIFFERS"}`;
   });
@@ -82,7 +88,9 @@ async function owedBy(api: PortalApi, { kind, address, bookedAssets }: Reserve, 
 export async function listAccess(options: ApiOptions): Promise<Outcome> {
   const functions = await allItems<Access>(openApi(options).read, "/v1/access");
   const lines = functions.map(({ contract, signature, role, members, isTargetClosed }) => {
-    const who = members.map(({ account, name, delaySec }) => `${name ?? account}${delaySec === 0 ? "" : ` after ${delaySec} s`}`);
+    const who = members.map(
+      ({ account, name, delaySec }) => `${name ?? account}${delaySec === 0 ? "" : ` after ${delaySec} s`}`,
+    );
     return `${contract}.${signature}: ${role}: ${isTargetClosed ? "closed" : who.join(", ") || "nobody"}`;
   });
   return { result: { functions }, lines };

@@ -25,10 +25,15 @@ export function printOutcome(outcome: object, isJson: boolean): void {
 }
 
 /** Sends a call and returns its transaction. A dry run asks the chain whether it would accept it, and returns null. */
-export async function sendOrTry({ provider, signer, sender }: CommandContext, { dryRun }: SendingOptions, call: Call): Promise<string | null> {
+export async function sendOrTry(
+  { provider, signer, sender }: CommandContext,
+  { dryRun }: SendingOptions,
+  call: Call,
+): Promise<string | null> {
   await provider.call({ ...call, from: signer.address }).catch((error: unknown) => {
     const refusal = explainRevert(error);
-    if (refusal === undefined || !/^(AccessManagedUnauthorized|AuditStatements_NotAuditor)$/.test(refusal.code)) throw refusal ?? error;
+    if (refusal === undefined || !/^(AccessManagedUnauthorized|AuditStatements_NotAuditor)$/.test(refusal.code))
+      throw refusal ?? error;
     const remedy = "use the key of the auditor, or ask the deployment's administrator for the role";
     throw new Failure("Auditor_NotAllowed", `${signer.address} may not do this as an auditor; ${remedy}`);
   });

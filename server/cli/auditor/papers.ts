@@ -22,18 +22,25 @@ export interface PapersOptions extends ApiOptions, PapersQuery {
 export async function savePapers(options: PapersOptions): Promise<Outcome> {
   const { out } = options;
   if ((await readdir(out).catch(() => [])).length > 0)
-    throw new Failure("Config_PapersFolder", `${out} is not empty; name a new folder with --out, so that papers of two runs are not mixed`);
+    throw new Failure(
+      "Config_PapersFolder",
+      `${out} is not empty; name a new folder with --out, so that papers of two runs are not mixed`,
+    );
   const api = openApi(options);
   const { address, name } = await facilityNamed(api, options.facility);
   const query = new URLSearchParams();
-  for (const key of ["from", "to", "samples", "seed"] as const) if (options[key] !== undefined) query.set(key, options[key]);
+  for (const key of ["from", "to", "samples", "seed"] as const)
+    if (options[key] !== undefined) query.set(key, options[key]);
   const { body, headers } = await api.get(`/v1/facilities/${address}/papers.zip?${query.toString()}`);
   let byteCount = 0;
   const files = unzipSync(body, {
     filter({ name: path, originalSize }) {
       byteCount += originalSize;
       if (PATH.test(path) && byteCount <= MAX_UNPACKED_BYTES) return true;
-      throw new Failure("Papers_BadArchive", `the API sent an archive that is no set of working papers (${JSON.stringify(path.slice(0, 80))}); nothing was saved`);
+      throw new Failure(
+        "Papers_BadArchive",
+        `the API sent an archive that is no set of working papers (${JSON.stringify(path.slice(0, 80))}); nothing was saved`,
+      );
     },
   });
   for (const [path, bytes] of Object.entries(files)) {

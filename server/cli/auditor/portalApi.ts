@@ -26,7 +26,9 @@ export interface PortalApi {
 
 /** Adds the option that names the API. */
 export function withApi(command: Command): Command {
-  return command.addOption(new Option("--api <url>", "address of the portal, or of an API of your own").makeOptionMandatory());
+  return command.addOption(
+    new Option("--api <url>", "address of the portal, or of an API of your own").makeOptionMandatory(),
+  );
 }
 
 export function openApi({ api }: ApiOptions): PortalApi {
@@ -35,7 +37,8 @@ export function openApi({ api }: ApiOptions): PortalApi {
   const urlOf = (path: string) => new URL(path.slice(1), base);
   const accepted = (answer: OutboundAnswer) => {
     if (answer.status === 200) return answer;
-    const { code = "Api_Failed", detail = `the status is ${answer.status}; is this the portal's address?` } = problemIn(answer);
+    const { code = "Api_Failed", detail = `the status is ${answer.status}; is this the portal's address?` } =
+      problemIn(answer);
     throw new Failure(code, `${base.host}: ${detail}`);
   };
   const get = async (path: string) => accepted(await ask(urlOf(path), limits));
@@ -68,9 +71,13 @@ export async function facilityNamed(api: PortalApi, given: string | undefined): 
   const all = await allItems<Facility>(api.read, "/v1/facilities");
   const wanted = given?.toLowerCase();
   const byAddress = all.filter(({ address }) => address.toLowerCase() === wanted);
-  const found = byAddress.length > 0 ? byAddress : all.filter(({ name }) => wanted === undefined || name.toLowerCase() === wanted);
+  const found =
+    byAddress.length > 0 ? byAddress : all.filter(({ name }) => wanted === undefined || name.toLowerCase() === wanted);
   if (found.length === 1) return found[0]!;
   const choices = (found.length === 0 ? all : found).slice(0, 20).map(({ name, address }) => `${address} (${name})`);
   const why = found.length === 0 ? "there is no such facility" : "several facilities fit";
-  throw new Failure("Config_Facility", `${why}; name one by its address: ${choices.join(", ") || "there are none yet"}`);
+  throw new Failure(
+    "Config_Facility",
+    `${why}; name one by its address: ${choices.join(", ") || "there are none yet"}`,
+  );
 }

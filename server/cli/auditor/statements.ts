@@ -5,7 +5,13 @@ import { ZeroHash } from "ethers";
 import { Failure, codeOf, messageOf } from "../../failure.ts";
 import type { Statement } from "../../protocol/api/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../protocol/api/papers.ts";
-import { OPINIONS, signStatement, statementCall, statementHash, type Opinion } from "../../protocol/audit/auditStatement.ts";
+import {
+  OPINIONS,
+  signStatement,
+  statementCall,
+  statementHash,
+  type Opinion,
+} from "../../protocol/audit/auditStatement.ts";
 import { allItems } from "../../protocol/audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { INTERFACES, type Contracts } from "../../protocol/contracts.ts";
@@ -38,7 +44,10 @@ export async function recordStatement(context: CommandContext, options: Statemen
   const api = openApi(options);
   await api.get("/v1/statements?limit=1"); // nothing is recorded whose text could not be published
   const { subject: given, opinion } = options;
-  const subject = given === "telemetry" || given === "vault" ? deployment.addresses[given] : (await facilityNamed(api, given)).address;
+  const subject =
+    given === "telemetry" || given === "vault"
+      ? deployment.addresses[given]
+      : (await facilityNamed(api, given)).address;
   const toEpoch = options.to ?? (await contracts.telemetry.lastEpoch());
   const fromEpoch = options.from ?? toEpoch - DAY_HOURS + 1n;
   if (fromEpoch > toEpoch) throw new Failure("Config_Hours", "--from must not be later than --to");
@@ -57,14 +66,19 @@ export async function recordStatement(context: CommandContext, options: Statemen
   const isDryRun = options.dryRun === true;
   const signature = isDryRun ? "0x" : await signStatement(signer, domain, statement);
   const data = INTERFACES.statements.encodeFunctionData("record", [statement, signature]);
-  const txHash = await sendOrTry(context, options, { to: deployment.addresses.statements, data }).catch((error: unknown) => {
-    if (isDryRun && codeOf(error) === "AuditStatements_BadSignature") return null;
-    throw error;
-  });
+  const txHash = await sendOrTry(context, options, { to: deployment.addresses.statements, data }).catch(
+    (error: unknown) => {
+      if (isDryRun && codeOf(error) === "AuditStatements_BadSignature") return null;
+      throw error;
+    },
+  );
   if (txHash !== null)
     await publish(api, text, PATIENCE_MS).catch((error: unknown) => {
       const remedy = `publish it with: rackbond auditor publish --findings ${options.findings}`;
-      throw new Failure("Findings_NotPublished", `the statement was recorded in ${txHash}, but its text was not taken (${messageOf(error)}); ${remedy}`);
+      throw new Failure(
+        "Findings_NotPublished",
+        `the statement was recorded in ${txHash}, but its text was not taken (${messageOf(error)}); ${remedy}`,
+      );
     });
   const hash = statementHash(domain, statement);
   return {
@@ -84,33 +98,61 @@ export async function listStatements(options: ApiOptions): Promise<Outcome> {
   const statements = await allItems<Statement>(openApi(options).read, "/v1/statements", "before");
   const isTrue = ({ findings, findingsHash }: Statement) => findings === null || keccakText(findings) === findingsHash;
   const lines = statements.flatMap((one) => {
-    const state = one.withdrawnAt !== null ? "withdrawn" : one.isHeadOnChain ? "valid" : "about a report that the chain does not have";
-    const text = isTrue(one) ? (one.findings ?? "(the text is not published here)") : "(the API gives a text that has another hash)";
+    const state =
+      one.withdrawnAt !== null
+        ? "withdrawn"
+        : one.isHeadOnChain
+          ? "valid"
+          : "about a report that the chain does not have";
+    const text = isTrue(one)
+      ? (one.findings ?? "(the text is not published here)")
+      : "(the API gives a text that has another hash)";
     return [
       `${one.statementHash}: ${one.opinion}, ${state}`,
       `  by ${one.auditor} about ${one.subject}, ${hoursText(BigInt(one.fromEpoch), BigInt(one.toEpoch))}`,
-      ...text.trimEnd().split("\n").map((line) => `  | ${line}`),
+      ...text
+        .trimEnd()
+        .split("\n")
+        .map((line) => `  | ${line}`),
     ];
   });
-  return { result: { statements }, lines: [...lines, `statements: ${statements.length}`], isAmiss: !statements.every(isTrue) };
+  return {
+    result: { statements },
+    lines: [...lines, `statements: ${statements.length}`],
+    isAmiss: !statements.every(isTrue),
+  };
 }
 
-export async function withdrawStatement(context: CommandContext, options: SendingOptions & ApiOptions & { readonly statement: string }): Promise<Outcome> {
+export async function withdrawStatement(
+  context: CommandContext,
+  options: SendingOptions & ApiOptions & { readonly statement: string },
+): Promise<Outcome> {
   const { address } = context.signer;
   const own = await allItems<Statement>(openApi(options).read, `/v1/statements?auditor=${address}`, "before");
   const domain = domainOf(await context.contracts.statements.eip712Domain());
-  const statement = own.map(statementCall).find((one) => statementHash(domain, one) === options.statement.toLowerCase());
+  const statement = own
+    .map(statementCall)
+    .find((one) => statementHash(domain, one) === options.statement.toLowerCase());
   if (statement === undefined)
-    throw new Failure("Statement_Unknown", `${address} has recorded no statement with this hash; list them with: rackbond auditor statements`);
+    throw new Failure(
+      "Statement_Unknown",
+      `${address} has recorded no statement with this hash; list them with: rackbond auditor statements`,
+    );
   const data = INTERFACES.statements.encodeFunctionData("withdraw", [statement, ZeroHash]);
   const txHash = await sendOrTry(context, options, { to: context.deployment.addresses.statements, data });
-  return { result: { statementHash: options.statement, txHash }, lines: [`withdrawal of ${options.statement}`, sentText(txHash)] };
+  return {
+    result: { statementHash: options.statement, txHash },
+    lines: [`withdrawal of ${options.statement}`, sentText(txHash)],
+  };
 }
 
 async function findingsIn(file: string): Promise<string> {
   const text = await readBounded(file, 4 * MAX_FINDINGS_LENGTH);
   if (text.trim() === "" || text.length > MAX_FINDINGS_LENGTH)
-    throw new Failure("Findings_BadLength", `${file} must have a text of 1 to ${MAX_FINDINGS_LENGTH} characters; name a longer report by its hash`);
+    throw new Failure(
+      "Findings_BadLength",
+      `${file} must have a text of 1 to ${MAX_FINDINGS_LENGTH} characters; name a longer report by its hash`,
+    );
   return text;
 }
 
@@ -127,7 +169,10 @@ async function reportHashOf({ telemetry }: Contracts, epoch: bigint): Promise<st
   ];
   const newest = filed.toSorted((a, b) => a.blockNumber - b.blockNumber).at(-1); // a rollback may have removed earlier ones
   if (newest === undefined || epoch > lastEpoch)
-    throw new Failure("Statement_NoReport", `there is no report for ${utcText(epochStartAt(epoch))}; name an hour that is reported with --to`);
+    throw new Failure(
+      "Statement_NoReport",
+      `there is no report for ${utcText(epochStartAt(epoch))}; name an hour that is reported with --to`,
+    );
   return newest.hash;
 }
 

@@ -31,7 +31,9 @@ export function statementHash(domain: Domain, statement: AuditStatement): Hex {
 }
 
 /** A statement as the API lists it, in the form that the contract takes. */
-export function statementCall(listed: Record<Exclude<keyof AuditStatement, "opinion">, string> & { opinion: Opinion }): AuditStatement {
+export function statementCall(
+  listed: Record<Exclude<keyof AuditStatement, "opinion">, string> & { opinion: Opinion },
+): AuditStatement {
   const { auditor, subject, headHash, findingsHash } = listed;
   return {
     auditor,

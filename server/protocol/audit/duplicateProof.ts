@@ -62,7 +62,8 @@ export async function stayOf(leaf: IdentifiedLeaf, earlierRoots: readonly Hex[],
 export async function verdictOn(contracts: Contracts, [a, b]: readonly [Stay, Stay]): Promise<Verdict | Refusal> {
   const { bonds } = contracts;
   const plain = await answerOrRefusal(bonds.proveDuplicate.staticCall(a.at(-1)!, b.at(-1)!));
-  if (!(plain instanceof Refusal)) return { verb: "proveDuplicate", ...(await slashOf(contracts, plain.faultLotId, plain.takenAssets)) };
+  if (!(plain instanceof Refusal))
+    return { verb: "proveDuplicate", ...(await slashOf(contracts, plain.faultLotId, plain.takenAssets)) };
   // If a lot was swapped since, the registry needs to be shown when the device came. Older ones cannot be shown that.
   const shown = await answerOrRefusal(answerOr(bonds.proveCopy.staticCall([...a], [...b]), plain));
   if (shown instanceof Refusal) return shown;
@@ -70,7 +71,10 @@ export async function verdictOn(contracts: Contracts, [a, b]: readonly [Stay, St
 }
 
 /** The slash that a lot still owes for a proven duplicate; undefined if there is none. Anyone may carry it out. */
-export async function slashOwed(contracts: Contracts, lotId: bigint): Promise<(Slash & { bountyTo: string }) | undefined> {
+export async function slashOwed(
+  contracts: Contracts,
+  lotId: bigint,
+): Promise<(Slash & { bountyTo: string }) | undefined> {
   try {
     const takenAssets = await contracts.bonds.slashDuplicate.staticCall(lotId);
     const { bountyTo, lienHolder } = await contracts.registry.duplicateOf(lotId);
@@ -97,7 +101,12 @@ async function slashOf({ registry, bonds }: Contracts, lotId: bigint, takenAsset
  * The call that freezes the lot at fault and names who gets the bounty. `slashCall` has to follow. The bonds' own
  * function does both at once, but always gives the bounty to the sender.
  */
-export function freezeCall(addresses: Addresses, { verb }: Verdict, [a, b]: readonly [Stay, Stay], bountyTo: string): Call {
+export function freezeCall(
+  addresses: Addresses,
+  { verb }: Verdict,
+  [a, b]: readonly [Stay, Stay],
+  bountyTo: string,
+): Call {
   const data =
     verb === "proveCopy"
       ? INTERFACES.registry.encodeFunctionData(verb, [[...a], [...b], bountyTo])

@@ -12,7 +12,11 @@ export function exactDigitCount(amounts: Iterable<bigint>, decimalCount: number)
 }
 
 /** An amount in whole units with commas between its thousands, and with at least `digitCount` decimal places. */
-export function exactText(assets: bigint, decimalCount: number, digitCount = Math.min(LEAST_DIGITS, decimalCount)): string {
+export function exactText(
+  assets: bigint,
+  decimalCount: number,
+  digitCount = Math.min(LEAST_DIGITS, decimalCount),
+): string {
   const [whole = "0", fraction = ""] = formatAssets(assets < 0n ? -assets : assets, decimalCount).split(".");
   const places = fraction.padEnd(digitCount, "0");
   return `${assets < 0n ? "-" : ""}${whole.replace(/\B(?=(\d{3})+$)/g, ",")}${places === "" ? "" : `.${places}`}`;

@@ -89,7 +89,8 @@ function namesIn(cells: readonly string[], places: readonly number[], line: numb
       throw new FileFault(`${JSON.stringify(cell.slice(0, 80))} is neither a UUID nor a serial number`, line);
     }
   });
-  if (names.length === 0) throw new FileFault("this row names no board; fill in its UUID or serial, or delete it", line);
+  if (names.length === 0)
+    throw new FileFault("this row names no board; fill in its UUID or serial, or delete it", line);
   return [...new Set(names)];
 }
 

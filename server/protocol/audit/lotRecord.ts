@@ -57,7 +57,12 @@ export async function rootsOfLot(registry: Registry, lotId: bigint): Promise<Hex
 }
 
 /** The call that attests a lot's inventory. It leaves the higher levels as they are. */
-export function inventoryCall(lotId: bigint, expiresAt: bigint, evidenceHash: Hex, { seen, isCounted }: LotNow): string {
+export function inventoryCall(
+  lotId: bigint,
+  expiresAt: bigint,
+  evidenceHash: Hex,
+  { seen, isCounted }: LotNow,
+): string {
   const attestation = [lotId, INVENTORY_LEVEL, expiresAt, evidenceHash] as const;
   return isCounted
     ? INTERFACES.registry.encodeFunctionData("attestSeen", [...attestation, seen])

@@ -34,7 +34,9 @@ export interface BoardPlace {
 export async function allItems<T>(read: ReadPath, path: string, paging: "after" | "before" = "after"): Promise<T[]> {
   const items: T[] = [];
   for (let next: string | null = ""; next !== null;) {
-    const text = await read(`${path}${path.includes("?") ? "&" : "?"}limit=200${next === "" ? "" : `&${paging}=${encodeURIComponent(next)}`}`);
+    const text = await read(
+      `${path}${path.includes("?") ? "&" : "?"}limit=200${next === "" ? "" : `&${paging}=${encodeURIComponent(next)}`}`,
+    );
     const page = JSON.parse(text ?? '{"items":[],"next":null}') as { items: T[]; next: string | null };
     items.push(...page.items);
     next = page.next;

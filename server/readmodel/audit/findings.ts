@@ -8,9 +8,10 @@ import type { Db } from "../../store/db.ts";
 
 /** The text with this hash; undefined if nobody handed it in. */
 export async function findingsOf(db: Db, findingsHash: Hex): Promise<string | undefined> {
-  const { rows } = await db.query<{ hex: string }>(`select encode(text, 'hex') hex from findings where findings_hash = $1`, [
-    Buffer.from(bytesOf(findingsHash)),
-  ]);
+  const { rows } = await db.query<{ hex: string }>(
+    `select encode(text, 'hex') hex from findings where findings_hash = $1`,
+    [Buffer.from(bytesOf(findingsHash))],
+  );
   return rows[0] && findingsText(rows[0].hex);
 }
 

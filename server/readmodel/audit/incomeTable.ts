@@ -8,7 +8,13 @@ import { columnsOf, totalOf, type PaperPeriod, type PaperRow, type PaperTable } 
 // own event calls all income of its lots rent; the leases' `Remitted` says which part was something else.
 
 /** The categories of ILotIncome.sol, in its order. */
-const CATEGORIES = ["GPU-hours sold spot", "GPU-hours sold forward", "Demand response", "Energy sold", "Mining"] as const;
+const CATEGORIES = [
+  "GPU-hours sold spot",
+  "GPU-hours sold forward",
+  "Demand response",
+  "Energy sold",
+  "Mining",
+] as const;
 const [RENT, PURCHASES] = ["Rent", "Lots bought by their lessees"];
 /** Other events that bring money, with the argument that has it. */
 const RECEIPTS: Readonly<Record<string, readonly [category: string, argument: string]>> = {
@@ -44,7 +50,11 @@ export async function remittancesTo({ db }: View, facility: string, asset: strin
 }
 
 /** The receipts of a period by category. The events are all of the facility up to the period's end. */
-export function incomeTable(events: readonly HistoryEvent[], remittances: readonly Remittance[], { fromAt }: PaperPeriod): PaperTable {
+export function incomeTable(
+  events: readonly HistoryEvent[],
+  remittances: readonly Remittance[],
+  { fromAt }: PaperPeriod,
+): PaperTable {
   const sums = new Map<string, bigint>([RENT, ...CATEGORIES, PURCHASES].map((category) => [category, 0n]));
   let collectedCount = 0;
   for (const { name, args, eventId, blockAt } of events) {

@@ -99,14 +99,29 @@ export function classesTable({ opening, closing, replayed }: PeriodBooks): Paper
     const grown = (figure: keyof typeof before) => after[figure] - before[figure];
     // Principal that left a class without a loss was repaid, or refunded after a failed raise.
     const repaidAssets = grown("raisedAssets") - grown("lossAssets") - grown("outstandingAssets");
-    const principal = [before.outstandingAssets, grown("raisedAssets"), -repaidAssets, -grown("lossAssets"), after.outstandingAssets];
+    const principal = [
+      before.outstandingAssets,
+      grown("raisedAssets"),
+      -repaidAssets,
+      -grown("lossAssets"),
+      after.outstandingAssets,
+    ];
     return { cells: [symbol, ...[...principal, grown("interestPaidAssets"), after.interestDueAssets].map(money)] };
   });
   return {
     name: "classes",
     title: "Classes",
     lead: "The principal that the facility owes each class: opening + raised + repaid + written off = closing.",
-    columns: columnsOf({ Class: 2, Opening: 3, Raised: 3, Repaid: 3, "Written off": 3, Closing: 3, "Interest and income paid": 3, "Interest in arrears": 3 }),
+    columns: columnsOf({
+      Class: 2,
+      Opening: 3,
+      Raised: 3,
+      Repaid: 3,
+      "Written off": 3,
+      Closing: 3,
+      "Interest and income paid": 3,
+      "Interest in arrears": 3,
+    }),
     rows: [...rows, totalOf(rows, "Total")],
   };
 }
@@ -127,7 +142,18 @@ export function paymentsTable(dates: readonly ReplayedDate[], terms: DateTerms):
     lead:
       "The payment dates that were run in the period, recomputed by a second implementation of the rules. Each step gets " +
       "its amount due, or what the steps above have left. Products are rounded down to the token's smallest unit.",
-    columns: columnsOf({ Date: 2, Step: 3.4, Rule: 5, Formula: 6.4, Due: 2.9, Paid: 2.9, "Due on the chain": 0, "Paid on the chain": 0, Check: 1.7, Transaction: 0 }),
+    columns: columnsOf({
+      Date: 2,
+      Step: 3.4,
+      Rule: 5,
+      Formula: 6.4,
+      Due: 2.9,
+      Paid: 2.9,
+      "Due on the chain": 0,
+      "Paid on the chain": 0,
+      Check: 1.7,
+      Transaction: 0,
+    }),
     rows: dates.flatMap((date) => dateRows(date, terms)),
   };
   return { table, exceptionCount: dates.reduce((sum, { differenceCount }) => sum + differenceCount, 0) };
@@ -139,10 +165,31 @@ function dateRows(date: ReplayedDate, terms: DateTerms): PaperRow[] {
     const text = formulaText(formula, (assets) => exactText(assets, terms.decimalCount));
     const amounts = [due.modelled, paid.modelled, due.onChain, paid.onChain].map(money);
     const verdict = due.modelled === due.onChain && paid.modelled === paid.onChain ? "equal" : "DIFFERS";
-    return { cells: [{ dayAt }, stepName(step, terms), FORMULA_WORDS[formula.kind], text, ...amounts, verdict, transactionHash] };
+    return {
+      cells: [
+        { dayAt },
+        stepName(step, terms),
+        FORMULA_WORDS[formula.kind],
+        text,
+        ...amounts,
+        verdict,
+        transactionHash,
+      ],
+    };
   });
   const keptAssets = date.steps.reduce((left, { paid }) => left - paid.modelled, cashAssets);
-  const paidRow = (name: string, assets: bigint, verdict: string | null) => [{ dayAt }, name, null, null, null, money(assets), null, null, verdict, transactionHash];
+  const paidRow = (name: string, assets: bigint, verdict: string | null) => [
+    { dayAt },
+    name,
+    null,
+    null,
+    null,
+    money(assets),
+    null,
+    null,
+    verdict,
+    transactionHash,
+  ];
   if (keptAssets !== 0n) rows.push({ cells: paidRow("Stays in the reserve", keptAssets, null) });
   const verdict = date.differenceCount === 0 ? "equal" : "DIFFERS";
   return [...rows, { cells: paidRow("Cash available", cashAssets, verdict), isTotal: true }];

@@ -41,7 +41,11 @@ export interface PapersOptions {
 }
 
 /** The working papers of a facility; undefined for an address that is no facility. */
-export async function papersOf(options: PapersOptions, address: string, query: PapersQuery): Promise<Papers | undefined> {
+export async function papersOf(
+  options: PapersOptions,
+  address: string,
+  query: PapersQuery,
+): Promise<Papers | undefined> {
   const { view, deployment, tokens, sample } = options;
   const facts = await view((now) => factsOf(now, deployment, address, query));
   if (facts === undefined) return undefined;
@@ -57,7 +61,11 @@ export async function papersOf(options: PapersOptions, address: string, query: P
   const books = periodBooks(events, period);
   const dates = books.replayed.dates.filter(({ paidAt }) => paidAt >= period.fromAt);
   const attachments = new Map<string, string>();
-  const drawing = { spans, seed: query.seed ?? (await seedOf(sample, spans)), count: Number(query.samples ?? SAMPLE_COUNT) };
+  const drawing = {
+    spans,
+    seed: query.seed ?? (await seedOf(sample, spans)),
+    count: Number(query.samples ?? SAMPLE_COUNT),
+  };
   const checks = {
     balances: balancesTable(books, await reserveAt(options, facts)),
     payments: paymentsTable(dates, { settings, decimalCount, nameOf: named }),
@@ -165,12 +173,17 @@ async function statementsAbout(
   for (const subject of [address, deployment.addresses.telemetry])
     statements.push(...(await statementsBefore(now, deployment, { limit: ALL }, { subject })));
   return statements
-    .filter(({ fromEpoch, toEpoch }) => epochStartAt(BigInt(fromEpoch)) < untilAt && epochEndAt(BigInt(toEpoch)) > fromAt)
+    .filter(
+      ({ fromEpoch, toEpoch }) => epochStartAt(BigInt(fromEpoch)) < untilAt && epochEndAt(BigInt(toEpoch)) > fromAt,
+    )
     .sort((a, b) => Number(BigInt(a.eventId) - BigInt(b.eventId)));
 }
 
 /** The contract's own books at the end of the period; undefined if the node no longer has that state. */
-async function reserveAt({ contractsAfter, tokens }: PapersOptions, { reserve, lastBlock }: Facts): Promise<Reserve | undefined> {
+async function reserveAt(
+  { contractsAfter, tokens }: PapersOptions,
+  { reserve, lastBlock }: Facts,
+): Promise<Reserve | undefined> {
   if (reserve === undefined || lastBlock === undefined) return undefined;
   try {
     return (await reservesOf([reserve], lastBlock, { contracts: contractsAfter(lastBlock), tokens }))[0];
@@ -188,7 +201,9 @@ async function seedOf(sample: SampleSources, spans: readonly LotSpan[]): Promise
 
 function balancesText({ table }: Checked): string {
   const isCompared = !table.rows.some(({ cells }) => cells.includes(NOT_COMPARED));
-  return isCompared ? "compared with the contract and its tokens" : "computed from events, NOT COMPARED with the contract";
+  return isCompared
+    ? "compared with the contract and its tokens"
+    : "computed from events, NOT COMPARED with the contract";
 }
 
 function resultText({ exceptionCount }: Checked, done: string): string {

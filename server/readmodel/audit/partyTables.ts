@@ -46,7 +46,10 @@ export async function partiesOf(
     { role: "Sponsor", account: settings.sponsor },
     ...settings.fees.map(({ payee }, index) => ({ role: `Payee of fee ${index + 1}`, account: payee })),
     ...ofLots.map(({ role, account, lotIds }) => ({ role: `${role} of lot ${lotIds}`, account })),
-    ...[...new Set(statements.map(({ auditor }) => auditor))].map((account) => ({ role: "Author of a statement", account })),
+    ...[...new Set(statements.map(({ auditor }) => auditor))].map((account) => ({
+      role: "Author of a statement",
+      account,
+    })),
   ];
   const set = eventSql("profiles", "ProfileSet", "e");
   const { rows: profiles } = await db.query<Omit<Party, "role">>(
@@ -56,7 +59,12 @@ export async function partiesOf(
      order by ${set.text("account")}, e.block desc, e.log_index desc`,
     [parties.map(({ account }) => account)],
   );
-  return parties.map((party) => ({ name: "", website: "", ...profiles.find(({ account }) => account === party.account), ...party }));
+  return parties.map((party) => ({
+    name: "",
+    website: "",
+    ...profiles.find(({ account }) => account === party.account),
+    ...party,
+  }));
 }
 
 export function partiesTable(parties: readonly Party[]): PaperTable {
@@ -76,14 +84,27 @@ export function statementsTable(
   attachments: Map<string, string>,
 ): PaperTable {
   const rows = statements.map((statement) => {
-    const { auditor, opinion, fromEpoch, toEpoch, signedAt, findings, findingsHash, withdrawnAt, isHeadOnChain } = statement;
+    const { auditor, opinion, fromEpoch, toEpoch, signedAt, findings, findingsHash, withdrawnAt, isHeadOnChain } =
+      statement;
     if (findings !== null) attachments.set(`statements/${findingsHash}.txt`, findings);
-    const state = withdrawnAt !== null ? "withdrawn" : isHeadOnChain ? "valid" : "about a report that the chain does not have";
+    const state =
+      withdrawnAt !== null ? "withdrawn" : isHeadOnChain ? "valid" : "about a report that the chain does not have";
     const hours = [fromEpoch, toEpoch].map((epoch) => ({ timeAt: epochStartAt(BigInt(epoch)) }));
     const text = findings ?? "The text was not handed to this server.";
     const about = statement.subjectName === "telemetry" ? "Telemetry" : "Facility";
     return {
-      cells: [nameOf(auditor), about, ...hours, opinion, state, text, { timeAt: BigInt(signedAt) }, findingsHash, statement.statementHash, statement.transactionHash],
+      cells: [
+        nameOf(auditor),
+        about,
+        ...hours,
+        opinion,
+        state,
+        text,
+        { timeAt: BigInt(signedAt) },
+        findingsHash,
+        statement.statementHash,
+        statement.transactionHash,
+      ],
     };
   });
   return {
@@ -92,7 +113,19 @@ export function statementsTable(
     lead:
       "Statements about the facility or the telemetry whose hours touch the period. The folder statements has each text " +
       "exactly as it was signed; its keccak256 is the file's name and is recorded on the chain.",
-    columns: columnsOf({ Auditor: 2.6, About: 1.3, "First hour (UTC)": 2.2, "Last hour (UTC)": 2.2, Opinion: 1.5, State: 1.4, Findings: 9, "Signed (UTC)": 0, "Hash of the findings": 0, Statement: 0, Transaction: 0 }),
+    columns: columnsOf({
+      Auditor: 2.6,
+      About: 1.3,
+      "First hour (UTC)": 2.2,
+      "Last hour (UTC)": 2.2,
+      Opinion: 1.5,
+      State: 1.4,
+      Findings: 9,
+      "Signed (UTC)": 0,
+      "Hash of the findings": 0,
+      Statement: 0,
+      Transaction: 0,
+    }),
     rows,
   };
 }

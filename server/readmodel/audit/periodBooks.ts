@@ -13,7 +13,12 @@ export const LEDGER_PARTS = ["escrow", "collections", "reserve", "trapped", "pay
 export type ClassFigures = Readonly<
   Pick<
     Facility["classes"][number],
-    "raisedAssets" | "outstandingAssets" | "principalPaidAssets" | "lossAssets" | "interestPaidAssets" | "interestDueAssets"
+    | "raisedAssets"
+    | "outstandingAssets"
+    | "principalPaidAssets"
+    | "lossAssets"
+    | "interestPaidAssets"
+    | "interestDueAssets"
   >
 >;
 

@@ -28,7 +28,11 @@ export interface SampleSources {
 }
 
 /** The whole hours of a period in which the facility held a lot's lien, as far as the oracles have reported. */
-export async function populationOf({ db }: View, facility: string, { fromAt, untilAt }: PaperPeriod): Promise<LotSpan[]> {
+export async function populationOf(
+  { db }: View,
+  facility: string,
+  { fromAt, untilAt }: PaperPeriod,
+): Promise<LotSpan[]> {
   const filed = filedSql("e");
   const { rows: ends } = await db.query<{ first: bigint | null; last: bigint | null }>(
     `select min(${filed.text("epoch")}::int8) "first", max(${filed.text("epoch")}::int8) "last"
@@ -38,7 +42,13 @@ export async function populationOf({ db }: View, facility: string, { fromAt, unt
   if (first === null || last === null) return [];
   const lien = eventSql("registry", ["LienTaken", "LienReleased"], "e");
   const registered = eventSql("registry", "LotRegistered", "r");
-  const { rows } = await db.query<{ lotId: bigint; gpuCount: bigint; isTaken: boolean; at: bigint; endAt: bigint | null }>(
+  const { rows } = await db.query<{
+    lotId: bigint;
+    gpuCount: bigint;
+    isTaken: boolean;
+    at: bigint;
+    endAt: bigint | null;
+  }>(
     `select ${lien.text("lotId")}::int8 "lotId", ${registered.text("lot.gpuCount")}::int8 "gpuCount",
        e.name = 'LienTaken' "isTaken", b.time at,
        lead(b.time) over (partition by ${lien.text("lotId")} order by e.block, e.log_index) "endAt"
@@ -97,7 +107,13 @@ export async function sampleTable(
     if (isException) exceptionCount++;
     const path = `proofs/${String(drawIndex).padStart(3, "0")}${proof === undefined ? "-absence" : ""}.json`;
     if (fileText !== undefined) attachments.set(path, fileText);
-    const place = [{ count: drawIndex }, { count: position }, { timeAt: epochStartAt(epoch) }, { count: lotId }, { count: deviceIndex }];
+    const place = [
+      { count: drawIndex },
+      { count: position },
+      { timeAt: epochStartAt(epoch) },
+      { count: lotId },
+      { count: deviceIndex },
+    ];
     const anchors = [fileText === undefined ? null : path, proof?.reportHash ?? null, proof?.transactionHash ?? null];
     rows.push({ cells: [...place, name ?? null, ...figuresOf(proof), result, ...anchors] });
   }
@@ -146,7 +162,8 @@ async function outcomeOf(sources: SampleSources, hour: DrawnHour, name: string |
   if (absence !== undefined) return absenceOutcome(report, absence);
   const proof = name === undefined ? undefined : await sources.deviceProof(epoch, identityAnchor(name));
   if (proof === undefined) return { result: "FILES MISSING on this server", isException: true };
-  if (proof.leaf.lotId !== String(lotId)) return { result: `REPORTED BY LOT ${proof.leaf.lotId} TOO`, isException: true };
+  if (proof.leaf.lotId !== String(lotId))
+    return { result: `REPORTED BY LOT ${proof.leaf.lotId} TOO`, isException: true };
   const { origin } = sources;
   const isFinal = filed.state === "Final";
   const { verdict, steps } = await proveHour(proof, {

@@ -5,7 +5,10 @@ import { columnsOf, type PaperRow, type Papers } from "../../../server/readmodel
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 
 /** What an auditor asks, of the sample's one facility. */
-export function sampleAudit(address: string, hash: Hex): Pick<Sources, "history" | "reserves" | "papers" | "findings" | "keepFindings"> {
+export function sampleAudit(
+  address: string,
+  hash: Hex,
+): Pick<Sources, "history" | "reserves" | "papers" | "findings" | "keepFindings"> {
   const historyEvent: HistoryEvent = {
     eventId: "7000003",
     block: "7",

@@ -74,6 +74,7 @@ function Contracts({ reserves }: { reserves: readonly Reserve[] }) {
   const words = useWords(booksWords);
   const money = ({ assetDecimalCount, assetSymbol }: Reserve) => ({
     decimalCount: assetDecimalCount,
+    digitCount: assetDecimalCount,
     unit: assetSymbol,
   });
   return (
@@ -132,7 +133,9 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
   const words = useWords(booksWords);
   const { language } = useLanguage();
   const replayed = useReplay(facility.address);
-  const money = { decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol };
+  // Every digit is shown, because parts that are cut off would not add up to their sum.
+  const { assetDecimalCount: decimalCount, assetSymbol: unit } = facility;
+  const money = { decimalCount, digitCount: decimalCount, unit };
   return (
     <Section title={facility.name} actions={<AddressText value={facility.address} />} isBare>
       <Answered of={replayed}>
@@ -148,7 +151,7 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
           const booked = BigInt(reserve?.bookedAssets ?? "0");
           const balance = BigInt(reserve?.balanceAssets ?? "0");
           const isWhole = parts.every((part) => part.claimed === part.booked) && balance >= booked;
-          const surplus = amountText(balance - booked, money.decimalCount, language);
+          const surplus = amountText(balance - booked, decimalCount, language, decimalCount);
           return (
             <>
               <Notice tone={isWhole ? "good" : "bad"} title={isWhole ? words.whole : words.short}>

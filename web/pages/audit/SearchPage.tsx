@@ -1,5 +1,6 @@
-import { Button, Group, Text, TextInput } from "@mantine/core";
+import { Anchor, Button, Group, Text, TextInput } from "@mantine/core";
 import { useState, type SyntheticEvent } from "react";
+import { Link } from "wouter";
 import type { IdentitySearch } from "../../../server/protocol/api/registry.ts";
 import { useAnswer } from "../../api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
@@ -192,7 +193,10 @@ function Finding({ search }: { search: IdentitySearch }) {
   if (registeredCount > 1) {
     return (
       <Notice tone="bad" title={words.twice(countText(registeredCount, language))}>
-        {words.twiceHint}
+        {words.twiceHint}{" "}
+        <Anchor component={Link} href="/audit/duplicates" inherit underline="always">
+          {words.toProof}
+        </Anchor>
       </Notice>
     );
   }

@@ -1,17 +1,20 @@
 import { Group, Select, SimpleGrid, Stack, Text, Textarea, TextInput } from "@mantine/core";
-import { useState } from "react";
+import { useRef, useState } from "react";
+import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
 import { OPINIONS, signStatement, type Opinion } from "../../../server/protocol/audit/auditStatement.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import { ActionButton, type Action, type Plan } from "../../action.tsx";
+import { ActionButton, type Action, type ActionStep, type Plan } from "../../action.tsx";
 import { ask, useAnswer } from "../../api.tsx";
 import type { Chain } from "../../chain.ts";
 import { AddressText } from "../../components/AddressText.tsx";
-import { epochText } from "../../format.ts";
+import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
+import { found } from "./ground.ts";
 import { epochIn, hourText } from "./hourField.ts";
+import { publishFindings } from "./publishFindings.ts";
 
 /** The form in which an auditor writes, signs and records a statement. */
 export function StatementForm() {
@@ -25,6 +28,8 @@ export function StatementForm() {
   const [to, setTo] = useState("");
   const [opinion, setOpinion] = useState<Opinion>("unqualified");
   const [findings, setFindings] = useState("");
+  /** The text of a statement that is recorded, but not published yet. It must not be recorded a second time. */
+  const unpublished = useRef<string>(undefined);
   const addresses = deployment?.addresses;
   const subjects = [
     ...(addresses === undefined
@@ -38,15 +43,27 @@ export function StatementForm() {
   const subject = chosen ?? subjects[0]?.value ?? "";
   const toHour = to || (lastEpoch === null ? "" : hourText(BigInt(lastEpoch)));
   const fromHour = from || (lastEpoch === null ? "" : hourText(BigInt(lastEpoch) - 23n));
-  const isWhole = subject !== "" && toHour !== "" && fromHour !== "" && findings.trim() !== "";
+  const isTooLong = findings.length > MAX_FINDINGS_LENGTH;
+  const isWhole = subject !== "" && toHour !== "" && fromHour !== "" && findings.trim() !== "" && !isTooLong;
 
   const plan = async (chain: Chain): Promise<Plan> => {
+    const publish: ActionStep = {
+      label: words.publish,
+      async run() {
+        await publishFindings(findings);
+        unpublished.current = undefined;
+        return undefined;
+      },
+    };
+    if (unpublished.current === findings) return { effects: [], warnings: [words.unpublished], steps: [publish] };
     const { statements, authority } = chain.contracts;
     const { FailedAction } = await import("../../chain.ts");
     const [isAuditor] = await authority.hasRole(await statements.auditorRoleId(), chain.account);
-    if (!isAuditor) throw new FailedAction("AuditStatements_NotAuditor", { account: chain.account });
+    if (!isAuditor) throw new FailedAction("AuditStatements_NotAuditor", {}, words.notAuditor);
     const [fromEpoch, toEpoch] = [epochIn(fromHour), epochIn(toHour)];
-    const head = await ask("/v1/epochs/:epoch", { params: { epoch: String(toEpoch) } });
+    if (fromEpoch > toEpoch) throw new FailedAction("AuditStatements_BadEpochs", {}, words.badHours);
+    const head = await found(ask("/v1/epochs/:epoch", { params: { epoch: String(toEpoch) } }));
+    if (head === undefined) throw new FailedAction("Statement_NoReport", {}, words.noHead);
     const nowAt = (await chain.provider.getBlock("latest"))?.timestamp ?? 0;
     const statement = {
       auditor: chain.account,
@@ -77,7 +94,12 @@ export function StatementForm() {
             return undefined;
           },
         },
-        { label: words.send, run: () => statements.record(statement, signature) },
+        {
+          label: words.send,
+          run: () => statements.record(statement, signature),
+          onMined: () => (unpublished.current = findings),
+        },
+        publish,
       ],
     };
   };
@@ -122,6 +144,7 @@ export function StatementForm() {
         description={words.findingsHint}
         value={findings}
         onChange={(event) => setFindings(event.currentTarget.value)}
+        error={isTooLong && words.tooLong(countText(MAX_FINDINGS_LENGTH, language))}
         autosize
         minRows={3}
       />

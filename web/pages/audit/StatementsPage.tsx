@@ -1,6 +1,6 @@
 import { Stack, Text } from "@mantine/core";
 import type { Statement } from "../../../server/protocol/api/access.ts";
-import { OPINIONS } from "../../../server/protocol/audit/auditStatement.ts";
+import { statementCall } from "../../../server/protocol/audit/auditStatement.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { ActionButton, type Action } from "../../action.tsx";
 import { hrefOf, useList } from "../../api.tsx";
@@ -15,6 +15,7 @@ import { epochText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
+import { FindingsText } from "./FindingsText.tsx";
 import { StatementForm } from "./StatementForm.tsx";
 
 const LISTED = { query: { limit: 50 } };
@@ -79,8 +80,9 @@ export default function StatementsPage() {
                 },
                 {
                   key: "findings",
-                  title: words.findingsHash,
-                  cell: ({ findingsHash }) => <AddressText value={findingsHash} />,
+                  title: words.findings,
+                  wraps: true,
+                  cell: (statement) => <FindingsText statement={statement} />,
                 },
                 { key: "auditor", title: words.auditor, cell: ({ auditor }) => <AddressText value={auditor} /> },
                 { key: "signed", title: words.signed, cell: ({ signedAt }) => <When at={signedAt} /> },
@@ -107,17 +109,7 @@ export default function StatementsPage() {
 
 function WithdrawButton({ statement }: { statement: Statement }) {
   const words = useWords(recordsWords);
-  const { auditor, subject, fromEpoch, toEpoch, headHash, findingsHash, opinion, signedAt } = statement;
-  const call = {
-    auditor,
-    subject,
-    fromEpoch,
-    toEpoch,
-    headHash,
-    findingsHash,
-    signedAt,
-    opinion: BigInt(OPINIONS.indexOf(opinion)),
-  };
+  const call = statementCall(statement);
   const action: Action = {
     title: words.withdrawTitle,
     async plan({ contracts: { statements } }: Chain) {

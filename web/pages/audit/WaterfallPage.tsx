@@ -1,6 +1,6 @@
 import { Group, Select, Stack } from "@mantine/core";
 import { useState } from "react";
-import type { Beside, ReplayedDate, ReplayedStep } from "../../../server/model/replay.ts";
+import type { Beside, ReplayedDate } from "../../../server/model/replay.ts";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { useAnswer } from "../../api.tsx";
@@ -17,6 +17,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { booksWords } from "./auditBooksWords.ts";
 import { Notice } from "./Notice.tsx";
 import { useReplay, type Replayed } from "./replayed.ts";
+import { Mark, StepsTable, toneOf } from "./StepsTable.tsx";
 
 export default function WaterfallPage() {
   const words = useWords(booksWords);
@@ -166,56 +167,10 @@ function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate 
       </Section>
       <Section title={words.steps} lead={words.stepsLead}>
         {!date.isSameList && <Notice tone="bad" title={words.otherList} />}
-        <DataTable
-          caption={words.steps}
-          rows={steps.map((step, place) => ({ step, place }))}
-          rowKey={({ place }) => String(place)}
-          columns={[
-            { key: "line", title: words.line, cell: ({ step }) => <LineName step={step} replayed={replayed} /> },
-            {
-              key: "due",
-              title: `${words.due} · ${words.computed}`,
-              isFigure: true,
-              cell: ({ step }) => <Amount assets={step.due.modelled} {...money} />,
-            },
-            {
-              key: "dueChain",
-              title: words.onChain,
-              isFigure: true,
-              cell: ({ step }) => <OnChain beside={step.due} {...money} />,
-            },
-            {
-              key: "paid",
-              title: `${words.paid} · ${words.computed}`,
-              isFigure: true,
-              cell: ({ step }) => <Amount assets={step.paid.modelled} {...money} />,
-            },
-            {
-              key: "paidChain",
-              title: words.onChain,
-              isFigure: true,
-              cell: ({ step }) => <OnChain beside={step.paid} {...money} />,
-            },
-            {
-              key: "check",
-              title: words.check,
-              cell: ({ step }) =>
-                toneOf(step.due) === "bad" ? <Mark beside={step.due} /> : <Mark beside={step.paid} />,
-            },
-          ]}
-        />
+        <StepsTable date={date} replayed={replayed} facility={facility} />
       </Section>
     </>
   );
-}
-
-function LineName({ step: { step }, replayed }: { step: ReplayedStep; replayed: Replayed }) {
-  const words = useWords(booksWords);
-  const { kind, subjectIndex } = step;
-  if (kind === "Reserve" || kind === "Trap") return words[kind];
-  const { classes, fees } = replayed.settings;
-  if (kind === "Fee" || kind === "FeeExcess") return words[kind](shortHex(fees[subjectIndex]?.payee ?? ""));
-  return words[kind](classes[subjectIndex]?.symbol ?? "");
 }
 
 function AllDates({ replayed, facility }: DateProps) {
@@ -235,7 +190,7 @@ function AllDates({ replayed, facility }: DateProps) {
             key: "cash",
             title: words.cash,
             isFigure: true,
-            cell: ({ cashAssets }) => <Amount assets={cashAssets} {...money} />,
+            cell: ({ cashAssets }) => <Amount assets={cashAssets} {...money} digitCount={money.decimalCount} />,
           },
           { key: "state", title: words.state, cell: ({ state }) => state.onChain },
           {
@@ -254,23 +209,5 @@ function AllDates({ replayed, facility }: DateProps) {
         ]}
       />
     </Section>
-  );
-}
-
-function toneOf({ modelled, onChain }: Beside<bigint | string>): "bad" | undefined {
-  return modelled === onChain ? undefined : "bad";
-}
-
-function Mark({ beside }: { beside: Beside<bigint | string> }) {
-  const words = useWords(booksWords);
-  const isEqual = beside.modelled === beside.onChain;
-  return <span className={isEqual ? "good" : "bad"}>{isEqual ? words.equalMark : words.differsMark}</span>;
-}
-
-function OnChain({ beside, ...money }: { beside: Beside; decimalCount: number; unit: string }) {
-  return (
-    <span className={toneOf(beside)}>
-      <Amount assets={beside.onChain} {...money} />
-    </span>
   );
 }

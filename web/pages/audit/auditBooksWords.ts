@@ -1,3 +1,4 @@
+import { FORMULA_WORDS } from "../../../server/model/formulas.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the pages that compute a facility's payments and reserves again. */
@@ -30,7 +31,8 @@ export const booksWords = inBoth({
     trap: "Held back afterwards",
     state: "State afterwards",
     steps: "Order of payments",
-    stepsLead: "Each line gets the amount due, or what the lines above have left if that is less.",
+    stepsLead:
+      "Each line gets the amount due, or what the lines above have left if that is less. Products are rounded down to the token's smallest unit.",
     line: "Payment",
     due: "Due",
     paid: "Paid",
@@ -50,6 +52,8 @@ export const booksWords = inBoth({
     Principal: (symbol: string) => `Principal of ${symbol}`,
     Turbo: (symbol: string) => `Early repayment of ${symbol}`,
     Residual: (symbol: string) => `Remainder to ${symbol}`,
+    kept: "Stays in the reserve",
+    formulas: FORMULA_WORDS,
     Reserve: "Liquidity reserve",
     Trap: "Cash held back",
     // reserves
@@ -120,7 +124,7 @@ export const booksWords = inBoth({
     state: "支払後の状態",
     steps: "支払順位",
     stepsLead:
-      "各項目には支払予定額が支払われます。上の項目を支払った残りがそれより少ない場合は、その残額が支払われます。",
+      "各項目には支払予定額が支払われます。上の項目を支払った残りがそれより少ない場合は、その残額が支払われます。積はトークンの最小単位未満を切り捨てます。",
     line: "項目",
     due: "支払予定額",
     paid: "支払額",
@@ -140,6 +144,19 @@ export const booksWords = inBoth({
     Principal: (symbol: string) => `${symbol} の元本`,
     Turbo: (symbol: string) => `${symbol} の繰上返済`,
     Residual: (symbol: string) => `${symbol} への残額`,
+    kept: "準備金に残る額",
+    formulas: {
+      interest: "残高 × 利率 × 日数 / 360 + 未払額",
+      accrued: "終了までの経過利息 + 未払額",
+      fee: "固定費用 + 収入 × 料率 + 未払額(上限まで)",
+      feeExcess: "固定費用 + 収入 × 料率 + 未払額(上限を超える分)",
+      scheduled: "残高 - 返済予定後の残高",
+      lowered: "残高 - 売却代金と上位クラスを考慮した残高",
+      whole: "残高の全額",
+      reserve: "準備金の目標額(シニア残高まで)",
+      rest: "支払原資 - 上位の支払額",
+      none: "この支払日に支払予定額はありません",
+    },
     Reserve: "流動性準備金",
     Trap: "留保資金",
     reserves: "準備金の照合",

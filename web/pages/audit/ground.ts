@@ -88,7 +88,7 @@ function isHash(text: string): text is Hex {
 }
 
 /** An answer, or undefined if the API does not find it (404). */
-async function found<T>(asked: Promise<T>): Promise<T | undefined> {
+export async function found<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
     return await asked;
   } catch (error) {

@@ -1,0 +1,63 @@
+import { Button, FileButton, Spoiler, Stack, Text } from "@mantine/core";
+import { useQueryClient } from "@tanstack/react-query";
+import { useState } from "react";
+import type { Statement } from "../../../server/protocol/api/access.ts";
+import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
+import { textOf } from "../../../server/protocol/files/text.ts";
+import { keccakText } from "../../../server/protocol/keccak.ts";
+import { API_KEY } from "../../api.tsx";
+import { AddressText } from "../../components/AddressText.tsx";
+import { useWords } from "../../language.tsx";
+import { recordsWords } from "./auditRecordsWords.ts";
+import { publishFindings } from "./publishFindings.ts";
+
+/** A statement's text, if it has the recorded hash. If the server has no text, anyone who has it can hand it in. */
+export function FindingsText({ statement: { findings, findingsHash } }: { statement: Statement }) {
+  const words = useWords(recordsWords);
+  const client = useQueryClient();
+  const [failure, setFailure] = useState<string>();
+  const handIn = async (file: File | null) => {
+    if (file === null) return;
+    setFailure(undefined);
+    try {
+      const text = textOf(new Uint8Array(await file.slice(0, 4 * MAX_FINDINGS_LENGTH).arrayBuffer()));
+      // An editor may have changed the line ends of a text that was typed into the form.
+      const plain = text.replaceAll("\r\n", "\n");
+      const signed = [text, plain, plain.trimEnd()].find((one) => keccakText(one) === findingsHash);
+      if (signed === undefined) throw new Error(words.otherText);
+      await publishFindings(signed);
+      await client.invalidateQueries({ queryKey: [API_KEY] });
+    } catch (error) {
+      setFailure((error as Error).message);
+    }
+  };
+  return (
+    <Stack gap={4} align="flex-start" miw={220} maw={420}>
+      {findings !== null && keccakText(findings) === findingsHash ? (
+        <Spoiler maxHeight={88} showLabel={words.wholeText} hideLabel={words.shortText} fz="sm">
+          <Text size="sm" style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
+            {findings}
+          </Text>
+        </Spoiler>
+      ) : (
+        <FileButton
+          onChange={(file) => void handIn(file)}
+          accept=".txt,.md,text/plain"
+          inputProps={{ "aria-label": words.handIn }}
+        >
+          {(props) => (
+            <Button {...props} size="xs" variant="default">
+              {words.handIn}
+            </Button>
+          )}
+        </FileButton>
+      )}
+      {failure !== undefined && (
+        <Text size="xs" className="bad" role="alert">
+          {failure}
+        </Text>
+      )}
+      <AddressText value={findingsHash} />
+    </Stack>
+  );
+}

@@ -1,0 +1,123 @@
+import { Button, FileButton, Group, Select, Stack, Text } from "@mantine/core";
+import { useState } from "react";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import { MAX_INVENTORY_BYTES, readInventory, type SeenBoard } from "../../../../server/protocol/audit/inventory.ts";
+import { FileFault } from "../../../../server/protocol/files/text.ts";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { Figure, Figures } from "../../../components/Figure.tsx";
+import { PageHead } from "../../../components/PageHead.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { countText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useLiveLots } from "../computed.ts";
+import { Notice } from "../Notice.tsx";
+import { attestWords } from "./attestWords.ts";
+import { Compared } from "./Compared.tsx";
+
+/** The auditor's file: its boards, or why it cannot be read. `readCount` tells it from the files before. */
+type Listed = { readonly name: string; readonly readCount: number } & (
+  { readonly boards: readonly SeenBoard[] } | { readonly fault: string }
+);
+
+export default function AttestPage() {
+  const words = useWords(attestWords);
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      <Answered of={useLiveLots()} empty={<Empty title={words.noLots}>{words.noLotsHint}</Empty>}>
+        {(lots) => <Inventory lots={lots} />}
+      </Answered>
+    </>
+  );
+}
+
+function Inventory({ lots }: { lots: readonly LotDetail[] }) {
+  const words = useWords(attestWords);
+  const { language } = useLanguage();
+  // The choice is made once, so that the page stays with a lot when that is attested.
+  const [lotId, setLotId] = useState(
+    () =>
+      new URLSearchParams(location.search).get("lot") ?? lots.find(({ evidenceClass }) => evidenceClass === 0)?.lotId,
+  );
+  const [listed, setListed] = useState<Listed>();
+  const lot = lots.find((one) => one.lotId === lotId) ?? lots[0]!;
+  const labelOf = ({ lotId: id, gpuCount, modelName, evidenceClass }: LotDetail) =>
+    `${words.lotOf(id, countText(gpuCount, language), modelName)}${evidenceClass === 0 ? ` · ${words.waits}` : ""}`;
+  const take = async (file: File | null | undefined) => {
+    if (file === null || file === undefined) return;
+    const read = await boardsIn(file);
+    setListed((before) => ({ name: file.name, readCount: (before?.readCount ?? 0) + 1, ...read }));
+  };
+  return (
+    <>
+      <Stack mb="xl">
+        <Select
+          label={words.lot}
+          w={{ base: "100%", sm: 480 }}
+          data={lots.map((one) => ({ value: one.lotId, label: labelOf(one) }))}
+          value={lot.lotId}
+          onChange={(value) => value !== null && setLotId(value)}
+          allowDeselect={false}
+        />
+        <Figures>
+          <Figure label={words.evidence}>{lot.evidenceClass}</Figure>
+          <Figure label={words.site}>{`${lot.siteId} · ${lot.country}`}</Figure>
+        </Figures>
+        <Text size="sm" c="dimmed" component="div">
+          {words.operator} <AddressText value={lot.operator} /> · {words.root} <AddressText value={lot.identityRoot} />
+        </Text>
+      </Stack>
+      <Section title={words.list} lead={words.listLead} isBare>
+        <Group
+          className="surface"
+          justify="space-between"
+          style={{ padding: "20px 16px", borderStyle: "dashed" }}
+          onDragOver={(event) => event.preventDefault()}
+          onDrop={(event) => {
+            event.preventDefault();
+            void take(event.dataTransfer.files[0]);
+          }}
+        >
+          <Text
+            size="sm"
+            {...(listed === undefined ? { c: "dimmed" } : { fw: 600 })}
+            style={{ overflowWrap: "anywhere" }}
+          >
+            {listed?.name ?? words.drop}
+          </Text>
+          <FileButton
+            onChange={(file) => void take(file)}
+            accept=".csv,.tsv,.txt,text/csv"
+            // A browser reports no change if the same file is chosen again after it was corrected.
+            inputProps={{ "aria-label": words.choose, onClick: (event) => (event.currentTarget.value = "") }}
+          >
+            {(props) => (
+              <Button {...props} variant="default" size="xs">
+                {words.choose}
+              </Button>
+            )}
+          </FileButton>
+        </Group>
+        {listed !== undefined &&
+          ("fault" in listed ? (
+            <Notice tone="bad" title={words.unreadable}>
+              {listed.fault}
+            </Notice>
+          ) : (
+            <Compared key={lot.lotId} lot={lot} listed={listed.boards} readCount={listed.readCount} />
+          ))}
+      </Section>
+    </>
+  );
+}
+
+async function boardsIn(file: File): Promise<{ boards: SeenBoard[] } | { fault: string }> {
+  try {
+    if (file.size > MAX_INVENTORY_BYTES)
+      throw new FileFault(`the file has ${file.size} bytes; a list may have ${MAX_INVENTORY_BYTES}`);
+    return { boards: readInventory(new Uint8Array(await file.arrayBuffer())) };
+  } catch (error) {
+    return { fault: error instanceof FileFault ? error.in(file.name) : String(error) };
+  }
+}

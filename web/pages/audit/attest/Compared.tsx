@@ -1,0 +1,102 @@
+import { Text } from "@mantine/core";
+import { useId } from "react";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import { compareInventory, type BoardDifference, type SeenBoard } from "../../../../server/protocol/audit/inventory.ts";
+import { otherAttestedLots, servedBoards } from "../../../../server/protocol/audit/servedLots.ts";
+import { DataTable } from "../../../components/DataTable.tsx";
+import { Answered } from "../../../components/States.tsx";
+import { countText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useComputed } from "../computed.ts";
+import { readPath } from "../ground.ts";
+import { Notice } from "../Notice.tsx";
+import { AttestForm } from "./AttestForm.tsx";
+import { attestWords } from "./attestWords.ts";
+
+const SHOWN_COUNT = 500;
+
+interface ComparedProps {
+  lot: LotDetail;
+  listed: readonly SeenBoard[];
+  /** Changes with the list. */
+  readCount: number;
+}
+
+/** The auditor's list beside a lot: the differences board by board or, if there are none, the attestation. */
+export function Compared({ lot, listed, readCount }: ComparedProps) {
+  const words = useWords(attestWords);
+  const { language } = useLanguage();
+  const compared = useComputed(["inventory", useId(), readCount, lot.lotId, lot.identityRoot], async () => {
+    const boards = await servedBoards(readPath, lot.identityRoot);
+    if (boards === undefined) return null;
+    const { compared: others, uncomparedIds } = await otherAttestedLots(readPath, BigInt(lot.lotId));
+    return { ...compareInventory(listed, boards, others), boards, uncomparedIds };
+  });
+  return (
+    <Answered of={compared}>
+      {(data) => {
+        if (data === null)
+          return (
+            <Notice tone="warn" title={words.unpublished}>
+              {words.unpublishedHint}
+            </Notice>
+          );
+        const { boards, foundCount, differences, lacksUuids, uncomparedIds } = data;
+        const count = countText(boards.length, language);
+        return (
+          <>
+            {differences.length === 0 ? (
+              <Notice tone="good" title={words.equal(count)}>
+                {uncomparedIds.length === 0 ? words.equalHint : words.uncompared(uncomparedIds.join(", "))}
+              </Notice>
+            ) : (
+              <Notice tone="bad" title={words.differs(countText(differences.length, language))}>
+                {lacksUuids ? words.lacksUuids : words.differsHint(countText(foundCount, language), count)}
+              </Notice>
+            )}
+            {differences.length === 0 ? (
+              <AttestForm lot={lot} listed={listed} boards={boards} />
+            ) : (
+              <Differences of={differences} />
+            )}
+          </>
+        );
+      }}
+    </Answered>
+  );
+}
+
+function Differences({ of: differences }: { of: readonly BoardDifference[] }) {
+  const words = useWords(attestWords);
+  const { language } = useLanguage();
+  const textOf = (one: BoardDifference) => {
+    if (one.kind === "missing") return words.missing(String(one.nodeId));
+    if (one.kind === "repeated") return words.repeated(String(one.firstLine));
+    return one.kind === "elsewhere" ? words.elsewhere(String(one.lotId)) : words[one.kind];
+  };
+  return (
+    <div className="surface" style={{ padding: "14px 16px" }}>
+      <DataTable
+        caption={words.differences}
+        rows={differences.slice(0, SHOWN_COUNT).map((one, place) => ({ one, place }))}
+        rowKey={({ place }) => String(place)}
+        columns={[
+          { key: "gpu", title: words.gpu, cell: ({ one }) => <span className="mono">{one.name}</span> },
+          { key: "difference", title: words.difference, wraps: true, cell: ({ one }) => textOf(one) },
+          { key: "line", title: words.line, isFigure: true, cell: ({ one }) => ("line" in one ? one.line : "—") },
+          {
+            key: "place",
+            title: words.place,
+            isFigure: true,
+            cell: ({ one }) => ("deviceIndex" in one ? one.deviceIndex : "—"),
+          },
+        ]}
+      />
+      {differences.length > SHOWN_COUNT && (
+        <Text size="sm" c="dimmed" mt="xs">
+          {words.more(countText(differences.length - SHOWN_COUNT, language))}
+        </Text>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,33 @@
+import { useQuery } from "@tanstack/react-query";
+import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import { allItems } from "../../../server/protocol/audit/servedLots.ts";
+import { API_KEY, ApiProblem, type Answer } from "../../api.tsx";
+import { readPath } from "./ground.ts";
+
+/**
+ * What the browser computes from several answers, in the form of one. If the key begins with `API_KEY`, it is computed
+ * again whenever a block arrives.
+ */
+export function useComputed<T>(queryKey: readonly unknown[], compute: () => Promise<T>, isEnabled = true): Answer<T> {
+  const query = useQuery({ queryKey, queryFn: compute, enabled: isEnabled, structuralSharing: false });
+  const { data, error } = query;
+  const problem =
+    error === null
+      ? undefined
+      : error instanceof ApiProblem
+        ? error
+        : new ApiProblem(0, "Portal_Failed", error.message);
+  return {
+    data,
+    problem,
+    blockNumber: undefined,
+    isLoading: query.isPending && query.fetchStatus !== "idle",
+    isStale: data !== undefined && problem !== undefined,
+    retry: () => void query.refetch(),
+  };
+}
+
+/** All lots that are not retired. */
+export function useLiveLots(): Answer<LotDetail[]> {
+  return useComputed([API_KEY, "live lots"], () => allItems<LotDetail>(readPath, "/v1/lots?isRetired=false"));
+}

@@ -1,0 +1,115 @@
+import { Stack, Text } from "@mantine/core";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import { doubledBoards, withBoards, type DoubledBoard } from "../../../../server/protocol/audit/servedLots.ts";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { DataTable } from "../../../components/DataTable.tsx";
+import { PageHead } from "../../../components/PageHead.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered } from "../../../components/States.tsx";
+import { countText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useComputed, useLiveLots } from "../computed.ts";
+import { readPath } from "../ground.ts";
+import { Notice } from "../Notice.tsx";
+import { duplicatesWords } from "./duplicatesWords.ts";
+import { ProofForm } from "./ProofForm.tsx";
+
+export default function DuplicatesPage() {
+  const words = useWords(duplicatesWords);
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      <Answered of={useLiveLots()} isEmpty={() => false}>
+        {(lots) => <Search lots={lots} />}
+      </Answered>
+    </>
+  );
+}
+
+function Search({ lots }: { lots: readonly LotDetail[] }) {
+  const words = useWords(duplicatesWords);
+  const { language } = useLanguage();
+  // Boards are compared again only if a root has changed. The rest of a lot is taken from the newest list.
+  const searched = useComputed(["doubled boards", lots.map(({ identityRoot }) => identityRoot).join()], async () => {
+    const served = await withBoards(readPath, lots);
+    return {
+      doubled: doubledBoards(served),
+      boardCount: served.reduce((sum, { boards }) => sum + (boards?.length ?? 0), 0),
+      uncomparedIds: served.filter(({ boards }) => boards === undefined).map(({ lotId }) => lotId),
+    };
+  });
+  const newest = (lot: LotDetail) => lots.find(({ lotId }) => lotId === lot.lotId) ?? lot;
+  return (
+    <Answered of={searched}>
+      {({ doubled, boardCount, uncomparedIds }) => (
+        <>
+          <Stack gap="xs" mb="xl">
+            <Notice
+              tone={doubled.length > 0 ? "bad" : uncomparedIds.length > 0 ? "warn" : "good"}
+              title={doubled.length > 0 ? words.found(countText(doubled.length, language)) : words.none}
+            >
+              {words.noneHint(countText(boardCount, language), countText(lots.length - uncomparedIds.length, language))}{" "}
+              {uncomparedIds.length > 0 && words.uncompared(uncomparedIds.join(", "))}
+            </Notice>
+            <Text size="sm" c="dimmed">
+              {words.beyond}
+            </Text>
+          </Stack>
+          {doubled.map(({ places: [a, b], ...board }) => (
+            <Pair
+              key={`${a.lot.lotId} ${b.lot.lotId}`}
+              {...board}
+              places={[
+                { ...a, lot: newest(a.lot) },
+                { ...b, lot: newest(b.lot) },
+              ]}
+            />
+          ))}
+        </>
+      )}
+    </Answered>
+  );
+}
+
+function Pair({ name, boardCount, places }: DoubledBoard) {
+  const words = useWords(duplicatesWords);
+  const { language } = useLanguage();
+  const [a, b] = [places[0].lot.lotId, places[1].lot.lotId];
+  const title = a === b ? words.within(a) : words.pair(a, b);
+  const lead = (
+    <>
+      {words.shared(countText(boardCount, language))}{" "}
+      <span className="mono" style={{ overflowWrap: "anywhere" }}>
+        {name}
+      </span>
+    </>
+  );
+  return (
+    <Section title={title} lead={lead}>
+      <Stack gap="sm">
+        <DataTable
+          caption={title}
+          rows={[...places]}
+          rowKey={({ lot, deviceIndex }) => `${lot.lotId} ${deviceIndex}`}
+          columns={[
+            { key: "lot", title: words.lot, cell: ({ lot }) => lot.lotId },
+            { key: "place", title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
+            { key: "operator", title: words.operator, cell: ({ lot }) => <AddressText value={lot.operator} /> },
+            { key: "evidence", title: words.evidence, cell: ({ lot }) => lot.evidenceClass },
+            {
+              key: "lien",
+              title: words.lien,
+              cell: ({ lot }) => (lot.lienHolder === null ? words.noLien : <AddressText value={lot.lienHolder} />),
+            },
+            {
+              key: "state",
+              title: words.state,
+              cell: ({ lot }) => (lot.isFrozen ? <span className="bad">{words.frozen}</span> : words.active),
+            },
+          ]}
+        />
+        <ProofForm places={places} />
+      </Stack>
+    </Section>
+  );
+}

@@ -1,0 +1,43 @@
+import { Checkbox, Stack } from "@mantine/core";
+import { useState } from "react";
+import type { DoubledBoard } from "../../../../server/protocol/audit/servedLots.ts";
+import { ActionButton, useChain } from "../../../action.tsx";
+import { API_KEY } from "../../../api.tsx";
+import type { Chain } from "../../../chain.ts";
+import { useWords } from "../../../language.tsx";
+import { useComputed } from "../computed.ts";
+import { duplicatesWords } from "./duplicatesWords.ts";
+
+/** Sends the proof of a double registration or, if the copy is frozen already, the slash that it still owes. */
+export function ProofForm({ places }: Pick<DoubledBoard, "places">) {
+  const words = useWords(duplicatesWords);
+  const openChain = useChain();
+  const [isKeeping, setKeeping] = useState(false);
+  const isProven = places.some(({ lot }) => lot.isFrozen);
+  const isOwed = useComputed(
+    [API_KEY, "slash owed", places.map(({ lot }) => lot.lotId).join()],
+    async () => (await (await import("./proofPlan.tsx")).owedAt(await openChain!(), places)) !== undefined,
+    isProven && openChain !== undefined,
+  ).data;
+  const plan = async (chain: Chain) =>
+    await (await import("./proofPlan.tsx")).proofPlan(chain, places, isKeeping, words);
+  return (
+    <Stack gap="sm" align="flex-start">
+      {!isProven && (
+        <Checkbox
+          label={words.keepBounty}
+          description={words.keepBountyHint}
+          checked={isKeeping}
+          onChange={(event) => setKeeping(event.currentTarget.checked)}
+        />
+      )}
+      {/* The button is hidden and not removed, so that its dialog stays open to the end. */}
+      <ActionButton
+        action={{ title: words.proveTitle, plan }}
+        {...(isProven && isOwed !== true && { display: "none" })}
+      >
+        {isProven ? words.finish : words.prove}
+      </ActionButton>
+    </Stack>
+  );
+}

@@ -1,0 +1,110 @@
+import {
+  freezeCall,
+  slashCall,
+  slashOwed,
+  stayOf,
+  verdictOn,
+  type DevicesOf,
+  type Slash,
+  type Stay,
+} from "../../../../server/protocol/audit/duplicateProof.ts";
+import { exactDigitCount } from "../../../../server/protocol/audit/exactAmounts.ts";
+import { devicesUnder, nodeKeyHashes, rootsOfLot } from "../../../../server/protocol/audit/lotRecord.ts";
+import type { BoardPlace, DoubledBoard } from "../../../../server/protocol/audit/servedLots.ts";
+import type { Hex } from "../../../../server/protocol/bytes.ts";
+import { Refusal } from "../../../../server/protocol/refusal.ts";
+import { identifiedLeaf } from "../../../../server/protocol/telemetry/identityTree.ts";
+import type { ActionStep, Effect, Plan } from "../../../action.tsx";
+import { FailedAction, type Chain } from "../../../chain.ts";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { Amount } from "../../../components/Amount.tsx";
+import { identitiesUnder } from "../ground.ts";
+import type { duplicatesWords } from "./duplicatesWords.ts";
+
+// What the proof of a double registration would do, as the contracts say it, and the transactions that do it.
+
+type Words = (typeof duplicatesWords)["en"];
+type Places = DoubledBoard["places"];
+
+/** The slash that one of the two lots still owes. */
+export async function owedAt({ contracts }: Chain, places: Places): ReturnType<typeof slashOwed> {
+  const [a, b] = await Promise.all(places.map(({ lot }) => slashOwed(contracts, BigInt(lot.lotId))));
+  return a ?? b;
+}
+
+export async function proofPlan(chain: Chain, places: Places, isKeepingBounty: boolean, words: Words): Promise<Plan> {
+  const { contracts, addresses, account } = chain;
+  const stepOf = (label: string, call: { to: string; data: string }): ActionStep => ({
+    label,
+    run: ({ signer }) => signer.sendTransaction(call),
+  });
+  const owed = await owedAt(chain, places);
+  if (owed !== undefined) {
+    const lot = { label: words.atFault(String(owed.lotId)), after: words.frozen };
+    const effects = [lot, ...(await slashEffects(chain, owed, owed.bountyTo, words))];
+    return { effects, steps: [stepOf(words.slash, slashCall(addresses, owed.lotId))] };
+  }
+  const stays = await staysOf(chain, places, words);
+  const verdict = await verdictOn(contracts, stays);
+  if (verdict instanceof Refusal) {
+    const sentence = (words.refusals as Partial<Record<string, string>>)[verdict.code];
+    throw sentence === undefined ? verdict : new FailedAction(verdict.code, {}, sentence);
+  }
+  const bountyTo = isKeepingBounty ? account : await contracts.bonds.treasury();
+  return {
+    effects: [
+      { label: words.atFault(String(verdict.lotId)), before: words.active, after: words.frozen, tone: "bad" },
+      ...(await slashEffects(chain, verdict, bountyTo, words)),
+    ],
+    warnings: [words.final],
+    steps: [
+      stepOf(words.freeze, freezeCall(addresses, verdict, stays, bountyTo)),
+      stepOf(words.slash, slashCall(addresses, verdict.lotId)),
+    ],
+  };
+}
+
+async function staysOf({ contracts: { registry } }: Chain, [a, b]: Places, words: Words): Promise<[Stay, Stay]> {
+  const keyHashes = await nodeKeyHashes(registry);
+  const devicesOf: DevicesOf = async (root) => {
+    const boards = await identitiesUnder(root);
+    return boards && devicesUnder(root, boards, (nodeId) => keyHashes.get(nodeId));
+  };
+  const stayAt = async ({ lot, deviceIndex }: BoardPlace) => {
+    const [lotId, root] = [BigInt(lot.lotId), lot.identityRoot as Hex];
+    const [devices, roots] = await Promise.all([devicesOf(root), rootsOfLot(registry, lotId)]);
+    if (devices === undefined) throw new FailedAction("Inventory_NotPublished", {}, words.unreadable);
+    return await stayOf(
+      identifiedLeaf(lotId, devices, deviceIndex),
+      roots.slice(0, roots.lastIndexOf(root)),
+      devicesOf,
+    );
+  };
+  return [await stayAt(a), await stayAt(b)];
+}
+
+async function slashEffects(
+  { contracts, addresses, account }: Chain,
+  slash: Slash,
+  bountyTo: string,
+  words: Words,
+): Promise<Effect[]> {
+  const { operator, takenAssets, bountyAssets, injured } = slash;
+  const token = contracts.classToken(addresses.asset);
+  const [unit, decimals, treasury] = await Promise.all([token.symbol(), token.decimals(), contracts.bonds.treasury()]);
+  const decimalCount = Number(decimals);
+  const digitCount = exactDigitCount([takenAssets, bountyAssets], decimalCount);
+  const money = (assets: bigint) => (
+    <Amount assets={assets} decimalCount={decimalCount} digitCount={digitCount} unit={unit} />
+  );
+  const isOwn = bountyTo.toLowerCase() === account.toLowerCase();
+  return [
+    { label: words.itsOperator, after: <AddressText value={operator} /> },
+    { label: words.taken, after: money(takenAssets), tone: "bad" },
+    { label: injured === treasury ? words.toTreasury : words.toInjured, after: money(takenAssets - bountyAssets) },
+    {
+      label: bountyTo === treasury ? words.bountyToTreasury : isOwn ? words.bountyToMe : words.bountyToOther,
+      after: money(bountyAssets),
+    },
+  ];
+}

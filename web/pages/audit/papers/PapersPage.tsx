@@ -1,0 +1,152 @@
+import { Button, Group, List, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
+import { useState } from "react";
+import type { Facility } from "../../../../server/protocol/api/api.ts";
+import { MAX_SAMPLE_COUNT, SAMPLE_COUNT, SEED_PATTERN } from "../../../../server/protocol/api/papers.ts";
+import { askFile, useAnswer } from "../../../api.tsx";
+import { PageHead } from "../../../components/PageHead.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { shortHex } from "../../../format.ts";
+import { useWords } from "../../../language.tsx";
+import { saveFile } from "../../../save.ts";
+import { booksWords } from "../auditBooksWords.ts";
+import { Notice } from "../Notice.tsx";
+import { papersWords } from "./papersWords.ts";
+
+type Form = "zip" | "pdf";
+type Saving = { form: Form } | { savedName: string } | { failure: string };
+
+export default function PapersPage() {
+  const words = useWords(papersWords);
+  const books = useWords(booksWords);
+  const facilities = useAnswer("/v1/facilities", { query: { limit: 200 } });
+  const summary = useAnswer("/v1/summary");
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      <Section title={words.period}>
+        <Answered
+          of={facilities}
+          isEmpty={({ items }) => items.length === 0}
+          empty={<Empty title={books.noFacility} />}
+        >
+          {({ items }) => (
+            <Answered of={summary}>
+              {({ chainTimeAt }) => <PapersForm facilities={items} today={dayOf(chainTimeAt)} />}
+            </Answered>
+          )}
+        </Answered>
+      </Section>
+      <Section title={words.contents} lead={words.contentsLead}>
+        <List size="sm" spacing={4}>
+          {Object.entries(words.parts).map(([part, text]) => (
+            <List.Item key={part}>{text}</List.Item>
+          ))}
+        </List>
+      </Section>
+    </>
+  );
+}
+
+function PapersForm({ facilities, today }: { facilities: readonly Facility[]; today: string }) {
+  const words = useWords(papersWords);
+  const [chosen, setChosen] = useState<string | null>(null);
+  const [typedFrom, setFrom] = useState<string>();
+  const [typedTo, setTo] = useState<string>();
+  const [samples, setSamples] = useState(String(SAMPLE_COUNT));
+  const [seed, setSeed] = useState("");
+  const [saving, setSaving] = useState<Saving>();
+  const facility =
+    facilities.find(({ address }) => address === chosen) ??
+    facilities.find(({ paymentCount }) => paymentCount > 0) ??
+    facilities[0]!;
+  const firstDay = dayOf(facility.createdAt);
+  const [from, to] = [typedFrom ?? firstDay, typedTo ?? today];
+  const isPeriod = from !== "" && from <= to && to >= firstDay && from <= today;
+  const sampleCount = /^\d{1,3}$/.test(samples.normalize("NFKC")) ? Number(samples.normalize("NFKC")) : Infinity;
+  const isSeed = seed === "" || new RegExp(SEED_PATTERN).test(seed);
+  const busyForm = saving !== undefined && "form" in saving ? saving.form : undefined;
+
+  const save = async (form: Form) => {
+    setSaving({ form });
+    const query = new URLSearchParams({ from, to, samples: String(sampleCount), ...(seed !== "" && { seed }) });
+    try {
+      const file = await askFile(`/v1/facilities/${facility.address}/papers.${form}?${query.toString()}`);
+      saveFile(file);
+      setSaving({ savedName: file.name });
+    } catch (error) {
+      setSaving({ failure: (error as Error).message });
+    }
+  };
+  const buttonOf = (form: Form) => ({
+    loading: busyForm === form,
+    disabled: !isPeriod || sampleCount > MAX_SAMPLE_COUNT || !isSeed || (busyForm ?? form) !== form,
+    onClick: () => void save(form),
+  });
+  const below = ["label", "input", "description", "error"] as const;
+
+  return (
+    <Stack gap="sm">
+      <SimpleGrid cols={{ base: 1, sm: 3 }}>
+        <Select
+          label={words.facility}
+          data={facilities.map(({ address, name }) => ({ value: address, label: `${name} · ${shortHex(address)}` }))}
+          value={facility.address}
+          onChange={setChosen}
+          allowDeselect={false}
+        />
+        <TextInput
+          type="date"
+          label={words.from}
+          value={from}
+          onChange={(event) => setFrom(event.currentTarget.value)}
+          error={!isPeriod && words.periodBad(firstDay, today)}
+        />
+        <TextInput
+          type="date"
+          label={words.to}
+          description={words.toHint}
+          inputWrapperOrder={[...below]}
+          value={to}
+          onChange={(event) => setTo(event.currentTarget.value)}
+        />
+        <TextInput
+          label={words.samples}
+          inputMode="numeric"
+          value={samples}
+          onChange={(event) => setSamples(event.currentTarget.value)}
+          error={sampleCount > MAX_SAMPLE_COUNT && words.samplesBad(String(MAX_SAMPLE_COUNT))}
+        />
+        <TextInput
+          label={words.seed}
+          description={words.seedHint}
+          inputWrapperOrder={[...below]}
+          value={seed}
+          onChange={(event) => setSeed(event.currentTarget.value.trim())}
+          error={!isSeed && words.seedBad}
+        />
+      </SimpleGrid>
+      <Group>
+        <Button {...buttonOf("zip")}>{words.save}</Button>
+        <Button {...buttonOf("pdf")} variant="default">
+          {words.savePdf}
+        </Button>
+      </Group>
+      {saving !== undefined && "savedName" in saving && (
+        <Text size="sm" role="status" style={{ overflowWrap: "anywhere" }}>
+          {words.saved(saving.savedName)}
+        </Text>
+      )}
+      {saving !== undefined && "failure" in saving && (
+        <Notice tone="bad" title={words.failed}>
+          {saving.failure}
+        </Notice>
+      )}
+    </Stack>
+  );
+}
+
+/** A time's day in UTC, as a date field has it. */
+function dayOf(timeAt: string): string {
+  return new Date(Number(timeAt) * 1000).toISOString().slice(0, 10);
+}
