@@ -48,7 +48,9 @@ export interface RunDate extends Pick<PaymentDate, "steps" | "dueAssets" | "paid
 export function formulasOf(date: RunDate): Formula[] {
   let aboveAssets = 0n;
   return date.steps.map((step, place) => {
-    const formula = formulaOf(date, step, date.dueAssets[place]!, aboveAssets);
+    // A step that takes all remaining cash is due what it gets.
+    const isAll = step.kind === "Trap" || step.kind === "Residual";
+    const formula = formulaOf(date, step, (isAll ? date.paidAssets : date.dueAssets)[place]!, aboveAssets);
     aboveAssets += date.paidAssets[place]!;
     return formula;
   });

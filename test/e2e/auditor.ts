@@ -1,29 +1,35 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { expect } from "chai";
+import { Wallet, id } from "ethers";
+import { strFromU8, unzipSync } from "fflate";
 import { ledgerOf, replay } from "../../server/model/replay.ts";
 import type { HistoryEvent } from "../../server/protocol/api/history.ts";
 import { PROOF_STEPS } from "../../server/protocol/audit/proofSteps.ts";
-import { theStage, type Stage, type Visitor } from "./stage.ts";
-import { confirmAll, connect } from "./visiting.ts";
+import { parseAssets } from "../../server/protocol/units.ts";
+import { newOperator } from "../server/audit/lots.ts";
+import { theStage, type Newcomer, type Stage } from "./stage.ts";
+import { confirmAll } from "./visiting.ts";
 
-// The auditor's story: one device-hour proven without trust in the server, a proof that was tampered with, and what was
-// found, signed and recorded.
+// The auditor's story, from a fresh browser without a wallet: an inventory attested, a copy of it punished, one hour
+// proven without trust in the server, payments recomputed, a statement recorded, and the working papers saved.
 
 const SHOWN_MS = 30_000;
+const FINDINGS = "All of the hours were recomputed; nothing differed.";
 
 describe("an auditor", function () {
   this.timeout(600_000);
   let stage: Stage;
-  let visitor: Visitor;
+  let visitor: Newcomer;
   let page: Page;
   let proof: string;
+  let lotId: string;
+  let rows: string[];
 
   before(async () => {
     stage = await theStage();
-    visitor = await stage.visit("/audit", { wallet: stage.job.world.cast.auditor });
+    visitor = await stage.tryAs("auditor");
     page = visitor.page;
-    await connect(visitor);
   });
 
   after(async () => {
@@ -44,13 +50,61 @@ describe("an auditor", function () {
     await page.locator("input[type=file]").setInputFiles({ name: "proof.json", mimeType: "application/json", buffer });
   };
 
+  const saved = async (button: string) => {
+    const download = page.waitForEvent("download", { timeout: 4 * SHOWN_MS });
+    await page.getByRole("button", { name: button }).click();
+    return readFileSync(await (await download).path());
+  };
+  const handIn = (lines: string[]) =>
+    page
+      .locator("input[type=file]")
+      .setInputFiles({ name: "inventory.csv", mimeType: "text/csv", buffer: Buffer.from(lines.join("\r\n")) });
+
+  it("sees board by board where its list differs from the lot that waits", async () => {
+    lotId = await stage.waitingLot();
+    rows = readFileSync(await stage.download(visitor, /inventory/i), "utf8").trim().split("\n");
+    await page.getByTestId("steps").locator(`a[href^="/audit/attest"]`).click();
+    await handIn([...rows.slice(0, -1), "1654923000999,elsewhere"]);
+    await verdict("bad");
+    const shown = await page.getByRole("region", { name: "Differences" }).locator("tbody tr").allInnerTexts();
+    expect(shown).to.have.length(2);
+    expect(shown[0]).to.contain(rows.at(-1)!.split(",")[0]!.toUpperCase()).and.to.contain("but not in your list");
+    expect(shown[1]).to.contain("1654923000999").and.to.contain("but not registered in this lot");
+    expect(await page.getByRole("button", { name: "Preview and attest" }).count()).to.equal(0);
+  });
+
+  it("attests the lot with the corrected list, and saves the evidence whose hash is on the chain", async () => {
+    await handIn(rows);
+    await verdict("good");
+    await page.getByRole("button", { name: "Preview and attest" }).click();
+    await confirmAll(page);
+    const { auditor, evidenceHash } = await stage.job.program.contracts.registry.attestations(lotId, 1);
+    expect([auditor, evidenceHash]).to.deep.equal([visitor.account, id((await saved("Save the evidence file")).toString())]);
+  });
+
+  it("finds a copy of one of its boards, sees whom the proof punishes, and sends it without taking the bounty", async () => {
+    const { program, provider, world } = stage.job;
+    const copier = await newOperator(program, provider, world.deployment.addresses, new Wallet(id("copier")));
+    const copyId = await copier.register([rows[1]!.split(",")[0]!], 4_000_000_000n);
+    await page.goto("/audit/duplicates");
+    await page.getByRole("button", { name: "Preview the proof" }).click({ timeout: SHOWN_MS });
+    const effect = (name: string) => page.getByRole("dialog").getByRole("row", { name }).innerText({ timeout: SHOWN_MS });
+    expect(await effect(`Lot ${copyId}, the copy`)).to.contain("frozen");
+    expect(await effect("Slashed from its bond")).to.contain("4,000.00");
+    expect(await effect("Bounty")).to.contain("to the treasury");
+    await confirmAll(page);
+    const { registry, bonds } = program.contracts;
+    expect([await registry.isFrozen(copyId), await registry.isFrozen(lotId)]).to.deep.equal([true, false]);
+    const left = [await bonds.slashableAssets(await bonds.lotBondId(copyId)), await bonds.claimableAssets(visitor.account)];
+    expect(left).to.deep.equal([0n, 0n]);
+  });
+
   it("proves a GPU's hour, each step from the node's signature to the chain", async () => {
+    await page.goto("/audit");
     await page.getByRole("button", { name: "Prove it" }).click();
     await verdict("good");
     expect(await stepsIn("passed")).to.deep.equal([...PROOF_STEPS]);
-    const download = page.waitForEvent("download");
-    await page.getByRole("button", { name: "Save proof file" }).click();
-    proof = readFileSync(await (await download).path(), "utf8");
+    proof = (await saved("Save proof file")).toString();
     expect(proof).to.include('"kind": "rackbond-device-hour"');
   });
 
@@ -82,6 +136,10 @@ describe("an auditor", function () {
   it("computes the payment dates again, and finds what the chain paid", async () => {
     await page.goto("/audit/waterfall");
     await verdict("good");
+    const steps = page.getByRole("region", { name: "Order of payments" });
+    expect(await steps.innerText()).to.match(/[\d,.]+ × [\d.]+ % × \d+ \/ 360/);
+    const paid = (await steps.locator("tbody td:nth-child(4)").allInnerTexts()).map((text) => parseAssets(text.replace(/[^\d.]/g, ""), 6));
+    expect(paid.slice(0, -1).reduce((sum, assets) => sum + assets)).to.equal(paid.at(-1));
     const events: HistoryEvent[] = [];
     for (let after: string | null = "0"; after !== null;) {
       const answer = await fetch(`${stage.url}/v1/facilities/${stage.performing}/events?limit=200&after=${after}`);
@@ -104,20 +162,31 @@ describe("an auditor", function () {
     await page.getByRole("button", { name: "Search", exact: true }).click();
     await verdict("good");
     await page.goto("/audit/access");
-    const auditor = stage.job.world.cast.auditor.address;
-    await page.getByRole("textbox").first().fill(auditor);
+    await page.getByRole("textbox").first().fill(visitor.account);
     await page.getByText("attest(uint64,uint8,uint64,bytes32)").waitFor({ timeout: SHOWN_MS });
   });
 
-  it("signs a statement and records it on the chain", async () => {
+  it("signs a statement and records it on the chain, and its text is shown", async () => {
     await page.goto("/audit/statements");
-    const findings = "All of the hours were recomputed; nothing differed.";
-    await page.getByRole("textbox", { name: "Findings" }).fill(findings);
+    await page.getByRole("textbox", { name: "Findings" }).fill(FINDINGS);
     await page.getByRole("button", { name: "Preview, sign and record" }).click();
     await confirmAll(page);
     const { statements } = stage.job.program.contracts;
     const [recorded] = await statements.queryFilter(statements.filters.Recorded());
-    expect(recorded?.args.auditor).to.equal(stage.job.world.cast.auditor.address);
+    expect(recorded?.args.auditor).to.equal(visitor.account);
     await page.getByText("matches the report on the chain").first().waitFor({ timeout: SHOWN_MS });
+    await page.getByRole("region", { name: "Recorded statements" }).getByText(FINDINGS).waitFor({ timeout: SHOWN_MS });
+  });
+
+  it("saves the working papers", async () => {
+    await page.goto("/audit/papers");
+    const files = unzipSync(await saved("Save working papers"));
+    const textOf = (name: string) => strFromU8(files[name]!);
+    expect(textOf("working-papers.pdf").slice(0, 5)).to.equal("%PDF-");
+    expect(textOf("summary.csv")).to.contain(stage.performing).and.to.contain("25 sampled; no exceptions");
+    expect(textOf("summary.csv")).not.to.contain("EXCEPTIONS");
+    expect(textOf("payments.csv")).to.contain("balance × rate × days");
+    expect(textOf(`statements/${id(FINDINGS)}.txt`)).to.equal(FINDINGS);
+    expect(Object.keys(files).filter((name) => name.startsWith("proofs/"))).to.have.length(25);
   });
 });

@@ -3,7 +3,6 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { MAX_SAMPLE_COUNT, PapersQuerySchema, SAMPLE_COUNT } from "../../protocol/api/papers.ts";
 import { OPINIONS } from "../../protocol/audit/auditStatement.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../protocol/audit/inventory.ts";
-import { parsePublished } from "../../protocol/deployment.ts";
 import {
   wholeNumber,
   wholeOption,
@@ -38,7 +37,7 @@ export function auditorCommand(): Command {
     withApi(withKey(command.command(name), "auditor"))
       .description(description)
       .action((options: O, own: Command) =>
-        withContext(options, own, (context) => work(context, options), printOutcome, parsePublished),
+        withContext(options, own, (context) => work(context, options), printOutcome),
       );
   const printing =
     <O extends { readonly json?: boolean }>(work: (options: O) => Promise<Outcome>) =>

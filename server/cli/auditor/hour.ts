@@ -1,15 +1,23 @@
 import { writeFile } from "node:fs/promises";
 
+import type { JsonRpcProvider } from "ethers";
+
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../failure.ts";
 import type { Summary } from "../../protocol/api/api.ts";
-import { chainGround } from "../../protocol/audit/chainGround.ts";
-import type { DeviceProof } from "../../protocol/audit/proof.ts";
-import { proofFileText, readProofFile } from "../../protocol/audit/proofFile.ts";
-import { proveHour } from "../../protocol/audit/proofSteps.ts";
+import { chainGround, filedReport } from "../../protocol/audit/chainGround.ts";
+import {
+  AbsenceProofSchema,
+  requireForm,
+  verifyAbsence,
+  type AbsenceProof,
+  type DeviceProof,
+} from "../../protocol/audit/proof.ts";
+import { proofFileText, readProofFile, type ProofOrigin } from "../../protocol/audit/proofFile.ts";
+import { proveHour, type ProvenHour } from "../../protocol/audit/proofSteps.ts";
 import { servedBoards } from "../../protocol/audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
-import { parsePublished } from "../../protocol/deployment.ts";
+import { demand } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import { readBounded } from "../attestation/boundedFiles.ts";
@@ -30,22 +38,41 @@ export interface HourOptions extends PlaceOptions {
 }
 
 export async function proveOneHour(options: HourOptions): Promise<Outcome> {
-  const deployment = readDeployment(options.deployment, parsePublished);
+  const deployment = readDeployment(options.deployment);
   const { telemetry, registry } = deployment.addresses;
   const origin = { chainId: deployment.chainId, telemetry, registry };
   const api = options.api === undefined ? undefined : openApi({ api: options.api });
   const given = await proofOf(options, api);
-  let proven = await proveHour(given, {});
-  const { proof } = proven;
-  if (proof !== undefined) {
-    const provider = await connectFirst(options.rpc, deployment);
-    const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
-    proven = await proveHour(
-      proof,
-      await chainGround(provider, origin, proof, boardsUnder).finally(() => provider.destroy()),
-    );
+  const provider = await connectFirst(options.rpc, deployment);
+  try {
+    if (typeof given === "object" && given !== null && "below" in given)
+      return await proveAbsence(provider, origin, given as AbsenceProof);
+    const formed = await proveHour(given, {});
+    const { proof } = formed;
+    if (proof === undefined) return outcomeOf(formed);
     if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
+    const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
+    return outcomeOf(await proveHour(proof, await chainGround(provider, origin, proof, boardsUnder)));
+  } finally {
+    provider.destroy();
   }
+}
+
+/** Checks the proof that a GPU did not report, as working papers have it. Throws the reason if it is false. */
+async function proveAbsence(provider: JsonRpcProvider, origin: ProofOrigin, absence: AbsenceProof): Promise<Outcome> {
+  requireForm(AbsenceProofSchema, absence);
+  const { lotId, deviceIndex, reportHash } = absence;
+  const { report, standing } = await filedReport(provider, origin, absence);
+  demand(report !== undefined && standing !== null, "Proof_NoReport", { reportHash });
+  verifyAbsence(report, absence);
+  const { epoch } = report;
+  return {
+    result: { verdict: "proven", absent: { lotId, deviceIndex, epoch } },
+    lines: [`proven: lot ${lotId}, index ${deviceIndex}, ${utcText(epochStartAt(epoch))}: did not report`],
+  };
+}
+
+function outcomeOf(proven: ProvenHour): Outcome {
   const { verdict, leaf } = proven;
   const steps = proven.steps.map(({ name, state, refusal }) => ({ name, state, refusal: refusal?.message }));
   const about =

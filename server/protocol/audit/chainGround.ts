@@ -23,39 +23,11 @@ export async function chainGround(
   proof: DeviceProof,
   boardsUnder: (root: Hex) => Promise<readonly NamedDevice[] | undefined>,
 ): Promise<ProofGround> {
-  const chainId = Number(await provider.send("eth_chainId", []));
-  if (chainId !== origin.chainId) {
-    throw new Refusal("Chain_WrongId", { chainId, expectedChainId: origin.chainId });
-  }
-  const telemetry = Telemetry__factory.connect(origin.telemetry, provider);
+  const { blockNumber, ...filed } = await filedReport(provider, origin, proof);
   const registry = Registry__factory.connect(origin.registry, provider);
-  const { leaf, reportHash, transactionHash } = proof;
-
-  // The proof names the transaction, but the facts come from the chain.
-  const receipt = await provider.getTransactionReceipt(transactionHash);
-  const submitted = receipt?.logs
-    .filter(({ address }) => address.toLowerCase() === origin.telemetry.toLowerCase())
-    .map((log) => telemetry.interface.parseLog(log))
-    .find((event) => event?.name === "Submitted" && event.args["reportHash"] === reportHash);
-  const head = await provider.getBlock("latest");
-  let filed: Pick<ProofGround, "standing" | "report"> = { standing: null };
-  if (submitted && receipt) {
-    const { submittedAt } = submitted.args as unknown as { submittedAt: bigint };
-    // An event's arguments are frozen, but a call writes into its arguments: so this makes a copy.
-    const report = reportFrom(submitted.args["report"] as Parameters<typeof reportFrom>[0]);
-    const [isFiled, challengeSec] = await Promise.all([
-      telemetry.isFiled(reportCall(report), submittedAt),
-      telemetry.challengeSec(),
-    ]);
-    const isOver = BigInt(head?.timestamp ?? 0) >= submittedAt + challengeSec;
-    filed = {
-      standing: isFiled ? (isOver ? "Final" : "Submitted") : null,
-      report,
-    };
-  }
-
+  const { leaf } = proof;
   const keys = await keysOf(registry, [BigInt(leaf.nodeId)]);
-  const root = await rootBefore(registry, BigInt(leaf.lotId), receipt?.blockNumber ?? head?.number ?? 0);
+  const root = await rootBefore(registry, BigInt(leaf.lotId), blockNumber);
   const named = root === undefined ? undefined : await boardsUnder(root).catch(() => undefined);
   const hashes = new Map(
     [...(await keysOf(registry, [...new Set(named?.map(({ nodeId }) => nodeId))]))].map(
@@ -69,6 +41,36 @@ export async function chainGround(
     nodeKey: keys.get(BigInt(leaf.nodeId)) ?? null,
     ...(root !== undefined && devices !== undefined && { identity: { root, devices } }),
   };
+}
+
+/** The report that a proof names, with its block. The proof says where it is, but the facts come from the chain. */
+export async function filedReport(
+  provider: JsonRpcApiProvider,
+  origin: ProofOrigin,
+  { reportHash, transactionHash }: Pick<DeviceProof, "reportHash" | "transactionHash">,
+): Promise<Pick<ProofGround, "standing" | "report"> & { readonly blockNumber: number }> {
+  const chainId = Number(await provider.send("eth_chainId", []));
+  if (chainId !== origin.chainId) {
+    throw new Refusal("Chain_WrongId", { chainId, expectedChainId: origin.chainId });
+  }
+  const telemetry = Telemetry__factory.connect(origin.telemetry, provider);
+  const receipt = await provider.getTransactionReceipt(transactionHash);
+  const submitted = receipt?.logs
+    .filter(({ address }) => address.toLowerCase() === origin.telemetry.toLowerCase())
+    .map((log) => telemetry.interface.parseLog(log))
+    .find((event) => event?.name === "Submitted" && event.args["reportHash"] === reportHash);
+  const head = await provider.getBlock("latest");
+  const blockNumber = receipt?.blockNumber ?? head?.number ?? 0;
+  if (!submitted) return { standing: null, blockNumber };
+  const { submittedAt } = submitted.args as unknown as { submittedAt: bigint };
+  // An event's arguments are frozen, but a call writes into its arguments: so this makes a copy.
+  const report = reportFrom(submitted.args["report"] as Parameters<typeof reportFrom>[0]);
+  const [isFiled, challengeSec] = await Promise.all([
+    telemetry.isFiled(reportCall(report), submittedAt),
+    telemetry.challengeSec(),
+  ]);
+  const isOver = BigInt(head?.timestamp ?? 0) >= submittedAt + challengeSec;
+  return { standing: isFiled ? (isOver ? "Final" : "Submitted") : null, report, blockNumber };
 }
 
 async function keysOf(registry: Registry, nodeIds: readonly bigint[]): Promise<Map<bigint, { x: Hex; y: Hex }>> {

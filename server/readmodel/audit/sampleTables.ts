@@ -105,7 +105,7 @@ export async function sampleTable(
     const name = await sources.boardName(hour);
     const { result, isException, proof, fileText } = await outcomeOf(sources, hour, name);
     if (isException) exceptionCount++;
-    const path = `proofs/${String(drawIndex).padStart(3, "0")}${proof === undefined ? "-absence" : ""}.json`;
+    const path = `proofs/${String(drawIndex).padStart(3, "0")}.json`;
     if (fileText !== undefined) attachments.set(path, fileText);
     const place = [
       { count: drawIndex },

@@ -89,6 +89,12 @@ describe("rackbond attest", function () {
     const key = `plain:${stage.world.cast.auditor.privateKey}`;
     const before = await stage.contracts.registry.attestations(LOT_ID, 2);
     const checked = ["--identities", identities, "--tokens", ...files, "--jwks", jwks];
+    const notAuditor = `plain:${stage.world.cast.keeper.privateKey}`;
+    const refused = await run(...checked, ...chain(), "--key", notAuditor, "--dry-run");
+    expect([refused.code, refused.stderr.includes("AccessManagedUnauthorized")], refused.stderr).to.deep.equal([
+      1,
+      true,
+    ]);
     const dry = await run(...checked, ...chain(), "--key", key, "--dry-run", "--json");
     expect(dry.code, dry.stderr).to.equal(0);
     expect((JSON.parse(dry.stdout) as { txHash: unknown }).txHash).to.equal(null);

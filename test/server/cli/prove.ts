@@ -10,6 +10,7 @@ import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { statementIn } from "../../../server/protocol/audit/faults.ts";
 import { packSignatures } from "../../../server/protocol/telemetry/quorum.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
+import { parseAssets } from "../../../server/protocol/units.ts";
 import { runHour, startRunning, startWorld, type RunningWorld } from "../running.ts";
 
 const RACKBOND = fileURLToPath(new URL("../../../server/cli/rackbond.ts", import.meta.url));
@@ -76,6 +77,7 @@ describe("rackbond prove", () => {
     ] as const) {
       const tried = await command(["--inputs", file, ...args], key && `plain:${key}`);
       expect([tried.code, tried.stdout.startsWith(`open: epoch ${epoch}: ${says}`)]).to.deep.equal([1, true]);
+      expect(tried.stdout).to.match(/oracles 0x\w{40} by [\d,.]+ tUSD, .* a bounty of [\d,.]+ tUSD to the treasury/);
     }
     expect(await program.contracts.telemetry.haltedFromEpoch()).to.equal(0n);
 
@@ -85,6 +87,13 @@ describe("rackbond prove", () => {
     expect(result.faults).to.have.length(1);
     expect(result.faults[0]).to.include({ kind: "proveTwoReports", status: "sent", epoch: String(epoch) });
     expect(await program.contracts.telemetry.haltedFromEpoch()).to.equal(epoch);
+    const { bonds } = program.contracts;
+    const slashes = (await bonds.queryFilter(bonds.filters.Slashed())).map(({ args }) => args);
+    const said = [...sent.stdout.matchAll(/ by ([\d,.]+) tUSD/g)].map(([, whole]) =>
+      parseAssets(whole!.replaceAll(",", ""), 6),
+    );
+    expect(said).to.deep.equal(slashes.map(({ takenAssets }) => takenAssets));
+    expect(await bonds.claimableAssets(prover.address)).to.equal(0n);
 
     const again = await command(["--inputs", file], `plain:${prover.privateKey}`);
     expect([again.code, again.stdout.startsWith(`proven: epoch ${epoch}: ${says}`)]).to.deep.equal([0, true]);
