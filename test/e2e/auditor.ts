@@ -62,7 +62,9 @@ describe("an auditor", function () {
 
   it("sees board by board where its list differs from the lot that waits", async () => {
     lotId = await stage.waitingLot();
-    rows = readFileSync(await stage.download(visitor, /inventory/i), "utf8").trim().split("\n");
+    rows = readFileSync(await stage.download(visitor, /inventory/i), "utf8")
+      .trim()
+      .split("\n");
     await page.getByTestId("steps").locator(`a[href^="/audit/attest"]`).click();
     await handIn([...rows.slice(0, -1), "1654923000999,elsewhere"]);
     await verdict("bad");
@@ -79,7 +81,10 @@ describe("an auditor", function () {
     await page.getByRole("button", { name: "Preview and attest" }).click();
     await confirmAll(page);
     const { auditor, evidenceHash } = await stage.job.program.contracts.registry.attestations(lotId, 1);
-    expect([auditor, evidenceHash]).to.deep.equal([visitor.account, id((await saved("Save the evidence file")).toString())]);
+    expect([auditor, evidenceHash]).to.deep.equal([
+      visitor.account,
+      id((await saved("Save the evidence file")).toString()),
+    ]);
   });
 
   it("finds a copy of one of its boards, sees whom the proof punishes, and sends it without taking the bounty", async () => {
@@ -88,14 +93,18 @@ describe("an auditor", function () {
     const copyId = await copier.register([rows[1]!.split(",")[0]!], 4_000_000_000n);
     await page.goto("/audit/duplicates");
     await page.getByRole("button", { name: "Preview the proof" }).click({ timeout: SHOWN_MS });
-    const effect = (name: string) => page.getByRole("dialog").getByRole("row", { name }).innerText({ timeout: SHOWN_MS });
+    const effect = (name: string) =>
+      page.getByRole("dialog").getByRole("row", { name }).innerText({ timeout: SHOWN_MS });
     expect(await effect(`Lot ${copyId}, the copy`)).to.contain("frozen");
     expect(await effect("Slashed from its bond")).to.contain("4,000.00");
     expect(await effect("Bounty")).to.contain("to the treasury");
     await confirmAll(page);
     const { registry, bonds } = program.contracts;
     expect([await registry.isFrozen(copyId), await registry.isFrozen(lotId)]).to.deep.equal([true, false]);
-    const left = [await bonds.slashableAssets(await bonds.lotBondId(copyId)), await bonds.claimableAssets(visitor.account)];
+    const left = [
+      await bonds.slashableAssets(await bonds.lotBondId(copyId)),
+      await bonds.claimableAssets(visitor.account),
+    ];
     expect(left).to.deep.equal([0n, 0n]);
   });
 
@@ -138,7 +147,9 @@ describe("an auditor", function () {
     await verdict("good");
     const steps = page.getByRole("region", { name: "Order of payments" });
     expect(await steps.innerText()).to.match(/[\d,.]+ × [\d.]+ % × \d+ \/ 360/);
-    const paid = (await steps.locator("tbody td:nth-child(4)").allInnerTexts()).map((text) => parseAssets(text.replace(/[^\d.]/g, ""), 6));
+    const paid = (await steps.locator("tbody td:nth-child(4)").allInnerTexts()).map((text) =>
+      parseAssets(text.replace(/[^\d.]/g, ""), 6),
+    );
     expect(paid.slice(0, -1).reduce((sum, assets) => sum + assets)).to.equal(paid.at(-1));
     const events: HistoryEvent[] = [];
     for (let after: string | null = "0"; after !== null;) {
