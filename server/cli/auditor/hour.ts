@@ -93,7 +93,7 @@ async function proofOf({ proof: file, gpu, hour }: HourOptions, api: PortalApi |
       "Config_NoProof",
       "name a proof file with --proof, or a GPU with --gpu and the portal with --api",
     );
-  const epoch = hour ?? (await api.json<Summary>("/v1/summary")).lastEpoch ?? 0;
+  const epoch = hour ?? (await api.request<Summary>("GET", "/v1/summary")).lastEpoch ?? 0;
   const anchor = identityAnchor(gpu);
   const text = await api.read(`/v1/epochs/${epoch}/devices/${anchor}/proof`);
   const proof = text === undefined ? undefined : (JSON.parse(text) as DeviceProof);

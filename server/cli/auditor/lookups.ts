@@ -14,7 +14,7 @@ import { facilityNamed, openApi, type ApiOptions, type PortalApi } from "./porta
 
 export async function searchBoard(options: ApiOptions & { readonly gpu: string }): Promise<Outcome> {
   const anchor = /^0x[0-9a-f]{64}$/i.test(options.gpu) ? options.gpu.toLowerCase() : identityAnchor(options.gpu);
-  const found = await openApi(options).json<IdentitySearch>(`/v1/search/identity/${anchor}`);
+  const found = await openApi(options).request<IdentitySearch>("GET", `/v1/search/identity/${anchor}`);
   const { places, claims, duplicates, unknownRoots } = found;
   const placeText = (place: IdentitySearch["places"][number]) =>
     `lot ${place.lotId}, index ${place.deviceIndex}, as ${place.registeredName}: ${place.state}${place.isFrozen ? ", frozen" : ""}, ` +
@@ -60,7 +60,7 @@ export async function checkReserves(options: ApiOptions): Promise<Outcome> {
   const api = openApi(options);
   const reserves: (Reserve & { owedAssets: bigint; isWhole: boolean })[] = [];
   for (let after: string | null = ""; after !== null;) {
-    const { body, headers } = await api.get(`/v1/reserves?limit=200${after === "" ? "" : `&after=${after}`}`);
+    const { body, headers } = await api.answer("GET", `/v1/reserves?limit=200${after === "" ? "" : `&after=${after}`}`);
     const page = JSON.parse(body.toString()) as { items: Reserve[]; next: string | null };
     for (const reserve of page.items) {
       const owedAssets = await owedBy(api, reserve, Number(headers["x-block-number"] ?? Infinity));
@@ -86,7 +86,7 @@ async function owedBy(api: PortalApi, { kind, address, bookedAssets }: Reserve, 
 }
 
 export async function listAccess(options: ApiOptions): Promise<Outcome> {
-  const functions = await allItems<Access>(openApi(options).read, "/v1/access");
+  const functions = await openApi(options).list<Access>("/v1/access", "after");
   const lines = functions.map(({ contract, signature, role, members, isTargetClosed }) => {
     const who = members.map(
       ({ account, name, delaySec }) => `${name ?? account}${delaySec === 0 ? "" : ` after ${delaySec} s`}`,

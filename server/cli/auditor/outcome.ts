@@ -1,7 +1,8 @@
 import { InvalidArgumentError } from "commander";
 
-import { explainRevert } from "../../protocol/contracts.ts";
+import { printable } from "../../apiClient.ts";
 import { Failure } from "../../failure.ts";
+import { explainRevert } from "../../protocol/contracts.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import type { CommandContext, SendingOptions } from "../commandContext.ts";
 import type { Call } from "../sender.ts";
@@ -20,7 +21,7 @@ export function printOutcome(outcome: object, isJson: boolean): void {
   const { result, lines, isAmiss } = outcome as Outcome;
   const json = () => JSON.stringify(result, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
   // Names and findings are other people's texts, and must not steer the terminal.
-  process.stdout.write(`${isJson ? json() : lines.join("\n").replace(/(?![\n\t])\p{Cc}/gu, "")}\n`);
+  process.stdout.write(`${isJson ? json() : lines.map(printable).join("\n")}\n`);
   if (isAmiss === true) process.exitCode = 1;
 }
 

@@ -31,7 +31,7 @@ export async function savePapers(options: PapersOptions): Promise<Outcome> {
   const query = new URLSearchParams();
   for (const key of ["from", "to", "samples", "seed"] as const)
     if (options[key] !== undefined) query.set(key, options[key]);
-  const { body, headers } = await api.get(`/v1/facilities/${address}/papers.zip?${query.toString()}`);
+  const { body, headers } = await api.answer("GET", `/v1/facilities/${address}/papers.zip?${query.toString()}`);
   let byteCount = 0;
   const files = unzipSync(body, {
     filter({ name: path, originalSize }) {

@@ -1,27 +1,22 @@
 import { Option, type Command } from "commander";
 
-import { Failure } from "../../failure.ts";
-import { ask, outboundUrl, type OutboundAnswer } from "../../outbound.ts";
-import type { Facility, Problem } from "../../protocol/api/api.ts";
-import { allItems, type ReadPath } from "../../protocol/audit/servedLots.ts";
+import { apiAt, printable, type ApiClient } from "../../apiClient.ts";
+import { Failure, codeOf } from "../../failure.ts";
+import type { Facility } from "../../protocol/api/api.ts";
+import type { ReadPath } from "../../protocol/audit/servedLots.ts";
 
-// The API behind a portal, as the auditor's commands ask it. The auditor names its address itself, so it may be one of a
-// private network.
+// The API behind a portal, as the auditor's commands ask it.
 
-const TIMEOUT_MS = 600_000;
-const LIMIT_BYTES = 256 << 20;
+/** Working papers take long to make, and the identities of a lot can be large. */
+const LIMITS = { timeoutMs: 600_000, limitBytes: 256 << 20 };
 
 export interface ApiOptions {
   readonly api: string;
   readonly json?: boolean;
 }
 
-export interface PortalApi {
+export interface PortalApi extends ApiClient {
   readonly read: ReadPath;
-  /** The answer at a path. Throws a `Failure` with the API's own code and words if it refuses. */
-  get(path: string): Promise<OutboundAnswer>;
-  json<T>(path: string): Promise<T>;
-  put(path: string, body: unknown): Promise<void>;
 }
 
 /** Adds the option that names the API. */
@@ -32,49 +27,29 @@ export function withApi(command: Command): Command {
 }
 
 export function openApi({ api }: ApiOptions): PortalApi {
-  const base = outboundUrl(api.endsWith("/") ? api : `${api}/`, "--api");
-  const limits = { timeoutMs: TIMEOUT_MS, limitBytes: LIMIT_BYTES, isPrivateAllowed: true };
-  const urlOf = (path: string) => new URL(path.slice(1), base);
-  const accepted = (answer: OutboundAnswer) => {
-    if (answer.status === 200) return answer;
-    const { code = "Api_Failed", detail = `the status is ${answer.status}; is this the portal's address?` } =
-      problemIn(answer);
-    throw new Failure(code, `${base.host}: ${detail}`);
+  const client = apiAt(api, LIMITS);
+  const read: ReadPath = async (path) => {
+    try {
+      return (await client.answer("GET", path)).body.toString();
+    } catch (error) {
+      if (codeOf(error) === "File_Unknown" || codeOf(error) === "Device_Unknown") return undefined;
+      throw error;
+    }
   };
-  const get = async (path: string) => accepted(await ask(urlOf(path), limits));
-  return {
-    get,
-    json: async <T>(path: string) => JSON.parse((await get(path)).body.toString()) as T,
-    async read(path) {
-      const answer = await ask(urlOf(path), limits);
-      // A list that is missing is no empty list: the address is not that of an API.
-      const isAbsent = answer.status === 404 && !["Route_Unknown", undefined].includes(problemIn(answer).code);
-      return isAbsent ? undefined : accepted(answer).body.toString();
-    },
-    async put(path, body) {
-      const headers = { "content-type": "application/json" };
-      accepted(await ask(urlOf(path), { ...limits, method: "PUT", headers, body: JSON.stringify(body) }));
-    },
-  };
-}
-
-function problemIn({ body }: OutboundAnswer): Partial<Problem> {
-  try {
-    return (JSON.parse(body.toString()) as Partial<Problem> | null) ?? {};
-  } catch {
-    return {};
-  }
+  return { ...client, read };
 }
 
 /** The facility with this address or name. Without either, the only one that there is. */
 export async function facilityNamed(api: PortalApi, given: string | undefined): Promise<Facility> {
-  const all = await allItems<Facility>(api.read, "/v1/facilities");
+  const all = await api.list<Facility>("/v1/facilities", "after");
   const wanted = given?.toLowerCase();
   const byAddress = all.filter(({ address }) => address.toLowerCase() === wanted);
   const found =
     byAddress.length > 0 ? byAddress : all.filter(({ name }) => wanted === undefined || name.toLowerCase() === wanted);
   if (found.length === 1) return found[0]!;
-  const choices = (found.length === 0 ? all : found).slice(0, 20).map(({ name, address }) => `${address} (${name})`);
+  const choices = (found.length === 0 ? all : found)
+    .slice(0, 20)
+    .map(({ name, address }) => `${address} (${printable(name)})`);
   const why = found.length === 0 ? "there is no such facility" : "several facilities fit";
   throw new Failure(
     "Config_Facility",

@@ -12,7 +12,6 @@ import {
   statementHash,
   type Opinion,
 } from "../../protocol/audit/auditStatement.ts";
-import { allItems } from "../../protocol/audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { INTERFACES, type Contracts } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
@@ -42,7 +41,7 @@ export async function recordStatement(context: CommandContext, options: Statemen
   const { contracts, deployment, provider, signer } = context;
   const text = await findingsIn(options.findings);
   const api = openApi(options);
-  await api.get("/v1/statements?limit=1"); // nothing is recorded whose text could not be published
+  await api.answer("GET", "/v1/statements?limit=1"); // nothing is recorded whose text could not be published
   const { subject: given, opinion } = options;
   const subject =
     given === "telemetry" || given === "vault"
@@ -95,7 +94,7 @@ export async function publishFindings(options: ApiOptions & { readonly findings:
 }
 
 export async function listStatements(options: ApiOptions): Promise<Outcome> {
-  const statements = await allItems<Statement>(openApi(options).read, "/v1/statements", "before");
+  const statements = await openApi(options).list<Statement>("/v1/statements", "before");
   const isTrue = ({ findings, findingsHash }: Statement) => findings === null || keccakText(findings) === findingsHash;
   const lines = statements.flatMap((one) => {
     const state =
@@ -112,7 +111,7 @@ export async function listStatements(options: ApiOptions): Promise<Outcome> {
       `  by ${one.auditor} about ${one.subject}, ${hoursText(BigInt(one.fromEpoch), BigInt(one.toEpoch))}`,
       ...text
         .trimEnd()
-        .split("\n")
+        .split(/\r?\n/)
         .map((line) => `  | ${line}`),
     ];
   });
@@ -128,7 +127,7 @@ export async function withdrawStatement(
   options: SendingOptions & ApiOptions & { readonly statement: string },
 ): Promise<Outcome> {
   const { address } = context.signer;
-  const own = await allItems<Statement>(openApi(options).read, `/v1/statements?auditor=${address}`, "before");
+  const own = await openApi(options).list<Statement>("/v1/statements", "before", { auditor: address });
   const domain = domainOf(await context.contracts.statements.eip712Domain());
   const statement = own
     .map(statementCall)
@@ -179,7 +178,7 @@ async function reportHashOf({ telemetry }: Contracts, epoch: bigint): Promise<st
 async function publish(api: PortalApi, text: string, patienceMs: number): Promise<void> {
   for (const untilMs = Date.now() + patienceMs; ; await sleep(RETRY_MS)) {
     try {
-      await api.put(`/v1/findings/${keccakText(text)}`, { text });
+      await api.request("PUT", `/v1/findings/${keccakText(text)}`, { text });
       return;
     } catch (error) {
       if (codeOf(error) !== "Findings_NotRecorded" || Date.now() >= untilMs) throw error;

@@ -30,12 +30,12 @@ export interface BoardPlace {
   readonly deviceIndex: number;
 }
 
-/** All items of a list of the API. */
-export async function allItems<T>(read: ReadPath, path: string, paging: "after" | "before" = "after"): Promise<T[]> {
+/** All items of a list of the API that is paged by `after`. */
+export async function allItems<T>(read: ReadPath, path: string): Promise<T[]> {
   const items: T[] = [];
   for (let next: string | null = ""; next !== null;) {
     const text = await read(
-      `${path}${path.includes("?") ? "&" : "?"}limit=200${next === "" ? "" : `&${paging}=${encodeURIComponent(next)}`}`,
+      `${path}${path.includes("?") ? "&" : "?"}limit=200${next === "" ? "" : `&after=${encodeURIComponent(next)}`}`,
     );
     const page = JSON.parse(text ?? '{"items":[],"next":null}') as { items: T[]; next: string | null };
     items.push(...page.items);
