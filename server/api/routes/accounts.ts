@@ -1,3 +1,4 @@
+import type { FastifyReply, FastifyRequest } from "fastify";
 import { FacilityParamsSchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
 import { HolderSchema, HoldersQuerySchema } from "../../protocol/api/facilities.ts";
 import {
@@ -6,19 +7,44 @@ import {
   FlowsQuerySchema,
   PortfolioQuerySchema,
   PortfolioSchema,
+  TaxCsvQuerySchema,
   TaxParamsSchema,
   TaxQuerySchema,
   TaxYearSchema,
+  type BasisMethod,
 } from "../../protocol/api/money.ts";
+import { ProfileSchema, ProfilesQuerySchema } from "../../protocol/api/profiles.ts";
+import type { TaxForm } from "../../protocol/api/taxForms.ts";
 import type { Api } from "../http.ts";
-import { answers } from "../openapi.ts";
+import { answers, document } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
+import { taxFileOf } from "../tables/taxFile.ts";
+import { WORKBOOK_TYPE } from "../tables/workbook.ts";
 import { demandViewer } from "../viewer.ts";
 import { addressOf, pageOf } from "./parameters.ts";
 
-/** Private routes: the holders of a facility's classes, and an account's portfolio, flows and taxable sums. */
+/** The names of accounts, and the private routes: holders, and an account's portfolio, flows and taxable sums. */
 export function accountRoutes(app: Api, sources: Sources): void {
+  app.get(
+    "/v1/profiles",
+    {
+      schema: {
+        operationId: "listProfiles",
+        summary: "Names that accounts gave themselves, by account",
+        tags: ["accounts"],
+        querystring: ProfilesQuerySchema,
+        response: answers({ 200: pageSchemaOf(ProfileSchema) }),
+      },
+    },
+    ({ query }) =>
+      pageOf(
+        query.limit,
+        (limit) => sources.profiles({ limit, after: query.after }, query.accounts?.split(",")),
+        ({ account }) => account,
+      ),
+  );
+
   app.get(
     "/v1/facilities/:address/holders",
     {
@@ -54,7 +80,7 @@ export function accountRoutes(app: Api, sources: Sources): void {
       schema: {
         operationId: "getPortfolio",
         summary:
-          "An account's classes with cost, income, value and yearly return; only for the account itself and auditors",
+          "An account's classes, vault shares and loans, with value and return; only for the account itself and auditors",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: PortfolioQuerySchema,
@@ -75,8 +101,7 @@ export function accountRoutes(app: Api, sources: Sources): void {
       schema: {
         operationId: "listFlows",
         summary: "Everything that changed an account's shares, oldest first, with cost and gain",
-        description:
-          "With `year`, this is the list for a tax return: `format=xlsx` for people, `format=csv` for programs.",
+        description: "Only classes. The files of `…/tax/{year}` have the vault and the markets too.",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: FlowsQuerySchema,
@@ -119,4 +144,46 @@ export function accountRoutes(app: Api, sources: Sources): void {
       return await sources.taxYear(address, Number(request.params.year), request.query.method);
     },
   );
+
+  const giveTaxFile = async (request: TaxRequest, reply: FastifyReply, form: TaxForm) => {
+    const { params, query } = request;
+    const address = addressOf(params.address, "address");
+    demandViewer(request, { accounts: [address] });
+    const { body, type, headers } = taxFileOf(await sources.taxBooks(address, Number(params.year), query.method), form);
+    return await reply.type(type).headers(headers).header("cache-control", "private, no-store").send(body);
+  };
+
+  app.get(
+    "/v1/accounts/:address/tax/:year.xlsx",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "getTaxWorkbook",
+        summary: "All that an account did in a year, in classes, vault and markets, as a workbook for a tax adviser",
+        tags: ["accounts"],
+        params: TaxParamsSchema,
+        querystring: TaxQuerySchema,
+        response: answers({ 200: document<Buffer>(WORKBOOK_TYPE, "One row per event, and the totals") }, 401, 403),
+      },
+    },
+    (request, reply) => giveTaxFile(request, reply, "excel"),
+  );
+
+  app.get(
+    "/v1/accounts/:address/tax/:year.csv",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "getTaxCsv",
+        summary: "The same year as CSV: for a spreadsheet, or for the import of Koinly or CoinTracking",
+        tags: ["accounts"],
+        params: TaxParamsSchema,
+        querystring: TaxCsvQuerySchema,
+        response: answers({ 200: document<Buffer>("text/csv", "Dates in UTC, amounts in whole tokens") }, 401, 403),
+      },
+    },
+    (request, reply) => giveTaxFile(request, reply, request.query.form),
+  );
 }
+
+type TaxRequest = FastifyRequest<{ Params: { address: string; year: string }; Querystring: { method: BasisMethod } }>;
