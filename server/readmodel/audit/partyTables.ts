@@ -3,6 +3,8 @@ import type { View } from "../../chain/events.ts";
 import type { Statement } from "../../protocol/api/access.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import type { Created } from "../facility/deals.ts";
+import { ALL } from "../pages.ts";
+import { profilesAfter } from "../registry/profiles.ts";
 import { columnsOf, type PaperTable } from "./paperTable.ts";
 
 // The tables of working papers about people: the parties of a facility, and what auditors stated about it. Holders are
@@ -16,9 +18,9 @@ export interface Party {
   readonly website: string;
 }
 
-/** The parties of a facility and of these lots until a time, with the names that they give themselves now. */
+/** The parties of a facility and of its lots until a time, with the names that they give themselves now. */
 export async function partiesOf(
-  { db }: View,
+  view: View,
   { address, settings }: Created,
   untilAt: bigint,
   statements: readonly Statement[],
@@ -29,7 +31,7 @@ export async function partiesOf(
   const attested = eventSql("registry", "Attested", "e");
   const opened = eventSql("leases", "Opened", "e");
   const lotId = registered.text("lotId");
-  const { rows: ofLots } = await db.query<{ role: string; account: string; lotIds: string }>(
+  const { rows: ofLots } = await view.db.query<{ role: string; account: string; lotIds: string }>(
     `select role, account, string_agg("lotId"::text, ', ' order by "lotId") "lotIds" from (
        select distinct ${lotId}::int8 "lotId",
          case when ${opened.is} then 'Lessee' when ${attested.is} then 'Auditor' else 'Operator' end role,
@@ -51,27 +53,22 @@ export async function partiesOf(
       account,
     })),
   ];
-  const set = eventSql("profiles", "ProfileSet", "e");
-  const { rows: profiles } = await db.query<Omit<Party, "role">>(
-    `select distinct on (${set.text("account")}) ${set.text("account")} account, ${set.text("name")} "name",
-       ${set.text("website")} website
-     from events e where ${set.is} and ${set.text("account")} = any ($1::text[])
-     order by ${set.text("account")}, e.block desc, e.log_index desc`,
-    [parties.map(({ account }) => account)],
+  const profiles = await profilesAfter(
+    view,
+    { limit: ALL },
+    parties.map(({ account }) => account),
   );
-  return parties.map((party) => ({
-    name: "",
-    website: "",
-    ...profiles.find(({ account }) => account === party.account),
-    ...party,
-  }));
+  return parties.map((party) => {
+    const profile = profiles.find(({ account }) => account === party.account);
+    return { ...party, name: profile?.name ?? "", website: profile?.website ?? "" };
+  });
 }
 
 export function partiesTable(parties: readonly Party[]): PaperTable {
   return {
     name: "parties",
     title: "Parties",
-    lead: "A name is what the account says of itself on the chain; nobody has verified it. Holders are private and are not listed.",
+    lead: "A name is self-declared on the chain; nobody has verified it. Holders are private and are not listed.",
     columns: columnsOf({ Role: 3, Name: 3, Address: 4, Website: 3 }),
     rows: parties.map(({ role, name, account, website }) => ({ cells: [role, name, account, website] })),
   };

@@ -26,6 +26,8 @@ const TYPES: Record<string, string> = {
   "get /v1/facilities/{address}/reports/{month}.csv": "text/csv",
   "get /v1/facilities/{address}/reports/{month}.pdf": "application/pdf",
   "get /v1/facilities/{address}/reports/{month}.xlsx": WORKBOOK_TYPE,
+  "get /v1/facilities/{address}/papers.pdf": "application/pdf",
+  "get /v1/facilities/{address}/papers.zip": "application/zip",
   "get /v1/accounts/{address}/tax/{year}.xlsx": WORKBOOK_TYPE,
   "get /v1/accounts/{address}/tax/{year}.csv": "text/csv",
   "get /metrics": "text/plain",
