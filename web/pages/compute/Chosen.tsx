@@ -1,0 +1,29 @@
+import { Stack, Text, Title } from "@mantine/core";
+import { useEffect, useRef, useState, type ReactNode } from "react";
+import { useTalk } from "./talk.tsx";
+
+/**
+ * The row of a list that the visitor acts on. An action often takes its row off the list, so the row is remembered: its
+ * form stays, and with it the dialog that shows the result.
+ */
+export function useChosen<T>(rows: readonly T[] | undefined, keyOf: (row: T) => string) {
+  const [chosen, choose] = useState<T>();
+  const listed = chosen === undefined ? undefined : rows?.find((row) => keyOf(row) === keyOf(chosen));
+  return { row: listed ?? chosen, isGone: listed === undefined, choose };
+}
+
+/** The form of a chosen row, below its list. It takes the focus, so that it is seen and heard. */
+export function ChosenPanel({ title, isGone, children }: { title: string; isGone: boolean; children: ReactNode }) {
+  const { words } = useTalk();
+  const heading = useRef<HTMLHeadingElement>(null);
+  useEffect(() => heading.current?.focus(), []);
+  return (
+    <Stack gap="sm" mt="md" data-testid="chosen">
+      <Title order={3} size="h5" tabIndex={-1} ref={heading}>
+        {title}
+      </Title>
+      {isGone && <Text size="sm">{words.gone}</Text>}
+      {children}
+    </Stack>
+  );
+}

@@ -1,0 +1,65 @@
+import { NativeSelect } from "@mantine/core";
+import { useState } from "react";
+import { useAnswer, useList } from "../../api.tsx";
+import { PageHead } from "../../components/PageHead.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered, Empty, Loading } from "../../components/States.tsx";
+import { useWords } from "../../language.tsx";
+import { computeWords } from "./computeWords.ts";
+import { CurvesPart, ForwardsPart, HistoryPart } from "./PriceParts.tsx";
+import { FindPart } from "./FindPart.tsx";
+import { ResalesPart } from "./ResalesPart.tsx";
+import { SeriesTable } from "./SeriesTable.tsx";
+import { InMarket } from "./talk.tsx";
+
+/** The compute market for buyers: the matching, the series on offer, and prices. */
+export default function ComputePage() {
+  const words = useWords(computeWords);
+  const models = useAnswer("/v1/models", { query: { limit: 200 } });
+  const newest = useAnswer("/v1/compute/series", { query: { isOpen: "true", limit: 1 } });
+  const [chosen, choose] = useState<string>();
+  const items = models.data?.items ?? [];
+  const first = newest.data?.items[0]?.grade.modelId ?? items.toSorted((a, b) => b.lotCount - a.lotCount)[0]?.modelId;
+  // The first model is kept: a new series of another one must not change what the visitor is buying.
+  if (chosen === undefined && !newest.isLoading && first !== undefined) choose(first);
+  return (
+    <>
+      <PageHead
+        title={words.title}
+        lead={words.lead}
+        actions={
+          chosen !== undefined && (
+            <NativeSelect
+              label={words.model}
+              data={items.map(({ modelId, name }) => ({ value: modelId, label: name }))}
+              value={chosen}
+              onChange={(event) => choose(event.currentTarget.value)}
+            />
+          )
+        }
+      />
+      <InMarket>
+        <Answered of={models} isEmpty={() => items.length === 0}>
+          {() => (chosen === undefined ? <Loading /> : <OfModel model={chosen} />)}
+        </Answered>
+      </InMarket>
+    </>
+  );
+}
+
+function OfModel({ model }: { model: string }) {
+  const words = useWords(computeWords);
+  const series = useList("/v1/compute/series", "before", { query: { model, isOpen: "true" } });
+  return (
+    <>
+      <FindPart model={model} />
+      <Section title={words.onOffer} lead={words.onOfferLead}>
+        <SeriesTable of={series} empty={<Empty title={words.noSeries}>{words.noSeriesLead}</Empty>} />
+      </Section>
+      <ResalesPart />
+      <HistoryPart model={model} />
+      <CurvesPart model={model} />
+      <ForwardsPart model={model} />
+    </>
+  );
+}

@@ -1,0 +1,167 @@
+import { Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
+import { useDebouncedValue } from "@mantine/hooks";
+import { useState } from "react";
+import type { Match } from "../../../server/protocol/api/compute/match.ts";
+import { INTERCONNECTS } from "../../../server/protocol/compute/names.ts";
+import { AHEAD_HOUR_COUNT } from "../../../server/protocol/compute/sale.ts";
+import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
+import { ActionButton } from "../../action.tsx";
+import { useAnswer } from "../../api.tsx";
+import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered, Empty } from "../../components/States.tsx";
+import { CountField, Fields, HourField, unitsOr, useCount, useHour } from "./fields.tsx";
+import { marketAction } from "./marketAction.ts";
+import { SeriesLink } from "./SeriesLink.tsx";
+import { useTalk, type Talk } from "./talk.tsx";
+import { typedCountries } from "./typed.ts";
+
+type Query = Record<string, string | number | undefined>;
+
+const TYPING_MS = 400;
+
+/** A request for hours, the purchases that the API matches it with, and the button that buys them. */
+export function FindPart({ model }: { model: string }) {
+  const talk = useTalk();
+  const { words, money, nextAt } = talk;
+  const gpus = useCount(1, 99_999);
+  const hours = useCount(4, AHEAD_HOUR_COUNT);
+  const start = useHour(nextAt, nextAt + (AHEAD_HOUR_COUNT - (hours.count ?? 1)) * HOUR_SEC);
+  const limit = useAmountInput(money.decimalCount);
+  const efficiency = useCount("", 1_000_000);
+  const [said, say] = useState({ countries: "", interconnect: "Ethernet", evidence: "1", isOneSite: false, isUnbroken: false });
+  const countries = typedCountries(said.countries);
+  const isComplete =
+    gpus.count !== undefined &&
+    hours.count !== undefined &&
+    countries !== undefined &&
+    !efficiency.isMalformed &&
+    unitsOr(limit, 0n) !== undefined;
+  const query: Query = {
+    model,
+    gpuCount: gpus.count,
+    hourCount: hours.count,
+    fromAt: start.at === nextAt ? undefined : start.at,
+    maxPriceAssets: unitsOr(limit)?.toString(),
+    countries: countries === "" ? undefined : countries,
+    minInterconnect: said.interconnect,
+    minEvidenceClass: said.evidence,
+    minGpuHoursPerMWh: efficiency.count,
+    isOneSite: String(said.isOneSite),
+    isUnbroken: String(said.isUnbroken),
+  };
+  const typed = isComplete ? JSON.stringify(query) : "";
+  const [asked] = useDebouncedValue(typed, TYPING_MS);
+  const answer = useAnswer("/v1/compute/match", asked === "" ? null : { query: JSON.parse(asked) as Query });
+  const match = asked === typed ? answer.data : undefined;
+
+  return (
+    <Section title={words.find} lead={words.findLead}>
+      <Stack data-testid="find">
+        <Fields>
+          <CountField label={words.gpus} input={gpus} />
+          <CountField label={words.hourCount} input={hours} />
+          <HourField label={words.start} input={start} />
+          <AmountField label={words.maxPrice} input={limit} unit={money.unit} hint={words.optional} />
+        </Fields>
+        <details>
+          <Text component="summary" size="sm" mb="xs" style={{ cursor: "pointer" }}>
+            {words.conditions}
+          </Text>
+          <Fields>
+            <TextInput
+              label={words.countries}
+              placeholder="US, CA"
+              value={said.countries}
+              onChange={(event) => say({ ...said, countries: event.currentTarget.value })}
+              error={countries === undefined && words.countriesHint}
+            />
+            <NativeSelect
+              label={words.minInterconnect}
+              data={[...INTERCONNECTS]}
+              value={said.interconnect}
+              onChange={(event) => say({ ...said, interconnect: event.currentTarget.value })}
+            />
+            <NativeSelect
+              label={words.minEvidence}
+              data={["1", "2", "3", "4"]}
+              value={said.evidence}
+              onChange={(event) => say({ ...said, evidence: event.currentTarget.value })}
+            />
+            <CountField label={words.efficiency} input={efficiency} />
+            <Checkbox
+              label={words.oneSite}
+              checked={said.isOneSite}
+              onChange={(event) => say({ ...said, isOneSite: event.currentTarget.checked })}
+            />
+            <Checkbox
+              label={words.unbroken}
+              checked={said.isUnbroken}
+              onChange={(event) => say({ ...said, isUnbroken: event.currentTarget.checked })}
+            />
+          </Fields>
+        </details>
+        {isComplete && (
+          <Answered of={{ ...answer, data: match }}>{(found) => <Found match={found} gpuCount={gpus.count!} />}</Answered>
+        )}
+        <Group justify="flex-end">
+          {match?.isMatched === true && (
+            <Text fw={600} className="figures" role="status">
+              {words.total}: {talk.cash(match.totalAssets)}
+            </Text>
+          )}
+          <ActionButton action={buying(talk, match)} disabled={match?.isMatched !== true}>
+            {words.buyHours}
+          </ActionButton>
+        </Group>
+      </Stack>
+    </Section>
+  );
+}
+
+function Found({ match, gpuCount }: { match: Match; gpuCount: number }) {
+  const { words, period, price, cash } = useTalk();
+  const { isMatched, seriesCount, mostGpuCount } = match;
+  const columns: Column<Match["purchases"][number]>[] = [
+    { key: "series", title: words.series, cell: (row) => <SeriesLink of={row} /> },
+    { key: "gpus", title: words.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { key: "hours", title: words.hours, cell: period },
+    { key: "price", title: words.price, isFigure: true, cell: (row) => price(row.maxPriceAssets) },
+    { key: "total", title: words.total, isFigure: true, cell: (row) => cash(row.assets) },
+  ];
+  const lack = mostGpuCount < gpuCount ? words.tooFewHint(String(mostGpuCount)) : words.limitedHint;
+  return (
+    <>
+      <DataTable
+        caption={words.purchases}
+        columns={columns}
+        rows={match.purchases}
+        rowKey={({ seriesId, fromAt, untilAt }) => `${seriesId} ${fromAt} ${untilAt}`}
+        empty={<Empty title={words.noMatch}>{seriesCount === 0 ? words.noSeriesHint : lack}</Empty>}
+      />
+      {isMatched && !match.isOptimal && (
+        <Text size="sm" c="dimmed">
+          {words.notProven}
+        </Text>
+      )}
+    </>
+  );
+}
+
+function buying(talk: Talk, match: Match | undefined) {
+  const { words, period, price, cash } = talk;
+  const { purchases = [], totalAssets = "0" } = match ?? {};
+  return marketAction(talk, words.buyHours, (market) => ({
+    transaction: market.buy.populateTransaction(purchases),
+    paidAssets: BigInt(totalAssets),
+    effects: [
+      ...purchases.map((one, place) => ({
+        label: `${place + 1}. ${period(one)}, ${words.lotIn(one.lotId, one.country)}`,
+        after: words.gpusAt(String(one.gpuCount), price(one.maxPriceAssets)),
+      })),
+      { label: words.total, after: cash(totalAssets) },
+    ],
+    warnings: [words.buyWarning],
+  }));
+}

@@ -1,0 +1,93 @@
+import type { IncomeMonth } from "../../../server/protocol/api/compute/income.ts";
+import { hrefOf, useList, type ListAnswer } from "../../api.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Money } from "../../components/Money.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered, Empty } from "../../components/States.tsx";
+import { inBoth, useWords } from "../../language.tsx";
+
+const incomeWords = inBoth({
+  en: {
+    title: "Income by category",
+    lead: "What the pledged lots have earned, by the month in which it was paid. All of it goes through the same order of payments.",
+    ofLot: (lotId: string) => `Income of lot ${lotId}`,
+    none: "Nothing has been paid yet",
+    month: "Month",
+    lease: "Leases",
+    spot: "Spot hours",
+    forward: "Forward hours",
+    demandResponse: "Demand response",
+    energySale: "Energy sales",
+    mining: "Mining",
+    total: "Total",
+  },
+  ja: {
+    title: "種類別の収入",
+    lead: "担保ロットの収入を、支払われた月ごとに示します。すべて同じ支払順位に従って分配されます。",
+    ofLot: (lotId: string) => `ロット ${lotId} の収入`,
+    none: "支払いはまだありません",
+    month: "月",
+    lease: "リース",
+    spot: "スポット販売",
+    forward: "先渡し販売",
+    demandResponse: "デマンドレスポンス",
+    energySale: "売電",
+    mining: "マイニング",
+    total: "合計",
+  },
+});
+
+const CATEGORIES = ["lease", "spot", "forward", "demandResponse", "energySale", "mining"] as const;
+
+/** A facility's income by month and category. */
+export function IncomeSection({ address }: { address: string }) {
+  const words = useWords(incomeWords);
+  const asked = { params: { address }, query: { limit: 12 } };
+  const months = useList("/v1/facilities/:address/income", "after", asked);
+  return (
+    <Section title={words.title} lead={words.lead}>
+      <IncomeTable of={months} listHref={hrefOf("/v1/facilities/:address/income", asked)} />
+    </Section>
+  );
+}
+
+/** The same of a lot, in one token. */
+export function LotIncomeSection({ lotId, asset }: { lotId: string; asset: string }) {
+  const words = useWords(incomeWords);
+  const asked = { params: { lotId }, query: { limit: 12 } };
+  const months = useList("/v1/lots/:lotId/income", "after", asked);
+  const data = months.data?.filter((month) => month.asset === asset);
+  return (
+    <Section title={words.ofLot(lotId)}>
+      <IncomeTable of={{ ...months, data }} listHref={hrefOf("/v1/lots/:lotId/income", asked)} />
+    </Section>
+  );
+}
+
+function IncomeTable({ of: months, listHref }: { of: ListAnswer<IncomeMonth>; listHref: string }) {
+  const words = useWords(incomeWords);
+  const earned = CATEGORIES.filter((name) => months.data?.some((row) => row[`${name}Assets`] !== "0"));
+  const columns: Column<IncomeMonth>[] = [
+    { key: "month", title: words.month, cell: ({ month }) => month },
+    ...[...earned, "total" as const].map((name) => ({
+      key: name,
+      title: words[name],
+      isFigure: true,
+      cell: (row: IncomeMonth) => <Money assets={row[`${name}Assets`]} />,
+    })),
+  ];
+  return (
+    <Answered of={months} empty={<Empty title={words.none} />}>
+      {(rows) => (
+        <DataTable
+          caption={words.title}
+          columns={columns}
+          rows={rows}
+          rowKey={({ month }) => month}
+          more={months}
+          listHref={listHref}
+        />
+      )}
+    </Answered>
+  );
+}

@@ -1,0 +1,89 @@
+import { Button, Group } from "@mantine/core";
+import type { Listing } from "../../../server/protocol/api/compute/holdings.ts";
+import { ActionButton } from "../../action.tsx";
+import { useList } from "../../api.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered, Empty } from "../../components/States.tsx";
+import { ChosenPanel, useChosen } from "./Chosen.tsx";
+import { CountField, Fields, useCount } from "./fields.tsx";
+import { marketAction, unitsOf } from "./marketAction.ts";
+import { SeriesLink } from "./SeriesLink.tsx";
+import { useTalk } from "./talk.tsx";
+
+/** The rights that are listed for resale: all, or those of one series. */
+export function ResalesPart({ seriesId }: { seriesId?: string }) {
+  const { words, period, price } = useTalk();
+  const listings = useList("/v1/compute/listings", "before", { query: { seriesId } });
+  const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
+  const columns: Column<Listing>[] = [
+    {
+      key: "action",
+      title: words.action,
+      cell: (row) => (
+        <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
+          {words.choose}
+        </Button>
+      ),
+    },
+    { key: "series", title: words.series, cell: (row) => <SeriesLink of={row.series} /> },
+    { key: "gpus", title: words.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { key: "hours", title: words.hours, wraps: true, cell: period, sortBy: (row) => Number(row.fromAt) },
+    {
+      key: "price",
+      title: words.price,
+      isFigure: true,
+      cell: (row) => price(row.askedAssets),
+      sortBy: (row) => BigInt(row.askedAssets),
+    },
+    { key: "first", title: words.firstPrice, isFigure: true, cell: (row) => price(row.priceAssets) },
+  ];
+  return (
+    <Section title={words.resales} lead={words.resalesLead}>
+      <Answered of={listings} isEmpty={() => false}>
+        {(rows) => (
+          <DataTable
+            caption={words.resales}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.listingId}
+            more={listings}
+            empty={listings.hasMore ? <Button onClick={listings.more}>{words.resales}</Button> : <Empty title={words.noResales} />}
+          />
+        )}
+      </Answered>
+      {chosen !== undefined && <BuyListing key={chosen.listingId} listing={chosen} isGone={isGone} />}
+    </Section>
+  );
+}
+
+function BuyListing({ listing, isGone }: { listing: Listing; isGone: boolean }) {
+  const talk = useTalk();
+  const { words, period, price, cash } = talk;
+  const gpus = useCount(listing.gpuCount, listing.gpuCount);
+  const { listingId, askedAssets } = listing;
+  const action = marketAction(talk, words.buyListing, (market) => {
+    const paidAssets = unitsOf(listing, gpus.count!) * BigInt(askedAssets);
+    return {
+      transaction: market.buyListed.populateTransaction(listingId, gpus.count!, askedAssets),
+      paidAssets,
+      effects: [
+        { label: period(listing), after: words.gpusAt(String(gpus.count), price(askedAssets)) },
+        { label: words.total, after: cash(paidAssets) },
+      ],
+      warnings: [words.buyWarning, ...(BigInt(askedAssets) > BigInt(listing.priceAssets) ? [words.dearerWarning] : [])],
+    };
+  });
+  return (
+    <ChosenPanel title={`${listing.series.modelName} · ${period(listing)}`} isGone={isGone}>
+      <Fields>
+        <CountField label={words.gpus} input={gpus} />
+      </Fields>
+      <Group>
+        <ActionButton action={action} disabled={isGone || gpus.count === undefined}>
+          {words.buyListing}
+        </ActionButton>
+      </Group>
+    </ChosenPanel>
+  );
+}

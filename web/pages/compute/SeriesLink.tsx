@@ -1,0 +1,20 @@
+import { Anchor } from "@mantine/core";
+import { Link } from "wouter";
+import type { SeriesName } from "../../../server/protocol/api/compute/series.ts";
+import { seriesName } from "../../../server/protocol/compute/book.ts";
+import { useTalk } from "./talk.tsx";
+
+/** The name of a series, as the command line has it too, and where its GPUs are. */
+export function SeriesLink({ of }: { of: Omit<SeriesName, "modelName"> & { modelName?: string } }) {
+  const { words } = useTalk();
+  return (
+    <>
+      <Anchor component={Link} href={`/compute/series/${of.seriesId}`} className="mono" size="sm">
+        {seriesName(BigInt(of.seriesId))}
+      </Anchor>
+      <span className="unit">
+        {of.modelName} {words.lotIn(of.lotId, of.country)}
+      </span>
+    </>
+  );
+}

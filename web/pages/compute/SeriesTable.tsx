@@ -1,0 +1,63 @@
+import type { ReactNode } from "react";
+import type { Series } from "../../../server/protocol/api/compute/series.ts";
+import type { ListAnswer } from "../../api.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Answered } from "../../components/States.tsx";
+import { percentText } from "../../format.ts";
+import { useLanguage } from "../../language.tsx";
+import { SeriesLink } from "./SeriesLink.tsx";
+import { useTalk } from "./talk.tsx";
+
+interface SeriesTableProps {
+  of: ListAnswer<Series>;
+  empty: ReactNode;
+  /** Columns that take the place of the grade. */
+  own?: Column<Series>[];
+}
+
+/** Series with their next price. */
+export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
+  const { words, price, period } = useTalk();
+  const { language } = useLanguage();
+  const grade: Column<Series>[] = [
+    { key: "interconnect", title: words.interconnect, cell: (row) => row.grade.interconnect },
+    {
+      key: "availability",
+      title: words.availability,
+      isFigure: true,
+      cell: ({ service }) => percentText(service.availabilityBps, language),
+    },
+  ];
+  const columns: Column<Series>[] = [
+    { key: "series", title: words.series, cell: (row) => <SeriesLink of={{ ...row, country: row.grade.country }} /> },
+    { key: "state", title: words.state, cell: ({ state }) => words.states[state] },
+    {
+      key: "price",
+      title: words.price,
+      isFigure: true,
+      cell: ({ spot }) => (spot === null ? "—" : price(spot.priceAssets)),
+      sortBy: ({ spot, pricing }) => BigInt(spot?.priceAssets ?? pricing.postedAssets),
+    },
+    {
+      key: "free",
+      title: words.free,
+      isFigure: true,
+      cell: ({ spot, gpuCount }) => `${spot?.freeGpuCount ?? "—"} / ${gpuCount}`,
+    },
+    {
+      key: "window",
+      title: words.window,
+      wraps: true,
+      cell: ({ fromAt, endAt }) => period({ fromAt, untilAt: endAt }),
+      sortBy: ({ fromAt }) => Number(fromAt),
+    },
+    ...(own ?? grade),
+  ];
+  return (
+    <Answered of={answer} empty={empty}>
+      {(rows) => (
+        <DataTable caption={words.series} columns={columns} rows={rows} rowKey={(row) => row.seriesId} more={answer} />
+      )}
+    </Answered>
+  );
+}

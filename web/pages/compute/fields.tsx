@@ -1,0 +1,99 @@
+import { NativeSelect, SimpleGrid, Textarea, TextInput } from "@mantine/core";
+import { useMemo, useState, type ReactNode } from "react";
+import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
+import { typedAmount } from "../../amount.ts";
+import type { AmountInput } from "../../components/AmountField.tsx";
+import { countText, timeText } from "../../format.ts";
+import { useLanguage } from "../../language.tsx";
+import { useTalk } from "./talk.tsx";
+import { typedCount, typedKey } from "./typed.ts";
+
+// The fields of the compute market's forms. Each has a hook that holds its state, as `AmountField` has.
+
+const BELOW = ["label", "input", "error", "description"] satisfies ("label" | "input" | "error" | "description")[];
+
+/** Fields side by side; on a phone, one below the other. */
+export function Fields({ children }: { children: ReactNode }) {
+  return <SimpleGrid cols={{ base: 1, xs: 2, md: 4 }}>{children}</SimpleGrid>;
+}
+
+/** The amount of a field in which zero is allowed; `otherwise` if the field is empty, undefined if it has no amount. */
+export function unitsOr({ text, decimalCount }: AmountInput, otherwise?: bigint): bigint | undefined {
+  if (text.trim() === "") return otherwise;
+  const typed = typedAmount(text, decimalCount);
+  return typed.kind === "amount" ? typed.units : undefined;
+}
+
+export function useCount(first: number | "", most: number, least = 1) {
+  const [text, set] = useState(String(first));
+  const count = typedCount(text, least, most);
+  return { text, set, least, most, count, isMalformed: count === undefined && text !== "" };
+}
+
+export function CountField(props: { label: string; input: ReturnType<typeof useCount>; hint?: string }) {
+  const { label, input, hint } = props;
+  const { words } = useTalk();
+  const { language } = useLanguage();
+  return (
+    <TextInput
+      label={label}
+      inputMode="numeric"
+      autoComplete="off"
+      value={input.text}
+      onChange={(event) => input.set(event.currentTarget.value)}
+      error={input.isMalformed && words.countBetween(countText(input.least, language), countText(input.most, language))}
+      description={hint}
+      inputWrapperOrder={BELOW}
+    />
+  );
+}
+
+/** An hour from one to another, both included. A choice that falls out of the range moves to its nearest end. */
+export function useHour(firstAt: number, lastAt: number, preferredAt = firstAt) {
+  const [chosenAt, set] = useState<number>();
+  return { firstAt, lastAt, set, at: Math.max(firstAt, Math.min(lastAt, chosenAt ?? preferredAt)) };
+}
+
+export function HourField({ label, input }: { label: string; input: ReturnType<typeof useHour> }) {
+  const { language } = useLanguage();
+  const { firstAt, lastAt } = input;
+  const hours = useMemo(
+    () =>
+      Array.from({ length: Math.max(1, (lastAt - firstAt) / HOUR_SEC + 1) }, (_, place) => {
+        const at = firstAt + place * HOUR_SEC;
+        return { value: String(at), label: timeText(at, language) };
+      }),
+    [firstAt, lastAt, language],
+  );
+  return (
+    <NativeSelect
+      label={label}
+      data={hours}
+      value={String(input.at)}
+      onChange={(event) => input.set(Number(event.currentTarget.value))}
+    />
+  );
+}
+
+export function useKey() {
+  const [text, set] = useState("");
+  const typed = typedKey(text);
+  return { text, set, key: "key" in typed ? typed.key : undefined, fault: "fault" in typed ? typed.fault : undefined };
+}
+
+export function KeyField({ input }: { input: ReturnType<typeof useKey> }) {
+  const { words } = useTalk();
+  return (
+    <Textarea
+      label={words.accessKey}
+      description={words.accessKeyHint}
+      rows={2}
+      spellCheck={false}
+      classNames={{ input: "mono" }}
+      value={input.text}
+      onChange={(event) => input.set(event.currentTarget.value)}
+      error={input.text !== "" && input.fault !== undefined && words.keyFaults[input.fault]}
+      inputWrapperOrder={BELOW}
+    />
+  );
+}

@@ -1,0 +1,61 @@
+import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
+import { hrefOf, useList } from "../../../api.tsx";
+import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { useWords } from "../../../language.tsx";
+import { LastingAction } from "../../operator/LastingAction.tsx";
+import { marketAction } from "../marketAction.ts";
+import { useTalk } from "../talk.tsx";
+import { devicesText, refundAssets, useDeliveryColumns, useRefundCall } from "./delivery.tsx";
+import { hoursWords } from "./hoursWords.ts";
+
+/** An account's allocations, with their devices, delivery and refunds. */
+export function AllocationsPart({ address }: { address: string }) {
+  const talk = useTalk();
+  const words = useWords(hoursWords);
+  const asked = { params: { address } };
+  const allocations = useList("/v1/compute/accounts/:address/allocations", "before", asked);
+  const { series, gpus, hours, state, refund } = useDeliveryColumns();
+  const refundCall = useRefundCall();
+  const columns: Column<Allocation>[] = [
+    hours,
+    gpus,
+    series,
+    { key: "devices", title: words.devices, cell: (row) => devicesText(row.deviceIndexes) || words.unnamed },
+    state,
+    refund,
+    {
+      key: "action",
+      title: talk.words.action,
+      cell: (row) => (
+        <LastingAction
+          size="compact-sm"
+          isOpen={row.state === "Settled" && !row.isRefunded && refundAssets(row.refund) > 0n}
+          action={marketAction(talk, words.takeRefund, (market) => ({
+            ...refundCall(row.refund),
+            transaction: market.refundAllocation.populateTransaction(row.allocationId),
+          }))}
+        >
+          {words.takeRefund}
+        </LastingAction>
+      ),
+    },
+  ];
+  return (
+    <Section title={words.allocations} lead={words.allocationsLead}>
+      <Answered of={allocations} empty={<Empty title={words.noAllocations} />}>
+        {(rows) => (
+          <DataTable
+            caption={words.allocations}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.allocationId}
+            more={allocations}
+            listHref={hrefOf("/v1/compute/accounts/:address/allocations", asked)}
+          />
+        )}
+      </Answered>
+    </Section>
+  );
+}

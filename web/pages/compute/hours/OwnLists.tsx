@@ -1,0 +1,174 @@
+import { Alert, Button, Group } from "@mantine/core";
+import type { ReactNode } from "react";
+import type { Listing, OwnBid, PaidRefund, StandingOrder } from "../../../../server/protocol/api/compute/holdings.ts";
+import type { SeriesName } from "../../../../server/protocol/api/compute/series.ts";
+import { ActionButton } from "../../../action.tsx";
+import { useList, type ListAnswer } from "../../../api.tsx";
+import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered } from "../../../components/States.tsx";
+import { When } from "../../../components/When.tsx";
+import { useWords } from "../../../language.tsx";
+import { useOwn } from "../../../own.ts";
+import { LastingAction } from "../../operator/LastingAction.tsx";
+import { ChosenPanel, useChosen } from "../Chosen.tsx";
+import { marketAction } from "../marketAction.ts";
+import { seriesWords } from "../series/seriesWords.ts";
+import { SeriesLink } from "../SeriesLink.tsx";
+import { useTalk } from "../talk.tsx";
+import { refundAssets } from "./delivery.tsx";
+import { hoursWords } from "./hoursWords.ts";
+
+// An account's listings, standing orders, bids and refunds. Each list is shown only if the account has any.
+
+interface OwnListProps<Row> {
+  title: string;
+  of: ListAnswer<Row>;
+  columns: Column<Row>[];
+  children?: ReactNode;
+}
+
+function OwnList<Row extends { eventId: string; series: SeriesName }>(props: OwnListProps<Row>) {
+  const { title, of: answer, columns, children } = props;
+  const { words } = useTalk();
+  // The rights above already ask the visitor to sign in.
+  const hasFailed = answer.problem !== undefined && answer.problem.status !== 401;
+  if ((answer.data ?? []).length === 0 && !hasFailed && children === undefined) return null;
+  const series: Column<Row> = { key: "series", title: words.series, wraps: true, cell: (row) => <SeriesLink of={row.series} /> };
+  return (
+    <Section title={title}>
+      <Answered of={answer}>
+        {(rows) => (
+          <DataTable caption={title} columns={[...columns, series]} rows={rows} rowKey={(row) => row.eventId} more={answer} />
+        )}
+      </Answered>
+      {children}
+    </Section>
+  );
+}
+
+export function ListingsPart({ address }: { address: string }) {
+  const talk = useTalk();
+  const { words: market, period, price } = talk;
+  const words = useWords(hoursWords);
+  const listings = useList("/v1/compute/listings", "before", { query: { seller: address } });
+  const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
+  const columns: Column<Listing>[] = [
+    {
+      key: "action",
+      title: market.action,
+      cell: (row) => (
+        <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
+          {words.withdraw}
+        </Button>
+      ),
+    },
+    { key: "hours", title: market.hours, wraps: true, cell: period },
+    { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { key: "price", title: market.price, isFigure: true, cell: (row) => price(row.askedAssets) },
+  ];
+  const withdrawing = ({ listingId, gpuCount }: Listing) =>
+    marketAction(talk, words.withdrawListing, (contract) => ({
+      transaction: contract.delist.populateTransaction(listingId),
+      effects: [{ label: market.gpus, before: gpuCount, after: 0 }],
+    }));
+  return (
+    <OwnList title={words.listings} of={listings} columns={columns}>
+      {chosen && (
+        <ChosenPanel key={chosen.listingId} title={period(chosen)} isGone={isGone}>
+          <Group>
+            <ActionButton action={withdrawing(chosen)} disabled={isGone}>
+              {words.withdrawListing}
+            </ActionButton>
+          </Group>
+        </ChosenPanel>
+      )}
+    </OwnList>
+  );
+}
+
+export function OrdersPart({ address }: { address: string }) {
+  const talk = useTalk();
+  const { words: market, price } = talk;
+  const words = useWords(hoursWords);
+  const { expires } = useWords(seriesWords);
+  const orders = useList("/v1/compute/accounts/:address/orders", "before", { params: { address } });
+  const columns: Column<StandingOrder>[] = [
+    {
+      key: "action",
+      title: market.action,
+      cell: ({ orderId, heldAssets }) => (
+        <LastingAction
+          size="compact-sm"
+          variant="default"
+          isOpen={heldAssets !== "0"}
+          action={marketAction(talk, words.closeOrder, (contract) => ({
+            transaction: contract.closeOrder.populateTransaction(orderId),
+            paidAssets: -BigInt(heldAssets),
+            effects: [],
+          }))}
+        >
+          {words.closeOrder}
+        </LastingAction>
+      ),
+    },
+    { key: "state", title: market.state, cell: (row) => words.orderStates[row.state] },
+    { key: "gpus", title: words.filled, isFigure: true, cell: (row) => `${row.filledGpuCount} / ${row.gpuCount}` },
+    { key: "hours", title: market.hourCount, isFigure: true, cell: (row) => row.hourCount },
+    { key: "price", title: market.maxPrice, isFigure: true, cell: (row) => price(row.maxPriceAssets) },
+    { key: "expires", title: expires, cell: (row) => <When at={row.expiresAt} /> },
+  ];
+  return <OwnList title={words.orders} of={orders} columns={columns} />;
+}
+
+export function BidsPart({ address }: { address: string }) {
+  const { words: market, price } = useTalk();
+  const words = useWords(hoursWords);
+  const { wins, placedAt } = useWords(seriesWords);
+  const bids = useList("/v1/compute/accounts/:address/bids", "before", { params: { address } });
+  const columns: Column<OwnBid>[] = [
+    { key: "state", title: market.state, cell: (row) => words.bidStates[row.state] },
+    { key: "wins", title: wins, isFigure: true, cell: (row) => `${row.wonGpuCount} / ${row.gpuCount}` },
+    { key: "price", title: market.price, isFigure: true, cell: (row) => price(row.priceAssets) },
+    { key: "at", title: placedAt, cell: (row) => <When at={row.placedAt} /> },
+  ];
+  return <OwnList title={words.bids} of={bids} columns={columns} />;
+}
+
+export function RefundsPart({ address }: { address: string }) {
+  const { words: market, period, cash } = useTalk();
+  const words = useWords(hoursWords);
+  const refunds = useList("/v1/compute/accounts/:address/refunds", "before", { params: { address } });
+  const columns: Column<PaidRefund>[] = [
+    { key: "refund", title: words.refund, cell: (row) => cash(refundAssets(row.refund)) },
+    { key: "at", title: words.paidAt, cell: (row) => <When at={row.refundedAt} /> },
+    { key: "hours", title: market.hours, wraps: true, cell: period },
+    { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
+  ];
+  return <OwnList title={words.refunds} of={refunds} columns={columns} />;
+}
+
+/** Payments that the token once refused. */
+export function KeptPart() {
+  const talk = useTalk();
+  const words = useWords(hoursWords);
+  const kept = useOwn(["keptAssets"], async ({ contracts, account }) => String(await contracts.compute!.keptAssets(account)));
+  const keptAssets = BigInt(kept ?? 0);
+  const action = marketAction(talk, words.collect, (market, { account }) => ({
+    transaction: market.collect.populateTransaction(account),
+    paidAssets: -keptAssets,
+    effects: [],
+  }));
+  return (
+    <>
+      {keptAssets > 0n && (
+        <Alert color="yellow" mb="sm">
+          {words.kept(talk.cash(keptAssets))}
+        </Alert>
+      )}
+      <LastingAction isOpen={keptAssets > 0n} action={action} mb="xl">
+        {words.collect}
+      </LastingAction>
+    </>
+  );
+}

@@ -1,0 +1,49 @@
+import { Button } from "@mantine/core";
+import type { HeldRight } from "../../../../server/protocol/api/compute/holdings.ts";
+import { useList } from "../../../api.tsx";
+import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { useWords } from "../../../language.tsx";
+import { useChosen } from "../Chosen.tsx";
+import { useTalk } from "../talk.tsx";
+import { refundAssets, useDeliveryColumns } from "./delivery.tsx";
+import { hoursWords } from "./hoursWords.ts";
+import { RightForms } from "./RightForms.tsx";
+
+/** The rights that an account holds, and what it can do with each. */
+export function RightsPart({ address }: { address: string }) {
+  const { words: market, price } = useTalk();
+  const words = useWords(hoursWords);
+  const rights = useList("/v1/compute/accounts/:address/rights", "before", { params: { address } });
+  const { row: chosen, isGone, choose } = useChosen(rights.data, ({ rightId }) => rightId);
+  const { series, gpus, hours, state, refund } = useDeliveryColumns();
+  const columns: Column<HeldRight>[] = [
+    {
+      key: "action",
+      title: market.action,
+      cell: (row) =>
+        (row.state === "Settled" ? refundAssets(row.refund) > 0n : row.state !== "Over") && (
+          <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
+            {row.state === "Settled" ? `${words.refund}…` : words.manage}
+          </Button>
+        ),
+    },
+    hours,
+    gpus,
+    series,
+    { key: "price", title: market.firstPrice, isFigure: true, cell: (row) => price(row.priceAssets) },
+    state,
+    refund,
+  ];
+  return (
+    <Section title={words.rights} lead={words.rightsLead}>
+      <Answered of={rights} empty={<Empty title={words.noRights} />}>
+        {(rows) => (
+          <DataTable caption={words.rights} columns={columns} rows={rows} rowKey={(row) => row.rightId} more={rights} />
+        )}
+      </Answered>
+      {chosen !== undefined && <RightForms key={chosen.rightId} right={chosen} isGone={isGone} />}
+    </Section>
+  );
+}

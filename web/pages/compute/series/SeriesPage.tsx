@@ -1,0 +1,79 @@
+import { Alert, Anchor, Stack } from "@mantine/core";
+import { Link, useParams } from "wouter";
+import type { Series } from "../../../../server/protocol/api/compute/series.ts";
+import { seriesName } from "../../../../server/protocol/compute/book.ts";
+import { useAnswer } from "../../../api.tsx";
+import { Figure, Figures } from "../../../components/Figure.tsx";
+import { PageHead } from "../../../components/PageHead.tsx";
+import { Answered } from "../../../components/States.tsx";
+import { useWords } from "../../../language.tsx";
+import { computeWords } from "../computeWords.ts";
+import { ResalesPart } from "../ResalesPart.tsx";
+import { InMarket, useTalk } from "../talk.tsx";
+import { AuctionPart, DaysPart, SalesPart, TermsPart } from "./SeriesParts.tsx";
+import { seriesWords } from "./seriesWords.ts";
+import { TradePart } from "./TradePart.tsx";
+
+/** One series: its price, the ways to buy it, its terms and its delivery. */
+export default function SeriesPage() {
+  const { seriesId = "" } = useParams<{ seriesId: string }>();
+  const market = useWords(computeWords);
+  const words = useWords(seriesWords);
+  const answer = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId } });
+  const series = answer.data;
+  return (
+    <>
+      <PageHead
+        title={series === undefined ? market.series : words.title(seriesName(BigInt(series.seriesId)))}
+        lead={series && `${series.grade.modelName} · ${market.lotIn(series.lotId, series.grade.country)}`}
+        above={
+          <Anchor component={Link} href="/compute" size="sm">
+            {market.title}
+          </Anchor>
+        }
+      />
+      <InMarket>
+        <Answered of={answer}>{(found) => <OneSeries series={found} />}</Answered>
+      </InMarket>
+    </>
+  );
+}
+
+function OneSeries({ series }: { series: Series }) {
+  const { words: market, price, cash, time, period } = useTalk();
+  const words = useWords(seriesWords);
+  const { seriesId, spot, funds, doubtedAt } = series;
+  return (
+    <>
+      <Stack mb="xl">
+        <Figures>
+          <Figure label={market.state} isText note={period({ fromAt: series.fromAt, untilAt: series.endAt })}>
+            {market.states[series.state]}
+          </Figure>
+          <Figure label={market.price} note={spot === null ? words.posted : words.forHour(time(spot.hourAt))}>
+            {price(spot?.priceAssets ?? series.pricing.postedAssets)}
+          </Figure>
+          <Figure label={market.free}>{`${spot?.freeGpuCount ?? "—"} / ${series.gpuCount}`}</Figure>
+          <Figure label={words.floor} note={`${words.cap}: ${price(series.pricing.capAssets)}`}>
+            {price(series.floor.dayAssets)}
+          </Figure>
+          <Figure label={words.bond} note={funds.sellableAssets === null ? undefined : words.covers(cash(funds.sellableAssets))}>
+            {cash(funds.bondAssets)}
+          </Figure>
+        </Figures>
+        {series.suspendedBy !== null && (
+          <Alert color="yellow" title={series.suspendedBy}>
+            {words.suspended}
+          </Alert>
+        )}
+        {doubtedAt !== null && <Alert color="yellow">{words.doubted(time(doubtedAt))}</Alert>}
+      </Stack>
+      {series.state !== "Ended" && series.state !== "Settled" && <TradePart series={series} />}
+      {series.auction !== null && <AuctionPart auction={series.auction} />}
+      <ResalesPart seriesId={seriesId} />
+      <SalesPart series={series} />
+      <TermsPart series={series} />
+      <DaysPart seriesId={seriesId} />
+    </>
+  );
+}

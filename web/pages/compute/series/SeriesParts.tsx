@@ -1,0 +1,181 @@
+import { Stack } from "@mantine/core";
+import { Fragment, type ReactNode } from "react";
+import type { Bid, Series, SeriesDay } from "../../../../server/protocol/api/compute/series.ts";
+import { hrefOf, useList } from "../../../api.tsx";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { EvidenceText } from "../../../components/Badges.tsx";
+import { Chart } from "../../../components/Chart.tsx";
+import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { Figure, Figures } from "../../../components/Figure.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { When } from "../../../components/When.tsx";
+import { countText, percentText, spanText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useTalk } from "../talk.tsx";
+import { seriesWords } from "./seriesWords.ts";
+
+// What the page of a series shows beside its forms.
+
+const SUPPLY = ["issued", "free", "held", "used", "retired", "lapsed"] as const;
+
+export function AuctionPart({ auction }: { auction: NonNullable<Series["auction"]> }) {
+  const { words: market, price } = useTalk();
+  const words = useWords(seriesWords);
+  const { isOpen, priceAssets } = auction;
+  const columns: Column<Bid>[] = [
+    { key: "price", title: market.price, cell: (row) => price(row.priceAssets) },
+    { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { key: "wins", title: words.wins, isFigure: true, cell: (row) => row.wonGpuCount },
+    { key: "at", title: words.placedAt, cell: (row) => <When at={row.placedAt} /> },
+  ];
+  const priced = priceAssets === null ? "" : ` ${isOpen ? market.bidPrice : market.cleared}: ${price(priceAssets)}`;
+  return (
+    <Section title={words.auction} lead={words.auctionLead(String(auction.wonGpuCount), String(auction.gpuCount)) + priced}>
+      <DataTable
+        caption={words.auction}
+        columns={columns}
+        rows={auction.bids}
+        rowKey={(row) => row.eventId}
+        empty={<Empty title={words.noBids} />}
+      />
+    </Section>
+  );
+}
+
+export function SalesPart({ series: { seriesId, supply, gpuCount } }: { series: Series }) {
+  const { words: market, money, plotted } = useTalk();
+  const words = useWords(seriesWords);
+  const { language } = useLanguage();
+  const hours = useList("/v1/compute/series/:seriesId/hours", "after", { params: { seriesId } });
+  return (
+    <>
+      <Section title={words.supply} lead={words.supplyLead} isBare>
+        <Figures perRow={6}>
+          {SUPPLY.map((name) => (
+            <Figure key={name} label={words.units[name]}>
+              {countText(supply[`${name}Units`], language)}
+            </Figure>
+          ))}
+        </Figures>
+      </Section>
+      <Section title={words.sales}>
+        <Answered of={hours}>
+          {(rows) => {
+            const priced = rows.filter(({ postedAssets }) => postedAssets !== null);
+            const gpus = { unit: "GPU", isStepped: true, isFilled: true };
+            const posted = priced.map(({ postedAssets }) => plotted(postedAssets));
+            return (
+              <Stack>
+                <Chart
+                  label={words.sales}
+                  range={[0, gpuCount]}
+                  times={rows.map(({ hourAt }) => Number(hourAt))}
+                  series={[
+                    { ...gpus, label: market.sold, values: rows.map((row) => row.soldGpuCount) },
+                    { ...gpus, label: words.used, values: rows.map((row) => row.usedGpuCount) },
+                  ]}
+                />
+                {priced.length > 1 && (
+                  <Chart
+                    label={words.posted}
+                    times={priced.map(({ hourAt }) => Number(hourAt))}
+                    series={[{ label: words.posted, unit: money.unit, values: posted }]}
+                  />
+                )}
+              </Stack>
+            );
+          }}
+        </Answered>
+      </Section>
+    </>
+  );
+}
+
+export function TermsPart({ series }: { series: Series }) {
+  const { words: market, period, cash } = useTalk();
+  const words = useWords(seriesWords);
+  const { language } = useLanguage();
+  const { grade, service, pricing, firstDeviceIndex, gpuCount } = series;
+  const part = (bps: number) => percentText(bps, language);
+  const maintenance = (
+    <>
+      {words.maintenanceOf(String(service.maintenanceCount), spanText(service.maintenanceSec, language))}
+      {series.maintenance.map((window, place) => (
+        <div key={place}>
+          {period(window)} · {words.reasons[window.reason]}
+        </div>
+      ))}
+    </>
+  );
+  const pairs: [string, ReactNode][] = [
+    [words.seller, <AddressText key="seller" value={series.seller} />],
+    [words.devices, `${firstDeviceIndex} – ${firstDeviceIndex + gpuCount - 1}`],
+    [words.evidence, <EvidenceText key="evidence" evidenceClass={grade.minEvidenceClass} />],
+    [market.interconnect, grade.interconnect],
+    [words.energy, `${countText(grade.gpuHourWh, language)} Wh`],
+    [market.availability, part(service.availabilityBps)],
+    [words.flexibility, part(service.flexibilityBps)],
+    [words.refundCap, words.ofPrice(part(service.refundCapBps))],
+    [words.penalty, words.ofPrice(part(service.penaltyBps))],
+    [words.notice, spanText(service.noticeSec, language)],
+    [words.maintenance, maintenance],
+    [words.target, part(pricing.targetBps)],
+    [words.step, part(pricing.stepBps)],
+    [words.escrow, cash(series.funds.escrowAssets)],
+  ];
+  return (
+    <Section title={words.terms}>
+      <dl className="pairs">
+        {pairs.map(([name, value]) => (
+          <Fragment key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </Fragment>
+        ))}
+      </dl>
+    </Section>
+  );
+}
+
+export function DaysPart({ seriesId }: { seriesId: string }) {
+  const { cash } = useTalk();
+  const words = useWords(seriesWords);
+  const { language } = useLanguage();
+  const asked = { params: { seriesId } };
+  const days = useList("/v1/compute/series/:seriesId/days", "before", asked);
+  const columns: Column<SeriesDay>[] = [
+    { key: "day", title: words.day, cell: (row) => <When at={row.dayAt} isDateOnly /> },
+    { key: "sold", title: words.soldUnits, isFigure: true, cell: (row) => countText(row.soldUnits, language) },
+    {
+      key: "income",
+      title: words.income,
+      isFigure: true,
+      cell: (row) => cash(BigInt(row.spotAssets) + BigInt(row.forwardAssets)),
+    },
+    { key: "refunds", title: words.refunds, isFigure: true, cell: (row) => cash(row.refundAssets) },
+    {
+      key: "undelivered",
+      title: words.undelivered,
+      isFigure: true,
+      cell: ({ undeliveredGpuSec, isPenalised }) =>
+        undeliveredGpuSec === "0" ? "—" : spanText(undeliveredGpuSec, language) + (isPenalised ? ` · ${words.penalty}` : ""),
+    },
+  ];
+  return (
+    <Section title={words.days} lead={words.daysLead}>
+      <Answered of={days} empty={<Empty title={words.noDays} />}>
+        {(rows) => (
+          <DataTable
+            caption={words.days}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.dayAt}
+            more={days}
+            listHref={hrefOf("/v1/compute/series/:seriesId/days", asked)}
+          />
+        )}
+      </Answered>
+    </Section>
+  );
+}

@@ -1,0 +1,79 @@
+import { createContext, use, type ReactNode } from "react";
+import { nextHourAt } from "../../../server/protocol/compute/sale.ts";
+import { useAnswer } from "../../api.tsx";
+import { InMoney } from "../../components/Money.tsx";
+import { Answered, Empty, Loading } from "../../components/States.tsx";
+import { amountText, timeText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { fieldWords } from "../../words/field.ts";
+import { useMoney, type Money } from "../operator/money.ts";
+import { computeWords } from "./computeWords.ts";
+import { refusalWords } from "./refusalWords.ts";
+
+/** The token, the chain's time, and the texts and formats that the compute market's components and actions use. */
+export interface Talk {
+  words: (typeof computeWords)["en"];
+  field: (typeof fieldWords)["en"];
+  refusals: Readonly<Record<string, string>>;
+  money: Money;
+  nowAt: number;
+  /** The start of the first hour that has not begun. */
+  nextAt: number;
+  cash: (assets: bigint | string) => string;
+  /** The price of a GPU-hour, which needs more digits. */
+  price: (assets: bigint | string) => string;
+  time: (at: bigint | number | string) => string;
+  period: (hours: { fromAt: number | string; untilAt: number | string }) => string;
+  /** An amount in whole tokens, for a chart. */
+  plotted: (assets: string | null) => number | null;
+}
+
+const PRICE_DIGIT_COUNT = 4;
+
+const TalkContext = createContext<Talk | undefined>(undefined);
+
+export function useTalk(): Talk {
+  const talk = use(TalkContext);
+  if (talk === undefined) throw new Error("useTalk outside of InMarket");
+  return talk;
+}
+
+/** Shows its content once the market is known, or says that the deployment has none. */
+export function InMarket({ children }: { children: ReactNode }) {
+  const words = useWords(computeWords) as Talk["words"];
+  const field = useWords(fieldWords) as Talk["field"];
+  const refusals = useWords(refusalWords);
+  const { language } = useLanguage();
+  const money = useMoney();
+  const deployment = useAnswer("/v1/deployment").data;
+  const summary = useAnswer("/v1/summary");
+  if (deployment !== undefined && deployment.addresses.compute === undefined)
+    return <Empty title={words.noMarket}>{words.noMarketHint}</Empty>;
+  return (
+    <Answered of={summary}>
+      {({ chainTimeAt }) => {
+        if (money === undefined) return <Loading />;
+        const { decimalCount, unit } = money;
+        const time = (at: bigint | number | string) => timeText(at, language);
+        const talk: Talk = {
+          words,
+          field,
+          refusals,
+          money,
+          nowAt: Number(chainTimeAt),
+          nextAt: Number(nextHourAt(BigInt(chainTimeAt))),
+          cash: (assets) => `${amountText(assets, decimalCount, language)} ${unit}`,
+          price: (assets) => `${amountText(assets, decimalCount, language, PRICE_DIGIT_COUNT)} ${unit}`,
+          time,
+          period: ({ fromAt, untilAt }) => `${time(fromAt).replace(" UTC", "")} – ${time(untilAt)}`,
+          plotted: (assets) => (assets === null ? null : Number(assets) / 10 ** decimalCount),
+        };
+        return (
+          <TalkContext value={talk}>
+            <InMoney of={money}>{children}</InMoney>
+          </TalkContext>
+        );
+      }}
+    </Answered>
+  );
+}

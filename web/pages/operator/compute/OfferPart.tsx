@@ -1,0 +1,146 @@
+import { Alert, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
+import { useState } from "react";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
+import { WAD } from "../../../../server/protocol/units.ts";
+import { ActionButton } from "../../../action.tsx";
+import { useAnswer, useList } from "../../../api.tsx";
+import { AmountField } from "../../../components/AmountField.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty, Loading } from "../../../components/States.tsx";
+import { percentText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { CountField, Fields } from "../../compute/fields.tsx";
+import { marketAction } from "../../compute/marketAction.ts";
+import { seriesWords } from "../../compute/series/seriesWords.ts";
+import { useTalk } from "../../compute/talk.tsx";
+import { useOfferInputs } from "./offerInputs.ts";
+import { HourlyPowerFields, PowerPriceField } from "./PowerPrices.tsx";
+import { sellingWords } from "./sellingWords.ts";
+
+/** A price that is so many times the index, or so small a part of it, may be a slip. */
+const FAR_FACTOR = 5n;
+
+/** The form that issues a series on one of the operator's lots. */
+export function OfferPart({ seller }: { seller: string }) {
+  const { money } = useTalk();
+  const words = useWords(sellingWords);
+  const lots = useList("/v1/lots", "after", { query: { operator: seller, evidenceClass: 1, limit: 200 } });
+  const models = useAnswer("/v1/models", { query: { limit: 200 } });
+  const [lotId, setLotId] = useState<string>();
+  const nameOf = (lot: LotDetail) =>
+    words.lotName(lot.lotId, String(lot.gpuCount), lot.modelName) + (lot.leaseId === null ? "" : ` (${words.leased})`);
+  return (
+    <Section title={words.offer} lead={words.offerLead}>
+      <Answered of={lots} empty={<Empty title={words.noLots}>{words.noLotsHint}</Empty>}>
+        {(all) => {
+          if (models.isLoading) return <Loading />;
+          const lot = all.find((one) => one.lotId === lotId) ?? all.find((one) => one.leaseId === null) ?? all[0]!;
+          const rateWad = models.data?.items.find(({ modelId }) => modelId === lot.modelId)?.rateWad ?? undefined;
+          const indexAssets = rateWad === undefined ? undefined : (BigInt(rateWad) * 10n ** BigInt(money.decimalCount)) / WAD;
+          return (
+            <Stack data-testid="offer">
+              <NativeSelect
+                label={words.lot}
+                data={all.map((one) => ({ value: one.lotId, label: nameOf(one) }))}
+                value={lot.lotId}
+                onChange={(event) => setLotId(event.currentTarget.value)}
+              />
+              {lot.leaseId !== null && <Alert color="yellow">{words.leasedHint}</Alert>}
+              <OfferForm key={lot.lotId} lot={lot} indexAssets={indexAssets} />
+            </Stack>
+          );
+        }}
+      </Answered>
+    </Section>
+  );
+}
+
+function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint | undefined }) {
+  const talk = useTalk();
+  const { words: market, money, price, cash, period, time } = talk;
+  const words = useWords(sellingWords);
+  const named = useWords(seriesWords);
+  const { language } = useLanguage();
+  const { inputs, defaults, offer, ...form } = useOfferInputs(lot, indexAssets);
+  const ifEmpty = (assets: bigint | undefined, text = price) => (assets === undefined ? undefined : words.ifEmpty(text(assets)));
+  const action = marketAction(talk, words.issue, (contract) => {
+    const { terms, floor, bondAssets } = offer!;
+    const { service, pricing, forward } = terms;
+    const { startAssets } = pricing;
+    const isFar = indexAssets !== undefined && (startAssets > FAR_FACTOR * indexAssets || FAR_FACTOR * startAssets < indexAssets);
+    const auction = { label: named.auction, after: `${forward.gpuCount} GPU · ${time(forward.closesAt)}` };
+    return {
+      transaction: contract.issue.populateTransaction(terms, floor, bondAssets),
+      paidAssets: bondAssets,
+      effects: [
+        { label: period(terms), after: `${terms.gpuCount} GPU · ${market.lotIn(lot.lotId, lot.country)}` },
+        ...(forward.gpuCount === 0 ? [] : [auction]),
+        { label: words.startPrice, after: price(startAssets) },
+        { label: words.leastPrice, after: price(floor.minAssets) },
+        { label: named.cap, after: price(pricing.capAssets) },
+        { label: words.powerPrice, after: inputs.power.rangeText },
+        { label: market.availability, after: percentText(service.availabilityBps, language) },
+        { label: named.refundCap, after: percentText(service.refundCapBps, language) },
+        { label: named.penalty, after: percentText(service.penaltyBps, language) },
+        { label: named.bond, after: cash(bondAssets) },
+      ],
+      warnings: [...(isFar ? [words.farWarning(price(indexAssets))] : []), words.bondWarning, words.leaseWarning],
+    };
+  });
+  return (
+    <>
+      <Fields>
+        <TextInput
+          type="date"
+          label={words.firstDay}
+          value={form.firstDay}
+          onChange={(event) => form.setFirstDay(event.currentTarget.value)}
+        />
+        <CountField label={words.dayCount} input={inputs.days} />
+        <CountField label={market.gpus} input={inputs.gpus} />
+        <CountField label={words.auctioned} input={inputs.auctioned} hint={words.auctionedHint} />
+        <AmountField
+          label={words.startPrice}
+          input={inputs.start}
+          unit={money.unit}
+          hint={indexAssets === undefined ? undefined : words.index(price(indexAssets))}
+        />
+        <AmountField label={words.leastPrice} input={inputs.least} unit={money.unit} hint={ifEmpty(defaults.least)} />
+        <AmountField label={named.cap} input={inputs.cap} unit={money.unit} hint={ifEmpty(defaults.cap)} />
+        <AmountField label={named.bond} input={inputs.bond} unit={money.unit} hint={ifEmpty(defaults.bond, cash)} />
+        <PowerPriceField input={inputs.power} />
+        <NativeSelect
+          label={market.interconnect}
+          data={[...INTERCONNECTS]}
+          value={form.interconnect}
+          onChange={(event) => form.setInterconnect(event.currentTarget.value)}
+        />
+      </Fields>
+      <HourlyPowerFields input={inputs.power} />
+      <details>
+        <Text component="summary" size="sm" mb="xs" style={{ cursor: "pointer" }}>
+          {words.moreTerms}
+        </Text>
+        <Fields>
+          <CountField label={words.firstDevice} input={inputs.firstDevice} />
+          <CountField label={named.evidence} input={inputs.evidence} />
+          <AmountField label={market.availability} input={inputs.availability} unit="%" />
+          <AmountField label={named.flexibility} input={inputs.flexibility} unit="%" />
+          <AmountField label={named.refundCap} input={inputs.refundCap} unit="%" />
+          <AmountField label={named.penalty} input={inputs.penalty} unit="%" />
+          <AmountField label={named.target} input={inputs.target} unit="%" />
+          <AmountField label={named.step} input={inputs.step} unit="%" />
+          <CountField label={words.noticeHours} input={inputs.notice} />
+          <CountField label={words.maintenanceCount} input={inputs.maintenanceCount} />
+          <CountField label={words.maintenanceHours} input={inputs.maintenanceHours} />
+        </Fields>
+      </details>
+      <Group>
+        <ActionButton action={action} disabled={offer === undefined}>
+          {words.issue}
+        </ActionButton>
+      </Group>
+    </>
+  );
+}

@@ -1,0 +1,74 @@
+import { Button } from "@mantine/core";
+import type { Series } from "../../../../server/protocol/api/compute/series.ts";
+import { useList } from "../../../api.tsx";
+import type { Column } from "../../../components/DataTable.tsx";
+import { PageHead } from "../../../components/PageHead.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Empty } from "../../../components/States.tsx";
+import { useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet.tsx";
+import { useChosen } from "../../compute/Chosen.tsx";
+import { LotIncomeSection } from "../../compute/IncomeSection.tsx";
+import { SeriesTable } from "../../compute/SeriesTable.tsx";
+import { InMarket, useTalk } from "../../compute/talk.tsx";
+import { AccessPart } from "./AccessPart.tsx";
+import { ManageForms } from "./ManageForms.tsx";
+import { OfferPart } from "./OfferPart.tsx";
+import { sellingWords } from "./sellingWords.ts";
+
+/** The compute market for operators: their series, and the form that offers a lot. */
+export default function SellingPage() {
+  const words = useWords(sellingWords);
+  const { account } = useWallet();
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      {account === undefined ? (
+        <Empty title={words.connect} />
+      ) : (
+        <InMarket key={account}>
+          <OwnSeries seller={account} />
+          <OfferPart seller={account} />
+        </InMarket>
+      )}
+    </>
+  );
+}
+
+function OwnSeries({ seller }: { seller: string }) {
+  const { words: market, cash } = useTalk();
+  const words = useWords(sellingWords);
+  const series = useList("/v1/compute/series", "before", { query: { seller, limit: 20 } });
+  const { row: chosen, choose } = useChosen(series.data, ({ seriesId }) => seriesId);
+  const own: Column<Series>[] = [
+    {
+      key: "sellable",
+      title: words.sellable,
+      isFigure: true,
+      cell: ({ funds }) => (funds.sellableAssets === null ? "—" : cash(funds.sellableAssets)),
+    },
+    {
+      key: "action",
+      title: market.action,
+      cell: (row) => (
+        <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
+          {words.manage}
+        </Button>
+      ),
+    },
+  ];
+  return (
+    <>
+      <Section title={words.yours}>
+        <SeriesTable of={series} own={own} empty={<Empty title={words.none} />} />
+        {chosen !== undefined && <ManageForms key={chosen.seriesId} series={chosen} />}
+      </Section>
+      {chosen !== undefined && (
+        <>
+          <AccessPart seriesId={chosen.seriesId} />
+          <LotIncomeSection lotId={chosen.lotId} asset={chosen.asset} />
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,133 @@
+import { useState } from "react";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
+import { AHEAD_HOUR_COUNT, bondFor } from "../../../../server/protocol/compute/sale.ts";
+import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
+import { textOfAmount } from "../../../amount.ts";
+import { useAmountInput } from "../../../components/AmountField.tsx";
+import { unitsOr, useCount } from "../../compute/fields.tsx";
+import { useTalk } from "../../compute/talk.tsx";
+import { usePowerPrices } from "./PowerPrices.tsx";
+
+// The state of the form that offers a lot: its fields, their defaults, and the series that they describe.
+
+const MAX_GPU_COUNT = 4096;
+const MAX_DAY_COUNT = 31;
+const AUCTION_LEAD_SEC = 12 * HOUR_SEC;
+const POWER_CENTS = 8_000;
+const PERCENT_DIGIT_COUNT = 2;
+const MAX_BPS = 0xffffn;
+
+type Complete<T> = { [K in keyof T]: Exclude<T[K], undefined> };
+
+/** The values, if none of them is missing. */
+function complete<T extends object>(values: T): Complete<T> | undefined {
+  return Object.values(values).includes(undefined) ? undefined : (values as Complete<T>);
+}
+
+/** `indexAssets` is the newest index of the lot's model, if there is one. */
+export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) {
+  const { money, nextAt } = useTalk();
+  const { decimalCount } = money;
+  const todayAt = nextAt - (nextAt % DAY_SEC);
+  const [firstDay, setFirstDay] = useState(new Date(todayAt * 1000).toISOString().slice(0, 10));
+  const [interconnect, setInterconnect] = useState<string>(INTERCONNECTS[0]);
+  const expiresAt = Math.min(...lot.levels.filter(({ level }) => level <= lot.evidenceClass).map((one) => Number(one.expiresAt)));
+  const attestedDayCount = Math.max(1, Math.floor((expiresAt - todayAt) / DAY_SEC));
+  const mostCount = Math.min(lot.gpuCount, MAX_GPU_COUNT);
+  const inputs = {
+    days: useCount(Math.min(30, attestedDayCount), MAX_DAY_COUNT),
+    gpus: useCount(mostCount, mostCount),
+    firstDevice: useCount(0, lot.gpuCount - 1, 0),
+    auctioned: useCount(0, mostCount, 0),
+    evidence: useCount(lot.evidenceClass, lot.evidenceClass),
+    start: useAmountInput(decimalCount, indexAssets === undefined ? "" : textOfAmount(indexAssets, decimalCount)),
+    least: useAmountInput(decimalCount),
+    cap: useAmountInput(decimalCount),
+    bond: useAmountInput(decimalCount),
+    power: usePowerPrices(new Array<number>(24).fill(POWER_CENTS)),
+    availability: useAmountInput(PERCENT_DIGIT_COUNT, "99"),
+    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, "0"),
+    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, "150"),
+    penalty: useAmountInput(PERCENT_DIGIT_COUNT, "10"),
+    target: useAmountInput(PERCENT_DIGIT_COUNT, "80"),
+    step: useAmountInput(PERCENT_DIGIT_COUNT, "2"),
+    notice: useCount(24, 720),
+    maintenanceCount: useCount(1, 72, 0),
+    maintenanceHours: useCount(4, 72),
+  };
+
+  // A part that the contract's field cannot hold is sent as the largest one, which the contract refuses with its limits.
+  const bpsOf = (input: typeof inputs.step) => {
+    const bps = unitsOr(input);
+    return bps === undefined ? undefined : Number(bps < MAX_BPS ? bps : MAX_BPS);
+  };
+  const secOf = ({ count }: typeof inputs.notice) => (count === undefined ? undefined : count * HOUR_SEC);
+  const service = complete({
+    availabilityBps: bpsOf(inputs.availability),
+    flexibilityBps: bpsOf(inputs.flexibility),
+    refundCapBps: bpsOf(inputs.refundCap),
+    penaltyBps: bpsOf(inputs.penalty),
+    noticeSec: secOf(inputs.notice),
+    maintenanceCount: inputs.maintenanceCount.count,
+    maintenanceSec: secOf(inputs.maintenanceHours),
+  });
+  const startAssets = inputs.start.units;
+  const defaults = { least: startAssets && (startAssets + 1n) / 2n, cap: startAssets && 2n * startAssets };
+  const pricing = complete({
+    startAssets,
+    capAssets: unitsOr(inputs.cap, defaults.cap),
+    targetBps: bpsOf(inputs.target),
+    stepBps: bpsOf(inputs.step),
+  });
+  const firstAt = Date.parse(`${firstDay}T00:00:00Z`) / 1000;
+  const said = complete({
+    fromAt: firstAt > 0 ? firstAt : undefined,
+    dayCount: inputs.days.count,
+    gpuCount: inputs.gpus.count,
+    firstDeviceIndex: inputs.firstDevice.count,
+    auctionedCount: inputs.auctioned.count,
+    minEvidenceClass: inputs.evidence.count,
+    service,
+    pricing,
+    floor: complete({ minAssets: unitsOr(inputs.least, defaults.least), centsPerMWh: inputs.power.centsPerMWh }),
+  });
+
+  const series = said && {
+    floor: said.floor,
+    terms: {
+      lotId: lot.lotId,
+      seller: lot.operator,
+      firstDeviceIndex: said.firstDeviceIndex,
+      gpuCount: said.gpuCount,
+      fromAt: said.fromAt,
+      untilAt: said.fromAt + said.dayCount * DAY_SEC,
+      country: new TextEncoder().encode(lot.country),
+      minEvidenceClass: said.minEvidenceClass,
+      interconnect: INTERCONNECTS.findIndex((name) => name === interconnect),
+      modelId: lot.modelId,
+      asset: money.asset,
+      service: said.service,
+      pricing: said.pricing,
+      forward: { gpuCount: said.auctionedCount, closesAt: said.auctionedCount === 0 ? 0 : said.fromAt - AUCTION_LEAD_SEC },
+    },
+  };
+  // The default bond covers the auction at the cap, and at the start price all hours that the spot sale can have open.
+  const coveredAssets =
+    said &&
+    BigInt(said.auctionedCount * said.dayCount * 24) * said.pricing.capAssets +
+      BigInt(Math.max(0, said.gpuCount - said.auctionedCount) * Math.min(said.dayCount * 24, AHEAD_HOUR_COUNT)) *
+        said.pricing.startAssets;
+  const neededAssets = said && bondFor(coveredAssets!, said.service);
+  const bond = neededAssets !== undefined && neededAssets < 0n ? 0n : neededAssets;
+  const bondAssets = unitsOr(inputs.bond, bond);
+  return {
+    inputs,
+    firstDay,
+    setFirstDay,
+    interconnect,
+    setInterconnect,
+    defaults: { ...defaults, bond },
+    offer: series === undefined || bondAssets === undefined ? undefined : { ...series, bondAssets },
+  };
+}
