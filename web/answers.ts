@@ -10,6 +10,11 @@ import type {
 } from "../server/protocol/api/api.ts";
 import type { Access, Statement } from "../server/protocol/api/access.ts";
 import type { Demo } from "../server/protocol/api/demo.ts";
+import type { CurvePoint, ForwardPoint, SpotPrice } from "../server/protocol/api/compute/curves.ts";
+import type * as holdings from "../server/protocol/api/compute/holdings.ts";
+import type { IncomeMonth } from "../server/protocol/api/compute/income.ts";
+import type { Match } from "../server/protocol/api/compute/match.ts";
+import type { Series, SeriesDay, SeriesHour } from "../server/protocol/api/compute/series.ts";
 import type { LeaseDraft } from "../server/protocol/api/drafts.ts";
 import type {
   FillRecord,
@@ -57,6 +62,21 @@ export interface Answers {
   "/v1/alerts": Page<Alert>;
   "/v1/bonds": Page<Bond>;
   "/v1/chain": WalletChain;
+  "/v1/compute/accounts/:address/allocations": Page<holdings.Allocation>;
+  "/v1/compute/accounts/:address/bids": Page<holdings.OwnBid>;
+  "/v1/compute/accounts/:address/orders": Page<holdings.StandingOrder>;
+  "/v1/compute/accounts/:address/refunds": Page<holdings.PaidRefund>;
+  "/v1/compute/accounts/:address/rights": Page<holdings.HeldRight>;
+  "/v1/compute/curves": Page<CurvePoint>;
+  "/v1/compute/forwards": Page<ForwardPoint>;
+  "/v1/compute/listings": Page<holdings.Listing>;
+  "/v1/compute/match": Match;
+  "/v1/compute/prices": Page<SpotPrice>;
+  "/v1/compute/series": Page<Series>;
+  "/v1/compute/series/:seriesId": Series;
+  "/v1/compute/series/:seriesId/allocations": Page<holdings.Allocation>;
+  "/v1/compute/series/:seriesId/days": Page<SeriesDay>;
+  "/v1/compute/series/:seriesId/hours": Page<SeriesHour>;
   "/v1/demo": Demo;
   "/v1/deployment": PublicDeployment;
   "/v1/disputes": Page<Dispute>;
@@ -69,6 +89,7 @@ export interface Answers {
   "/v1/facilities/:address/calendar": Page<CalendarDate>;
   "/v1/facilities/:address/events": Page<HistoryEvent>;
   "/v1/facilities/:address/holders": Page<Holder>;
+  "/v1/facilities/:address/income": Page<IncomeMonth>;
   "/v1/facilities/:address/next-payment": NextPayment;
   "/v1/facilities/:address/payments": Page<Payment>;
   "/v1/facilities/:address/receivables": Page<Receivable>;
@@ -85,6 +106,7 @@ export interface Answers {
   "/v1/leases/:leaseId/invoices": Page<Invoice>;
   "/v1/lots": Page<LotDetail>;
   "/v1/lots/:lotId": LotDetail;
+  "/v1/lots/:lotId/income": Page<IncomeMonth>;
   "/v1/lots/:lotId/meters": Page<LotMeterRecord>;
   "/v1/markets": Page<Market>;
   "/v1/markets/:id": Market;

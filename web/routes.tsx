@@ -22,9 +22,13 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/vault", page: lazily(() => import("./pages/vault/VaultPage.tsx")) },
   { path: "/markets", page: lazily(() => import("./pages/markets/MarketsPage.tsx")) },
   { path: "/markets/:id", page: lazily(() => import("./pages/markets/MarketPage.tsx")) },
+  { path: "/compute", page: lazily(() => import("./pages/compute/ComputePage.tsx")) },
+  { path: "/compute/hours", page: lazily(() => import("./pages/compute/hours/HoursPage.tsx")) },
+  { path: "/compute/series/:seriesId", page: lazily(() => import("./pages/compute/series/SeriesPage.tsx")) },
   { path: "/operator", page: lazily(() => import("./pages/operator/FleetPage.tsx")) },
   { path: "/operator/register", page: lazily(() => import("./pages/operator/RegisterPage.tsx")) },
   { path: "/operator/agent", page: lazily(() => import("./pages/operator/AgentPage.tsx")) },
+  { path: "/operator/compute", page: lazily(() => import("./pages/operator/compute/SellingPage.tsx")) },
   { path: "/operator/leases", page: lazily(() => import("./pages/operator/LeasesPage.tsx")) },
   { path: "/audit", page: lazily(() => import("./pages/audit/ProofPage.tsx")) },
   { path: "/audit/search", page: lazily(() => import("./pages/audit/SearchPage.tsx")) },
@@ -52,11 +56,19 @@ export const NAVIGATION: readonly { role?: Named; links: readonly { href: string
     ],
   },
   {
+    role: "buyer",
+    links: [
+      { href: "/compute", name: "buyHours" },
+      { href: "/compute/hours", name: "yourHours" },
+    ],
+  },
+  {
     role: "operator",
     links: [
       { href: "/operator", name: "fleet" },
       { href: "/operator/register", name: "register" },
       { href: "/operator/agent", name: "agent" },
+      { href: "/operator/compute", name: "sellHours" },
       { href: "/operator/leases", name: "leases" },
     ],
   },

@@ -24,8 +24,6 @@ import { openStreams } from "./stream.ts";
 import { sessions } from "./session.ts";
 import { accountRoutes } from "./routes/accounts.ts";
 import { capitalRoutes } from "./routes/capital.ts";
-import { computeRoutes } from "./routes/compute/market.ts";
-import { demoRoutes } from "./routes/demo.ts";
 import { demoRoutes } from "./routes/demo.ts";
 import { computeRoutes } from "./routes/compute/market.ts";
 import { evidenceRoutes } from "./routes/evidence.ts";

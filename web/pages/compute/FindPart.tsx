@@ -30,7 +30,13 @@ export function FindPart({ model }: { model: string }) {
   const start = useHour(nextAt, nextAt + (AHEAD_HOUR_COUNT - (hours.count ?? 1)) * HOUR_SEC);
   const limit = useAmountInput(money.decimalCount);
   const efficiency = useCount("", 1_000_000);
-  const [said, say] = useState({ countries: "", interconnect: "Ethernet", evidence: "1", isOneSite: false, isUnbroken: false });
+  const [said, say] = useState({
+    countries: "",
+    interconnect: "Ethernet",
+    evidence: "1",
+    isOneSite: false,
+    isUnbroken: false,
+  });
   const countries = typedCountries(said.countries);
   const isComplete =
     gpus.count !== undefined &&
@@ -103,7 +109,9 @@ export function FindPart({ model }: { model: string }) {
           </Fields>
         </details>
         {isComplete && (
-          <Answered of={{ ...answer, data: match }}>{(found) => <Found match={found} gpuCount={gpus.count!} />}</Answered>
+          <Answered of={{ ...answer, data: match }}>
+            {(found) => <Found match={found} gpuCount={gpus.count!} />}
+          </Answered>
         )}
         <Group justify="flex-end">
           {match?.isMatched === true && (

@@ -70,7 +70,13 @@ export function CurvesPart({ model }: { model: string }) {
     <Section title={words.curves} lead={words.curvesLead}>
       <Answered of={points} empty={<Empty title={words.noCurves} />}>
         {(rows) => (
-          <DataTable caption={words.curves} columns={columns} rows={rows} rowKey={(row) => row.priceAssets} more={points} />
+          <DataTable
+            caption={words.curves}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.priceAssets}
+            more={points}
+          />
         )}
       </Answered>
     </Section>

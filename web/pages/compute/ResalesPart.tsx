@@ -48,7 +48,13 @@ export function ResalesPart({ seriesId }: { seriesId?: string }) {
             rows={rows}
             rowKey={(row) => row.listingId}
             more={listings}
-            empty={listings.hasMore ? <Button onClick={listings.more}>{words.resales}</Button> : <Empty title={words.noResales} />}
+            empty={
+              listings.hasMore ? (
+                <Button onClick={listings.more}>{words.resales}</Button>
+              ) : (
+                <Empty title={words.noResales} />
+              )
+            }
           />
         )}
       </Answered>

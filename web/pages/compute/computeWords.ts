@@ -77,7 +77,8 @@ export const computeWords = inBoth({
     choose: "Buy…",
     buyListing: "Buy from this holder",
     gone: "These hours are no longer here.",
-    dearerWarning: "You pay more than the first price. If hours are not delivered, you may get back less than you paid.",
+    dearerWarning:
+      "You pay more than the first price. If hours are not delivered, you may get back less than you paid.",
 
     history: "Prices paid",
     historyLead: "Spot purchases by the time at which they were made.",
@@ -131,7 +132,8 @@ export const computeWords = inBoth({
     },
 
     find: "GPU時間を探す",
-    findLead: "すべてのシリーズから、条件を満たす最安の組み合わせを探します。全部まとめて購入するか、何も購入しないかのどちらかです。",
+    findLead:
+      "すべてのシリーズから、条件を満たす最安の組み合わせを探します。全部まとめて購入するか、何も購入しないかのどちらかです。",
     maxPrice: "GPU時間あたりの上限価格",
     optional: "任意",
     conditions: "その他の条件",
@@ -145,8 +147,10 @@ export const computeWords = inBoth({
     unbroken: "全期間を同じGPUにする",
     noMatch: "条件を満たす組み合わせがありません",
     noSeriesHint: "この時間帯を販売している該当シリーズがありません。時間帯を変えるか、条件を減らしてください。",
-    tooFewHint: (count: string) => `空きが最も少ない時間のGPUは ${count} 基です。GPU数を減らすか、時間帯を変えてください。`,
-    limitedHint: "GPUの空きは十分ですが、条件または売り手の保証金の制限に合いません。価格を上げるか、数量を減らしてください。",
+    tooFewHint: (count: string) =>
+      `空きが最も少ない時間のGPUは ${count} 基です。GPU数を減らすか、時間帯を変えてください。`,
+    limitedHint:
+      "GPUの空きは十分ですが、条件または売り手の保証金の制限に合いません。価格を上げるか、数量を減らしてください。",
     notProven: "探索を途中で打ち切ったため、より安い組み合わせがある可能性があります。",
     purchases: "購入内容",
     buyHours: "このGPU時間を購入",

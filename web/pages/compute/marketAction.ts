@@ -48,10 +48,15 @@ export function marketAction(
       // The token refuses until the approval is sent, but the market has checked its own rules before that.
       const { code } = (await import("../../chain.ts")).failureOf(error);
       const isOfToken = !/^(Compute|Facility|Lease|Registry)_/.test(code);
-      if (isOfToken && heldAssets < paidAssets) throw new Refusal("Wallet_Short", { neededAssets: paidAssets, heldAssets });
+      if (isOfToken && heldAssets < paidAssets)
+        throw new Refusal("Wallet_Short", { neededAssets: paidAssets, heldAssets });
       if (!isOfToken || approval.length === 0) throw error;
     }
-    const wallet = { label: field.inWallet(money.unit), before: cash(heldAssets), after: cash(heldAssets - paidAssets) };
+    const wallet = {
+      label: field.inWallet(money.unit),
+      before: cash(heldAssets),
+      after: cash(heldAssets - paidAssets),
+    };
     return {
       effects: paidAssets === 0n ? effects : [...effects, wallet],
       warnings,

@@ -1,4 +1,5 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
+import { IncomeSection } from "../compute/IncomeSection.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
 import { CovenantsSection } from "./CovenantsSection.tsx";
 import { PricesSection } from "./PricesSection.tsx";
@@ -10,6 +11,7 @@ export function OverviewTab({ facility }: { facility: Facility }) {
     <>
       <ClassesSection facility={facility} />
       <ValueSection facility={facility} />
+      <IncomeSection address={facility.address} />
       <PricesSection facility={facility} />
       <CovenantsSection facility={facility} />
     </>

@@ -34,12 +34,23 @@ function OwnList<Row extends { eventId: string; series: SeriesName }>(props: Own
   // The rights above already ask the visitor to sign in.
   const hasFailed = answer.problem !== undefined && answer.problem.status !== 401;
   if ((answer.data ?? []).length === 0 && !hasFailed && children === undefined) return null;
-  const series: Column<Row> = { key: "series", title: words.series, wraps: true, cell: (row) => <SeriesLink of={row.series} /> };
+  const series: Column<Row> = {
+    key: "series",
+    title: words.series,
+    wraps: true,
+    cell: (row) => <SeriesLink of={row.series} />,
+  };
   return (
     <Section title={title}>
       <Answered of={answer}>
         {(rows) => (
-          <DataTable caption={title} columns={[...columns, series]} rows={rows} rowKey={(row) => row.eventId} more={answer} />
+          <DataTable
+            caption={title}
+            columns={[...columns, series]}
+            rows={rows}
+            rowKey={(row) => row.eventId}
+            more={answer}
+          />
         )}
       </Answered>
       {children}
@@ -152,7 +163,9 @@ export function RefundsPart({ address }: { address: string }) {
 export function KeptPart() {
   const talk = useTalk();
   const words = useWords(hoursWords);
-  const kept = useOwn(["keptAssets"], async ({ contracts, account }) => String(await contracts.compute!.keptAssets(account)));
+  const kept = useOwn(["keptAssets"], async ({ contracts, account }) =>
+    String(await contracts.compute!.keptAssets(account)),
+  );
   const keptAssets = BigInt(kept ?? 0);
   const action = marketAction(talk, words.collect, (market, { account }) => ({
     transaction: market.collect.populateTransaction(account),

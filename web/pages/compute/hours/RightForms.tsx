@@ -155,7 +155,13 @@ function TransferForm({ right, gpuCount }: FormProps) {
   const to = text.trim();
   const isValid = /^0x/.test(to) && isAddress(to) && to !== ZeroAddress;
   const action = marketAction(talk, words.transferHours, (market, { account }) => ({
-    transaction: market.safeTransferFrom.populateTransaction(account, to, right.rightId, unitsOf(right, gpuCount!), "0x"),
+    transaction: market.safeTransferFrom.populateTransaction(
+      account,
+      to,
+      right.rightId,
+      unitsOf(right, gpuCount!),
+      "0x",
+    ),
     effects: [
       { label: talk.words.hours, after: talk.period(right) },
       { label: talk.words.gpus, after: gpuCount },

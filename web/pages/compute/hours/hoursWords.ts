@@ -21,7 +21,8 @@ export const hoursWords = inBoth({
     manage: "Use or pass on…",
     use: "Use",
     useHours: "Use these hours",
-    useWarning: "Used hours cannot be resold or transferred. The operator lets the holder of this key onto the devices.",
+    useWarning:
+      "Used hours cannot be resold or transferred. The operator lets the holder of this key onto the devices.",
     lateWarning: "The present hour has begun, so you get the devices from the next one on.",
     resell: "Resell",
     list: "List for resale",
@@ -38,7 +39,8 @@ export const hoursWords = inBoth({
     transferWarning: "A transfer cannot be undone. Any refund goes to the receiver.",
 
     allocations: "Hours in use",
-    allocationsLead: "The devices are named in the hour before the start. Refunds are paid by themselves once the meters are final.",
+    allocationsLead:
+      "The devices are named in the hour before the start. Refunds are paid by themselves once the meters are final.",
     noAllocations: "You have not used any hours",
     devices: "Devices",
     unnamed: "not named yet",
@@ -77,7 +79,8 @@ export const hoursWords = inBoth({
     manage: "使用・譲渡…",
     use: "使用",
     useHours: "このGPU時間を使用",
-    useWarning: "使用を申し込んだGPU時間は転売も譲渡もできません。運用者はこの鍵の保有者にデバイスへのアクセスを許可します。",
+    useWarning:
+      "使用を申し込んだGPU時間は転売も譲渡もできません。運用者はこの鍵の保有者にデバイスへのアクセスを許可します。",
     lateWarning: "現在の時間はすでに始まっているため、デバイスは次の正時から利用できます。",
     resell: "転売",
     list: "転売に出品",

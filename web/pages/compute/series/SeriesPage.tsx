@@ -57,7 +57,10 @@ function OneSeries({ series }: { series: Series }) {
           <Figure label={words.floor} note={`${words.cap}: ${price(series.pricing.capAssets)}`}>
             {price(series.floor.dayAssets)}
           </Figure>
-          <Figure label={words.bond} note={funds.sellableAssets === null ? undefined : words.covers(cash(funds.sellableAssets))}>
+          <Figure
+            label={words.bond}
+            note={funds.sellableAssets === null ? undefined : words.covers(cash(funds.sellableAssets))}
+          >
             {cash(funds.bondAssets)}
           </Figure>
         </Figures>

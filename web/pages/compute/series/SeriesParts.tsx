@@ -31,7 +31,10 @@ export function AuctionPart({ auction }: { auction: NonNullable<Series["auction"
   ];
   const priced = priceAssets === null ? "" : ` ${isOpen ? market.bidPrice : market.cleared}: ${price(priceAssets)}`;
   return (
-    <Section title={words.auction} lead={words.auctionLead(String(auction.wonGpuCount), String(auction.gpuCount)) + priced}>
+    <Section
+      title={words.auction}
+      lead={words.auctionLead(String(auction.wonGpuCount), String(auction.gpuCount)) + priced}
+    >
       <DataTable
         caption={words.auction}
         columns={columns}
@@ -159,7 +162,9 @@ export function DaysPart({ seriesId }: { seriesId: string }) {
       title: words.undelivered,
       isFigure: true,
       cell: ({ undeliveredGpuSec, isPenalised }) =>
-        undeliveredGpuSec === "0" ? "—" : spanText(undeliveredGpuSec, language) + (isPenalised ? ` · ${words.penalty}` : ""),
+        undeliveredGpuSec === "0"
+          ? "—"
+          : spanText(undeliveredGpuSec, language) + (isPenalised ? ` · ${words.penalty}` : ""),
     },
   ];
   return (

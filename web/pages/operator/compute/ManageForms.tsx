@@ -55,7 +55,10 @@ function FloorForm({ series: { seriesId, floor } }: { series: Series }) {
   const least = useAmountInput(money.decimalCount, textOfAmount(BigInt(floor.minAssets), money.decimalCount));
   const power = usePowerPrices(floor.centsPerMWh);
   const action = marketAction(talk, words.setFloor, (market) => ({
-    transaction: market.setFloor.populateTransaction(seriesId, { minAssets: least.units!, centsPerMWh: power.centsPerMWh! }),
+    transaction: market.setFloor.populateTransaction(seriesId, {
+      minAssets: least.units!,
+      centsPerMWh: power.centsPerMWh!,
+    }),
     effects: [
       { label: words.leastPrice, before: price(floor.minAssets), after: price(least.units!) },
       { label: words.powerPrice, after: power.rangeText },
@@ -128,7 +131,9 @@ function MaintenanceForm({ series }: { series: Series }) {
   const leftCount = service.maintenanceCount - series.maintenance.length;
   const action = marketAction(talk, words.announce, (market) => ({
     transaction: market.announce.populateTransaction(series.seriesId, start.at, end.at, reason),
-    effects: [{ label: talk.period({ fromAt: start.at, untilAt: end.at }), after: reasons[MAINTENANCE_REASONS[reason]!] }],
+    effects: [
+      { label: talk.period({ fromAt: start.at, untilAt: end.at }), after: reasons[MAINTENANCE_REASONS[reason]!] },
+    ],
   }));
   return (
     <Stack>

@@ -37,7 +37,8 @@ export function OfferPart({ seller }: { seller: string }) {
           if (models.isLoading) return <Loading />;
           const lot = all.find((one) => one.lotId === lotId) ?? all.find((one) => one.leaseId === null) ?? all[0]!;
           const rateWad = models.data?.items.find(({ modelId }) => modelId === lot.modelId)?.rateWad ?? undefined;
-          const indexAssets = rateWad === undefined ? undefined : (BigInt(rateWad) * 10n ** BigInt(money.decimalCount)) / WAD;
+          const indexAssets =
+            rateWad === undefined ? undefined : (BigInt(rateWad) * 10n ** BigInt(money.decimalCount)) / WAD;
           return (
             <Stack data-testid="offer">
               <NativeSelect
@@ -63,12 +64,14 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
   const named = useWords(seriesWords);
   const { language } = useLanguage();
   const { inputs, defaults, offer, ...form } = useOfferInputs(lot, indexAssets);
-  const ifEmpty = (assets: bigint | undefined, text = price) => (assets === undefined ? undefined : words.ifEmpty(text(assets)));
+  const ifEmpty = (assets: bigint | undefined, text = price) =>
+    assets === undefined ? undefined : words.ifEmpty(text(assets));
   const action = marketAction(talk, words.issue, (contract) => {
     const { terms, floor, bondAssets } = offer!;
     const { service, pricing, forward } = terms;
     const { startAssets } = pricing;
-    const isFar = indexAssets !== undefined && (startAssets > FAR_FACTOR * indexAssets || FAR_FACTOR * startAssets < indexAssets);
+    const isFar =
+      indexAssets !== undefined && (startAssets > FAR_FACTOR * indexAssets || FAR_FACTOR * startAssets < indexAssets);
     const auction = { label: named.auction, after: `${forward.gpuCount} GPU · ${time(forward.closesAt)}` };
     return {
       transaction: contract.issue.populateTransaction(terms, floor, bondAssets),

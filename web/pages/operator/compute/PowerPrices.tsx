@@ -16,7 +16,8 @@ export function usePowerPrices(first: readonly number[]) {
   const read = texts.map(centsOf);
   const centsPerMWh = read.every((cents) => cents !== undefined) ? read : undefined;
   const dollars = (cents: number) => amountText(BigInt(cents), CENT_DIGIT_COUNT, language);
-  const rangeText = centsPerMWh && words.powerRange(dollars(Math.min(...centsPerMWh)), dollars(Math.max(...centsPerMWh)));
+  const rangeText =
+    centsPerMWh && words.powerRange(dollars(Math.min(...centsPerMWh)), dollars(Math.max(...centsPerMWh)));
   return { texts, set, centsPerMWh, rangeText };
 }
 

@@ -32,7 +32,9 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const todayAt = nextAt - (nextAt % DAY_SEC);
   const [firstDay, setFirstDay] = useState(new Date(todayAt * 1000).toISOString().slice(0, 10));
   const [interconnect, setInterconnect] = useState<string>(INTERCONNECTS[0]);
-  const expiresAt = Math.min(...lot.levels.filter(({ level }) => level <= lot.evidenceClass).map((one) => Number(one.expiresAt)));
+  const expiresAt = Math.min(
+    ...lot.levels.filter(({ level }) => level <= lot.evidenceClass).map((one) => Number(one.expiresAt)),
+  );
   const attestedDayCount = Math.max(1, Math.floor((expiresAt - todayAt) / DAY_SEC));
   const mostCount = Math.min(lot.gpuCount, MAX_GPU_COUNT);
   const inputs = {
@@ -109,7 +111,10 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
       asset: money.asset,
       service: said.service,
       pricing: said.pricing,
-      forward: { gpuCount: said.auctionedCount, closesAt: said.auctionedCount === 0 ? 0 : said.fromAt - AUCTION_LEAD_SEC },
+      forward: {
+        gpuCount: said.auctionedCount,
+        closesAt: said.auctionedCount === 0 ? 0 : said.fromAt - AUCTION_LEAD_SEC,
+      },
     },
   };
   // The default bond covers the auction at the cap, and at the start price all hours that the spot sale can have open.

@@ -50,15 +50,18 @@ export const sellingWords = inBoth({
     withdrawBond: "Withdraw from the bond",
     reason: "Reason",
     announce: "Announce maintenance",
-    maintenanceLead: (count: string) => `Windows left: ${count}. Announce each a day ahead. Buyers get the missing time back, without a penalty.`,
+    maintenanceLead: (count: string) =>
+      `Windows left: ${count}. Announce each a day ahead. Buyers get the missing time back, without a penalty.`,
     takeBack: "Take back",
     takeBackFrom: "Take back all hours from",
     takeBackHours: "Take these hours back",
     takeBackLead: (notice: string) => `Hours that are sold need a notice of ${notice}.`,
     soldUnits: "GPU-hours that are sold",
-    takeBackWarning: "This cannot be undone. Buyers get back the higher of their price and last week's index; your bond pays the difference.",
+    takeBackWarning:
+      "This cannot be undone. Buyers get back the higher of their price and last week's index; your bond pays the difference.",
     access: "Access to give",
-    accessLead: "Let the holder of each key onto its devices for its hours. A buyer can send any text as a key, so check it before you install it.",
+    accessLead:
+      "Let the holder of each key onto its devices for its hours. A buyer can send any text as a key, so check it before you install it.",
     noAccess: "No buyer has used hours yet",
   },
   ja: {
@@ -109,15 +112,18 @@ export const sellingWords = inBoth({
     withdrawBond: "保証金を引き出す",
     reason: "理由",
     announce: "メンテナンスを予告",
-    maintenanceLead: (count: string) => `残り ${count} 回です。1日前までに予告してください。停止した時間の分は違約金なしで買い手に返金されます。`,
+    maintenanceLead: (count: string) =>
+      `残り ${count} 回です。1日前までに予告してください。停止した時間の分は違約金なしで買い手に返金されます。`,
     takeBack: "回収",
     takeBackFrom: "回収を始める時刻",
     takeBackHours: "このGPU時間を回収",
     takeBackLead: (notice: string) => `販売済みのGPU時間には ${notice} の予告期間が必要です。`,
     soldUnits: "販売済みのGPU時間",
-    takeBackWarning: "この操作は取り消せません。買い手には支払価格と先週の指数の高い方が返金され、差額は保証金から支払われます。",
+    takeBackWarning:
+      "この操作は取り消せません。買い手には支払価格と先週の指数の高い方が返金され、差額は保証金から支払われます。",
     access: "許可するアクセス",
-    accessLead: "各鍵の保有者に、対象の期間中デバイスへのアクセスを許可してください。買い手は任意の文字列を鍵として送れるため、設定前に確認してください。",
+    accessLead:
+      "各鍵の保有者に、対象の期間中デバイスへのアクセスを許可してください。買い手は任意の文字列を鍵として送れるため、設定前に確認してください。",
     noAccess: "使用を申し込んだ買い手はまだいません",
   },
 });

@@ -1,0 +1,255 @@
+import { join } from "node:path";
+import { expect } from "chai";
+import { id, type Wallet } from "ethers";
+import type { Locator, Page } from "playwright-core";
+
+import { gpuModel } from "../../scripts/world/catalogue.ts";
+import { fund } from "../../scripts/world/seed.ts";
+import type { Series } from "../../server/protocol/api/compute/series.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { startStage, type Stage, type Visitor } from "./stage.ts";
+import { confirmAll, connect, settled } from "./visiting.ts";
+
+// GPU-hours from the offer to the refund: an operator offers a lot, one buyer buys and resells, another uses the hours.
+// The lot has no agent, so its meters show nothing delivered.
+
+const SHOWN_MS = 60_000;
+const USD = 10n ** 6n;
+const DAY_SEC = 86_400;
+const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+/** Where screenshots are kept; none are without it. */
+const SCREENS = process.env["E2E_SCREENS"];
+
+describe("the compute market", function () {
+  this.timeout(1_800_000);
+  let stage: Stage;
+  let lotId: bigint;
+  let wallets: Record<"seller" | "first" | "second", Wallet>;
+  let seller: Visitor, first: Visitor, second: Visitor;
+
+  const contractsOf = (wallet: Wallet) =>
+    contractsAt(stage.job.world.deployment.addresses, wallet.connect(stage.job.provider));
+  const cashOf = (wallet: Wallet) =>
+    contractsOf(wallet).classToken(stage.job.world.deployment.addresses.asset).balanceOf(wallet.address);
+  const allSeries = async () => {
+    await stage.job.program.follow();
+    const answer = await fetch(`${stage.url}/v1/compute/series?lotId=${lotId}`);
+    return ((await answer.json()) as { items: Series[] }).items.toReversed();
+  };
+  const field = (within: Page | Locator, label: string) => within.getByLabel(label, { exact: true });
+  const press = (within: Page | Locator, name: string) => within.getByRole("button", { name, exact: true }).click();
+  const rowsOf = (page: Page, list: string) =>
+    page.getByRole("region", { name: list, exact: true }).locator("tbody tr");
+  const act = async (page: Page, name: string) => {
+    await press(page, name);
+    await confirmAll(page);
+  };
+  const refused = async (page: Page, name: string, sentence: RegExp) => {
+    await press(page, name);
+    await page.getByRole("dialog").getByText(sentence).waitFor();
+    await press(page.getByRole("dialog"), "Cancel");
+  };
+  const tab = (page: Page, name: string) => page.getByRole("tab", { name, exact: true }).click();
+
+  before(async () => {
+    stage = await startStage(false);
+    const { world, provider } = stage.job;
+    const { cast, deployment } = world;
+    wallets = { seller: cast.operator, first: cast.investors[0]!, second: cast.investors[1]! };
+    for (const wallet of Object.values(wallets))
+      await fund({ provider, addresses: deployment.addresses }, wallet, deployment.addresses.asset, 100_000n * USD);
+    const { registry } = contractsOf(cast.operator);
+    const lot = [1, id(gpuModel("H100").name), 8, 240_000n * USD, 1, id("a lot without an agent")] as const;
+    lotId = await registry.registerLot.staticCall(...lot);
+    await send(registry.registerLot(...lot));
+    const nowAt = (await provider.getBlock("latest"))!.timestamp;
+    await send(contractsOf(cast.auditor).registry.attest(lotId, 2, nowAt + 90 * DAY_SEC, id("report")));
+    await stage.passHours(1);
+    const visit = async (path: string, wallet: Wallet, locale?: "de-DE") => {
+      const visitor = await stage.visit(path, { wallet, ...(locale && { locale: locale as "en-US" }) });
+      visitor.page.setDefaultTimeout(SHOWN_MS);
+      await connect(visitor);
+      return visitor;
+    };
+    seller = await visit("/operator/compute", wallets.seller);
+    first = await visit("/compute/hours", wallets.first, "de-DE");
+    second = await visit("/compute/hours", wallets.second);
+  });
+  afterEach(() => expect([seller, first, second].flatMap(({ complaints }) => complaints)).to.deep.equal([]));
+
+  it("lets an operator offer a lot with one price, and says why it cannot offer the same hours again", async () => {
+    const { page } = seller;
+    await field(page, "Lot").selectOption(String(lotId));
+    await field(page, "Start price per GPU-hour").fill("2");
+    await field(page, "Days").fill("10");
+    await act(page, "Offer these hours");
+    const [series] = await allSeries();
+    expect(series).to.include({ state: "Selling", gpuCount: 8 });
+    // The bond covers 60 % of a week's sales.
+    expect([series!.floor.minAssets, series!.pricing.capAssets, series!.funds.bondAssets]).to.deep.equal(
+      [USD, 4n * USD, (8n * 168n * 2n * USD * 6n) / 10n].map(String),
+    );
+    await field(page, "Days").fill("9");
+    await refused(page, "Offer these hours", /Another series has some of these GPUs from/);
+  });
+
+  it("finds hours for a buyer, who pays what it was shown; an amount with two meanings is not taken", async () => {
+    const { page } = first;
+    await page.goto("/compute");
+    const find = page.getByTestId("find");
+    await field(find, "GPUs").fill("9");
+    await find.getByText("In the tightest hour, 8 GPUs are free").waitFor();
+    await field(find, "GPUs").fill("4");
+    await field(find, "Hours").fill("6");
+    await field(find, "Start").selectOption({ index: 2 });
+    await field(find, "Highest price per GPU-hour").fill("2.500");
+    await find.getByText(/This can mean/).waitFor();
+    expect(await find.getByRole("button", { name: "Buy these hours" }).isDisabled()).to.equal(true);
+    await field(find, "Highest price per GPU-hour").fill("2,5");
+    await find.getByText("Total: 48.00 tUSD").waitFor();
+    const before = await cashOf(wallets.first);
+    await act(page, "Buy these hours");
+    expect(before - (await cashOf(wallets.first))).to.equal(48n * USD);
+  });
+
+  it("lets the buyer split its hours, transfer some and list others, but not above their largest refund", async () => {
+    const { page } = first;
+    await page.goto("/compute/hours");
+    const rights = rowsOf(page, "Hours that you hold");
+    const chosen = page.getByTestId("chosen");
+    await press(rights.first(), "Use or pass on…");
+    await tab(page, "Split");
+    await field(chosen, "Split at").selectOption({ index: 1 });
+    await act(page, "Split these hours");
+    await rights.nth(1).waitFor();
+    await press(rights.first(), "Use or pass on…"); // the later four hours
+    await field(chosen, "GPUs").fill("1");
+    await tab(page, "Transfer");
+    await field(chosen, "Receiver's address").fill(wallets.second.address);
+    await act(page, "Transfer these hours");
+    await field(chosen, "GPUs").fill("3");
+    await tab(page, "Resell");
+    await field(chosen, "Price per GPU-hour").fill("3,5");
+    await refused(page, "List for resale", /above the limit of 3\.0000 tUSD/);
+    await field(chosen, "Price per GPU-hour").fill("2,5");
+    await act(page, "List for resale");
+    await rowsOf(page, "Your resales").getByText("2.5000 tUSD").waitFor();
+  });
+
+  it("lets another buyer take the resale and use it with a public key, which the operator sees", async () => {
+    const { page } = second;
+    await page.goto("/compute");
+    await press(rowsOf(page, "Resales").first(), "Buy…");
+    const before = await cashOf(wallets.first);
+    await act(page, "Buy from this holder");
+    expect((await cashOf(wallets.first)) - before).to.equal(30n * USD);
+
+    await page.goto("/compute/hours");
+    await press(rowsOf(page, "Hours that you hold").first(), "Use or pass on…");
+    await field(page, "Public SSH key").fill("-----BEGIN OPENSSH PRIVATE KEY-----");
+    await page.getByText("This is a private key").waitFor();
+    await field(page, "Public SSH key").fill(`${KEY} somebody@example.com`);
+    await act(page, "Use these hours");
+    await rowsOf(page, "Hours in use").getByText("not named yet").waitFor();
+    await press(seller.page, "Manage");
+    await rowsOf(seller.page, "Access to give").getByText(KEY, { exact: true }).waitFor();
+  });
+
+  it("takes a purchase and a standing order on the page of the series, and gives the order's money back", async () => {
+    const { page } = second;
+    await page.goto(`/compute/series/${(await allSeries())[0]!.seriesId}`);
+    await act(page, "Buy these hours");
+    const before = await cashOf(wallets.second);
+    await tab(page, "Standing order");
+    await field(page, "Highest price per GPU-hour").fill("1.25");
+    await field(page, "Public SSH key").fill(KEY);
+    await act(page, "Place the order");
+    expect(before - (await cashOf(wallets.second))).to.equal(1_250_000n);
+    await page.goto("/compute/hours");
+    await act(page, "Close the order");
+    expect(await cashOf(wallets.second)).to.equal(before);
+  });
+
+  it("lets the operator change floor and bond, announce maintenance and take hours back", async () => {
+    const { page } = seller;
+    const chosen = page.getByTestId("chosen");
+    const [before] = await allSeries();
+    await field(chosen, "Least price per GPU-hour").fill("1.5");
+    await field(chosen, "Power price (USD/MWh)").fill("0");
+    await act(page, "Set the floor");
+    await tab(page, "Seller's bond");
+    await field(chosen, "Amount").fill("1600");
+    await refused(page, "Withdraw from the bond", /This needs a bond of 1,630/);
+    await field(chosen, "Amount").fill("100");
+    await act(page, "Withdraw from the bond");
+    await tab(page, "Maintenance");
+    await field(chosen, "Reason").selectOption({ label: "Cooling" });
+    await act(page, "Announce maintenance");
+    await tab(page, "Take back");
+    const endAt = String(Number(before!.untilAt) - DAY_SEC);
+    await field(chosen, "Take back all hours from").selectOption(endAt);
+    await act(page, "Take these hours back");
+    const [after] = await allSeries();
+    expect([after!.floor.dayAssets, after!.maintenance[0]?.reason, after!.endAt]).to.deep.equal([
+      "1500000",
+      "Cooling",
+      endAt,
+    ]);
+    expect(BigInt(before!.funds.bondAssets) - BigInt(after!.funds.bondAssets)).to.equal(100n * USD);
+  });
+
+  it("auctions a later window, whose best bid is in the forward curve", async () => {
+    const [earlier] = await allSeries();
+    const firstDay = new Date(Number(earlier!.untilAt) * 1000).toISOString().slice(0, 10);
+    await field(seller.page, "First day (UTC)").fill(firstDay);
+    await field(seller.page, "GPUs to auction").fill("4");
+    await act(seller.page, "Offer these hours");
+    const { page } = second;
+    await page.goto(`/compute/series/${(await allSeries())[1]!.seriesId}`);
+    await field(page, "Price per GPU-hour").fill("1.75");
+    await act(page, "Place the bid");
+    await page.goto("/compute");
+    await rowsOf(page, "Window").getByText("1.7500 tUSD").waitFor();
+  });
+
+  it("names the devices, and refunds hours that the meters do not show", async () => {
+    const { page } = second;
+    await page.goto("about:blank");
+    await stage.passHours(5);
+    await page.goto("/compute/hours");
+    await rowsOf(page, "Hours in use").getByText("0–3").waitFor();
+    for (const visitor of [seller, first, second]) await visitor.page.goto("about:blank");
+    while ((await allSeries())[0]!.supply.lapsedUnits === 0) await stage.passHours(4);
+    await stage.passHours(2);
+    await page.goto("/compute/hours");
+    await rowsOf(page, "Hours in use").getByText("Not delivered: 16 hr").waitFor();
+    await rowsOf(page, "Refunds paid").first().waitFor();
+  });
+
+  it("fits its pages into a phone, in Japanese", async () => {
+    const [spot, auctioned] = (await allSeries()).map(({ seriesId }) => `/compute/series/${seriesId}`);
+    const pages = {
+      compute: "/compute",
+      series: spot!,
+      auction: auctioned!,
+      hours: "/compute/hours",
+      selling: "/operator/compute",
+    };
+    for (const look of [{ width: 360, locale: "ja-JP" } as const, { width: 1440 }]) {
+      for (const [name, path] of Object.entries(pages)) {
+        const visitor = await stage.visit(path, {
+          ...look,
+          wallet: name === "selling" ? wallets.seller : wallets.second,
+        });
+        await connect(visitor);
+        await settled(visitor.page);
+        if (SCREENS !== undefined)
+          await visitor.page.screenshot({ path: join(SCREENS, `market-${name}-${look.width}.png`), fullPage: true });
+        expect(await visitor.page.evaluate("document.documentElement.scrollWidth"), name).to.be.at.most(look.width);
+        expect(await visitor.page.innerText("main"), name).not.to.match(/undefined|NaN|Invalid Date/);
+        expect(visitor.complaints).to.deep.equal([]);
+        await visitor.context.close();
+      }
+    }
+  });
+});
