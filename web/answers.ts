@@ -30,8 +30,11 @@ import type { HistoryEvent, Reserve } from "../server/protocol/api/history.ts";
 import type { Invoice, Lease, Receivable } from "../server/protocol/api/leases.ts";
 import type { Liquidation, Market, MarketPoint, Position } from "../server/protocol/api/markets.ts";
 import type { Flow, Portfolio, TaxYear } from "../server/protocol/api/money.ts";
+import type { Comparison, Financing, Hosts, Maintenance, WaitingRent } from "../server/protocol/api/operators.ts";
 import type { Alert, Bond, Dispute, IdentitySearch, Model, NodeRecord, Site } from "../server/protocol/api/registry.ts";
+import type { Profile } from "../server/protocol/api/profiles.ts";
 import type { MonthlyReport, ReportListItem } from "../server/protocol/api/reports.ts";
+import type { VaultOutlook } from "../server/protocol/api/vaultOutlook.ts";
 import type { WalletChain } from "../server/protocol/api/walletChain.ts";
 import type { Appraisal, FacilityTelemetry, FacilityValue } from "../server/protocol/api/values.ts";
 import type { DeviceProof } from "../server/protocol/audit/proof.ts";
@@ -99,14 +102,18 @@ export interface Answers {
   "/v1/facilities/:address/value": FacilityValue;
   "/v1/facilities/:address/values": Page<Appraisal>;
   "/v1/fills": Page<FillRecord>;
+  "/v1/hosts": Hosts;
   "/v1/indexes/:model/history": Page<IndexDay>;
   "/v1/lease-drafts": Page<LeaseDraft>;
   "/v1/leases": Page<Lease>;
   "/v1/leases/:leaseId": Lease;
   "/v1/leases/:leaseId/invoices": Page<Invoice>;
+  "/v1/leases/:leaseId/maintenance": Maintenance;
   "/v1/lots": Page<LotDetail>;
   "/v1/lots/:lotId": LotDetail;
   "/v1/lots/:lotId/income": Page<IncomeMonth>;
+  "/v1/lots/:lotId/comparison": Comparison;
+  "/v1/lots/:lotId/financing": Financing;
   "/v1/lots/:lotId/meters": Page<LotMeterRecord>;
   "/v1/markets": Page<Market>;
   "/v1/markets/:id": Market;
@@ -117,7 +124,9 @@ export interface Answers {
   "/v1/nodes": Page<NodeRecord>;
   "/v1/orders": Page<OrderRecord>;
   "/v1/orders/:orderHash": OrderRecord;
+  "/v1/payees/:address/rent": WaitingRent;
   "/v1/prices": Page<Price>;
+  "/v1/profiles": Page<Profile>;
   "/v1/receivables": Page<Receivable>;
   "/v1/reserves": Page<Reserve>;
   "/v1/search/identity/:anchor": IdentitySearch;
@@ -127,5 +136,6 @@ export interface Answers {
   "/v1/summary": Summary;
   "/v1/vault": Vault;
   "/v1/vault/holdings": Page<VaultHolding>;
+  "/v1/vault/outlook": VaultOutlook;
   "/v1/vault/requests": Page<VaultRequest>;
 }

@@ -137,6 +137,7 @@ const facility: api.Facility = {
     },
   ],
   lotIds: ["1"],
+  cover: { paymentCount: 1, netAssets: "3", serviceAssets: "2", ratioBps: 15_000 },
 };
 
 const payment: Payment = {
@@ -297,6 +298,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
       return give(range.slice(0, limit).map(meterRecord));
     },
     ...sampleMoney(),
+    profiles: () => give([{ account: ADDRESS, name: "Demo Operator", website: null, setAt: "1764000000" }]),
     epochs: ({ before, limit }) =>
       give(
         EPOCHS.filter((number) => before === undefined || number < before)

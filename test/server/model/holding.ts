@@ -13,7 +13,6 @@ import {
 import {
   accrueTo,
   bring,
-  claimableOf,
   costIn,
   give,
   interestOf,
@@ -84,13 +83,13 @@ describe("what shares cost", () => {
 });
 
 describe("an account's shares of a class", () => {
-  it("earn what accrues while they are there, whether in the account or posted; only the account's own are claimed", () => {
+  it("earn what accrues while they are there, whether in the account or posted", () => {
     const holding = openHolding("fifo");
     bring(holding, 0n, 1_000n, flat(1_000n));
     post(holding, 400n);
     const first = accrueTo(holding, 10n, { interestRay: RAY / 100n, principalRay: RAY / 10n });
     expect(first).to.include({ interestAssets: 10n, principalAssets: 100n });
-    expect([claimableOf(holding), costIn(holding), outstandingOf(holding)]).to.deep.equal([66n, 900n, 900n]);
+    expect([costIn(holding), outstandingOf(holding)]).to.deep.equal([900n, 900n]);
     take(holding, 20n, 500n, flat(440n));
     expect(holding.realisedAssets).to.equal(-10n);
     const second = accrueTo(holding, 30n, { interestRay: (RAY * 3n) / 100n, principalRay: RAY / 10n });
@@ -121,7 +120,7 @@ describe("an account's shares of a class", () => {
     expect([outstandingOf(holding), holding.realisedAssets]).to.deep.equal([75n, -20n]);
   });
 
-  it("have a yearly rate of all flows and of the value now, but not once some moved without a price", () => {
+  it("have a yearly rate of all flows and of the value now; shares that move without a price are no payment", () => {
     const year = 31_536_000n;
     const holding = openHolding("fifo");
     bring(holding, 0n, 100n, flat(100n));
@@ -129,7 +128,7 @@ describe("an account's shares of a class", () => {
     expect(Math.abs(rateOfReturn(holding.flows, 100n, year)! - 0.1)).to.be.below(1e-9);
     expect(rateOfReturn(holding.flows, null, year)).to.equal(null);
     expect(give(holding, 40n, "held")).to.deep.equal({ basisAssets: 40n, gainAssets: 0n });
-    expect(rateOfReturn(holding.flows, 60n, year)).to.equal(null);
+    expect(holding.flows).to.have.length(2);
     receive(holding, 40n, "posted");
     expect([holding.heldShares, holding.postedShares, costIn(holding)]).to.deep.equal([60n, 40n, 60n]);
   });

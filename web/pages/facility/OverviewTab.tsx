@@ -3,6 +3,7 @@ import { IncomeSection } from "../compute/IncomeSection.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
 import { CovenantsSection } from "./CovenantsSection.tsx";
 import { PricesSection } from "./PricesSection.tsx";
+import { QuotesSection } from "./QuotesSection.tsx";
 import { ValueSection } from "./ValueSection.tsx";
 
 /** The classes, their value, and the covenants that protect them. */
@@ -10,6 +11,7 @@ export function OverviewTab({ facility }: { facility: Facility }) {
   return (
     <>
       <ClassesSection facility={facility} />
+      <QuotesSection facility={facility} />
       <ValueSection facility={facility} />
       <IncomeSection address={facility.address} />
       <PricesSection facility={facility} />

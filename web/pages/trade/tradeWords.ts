@@ -1,5 +1,6 @@
 import type { ORDER_STATUSES } from "../../../server/protocol/api/exchange.ts";
 import { inBoth } from "../../language.tsx";
+import { JAPANESE_STATUSES } from "../../words/refusals.ts";
 
 type Status = (typeof ORDER_STATUSES)[number];
 
@@ -17,26 +18,12 @@ const STATUS_EN: Record<Status, string> = {
   MayNotTransfer: "transfer not allowed",
   Repaid: "ended by a repayment of principal",
 };
-const STATUS_JA: Record<Status, string> = {
-  Open: "有効",
-  Expired: "期限切れ",
-  OtherTaker: "別の相手向け",
-  FeeAboveLimit: "手数料が上限超過",
-  NonceVoid: "無効",
-  Cancelled: "取消済み",
-  Filled: "約定済み",
-  BadSignature: "署名が無効",
-  NoClass: "経過利息が不明",
-  MakerShort: "発注者の残高不足",
-  MayNotTransfer: "譲渡制限により拒否",
-  Repaid: "元本返済により終了",
-};
 
 /** Texts about trading: orders, the order book, fills. */
 export const tradeWords = inBoth({
   en: {
     title: "Trade",
-    lead: "Buy and sell class shares directly with other holders. Shares and money change hands at the same moment, and the exchange never holds them.",
+    lead: "Buy and sell class shares directly with other holders. Shares and money change hands at the same moment. All prices are for one share, without accrued interest.",
     class: "Class",
     noClasses: "There are no classes yet",
     exit: "Exit price",
@@ -51,12 +38,16 @@ export const tradeWords = inBoth({
     priceStates: (state: "Usable" | "Stale" | "Held" | "None"): string =>
       ({ Usable: "usable", Stale: "too old to act on", Held: "held after a jump", None: "no value" })[state],
     book: "Order book",
-    bookLead: "Prices per share, without accrued interest. You can trade with all orders shown here now.",
+    bookLead:
+      "Prices per share: without accrued interest, with it, and the buyer's yearly yield if the class pays on schedule.",
     asks: "Asks",
     bids: "Bids",
     price: "Price",
     shares: "Shares",
     sum: "Sum",
+    yield: "Yield",
+    yieldAtPrice: "Yield at this price",
+    bothPrices: (dirty: string, rate: string) => `${dirty} with accrued interest; yield ${rate}`,
     emptyAsks: "There are no sell orders",
     emptyBids: "There are no buy orders",
     yours: "yours",
@@ -121,7 +112,7 @@ export const tradeWords = inBoth({
   },
   ja: {
     title: "取引",
-    lead: "クラスの持分を、他の保有者と直接売買できます。持分と代金は同時に移転し、取引所が資産を預かることはありません。",
+    lead: "クラスの持分を、他の保有者と直接売買できます。持分と代金は同時に移転します。価格はすべて1口あたりで、経過利息を含みません。",
     class: "クラス",
     noClasses: "クラスはまだありません",
     exit: "エグジット価格",
@@ -136,12 +127,15 @@ export const tradeWords = inBoth({
     priceStates: (state: "Usable" | "Stale" | "Held" | "None"): string =>
       ({ Usable: "利用可", Stale: "期限切れ", Held: "急変により保留", None: "評価なし" })[state],
     book: "注文板",
-    bookLead: "1口あたりの価格です(経過利息を除く)。表示中の注文とは、今すぐ取引できます。",
+    bookLead: "1口あたりの価格(経過利息を除く・含む)と、予定どおり支払われた場合の買い手の利回りです。",
     asks: "売り",
     bids: "買い",
     price: "価格",
     shares: "口数",
     sum: "累計",
+    yield: "利回り",
+    yieldAtPrice: "この価格での利回り",
+    bothPrices: (dirty: string, rate: string) => `経過利息を含む価格 ${dirty}、利回り ${rate}`,
     emptyAsks: "売り注文はありません",
     emptyBids: "買い注文はありません",
     yours: "自分",
@@ -156,7 +150,7 @@ export const tradeWords = inBoth({
     orderPriceHint: "経過利息を除く",
     expires: "有効期間",
     days: (count: number) => `${String(count)}日`,
-    accrued: "経過利息を含める",
+    accrued: "経過利息を含む",
     accruedHint: "買い手は、前回の支払日以降の経過利息も支払います(価格の2%が上限)。",
     plan: (count: number) => `${String(count)}件の注文`,
     missing: (amount: string) => `${amount} は、現在この価格では取引できません`,
@@ -188,7 +182,7 @@ export const tradeWords = inBoth({
     side: "売買",
     filled: "約定",
     status: "状態",
-    statuses: (status: Status): string => STATUS_JA[status],
+    statuses: (status: Status): string => JAPANESE_STATUSES[status],
     cancel: "取り消す",
     cancelTitle: "注文の取消",
     cancelAll: "すべて取り消す",
