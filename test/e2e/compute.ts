@@ -7,7 +7,7 @@ import { gpuModel } from "../../scripts/world/catalogue.ts";
 import { fund } from "../../scripts/world/seed.ts";
 import type { Series } from "../../server/protocol/api/compute/series.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
-import { startStage, type Stage, type Visitor } from "./stage.ts";
+import { startStage, type Stage, type Visitor, type VisitOptions } from "./stage.ts";
 import { confirmAll, connect, settled } from "./visiting.ts";
 
 // GPU-hours from the offer to the refund: an operator offers a lot, one buyer buys and resells, another uses the hours.
@@ -65,8 +65,8 @@ describe("the compute market", function () {
     const nowAt = (await provider.getBlock("latest"))!.timestamp;
     await send(contractsOf(cast.auditor).registry.attest(lotId, 2, nowAt + 90 * DAY_SEC, id("report")));
     await stage.passHours(1);
-    const visit = async (path: string, wallet: Wallet, locale?: "de-DE") => {
-      const visitor = await stage.visit(path, { wallet, ...(locale && { locale: locale as "en-US" }) });
+    const visit = async (path: string, wallet: Wallet, locale: VisitOptions["locale"] = "en-US") => {
+      const visitor = await stage.visit(path, { wallet, locale });
       visitor.page.setDefaultTimeout(SHOWN_MS);
       await connect(visitor);
       return visitor;
@@ -130,7 +130,7 @@ describe("the compute market", function () {
     await field(chosen, "GPUs").fill("3");
     await tab(page, "Resell");
     await field(chosen, "Price per GPU-hour").fill("3,5");
-    await refused(page, "List for resale", /above the limit of 3\.0000 tUSD/);
+    await refused(page, "List for resale", /above the limit of 3 tUSD/);
     await field(chosen, "Price per GPU-hour").fill("2,5");
     await act(page, "List for resale");
     await rowsOf(page, "Your resales").getByText("2.5000 tUSD").waitFor();
@@ -179,7 +179,7 @@ describe("the compute market", function () {
     await act(page, "Set the floor");
     await tab(page, "Seller's bond");
     await field(chosen, "Amount").fill("1600");
-    await refused(page, "Withdraw from the bond", /This needs a bond of 1,630/);
+    await refused(page, "Withdraw from the bond", /This needs a seller's bond of 1,630/);
     await field(chosen, "Amount").fill("100");
     await act(page, "Withdraw from the bond");
     await tab(page, "Maintenance");

@@ -84,7 +84,7 @@ export interface VisitOptions {
   readonly width?: number;
   readonly height?: number;
   readonly scheme?: "light" | "dark";
-  readonly locale?: "en-US" | "ja-JP";
+  readonly locale?: "en-US" | "ja-JP" | "de-DE";
 }
 
 let started: Promise<Stage> | undefined;

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { copyFileSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -34,6 +34,18 @@ describe("the build of the package rackbond", () => {
     expect(filesWith("{packages,server,scripts}/**/*.js", (text) => loads.test(text))).to.deep.equal([]);
     for (const path of ["scripts/simulate/reportThread.js", "scripts/world/hardhatNode.js"])
       expect(existsSync(join(folder, "built", path)), path).to.equal(true);
+  });
+
+  it("finds the solver of the matching and its WebAssembly, once its packages are installed beside it", () => {
+    const cwd = join(folder, "built");
+    const script = `import { openSolver } from "./server/readmodel/compute/matching/solver.js";
+      const text = "Maximize\\n x\\nSubject To\\n 2 x <= 7\\nGenerals\\n x\\nEnd";
+      await openSolver({ limitMs: 60000 })(async (solve) => console.log(JSON.stringify(await solve(text))));`;
+    put(cwd, "solve.js", script);
+    symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+    const { stdout, stderr } = spawnSync(process.execPath, ["solve.js"], { cwd, encoding: "utf8" });
+    rmSync(join(folder, "node_modules"));
+    expect(stdout.trim(), stderr).to.equal('{"status":"Optimal","values":{"x":3}}');
   });
 
   it("names no path of this machine", () => {

@@ -8,13 +8,11 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { fieldWords } from "../../words/field.ts";
 import { useMoney, type Money } from "../operator/money.ts";
 import { computeWords } from "./computeWords.ts";
-import { refusalWords } from "./refusalWords.ts";
 
 /** The token, the chain's time, and the texts and formats that the compute market's components and actions use. */
 export interface Talk {
   words: (typeof computeWords)["en"];
   field: (typeof fieldWords)["en"];
-  refusals: Readonly<Record<string, string>>;
   money: Money;
   nowAt: number;
   /** The start of the first hour that has not begun. */
@@ -42,7 +40,6 @@ export function useTalk(): Talk {
 export function InMarket({ children }: { children: ReactNode }) {
   const words = useWords(computeWords) as Talk["words"];
   const field = useWords(fieldWords) as Talk["field"];
-  const refusals = useWords(refusalWords);
   const { language } = useLanguage();
   const money = useMoney();
   const deployment = useAnswer("/v1/deployment").data;
@@ -58,7 +55,6 @@ export function InMarket({ children }: { children: ReactNode }) {
         const talk: Talk = {
           words,
           field,
-          refusals,
           money,
           nowAt: Number(chainTimeAt),
           nextAt: Number(nextHourAt(BigInt(chainTimeAt))),

@@ -1,6 +1,6 @@
 import { cutsOf } from "./cuts.ts";
 import { greedy } from "./greedy.ts";
-import { assetsOf, byMerit, groupsOf, meets, type Offer, type Piece, type Request } from "./offer.ts";
+import { assetsOf, byMerit, groupsOf, meets, mostOf, type Offer, type Piece, type Request } from "./offer.ts";
 import { programOf } from "./program.ts";
 import type { Solver } from "./solver.ts";
 
@@ -25,7 +25,11 @@ export async function match<T extends Offer>(
 ): Promise<Matched<T>> {
   const groups = groupsOf(offers, request);
   const mostGpuCount = Math.max(0, ...groups.map((group) => tightestCount(group, request)));
-  const enough = groups.filter((group) => tightestCount(group, request) >= request.gpuCount);
+  const sells = (offer: T) =>
+    offer.freeCounts.some((_, hour) => mostOf(offer, hour, hour + 1, request.maxPriceAssets) > 0);
+  const enough = groups
+    .map((group) => group.filter(sells))
+    .filter((group) => tightestCount(group, request) >= request.gpuCount);
   const found = enough.map((group) => greedy(group, request));
   let [pieces] = found.filter((one) => one !== undefined).sort(byMerit);
   let method: Matched<T>["method"] = "greedy";

@@ -35,9 +35,9 @@ export const MAX_PIECE_COUNT = 32;
 
 /** The GPUs that one purchase of these hours can have: 0 if its price is too high. */
 export function mostOf(offer: Offer, from: number, until: number, maxPriceAssets = offer.capAssets): number {
-  const freeCount = Math.min(...offer.freeCounts.slice(from, until));
   const priceAssets = offer.priceOf(from, until);
   if (priceAssets > offer.capAssets || priceAssets > maxPriceAssets) return 0;
+  const freeCount = Math.min(...offer.freeCounts.slice(from, until));
   if (offer.sellableAssets === undefined) return freeCount;
   return Math.min(freeCount, Number(offer.sellableAssets / (priceAssets * BigInt(until - from))));
 }

@@ -5,6 +5,7 @@ import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../../action.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
@@ -120,7 +121,10 @@ function OrderForm({ series }: { series: Series }) {
       <KeyField input={key} />
       <Checkbox label={words.allOrNone} checked={isAllOrNone} onChange={() => setAllOrNone(!isAllOrNone)} />
       <Group>
-        <ActionButton action={action} disabled={[gpus.count, hours.count, limit.units, key.key].includes(undefined)}>
+        <ActionButton
+          action={clearing(action, limit)}
+          disabled={[gpus.count, hours.count, limit.units, key.key].includes(undefined)}
+        >
           {words.placeOrder}
         </ActionButton>
       </Group>
@@ -161,7 +165,10 @@ function BidForm({ series, auction }: { series: Series; auction: NonNullable<Ser
         />
       </Fields>
       <Group>
-        <ActionButton action={action} disabled={isClosed || gpus.count === undefined || offered.units === undefined}>
+        <ActionButton
+          action={clearing(action, offered)}
+          disabled={isClosed || gpus.count === undefined || offered.units === undefined}
+        >
           {words.placeBid}
         </ActionButton>
       </Group>

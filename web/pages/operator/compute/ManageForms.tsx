@@ -8,6 +8,7 @@ import { ActionButton } from "../../../action.tsx";
 import { textOfAmount } from "../../../amount.ts";
 import { ask } from "../../../api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { clearing } from "../../../components/clearing.ts";
 import { countText, spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { ChosenPanel } from "../../compute/Chosen.tsx";
@@ -107,10 +108,10 @@ function BondForm({ series: { seriesId, funds } }: { series: Series }) {
         <AmountField label={words.amount} input={amount} unit={money.unit} hint={words.unlocked(cash(freeAssets))} />
       </Fields>
       <Group>
-        <ActionButton action={posting} disabled={amount.units === undefined}>
+        <ActionButton action={clearing(posting, amount)} disabled={amount.units === undefined}>
           {words.postBond}
         </ActionButton>
-        <ActionButton action={withdrawing} variant="default" disabled={amount.units === undefined}>
+        <ActionButton action={clearing(withdrawing, amount)} variant="default" disabled={amount.units === undefined}>
           {words.withdrawBond}
         </ActionButton>
       </Group>

@@ -14,7 +14,7 @@ import { CountField, Fields } from "../../compute/fields.tsx";
 import { marketAction } from "../../compute/marketAction.ts";
 import { seriesWords } from "../../compute/series/seriesWords.ts";
 import { useTalk } from "../../compute/talk.tsx";
-import { useOfferInputs } from "./offerInputs.ts";
+import { PARTS, useOfferInputs, type PartName } from "./offerInputs.ts";
 import { HourlyPowerFields, PowerPriceField } from "./PowerPrices.tsx";
 import { sellingWords } from "./sellingWords.ts";
 
@@ -66,6 +66,11 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
   const { inputs, defaults, offer, ...form } = useOfferInputs(lot, indexAssets);
   const ifEmpty = (assets: bigint | undefined, text = price) =>
     assets === undefined ? undefined : words.ifEmpty(text(assets));
+  const partField = (name: PartName, label: string) => {
+    const range = named.between(percentText(PARTS[name].least, language), percentText(PARTS[name].most, language));
+    const hint = <span className={form.bpsOf(name) === undefined ? "bad" : ""}>{range}</span>;
+    return <AmountField label={label} input={inputs[name]} unit="%" hint={hint} />;
+  };
   const action = marketAction(talk, words.issue, (contract) => {
     const { terms, floor, bondAssets } = offer!;
     const { service, pricing, forward } = terms;
@@ -128,12 +133,12 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
         <Fields>
           <CountField label={words.firstDevice} input={inputs.firstDevice} />
           <CountField label={named.evidence} input={inputs.evidence} />
-          <AmountField label={market.availability} input={inputs.availability} unit="%" />
-          <AmountField label={named.flexibility} input={inputs.flexibility} unit="%" />
-          <AmountField label={named.refundCap} input={inputs.refundCap} unit="%" />
-          <AmountField label={named.penalty} input={inputs.penalty} unit="%" />
-          <AmountField label={named.target} input={inputs.target} unit="%" />
-          <AmountField label={named.step} input={inputs.step} unit="%" />
+          {partField("availability", market.availability)}
+          {partField("flexibility", named.flexibility)}
+          {partField("refundCap", named.refundCap)}
+          {partField("penalty", named.penalty)}
+          {partField("target", named.target)}
+          {partField("step", named.step)}
           <CountField label={words.noticeHours} input={inputs.notice} />
           <CountField label={words.maintenanceCount} input={inputs.maintenanceCount} />
           <CountField label={words.maintenanceHours} input={inputs.maintenanceHours} />

@@ -16,7 +16,18 @@ const MAX_DAY_COUNT = 31;
 const AUCTION_LEAD_SEC = 12 * HOUR_SEC;
 const POWER_CENTS = 8_000;
 const PERCENT_DIGIT_COUNT = 2;
-const MAX_BPS = 0xffffn;
+
+/** The terms that are parts of a whole: the default in per cent, and the range that the contract takes in basis points. */
+export const PARTS = {
+  availability: { first: "99", least: 0n, most: 10_000n },
+  flexibility: { first: "0", least: 0n, most: 5_000n },
+  refundCap: { first: "150", least: 10_000n, most: 20_000n },
+  penalty: { first: "10", least: 0n, most: 10_000n },
+  target: { first: "80", least: 1n, most: 9_999n },
+  step: { first: "2", least: 0n, most: 500n },
+} as const;
+
+export type PartName = keyof typeof PARTS;
 
 type Complete<T> = { [K in keyof T]: Exclude<T[K], undefined> };
 
@@ -48,28 +59,27 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     cap: useAmountInput(decimalCount),
     bond: useAmountInput(decimalCount),
     power: usePowerPrices(new Array<number>(24).fill(POWER_CENTS)),
-    availability: useAmountInput(PERCENT_DIGIT_COUNT, "99"),
-    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, "0"),
-    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, "150"),
-    penalty: useAmountInput(PERCENT_DIGIT_COUNT, "10"),
-    target: useAmountInput(PERCENT_DIGIT_COUNT, "80"),
-    step: useAmountInput(PERCENT_DIGIT_COUNT, "2"),
+    availability: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.availability.first),
+    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.flexibility.first),
+    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.refundCap.first),
+    penalty: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.penalty.first),
+    target: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.target.first),
+    step: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.step.first),
     notice: useCount(24, 720),
     maintenanceCount: useCount(1, 72, 0),
     maintenanceHours: useCount(4, 72),
   };
 
-  // A part that the contract's field cannot hold is sent as the largest one, which the contract refuses with its limits.
-  const bpsOf = (input: typeof inputs.step) => {
-    const bps = unitsOr(input);
-    return bps === undefined ? undefined : Number(bps < MAX_BPS ? bps : MAX_BPS);
+  const bpsOf = (name: PartName) => {
+    const bps = unitsOr(inputs[name]);
+    return bps !== undefined && PARTS[name].least <= bps && bps <= PARTS[name].most ? Number(bps) : undefined;
   };
   const secOf = ({ count }: typeof inputs.notice) => (count === undefined ? undefined : count * HOUR_SEC);
   const service = complete({
-    availabilityBps: bpsOf(inputs.availability),
-    flexibilityBps: bpsOf(inputs.flexibility),
-    refundCapBps: bpsOf(inputs.refundCap),
-    penaltyBps: bpsOf(inputs.penalty),
+    availabilityBps: bpsOf("availability"),
+    flexibilityBps: bpsOf("flexibility"),
+    refundCapBps: bpsOf("refundCap"),
+    penaltyBps: bpsOf("penalty"),
     noticeSec: secOf(inputs.notice),
     maintenanceCount: inputs.maintenanceCount.count,
     maintenanceSec: secOf(inputs.maintenanceHours),
@@ -79,8 +89,8 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const pricing = complete({
     startAssets,
     capAssets: unitsOr(inputs.cap, defaults.cap),
-    targetBps: bpsOf(inputs.target),
-    stepBps: bpsOf(inputs.step),
+    targetBps: bpsOf("target"),
+    stepBps: bpsOf("step"),
   });
   const firstAt = Date.parse(`${firstDay}T00:00:00Z`) / 1000;
   const said = complete({
@@ -123,11 +133,11 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     BigInt(said.auctionedCount * said.dayCount * 24) * said.pricing.capAssets +
       BigInt(Math.max(0, said.gpuCount - said.auctionedCount) * Math.min(said.dayCount * 24, AHEAD_HOUR_COUNT)) *
         said.pricing.startAssets;
-  const neededAssets = said && bondFor(coveredAssets!, said.service);
-  const bond = neededAssets !== undefined && neededAssets < 0n ? 0n : neededAssets;
+  const bond = said && bondFor(coveredAssets!, said.service);
   const bondAssets = unitsOr(inputs.bond, bond);
   return {
     inputs,
+    bpsOf,
     firstDay,
     setFirstDay,
     interconnect,

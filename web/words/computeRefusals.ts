@@ -1,0 +1,55 @@
+import type { Sentences } from "../../server/protocol/refusals/telling.ts";
+
+/** The refusals of the compute market, in Japanese. The English ones are shared with the command line. */
+export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
+  Compute_NotAllowed: (f) => `この操作ができるのは ${f.text("allowed")} だけです。そのアカウントを使用してください。`,
+  Compute_SeriesKnown: () => "まったく同じ条件のシリーズが発行済みです。条件を変更してください。",
+  Compute_BadWindow: () => "提供期間は最長31日で、366日以内に始まり、まだ始まっていない時間を含む必要があります。",
+  Compute_BadDevices: (f) =>
+    `ロットのGPUは ${f.text("lotGpuCount")} 基(0 番から)、シリーズの上限は ${f.text("maxGpuCount")} 基です。その範囲で指定してください。`,
+  Compute_BadService: () => "予告期間は1時間〜30日、メンテナンスは合計72時間までです。",
+  Compute_BadPricing: () => "開始価格は上限価格以下にしてください。",
+  Compute_BadForward: () =>
+    "オークションのGPU数はシリーズ以下、締切は現在より後かつ提供期間の2時間以上前である必要があります。",
+  Compute_BadFloor: (f) => `最低価格は 0 より大きく、上限価格 ${f.amount("capAssets", "down")} 以下にしてください。`,
+  Compute_NotBacked: (f) =>
+    `ロット ${f.text("lotId")} は証拠クラス ${f.text("minEvidenceClass")} を満たさないか、別の国にあります。監査人の証明が必要です。`,
+  Compute_EvidenceExpires: (f) =>
+    `ロットの証拠は ${f.time("expiresAt")} に失効します。更新するか、提供期間をそれより前に終えてください。`,
+  Compute_LotPassed: (f) => `ロット ${f.text("lotId")} が売却されたため、このシリーズは販売を終了しました。`,
+  Compute_LotLeased: (f) =>
+    `ロット ${f.text("lotId")} は更新分を含め ${f.time("fromAt")} から ${f.time("untilAt")} までリースされています。別の日を選んでください。`,
+  Compute_HoursIssued: (f) =>
+    `${f.time("fromAt")} から ${f.time("untilAt")} まで、別のシリーズがこのGPUの一部を使っています。別の日かデバイスを選んでください。`,
+  Compute_TooManySeries: (f) => `未精算のシリーズが ${f.text("maxCount")} 件あります。先に精算してください。`,
+  Compute_BondShort: (f) =>
+    `売り手の保証金が ${f.amount("neededAssets", "up")} 必要ですが、${f.amount("bondAssets", "down")} しかありません。数量を減らすか、保証金の追加を依頼してください。`,
+  Compute_BadHour: (f) =>
+    BigInt(f.text("earliestAt")) > BigInt(f.text("latestAt"))
+      ? "現在は指定できる時刻がありません。期限を過ぎているか、168時間より先です。"
+      : `${f.time("earliestAt")} から ${f.time("latestAt")} までの正時を選んでください。`,
+  Compute_BadGpuCount: (f) => `GPU数は ${f.text("minCount")} から ${f.text("maxCount")} までです。`,
+  Compute_SoldOut: (f) =>
+    `この期間を通して空いているGPUは ${f.text("freeGpuCount")} 基だけです。GPU数を減らすか、時間帯を変えてください。`,
+  Compute_PriceAbove: (f) =>
+    `GPU時間あたり ${f.amount("priceAssets", "up")} は、上限の ${f.amount("maxAssets", "down")} を超えています。`,
+  Compute_PriceBelow: (f) => `GPU時間あたりの価格は ${f.amount("minAssets", "up")} 以上にしてください。`,
+  Compute_FloorAboveCap: (f) =>
+    `下限価格 ${f.amount("floorAssets", "up")} が上限価格 ${f.amount("capAssets", "down")} を超えている間は販売されません。`,
+  Compute_AuctionOpen: (f) => `先にオークションの確定が必要です。締切は ${f.time("closesAt")} です。`,
+  Compute_AuctionClosed: () => "このシリーズに開催中のオークションはありません。",
+  Compute_TooEarly: (f) => `この操作は ${f.time("earliestAt")} から可能です。`,
+  Compute_TooLate: (f) => `この操作は ${f.time("latestAt")} まで可能でした。`,
+  Compute_NoticeTooShort: (f) =>
+    `買い手への予告期間が足りません。${f.time("earliestAt")} より後の時刻を選んでください。`,
+  Compute_NoMaintenanceLeft: (f) => `認められた ${f.text("maintenanceCount")} 回のメンテナンスはすべて予告済みです。`,
+  Compute_BadOrder: (f) =>
+    `注文の時間数は 1 から ${f.text("maxHourCount")} まで、有効期限は現在からシリーズの終了までです。`,
+  Compute_OrderNotOpen: (f) => `注文 ${f.text("orderId")} は約定済みか、取り消し済みか、存在しません。`,
+  Compute_AllocationNotOpen: () => "この操作は完了済みか、対象のGPU時間が存在しません。",
+  Compute_HoursEnded: (f) => `シリーズは ${f.time("endAt")} に終了します。`,
+  Compute_Firm: () => "先渡し販売がファシリティの評価額に算入されているため、このGPU時間は回収できません。",
+  Facility_RentTooLow: (f) =>
+    `ロットを担保とするファシリティは、全GPUで年 ${f.amount("leastAssets", "up")} 以上を求めています。最低価格を上げてください。`,
+  ERC1155InvalidReceiver: (f) => `${f.text("receiver")} は、GPU時間を受け取れないコントラクトです。`,
+};
