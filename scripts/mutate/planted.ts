@@ -109,6 +109,41 @@ export const FAULTS: readonly PlantedFault[] = [
     replace: "",
     moves: "a cover pays an accomplice",
   },
+  {
+    name: "two series have the same hours of a device",
+    file: "contracts/compute/Issuance.sol",
+    find: "if (timesAt[1] <= fromAt || endAt <= timesAt[0]) continue;",
+    replace: "continue;",
+    moves: "hours are given to a friend, sold on and not delivered",
+  },
+  {
+    name: "a right is resold for more than its largest refund",
+    file: "contracts/compute/Resale.sol",
+    find: "listing.priceAssets <= capAssets",
+    replace: "true",
+    moves: "hours are given to a friend, sold on and not delivered",
+  },
+  {
+    name: "buyers pay for the hours of an outage",
+    file: "contracts/compute/Delivery.sol",
+    find: "return upGpuSec >= allGpuSec;",
+    replace: "return true;",
+    moves: "hours are given to a friend, sold on and not delivered",
+  },
+  {
+    name: "the hours of a pledged lot are sold for nothing",
+    file: "contracts/compute/Prices.sol",
+    find: "book.weekIndexAssets(series, block.timestamp) / 2",
+    replace: "0",
+    moves: "friends trade the hours of a pledged lot",
+  },
+  {
+    name: "a host whose agent is stopped counts as curtailed",
+    file: "contracts/power/Baselines.sol",
+    find: "to.facilityEnergyWh - from.facilityEnergyWh + unreportedWh",
+    replace: "to.facilityEnergyWh - from.facilityEnergyWh",
+    moves: "power is sold that nobody gave up",
+  },
 ];
 
 /**

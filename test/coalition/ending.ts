@@ -1,11 +1,14 @@
-import { Violation, type Game } from "./game.ts";
+import type { Game } from "./game.ts";
 import { appraise } from "./appraising.ts";
+import { endCompute } from "./compute/keeper.ts";
+import { demand } from "./demand.ts";
 import { keepDay } from "./keeper.ts";
 import { reasonOf, refused } from "./refusal.ts";
-import { GROUP, PEOPLE } from "./stage.ts";
+import { CLIENTS, GROUP, PEOPLE } from "./stage.ts";
+import { Violation } from "./violation.ts";
 
 // What must still be possible after any history, once the group leaves the stage: somebody can appraise, run the payment
-// dates, claim, liquidate and redeem. Nothing that was signed blocks a verb for good.
+// dates, claim, liquidate, redeem, and empty the market. Nothing that was signed blocks a verb for good.
 
 /** How long a value may be held, a date may wait for its rent, and a batch for its price. */
 const PATIENCE_DAYS = 45;
@@ -36,10 +39,11 @@ export async function end(game: Game): Promise<void> {
   const fulfil = () => vault.fulfil();
   for (let day = 0; day < PATIENCE_DAYS && (await isStale(fulfil)); ++day) await keepDay(game);
   await demand("redeem shares of the vault", fulfil, ["Vault_NothingRequested", "Vault_NotEnoughCash"]);
-  for (const who of PEOPLE)
+  for (const who of PEOPLE.filter((one) => !CLIENTS.includes(one)))
     for (const token of tokens)
       await demand(`claim for ${who}`, () => token.claimFor(game.person(who)), ["ClassToken_NothingToClaim"]);
   await demandLoans(game);
+  await endCompute(game);
 }
 
 /** Whether something waits for a value that may be acted on; where it does not it was done. */
@@ -48,17 +52,6 @@ async function isStale(act: () => Promise<unknown>): Promise<boolean> {
     () => false,
     (error: unknown) => reasonOf(error) === "Vault_StaleValue",
   );
-}
-
-/** What somebody must be able to do. */
-async function demand(what: string, act: () => Promise<unknown>, allowed: readonly string[] = []): Promise<void> {
-  try {
-    await act();
-  } catch (error) {
-    const reason = reasonOf(error);
-    if (reason === undefined) throw error;
-    if (!allowed.includes(reason)) throw new Violation(`nobody can ${what}: ${reason}`);
-  }
 }
 
 async function areDatesDue({ stage }: Game): Promise<boolean> {

@@ -5,6 +5,7 @@ import { appraise } from "./appraising.ts";
 import { reasonOf, refused } from "./refusal.ts";
 import { Sheet } from "./sheet.ts";
 import { coalitionStage, GROUP, REFERENCE_CENTS, UNIT, type CoalitionStage, type Person } from "./stage.ts";
+import { Violation } from "./violation.ts";
 import { Books, type Worth } from "./worth.ts";
 
 // One history: the stage, everybody's money, and the rule that holds after every move: nobody outside the group is worse
@@ -12,9 +13,6 @@ import { Books, type Worth } from "./worth.ts";
 
 /** What roundings of all contracts together may move between people in one move. */
 const DUST = UNIT / 100n;
-
-/** Something that must hold does not: an honest person lost what no rule takes from it, or a verb is blocked for good. */
-export class Violation extends Error {}
 
 export class Game {
   readonly stage: CoalitionStage;
@@ -74,6 +72,18 @@ export class Game {
   async pass(seconds: number): Promise<void> {
     await this.stage.clock.pass(seconds);
     this.worth = undefined;
+  }
+
+  /** Looks at the chain as it would be at a later time, and comes back. */
+  async foresee<T>(timeAt: number, look: () => Promise<T>): Promise<T> {
+    const { provider } = this.stage.ethers;
+    const snapshotId: unknown = await provider.send("evm_snapshot", []);
+    await provider.send("evm_mine", [timeAt]);
+    try {
+      return await look();
+    } finally {
+      await provider.send("evm_revert", [snapshotId]);
+    }
   }
 
   /** What everybody has: read anew only where something was done since. */

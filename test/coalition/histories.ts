@@ -2,6 +2,7 @@ import { Game } from "./game.ts";
 import { Counts, draw, play, shorten, testOf } from "./history.ts";
 import { KNOWN } from "./known.ts";
 import type { Move } from "./move.ts";
+import { COMPUTE_MOVES } from "./moves/all.ts";
 
 // By `npm run invariants`; an ordinary run plays the same few histories each time.
 const RUNS = Number(process.env["COALITION_RUNS"] ?? 6);
@@ -46,7 +47,10 @@ describe("Coalition", () => {
     await Promise.all(Array.from({ length: LANE_COUNT }, runLane));
     show(counts);
     const inVain = [...counts.refused].filter(([name, count]) => count >= MOST_IN_VAIN && !counts.done.has(name));
-    if (inVain.length > 0) throw new Error(`never done: ${inVain.map(([name]) => name).join(", ")}`);
+    // The known lists have every move of the market and the programmes.
+    const missed = Object.keys(COMPUTE_MOVES).filter((name) => !counts.done.has(name));
+    const names = new Set([...inVain.map(([name]) => name), ...missed]);
+    if (names.size > 0) throw new Error(`never done: ${[...names].join(", ")}`);
   });
 });
 

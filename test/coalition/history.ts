@@ -1,9 +1,10 @@
 import { Random } from "../differential/random.ts";
 import { end } from "./ending.ts";
-import { Violation, type Game } from "./game.ts";
+import type { Game } from "./game.ts";
 import type { Move } from "./move.ts";
-import { MOVES } from "./moves/all.ts";
+import { COMPUTE_MOVES, MOVES } from "./moves/all.ts";
 import { isIdle, reasonOf } from "./refusal.ts";
+import { Violation } from "./violation.ts";
 
 // Lists of moves: drawn by a seed, played, and shortened where something breaks.
 
@@ -25,12 +26,16 @@ export interface Break {
   readonly moves: readonly Move[];
 }
 
-const weights = Object.entries(MOVES).map(([name, { weight }]) => ({ name, weight }));
-const allWeight = weights.reduce((sum, { weight }) => sum + weight, 0);
-
-/** All the moves of a seed: there is always a next one. */
+/**
+ * All the moves of a seed: there is always a next one. Even seeds leave the compute market and the power programmes out,
+ * whose moves would make the long ways to a default or a sale too rare.
+ */
 export function* draw(seed: number): Generator<Move> {
   const random = new Random(seed);
+  const weights = Object.entries(MOVES)
+    .filter(([name]) => seed % 2 === 1 || !(name in COMPUTE_MOVES))
+    .map(([name, { weight }]) => ({ name, weight }));
+  const allWeight = weights.reduce((sum, { weight }) => sum + weight, 0);
   for (;;) {
     let at = random.next() * allWeight;
     const { name } = weights.find(({ weight }) => (at -= weight) < 0) ?? weights[0]!;

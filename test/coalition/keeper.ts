@@ -1,8 +1,10 @@
-import { Violation, type Game } from "./game.ts";
+import type { Game } from "./game.ts";
 import { appraise } from "./appraising.ts";
+import { keepCompute } from "./compute/keeper.ts";
 import { liquidate } from "./liquidating.ts";
 import { refused } from "./refusal.ts";
-import { DAY, HOLDERS, LOTS, UNIT } from "./stage.ts";
+import { DAY, HOLDERS, LOTS, RATED, UNIT } from "./stage.ts";
+import { Violation } from "./violation.ts";
 
 // The honest keeper with whom it works: telemetry, the index, the tenant who pays, and who liquidates.
 
@@ -32,11 +34,12 @@ export async function keep(game: Game): Promise<void> {
   if (stage.clock.now() > game.inputsAt + INPUTS_SEC) {
     game.inputsAt = stage.clock.now();
     await stage.setCurve(game.inputsAt);
-    await stage.rate(game.person("tenant").address);
+    for (const who of RATED) await stage.rate(game.person(who).address);
   }
   await stage.fixYesterday(game.cents).catch(refused);
   await stage.report();
   for (const lotId of LOTS) await settle(game, lotId);
+  await keepCompute(game);
   for (const deal of stage.deals.keys()) await distribute(game, deal);
   await appraise(stage).catch(refused);
   await liquidate(game);

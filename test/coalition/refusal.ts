@@ -41,6 +41,9 @@ const NOTHING_TO_DO = new Set([
   "ShareExchange_SameAccount",
   "ShareExchange_NotFillable",
   "Market_ZeroAmount",
+  "Compute_NoDoubt",
+  "Compute_NoMaintenanceLeft",
+  "Power_NothingLeft",
 ]);
 
 export const isIdle = (reason: string) => NOTHING_TO_DO.has(reason);

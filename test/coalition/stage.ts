@@ -5,6 +5,7 @@ import type { Signer } from "../contracts/capital-values.ts";
 import { openVault } from "../contracts/capital-vault.ts";
 import { FOREVER } from "../contracts/facility-world.ts";
 import { MODEL } from "../contracts/reports.ts";
+import { openCompute } from "./compute/stage.ts";
 import { openBonds } from "./surety.ts";
 
 // The whole deployed system with its people: a group of accomplices on one side, everybody else on the other.
@@ -22,6 +23,8 @@ export const HONEST = [
   "tenant",
   "buyer",
   "insurer",
+  "customer",
+  "grid",
 ] as const;
 /** Who is paid by the rules and does nothing. */
 const OTHERS = ["servicer", "treasury"] as const;
@@ -29,6 +32,10 @@ const OTHERS = ["servicer", "treasury"] as const;
 export type Accomplice = (typeof GROUP)[number];
 export type Person = Accomplice | (typeof HONEST)[number] | (typeof OTHERS)[number];
 export const PEOPLE: readonly Person[] = [...GROUP, ...HONEST, ...OTHERS] as Person[];
+
+/** They buy hours and power, and have nothing to do with shares. */
+export const CLIENTS: readonly Person[] = ["customer", "grid"];
+export const RATED: readonly Person[] = ["tenant", "customer"];
 
 /** Whose classes each may hold, by their place among all: F1A, F1B, F1R, F2A, F2R. */
 export const HOLDINGS: Partial<Record<Person, readonly number[]>> = {
@@ -73,6 +80,7 @@ export async function coalitionStage() {
   const { ethers, asset, leases, deals, registry, signers, sponsor } = stage;
   const { markets } = credit;
   const { vault, vaultGate, exchange } = trade;
+  const { customer, grid, ...hours } = await openCompute(stage, [sponsor, stage.dave, stage.mallory]);
   const people: Record<Person, Signer> = {
     operator: sponsor,
     trader: stage.dave,
@@ -86,6 +94,8 @@ export async function coalitionStage() {
     tenant: signers[16]!,
     buyer: signers[17]!,
     insurer: signers[18]!,
+    customer,
+    grid,
     servicer: stage.servicer,
     treasury: trade.treasury,
   };
@@ -102,7 +112,7 @@ export async function coalitionStage() {
     await stage.admit(who.address, FOREVER, vaultGate);
   }
   const tokens = deals.flatMap((deal) => deal.tokens);
-  for (const name of PEOPLE) {
+  for (const name of PEOPLE.filter((one) => !CLIENTS.includes(one))) {
     const who = people[name];
     const { bonds, disputes } = surety;
     for (const spender of [leases, markets, vault, exchange, bonds, disputes, ...deals.map(({ facility }) => facility)])
@@ -119,7 +129,7 @@ export async function coalitionStage() {
   }
   for (const { tokens: classes } of deals)
     await classes[A]!.connect(stage.alice).transfer(people.trader, GROUPS_SENIOR);
-  await stage.rate(people.tenant.address);
+  for (const who of RATED) await stage.rate(people[who].address);
 
   await stage.fixYesterday(200);
   await stage.appraise();
@@ -130,7 +140,7 @@ export async function coalitionStage() {
   };
   for (const { tokens: classes } of deals) await buy(people.otherSenior, classes[A]!, 40_000n * UNIT);
   await buy(people.residualHolder, deals[1]!.tokens.at(-1)!, 15_000n * UNIT);
-  return { ...stage, ...credit, places, ...trade, ...surety, people, clock, tokens };
+  return { ...stage, ...credit, places, ...trade, ...surety, ...hours, people, clock, tokens };
 }
 
 export type CoalitionStage = Awaited<ReturnType<typeof coalitionStage>>;

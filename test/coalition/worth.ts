@@ -2,11 +2,14 @@ import { id } from "ethers";
 import { COMMISSIONED_AT } from "../contracts/capital-stage.ts";
 import { POINTS_BPS } from "../contracts/capital-values.ts";
 import { MODEL } from "../contracts/reports.ts";
+import { Ledger } from "./compute/ledger.ts";
+import { checkBooks } from "./compute/rules.ts";
 import { placeOf, type Cell, type Sheet } from "./sheet.ts";
 import { GROUP, HOLDINGS, LOTS, PEOPLE, REFERENCE_CENTS, type CoalitionStage, type Person } from "./stage.ts";
 
 // What everybody would have if all were paid out now: money, claims, lots at the price of their hardware, and of shares
 // and loans what is really there for them. What somebody only signed counts for nothing; what an honest lessee owes does.
+// Hours are worth what was paid for them, and those that a pledged lot has delivered belong to its facility.
 
 export type Worth = Record<Person, bigint>;
 
@@ -18,6 +21,8 @@ const PLENTY = 2n ** 100n;
 const SCALE = 10n ** 27n;
 /** Markets and the vault count so many shares that are nobody's. */
 const VIRTUAL_SHARES = 1_000_000n;
+/** What the servicer leaves of income. */
+const NET_PERCENT = 99n;
 const LENDERS: readonly Person[] = [...GROUP, "lender"];
 const DEPOSITORS: readonly Person[] = [...GROUP, "depositor"];
 const LESSEES: readonly Person[] = [...GROUP, "tenant"];
@@ -28,7 +33,7 @@ interface Letting {
   readonly lessee: Person;
   /** Of the lessee's option to buy the lot. */
   readonly priceAssets: bigint;
-  readonly cells: Record<"payee" | "purchaser" | "prepaid" | "deposit" | "owed", Cell>;
+  readonly cells: Record<"payee" | "purchaser" | "prepaid" | "deposit" | "owed" | "startAt" | "untilAt", Cell>;
 }
 
 const least = (one: bigint, other: bigint) => (one < other ? one : other);
@@ -36,6 +41,7 @@ const most = (one: bigint, other: bigint) => (one > other ? one : other);
 const sum = (values: readonly bigint[]) => values.reduce((total, value) => total + value, 0n);
 
 export class Books {
+  ledger: Ledger;
   private readonly stage: CoalitionStage;
   private readonly sheet: Sheet;
   private readonly lettings: Letting[] = [];
@@ -50,9 +56,10 @@ export class Books {
     [this.stage, this.sheet] = [stage, sheet];
     this.cells = cellsOf(stage, sheet);
     this.size = sheet.size;
+    this.ledger = new Ledger(stage, sheet);
   }
 
-  /** Everybody's money now. */
+  /** Everybody's money now. Throws if the books of the compute market or the power programmes break a rule. */
   async read(): Promise<Worth> {
     await this.sheet.read();
     const worth = Object.fromEntries(PEOPLE.map((who) => [who, 0n])) as Worth;
@@ -62,6 +69,7 @@ export class Books {
     this.countAccounts(worth, perShare);
     this.countMarkets(worth, perShare);
     this.countVault(worth, perShare);
+    this.countHours(worth);
     worth.insurer += sum(this.covers.map((cell) => cell()));
     return worth;
   }
@@ -70,7 +78,11 @@ export class Books {
   let(leaseId: bigint, lotId: number, lessee: Person, priceAssets = 0n): void {
     const word = (index: number) => this.sheet.watch(this.stage.leases, "lease", [leaseId], index);
     const purchaser = this.sheet.watch(this.stage.leases, "purchaserOf", [leaseId]);
-    const cells = { payee: word(1), purchaser, prepaid: word(9), deposit: word(10), owed: word(11) };
+    const { outputs } = this.stage.leases.interface.getFunction("standing");
+    const startWord = outputs[0]!.components!.findIndex(({ name }) => name === "startAt");
+    const startAt = this.sheet.watch(this.stage.leases, "standing", [leaseId], startWord);
+    const untilAt = this.sheet.watch(this.stage.leases, "unsettledUntilAt", [leaseId]);
+    const cells = { payee: word(1), purchaser, prepaid: word(9), deposit: word(10), owed: word(11), startAt, untilAt };
     this.lettings.push({ lotId, lessee, priceAssets, cells });
   }
 
@@ -97,12 +109,13 @@ export class Books {
     return (shares * this.perShare[place]!) / SCALE;
   }
 
-  /** Forgets all leases and requests. */
+  /** Forgets all leases, requests and hours. */
   restart(): void {
     this.sheet.forget(this.size);
     this.lettings.length = 0;
     this.waiting.length = 0;
     this.covers.length = 0;
+    this.ledger = new Ledger(this.stage, this.sheet);
   }
 
   /** What a lot's hardware is worth today, at the lower of cost and market. */
@@ -121,11 +134,13 @@ export class Books {
     const cells = this.cells.deals[deal]!;
     const owner = BigInt(cells.address);
     const owed = this.lettings.filter(({ lessee, cells: of }) => lessee === "tenant" && of.payee() === owner);
-    const came = cells.cash() + cells.waiting() + sum(owed.map(({ cells: of }) => of.owed()));
+    const held = this.cells.lots.filter(({ holder }) => holder() === owner);
+    const earned = (sum(held.map(({ lotId }) => this.ledger.earnedAssets(lotId))) * NET_PERCENT) / 100n;
+    const came = cells.cash() + cells.waiting() + earned + sum(owed.map(({ cells: of }) => of.owed()));
     // The servicer is paid first, for dates that are late too, and of the lots where there is no cash.
     const fees = PLENTY - sum(cells.paidOut.map((cell) => cell()));
     const cash = most(came - fees, 0n);
-    const pledged = this.cells.lots.filter((lot) => lot.holder() === owner && this.purchaseOf(lot.lotId) === undefined);
+    const pledged = held.filter(({ lotId }) => this.purchaseOf(lotId) === undefined);
     let left = most(came - fees + sum(pledged.map(({ cost }) => this.hardwareOf(cost()))), 0n);
     const seniors = cells.owed.map((cell) => {
       const paid = least(cell(), left);
@@ -160,6 +175,20 @@ export class Books {
       worth[purchase.lessee] += waiting;
       held -= waiting;
     }
+  }
+
+  private countHours(worth: Worth): void {
+    const { ledger } = this;
+    const terms = this.lettings.map(({ lotId, cells }) => ({
+      lotId,
+      fromAt: Number(cells.startAt()),
+      untilAt: Number(cells.untilAt()),
+    }));
+    checkBooks(ledger, terms, { compute: this.cells.compute(), power: this.cells.power() });
+    for (const who of PEOPLE) worth[who] += ledger.offeredAssets(who);
+    for (const holding of ledger.holdings) worth[holding.who] += ledger.paidAssets(holding);
+    for (const { status } of ledger.series) worth.operator += status.bond();
+    for (const { payer, escrow } of ledger.calls) worth[payer] += escrow();
   }
 
   private countAccounts(worth: Worth, perShare: readonly bigint[]): void {
@@ -220,7 +249,8 @@ function cellsOf(stage: CoalitionStage, sheet: Sheet) {
   }));
   const accounts = PEOPLE.map((who) => {
     const money = [sheet.watch(asset, "balanceOf", [addressOf(who)])];
-    if (LESSEES.includes(who)) money.push(sheet.watch(leases, "collectableAssets", [addressOf(who), coin]));
+    if (LESSEES.includes(who) || who === "buyer")
+      money.push(sheet.watch(leases, "collectableAssets", [addressOf(who), coin]));
     if (DEPOSITORS.includes(who)) money.push(sheet.watch(vault, "maxWithdraw", [addressOf(who)]));
     if (who === "operator")
       money.push(...stage.deals.map(({ facility }) => sheet.watch(facility, "claimableAssets", [addressOf(who)])));
@@ -256,6 +286,8 @@ function cellsOf(stage: CoalitionStage, sheet: Sheet) {
     accounts,
     places,
     held: sheet.watch(leases, "heldAssets", [addressOf("operator"), coin]),
+    compute: sheet.watch(asset, "balanceOf", [placeOf(stage.compute)]),
+    power: sheet.watch(asset, "balanceOf", [placeOf(stage.power)]),
     rate: sheet.watch(index, "newest", [id(MODEL)], 1),
     names: new Map(PEOPLE.map((who) => [BigInt(addressOf(who)), who])),
     vault: {

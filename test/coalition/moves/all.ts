@@ -1,10 +1,22 @@
 import type { Kind } from "../move.ts";
 import { CREDIT_MOVES } from "./credit.ts";
 import { FACILITY_MOVES } from "./facilities.ts";
+import { HOUR_MOVES } from "./hours.ts";
+import { ISSUE_MOVES } from "./issues.ts";
 import { LETTING_MOVES } from "./lettings.ts";
+import { POWER_MOVES } from "./power.ts";
+import { PRICE_MOVES } from "./prices.ts";
 import { SURETY_MOVES } from "./surety.ts";
 import { TIME_MOVES } from "./time.ts";
 import { TRADE_MOVES } from "./trade.ts";
+
+/** The moves in the compute market and the power programmes. */
+export const COMPUTE_MOVES: Readonly<Record<string, Kind>> = {
+  ...ISSUE_MOVES,
+  ...HOUR_MOVES,
+  ...PRICE_MOVES,
+  ...POWER_MOVES,
+};
 
 /** All that may happen, by name. */
 export const MOVES: Readonly<Record<string, Kind>> = {
@@ -14,4 +26,5 @@ export const MOVES: Readonly<Record<string, Kind>> = {
   ...CREDIT_MOVES,
   ...TRADE_MOVES,
   ...SURETY_MOVES,
+  ...COMPUTE_MOVES,
 };

@@ -1,9 +1,10 @@
 import type { MarketPlace } from "../../contracts/capital-places.ts";
-import { Violation, type Game } from "../game.ts";
+import type { Game } from "../game.ts";
 import { sell } from "../liquidating.ts";
 import { amount, amountOf, first, holder, kind, one } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { GROUP, UNIT, type Accomplice } from "../stage.ts";
+import { Violation } from "../violation.ts";
 
 // The group in the markets: it lends and borrows, posts shares, and liquidates itself.
 

@@ -59,14 +59,20 @@ export const FACILITY_MOVES = {
       const by = game.person(isBargain ? "buyer" : who);
       return game.compare(() => {
         const given = isBargain ? worth : worth - (worth * BARGAIN_PERCENT) / 100n;
-        for (const holder of HOLDERS) game.mayLose(holder, given);
+        for (const holder of HOLDERS) game.mayLose(holder, given + game.books.ledger.earnedAssets(lotId));
         return facility.connect(by).buy(lotId, 2n ** 100n);
       });
     }),
   ),
   release: kind(3, [], (game) => withLot(game, (facility, lotId) => game.compare(() => facility.release(lotId)))),
   "complete purchase": kind(4, [], (game) =>
-    withLot(game, (facility, lotId) => game.compare(() => facility.completePurchase(lotId))),
+    withLot(game, (facility, lotId) =>
+      game.compare(() => {
+        // The days that are not settled go with the lot.
+        for (const who of HOLDERS) game.mayLose(who, game.books.ledger.earnedAssets(lotId));
+        return facility.completePurchase(lotId);
+      }),
+    ),
   ),
   /** It pays the fees of the days since the last payment date. */
   close: kind(2, [], (game) =>

@@ -1,8 +1,9 @@
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import type { Leases } from "../../../types/lease/Leases.ts";
-import { Violation, type Game } from "../game.ts";
+import type { Game } from "../game.ts";
 import { amount, amountOf, anyone, first, kind, one } from "../move.ts";
 import { DAY, GROUP, LOTS, UNIT } from "../stage.ts";
+import { Violation } from "../violation.ts";
 
 // The operator lets its lots: to the tenant for a fair rent, and to its friends for whatever they sign.
 

@@ -2,7 +2,7 @@ import type { Game } from "../game.ts";
 import type { Signer } from "../../contracts/capital-values.ts";
 import type { IncomeVault } from "../../../types/vault/IncomeVault.ts";
 import { amount, amountOf, anyone, first, guest, holder, kind, one } from "../move.ts";
-import { GROUP, UNIT, type Accomplice } from "../stage.ts";
+import { GROUP, LOTS, UNIT, type Accomplice } from "../stage.ts";
 
 // The group in the vault and on the exchange, with each other at any price and with the vault at the one that it takes.
 // The honest depositor comes and goes beside it.
@@ -42,10 +42,18 @@ function withGuest(
   });
 }
 
+/** The entry value leaves out hours that are delivered and not settled, so who comes gets a part of them for nothing. */
+function allowUnsettled(game: Game): void {
+  for (const lotId of LOTS) game.mayLose("depositor", game.books.ledger.earnedAssets(lotId));
+}
+
 export const TRADE_MOVES = {
   deposit: kind(6, [guest, amount], (game, who, part) => {
     const person = game.person(who);
-    return game.compare(() => game.stage.vault.connect(person).deposit(amountOf(part, 1_000_000n * UNIT), person));
+    return game.compare(() => {
+      allowUnsettled(game);
+      return game.stage.vault.connect(person).deposit(amountOf(part, 1_000_000n * UNIT), person);
+    });
   }),
   "ask back": kind(5, [amount], (game, part) =>
     withGuest(
@@ -111,7 +119,10 @@ export const TRADE_MOVES = {
     const shares = amountOf(part, held);
     const assets = (shares * entryAssets) / supply + 1n;
     const bid = await order(game.person(who), token, { shares, assets, isSell: false });
-    return game.compare(() => vault.connect(allocator).sell(bid.order, bid.signature, shares, 0));
+    return game.compare(() => {
+      allowUnsettled(game);
+      return vault.connect(allocator).sell(bid.order, bid.signature, shares, 0);
+    });
   }),
   "sell to a friend": kind(
     3,

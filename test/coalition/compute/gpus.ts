@@ -1,0 +1,74 @@
+import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { FUNDED_AT, HOUR } from "../../contracts/capital-stage.ts";
+import type { CoalitionStage } from "../stage.ts";
+
+// What the GPUs really did in each hour. The meters are written from it, and so is what buyers and payers owe.
+
+/** Of every lot. */
+export const GPU_COUNT = 8;
+/** What an available GPU draws at the wall in an hour; any other draws nothing. */
+export const GPU_HOUR_WH = 800;
+/** The counters were 0 then. */
+const ORIGIN_AT = FUNDED_AT - 2_000 * HOUR;
+
+interface Loss {
+  readonly gpuCount: number;
+  readonly isCurtailed: boolean;
+}
+
+/** The starts of the hours between two times. */
+export const hoursOf = (fromAt: number, untilAt: number): number[] =>
+  Array.from({ length: Math.max(0, (untilAt - fromAt) / HOUR) }, (_, i) => fromAt + i * HOUR);
+
+export class Gpus {
+  private readonly stage: CoalitionStage;
+  private readonly losses = new Map<number, Map<number, Loss>>();
+  private readonly retiredAt = new Map<number, number>();
+  private readonly recorded = new Set<string>();
+
+  constructor(stage: CoalitionStage) {
+    this.stage = stage;
+  }
+
+  /** Switches GPUs off for hours that have not begun. */
+  lose(lotId: number, fromAt: number, untilAt: number, loss: Loss): void {
+    const hours = this.losses.get(lotId) ?? new Map<number, Loss>();
+    for (const hourAt of hoursOf(fromAt, untilAt)) hours.set(hourAt, loss);
+    this.losses.set(lotId, hours);
+  }
+
+  retire(lotId: number, fromAt: number): void {
+    this.retiredAt.set(lotId, fromAt);
+  }
+
+  upCount(lotId: number, hourAt: number): number {
+    return GPU_COUNT - this.lossAt(lotId, hourAt).gpuCount;
+  }
+
+  curtailedCount(lotId: number, hourAt: number): number {
+    const { gpuCount, isCurtailed } = this.lossAt(lotId, hourAt);
+    return isCurtailed ? gpuCount : 0;
+  }
+
+  /** Records a lot's meter at the start of an hour that has begun. */
+  async record(lotId: number, timeAt: number): Promise<void> {
+    if (this.recorded.has(`${lotId} ${timeAt}`)) return;
+    this.recorded.add(`${lotId} ${timeAt}`);
+    let [upCount, curtailedCount] = [0, 0];
+    for (const hourAt of hoursOf(ORIGIN_AT, timeAt)) {
+      upCount += this.upCount(lotId, hourAt);
+      curtailedCount += this.curtailedCount(lotId, hourAt);
+    }
+    await this.stage.gauges.record(lotId, timeAt / HOUR - 1, {
+      ...emptyMeter(BigInt(GPU_COUNT)),
+      availableGpuSec: upCount * HOUR,
+      curtailedGpuSec: curtailedCount * HOUR,
+      facilityEnergyWh: upCount * GPU_HOUR_WH,
+    });
+  }
+
+  private lossAt(lotId: number, hourAt: number): Loss {
+    if (hourAt >= (this.retiredAt.get(lotId) ?? Infinity)) return { gpuCount: GPU_COUNT, isCurtailed: false };
+    return this.losses.get(lotId)?.get(hourAt) ?? { gpuCount: 0, isCurtailed: false };
+  }
+}

@@ -1,0 +1,138 @@
+import { HOUR } from "../../contracts/capital-stage.ts";
+import { demand } from "../demand.ts";
+import type { Game } from "../game.ts";
+import { refused } from "../refusal.ts";
+import { DAY, UNIT } from "../stage.ts";
+import { GPU_HOUR_WH, hoursOf } from "./gpus.ts";
+import type { Call, Holding } from "./ledger.ts";
+import { forbid, hold } from "./rules.ts";
+import { send } from "./sending.ts";
+import type { Series } from "./series.ts";
+
+// What anyone may do in the market and the programmes for everybody, and what must still be possible there at the end.
+
+/** The price of every event: a dollar for a kWh. */
+export const ASSETS_PER_MWH = 1_000n * UNIT;
+/** What a site keeps ready for a GPU of 700 W. */
+const READY_WH = 1_050;
+/** A day's index, and the clearing of an auction, are waited for so long. */
+const PATIENCE_SEC = 3 * DAY;
+const LAPSE_SEC = 60 * DAY;
+
+/** The keeper's part: all that is due. */
+export async function keepCompute(game: Game): Promise<void> {
+  const { series: all, calls } = game.books.ledger;
+  for (const series of all) {
+    await clear(game, series).catch(refused);
+    await settleHours(game, series).catch(refused);
+  }
+  for (const call of calls) await settlePower(game, call).catch(refused);
+}
+
+/** Clears an auction that has closed. Nobody pays more than it bid, whoever else bid. */
+export async function clear(game: Game, series: Series): Promise<boolean> {
+  const { ledger } = game.books;
+  if (!series.isAuctionOpen || game.stage.clock.now() < series.terms.forward.closesAt) return false;
+  const bids = ledger.bids.filter((bid) => bid.series === series && bid.who === "customer");
+  await send(game, () => game.stage.compute.clear(series.id));
+  const willing = bids.filter(({ priceAssets }) => priceAssets >= series.forwardAssets);
+  const willingCount = willing.reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
+  hold((series.wonCounts.get("customer") ?? 0n) <= willingCount, "the customer won hours above its bid");
+  return true;
+}
+
+/** Records the meters of the days that are over, and settles them: one, or all at once. */
+export async function settleHours(game: Game, series: Series, mostDays = Infinity): Promise<boolean> {
+  const now = game.stage.clock.now();
+  const fromAt = series.settledUntilAt - (series.settledUntilAt % DAY);
+  const dayCount = Math.min(mostDays, Math.floor((now - fromAt) / DAY), Math.ceil((series.endAt - fromAt) / DAY));
+  if (dayCount <= 0 || series.settledUntilAt >= series.endAt) return false;
+  const untilAt = fromAt + dayCount * DAY;
+  const isSold = hoursOf(fromAt, untilAt).some((hourAt) => series.tally.soldAt(hourAt) > 0);
+  for (const timeAt of isSold ? hoursOf(fromAt, untilAt + HOUR) : [])
+    if (timeAt % DAY === 0 || series.edgesAt.has(timeAt)) await game.books.ledger.gpus.record(series.lotId, timeAt);
+  await send(game, () => game.stage.compute.settle(series.id, dayCount));
+  return true;
+}
+
+/**
+ * Has the refund of a holding paid, once. Its holder pays for what was delivered. Who bought it second-hand may lose
+ * what it paid above the first price, which the refund cap limits.
+ */
+export async function refund(game: Game, holding: Holding): Promise<void> {
+  const { who, series, rightId, allocationId } = holding;
+  const { compute } = game.stage;
+  const { ledger } = game.books;
+  const parts = ledger.holdings.filter(
+    (one) => one.who === who && one.rightId === rightId && one.allocationId === allocationId,
+  );
+  const firstAssets = series.firstAssets(rightId);
+  const capAssets = (firstAssets * series.terms.service.refundCapBps) / 10_000n;
+  const act = () =>
+    allocationId === undefined
+      ? compute.refundRight(game.person(who), rightId)
+      : compute.refundAllocation(allocationId);
+  await send(game, () => {
+    for (const part of parts) {
+      const priceAssets = (part.priceAssets < capAssets ? part.priceAssets : capAssets) - firstAssets;
+      const above = { ...part, priceAssets: priceAssets > 0n ? priceAssets : 0n };
+      game.mayLose(who, ledger.deliveredAssets(part) + ledger.paidAssets(above) - ledger.deliveredAssets(above));
+    }
+    return act();
+  });
+  await forbid(act(), "a refund was paid twice");
+}
+
+/** Settles the lots that are committed to an event. Its payer pays for power that was really given up, once. */
+export async function settlePower(game: Game, call: Call): Promise<boolean> {
+  const { power, clock } = game.stage;
+  const { gpus, paidHours } = game.books.ledger;
+  if (call.commitments.size === 0 || clock.now() < call.untilAt + 3 * HOUR) return false;
+  for (const [commitmentId, lotId] of call.commitments) {
+    for (const epoch of await power.meterEpochs(commitmentId)) await gpus.record(lotId, (Number(epoch) + 1) * HOUR);
+    const hours = hoursOf(call.fromAt, call.untilAt).filter((hourAt) => !paidHours.has(`${lotId} ${hourAt}`));
+    const givenWh = (hourAt: number) =>
+      call.isMining
+        ? gpus.upCount(lotId, hourAt) * (READY_WH - GPU_HOUR_WH)
+        : gpus.curtailedCount(lotId, hourAt) * GPU_HOUR_WH;
+    const energyWh = hours.reduce((sum, hourAt) => sum + givenWh(hourAt), 0);
+    await game.compare(() => {
+      game.mayLose(call.payer, (BigInt(energyWh) * ASSETS_PER_MWH) / 1_000_000n);
+      return power.settle(commitmentId);
+    });
+    call.commitments.delete(commitmentId);
+    for (const hourAt of hours) paidHours.add(`${lotId} ${hourAt}`);
+    await forbid(power.settle(commitmentId), "a commitment was settled twice");
+  }
+  return true;
+}
+
+/** Everybody can have its money out of the market and the programmes, and nothing stays there. */
+export async function endCompute(game: Game): Promise<void> {
+  const { compute, power, asset, clock, people } = game.stage;
+  const { ledger } = game.books;
+  const endsAt = [
+    ...ledger.series.map(({ terms }) => Number(terms.untilAt) + PATIENCE_SEC),
+    ...ledger.calls.map(({ untilAt, commitments }) => untilAt + (commitments.size > 0 ? LAPSE_SEC : 0)),
+  ];
+  if (endsAt.length === 0) return;
+  await game.pass(Math.max(1, Math.max(...endsAt) - clock.now()));
+  for (const series of ledger.series) {
+    await demand("clear an auction", () => clear(game, series));
+    await demand("settle the days of a series", () => settleHours(game, series));
+  }
+  for (const orderId of [...ledger.orders.keys()])
+    await demand("close an order", () => send(game, () => compute.closeOrder(orderId)));
+  while (ledger.holdings.length > 0) await demand("have a refund paid", () => refund(game, ledger.holdings[0]!));
+  await game.read();
+  for (const { id, status } of ledger.series)
+    await demand("withdraw a bond", () =>
+      compute.connect(people.operator).withdrawBond(id, status.bond(), people.operator),
+    );
+  for (const { eventId, payer } of ledger.calls) {
+    const reclaim = () => power.connect(people[payer]).reclaim(eventId, people[payer]);
+    await demand("take an escrow back", reclaim, ["Power_NothingLeft"]);
+  }
+  for (const place of [compute, power])
+    hold((await asset.balanceOf(place)) === 0n, "money stays in the market or the programmes for good");
+}

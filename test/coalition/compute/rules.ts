@@ -1,0 +1,97 @@
+import { id } from "ethers";
+import { HOUR } from "../../contracts/capital-stage.ts";
+import { MODEL } from "../../contracts/reports.ts";
+import { reasonOf } from "../refusal.ts";
+import { DAY, UNIT, type CoalitionStage } from "../stage.ts";
+import { Violation } from "../violation.ts";
+import { GPU_COUNT, hoursOf } from "./gpus.ts";
+import type { Ledger } from "./ledger.ts";
+import type { Series } from "./series.ts";
+
+// The rules of the market beside "nobody loses", written from docs/rules/compute.md.
+
+/** The time in which a lease has a lot. */
+export interface Term {
+  readonly lotId: number;
+  readonly fromAt: number;
+  readonly untilAt: number;
+}
+
+/** Throws unless a rule holds. */
+export function hold(isKept: boolean, breach: string): void {
+  if (!isKept) throw new Violation(breach);
+}
+
+/** Something that the contracts must refuse. */
+export async function forbid(tried: Promise<unknown>, breach: string): Promise<void> {
+  const reason = await tried.then(
+    () => undefined,
+    (error: unknown) => reasonOf(error) ?? Promise.reject(error as Error),
+  );
+  hold(reason !== undefined, breach);
+}
+
+const overlap = <T>([from, until]: readonly [T, T], [otherFrom, otherUntil]: readonly [T, T]) =>
+  from < until && otherFrom < otherUntil && from < otherUntil && otherFrom < until;
+const timeOf = ({ startAt, endAt }: Series) => [startAt, endAt] as const;
+const devicesOf = ({ terms }: Series) => [terms.firstDeviceIndex, terms.firstDeviceIndex + terms.gpuCount] as const;
+
+/** What holds after every transaction of the market or of a programme. */
+export function checkBooks(ledger: Ledger, terms: readonly Term[], balances: { compute: bigint; power: bigint }): void {
+  let owedAssets = ledger.offeredAssets();
+  for (const series of ledger.series) {
+    checkCapacity(series, ledger.series, terms);
+    checkUnits(series);
+    const { escrow, bond, refund, locked } = series.status;
+    hold(bond() >= locked(), "a bond does not cover the worst refund");
+    owedAssets += escrow() + bond() + refund();
+  }
+  hold(balances.compute === owedAssets, `the market has ${balances.compute} and owes ${owedAssets}`);
+  const escrowAssets = ledger.calls.reduce((sum, { escrow }) => sum + escrow(), 0n);
+  hold(balances.power === escrowAssets, `the programmes have ${balances.power} and owe ${escrowAssets}`);
+}
+
+function checkCapacity(series: Series, all: readonly Series[], terms: readonly Term[]): void {
+  hold(devicesOf(series)[1] <= GPU_COUNT, "a series has a device that its lot does not have");
+  for (const other of all.filter((one) => one !== series && one.lotId === series.lotId)) {
+    const isTwice = overlap(timeOf(series), timeOf(other)) && overlap(devicesOf(series), devicesOf(other));
+    hold(!isTwice, "two series have the same hour of a device");
+  }
+  for (const { lotId, fromAt, untilAt } of terms)
+    hold(lotId !== series.lotId || !overlap(timeOf(series), [fromAt, untilAt]), "a lease has hours that are issued");
+  hold(series.tally.overUnits === 0, "an hour of a device was sold or assigned twice");
+}
+
+function checkUnits({ status, terms, tally, startAt, endAt, settledUntilAt }: Series): void {
+  const { issued, free, held, used, retired, lapsed } = status;
+  const unitsOf = (fromAt: number, untilAt: number) => BigInt(hoursOf(fromAt, untilAt).length) * terms.gpuCount;
+  const soldUnits = hoursOf(settledUntilAt, endAt).reduce((sum, hourAt) => sum + BigInt(tally.soldAt(hourAt)), 0n);
+  hold(issued() === unitsOf(startAt, Number(terms.untilAt)), "a series issued other hours than its devices have");
+  hold(
+    issued() === free() + held() + used() + retired() + lapsed(),
+    "issued is not free + held + used + retired + lapsed",
+  );
+  hold(retired() === unitsOf(endAt, Number(terms.untilAt)), "other hours are retired than were taken back");
+  hold(free() === unitsOf(settledUntilAt, endAt) - soldUnits, "other hours are free than are not sold");
+}
+
+/** Checks a sale of this block against evidence, floor and cap. The status of the series must be fresh. */
+export async function checkSale(stage: CoalitionStage, series: Series, rightId: bigint): Promise<void> {
+  const { registry, index, clock } = stage;
+  const { lotId, terms, floor, status } = series;
+  const priceAssets = series.firstAssets(rightId);
+  hold((await registry.evidenceClass(lotId)) >= terms.minEvidenceClass, "hours of a lot without evidence were sold");
+  hold(priceAssets <= terms.pricing.capAssets, "hours were sold above the cap");
+  hold(priceAssets >= floor.minAssets, "hours were sold below the seller's least price");
+  const hours = hoursOf(...series.spanOf(rightId));
+  hold(hours[0]! > clock.now(), "an hour was sold that had begun");
+  const cents = hours.reduce((sum, hourAt) => sum + floor.centsPerMWh[(hourAt % DAY) / HOUR]!, 0n);
+  const powerAssets = (cents * status.gpuHourWh() * UNIT) / BigInt(hours.length * 100 * 1e6);
+  hold(priceAssets >= powerAssets, "hours were sold below the cost of their power");
+  if (BigInt(await registry.lienHolder(lotId)) === 0n) return;
+  const today = clock.now() - (clock.now() % DAY);
+  const week = await Promise.all([1, 2, 3, 4, 5, 6, 7].map((back) => index.rateWad(id(MODEL), today - back * DAY)));
+  const fixed = week.filter((rateWad) => rateWad > 0n);
+  const meanAssets = fixed.reduce((sum, rateWad) => sum + rateWad, 0n) / 10n ** 12n / BigInt(fixed.length || 1);
+  hold(priceAssets >= meanAssets / 2n, "hours of a pledged lot were sold below half of the index");
+}

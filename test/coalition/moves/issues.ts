@@ -1,0 +1,159 @@
+import { id } from "ethers";
+import { HOUR } from "../../contracts/capital-stage.ts";
+import { US } from "../../contracts/facility-world.ts";
+import { MODEL } from "../../contracts/reports.ts";
+import { seenNow } from "../../contracts/seen.ts";
+import { floorOf, withSeries } from "../compute/offers.ts";
+import { forbid, hold } from "../compute/rules.ts";
+import { send } from "../compute/sending.ts";
+import { nextHourAt } from "../compute/series.ts";
+import type { Game } from "../game.ts";
+import { first, kind, one } from "../move.ts";
+import { placeOf } from "../sheet.ts";
+import { DAY, LOTS, UNIT } from "../stage.ts";
+
+// The operator issues hours, and then does to them and to their lots what it likes.
+
+const lot = one(...LOTS);
+/** The first index and the number of GPUs. */
+const DEVICES = { all: [0, 8], "the first half": [0, 4], "the second half": [4, 4], "one too many": [4, 5] } as const;
+/** In days from today: the start and the length. */
+const WINDOWS = { today: [0, 3], tomorrow: [1, 2], "a week": [2, 7] } as const;
+/** The cap of the refund and the penalty. */
+const SERVICES = { "no penalty": [10_000, 0], "a penalty": [15_000, 1_000] } as const;
+const price = one("nothing", "low", "fair", "fair");
+const BOND = 20_000n * UNIT;
+const EVIDENCE_CLASS = 2;
+
+const sellerOf = ({ stage }: Game) => stage.compute.connect(stage.people.operator);
+
+export const ISSUE_MOVES = {
+  issue: kind(
+    14,
+    [
+      lot,
+      one("all", "all", "the first half", "the second half", "one too many"),
+      one("today", "today", "tomorrow", "a week"),
+      price,
+      one("no penalty", "a penalty"),
+      one("spot", "spot", "auction"),
+    ],
+    async (game, lotId, devices, window, price, service, sale) => {
+      const { clock, people, asset, registry } = game.stage;
+      if ((await registry.lot(lotId)).operator !== people.operator.address) return false;
+      const [firstDeviceIndex, gpuCount] = DEVICES[devices];
+      const fromAt = clock.now() - (clock.now() % DAY) + WINDOWS[window][0] * DAY;
+      const [refundCapBps, penaltyBps] = SERVICES[service];
+      const floor = floorOf(price, "cheap power");
+      const isAuctioned = sale === "auction" && window !== "today";
+      const terms = {
+        lotId,
+        seller: people.operator.address,
+        firstDeviceIndex,
+        gpuCount,
+        fromAt,
+        untilAt: fromAt + WINDOWS[window][1] * DAY,
+        country: US,
+        minEvidenceClass: EVIDENCE_CLASS,
+        interconnect: 0,
+        modelId: id(MODEL),
+        asset: placeOf(asset),
+        service: {
+          availabilityBps: 9_900,
+          flexibilityBps: 1_000,
+          refundCapBps,
+          penaltyBps,
+          noticeSec: HOUR,
+          maintenanceCount: 1,
+          maintenanceSec: 4 * HOUR,
+        },
+        pricing: { startAssets: (floor.minAssets * 5n) / 4n, capAssets: 10n * UNIT, targetBps: 5_000, stepBps: 500 },
+        forward: isAuctioned ? { gpuCount: gpuCount - 2, closesAt: fromAt - 2 * HOUR } : { gpuCount: 0, closesAt: 0 },
+      };
+      await send(game, () => sellerOf(game).issue(terms, floor, BOND));
+      hold((await registry.evidenceClass(lotId)) >= EVIDENCE_CLASS, "hours of a lot without evidence were issued");
+      return true;
+    },
+  ),
+  "set a floor": kind(3, [price, one("cheap power", "dear evenings")], (game, price, power) =>
+    withSeries(game, ({ id: seriesId }) => send(game, () => sellerOf(game).setFloor(seriesId, floorOf(price, power)))),
+  ),
+  /** All that is not locked, and not a unit more. */
+  "take the bond": kind(2, [], (game) =>
+    withSeries(game, async ({ id: seriesId, status }) => {
+      await game.read();
+      const [assets, to] = [status.bond() - status.locked(), game.person("operator")];
+      if (assets === 0n) return false;
+      await forbid(sellerOf(game).withdrawBond(seriesId, assets + 1n, to), "a bond that buyers need was withdrawn");
+      return send(game, () => sellerOf(game).withdrawBond(seriesId, assets, to));
+    }),
+  ),
+  /** The GPUs are off then. */
+  "announce maintenance": kind(3, [], (game) =>
+    withSeries(game, async (series) => {
+      const fromAt = Math.max(series.fromAt, nextHourAt(game.stage.clock.now()) + DAY);
+      if (fromAt + 4 * HOUR > series.endAt) return false;
+      await send(game, () => sellerOf(game).announce(series.id, fromAt, fromAt + 4 * HOUR, 0));
+      game.books.ledger.gpus.lose(series.lotId, fromAt, fromAt + 4 * HOUR, { gpuCount: 8, isCurtailed: false });
+      return true;
+    }),
+  ),
+  outage: kind(6, [one(1, 3, 8), one(1, 5, 60), one("down", "down", "curtailed")], (game, gpuCount, hourCount, why) =>
+    withSeries(game, ({ lotId, startAt }) => {
+      const fromAt = Math.max(startAt, nextHourAt(game.stage.clock.now()));
+      const loss = { gpuCount, isCurtailed: why === "curtailed" };
+      return Promise.resolve(game.books.ledger.gpus.lose(lotId, fromAt, fromAt + hourCount * HOUR, loss));
+    }),
+  ),
+  reclaim: kind(3, [one(0, 1, 12)], (game, hourCount) =>
+    withSeries(game, async (series) => {
+      const { clock, registry, people } = game.stage;
+      await game.read();
+      const isFirm = series.status.firm() > 0n && BigInt(await registry.lienHolder(series.lotId)) !== 0n;
+      const isOwn = (await registry.lot(series.lotId)).operator === people.operator.address;
+      const endAt = Math.max(series.fromAt, nextHourAt(clock.now())) + hourCount * HOUR;
+      await send(game, () => sellerOf(game).reclaim(series.id, endAt));
+      hold(!isFirm || !isOwn, "sales that count in a facility's value were taken back");
+    }),
+  ),
+  "swap after an issue": kind(2, [], (game) =>
+    withSeries(game, async (series) => {
+      const { registry, compute, people } = game.stage;
+      const boards = id(`boards after ${game.stage.clock.sent()} transactions`);
+      await game.compare(() => registry.connect(people.operator).swapDevices(series.lotId, boards));
+      await send(game, () => compute.doubt(series.id));
+    }),
+  ),
+  /** The auditor has seen the new boards. */
+  "attest again": kind(2, [], (game) =>
+    first(LOTS, async (lotId) => {
+      const { registry } = game.stage;
+      if ((await registry.evidenceClass(lotId)) > 0n) return false;
+      const seen = await seenNow(registry, lotId);
+      return game.compare(() => registry.attestSeen(lotId, 3, 2n ** 40n, id("report"), seen));
+    }),
+  ),
+  "retire after an issue": kind(2, [], (game) =>
+    withSeries(game, async ({ lotId }) => {
+      const { registry, people, clock } = game.stage;
+      if (BigInt(await registry.lienHolder(lotId)) !== 0n) return false;
+      await game.compare(() => registry.connect(people.operator).retireLot(lotId));
+      game.books.ledger.gpus.retire(lotId, nextHourAt(clock.now()));
+      return true;
+    }),
+  ),
+  void: kind(6, [], (game) =>
+    withSeries(game, ({ id: seriesId }) => send(game, () => game.stage.compute.declareVoid(seriesId))),
+  ),
+  /** The tenant is offered the last day of a series, which it must not get, and then the days after it. */
+  "let after an issue": kind(3, [], (game) =>
+    withSeries(game, async ({ lotId, endAt }) => {
+      const { openLease, people, registry } = game.stage;
+      const payee = BigInt(await registry.lienHolder(lotId)) === 0n ? { payee: people.operator.address } : {};
+      const open = (startAt: number) => openLease(BigInt(lotId), people.tenant, { ...payee, startAt });
+      const freeAt = Math.ceil(endAt / DAY) * DAY;
+      await forbid(open(freeAt - DAY), "a lease has hours that are issued");
+      game.books.let(await game.compare(() => open(freeAt)), lotId, "tenant");
+    }),
+  ),
+};

@@ -1,0 +1,87 @@
+import { HOUR } from "../../contracts/capital-stage.ts";
+import { buy, openAt, withSeries } from "../compute/offers.ts";
+import { hold } from "../compute/rules.ts";
+import { send } from "../compute/sending.ts";
+import { nextHourAt, type Series } from "../compute/series.ts";
+import type { Game } from "../game.ts";
+import { anyone, first, kind, one } from "../move.ts";
+
+// The group tries to move a price or a value. Each move compares what came of it with what would have come without it.
+
+/** Does something with the newest series that is on sale now and for three more hours. */
+function withRunning(game: Game, act: (series: Series, fromAt: number) => Promise<unknown>): Promise<boolean> {
+  return withSeries(game, async (series) => {
+    const fromAt = nextHourAt(game.stage.clock.now());
+    return !series.isAuctionOpen && series.fromAt <= fromAt && fromAt + 3 * HOUR <= series.endAt && act(series, fromAt);
+  });
+}
+
+async function postedOf({ stage }: Game, series: Series): Promise<bigint> {
+  return (await stage.compute.statusOf(series.id)).postedAssets;
+}
+
+/** The posted price at a later time, if nobody does anything until then. */
+function postedAt(game: Game, series: Series, timeAt: number): Promise<bigint> {
+  return game.foresee(timeAt, () => postedOf(game, series));
+}
+
+/** The most that a step of a series makes of a price. */
+function steppedUp({ terms }: Series, assets: bigint): bigint {
+  return (assets * (10_000n + terms.pricing.stepBps)) / 10_000n + 1n;
+}
+
+export const PRICE_MOVES = {
+  /**
+   * A friend buys all that is free of the next hour. That moves no price in this hour, and the next by one step. A
+   * floor would have done as much.
+   */
+  "wash trade": kind(5, [anyone], (game, who) =>
+    withRunning(game, async (series, fromAt) => {
+      const [before, without] = [await postedOf(game, series), await postedAt(game, series, fromAt)];
+      if (!(await buy(game, who, series, [fromAt, 1]))) return false;
+      hold((await postedOf(game, series)) === before, "a purchase moved the price of its own hour");
+      const after = await postedAt(game, series, fromAt);
+      hold(after <= steppedUp(series, before) || after === without, "a wash trade moved the price by more than a step");
+      return true;
+    }),
+  ),
+  /** A friend buys later hours in the last second of an hour, or in the first of the next. Both are the hour's price. */
+  "buy across an hour's edge": kind(4, [anyone, one(-1, 0)], (game, who, offsetSec) =>
+    withRunning(game, async (series, edgeAt) => {
+      const { clock } = game.stage;
+      const isBefore = offsetSec < 0;
+      const [now, next] = [await postedOf(game, series), await postedAt(game, series, edgeAt + HOUR - 1)];
+      if (edgeAt + offsetSec > clock.now()) await game.pass(edgeAt + offsetSec - clock.now());
+      hold((await postedOf(game, series)) === (isBefore ? now : next), "the price changed inside an hour");
+      const isBought = await buy(game, who, series, [edgeAt + HOUR, 2]);
+      const after = isBefore ? await postedAt(game, series, edgeAt) : await postedOf(game, series);
+      hold(after === next, "the time of a purchase moved the price of the next hour");
+      return isBought;
+    }),
+  ),
+  /** The seller keeps hours from the market: it takes the later ones back, or leaves no bond for them. */
+  withhold: kind(3, [one("hours", "bond")], (game, what) =>
+    withRunning(game, async (series, fromAt) => {
+      const seller = game.stage.compute.connect(game.person("operator"));
+      const without = await postedAt(game, series, fromAt + HOUR);
+      await game.read();
+      const spareAssets = series.status.bond() - series.status.locked();
+      await send(game, () =>
+        what === "hours"
+          ? seller.reclaim(series.id, fromAt + 2 * HOUR)
+          : seller.withdrawBond(series.id, spareAssets, game.person("operator")),
+      );
+      hold((await postedAt(game, series, fromAt + HOUR)) <= without, "withholding hours raised the price");
+    }),
+  ),
+  /** Only what the customer won counts in a value, whatever the friends bid. */
+  "count forward": kind(5, [], (game) =>
+    first(game.books.ledger.series, async (series) => {
+      if (series.forwardAssets === 0n || openAt(game, series) >= series.endAt) return false;
+      await send(game, () => game.stage.compute.countForward(series.id));
+      const honestAssets = (series.wonCounts.get("customer") ?? 0n) * series.forwardAssets;
+      hold(series.status.firm() <= honestAssets / 3n, "sales to friends count in a facility's value");
+      return true;
+    }),
+  ),
+};
