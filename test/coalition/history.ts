@@ -26,15 +26,20 @@ export interface Break {
   readonly moves: readonly Move[];
 }
 
+/** A series lasts for days, so its moves must come close together. */
+const COMPUTE_FACTOR = 4;
+
 /**
- * All the moves of a seed: there is always a next one. Even seeds leave the compute market and the power programmes out,
- * whose moves would make the long ways to a default or a sale too rare.
+ * All the moves of a seed: there is always a next one. Odd seeds play mostly in the compute market and the power
+ * programmes. Even ones leave them out, because their moves would make the long ways to a default or a sale too rare.
  */
 export function* draw(seed: number): Generator<Move> {
   const random = new Random(seed);
-  const weights = Object.entries(MOVES)
-    .filter(([name]) => seed % 2 === 1 || !(name in COMPUTE_MOVES))
-    .map(([name, { weight }]) => ({ name, weight }));
+  const factor = (seed % 2) * COMPUTE_FACTOR;
+  const weights = Object.entries(MOVES).map(([name, { weight }]) => ({
+    name,
+    weight: name in COMPUTE_MOVES ? factor * weight : weight,
+  }));
   const allWeight = weights.reduce((sum, { weight }) => sum + weight, 0);
   for (;;) {
     let at = random.next() * allWeight;

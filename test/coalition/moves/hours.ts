@@ -43,14 +43,14 @@ export const HOUR_MOVES = {
         return isBought;
       }),
   ),
-  "order hours": kind(5, [buyer, limit, one(2, 4), one("all or none", "any")], (game, who, limit, gpuCount, part) =>
+  "order hours": kind(3, [buyer, limit, one(2, 4), one("all or none", "any")], (game, who, limit, gpuCount, part) =>
     withSeries(game, ({ id: seriesId, endAt: expiresAt }) => {
       const isAllOrNone = part === "all or none";
       const terms = { seriesId, gpuCount, hourCount: 6, maxPriceAssets: LIMITS[limit], expiresAt, isAllOrNone };
       return send(game, () => marketOf(game, who).placeOrder(terms, "a key"));
     }),
   ),
-  "fill an order": kind(8, [], (game) =>
+  "fill an order": kind(5, [], (game) =>
     first([...game.books.ledger.orders], async ([orderId, { series, priceAssets }]) => {
       if (openAt(game, series) >= series.endAt) return false;
       await send(game, () => marketOf(game, "operator").fillOrder(orderId));
@@ -69,7 +69,7 @@ export const HOUR_MOVES = {
     }),
   ),
   /** Time passes until the auction closes. */
-  clear: kind(6, [], (game) =>
+  clear: kind(3, [], (game) =>
     first(game.books.ledger.series, async (series) => {
       const leftSec = Number(series.terms.forward.closesAt) - game.stage.clock.now();
       if (series.isAuctionOpen && leftSec > 0) await game.pass(leftSec);

@@ -29,14 +29,14 @@ const sellerOf = ({ stage }: Game) => stage.compute.connect(stage.people.operato
 
 export const ISSUE_MOVES = {
   issue: kind(
-    14,
+    8,
     [
       lot,
-      one("all", "all", "the first half", "the second half", "one too many"),
+      one("all", "all", "all", "the first half", "the first half", "the second half", "one too many"),
       one("today", "today", "tomorrow", "a week"),
       price,
       one("no penalty", "a penalty"),
-      one("spot", "spot", "auction"),
+      one("spot", "auction"),
     ],
     async (game, lotId, devices, window, price, service, sale) => {
       const { clock, people, asset, registry } = game.stage;
@@ -116,7 +116,7 @@ export const ISSUE_MOVES = {
       hold(!isFirm || !isOwn, "sales that count in a facility's value were taken back");
     }),
   ),
-  "swap after an issue": kind(2, [], (game) =>
+  "swap after an issue": kind(1, [], (game) =>
     withSeries(game, async (series) => {
       const { registry, compute, people } = game.stage;
       const boards = id(`boards after ${game.stage.clock.sent()} transactions`);
@@ -125,7 +125,7 @@ export const ISSUE_MOVES = {
     }),
   ),
   /** The auditor has seen the new boards. */
-  "attest again": kind(2, [], (game) =>
+  "attest again": kind(3, [], (game) =>
     first(LOTS, async (lotId) => {
       const { registry } = game.stage;
       if ((await registry.evidenceClass(lotId)) > 0n) return false;
@@ -133,7 +133,7 @@ export const ISSUE_MOVES = {
       return game.compare(() => registry.attestSeen(lotId, 3, 2n ** 40n, id("report"), seen));
     }),
   ),
-  "retire after an issue": kind(2, [], (game) =>
+  "retire after an issue": kind(1, [], (game) =>
     withSeries(game, async ({ lotId }) => {
       const { registry, people, clock } = game.stage;
       if (BigInt(await registry.lienHolder(lotId)) !== 0n) return false;
@@ -146,7 +146,7 @@ export const ISSUE_MOVES = {
     withSeries(game, ({ id: seriesId }) => send(game, () => game.stage.compute.declareVoid(seriesId))),
   ),
   /** The tenant is offered the last day of a series, which it must not get, and then the days after it. */
-  "let after an issue": kind(3, [], (game) =>
+  "let after an issue": kind(1, [], (game) =>
     withSeries(game, async ({ lotId, endAt }) => {
       const { openLease, people, registry } = game.stage;
       const payee = BigInt(await registry.lienHolder(lotId)) === 0n ? { payee: people.operator.address } : {};

@@ -15,7 +15,7 @@ const OFFERED_WH = 50_000;
 
 export const POWER_MOVES = {
   "call for power": kind(
-    4,
+    2,
     [one("grid", "grid", "trader"), one("demand response", "demand response", "an energy sale", "mining")],
     async (game, payer, programme) => {
       const { power, people, clock } = game.stage;
@@ -45,7 +45,7 @@ export const POWER_MOVES = {
       });
     },
   ),
-  "tenant allows curtailment": kind(2, [], (game) =>
+  "tenant allows curtailment": kind(1, [], (game) =>
     first(LOTS, async (lotId) => {
       const { power, leases, people } = game.stage;
       const leaseId = await leases.leaseOf(lotId);
@@ -53,7 +53,7 @@ export const POWER_MOVES = {
       return game.compare(() => power.connect(people.tenant).allow(leaseId, HOUR_COUNT));
     }),
   ),
-  commit: kind(12, [one(...LOTS), one("curtails", "curtails", "stops its agents", "runs on")], (game, lotId, conduct) =>
+  commit: kind(6, [one(...LOTS), one("curtails", "curtails", "stops its agents", "runs on")], (game, lotId, conduct) =>
     first(game.books.ledger.calls, async ({ eventId, fromAt, untilAt, commitments }) => {
       const { power, leases, people, clock } = game.stage;
       if (clock.now() >= fromAt) return false;
@@ -72,7 +72,7 @@ export const POWER_MOVES = {
   ),
   "settle power": kind(6, [], (game) => first(game.books.ledger.calls, (call) => settlePower(game, call))),
   /** What is committed must still be settled afterwards. */
-  "take the escrow back": kind(2, [], (game) =>
+  "take the escrow back": kind(1, [], (game) =>
     first(game.books.ledger.calls, ({ eventId, payer }) =>
       game.compare(() => game.stage.power.connect(game.person(payer)).reclaim(eventId, game.person(payer))),
     ),
