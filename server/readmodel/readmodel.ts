@@ -11,6 +11,7 @@ import { platformSources, type RequestCounts } from "./platformSources.ts";
 import type { ProofIndex } from "./telemetry/proofIndex.ts";
 import type { Proofs } from "./telemetry/proofIndexes.ts";
 import type { CapitalSources } from "./capital.ts";
+import { computeSources } from "./compute/sources.ts";
 import { cashOf } from "./facility/cash.ts";
 import { epochAt, epochsBefore, newestEpochs } from "./telemetry/epochs.ts";
 import { facilitiesAfter, facilityAt } from "./facility/facilities.ts";
@@ -18,9 +19,11 @@ import { historyAfter } from "./facility/history.ts";
 import { paymentsBefore } from "./facility/payments.ts";
 import { reservesAfter, reservesOf } from "./facility/reserves.ts";
 import { answerOrNull } from "./markets/markets.ts";
+import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
+import { profilesAfter } from "./registry/profiles.ts";
 import {
   absenceProofIn,
   deviceProofIn,
@@ -67,6 +70,8 @@ export function readModel(options: ReadModelOptions) {
   const tokens = openTokens(contractsAfter);
   const pastPrices = openPastPrices({ db: store.db, view, contractsAfter });
   follower.afterEach(pastPrices.storeNew);
+  const vaultPrices = openVaultPrices({ db: store.db, view, contractsAfter });
+  follower.afterEach(vaultPrices.storeNew);
 
   /** A report from the events. Work on its readings comes afterwards, when no database connection is held. */
   const reportAt = async (epoch: bigint): Promise<PlacedReport | undefined> =>
@@ -87,8 +92,9 @@ export function readModel(options: ReadModelOptions) {
   };
 
   return {
-    ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, contractsAfter }),
+    ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, vaultPrices, contractsAfter }),
     ...platformSources({ ...options, view }),
+    compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter }),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
     async ready(): Promise<Ready | undefined> {
@@ -137,6 +143,9 @@ export function readModel(options: ReadModelOptions) {
       }));
       return asked && (await reservesOf(asked, head, { contracts: contractsAfter(head), tokens }));
     },
+
+    profiles: (page: PageAfter<string>, accounts?: readonly string[]) =>
+      view((now) => profilesAfter(now, page, accounts)),
 
     lots: (page: PageAfter<bigint>, filter?: LotFilter) => view((now) => lotsAfter(now, page, filter)),
     lot: (lotId: bigint) => view((now) => lotAt(now, lotId)),

@@ -20,8 +20,10 @@ import type { Store } from "./store.ts";
 const TABLES: Readonly<Record<string, string>> = {
   orders: "place",
   lease_drafts: "place",
+  hosts: "operator, node_id",
   ended_sessions: "session_id",
   past_prices: "block_hash",
+  vault_prices: "day_index",
   equivocations: "epoch",
 };
 const ROWS_FILE = "rows.txt";

@@ -16,6 +16,7 @@ import type { EvidenceSink, ReadingReceipt, ReadingSink, Sinks, Taken } from "..
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { sampleAbsence, sampleAudit } from "./sampleAudit.ts";
 import { sampleCapital } from "./sampleCapital.ts";
+import { sampleCompute } from "./sampleCompute.ts";
 
 // One small world for the API's tests: a facility, three lots, three epochs.
 
@@ -136,6 +137,7 @@ const facility: api.Facility = {
     },
   ],
   lotIds: ["1"],
+  cover: { paymentCount: 1, netAssets: "3", serviceAssets: "2", ratioBps: 15_000 },
 };
 
 const payment: Payment = {
@@ -296,6 +298,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
       return give(range.slice(0, limit).map(meterRecord));
     },
     ...sampleMoney(),
+    profiles: () => give([{ account: ADDRESS, name: "Demo Operator", website: null, setAt: "1764000000" }]),
     epochs: ({ before, limit }) =>
       give(
         EPOCHS.filter((number) => before === undefined || number < before)
@@ -331,6 +334,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
           : undefined,
       ),
     capital: sampleCapital(),
+    compute: sampleCompute(),
     ...replaced,
   };
 }
