@@ -1,9 +1,10 @@
 import { Random } from "../differential/random.ts";
 import { end } from "./ending.ts";
-import { Violation, type Game } from "./game.ts";
+import type { Game } from "./game.ts";
 import type { Move } from "./move.ts";
-import { MOVES } from "./moves/all.ts";
+import { COMPUTE_MOVES, MOVES } from "./moves/all.ts";
 import { isIdle, reasonOf } from "./refusal.ts";
+import { Violation } from "./violation.ts";
 
 // Lists of moves: drawn by a seed, played, and shortened where something breaks.
 
@@ -25,12 +26,21 @@ export interface Break {
   readonly moves: readonly Move[];
 }
 
-const weights = Object.entries(MOVES).map(([name, { weight }]) => ({ name, weight }));
-const allWeight = weights.reduce((sum, { weight }) => sum + weight, 0);
+/** A series lasts for days, so its moves must come close together. */
+const COMPUTE_FACTOR = 4;
 
-/** All the moves of a seed: there is always a next one. */
+/**
+ * All the moves of a seed: there is always a next one. Odd seeds play mostly in the compute market and the power
+ * programmes. Even ones leave them out, because their moves would make the long ways to a default or a sale too rare.
+ */
 export function* draw(seed: number): Generator<Move> {
   const random = new Random(seed);
+  const factor = (seed % 2) * COMPUTE_FACTOR;
+  const weights = Object.entries(MOVES).map(([name, { weight }]) => ({
+    name,
+    weight: name in COMPUTE_MOVES ? factor * weight : weight,
+  }));
+  const allWeight = weights.reduce((sum, { weight }) => sum + weight, 0);
   for (;;) {
     let at = random.next() * allWeight;
     const { name } = weights.find(({ weight }) => (at -= weight) < 0) ?? weights[0]!;
