@@ -9,6 +9,7 @@ import type {
   Summary,
 } from "../server/protocol/api/api.ts";
 import type { Access, Statement } from "../server/protocol/api/access.ts";
+import type { CredentialRequest, GateFacts, Permission } from "../server/protocol/api/credentials.ts";
 import type { Demo } from "../server/protocol/api/demo.ts";
 import type { LeaseDraft } from "../server/protocol/api/drafts.ts";
 import type {
@@ -26,6 +27,7 @@ import type { Invoice, Lease, Receivable } from "../server/protocol/api/leases.t
 import type { Liquidation, Market, MarketPoint, Position } from "../server/protocol/api/markets.ts";
 import type { Flow, Portfolio, TaxYear } from "../server/protocol/api/money.ts";
 import type { Alert, Bond, Dispute, IdentitySearch, Model, NodeRecord, Site } from "../server/protocol/api/registry.ts";
+import type { PublishedProspectus } from "../server/protocol/api/prospectus.ts";
 import type { MonthlyReport, ReportListItem } from "../server/protocol/api/reports.ts";
 import type { WalletChain } from "../server/protocol/api/walletChain.ts";
 import type { Appraisal, FacilityTelemetry, FacilityValue } from "../server/protocol/api/values.ts";
@@ -51,12 +53,14 @@ export interface Answers {
   "/ready": Ready;
   "/v1/access": Page<Access>;
   "/v1/accounts/:address/flows": Page<Flow>;
+  "/v1/accounts/:address/permission": Permission;
   "/v1/accounts/:address/portfolio": Portfolio;
   "/v1/accounts/:address/positions": Page<Position>;
   "/v1/accounts/:address/tax/:year": TaxYear;
   "/v1/alerts": Page<Alert>;
   "/v1/bonds": Page<Bond>;
   "/v1/chain": WalletChain;
+  "/v1/credential-requests": Page<CredentialRequest>;
   "/v1/demo": Demo;
   "/v1/deployment": PublicDeployment;
   "/v1/disputes": Page<Dispute>;
@@ -71,6 +75,7 @@ export interface Answers {
   "/v1/facilities/:address/holders": Page<Holder>;
   "/v1/facilities/:address/next-payment": NextPayment;
   "/v1/facilities/:address/payments": Page<Payment>;
+  "/v1/facilities/:address/prospectus": { versions: PublishedProspectus[] };
   "/v1/facilities/:address/receivables": Page<Receivable>;
   "/v1/facilities/:address/reports": Page<ReportListItem>;
   "/v1/facilities/:address/reports/:month": MonthlyReport;
@@ -78,6 +83,7 @@ export interface Answers {
   "/v1/facilities/:address/value": FacilityValue;
   "/v1/facilities/:address/values": Page<Appraisal>;
   "/v1/fills": Page<FillRecord>;
+  "/v1/gate": GateFacts;
   "/v1/indexes/:model/history": Page<IndexDay>;
   "/v1/lease-drafts": Page<LeaseDraft>;
   "/v1/leases": Page<Lease>;

@@ -7,9 +7,9 @@ import { identityRootOf } from "../../server/protocol/telemetry/identityTree.ts"
 import { BONDS, LLTV_WAD } from "../../server/deploy/parameters.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
+import { gateCredential, signCredential } from "../../server/protocol/papers/credential.ts";
 import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
 import { domainOf, structOf } from "../../server/protocol/typed.ts";
-import { Gate__factory } from "../../types/factories/compliance/Gate__factory.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { nodeKeyOf, type Cast } from "./cast.ts";
@@ -178,11 +178,15 @@ export async function presentCredential(
   holder: string,
   issuedAt: number,
 ): Promise<void> {
-  const { types } = structOf(Gate__factory.abi, "present", "credential");
-  const provider = cast.kycProvider.address;
-  const credential = { holder, provider, country: COUNTRY, category: 3, issuedAt, expiresAt: issuedAt + 10 * YEAR_SEC };
-  const signature = await cast.kycProvider.signTypedData(domainOf(await gate.eip712Domain()), types, credential);
-  await send(gate.present(credential, signature));
+  const { credential, signature } = await signCredential(cast.kycProvider, gate, {
+    holder,
+    provider: cast.kycProvider.address,
+    country: "US",
+    category: "Institutional",
+    issuedAt: String(issuedAt),
+    expiresAt: String(issuedAt + 10 * YEAR_SEC),
+  });
+  await send(gate.present(gateCredential(credential), signature));
 }
 
 async function createFacility(

@@ -33,6 +33,7 @@ import { lotRoutes } from "./routes/lots.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
 import { peerRoutes, type PeerSources } from "./routes/peers.ts";
 import { proofRoutes } from "./routes/proofs.ts";
+import { prospectusRoutes } from "./routes/prospectuses.ts";
 import { readingRoutes } from "./routes/readings.ts";
 import { reportRoutes } from "./routes/reports.ts";
 import { serviceRoutes } from "./routes/service.ts";
@@ -155,6 +156,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   historyRoutes(app, sources);
   lotRoutes(app, sources);
   if (sources.capital !== undefined) capitalRoutes(app, sources.capital);
+  if (sources.capital !== undefined) prospectusRoutes(app, sources, sources.capital);
   leaseRoutes(app, sources);
   accountRoutes(app, sources);
   reportRoutes(app, sources);

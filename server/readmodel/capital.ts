@@ -2,6 +2,8 @@ import { openRegistry, type Registry } from "../chain/registry.ts";
 import type { Follower } from "../chain/follow.ts";
 import type { Files } from "../store/files.ts";
 import { tradingSources } from "./marketSources.ts";
+import { credentialSources } from "./papers/credentials.ts";
+import { prospectusSources } from "./papers/prospectuses.ts";
 import { factSources, type FactsOptions } from "./registrySources.ts";
 
 export type CapitalOptions = Omit<FactsOptions, "files" | "registry"> & {
@@ -32,5 +34,5 @@ export function openCapital(options: CapitalOptions) {
       version: () => follower.version(),
       methodology: { factors: NO_FACTORS, exceptions: new Map() },
     });
-  return { ...tradingSources(options), ...factSources({ ...options, registry }) };
+  return { ...tradingSources(options), ...credentialSources(options), ...prospectusSources(options), ...factSources({ ...options, registry }) };
 }

@@ -20,6 +20,8 @@ import type { Store } from "./store.ts";
 const TABLES: Readonly<Record<string, string>> = {
   orders: "place",
   lease_drafts: "place",
+  credential_requests: "place",
+  prospectuses: "facility, version",
   ended_sessions: "session_id",
   past_prices: "block_hash",
   equivocations: "epoch",

@@ -17,6 +17,7 @@ import { offerHours } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
 import { equip } from "./faucet.ts";
 import * as lots from "./lots.ts";
+import { publishProspectus, signCredentials } from "./papers.ts";
 import { offerPower } from "./power.ts";
 import type { Scene } from "./scene.ts";
 
@@ -127,7 +128,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     const apart = (work: Promise<void>) => work.catch((error: unknown) => void errors.push(error));
     await apart(keepOwnLots(2));
     for (const lot of await lots.liveLots(scene)) await apart(answerLot(lot));
-    await apart(signDrafts(scene));
+    for (const act of [signDrafts, signCredentials, publishProspectus]) await apart(act(scene));
     await apart(fillRedemptions(scene.as(cast.usher).vault));
     await findReporting();
     await scene.follow();

@@ -21,7 +21,7 @@ export interface Scene {
   /** The contracts, with a party's key. */
   readonly as: (wallet: Wallet) => Contracts;
   /** Lets the API see the newest block. */
-  follow(): Promise<void>;
+  readonly follow: () => Promise<void>;
   /** Tells visitors what a party did. */
   note(note: Pick<DemoNote, "kind"> & { lotId: bigint; assets?: bigint; code?: string }): Promise<void>;
 }

@@ -1,18 +1,52 @@
+import { Text } from "@mantine/core";
+import { Link } from "wouter";
 import { useAnswer } from "../../api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
+import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
+import { shellWords } from "../../words/shell.ts";
 import { DemoPart } from "./DemoPart.tsx";
+import { PermissionPart } from "./permission/PermissionPart.tsx";
+import { RequestsPart } from "./permission/RequestsPart.tsx";
 import { startWords } from "./startWords.ts";
 
-/** Where a newcomer begins: the demo in the main job. */
+/** Where a newcomer begins: the demo in the main job, and everywhere who gives permission and how. */
 export default function StartPage() {
   const words = useWords(startWords);
   const chain = useAnswer("/v1/chain");
   return (
     <>
-      <PageHead title={words.title} lead={chain.data?.hasDemo === true ? words.demoLead : undefined} />
-      <Answered of={chain}>{({ hasDemo }) => hasDemo === true && <DemoPart />}</Answered>
+      <PageHead title={words.title} lead={chain.data?.hasDemo === true ? words.demoLead : words.lead} />
+      <Answered of={chain}>
+        {({ hasDemo }) => (
+          <>
+            <RequestsPart />
+            {hasDemo === true && <DemoPart />}
+            <PermissionPart />
+            {hasDemo !== true && <OtherRoles />}
+          </>
+        )}
+      </Answered>
+    </>
+  );
+}
+
+function OtherRoles() {
+  const words = useWords(startWords);
+  const shell = useWords(shellWords);
+  return (
+    <>
+      <Section title={words.operators}>
+        <Text size="sm">
+          {words.operatorsHow} <Link href="/operator/register">{shell.register}</Link>
+        </Text>
+      </Section>
+      <Section title={words.auditors}>
+        <Text size="sm">
+          {words.auditorsHow} <Link href="/audit/access">{shell.access}</Link>
+        </Text>
+      </Section>
     </>
   );
 }

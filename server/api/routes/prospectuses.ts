@@ -1,0 +1,51 @@
+import { Type } from "typebox";
+import { FacilityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
+import { PublishedProspectusSchema, SignedProspectusSchema } from "../../protocol/api/prospectus.ts";
+import { strict } from "../../protocol/schemaTypes.ts";
+import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
+import type { Api } from "../http.ts";
+import { answers } from "../openapi.ts";
+import { unknown } from "../problems.ts";
+import { addressOf } from "./parameters.ts";
+
+/** What sponsors say about their facilities. The signature is the authority, so anyone may hand a prospectus in. */
+export function prospectusRoutes(app: Api, sources: Sources, capital: CapitalSources): void {
+  const facilityOf = async (address: string) => {
+    const facility = await sources.facility(addressOf(address, "address"));
+    if (facility === undefined) throw unknown("Facility", { address });
+    return facility;
+  };
+
+  app.get(
+    "/v1/facilities/:address/prospectus",
+    {
+      config: { isLive: true },
+      schema: {
+        operationId: "getProspectus",
+        summary: "All versions of a facility's prospectus, newest first, as its sponsor signed them",
+        tags: ["facilities"],
+        params: FacilityParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: Type.Object({ versions: Type.Array(PublishedProspectusSchema) }, strict) }, 404),
+      },
+    },
+    async ({ params }) => ({ versions: await capital.prospectuses(await facilityOf(params.address)) }),
+  );
+
+  app.post(
+    "/v1/facilities/:address/prospectus",
+    {
+      schema: {
+        operationId: "publishProspectus",
+        summary: "Stores the next version of a facility's prospectus, if its sponsor signed it",
+        tags: ["facilities"],
+        params: FacilityParamsSchema,
+        querystring: NoQuerySchema,
+        body: SignedProspectusSchema,
+        response: answers({ 200: PublishedProspectusSchema }, 404, 413, 415, 422),
+      },
+    },
+    async ({ params, body }) => await capital.putProspectus(await facilityOf(params.address), body),
+  );
+}

@@ -1,0 +1,165 @@
+import { Command, InvalidArgumentError, Option } from "commander";
+import { getAddress, isAddress } from "ethers";
+
+import { Failure } from "../../failure.ts";
+import type { Summary } from "../../protocol/api/api.ts";
+import {
+  HOLDER_CATEGORIES,
+  type CredentialRequest,
+  type GateFacts,
+  type HolderCategory,
+  type Permission,
+} from "../../protocol/api/credentials.ts";
+import { addMonths, utcText } from "../../protocol/calendar.ts";
+import { gateCredential, signCredential } from "../../protocol/papers/credential.ts";
+import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
+import { wholeOption, withKey, type SendingOptions } from "../commandContext.ts";
+import { portalAt, type PortalClient } from "../operator/portalClient.ts";
+import { apiOption, printable, runVerb, type Told, type VerbContext } from "../operator/verb.ts";
+
+interface Options extends SendingOptions {
+  readonly api: string;
+  readonly provider?: string;
+  readonly holder: string;
+  readonly contact: string;
+  readonly country?: string;
+  readonly category?: HolderCategory;
+  readonly months: bigint;
+  readonly reason: string;
+}
+
+type Verb = (options: Options, context: VerbContext, portal: PortalClient) => Promise<Told>;
+
+const MAX_MONTH_COUNT = 120n;
+
+/** `rackbond credential`: the way to permission to hold shares, for the holder and for the KYC provider. */
+export function credentialCommand(): Command {
+  const all = new Command("credential").description("ask for, sign and present permission to hold shares");
+  const add = (name: string, whose: string, description: string, verb: Verb) =>
+    withKey(all.command(name), whose, "rackbond-credential.json")
+      .description(description)
+      .addOption(apiOption("which keeps the requests").makeOptionMandatory())
+      .action((options: Options, command: Command) =>
+        runVerb(options, command, async (context) => {
+          const portal = portalAt(options.api);
+          await portal.signIn(context.signer);
+          return await verb(options, context, portal);
+        }),
+      );
+  const country = () => new Option("--country <name>", "the holder's country of residence").argParser(countryIn);
+  const category = () => new Option("--category <name>", "the holder's category").choices(HOLDER_CATEGORIES);
+  const holder = () => new Option("--holder <address>", "the holder's account").argParser(addressIn);
+
+  add("request", "holder", "ask a KYC provider for a credential", request)
+    .requiredOption("--contact <text>", "your name, and how the provider can reach you")
+    .addOption(country().makeOptionMandatory())
+    .addOption(category().makeOptionMandatory())
+    .option("--provider <address>", "the provider; needed if the gate lists several", addressIn);
+  add("status", "holder", "show whether you may hold shares, and what became of your requests", status);
+  add("present", "holder", "present the credential that was signed for you to the gate", present);
+  add("list", "provider", "list the requests that wait for your answer", list);
+  add("sign", "provider", "sign a holder's credential; without a request, --country and --category are needed", sign)
+    .addOption(holder().makeOptionMandatory())
+    .addOption(country())
+    .addOption(category())
+    .addOption(wholeOption("--months <n>", "how long it is valid", 12n));
+  add("decline", "provider", "decline a request", decline)
+    .addOption(holder().makeOptionMandatory())
+    .requiredOption("--reason <text>", "what the holder is told");
+  return all;
+}
+
+const request: Verb = async ({ contact, country, category, provider: named }, { isDryRun }, portal) => {
+  const { providers } = await portal.request<GateFacts>("GET", "v1/gate");
+  const provider = named ?? (providers.length === 1 ? providers[0] : undefined);
+  if (provider === undefined || !providers.includes(provider))
+    throw new Failure(
+      "Credential_UnknownProvider",
+      providers.length === 0
+        ? "the gate lists no KYC provider yet; ask the compliance office"
+        : `name one of the gate's KYC providers with --provider: ${printable(providers.join(", "))}`,
+    );
+  const body = { provider, contact, country, category };
+  if (isDryRun) return { result: body };
+  return toldOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests", body)]);
+};
+
+const permissionOf = ({ signer }: VerbContext, portal: PortalClient) =>
+  portal.request<Permission>("GET", `v1/accounts/${signer.address}/permission`);
+
+const status: Verb = async (_options, context, portal) => {
+  const permission = await permissionOf(context, portal);
+  const { mayReceive, presented, requests } = permission;
+  const until = mayReceive && presented !== null ? ` until ${utcText(presented.expiresAt)}` : "";
+  const first = `${context.signer.address} may ${mayReceive ? "" : "not "}receive shares${until}`;
+  return { result: permission, lines: [first, ...requests.map(lineOf)] };
+};
+
+const present: Verb = async (_options, context, portal) => {
+  const { requests } = await permissionOf(context, portal);
+  const { credential, signature } = requests.find(({ state }) => state === "Signed") ?? {};
+  if (credential == null || signature == null)
+    throw new Failure("Credential_NotSigned", "no signed credential waits for you; see `rackbond credential status`");
+  await context.resume();
+  const { gate } = context.contracts;
+  await context.send(gate.present.populateTransaction(gateCredential(credential), signature));
+  return { result: { ...credential, mayReceive: await gate.canReceive(credential.holder) } };
+};
+
+/** The requests that wait. Refuses a key that is no provider's, which would only see an empty list. */
+async function waiting({ contracts, signer }: VerbContext, portal: PortalClient): Promise<CredentialRequest[]> {
+  if (!(await contracts.gate.isProvider(signer.address)))
+    throw new Failure("Credential_NotProvider", `the gate does not list ${signer.address} as a KYC provider`);
+  return await portal.list<CredentialRequest>("v1/credential-requests", "before", { state: "Requested" });
+}
+
+const list: Verb = async (_options, context, portal) => toldOf(await waiting(context, portal));
+
+const sign: Verb = async (options, context, portal) => {
+  const { holder, months } = options;
+  if (months === 0n || months > MAX_MONTH_COUNT)
+    throw new Failure("Credential_BadTime", `--months must be from 1 to ${MAX_MONTH_COUNT}`);
+  const asked = (await waiting(context, portal)).find((one) => one.holder === holder);
+  const { country = asked?.country, category = asked?.category } = options;
+  if (country === undefined || category === undefined)
+    throw new Failure("Credential_NoRequest", `no request of ${holder} waits; give --country and --category`);
+  // The API checks the credential at its own newest block.
+  const { chainTimeAt: issuedAt } = await portal.request<Summary>("GET", "v1/summary");
+  const chainAt = BigInt((await context.provider.getBlock("latest"))!.timestamp);
+  // A credential from the future would outlast a revocation.
+  const fromAt = BigInt(issuedAt) < chainAt ? BigInt(issuedAt) : chainAt;
+  const times = { issuedAt: String(fromAt), expiresAt: String(addMonths(fromAt, Number(months))) };
+  const credential = { ...times, holder, provider: context.signer.address, country, category };
+  if (context.isDryRun) return { result: credential };
+  const signed = await signCredential(context.signer, context.contracts.gate, credential);
+  return toldOf([await portal.request<CredentialRequest>("POST", "v1/credentials", signed)]);
+};
+
+const decline: Verb = async ({ holder, reason }, context, portal) => {
+  if (!(await waiting(context, portal)).some((one) => one.holder === holder))
+    throw new Failure("Credential_NoRequest", `no request of ${holder} waits`);
+  if (context.isDryRun) return { result: { holder, reason } };
+  return toldOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests/decline", { holder, reason })]);
+};
+
+function toldOf(requests: CredentialRequest[]): Told {
+  return { result: { requests }, lines: requests.length === 0 ? ["no request waits"] : requests.map(lineOf) };
+}
+
+function lineOf(request: CredentialRequest): string {
+  const { state, holder, provider, contact, declinedFor, credential } = request;
+  const { country, category } = credential ?? request;
+  const more = credential === null ? (declinedFor ?? contact) : `valid until ${utcText(credential.expiresAt)}`;
+  return printable(`${state}: ${holder} at ${provider}, ${countryName(country, "en")}, ${category}; ${more ?? ""}`);
+}
+
+function countryIn(text: string): string {
+  const code = countryCodeOf(text);
+  if (code === undefined) throw new InvalidArgumentError("not a country; give its name or its two letters");
+  return code;
+}
+
+function addressIn(text: string): string {
+  if (!isAddress(text)) throw new InvalidArgumentError("not an address, or its checksum is wrong");
+  return getAddress(text);
+}

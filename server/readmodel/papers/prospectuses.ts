@@ -1,0 +1,52 @@
+import type { Facility } from "../../protocol/api/api.ts";
+import type { PublishedProspectus, SignedProspectus } from "../../protocol/api/prospectus.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { checkProspectus, prospectusDigest } from "../../protocol/papers/prospectus.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { signerOf } from "../../protocol/telemetry/signature.ts";
+import { bytes } from "../../store/queries.ts";
+import type { FactsOptions } from "../registrySources.ts";
+import { viewsOf } from "../views.ts";
+
+/** The prospectuses of facilities. No version is ever changed or removed, so a holder can read what it was told. */
+export function prospectusSources(options: Pick<FactsOptions, "store" | "deployment" | "takesSignature">) {
+  const { store, deployment } = options;
+  const view = viewsOf(store);
+
+  const prospectuses = ({ address, sponsor }: Facility): Promise<PublishedProspectus[]> =>
+    view(async ({ db }) => {
+      const { rows } = await db.query<Omit<PublishedProspectus, "sponsor">>(
+        `select content prospectus, signature, digest, received_at::text "receivedAt" from prospectuses
+         where facility = $1 order by version desc`,
+        [address],
+      );
+      return rows.map((row) => ({ ...row, sponsor }));
+    });
+
+  return {
+    /** All versions, the newest first. */
+    prospectuses,
+
+    /** Stores the next version, if the facility's sponsor signed it. One that was stored before is returned as it is. */
+    async putProspectus(facility: Facility, { prospectus, signature }: SignedProspectus): Promise<PublishedProspectus> {
+      const { address, sponsor } = facility;
+      const { version } = prospectus;
+      checkProspectus(prospectus, facility);
+      const digest = prospectusDigest({ chainId: deployment.chainId, facility: address }, prospectus);
+      const isSigned =
+        signerOf(digest, signature) === sponsor || (await options.takesSignature(sponsor, digest, signature as Hex));
+      demand(isSigned, "Prospectus_NotSponsor", { sponsor, remedy: "sign it with the key of the facility's sponsor" });
+      const { time } = await view(({ head }) => Promise.resolve(head));
+      await store.db.query(
+        `insert into prospectuses (facility, version, digest, content, signature, received_at)
+         select $1, $2::int4, $3, $4, $5, $6 where $2::int4 = 1 + (select count(*) from prospectuses where facility = $1)
+         on conflict do nothing`,
+        [address, version, bytes(digest), JSON.stringify(prospectus), bytes(signature as Hex), time],
+      );
+      const all = await prospectuses(facility);
+      const kept = all.find((one) => one.digest === digest);
+      demand(kept !== undefined, "Prospectus_WrongVersion", { version, nextVersion: all.length + 1 });
+      return kept;
+    },
+  };
+}

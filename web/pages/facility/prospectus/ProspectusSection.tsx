@@ -1,0 +1,137 @@
+import { NativeSelect, SimpleGrid, Stack, Text, Title } from "@mantine/core";
+import { Fragment, useState, type ReactNode } from "react";
+import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Prospectus } from "../../../../server/protocol/api/prospectus.ts";
+import { countryName } from "../../../../server/protocol/wording/countries.ts";
+import { useAnswer } from "../../../api.tsx";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { Money } from "../../../components/Money.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { When } from "../../../components/When.tsx";
+import { countText, timeText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet.tsx";
+import { prospectusWords } from "./prospectusWords.ts";
+import { PublishForm } from "./PublishForm.tsx";
+
+/** What the sponsor says about its facility. Once the raise is over, it is folded away. */
+export function ProspectusSection({ facility }: { facility: Facility }) {
+  const words = useWords(prospectusWords);
+  const { language } = useLanguage();
+  const answer = useAnswer("/v1/facilities/:address/prospectus", { params: { address: facility.address } });
+  const isSponsor = useWallet().account?.toLowerCase() === facility.sponsor.toLowerCase();
+  const [chosen, choose] = useState<string>();
+  const isRaising = facility.state === "Raising";
+  const versionCount = answer.data?.versions.length ?? 0;
+  if (!isRaising && !isSponsor && versionCount === 0) return null;
+
+  const content = (
+    <Answered
+      of={answer}
+      isEmpty={({ versions }) => versions.length === 0}
+      empty={<Empty title={words.none}>{words.noneHint}</Empty>}
+    >
+      {({ versions }) => {
+        const { prospectus, sponsor, digest, receivedAt } = versions.find((one) => one.digest === chosen) ?? versions[0]!;
+        return (
+          <Stack gap="md" data-testid="prospectus" style={{ overflowWrap: "anywhere" }}>
+            <Parts facility={facility} prospectus={prospectus} />
+            <Text size="xs" c="dimmed" component="div">
+              {words.version(prospectus.version, timeText(receivedAt, language, true))} · {words.signedBy}{" "}
+              <AddressText value={sponsor} /> · {words.digest} <AddressText value={digest} />
+            </Text>
+            {versions.length > 1 && (
+              <NativeSelect
+                label={words.versions}
+                size="xs"
+                maw={320}
+                data={versions.map((one) => ({
+                  value: one.digest,
+                  label: words.version(one.prospectus.version, timeText(one.receivedAt, language, true)),
+                }))}
+                value={digest}
+                onChange={(event) => choose(event.currentTarget.value)}
+              />
+            )}
+          </Stack>
+        );
+      }}
+    </Answered>
+  );
+  return (
+    <Section title={words.title} lead={words.lead}>
+      {isRaising ? (
+        content
+      ) : (
+        <details>
+          <summary>{words.show}</summary>
+          {content}
+        </details>
+      )}
+      {isSponsor && answer.data !== undefined && <PublishForm facility={facility} version={versionCount + 1} />}
+    </Section>
+  );
+}
+
+function Parts({ facility, prospectus }: { facility: Facility; prospectus: Prospectus }) {
+  const words = useWords(prospectusWords);
+  const { language } = useLanguage();
+  const { summary, gpus, uses, risks } = prospectus;
+  const dates = [
+    ...prospectus.dates,
+    { what: words.raiseEnds, at: facility.raiseUntilAt },
+    { what: words.firstPayment, at: facility.firstPaymentAt },
+  ].sort((a, b) => Number(a.at) - Number(b.at));
+  return (
+    <>
+      <Text maw={760}>{summary}</Text>
+      <SimpleGrid cols={{ base: 1, md: 2 }} spacing="xl" verticalSpacing="md">
+        <Pairs
+          title={words.target}
+          rows={facility.classes.map(({ name, targetAssets }) => [name, <Money key="" assets={targetAssets} />])}
+        />
+        <Pairs title={words.uses} rows={uses.map(({ purpose, assets }) => [purpose, <Money key="" assets={assets} />])} />
+        <Pairs
+          title={words.gpus}
+          rows={gpus.map(({ model, gpuCount, country }) => [
+            `${model} · ${countryName(country, language)}`,
+            countText(gpuCount, language),
+          ])}
+        />
+        <Pairs title={words.dates} rows={dates.map(({ what, at }) => [what, <When key="" at={at} isDateOnly />])} />
+      </SimpleGrid>
+      <Stack gap={6}>
+        <Title order={3} size="h6">
+          {words.risks}
+        </Title>
+        {risks.map(({ title, text }, place) => (
+          <Text key={place} size="sm" maw={760}>
+            <Text span fw={600} inherit display="block">
+              {title}
+            </Text>
+            {text}
+          </Text>
+        ))}
+      </Stack>
+    </>
+  );
+}
+
+function Pairs({ title, rows }: { title: string; rows: [string, ReactNode][] }) {
+  return (
+    <Stack gap={6}>
+      <Title order={3} size="h6">
+        {title}
+      </Title>
+      <dl className="pairs" style={{ gridTemplateColumns: "1fr auto" }}>
+        {rows.map(([name, value], place) => (
+          <Fragment key={place}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </Fragment>
+        ))}
+      </dl>
+    </Stack>
+  );
+}

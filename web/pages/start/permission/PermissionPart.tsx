@@ -1,0 +1,136 @@
+import { Group, Stack, Text } from "@mantine/core";
+import type { CredentialRequest, GateFacts, Permission } from "../../../../server/protocol/api/credentials.ts";
+import { countryName } from "../../../../server/protocol/wording/countries.ts";
+import { ActionButton, type Action } from "../../../action.tsx";
+import { useAnswer } from "../../../api.tsx";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { timeText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet.tsx";
+import { dealWords } from "../../../words/deal.ts";
+import { permissionWords } from "./permissionWords.ts";
+import { RequestForm } from "./RequestForm.tsx";
+
+/** Who gives permission to hold shares, and how far the visitor has got with it. */
+export function PermissionPart() {
+  const words = useWords(permissionWords);
+  const { account } = useWallet();
+  const gate = useAnswer("/v1/gate");
+  const permission = useAnswer(
+    "/v1/accounts/:address/permission",
+    account === undefined ? null : { params: { address: account } },
+  );
+  return (
+    <Section title={words.title} lead={words.lead}>
+      <Answered
+        of={gate}
+        isEmpty={({ providers }) => providers.length === 0}
+        empty={<Empty title={words.noProvider}>{words.noProviderHint}</Empty>}
+      >
+        {(facts) => (
+          <Stack gap="md" data-testid="permission">
+            <Providers providers={facts.providers} />
+            {account === undefined ? (
+              <Text size="sm">{words.connectFirst}</Text>
+            ) : (
+              <Answered of={permission}>{(own) => <Standing key={account} gate={facts} permission={own} />}</Answered>
+            )}
+          </Stack>
+        )}
+      </Answered>
+    </Section>
+  );
+}
+
+function Providers({ providers }: { providers: string[] }) {
+  const words = useWords(permissionWords);
+  const accounts = providers.slice(0, 50).join(",");
+  const profiles = useAnswer("/v1/profiles", { query: { accounts } }).data?.items;
+  return (
+    <Stack gap={2}>
+      <Text size="sm" c="dimmed">
+        {words.providers}
+      </Text>
+      {providers.map((provider) => (
+        <Text key={provider} size="sm" component="div" style={{ overflowWrap: "anywhere" }}>
+          <AddressText value={provider} /> {profiles?.find(({ account }) => account === provider)?.website}
+        </Text>
+      ))}
+    </Stack>
+  );
+}
+
+function Standing({ gate, permission }: { gate: GateFacts; permission: Permission }) {
+  const words = useWords(permissionWords);
+  const { language } = useLanguage();
+  const { mayReceive, isFrozen, presented, requests } = permission;
+  const open = requests.filter(({ state }) => state !== "Presented");
+  const textOf = () => {
+    if (isFrozen) return words.frozen;
+    if (presented === null) return mayReceive ? words.listed : words.none;
+    return mayReceive ? words.valid(timeText(presented.expiresAt, language, true)) : words.lapsed;
+  };
+  const form = <RequestForm gate={gate} />;
+  return (
+    <>
+      <Stack gap="xs" role="status">
+        <Text fw={600} className={mayReceive ? "good" : ""}>
+          {textOf()}
+        </Text>
+        {open.map((request) => (
+          <OpenRequest key={request.provider} request={request} />
+        ))}
+      </Stack>
+      {mayReceive || open.some(({ state }) => state !== "Declined") ? (
+        <details>
+          <summary>{words.askAgain}</summary>
+          {form}
+        </details>
+      ) : (
+        form
+      )}
+    </>
+  );
+}
+
+function OpenRequest({ request }: { request: CredentialRequest }) {
+  const words = useWords(permissionWords);
+  const deal = useWords(dealWords);
+  const { language } = useLanguage();
+  const { provider, requestedAt, credential, signature, declinedFor } = request;
+  const by = <AddressText value={provider} />;
+  if (credential === null || signature === null)
+    return (
+      <Text size="sm" component="div" style={{ overflowWrap: "anywhere" }}>
+        {by} {declinedFor === null ? words.waits(timeText(requestedAt, language, true)) : words.declined(declinedFor)}
+      </Text>
+    );
+  const action: Action = {
+    title: words.present,
+    async plan({ contracts: { gate } }) {
+      const { gateCredential } = await import("../../../../server/protocol/papers/credential.ts");
+      await gate.present.staticCall(gateCredential(credential), signature);
+      return {
+        effects: [
+          { label: words.country, after: countryName(credential.country, language) },
+          { label: words.category, after: deal.category[credential.category] },
+          { label: words.validUntil, after: timeText(credential.expiresAt, language, true) },
+        ],
+        warnings: [words.isPublic],
+        steps: [{ label: words.present, run: () => gate.present(gateCredential(credential), signature) }],
+      };
+    },
+  };
+  return (
+    <Group gap="sm">
+      <Text size="sm" component="div">
+        {by} {words.signed}
+      </Text>
+      <ActionButton action={action} size="xs">
+        {words.present}
+      </ActionButton>
+    </Group>
+  );
+}

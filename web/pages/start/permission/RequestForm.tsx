@@ -1,0 +1,56 @@
+import { Button, Group, NativeSelect, SimpleGrid, Stack, TextInput } from "@mantine/core";
+import { useState } from "react";
+import { MAX_NOTE_LENGTH, type GateFacts } from "../../../../server/protocol/api/credentials.ts";
+import { ApiProblem, tell } from "../../../api.tsx";
+import { WalletFailure } from "../../../components/WalletFailure.tsx";
+import { useWords } from "../../../language.tsx";
+import { useAttempt } from "../useAttempt.ts";
+import { categoriesOf, HolderFields, type HolderFacts } from "./HolderFields.tsx";
+import { permissionWords } from "./permissionWords.ts";
+
+/** The form in which a holder asks a KYC provider for a credential. */
+export function RequestForm({ gate }: { gate: GateFacts }) {
+  const words = useWords(permissionWords);
+  const { attempt, busyWith, failure } = useAttempt();
+  const [provider, setProvider] = useState(gate.providers[0]);
+  const [contact, setContact] = useState("");
+  const [facts, setFacts] = useState<HolderFacts>({ country: "", category: categoriesOf(gate)[0]! });
+  const sentences: Partial<Record<string, string>> = words.refusals;
+  const sentence = failure?.error instanceof ApiProblem ? sentences[failure.error.code] : undefined;
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        attempt("request", () => tell("POST", "/v1/credential-requests", { ...facts, provider, contact }));
+      }}
+    >
+      <Stack gap="sm" pt="xs">
+        {gate.providers.length > 1 && (
+          <NativeSelect
+            label={words.provider}
+            data={gate.providers}
+            value={provider}
+            onChange={(event) => setProvider(event.currentTarget.value)}
+          />
+        )}
+        <TextInput
+          label={words.contact}
+          description={words.contactHint}
+          required
+          maxLength={MAX_NOTE_LENGTH}
+          value={contact}
+          onChange={(event) => setContact(event.currentTarget.value)}
+        />
+        <SimpleGrid cols={{ base: 1, sm: 2 }}>
+          <HolderFields gate={gate} value={facts} onChange={setFacts} />
+        </SimpleGrid>
+        <Group>
+          <Button type="submit" loading={busyWith !== undefined}>
+            {words.ask}
+          </Button>
+        </Group>
+        {failure !== undefined && <WalletFailure error={sentence ?? failure.error} />}
+      </Stack>
+    </form>
+  );
+}
