@@ -1,17 +1,18 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { Alert, Button, Group, Modal, Stack, Table, Text, type ButtonProps } from "@mantine/core";
 import type { TransactionReceipt, TransactionResponse } from "ethers";
-import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
+import { useEffect, useEffectEvent, useRef, useState, type ReactNode } from "react";
 import { API_KEY, useAnswer } from "./api.tsx";
 import type { Chain, FailedAction } from "./chain.ts";
 import { AddressText } from "./components/AddressText.tsx";
+import { returnFocus } from "./components/Opened.tsx";
 import { Loading } from "./components/States.tsx";
 import { Step, type StepState } from "./components/Step.tsx";
-import { WalletFailure } from "./components/WalletFailure.tsx";
+import { WrongChain } from "./components/WrongChain.tsx";
+import { demoWords } from "./demo/demoWords.ts";
 import { useWords } from "./language.tsx";
 import { useWallet } from "./wallet.tsx";
 import { partsWords } from "./words/parts.ts";
-import { shellWords } from "./words/shell.ts";
 import { walletWords } from "./words/wallet.ts";
 
 // The dialog through which every action of a visitor goes: a preview of the effect, confirmation in the wallet,
@@ -101,19 +102,21 @@ interface ActionDialogProps {
 
 function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
   const words = useWords(partsWords);
-  const shell = useWords(shellWords);
-  const { isOnChain, switchChain } = useWallet();
+  const demo = useWords(demoWords);
+  const { isOnChain, demoRole } = useWallet();
   const { stage, preview, confirm } = useAction(action, openChain);
   const isBusy = stage.name === "running";
-  const [unchanged, setUnchanged] = useState<{ error: unknown }>();
-  const changeChain = () => {
-    setUnchanged(undefined);
-    // What was sent is still followed. A new preview would invite the visitor to send it again.
-    switchChain().then(
-      () => (isBusy ? undefined : preview()),
-      (error: unknown) => setUnchanged({ error }),
-    );
-  };
+  // What was sent is still followed. A new preview would invite the visitor to send it again.
+  const onSwitched = () => void (isBusy ? undefined : preview());
+  const closeButton = useRef<HTMLButtonElement>(null);
+  const isOver = stage.name === "done" || stage.name === "failed";
+  useEffect(() => {
+    if (isOver) closeButton.current?.focus(); // the button that had the focus is gone
+  }, [isOver]);
+  useEffect(() => {
+    const opener = document.activeElement;
+    return () => returnFocus(opener);
+  }, []);
   const plan = stage.name === "planning" ? undefined : stage.plan;
   return (
     <Modal
@@ -121,17 +124,13 @@ function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
       onClose={onClose}
       title={action.title}
       size="lg"
+      returnFocus={false}
       closeOnClickOutside={!isBusy}
       closeButtonProps={{ "aria-label": words.close }}
     >
       <Stack>
         {isOnChain === false ? (
-          <Alert color="yellow" title={shell.wrongChain}>
-            <Button size="xs" variant="default" onClick={changeChain}>
-              {shell.switchChain}
-            </Button>
-            {unchanged !== undefined && <WalletFailure error={unchanged.error} />}
-          </Alert>
+          <WrongChain onSwitched={onSwitched} />
         ) : (
           <>
             {stage.name === "planning" && (
@@ -151,6 +150,11 @@ function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
             {stage.name !== "planning" && stage.name !== "planned" && plan !== undefined && (
               <Steps stage={stage} plan={plan} />
             )}
+            {stage.name === "planned" && demoRole !== undefined && (
+              <Text size="sm" c="dimmed">
+                {demo.signsAtOnce}
+              </Text>
+            )}
             {stage.name === "failed" && <Failure failure={stage.failure} />}
             {stage.name === "done" && (
               <Text size="sm" c="dimmed" role="status">
@@ -165,14 +169,13 @@ function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
               {words.again}
             </Button>
           )}
-          <Button variant="default" onClick={onClose} disabled={isBusy}>
+          <Button ref={closeButton} variant="default" onClick={onClose} disabled={isBusy}>
             {stage.name === "done" ? words.close : words.cancel}
           </Button>
           {(stage.name === "planned" || stage.name === "planning" || stage.name === "running") && (
             <Button
               onClick={() => void confirm()}
               disabled={stage.name !== "planned" || isOnChain === false}
-              data-autofocus
             >
               {words.confirm}
             </Button>

@@ -13,18 +13,20 @@ import {
   useMantineColorScheme,
 } from "@mantine/core";
 import { useDisclosure } from "@mantine/hooks";
-import { Suspense, useEffect } from "react";
+import { Suspense, useEffect, useRef } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
 import { Glyph } from "./components/Glyph.tsx";
 import { Empty, Loading } from "./components/States.tsx";
 import { PageFence } from "./components/PageFence.tsx";
 import { WalletMenu } from "./components/WalletMenu.tsx";
+import { WrongChain } from "./components/WrongChain.tsx";
 import { DemoBanner } from "./demo/DemoBanner.tsx";
 import { useDemo } from "./demo/useDemo.ts";
 import { countText } from "./format.ts";
 import { useFreshness } from "./freshness.tsx";
 import { useLanguage, useWords } from "./language.tsx";
 import { NAVIGATION, ROUTES } from "./routes.tsx";
+import { useWallet } from "./wallet.tsx";
 import { shellWords } from "./words/shell.ts";
 
 /**
@@ -36,10 +38,27 @@ export function Shell() {
   const [isOpen, { toggle, close }] = useDisclosure();
   const [location] = useLocation();
   const demo = useDemo();
+  const { account, isOnChain } = useWallet();
+  const burger = useRef<HTMLButtonElement>(null);
+  const navigation = useRef<HTMLElement>(null);
+  const content = useRef<HTMLElement>(null);
+  const shownLocation = useRef(location);
   useEffect(() => {
     close();
     window.scrollTo(0, 0);
+    if (shownLocation.current !== location) content.current?.focus({ preventScroll: true });
+    shownLocation.current = location;
   }, [location, close]);
+  useEffect(() => {
+    if (!isOpen) return;
+    const links = navigation.current;
+    (links?.querySelector<HTMLElement>("[aria-current=page]") ?? links?.querySelector("a"))?.focus();
+  }, [isOpen]);
+  const closeByKey = ({ key }: { key: string }) => {
+    if (key !== "Escape" || !isOpen) return;
+    close();
+    burger.current?.focus();
+  };
   return (
     <AppShell
       header={{ height: 56 }}
@@ -52,7 +71,7 @@ export function Shell() {
       <AppShell.Header>
         <Group h="100%" px="md" justify="space-between" wrap="nowrap" gap="xs">
           <Group gap="xs" wrap="nowrap">
-            <Burger opened={isOpen} onClick={toggle} hiddenFrom="sm" size="sm" aria-label={words.openNavigation} />
+            <Burger ref={burger} aria-expanded={isOpen} opened={isOpen} onClick={toggle} hiddenFrom="sm" size="sm" aria-label={words.openNavigation} />
             <Link href="/" className="brand">
               <img src="/rackbond.svg" width={26} height={26} alt="" />
               <span>Rackbond</span>
@@ -67,9 +86,9 @@ export function Shell() {
           </Group>
         </Group>
       </AppShell.Header>
-      <AppShell.Navbar p="sm" aria-label={words.navigation}>
-        <AppShell.Section grow component={ScrollArea}>
-          <Navigation location={location} />
+      <AppShell.Navbar ref={navigation} className={isOpen ? "" : "folded"} onKeyDown={closeByKey} p="sm" aria-label={words.navigation}>
+        <AppShell.Section grow component={ScrollArea} type="auto">
+          <Navigation location={location} onChosen={close} />
         </AppShell.Section>
         <AppShell.Section pt="sm">
           <Stack gap="xs">
@@ -80,9 +99,10 @@ export function Shell() {
           </Stack>
         </AppShell.Section>
       </AppShell.Navbar>
-      <AppShell.Main id="content" tabIndex={-1}>
+      <AppShell.Main ref={content} className="takes-focus" id="content" tabIndex={-1}>
         <Box maw={1240} mx="auto">
           <LostContact />
+          {account !== undefined && isOnChain === false && <WrongChain />}
           {demo !== undefined && <DemoBanner demo={demo} isAtStart={location === "/start"} />}
           <PageFence key={location}>
             <Suspense fallback={<Loading lineCount={6} />}>
@@ -104,7 +124,7 @@ export function Shell() {
   );
 }
 
-function Navigation({ location }: { location: string }) {
+function Navigation({ location, onChosen }: { location: string; onChosen: () => void }) {
   const words = useWords(shellWords);
   return (
     <Stack gap="md">
@@ -123,7 +143,8 @@ function Navigation({ location }: { location: string }) {
               label={words[name]}
               active={location === href || (href === "/markets" && location.startsWith("/markets/"))}
               aria-current={location === href ? "page" : undefined}
-              py={6}
+              onClick={onChosen}
+              py={4}
               style={{ borderRadius: "var(--mantine-radius-sm)" }}
             />
           ))}

@@ -20,8 +20,13 @@ const READINGS_SEC = 180;
 /** A day is closed this long after midnight, when the report of the midnight before is Final. */
 export const DAY_CLOSE_SEC = HOUR_SEC / 2;
 
+/** This machine's time. */
+export function wallClockAt(): number {
+  return Math.floor(Date.now() / 1000);
+}
+
 /** The clock of a world whose newest block has this time. A world that is ahead of the wall clock stays ahead. */
-export function startClock(headAt: number, wallAt = () => Math.floor(Date.now() / 1000)): WorldClock {
+export function startClock(headAt: number, wallAt: () => number): WorldClock {
   let aheadSec = Math.max(0, headAt - wallAt());
   const nowAt = () => wallAt() + aheadSec;
   const dueAt = (endAt: number) => endAt + (endAt % DAY_SEC === 0 ? DAY_CLOSE_SEC : READINGS_SEC);

@@ -11,7 +11,7 @@ import { nodeKeyOf } from "./cast.ts";
 import { SITE_FACTORS } from "./catalogue.ts";
 import { advanceTo, headAt } from "./blockTime.ts";
 import { startChain } from "./chain.ts";
-import { DAY_CLOSE_SEC, startClock, type WorldClock } from "./clock.ts";
+import { DAY_CLOSE_SEC, startClock, wallClockAt, type WorldClock } from "./clock.ts";
 import { openDemo, type RunningDemo } from "./demo/demo.ts";
 import type { Exporter } from "./exporter.ts";
 import { fleetOf, type FleetLot } from "./fleet.ts";
@@ -62,13 +62,13 @@ export interface Job {
 }
 
 /** Starts everything, or continues where the folder's last run ended. `say` gets the messages for people. */
-export async function startJob(options: RunOptions, say: (text: string) => void): Promise<Job> {
+export async function startJob(options: RunOptions, say: (text: string) => void, wallAt = wallClockAt): Promise<Job> {
   const folder = takeFolder(options.data);
   const closing = openClosing();
   closing.add(() => folder.release());
   try {
     const { followsWallClock = false, hasDemo = false } = options;
-    const timeline = takeTimeline(folder.path, followsWallClock ? Math.floor(Date.now() / 1000) : undefined);
+    const timeline = takeTimeline(folder.path, followsWallClock ? wallAt() : undefined);
     const { genesisAt, startAt } = timeline;
     const chain = await startChain({
       genesisAt,
@@ -98,7 +98,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
     const deploymentFile = join(folder.path, "deployment.json");
     writeFileSync(deploymentFile, `${JSON.stringify(world.deployment, null, 2)}\n`);
 
-    const clock = followsWallClock ? startClock(await headAt(provider)) : undefined;
+    const clock = followsWallClock ? startClock(await headAt(provider), wallAt) : undefined;
     const turns = openQueue();
     const parts = { seed: options.seed, startAt, world, provider, clock, turns, chainUrl: chain.url };
     const desk =

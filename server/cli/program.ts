@@ -7,6 +7,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   attest: async () => (await import("./attest.ts")).attestCommand(),
   audit: async () => (await import("./audit.ts")).auditCommand(),
   backup: async () => (await import("./backup/command.ts")).backupCommand(),
+  credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
   exit: async () => (await import("./exit/command.ts")).exitCommand(),
   facility: async () => (await import("./deploy/command.ts")).facilityCommand(),
@@ -17,6 +18,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   measure: async () => (await import("./measure/measure.ts")).measureCommand(),
   operator: async () => (await import("./operator.ts")).operatorCommand(),
   oracle: async () => (await import("./oracle.ts")).oracleCommand(),
+  prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
   prove: async () => (await import("./prove.ts")).proveCommand(),
 };
 

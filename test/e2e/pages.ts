@@ -36,6 +36,7 @@ const fixed = (path: string) => () => path;
 
 const PAGES: readonly Shown[] = [
   { name: "home", path: fixed("/") },
+  { name: "start", path: fixed("/start"), wallet: operator },
   { name: "facility", path: ({ performing }) => `/facilities/${performing}`, wallet: investor },
   { name: "facility-raising", path: ({ raising }) => `/facilities/${raising}`, wallet: investor },
   { name: "portfolio", path: fixed("/portfolio"), wallet: investor },

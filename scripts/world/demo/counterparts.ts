@@ -57,7 +57,8 @@ export async function signDrafts(scene: Scene): Promise<void> {
   const { cast, addresses, api } = scene;
   for (const lessee of cast.lessees) {
     const { leases, registry } = scene.as(lessee);
-    const { items = [] } = (await api.ask<{ items: LeaseDraft[] }>("GET", "/v1/lease-drafts", { by: lessee })) ?? {};
+    const client = await api.as(lessee);
+    const items = await client.list<LeaseDraft>("/v1/lease-drafts", "before");
     let openingsAssets = items.reduce((sum, one) => sum + (one.state === "Signed" ? openingAssets(one.terms) : 0n), 0n);
     await readyOpenings(scene, lessee, openingsAssets);
     for (const { draftId, terms } of items.filter(({ state }) => state === "Drafted")) {
@@ -71,7 +72,7 @@ export async function signDrafts(scene: Scene): Promise<void> {
         openingsAssets += openingAssets(terms);
         await readyOpenings(scene, lessee, openingsAssets);
         const signature = await signTerms(lessee, domainOf(await leases.eip712Domain()), terms);
-        await api.ask("POST", `/v1/lease-drafts/${draftId}/signature`, { by: lessee, body: { signature } });
+        await client.request("POST", `/v1/lease-drafts/${draftId}/signature`, { signature });
         await scene.note({ kind: "Signed", lotId });
       }
     }

@@ -12,7 +12,7 @@ import type { GpuModel } from "../catalogue.ts";
 import type { WorldClock } from "../clock.ts";
 import type { Exporter } from "../exporter.ts";
 import type { World } from "../world.ts";
-import { openApiClient } from "./apiClient.ts";
+import { openPartiesApi } from "./api.ts";
 import { offerHours } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
 import { equip } from "./faucet.ts";
@@ -73,7 +73,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     provider,
     addresses: deployment.addresses,
     facilities: { performing, raising, funding },
-    api: openApiClient(() => program().apiUrl),
+    api: openPartiesApi(() => program().apiUrl),
     as: (wallet) => contractsAt(deployment.addresses, wallet.connect(provider)),
     follow: () => program().follow(),
     async note({ kind, lotId, assets, code }) {

@@ -16,12 +16,13 @@ const HOST_GPU_COUNT = 8;
 export async function publishProspectus(scene: Scene): Promise<void> {
   const { api, cast, facilities, provider } = scene;
   const path = `/v1/facilities/${facilities.raising}`;
-  const published = await api.ask<{ versions: PublishedProspectus[] }>("GET", `${path}/prospectus`);
-  if (published?.versions.length !== 0) return;
-  const facility = (await api.ask<Facility>("GET", path))!;
+  const client = await api.as(cast.sponsor);
+  const published = await client.request<{ versions: PublishedProspectus[] }>("GET", `${path}/prospectus`);
+  if (published.versions.length > 0) return;
+  const facility = await client.request<Facility>("GET", path);
   const place = { chainId: Number((await provider.getNetwork()).chainId), facility: facility.address };
   const body = await signProspectus(cast.sponsor, place, prospectusOf(scene, facility));
-  await api.ask("POST", `${path}/prospectus`, { body });
+  await client.request("POST", `${path}/prospectus`, body);
 }
 
 function prospectusOf({ model }: Scene, facility: Facility): Prospectus {
@@ -68,12 +69,13 @@ function prospectusOf({ model }: Scene, facility: Facility): Prospectus {
 /** The KYC provider signs what holders asked for. It checks nothing. */
 export async function signCredentials({ api, cast, provider, as, follow }: Scene): Promise<void> {
   const by = cast.kycProvider;
-  const open = await api.ask<{ items: CredentialRequest[] }>("GET", "/v1/credential-requests?state=Requested", { by });
-  for (const { holder, country, category } of open?.items ?? []) {
+  const client = await api.as(by);
+  const open = await client.list<CredentialRequest>("/v1/credential-requests", "before", { state: "Requested" });
+  for (const { holder, country, category } of open) {
     const nowAt = await headAt(provider);
     const times = { issuedAt: String(nowAt), expiresAt: String(nowAt + 10 * YEAR_SEC) };
     const body = await signCredential(by, as(by).gate, { holder, provider: by.address, country, category, ...times });
     await follow();
-    await api.ask("POST", "/v1/credentials", { by, body });
+    await client.request("POST", "/v1/credentials", body);
   }
 }

@@ -5,7 +5,7 @@ import type { Contracts } from "../../../server/protocol/contracts.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
 import type { Cast } from "../cast.ts";
 import type { GpuModel } from "../catalogue.ts";
-import type { ApiClient } from "./apiClient.ts";
+import type { PartiesApi } from "./api.ts";
 
 /** What the simulated parties of the demo work with. */
 export interface Scene {
@@ -17,7 +17,7 @@ export interface Scene {
   /** The model of all GPUs that the demo adds. */
   readonly model: GpuModel;
   readonly facilities: { readonly performing: string; readonly raising: string; readonly funding: string };
-  readonly api: ApiClient;
+  readonly api: PartiesApi;
   /** The contracts, with a party's key. */
   readonly as: (wallet: Wallet) => Contracts;
   /** Lets the API see the newest block. */

@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { getAddress, isAddress } from "ethers";
 
+import { apiAt, printable, type ApiClient } from "../../apiClient.ts";
 import { Failure } from "../../failure.ts";
 import type { Summary } from "../../protocol/api/api.ts";
 import {
@@ -14,8 +15,7 @@ import { addMonths, utcText } from "../../protocol/calendar.ts";
 import { gateCredential, signCredential } from "../../protocol/papers/credential.ts";
 import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
 import { wholeOption, withKey, type SendingOptions } from "../commandContext.ts";
-import { portalAt, type PortalClient } from "../operator/portalClient.ts";
-import { apiOption, printable, runVerb, type Told, type VerbContext } from "../operator/verb.ts";
+import { apiOption, runVerb, type Told, type VerbContext } from "../operator/verb.ts";
 
 interface Options extends SendingOptions {
   readonly api: string;
@@ -28,7 +28,7 @@ interface Options extends SendingOptions {
   readonly reason: string;
 }
 
-type Verb = (options: Options, context: VerbContext, portal: PortalClient) => Promise<Told>;
+type Verb = (options: Options, context: VerbContext, portal: ApiClient) => Promise<Told>;
 
 const MAX_MONTH_COUNT = 120n;
 
@@ -41,7 +41,7 @@ export function credentialCommand(): Command {
       .addOption(apiOption("which keeps the requests").makeOptionMandatory())
       .action((options: Options, command: Command) =>
         runVerb(options, command, async (context) => {
-          const portal = portalAt(options.api);
+          const portal = apiAt(options.api);
           await portal.signIn(context.signer);
           return await verb(options, context, portal);
         }),
@@ -84,7 +84,7 @@ const request: Verb = async ({ contact, country, category, provider: named }, { 
   return toldOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests", body)]);
 };
 
-const permissionOf = ({ signer }: VerbContext, portal: PortalClient) =>
+const permissionOf = ({ signer }: VerbContext, portal: ApiClient) =>
   portal.request<Permission>("GET", `v1/accounts/${signer.address}/permission`);
 
 const status: Verb = async (_options, context, portal) => {
@@ -107,7 +107,7 @@ const present: Verb = async (_options, context, portal) => {
 };
 
 /** The requests that wait. Refuses a key that is no provider's, which would only see an empty list. */
-async function waiting({ contracts, signer }: VerbContext, portal: PortalClient): Promise<CredentialRequest[]> {
+async function waiting({ contracts, signer }: VerbContext, portal: ApiClient): Promise<CredentialRequest[]> {
   if (!(await contracts.gate.isProvider(signer.address)))
     throw new Failure("Credential_NotProvider", `the gate does not list ${signer.address} as a KYC provider`);
   return await portal.list<CredentialRequest>("v1/credential-requests", "before", { state: "Requested" });

@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { Command } from "commander";
 import { getAddress, isAddress } from "ethers";
 
+import { apiAt } from "../../apiClient.ts";
 import { Failure, messageOf } from "../../failure.ts";
 import type { Facility } from "../../protocol/api/api.ts";
 import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospectus.ts";
@@ -10,7 +11,6 @@ import { FileFault } from "../../protocol/files/text.ts";
 import { prospectusDigest, signProspectus } from "../../protocol/papers/prospectus.ts";
 import { MAX_PROSPECTUS_BYTES, readProspectus } from "../../protocol/papers/prospectusFile.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
-import { portalAt } from "../operator/portalClient.ts";
 import { apiOption, runVerb } from "../operator/verb.ts";
 
 interface Options extends SendingOptions {
@@ -37,7 +37,7 @@ async function publish(options: Options, command: Command): Promise<void> {
     const sponsor = await contracts.facility(place.facility).sponsor();
     if (sponsor !== signer.address)
       throw new Failure("Prospectus_NotSponsor", `the sponsor is ${sponsor}, and this is the key of ${signer.address}`);
-    const portal = portalAt(options.api);
+    const portal = apiAt(options.api);
     const path = `v1/facilities/${place.facility}`;
     const facility = await portal.request<Facility>("GET", path);
     const { versions } = await portal.request<{ versions: PublishedProspectus[] }>("GET", `${path}/prospectus`);

@@ -22,6 +22,7 @@ import { HoldersTab } from "./HoldersTab.tsx";
 import { KeyFigures } from "./KeyFigures.tsx";
 import { OverviewTab } from "./OverviewTab.tsx";
 import { PaymentsTab } from "./PaymentsTab.tsx";
+import { ProspectusSection } from "./prospectus/ProspectusSection.tsx";
 import { ReportsTab } from "./ReportsTab.tsx";
 
 const TABS = [
@@ -71,6 +72,7 @@ function Shown({ facility }: { facility: Facility }) {
       <Box mb="xl">
         <KeyFigures facility={facility} />
       </Box>
+      <ProspectusSection facility={facility} />
       <SubscribePanel facility={facility} />
       <OwnShares facility={facility} />
       <Tabs value={tab} onChange={(chosen) => navigate(`/${chosen ?? "overview"}`)} keepMounted={false}>

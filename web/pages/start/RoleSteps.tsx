@@ -1,9 +1,10 @@
 import { List, Stack, Text } from "@mantine/core";
-import { useEffect, useRef, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Demo, DemoNote, DemoRole } from "../../../server/protocol/api/demo.ts";
 import { useAnswer } from "../../api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
+import { Opened } from "../../components/Opened.tsx";
 import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import { amountText } from "../../format.ts";
@@ -23,10 +24,6 @@ type StepName = keyof (typeof startWords)["en"]["steps"];
 /** The steps of a role's job, each with a link to its page. */
 export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
   const words = useWords(startWords);
-  const frame = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    if (takesFocus) frame.current?.focus();
-  }, [takesFocus]);
 
   const step = (name: StepName, href: string, more?: ReactNode) => (
     <List.Item key={name}>
@@ -66,14 +63,14 @@ export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
     ],
   };
   return (
-    <div ref={frame} tabIndex={-1} data-testid="steps" data-account={account} className="takes-focus">
+    <Opened takesFocus={takesFocus}>
       <Section title={words.stepsOf[role]} lead={words.given[role]}>
-        <List type="ordered" spacing="sm">
+        <List type="ordered" spacing="sm" data-testid="steps" data-account={account}>
           {steps[role]}
         </List>
       </Section>
       {role === "operator" && demo.notes.length > 0 && <Notes notes={demo.notes} />}
-    </div>
+    </Opened>
   );
 }
 

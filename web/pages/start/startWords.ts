@@ -3,6 +3,13 @@ import { inBoth } from "../../language.tsx";
 export const startWords = inBoth({
   en: {
     title: "Get started",
+    lead: "Everybody can read all public figures without a wallet. This page says who lets you do more, and how.",
+    operators: "For operators",
+    operatorsHow:
+      "You need no permission to register a site and its GPUs, only a wallet with gas and money for the lot's bond. Before a facility finances a lot, an auditor has to attest it.",
+    auditors: "For auditors",
+    auditorsHow:
+      "Anyone can check proofs and payments. To attest lots and see private data you need the auditor's role, which the administrator grants after a delay. This page shows who that is:",
     demoLead: "Try a role with a demo wallet. You need no wallet of your own, and nothing here has any value.",
     choose: "Choose a role",
     chooseOther: "Try another role",
@@ -86,6 +93,13 @@ export const startWords = inBoth({
   },
   ja: {
     title: "はじめる",
+    lead: "公開されている数値は、ウォレットなしで誰でも閲覧できます。それ以上の操作を誰がどのように許可するかを説明します。",
+    operators: "運用者の方へ",
+    operatorsHow:
+      "サイトとGPUの登録に許可は不要で、ガス代とロットの保証金があるウォレットだけが必要です。ファシリティから資金を調達するには、監査人によるロットの認証が必要です。",
+    auditors: "監査人の方へ",
+    auditorsHow:
+      "証明と支払いの検証は誰でもできます。ロットの認証と非公開データの閲覧には監査人の役割が必要で、管理者が待機期間の後に付与します。管理者は次のページで確認できます：",
     demoLead: "デモウォレットで役割を試せます。ご自身のウォレットは不要で、ここで扱うものに金銭的な価値はありません。",
     choose: "役割を選ぶ",
     chooseOther: "別の役割を試す",

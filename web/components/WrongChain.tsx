@@ -1,0 +1,32 @@
+import { Alert, Button, Stack, Text } from "@mantine/core";
+import { useState } from "react";
+import { useAnswer } from "../api.tsx";
+import { useWords } from "../language.tsx";
+import { useWallet } from "../wallet.tsx";
+import { shellWords } from "../words/shell.ts";
+import { walletWords } from "../words/wallet.ts";
+import { WalletFailure } from "./WalletFailure.tsx";
+
+/** Says that the wallet is on another chain than the contracts, and offers to switch it. */
+export function WrongChain({ onSwitched }: { onSwitched?: () => void }) {
+  const shell = useWords(shellWords);
+  const words = useWords(walletWords);
+  const { switchChain } = useWallet();
+  const chain = useAnswer("/v1/chain").data;
+  const [failure, setFailure] = useState<{ error: unknown }>();
+  const change = () => {
+    setFailure(undefined);
+    switchChain().then(onSwitched, (error: unknown) => setFailure({ error }));
+  };
+  return (
+    <Alert color="yellow" title={shell.wrongChain} mb="md" data-testid="wrong-chain">
+      <Stack gap="xs" align="flex-start">
+        {chain !== undefined && <Text size="sm">{words.needsChain(chain.name, String(chain.chainId))}</Text>}
+        <Button size="xs" variant="default" onClick={change}>
+          {shell.switchChain}
+        </Button>
+        {failure !== undefined && <WalletFailure error={failure.error} />}
+      </Stack>
+    </Alert>
+  );
+}
