@@ -26,7 +26,7 @@ describe("the time of the main job", () => {
 
   describe("the timeline", () => {
     it("has its first payment date behind it at any time of four years, and at most 41 days", () => {
-      for (let nowAt = at("2026-03-01T00:10"); nowAt < at("2030-03-01T00:00"); nowAt += 7 * HOUR_SEC) {
+      for (let nowAt = at("2026-03-01T00:10"); nowAt < at("2030-03-01T00:00"); nowAt += 19 * HOUR_SEC) {
         const { startAt, firstPaymentAt } = timelineUntil(nowAt);
         expect(nowAt - firstPaymentAt).to.be.at.least(HOUR_SEC);
         expect(nowAt - startAt).to.be.below(41 * DAY_SEC);

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { getAddress, isAddress } from "ethers";
 
-import { apiAt, printable, type ApiClient } from "../../apiClient.ts";
+import { printable, type ApiClient } from "../../apiClient.ts";
 import { Failure } from "../../failure.ts";
 import type { Summary } from "../../protocol/api/api.ts";
 import {
@@ -12,13 +12,14 @@ import {
   type Permission,
 } from "../../protocol/api/credentials.ts";
 import { addMonths, utcText } from "../../protocol/calendar.ts";
-import { gateCredential, signCredential } from "../../protocol/papers/credential.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { checkRequest, demandCategory, demandNote, gateCredential, signCredential } from "../../protocol/papers/credential.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
-import { wholeOption, withKey, type SendingOptions } from "../commandContext.ts";
-import { apiOption, runVerb, type Told, type VerbContext } from "../operator/verb.ts";
+import { wholeOption, type CommandContext } from "../commandContext.ts";
+import { withVerb, type PaperOptions, type Told, type Verb } from "./verb.ts";
 
-interface Options extends SendingOptions {
-  readonly api: string;
+interface Options extends PaperOptions {
   readonly provider?: string;
   readonly holder: string;
   readonly contact: string;
@@ -28,24 +29,16 @@ interface Options extends SendingOptions {
   readonly reason: string;
 }
 
-type Verb = (options: Options, context: VerbContext, portal: ApiClient) => Promise<Told>;
-
 const MAX_MONTH_COUNT = 120n;
 
 /** `rackbond credential`: the way to permission to hold shares, for the holder and for the KYC provider. */
 export function credentialCommand(): Command {
   const all = new Command("credential").description("ask for, sign and present permission to hold shares");
-  const add = (name: string, whose: string, description: string, verb: Verb) =>
-    withKey(all.command(name), whose, "rackbond-credential.json")
-      .description(description)
-      .addOption(apiOption("which keeps the requests").makeOptionMandatory())
-      .action((options: Options, command: Command) =>
-        runVerb(options, command, async (context) => {
-          const portal = apiAt(options.api);
-          await portal.signIn(context.signer);
-          return await verb(options, context, portal);
-        }),
-      );
+  const add = (name: string, whose: string, description: string, verb: Verb<Options>) =>
+    withVerb<Options>(all.command(name), whose, async (options, context, portal) => {
+      await portal.signIn(context.signer);
+      return await verb(options, context, portal);
+    }).description(description);
   const country = () => new Option("--country <name>", "the holder's country of residence").argParser(countryIn);
   const category = () => new Option("--category <name>", "the holder's category").choices(HOLDER_CATEGORIES);
   const holder = () => new Option("--holder <address>", "the holder's account").argParser(addressIn);
@@ -69,8 +62,8 @@ export function credentialCommand(): Command {
   return all;
 }
 
-const request: Verb = async ({ contact, country, category, provider: named }, { isDryRun }, portal) => {
-  const { providers } = await portal.request<GateFacts>("GET", "v1/gate");
+const request: Verb<Options> = async ({ contact, country, category, provider: named, dryRun }, context, portal) => {
+  const { providers, minCategory } = await portal.request<GateFacts>("GET", "v1/gate");
   const provider = named ?? (providers.length === 1 ? providers[0] : undefined);
   if (provider === undefined || !providers.includes(provider))
     throw new Failure(
@@ -79,15 +72,16 @@ const request: Verb = async ({ contact, country, category, provider: named }, { 
         ? "the gate lists no KYC provider yet; ask the compliance office"
         : `name one of the gate's KYC providers with --provider: ${printable(providers.join(", "))}`,
     );
-  const body = { provider, contact, country, category };
-  if (isDryRun) return { result: body };
+  const body = { provider, contact, country: country!, category: category! };
+  await checkRequest(body, context.contracts.gate, minCategory);
+  if (dryRun === true) return { result: body };
   return toldOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests", body)]);
 };
 
-const permissionOf = ({ signer }: VerbContext, portal: ApiClient) =>
+const permissionOf = ({ signer }: CommandContext, portal: ApiClient) =>
   portal.request<Permission>("GET", `v1/accounts/${signer.address}/permission`);
 
-const status: Verb = async (_options, context, portal) => {
+const status: Verb<Options> = async (_options, context, portal) => {
   const permission = await permissionOf(context, portal);
   const { mayReceive, presented, requests } = permission;
   const until = mayReceive && presented !== null ? ` until ${utcText(presented.expiresAt)}` : "";
@@ -95,27 +89,32 @@ const status: Verb = async (_options, context, portal) => {
   return { result: permission, lines: [first, ...requests.map(lineOf)] };
 };
 
-const present: Verb = async (_options, context, portal) => {
+const present: Verb<Options> = async ({ dryRun }, context, portal) => {
   const { requests } = await permissionOf(context, portal);
   const { credential, signature } = requests.find(({ state }) => state === "Signed") ?? {};
   if (credential == null || signature == null)
     throw new Failure("Credential_NotSigned", "no signed credential waits for you; see `rackbond credential status`");
-  await context.resume();
   const { gate } = context.contracts;
-  await context.send(gate.present.populateTransaction(gateCredential(credential), signature));
+  const sender = dryRun === true ? undefined : context.sender();
+  await sender?.resume();
+  if ((await gate.lastIssuedAt(credential.holder)) !== BigInt(credential.issuedAt)) {
+    const refusal = await answerOrRefusal(gate.present.staticCall(gateCredential(credential), signature));
+    if (refusal instanceof Refusal) throw refusal;
+    await sender?.send(await gate.present.populateTransaction(gateCredential(credential), signature));
+  }
   return { result: { ...credential, mayReceive: await gate.canReceive(credential.holder) } };
 };
 
 /** The requests that wait. Refuses a key that is no provider's, which would only see an empty list. */
-async function waiting({ contracts, signer }: VerbContext, portal: ApiClient): Promise<CredentialRequest[]> {
+async function waiting({ contracts, signer }: CommandContext, portal: ApiClient): Promise<CredentialRequest[]> {
   if (!(await contracts.gate.isProvider(signer.address)))
     throw new Failure("Credential_NotProvider", `the gate does not list ${signer.address} as a KYC provider`);
   return await portal.list<CredentialRequest>("v1/credential-requests", "before", { state: "Requested" });
 }
 
-const list: Verb = async (_options, context, portal) => toldOf(await waiting(context, portal));
+const list: Verb<Options> = async (_options, context, portal) => toldOf(await waiting(context, portal));
 
-const sign: Verb = async (options, context, portal) => {
+const sign: Verb<Options> = async (options, context, portal) => {
   const { holder, months } = options;
   if (months === 0n || months > MAX_MONTH_COUNT)
     throw new Failure("Credential_BadTime", `--months must be from 1 to ${MAX_MONTH_COUNT}`);
@@ -130,15 +129,17 @@ const sign: Verb = async (options, context, portal) => {
   const fromAt = BigInt(issuedAt) < chainAt ? BigInt(issuedAt) : chainAt;
   const times = { issuedAt: String(fromAt), expiresAt: String(addMonths(fromAt, Number(months))) };
   const credential = { ...times, holder, provider: context.signer.address, country, category };
-  if (context.isDryRun) return { result: credential };
+  demandCategory(category, (await portal.request<GateFacts>("GET", "v1/gate")).minCategory);
+  if (options.dryRun === true) return { result: credential };
   const signed = await signCredential(context.signer, context.contracts.gate, credential);
   return toldOf([await portal.request<CredentialRequest>("POST", "v1/credentials", signed)]);
 };
 
-const decline: Verb = async ({ holder, reason }, context, portal) => {
+const decline: Verb<Options> = async ({ holder, reason, dryRun }, context, portal) => {
+  demandNote(reason, "reason");
   if (!(await waiting(context, portal)).some((one) => one.holder === holder))
     throw new Failure("Credential_NoRequest", `no request of ${holder} waits`);
-  if (context.isDryRun) return { result: { holder, reason } };
+  if (dryRun === true) return { result: { holder, reason } };
   return toldOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests/decline", { holder, reason })]);
 };
 

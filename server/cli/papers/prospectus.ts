@@ -3,41 +3,34 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { Command } from "commander";
 import { getAddress, isAddress } from "ethers";
 
-import { apiAt } from "../../apiClient.ts";
 import { Failure, messageOf } from "../../failure.ts";
 import type { Facility } from "../../protocol/api/api.ts";
 import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospectus.ts";
 import { FileFault } from "../../protocol/files/text.ts";
 import { prospectusDigest, signProspectus } from "../../protocol/papers/prospectus.ts";
 import { MAX_PROSPECTUS_BYTES, readProspectus } from "../../protocol/papers/prospectusFile.ts";
-import { withKey, type SendingOptions } from "../commandContext.ts";
-import { apiOption, runVerb } from "../operator/verb.ts";
+import { withVerb, type PaperOptions, type Verb } from "./verb.ts";
 
-interface Options extends SendingOptions {
-  readonly api: string;
+interface Options extends PaperOptions {
   readonly facility: string;
   readonly file: string;
 }
 
 /** `rackbond prospectus`: the sponsor signs a file as the next version of its facility's prospectus. */
 export function prospectusCommand(): Command {
-  return withKey(new Command("prospectus"), "sponsor")
+  return withVerb(new Command("prospectus"), "sponsor", publish)
     .description("sign and publish the prospectus of a facility; needs the key of its sponsor")
-    .addOption(apiOption("which shows the prospectus").makeOptionMandatory())
     .requiredOption("--facility <address>", "address of the facility")
-    .requiredOption("--file <file>", "the prospectus, as JSON (docs/guide/permission.md)")
-    .action(publish);
+    .requiredOption("--file <file>", "the prospectus, as JSON (docs/guide/permission.md)");
 }
 
-async function publish(options: Options, command: Command): Promise<void> {
-  await runVerb(options, command, async ({ contracts, deployment, signer, isDryRun }) => {
+const publish: Verb<Options> = async (options, { contracts, deployment, signer }, portal) => {
     if (!isAddress(options.facility) || !(await contracts.facilities.isFacility(options.facility)))
       throw new Failure("Prospectus_UnknownFacility", "--facility must be the address of a facility of this deployment");
     const place = { chainId: deployment.chainId, facility: getAddress(options.facility) };
     const sponsor = await contracts.facility(place.facility).sponsor();
     if (sponsor !== signer.address)
       throw new Failure("Prospectus_NotSponsor", `the sponsor is ${sponsor}, and this is the key of ${signer.address}`);
-    const portal = apiAt(options.api);
     const path = `v1/facilities/${place.facility}`;
     const facility = await portal.request<Facility>("GET", path);
     const { versions } = await portal.request<{ versions: PublishedProspectus[] }>("GET", `${path}/prospectus`);
@@ -45,12 +38,11 @@ async function publish(options: Options, command: Command): Promise<void> {
     const last = { ...next, version: versions.length };
     // An interrupted command can be run again: the same text gets no second version.
     const prospectus = versions[0]?.digest === prospectusDigest(place, last) ? last : next;
-    if (!isDryRun) await portal.request("POST", `${path}/prospectus`, await signProspectus(signer, place, prospectus));
+    if (options.dryRun !== true) await portal.request("POST", `${path}/prospectus`, await signProspectus(signer, place, prospectus));
     return {
       result: { facility: place.facility, version: prospectus.version, digest: prospectusDigest(place, prospectus) },
     };
-  });
-}
+};
 
 function prospectusIn(file: string, facility: Facility, version: number): Prospectus {
   try {

@@ -1,10 +1,12 @@
 import { Gate__factory } from "../../../types/factories/compliance/Gate__factory.ts";
-import type { Credential, SignedCredential } from "../api/credentials.ts";
+import { MAX_NOTE_LENGTH, type Credential, type GateFacts, type NewRequest, type SignedCredential } from "../api/credentials.ts";
 import type { Contracts } from "../contracts.ts";
 import { INVESTOR_CATEGORIES } from "../deal.ts";
 import { countryBytes } from "../leaseTerms.ts";
 import type { TypedSigner } from "../order.ts";
+import { demand } from "../refusal.ts";
 import { domainOf, structOf } from "../typed.ts";
+import { demandPlainText } from "./plainText.ts";
 
 const CREDENTIAL = structOf(Gate__factory.abi, "present", "credential");
 
@@ -22,4 +24,27 @@ export async function signCredential(
 ): Promise<SignedCredential> {
   const domain = domainOf(await gate.eip712Domain());
   return { credential, signature: await signer.signTypedData(domain, CREDENTIAL.types, gateCredential(credential)) };
+}
+
+/** Refuses a request for a credential that would not let its holder receive shares. */
+export async function checkRequest(
+  { contact, country, category }: NewRequest,
+  gate: Contracts["gate"],
+  minCategory: GateFacts["minCategory"],
+): Promise<void> {
+  demandNote(contact, "contact");
+  demandCategory(category, minCategory);
+  const remedy = "residents of this country may not hold shares here";
+  demand(!(await gate.isBlockedCountry(countryBytes(country))), "Credential_CountryBlocked", { country, remedy });
+}
+
+export function demandCategory(category: Credential["category"], minCategory: GateFacts["minCategory"]): void {
+  const isEnough = INVESTOR_CATEGORIES.indexOf(category) >= INVESTOR_CATEGORIES.indexOf(minCategory);
+  demand(isEnough, "Credential_CategoryTooLow", { category, remedy: `only ${minCategory} or above may hold shares` });
+}
+
+/** Refuses a contact or a reason that is too long, or is no plain text. */
+export function demandNote(text: string, at: string): void {
+  demand([...text].length <= MAX_NOTE_LENGTH, "Text_TooLong", { at, remedy: `write at most ${MAX_NOTE_LENGTH} characters` });
+  demandPlainText(text, at);
 }

@@ -13,9 +13,7 @@ import type {
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { INVESTOR_CATEGORIES } from "../../protocol/deal.ts";
-import { countryBytes } from "../../protocol/leaseTerms.ts";
-import { gateCredential } from "../../protocol/papers/credential.ts";
-import { demandPlainText } from "../../protocol/papers/plainText.ts";
+import { checkRequest, demandNote, gateCredential } from "../../protocol/papers/credential.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import type { Db } from "../../store/db.ts";
@@ -105,15 +103,12 @@ export function credentialSources({ store, provider: node, deployment }: ChainOp
     /** Stores a holder's request. Refuses one for a credential that the gate would not take. */
     async putCredentialRequest(holder: string, request: NewRequest): Promise<CredentialRequest> {
       const { provider, contact, country, category } = request;
-      demandPlainText(contact, "contact");
       const [{ gate, nowAt }, { providers, minCategory }] = [await gateNow(), await gateFacts()];
       demand(providers.includes(provider), "Credential_UnknownProvider", {
         provider,
         remedy: "choose one of the providers in GET /v1/gate",
       });
-      const isEnough = INVESTOR_CATEGORIES.indexOf(category) >= INVESTOR_CATEGORIES.indexOf(minCategory);
-      demand(isEnough, "Credential_CategoryTooLow", { category, minCategory });
-      demand(!(await gate.isBlockedCountry(countryBytes(country))), "Credential_CountryBlocked", { country });
+      await checkRequest(request, gate, minCategory);
       return await store.transaction(async (tx) => {
         await tx.query("select pg_advisory_xact_lock(hashtextextended($1, 0))", [`requests to ${provider}`]);
         await tx.query(
@@ -160,7 +155,7 @@ export function credentialSources({ store, provider: node, deployment }: ChainOp
 
     /** Declines a request; undefined if there is none without a credential. */
     async declineCredential(holder: string, provider: string, reason: string): Promise<CredentialRequest | undefined> {
-      demandPlainText(reason, "reason");
+      demandNote(reason, "reason");
       const { rowCount } = await store.db.query(
         `update credential_requests set declined_for = $3, contact = null
          where holder = $1 and provider = $2 and credential is null`,

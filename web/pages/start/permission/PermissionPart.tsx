@@ -46,8 +46,6 @@ export function PermissionPart() {
 
 function Providers({ providers }: { providers: string[] }) {
   const words = useWords(permissionWords);
-  const accounts = providers.slice(0, 50).join(",");
-  const profiles = useAnswer("/v1/profiles", { query: { accounts } }).data?.items;
   return (
     <Stack gap={2}>
       <Text size="sm" c="dimmed">
@@ -55,7 +53,7 @@ function Providers({ providers }: { providers: string[] }) {
       </Text>
       {providers.map((provider) => (
         <Text key={provider} size="sm" component="div" style={{ overflowWrap: "anywhere" }}>
-          <AddressText value={provider} /> {profiles?.find(({ account }) => account === provider)?.website}
+          <AddressText value={provider} />
         </Text>
       ))}
     </Stack>
