@@ -16,6 +16,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   invest: async () => (await import("./invest.ts")).investCommand(),
   keeper: async () => (await import("./keeper.ts")).keeperCommand(),
   measure: async () => (await import("./measure/measure.ts")).measureCommand(),
+  notify: async () => (await import("./notify.ts")).notifyCommand(),
   operator: async () => (await import("./operator.ts")).operatorCommand(),
   oracle: async () => (await import("./oracle.ts")).oracleCommand(),
   prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
