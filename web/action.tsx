@@ -173,10 +173,7 @@ function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
             {stage.name === "done" ? words.close : words.cancel}
           </Button>
           {(stage.name === "planned" || stage.name === "planning" || stage.name === "running") && (
-            <Button
-              onClick={() => void confirm()}
-              disabled={stage.name !== "planned" || isOnChain === false}
-            >
+            <Button onClick={() => void confirm()} disabled={stage.name !== "planned" || isOnChain === false}>
               {words.confirm}
             </Button>
           )}

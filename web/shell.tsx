@@ -41,7 +41,7 @@ export function Shell() {
   const { account, isOnChain } = useWallet();
   const burger = useRef<HTMLButtonElement>(null);
   const navigation = useRef<HTMLElement>(null);
-  const content = useRef<HTMLElement>(null);
+  const content = useRef<HTMLDivElement>(null);
   const shownLocation = useRef(location);
   useEffect(() => {
     close();
@@ -71,7 +71,15 @@ export function Shell() {
       <AppShell.Header>
         <Group h="100%" px="md" justify="space-between" wrap="nowrap" gap="xs">
           <Group gap="xs" wrap="nowrap">
-            <Burger ref={burger} aria-expanded={isOpen} opened={isOpen} onClick={toggle} hiddenFrom="sm" size="sm" aria-label={words.openNavigation} />
+            <Burger
+              ref={burger}
+              aria-expanded={isOpen}
+              opened={isOpen}
+              onClick={toggle}
+              hiddenFrom="sm"
+              size="sm"
+              aria-label={words.openNavigation}
+            />
             <Link href="/" className="brand">
               <img src="/rackbond.svg" width={26} height={26} alt="" />
               <span>Rackbond</span>
@@ -86,7 +94,13 @@ export function Shell() {
           </Group>
         </Group>
       </AppShell.Header>
-      <AppShell.Navbar ref={navigation} className={isOpen ? "" : "folded"} onKeyDown={closeByKey} p="sm" aria-label={words.navigation}>
+      <AppShell.Navbar
+        ref={navigation}
+        className={isOpen ? "" : "folded"}
+        onKeyDown={closeByKey}
+        p="sm"
+        aria-label={words.navigation}
+      >
         <AppShell.Section grow component={ScrollArea} type="auto">
           <Navigation location={location} onChosen={close} />
         </AppShell.Section>

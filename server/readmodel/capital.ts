@@ -34,5 +34,10 @@ export function openCapital(options: CapitalOptions) {
       version: () => follower.version(),
       methodology: { factors: NO_FACTORS, exceptions: new Map() },
     });
-  return { ...tradingSources(options), ...credentialSources(options), ...prospectusSources(options), ...factSources({ ...options, registry }) };
+  return {
+    ...tradingSources(options),
+    ...credentialSources(options),
+    ...prospectusSources(options),
+    ...factSources({ ...options, registry }),
+  };
 }

@@ -42,14 +42,24 @@ describe("the main job at today's date", function () {
 
   const start = async () => {
     const options = readOptions(["--data", join(folder, "data"), "--port", "0", "--rpc-port", "0"]);
-    job = await startJob(options, (text) => said.push(text), () => wallAt);
+    job = await startJob(
+      options,
+      (text) => said.push(text),
+      () => wallAt,
+    );
   };
   /** Lets the job run until it has caught up with its clock, and returns the hours that it reported. */
   const catchUp = async () => {
     const hours: Hour[] = [];
     let isSteady = false;
     const onSteady = () => (isSteady = true);
-    await letRun(job, { factor: 0, isOver: () => isSteady, onHour: (hour) => hours.push(hour), onSteady, say: (text) => said.push(text) });
+    await letRun(job, {
+      factor: 0,
+      isOver: () => isSteady,
+      onHour: (hour) => hours.push(hour),
+      onSteady,
+      say: (text) => said.push(text),
+    });
     await job.program.follow();
     return hours;
   };
@@ -92,7 +102,9 @@ describe("the main job at today's date", function () {
       const { name: modelName, tdpW } = job.fleet[0]!.model;
       const host = generateHost({ seed: "real", hostIndex: 500, gpuCount: 2, startAt: START_AT, modelName, tdpW });
       const { key, x, y } = nodeKeyOf("real", host.hostname);
-      const root = identityRootOf(host.gpus.map(({ uuid }) => ({ anchor: identityAnchor(uuid), nodeKeyHash: nodeKeyHash(x, y) })));
+      const root = identityRootOf(
+        host.gpus.map(({ uuid }) => ({ anchor: identityAnchor(uuid), nodeKeyHash: nodeKeyHash(x, y) })),
+      );
       await send(registry.registerSite("0x5553", id("grid")));
       const siteId = await registry.siteCount();
       await send(registry.registerNodes(siteId, [{ x, y }]));
@@ -109,7 +121,14 @@ describe("the main job at today's date", function () {
 
       const { chainId, addresses } = job.world.deployment;
       const deviceIndex = new Map(host.gpus.map(({ uuid }, index) => [uuid, index]));
-      const node = { hostname: host.hostname, nodeId, lotId, deviceIndex, allocation: "pod", maxGapSec: HOUR_SEC } as const;
+      const node = {
+        hostname: host.hostname,
+        nodeId,
+        lotId,
+        deviceIndex,
+        allocation: "pod",
+        maxGapSec: HOUR_SEC,
+      } as const;
       const agent = startAgentHost({
         folder: join(folder, "agent"),
         domain: readingDomain(BigInt(chainId), addresses.telemetry),
@@ -213,7 +232,9 @@ describe("the main job at today's date", function () {
       expect(printed[1]).to.match(/Requested: .* Japan, Professional; investor@example.org\nSigned: /);
       const { mayReceive, requests } = await permissionOf(holder());
       expect([mayReceive, requests[0]!.state, requests[0]!.contact]).to.deep.equal([true, "Presented", null]);
-      expect((await versions()).map(({ prospectus }) => [prospectus.version, prospectus.gpus[0]!.country])).to.deep.equal([
+      expect(
+        (await versions()).map(({ prospectus }) => [prospectus.version, prospectus.gpus[0]!.country]),
+      ).to.deep.equal([
         [2, "FI"],
         [1, "US"],
       ]);
@@ -222,19 +243,33 @@ describe("the main job at today's date", function () {
     it("shows a request only to its provider, and lets nobody else answer it", async () => {
       const { kycProvider } = job.world.cast;
       const [asker, stranger] = [walletOf("asker"), walletOf("stranger")];
-      const request = { provider: kycProvider.address, contact: "asker@example.org", country: "FI", category: "Institutional" } as const;
+      const request = {
+        provider: kycProvider.address,
+        contact: "asker@example.org",
+        country: "FI",
+        category: "Institutional",
+      } as const;
       await (await as(asker)).request("POST", "/v1/credential-requests", request);
       const [own, other] = [await as(kycProvider), await as(stranger)];
       const refused = (path: string, body: object, client = other) => client.request("POST", path, body).catch(codeOf);
       expect(await other.list("/v1/credential-requests", "before")).to.deep.equal([]);
-      expect(await other.request("GET", `/v1/accounts/${asker.address}/permission`).catch(codeOf)).to.equal("Viewer_NotAllowed");
+      expect(await other.request("GET", `/v1/accounts/${asker.address}/permission`).catch(codeOf)).to.equal(
+        "Viewer_NotAllowed",
+      );
       const decline = { holder: asker.address, reason: "No answer to our letter." };
       expect(await refused("/v1/credential-requests/decline", decline)).to.equal("Request_Unknown");
-      expect(await refused("/v1/credential-requests", { ...request, provider: stranger.address })).to.equal("Credential_UnknownProvider");
+      expect(await refused("/v1/credential-requests", { ...request, provider: stranger.address })).to.equal(
+        "Credential_UnknownProvider",
+      );
       expect(await refused("/v1/credential-requests", { ...request, contact: "a\u0000" })).to.equal("Text_NotPlain");
 
       const { contact: _, ...stated } = request;
-      const credential = { ...stated, holder: asker.address, issuedAt: String(START_AT), expiresAt: String(wallAt + YEAR_SEC) };
+      const credential = {
+        ...stated,
+        holder: asker.address,
+        issuedAt: String(START_AT),
+        expiresAt: String(wallAt + YEAR_SEC),
+      };
       const { gate } = job.program.contracts;
       const forged = await signCredential(stranger, gate, credential);
       expect(await refused("/v1/credentials", forged)).to.equal("Viewer_NotAllowed");

@@ -52,8 +52,14 @@ describe("the time of the main job", () => {
     const isDue = (end: string, wall: string) => startClock(0, () => at(wall)).isDue(at(end));
 
     it("waits three minutes for agents, and at midnight until the day can be closed", () => {
-      expect(["10:02:59", "10:03"].map((time) => isDue("2026-05-01T10:00", `2026-05-01T${time}`))).to.eql([false, true]);
-      expect(["00:29:59", "00:30"].map((time) => isDue("2026-05-01T00:00", `2026-05-01T${time}`))).to.eql([false, true]);
+      expect(["10:02:59", "10:03"].map((time) => isDue("2026-05-01T10:00", `2026-05-01T${time}`))).to.eql([
+        false,
+        true,
+      ]);
+      expect(["00:29:59", "00:30"].map((time) => isDue("2026-05-01T00:00", `2026-05-01T${time}`))).to.eql([
+        false,
+        true,
+      ]);
     });
 
     it("skips ahead and never back, and is still ahead at the next start", () => {

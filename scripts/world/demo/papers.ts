@@ -57,7 +57,10 @@ function prospectusOf({ model }: Scene, facility: Facility): Prospectus {
         title: "The raise or the delivery may fail",
         text: "If a class misses its target, or nothing is drawn by the first payment date, you get your money back without interest.",
       },
-      { title: "You may find no buyer", text: "Shares can be sold only to accounts with a credential, and only if one wants them." },
+      {
+        title: "You may find no buyer",
+        text: "Shares can be sold only to accounts with a credential, and only if one wants them.",
+      },
     ],
     dates: [
       { what: "Servers are delivered and attested", at: afterRaise(30) },

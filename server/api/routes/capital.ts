@@ -10,7 +10,15 @@ import { vaultRoutes } from "./vault.ts";
 
 /** Markets, exchange, vault, registry, access and lease drafts. */
 export function capitalRoutes(app: Api, capital: CapitalSources): void {
-  for (const add of [marketRoutes, exchangeRoutes, vaultRoutes, registryRoutes, accessRoutes, credentialRoutes, draftRoutes]) {
+  for (const add of [
+    marketRoutes,
+    exchangeRoutes,
+    vaultRoutes,
+    registryRoutes,
+    accessRoutes,
+    credentialRoutes,
+    draftRoutes,
+  ]) {
     add(app, capital);
   }
 }

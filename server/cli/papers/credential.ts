@@ -13,7 +13,13 @@ import {
 } from "../../protocol/api/credentials.ts";
 import { addMonths, utcText } from "../../protocol/calendar.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
-import { checkRequest, demandCategory, demandNote, gateCredential, signCredential } from "../../protocol/papers/credential.ts";
+import {
+  checkRequest,
+  demandCategory,
+  demandNote,
+  gateCredential,
+  signCredential,
+} from "../../protocol/papers/credential.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
 import { wholeOption, type CommandContext } from "../commandContext.ts";
@@ -140,7 +146,9 @@ const decline: Verb<Options> = async ({ holder, reason, dryRun }, context, porta
   if (!(await waiting(context, portal)).some((one) => one.holder === holder))
     throw new Failure("Credential_NoRequest", `no request of ${holder} waits`);
   if (dryRun === true) return { result: { holder, reason } };
-  return toldOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests/decline", { holder, reason })]);
+  return toldOf([
+    await portal.request<CredentialRequest>("POST", "v1/credential-requests/decline", { holder, reason }),
+  ]);
 };
 
 function toldOf(requests: CredentialRequest[]): Told {

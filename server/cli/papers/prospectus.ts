@@ -25,23 +25,24 @@ export function prospectusCommand(): Command {
 }
 
 const publish: Verb<Options> = async (options, { contracts, deployment, signer }, portal) => {
-    if (!isAddress(options.facility) || !(await contracts.facilities.isFacility(options.facility)))
-      throw new Failure("Prospectus_UnknownFacility", "--facility must be the address of a facility of this deployment");
-    const place = { chainId: deployment.chainId, facility: getAddress(options.facility) };
-    const sponsor = await contracts.facility(place.facility).sponsor();
-    if (sponsor !== signer.address)
-      throw new Failure("Prospectus_NotSponsor", `the sponsor is ${sponsor}, and this is the key of ${signer.address}`);
-    const path = `v1/facilities/${place.facility}`;
-    const facility = await portal.request<Facility>("GET", path);
-    const { versions } = await portal.request<{ versions: PublishedProspectus[] }>("GET", `${path}/prospectus`);
-    const next = prospectusIn(options.file, facility, versions.length + 1);
-    const last = { ...next, version: versions.length };
-    // An interrupted command can be run again: the same text gets no second version.
-    const prospectus = versions[0]?.digest === prospectusDigest(place, last) ? last : next;
-    if (options.dryRun !== true) await portal.request("POST", `${path}/prospectus`, await signProspectus(signer, place, prospectus));
-    return {
-      result: { facility: place.facility, version: prospectus.version, digest: prospectusDigest(place, prospectus) },
-    };
+  if (!isAddress(options.facility) || !(await contracts.facilities.isFacility(options.facility)))
+    throw new Failure("Prospectus_UnknownFacility", "--facility must be the address of a facility of this deployment");
+  const place = { chainId: deployment.chainId, facility: getAddress(options.facility) };
+  const sponsor = await contracts.facility(place.facility).sponsor();
+  if (sponsor !== signer.address)
+    throw new Failure("Prospectus_NotSponsor", `the sponsor is ${sponsor}, and this is the key of ${signer.address}`);
+  const path = `v1/facilities/${place.facility}`;
+  const facility = await portal.request<Facility>("GET", path);
+  const { versions } = await portal.request<{ versions: PublishedProspectus[] }>("GET", `${path}/prospectus`);
+  const next = prospectusIn(options.file, facility, versions.length + 1);
+  const last = { ...next, version: versions.length };
+  // An interrupted command can be run again: the same text gets no second version.
+  const prospectus = versions[0]?.digest === prospectusDigest(place, last) ? last : next;
+  if (options.dryRun !== true)
+    await portal.request("POST", `${path}/prospectus`, await signProspectus(signer, place, prospectus));
+  return {
+    result: { facility: place.facility, version: prospectus.version, digest: prospectusDigest(place, prospectus) },
+  };
 };
 
 function prospectusIn(file: string, facility: Facility, version: number): Prospectus {

@@ -1,6 +1,17 @@
 import { Type, type Static } from "typebox";
 import { INVESTOR_CATEGORIES } from "../deal.ts";
-import { Address, CountryCode, PageLimit, Signature, U64, UnixTime, oneOf, orNull, strict, textOf } from "../schemaTypes.ts";
+import {
+  Address,
+  CountryCode,
+  PageLimit,
+  Signature,
+  U64,
+  UnixTime,
+  oneOf,
+  orNull,
+  strict,
+  textOf,
+} from "../schemaTypes.ts";
 
 // The way to a credential: a holder asks a KYC provider, the provider signs or declines, and anyone presents it.
 

@@ -1,5 +1,11 @@
 import { Gate__factory } from "../../../types/factories/compliance/Gate__factory.ts";
-import { MAX_NOTE_LENGTH, type Credential, type GateFacts, type NewRequest, type SignedCredential } from "../api/credentials.ts";
+import {
+  MAX_NOTE_LENGTH,
+  type Credential,
+  type GateFacts,
+  type NewRequest,
+  type SignedCredential,
+} from "../api/credentials.ts";
 import type { Contracts } from "../contracts.ts";
 import { INVESTOR_CATEGORIES } from "../deal.ts";
 import { countryBytes } from "../leaseTerms.ts";
@@ -45,6 +51,9 @@ export function demandCategory(category: Credential["category"], minCategory: Ga
 
 /** Refuses a contact or a reason that is too long, or is no plain text. */
 export function demandNote(text: string, at: string): void {
-  demand([...text].length <= MAX_NOTE_LENGTH, "Text_TooLong", { at, remedy: `write at most ${MAX_NOTE_LENGTH} characters` });
+  demand([...text].length <= MAX_NOTE_LENGTH, "Text_TooLong", {
+    at,
+    remedy: `write at most ${MAX_NOTE_LENGTH} characters`,
+  });
   demandPlainText(text, at);
 }

@@ -28,7 +28,8 @@ export function readProspectus(
   facility: Pick<Facility, "classes" | "assetDecimalCount">,
   version: number,
 ): Prospectus {
-  if (bytes.length > MAX_PROSPECTUS_BYTES) throw new FileFault(`a prospectus has at most ${MAX_PROSPECTUS_BYTES} bytes`);
+  if (bytes.length > MAX_PROSPECTUS_BYTES)
+    throw new FileFault(`a prospectus has at most ${MAX_PROSPECTUS_BYTES} bytes`);
   const json = jsonOf(bytes);
   if (!file.Check(json)) throw faultOf(file.Errors(json));
   const prospectus = {

@@ -44,8 +44,10 @@ describe("the demo's routes", () => {
     inventory: counted("uuid\n"),
     relay: counted(Promise.resolve({ result: "0x7a69" })),
   };
-  const statusesOf = async (app: Api, headers: Record<string, string>) => {
-    const asked = ROUTES.map(([method, url, payload]) => app.inject({ method, url, headers, ...(payload && { payload }) }));
+  const statusesOf = async (app: Api, headers: Record<string, string | undefined>) => {
+    const asked = ROUTES.map(([method, url, payload]) =>
+      app.inject({ method, url, headers, ...(payload && { payload }) }),
+    );
     return (await Promise.all(asked)).map(({ statusCode }) => statusCode);
   };
 

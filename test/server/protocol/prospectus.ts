@@ -17,12 +17,17 @@ const FILE = {
   risks: [{ title: "One lessee", text: "It may fail." }],
   dates: [{ what: "Delivery", date: "2027-03-31" }],
 };
-const read = (changed: object = {}) => readProspectus(Buffer.from(JSON.stringify({ ...FILE, ...changed })), FACILITY, 2);
+const read = (changed: object = {}) =>
+  readProspectus(Buffer.from(JSON.stringify({ ...FILE, ...changed })), FACILITY, 2);
 
 describe("a prospectus", () => {
   it("is read with its amounts in base units and its dates in seconds", () => {
     const { version, uses, dates } = read();
-    expect([version, uses.map(({ assets }) => assets), dates[0]!.at]).to.eql([2, ["999500000", "500000"], "1806451200"]);
+    expect([version, uses.map(({ assets }) => assets), dates[0]!.at]).to.eql([
+      2,
+      ["999500000", "500000"],
+      "1806451200",
+    ]);
   });
 
   for (const [fault, changed, said] of [

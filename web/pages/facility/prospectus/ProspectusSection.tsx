@@ -33,7 +33,8 @@ export function ProspectusSection({ facility }: { facility: Facility }) {
       empty={<Empty title={words.none}>{words.noneHint}</Empty>}
     >
       {({ versions }) => {
-        const { prospectus, sponsor, digest, receivedAt } = versions.find((one) => one.digest === chosen) ?? versions[0]!;
+        const { prospectus, sponsor, digest, receivedAt } =
+          versions.find((one) => one.digest === chosen) ?? versions[0]!;
         return (
           <Stack gap="md" data-testid="prospectus" style={{ overflowWrap: "anywhere" }}>
             <Parts facility={facility} prospectus={prospectus} />
@@ -91,7 +92,10 @@ function Parts({ facility, prospectus }: { facility: Facility; prospectus: Prosp
           title={words.target}
           rows={facility.classes.map(({ name, targetAssets }) => [name, <Money key="" assets={targetAssets} />])}
         />
-        <Pairs title={words.uses} rows={uses.map(({ purpose, assets }) => [purpose, <Money key="" assets={assets} />])} />
+        <Pairs
+          title={words.uses}
+          rows={uses.map(({ purpose, assets }) => [purpose, <Money key="" assets={assets} />])}
+        />
         <Pairs
           title={words.gpus}
           rows={gpus.map(({ model, gpuCount, country }) => [

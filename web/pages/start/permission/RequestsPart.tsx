@@ -1,6 +1,10 @@
 import { Button, Group, NativeSelect, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
-import { MAX_NOTE_LENGTH, type CredentialRequest, type GateFacts } from "../../../../server/protocol/api/credentials.ts";
+import {
+  MAX_NOTE_LENGTH,
+  type CredentialRequest,
+  type GateFacts,
+} from "../../../../server/protocol/api/credentials.ts";
 import { addMonths } from "../../../../server/protocol/calendar.ts";
 import { countryName } from "../../../../server/protocol/wording/countries.ts";
 import { ActionButton, type Action } from "../../../action.tsx";

@@ -21,7 +21,8 @@ export const permissionWords = inBoth({
     isPublic: "Your account, its country and its category become public on the chain. Your name does not.",
     askAgain: "Ask for a new credential",
     contact: "Your name, and how to reach you",
-    contactHint: "The provider and auditors can read this. It is deleted when the provider answers. Send no documents here.",
+    contactHint:
+      "The provider and auditors can read this. It is deleted when the provider answers. Send no documents here.",
     country: "Country of residence",
     category: "Category",
     validUntil: "Valid until",
@@ -55,7 +56,8 @@ export const permissionWords = inBoth({
     valid: (until) => `持分を保有できます。資格証明は ${until} まで有効です。`,
     listed: "持分を保有できます。このアカウントは保有者として登録されています。",
     lapsed: "資格証明は無効になっています。保有中の持分の売却はできますが、買い増しはできません。",
-    frozen: "アカウントは凍結されています。新しい資格証明では解除されません。コンプライアンス担当にお問い合わせください。",
+    frozen:
+      "アカウントは凍結されています。新しい資格証明では解除されません。コンプライアンス担当にお問い合わせください。",
     waits: (since) => `が ${since} に申請を受け付けました。連絡をお待ちください。`,
     declined: (reason) => `が申請を却下しました：${reason}`,
     signed: "が資格証明に署名しました。",
