@@ -25,6 +25,7 @@ import { sessions } from "./session.ts";
 import { accountRoutes } from "./routes/accounts.ts";
 import { capitalRoutes } from "./routes/capital.ts";
 import { demoRoutes } from "./routes/demo.ts";
+import { computeRoutes } from "./routes/compute/market.ts";
 import { evidenceRoutes } from "./routes/evidence.ts";
 import { facilityRoutes } from "./routes/facilities.ts";
 import { historyRoutes } from "./routes/history.ts";
@@ -160,6 +161,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   if (sources.capital !== undefined) capitalRoutes(app, sources.capital);
   if (sources.capital !== undefined) prospectusRoutes(app, sources, sources.capital);
   leaseRoutes(app, sources);
+  computeRoutes(app, sources.compute);
   accountRoutes(app, sources);
   reportRoutes(app, sources);
   telemetryRoutes(app, sources);
