@@ -60,7 +60,8 @@ export async function cashOf(contracts: Contracts, place: Deployment["facilities
 }
 
 /**
- * The money that a payee received under leases: rent and fees, from escrow or from the lessee, and the price of lots.
+ * The money that a payee received under leases: rent and fees, from escrow or from the lessee, the price of lots,
+ * and what lots earned without a lease.
  */
 async function rentPaid({ leases }: Contracts, payee: string): Promise<bigint> {
   const invoiced = [
@@ -72,10 +73,11 @@ async function rentPaid({ leases }: Contracts, payee: string): Promise<bigint> {
     ...(await leases.queryFilter(leases.filters.PaidFromEscrow())),
   ].map(({ args }) => args.reduction);
   const bought = await leases.queryFilter(leases.filters.Purchased(undefined, undefined, payee));
+  const remitted = await leases.queryFilter(leases.filters.Remitted(undefined, payee));
   return sum([
     ...invoiced.map(({ args }) => args.payment.paidAssets),
     ...paid.filter((one) => one.payee === payee).map((one) => one.lateFeeAssets + one.paidAssets),
-    ...bought.map(({ args }) => args.assets),
+    ...[...bought, ...remitted].map(({ args }) => args.assets),
   ]);
 }
 

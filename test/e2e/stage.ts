@@ -20,6 +20,7 @@ import { injectWallet, type InjectedWallet } from "./wallet.ts";
 // minutes to get there.
 
 export const SEED = "1";
+export const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
 const HOUR_SEC = 3600;
 const SHOWN_MS = 120_000;
 const CHALLENGE_HOURS = 25;
@@ -81,6 +82,8 @@ export interface Stage {
 
 export interface VisitOptions {
   readonly wallet?: Wallet;
+  /** The only chain that the wallet knows at first, if that is not the local one. */
+  readonly walletChainId?: number;
   readonly width?: number;
   readonly height?: number;
   readonly scheme?: "light" | "dark";
@@ -121,7 +124,7 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
 
   const { performing, raising, funding, lessee } = await demo.state();
   const browser = await chromium.launch({
-    executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
+    executablePath: CHROMIUM,
     args: ["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb"],
   });
   closing.push(() => browser.close());
@@ -259,7 +262,7 @@ async function visit(browser: Browser, job: Job, path: string, options: VisitOpt
     baseURL: job.program.apiUrl,
     acceptDownloads: true,
   });
-  const wallet = options.wallet && (await injectWallet(context, options.wallet, job.chainUrl));
+  const wallet = options.wallet && (await injectWallet(context, options.wallet, job.chainUrl, options.walletChainId));
   const page = await context.newPage();
   const complaints: string[] = [];
   page.on("pageerror", (error) => complaints.push(error.message));

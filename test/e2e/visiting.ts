@@ -4,7 +4,7 @@ import type { Visitor } from "./stage.ts";
 
 // What every story does on a page.
 
-const SHOWN_MS = 15_000;
+const SHOWN_MS = 60_000;
 const LOOK_MS = 50;
 const SENT_MS = 120_000;
 const CONFIRM = "Confirm in the wallet";

@@ -1,5 +1,5 @@
 import type { BrowserContext } from "playwright-core";
-import { getBytes, JsonRpcProvider, type TypedDataField, type Wallet } from "ethers";
+import { getBytes, JsonRpcProvider, toQuantity, type TypedDataField, type Wallet } from "ethers";
 
 // A wallet as a browser extension puts it into a page: announced by EIP-6963, spoken to by EIP-1193. The key stays in
 // this process; the page is asked for nothing, `eth_accounts` is empty until the page asked to connect.
@@ -15,6 +15,7 @@ type Answer = { readonly value: unknown } | { readonly error: { code: number; me
 const BINDING = "rackbondTestWallet";
 const REJECTED = 4001;
 const UNKNOWN_METHOD = 4200;
+const UNKNOWN_CHAIN = 4902;
 
 export interface InjectedWallet {
   readonly address: string;
@@ -22,15 +23,19 @@ export interface InjectedWallet {
   rejectNext(): void;
   /** What was signed or sent, in order. */
   readonly requests: readonly string[];
+  /** The nodes of the chains that it was offered. */
+  readonly offered: readonly string[];
 }
 
-/** Puts a wallet into every page of a browser context. */
-export async function injectWallet(context: BrowserContext, wallet: Wallet, rpcUrl: string): Promise<InjectedWallet> {
+/** Puts a wallet into every page of a browser context. With `otherChainId` it must be offered the chain first. */
+export async function injectWallet(context: BrowserContext, wallet: Wallet, rpcUrl: string, otherChainId?: number): Promise<InjectedWallet> {
   // Nothing is cached: the nonce of the next of two transactions in a row is another one.
   const provider = new JsonRpcProvider(rpcUrl, undefined, { staticNetwork: true, batchMaxCount: 1, cacheTimeout: -1 });
   context.once("close", () => provider.destroy());
   const signer = wallet.connect(provider);
   const requests: string[] = [];
+  const offered: string[] = [];
+  let isOnChain = otherChainId === undefined;
   let isConnected = false;
   let isRejecting = false;
 
@@ -68,7 +73,14 @@ export async function injectWallet(context: BrowserContext, wallet: Wallet, rpcU
       case "eth_requestAccounts":
         isConnected = true;
         return [wallet.address];
+      case "eth_chainId":
+        return isOnChain ? await forward(rpcUrl, call) : toQuantity(otherChainId!);
+      case "wallet_addEthereumChain":
+        offered.push(...(call.params![0] as { rpcUrls: string[] }).rpcUrls);
+        return null;
       case "wallet_switchEthereumChain":
+        if (!isOnChain && offered.length === 0) throw Object.assign(new Error("Unrecognized chain"), { code: UNKNOWN_CHAIN });
+        isOnChain = true;
         return null;
       case "personal_sign":
       case "eth_signTypedData_v4":
@@ -90,7 +102,7 @@ export async function injectWallet(context: BrowserContext, wallet: Wallet, rpcU
     }
   });
   await context.addInitScript(announce, BINDING);
-  return { address: wallet.address, requests, rejectNext: () => (isRejecting = true) };
+  return { address: wallet.address, requests, offered, rejectNext: () => (isRejecting = true) };
 }
 
 async function forward(rpcUrl: string, { method, params = [] }: Call): Promise<unknown> {

@@ -1,0 +1,145 @@
+import { expect } from "chai";
+import { id, Wallet } from "ethers";
+import type { Page } from "playwright-core";
+
+import { theStage, type Stage, type Visitor } from "./stage.ts";
+import { confirm, confirmAll, connect, settled } from "./visiting.ts";
+
+// The way in, and the frame around all pages: the demo wallet, one's own wallet, credentials, the keyboard.
+
+const SHOWN_MS = 60_000;
+const PHONE = { width: 360, height: 640 };
+
+describe("the way in", function () {
+  this.timeout(1_200_000);
+  let stage: Stage;
+  const visitors: Visitor[] = [];
+  before(async () => (stage = await theStage()));
+  afterEach(async () => {
+    const closed = visitors.splice(0);
+    for (const { context } of closed) await context.close();
+    expect(closed.flatMap(({ complaints }) => complaints)).to.deep.equal([]);
+  });
+
+  const kept = <V extends Visitor>(visitor: V): V => {
+    visitor.page.setDefaultTimeout(SHOWN_MS);
+    visitors.push(visitor);
+    return visitor;
+  };
+  const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
+  const focused = (page: Page, selector: string) => page.locator(`${selector}:focus`).waitFor({ state: "attached" });
+  const coin = () => stage.job.program.contracts.classToken(stage.job.world.deployment.addresses.asset);
+
+  it("gives an investor a claim that waits, and keeps the demo wallet over a reload", async () => {
+    const { page, account } = kept(await stage.tryAs("investor"));
+    await page.getByRole("link", { name: "Claim your income" }).click();
+    await page.reload();
+    await page.getByRole("complementary").getByText("Demo wallet: Investor").waitFor();
+    const before = await coin().balanceOf(account);
+    await button(page, /^Claim.* RB1A/).click();
+    await page.getByRole("dialog").getByText("The demo wallet signs as soon as").waitFor();
+    await confirmAll(page);
+    expect((await coin().balanceOf(account)) - before).to.be.above(100_000_000n);
+  });
+
+  it("loads the demo wallet's code only when it is tried", async () => {
+    const { page } = kept(await stage.visit("/docs"));
+    const loaded: string[] = [];
+    page.on("request", (request) => loaded.push(request.url()));
+    const isLoaded = () => loaded.some((url) => url.includes("/demoWallet-"));
+    await page.goto("/start");
+    await settled(page);
+    expect(isLoaded()).to.equal(false);
+    await page.getByTestId("try-operator").click();
+    await page.getByTestId("steps").waitFor();
+    expect(isLoaded()).to.equal(true);
+  });
+
+  it("says that one's own wallet is on another chain, offers it this one, and fills it up", async () => {
+    const wallet = new Wallet(id("a wallet on the main chain"));
+    const visitor = kept(await stage.visit("/start", { wallet, walletChainId: 1 }));
+    const { page } = visitor;
+    await connect(visitor);
+    await page.getByTestId("wrong-chain").getByText("ID 31337").waitFor();
+    await button(page, "Operate with my wallet").click();
+    await page.getByTestId("steps").waitFor();
+    expect(await page.getByTestId("wrong-chain").count()).to.equal(0);
+    expect(visitor.wallet!.offered).to.deep.equal([stage.job.chainUrl]);
+    expect(await coin().balanceOf(wallet.address)).to.equal(1_000_000_000_000n);
+  });
+
+  it("takes a holder's request, which the provider declines, then signs, and the holder presents", async () => {
+    const wallet = new Wallet(id("a holder without a credential"));
+    await stage.job.provider.send("hardhat_setBalance", [wallet.address, "0xde0b6b3a7640000"]);
+    const holder = kept(await stage.visit("/start", { wallet }));
+    const provider = kept(await stage.visit("/start", { wallet: stage.job.world.cast.kycProvider }));
+    const ask = async (contact: string) => {
+      await holder.page.getByLabel("Your name, and how to reach you").fill(contact);
+      await holder.page.getByLabel("Country of residence").selectOption("Japan");
+      await button(holder.page, "Ask for a credential").click();
+      await holder.page.getByText("has had your request since").waitFor();
+      await provider.page.reload();
+      await provider.page.getByTestId("request").getByText(contact).waitFor();
+    };
+    for (const visitor of [holder, provider]) await connect(visitor);
+    await ask("<b>nobody</b>");
+    await provider.page.getByLabel("Reason, if you decline").fill("We cannot reach you.");
+    await button(provider.page, "Decline").click();
+    await provider.page.getByText("No request waits").waitFor();
+    await holder.page.reload();
+    await holder.page.getByText("declined your request: We cannot reach you.").waitFor();
+
+    await ask("holder@example.org");
+    await button(provider.page, "Sign the credential").click();
+    await confirm(provider.page);
+    await provider.page.getByText("No request waits").waitFor();
+    await holder.page.reload();
+    await button(holder.page, "Present the credential").click();
+    await confirm(holder.page);
+    await holder.page.getByText("You may hold shares. Your credential is valid until").waitFor();
+    expect((await stage.job.program.contracts.gate.holderOf(wallet.address)).country).to.equal("0x4a50");
+  });
+
+  it("lets a sponsor publish a prospectus, and tells it what is wrong with a file", async () => {
+    const visitor = kept(await stage.visit(`/facilities/${stage.funding}`, { wallet: stage.job.world.cast.sponsor }));
+    const { page } = visitor;
+    const publish = async (amount: string) => {
+      const gpus = [{ model: "H100", gpuCount: 8, country: "FI" }];
+      const risks = [{ title: "Rents", text: "They may fall." }];
+      const file = { summary: "Lots of visitors.", gpus, risks, uses: [{ purpose: "Advances", amount }], dates: [] };
+      const buffer = Buffer.from(JSON.stringify(file));
+      await page.locator("input[type=file]").setInputFiles({ name: `${amount}.json`, mimeType: "text/plain", buffer });
+      await button(page, "Sign and publish").click();
+    };
+    await connect(visitor);
+    await publish("9000000");
+    await page.getByRole("dialog").getByText("add up to the target").waitFor();
+    await button(page, "Cancel").click();
+    await publish("10000000");
+    await confirmAll(page);
+    await page.getByText("Show the prospectus").click();
+    await page.getByTestId("prospectus").getByText("H100 · Finland").waitFor();
+  });
+
+  it("moves the focus to what opens and back, on a phone", async () => {
+    const { page } = kept(await stage.tryAs("investor", PHONE));
+    await focused(page, "div:has(> section [data-testid=steps])");
+    const navigation = page.getByRole("navigation");
+    expect(await navigation.isVisible()).to.equal(false);
+    await button(page, "Open or close the navigation").press("Enter");
+    await focused(page, "nav a[aria-current=page]");
+    await navigation.getByRole("link").nth(-2).scrollIntoViewIfNeeded();
+    expect((await navigation.getByRole("link").nth(-2).boundingBox())!.y).to.be.below(PHONE.height);
+    await page.keyboard.press("Escape");
+    await focused(page, "button[aria-expanded=false]");
+
+    await page.getByRole("link", { name: "Subscribe to a facility that raises" }).press("Enter");
+    await focused(page, "main");
+    await page.getByRole("textbox", { name: "Amount" }).fill("1");
+    await button(page, "Subscribe").press("Enter");
+    await focused(page, "[role=dialog] *");
+    await page.keyboard.press("Escape");
+    await focused(page, 'button:has-text("Subscribe")');
+    expect(await page.evaluate("document.documentElement.scrollWidth")).to.be.at.most(PHONE.width);
+  });
+});

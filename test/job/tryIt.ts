@@ -1,0 +1,133 @@
+import { existsSync, readFileSync } from "node:fs";
+
+import { expect } from "chai";
+import type { Page } from "playwright-core";
+
+import { headAt } from "../../scripts/world/blockTime.ts";
+import { CHROMIUM, startStage, type Newcomer, type Stage } from "../e2e/stage.ts";
+import { confirm, confirmAll } from "../e2e/visiting.ts";
+import { needs } from "../needs.ts";
+
+// One short story for each role, in a browser that has no wallet, on a world without a history. Each follows the links
+// of its steps. `npm run e2e` has the long ones.
+
+const SHOWN_MS = 120_000;
+const UNITS = 1_000_000n;
+
+describe('a newcomer who presses "Try it"', function () {
+  this.timeout(900_000);
+  let stage: Stage;
+  let visitor: Newcomer;
+  let page: Page;
+
+  before(async function () {
+    needs(this, existsSync(CHROMIUM), "install Debian's chromium");
+    stage = await startStage(false);
+    await stage.passHours(1);
+  });
+  afterEach(async () => {
+    await visitor.context.close();
+    expect(visitor.complaints).to.deep.equal([]);
+  });
+
+  const tryAs = async (...asked: Parameters<Stage["tryAs"]>) => {
+    visitor = await stage.tryAs(...asked);
+    ({ page } = visitor);
+    page.setDefaultTimeout(SHOWN_MS);
+  };
+  const step = async (name: string) => {
+    await page.goto("/start");
+    await page.getByTestId("steps").getByRole("link", { name }).click();
+  };
+  const press = (name: string) => page.getByRole("main").getByRole("button", { name, exact: true }).click();
+  const act = async (name: string) => {
+    await press(name);
+    await confirmAll(page);
+  };
+  const contracts = () => stage.job.program.contracts;
+  const balance = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(visitor.account);
+
+  it("as investor reads a prospectus, subscribes, and gets money into the vault and out again", async () => {
+    await tryAs("investor");
+    await step("Subscribe to a facility that raises");
+    await page.getByTestId("prospectus").getByText("GPUs lose value quickly").waitFor();
+    await page.getByRole("textbox", { name: "Amount" }).fill("10000");
+    await act("Subscribe");
+    const senior = contracts().classToken(await contracts().facility(stage.raising).classToken(0));
+    expect(await senior.balanceOf(visitor.account)).to.equal(10_000n * UNITS);
+
+    await stage.job.program.keep(BigInt(await headAt(stage.job.provider)));
+    await step("Deposit in the vault");
+    await page.getByRole("textbox", { name: "Amount" }).fill("5000");
+    await act("Deposit");
+    await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();
+    await page.getByRole("textbox", { name: "Shares" }).fill("1000");
+    await act("Request redemption");
+    expect(await balance()).to.equal(985_000n * UNITS);
+    await stage.passHours(2);
+    await stage.answer();
+    await act("Claim");
+    expect(await balance()).to.be.above(985_000n * UNITS);
+  });
+
+  it("as operator registers a lot, leases it, and has it financed", async () => {
+    await tryAs("operator");
+    const devices = await stage.download(visitor, /device list/);
+    const choose = async (name: string, typed: string) => {
+      await page.getByRole("combobox", { name, exact: true }).click();
+      await page.getByRole("option", { name: typed }).first().click();
+    };
+    await step("Register a site and a lot");
+    await page.getByRole("combobox", { name: "Country" }).fill("united states");
+    await page.getByRole("option", { name: "United States (US)" }).click();
+    await page.getByLabel("Grid zone").fill("ERCOT");
+    await act("Register site");
+    await choose("Site", "ERCOT");
+    await choose("GPU model", "H100");
+    await page.getByLabel("Acquisition cost of the lot").fill("240000");
+    await page.getByLabel("In service since").fill("2025-12-01");
+    await page.locator("input[type=file]").first().setInputFiles(devices);
+    await page.getByTestId("sound").waitFor();
+    await press("Register lot");
+    await confirm(page);
+    const lotId = (await page.getByTestId("enrolled").getAttribute("data-lot"))!;
+    await stage.answer();
+
+    await step("Lease the lot");
+    await press("Draft a lease");
+    await press("Use the simulated lessee");
+    await page.getByTestId("draft").getByLabel("Start").fill("2026-01-03");
+    await page.getByTestId("draft").getByLabel("Rent per month").fill("8400");
+    await press("Save draft");
+    await page.getByText("waiting for the lessee").waitFor();
+    await stage.answer();
+    await act("Open");
+
+    await step("Have the lot financed");
+    const before = await balance();
+    await page.getByTestId(`advance-${stage.funding}`).getByRole("button", { name: "Offer the lot" }).click();
+    await confirmAll(page);
+    await stage.answer();
+    expect(await contracts().registry.lienHolder(lotId)).to.equal(stage.funding);
+    expect((await balance()) - before).to.equal(168_000n * UNITS);
+    await page.goto("/start");
+    await page.getByRole("log").getByText(`The sponsor drew 168,000.00 tUSD on lot ${lotId}`).waitFor();
+    const { closed } = await stage.job.passHour();
+    expect(closed.report.devicesReportingCount).to.equal(80n);
+  });
+
+  it("as auditor attests the lot that waits, and saves working papers", async () => {
+    await tryAs("auditor");
+    const inventory = await stage.download(visitor, /inventory/);
+    await step("Attest the lot");
+    await page.locator("input[type=file]").setInputFiles(inventory);
+    await act("Preview and attest");
+    const { auditor } = await contracts().registry.attestations(await stage.waitingLot(), 1);
+    expect(auditor).to.equal(visitor.account);
+
+    await step("Save your working papers");
+    const download = page.waitForEvent("download");
+    await press("Save working papers");
+    expect(readFileSync(await (await download).path()).includes(".csv")).to.equal(true);
+  });
+});
