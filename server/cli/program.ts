@@ -19,6 +19,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   notify: async () => (await import("./notify.ts")).notifyCommand(),
   operator: async () => (await import("./operator.ts")).operatorCommand(),
   oracle: async () => (await import("./oracle.ts")).oracleCommand(),
+  profile: async () => (await import("./invest/profile.ts")).profileCommand(),
   prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
   prove: async () => (await import("./prove.ts")).proveCommand(),
 };

@@ -2,6 +2,7 @@ import { openRegistry, type Registry } from "../chain/registry.ts";
 import type { Follower } from "../chain/follow.ts";
 import type { Files } from "../store/files.ts";
 import { tradingSources } from "./marketSources.ts";
+import { operatorSources } from "./operator/operatorSources.ts";
 import { credentialSources } from "./papers/credentials.ts";
 import { prospectusSources } from "./papers/prospectuses.ts";
 import { factSources, type FactsOptions } from "./registrySources.ts";
@@ -36,8 +37,9 @@ export function openCapital(options: CapitalOptions) {
     });
   return {
     ...tradingSources(options),
+    ...factSources({ ...options, registry }),
+    ...operatorSources({ ...options, registry }),
     ...credentialSources(options),
     ...prospectusSources(options),
-    ...factSources({ ...options, registry }),
   };
 }

@@ -22,8 +22,10 @@ const TABLES: Readonly<Record<string, string>> = {
   lease_drafts: "place",
   credential_requests: "place",
   prospectuses: "facility, version",
+  hosts: "operator, node_id",
   ended_sessions: "session_id",
   past_prices: "block_hash",
+  vault_prices: "day_index",
   equivocations: "epoch",
 };
 const ROWS_FILE = "rows.txt";

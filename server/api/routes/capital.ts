@@ -5,6 +5,7 @@ import { credentialRoutes } from "./credentials.ts";
 import { draftRoutes } from "./drafts.ts";
 import { exchangeRoutes } from "./exchange.ts";
 import { marketRoutes } from "./markets.ts";
+import { operatorRoutes } from "./operators.ts";
 import { registryRoutes } from "./registry.ts";
 import { vaultRoutes } from "./vault.ts";
 
@@ -21,4 +22,5 @@ export function capitalRoutes(app: Api, capital: CapitalSources): void {
   ]) {
     add(app, capital);
   }
+  operatorRoutes(app, capital);
 }

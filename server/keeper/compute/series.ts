@@ -16,6 +16,7 @@ import type { Recorder } from "../meters.ts";
 type Market = NonNullable<Contracts["compute"]>;
 
 export interface SeriesKeeper {
+  clear(series: Series, turn: Turn): Promise<void>;
   /** Clears its auction, and doubts or voids it if its lot does not back it. */
   watch(series: Series, turn: Turn): Promise<void>;
   /** Settles its days that have ended. Returns the first that has to wait. */
@@ -44,7 +45,11 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
   /** Starts the week in which a lot can be attested again, and voids the hours to come after it. */
   const doubt = async ({ seriesId, terms }: Series, doubtedAt: bigint, { nowAt, act, defer }: Turn) => {
     const subject = `series ${seriesName(seriesId)}`;
-    const isGone = (await registry.isRetired(terms.lotId)) || (await registry.isFrozen(terms.lotId));
+    const { lotId, country } = terms;
+    const isGone =
+      (await registry.isRetired(lotId)) ||
+      (await registry.isFrozen(lotId)) ||
+      (await registry.country(lotId)) !== country;
     const isDoubted = nowAt < doubtedAt + FORGET_SEC;
     if (isGone || (isDoubted && nowAt >= doubtedAt + CURE_SEC))
       return await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));
@@ -65,6 +70,8 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
   };
 
   return {
+    clear,
+
     async watch(series, turn) {
       const { seriesId, terms } = series;
       const { nowAt } = turn;

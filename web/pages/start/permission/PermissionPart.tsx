@@ -8,6 +8,7 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { useProfile } from "../../../profiles.ts";
 import { useWallet } from "../../../wallet.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { permissionWords } from "./permissionWords.ts";
@@ -52,11 +53,17 @@ function Providers({ providers }: { providers: string[] }) {
         {words.providers}
       </Text>
       {providers.map((provider) => (
-        <Text key={provider} size="sm" component="div" style={{ overflowWrap: "anywhere" }}>
-          <AddressText value={provider} />
-        </Text>
+        <Provider key={provider} address={provider} />
       ))}
     </Stack>
+  );
+}
+
+function Provider({ address }: { address: string }) {
+  return (
+    <Text size="sm" component="div" style={{ overflowWrap: "anywhere" }}>
+      <AddressText value={address} /> {useProfile(address)?.website}
+    </Text>
   );
 }
 
