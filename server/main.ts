@@ -71,6 +71,8 @@ export interface ProgramOptions {
   readonly agents: readonly LocalHost[];
   /** The API's address. It overrides the settings. Port 0 takes any free port. */
   readonly api: { readonly host?: string; readonly port?: number };
+  /** Called if a contract refuses the keeper something of one subject. Without it, the error ends the turn. */
+  readonly onKeeperFailure?: ((subject: string, error: unknown) => void) | undefined;
   /** The demo of the main job. The API serves it only where settings and chain allow one. */
   readonly demo?: DemoDesk | undefined;
 }
@@ -122,7 +124,7 @@ const TURN_SEC = 2;
 const CLOSE_MS = 60_000;
 
 export async function startProgram(options: ProgramOptions): Promise<Program> {
-  const { deployment } = options;
+  const { deployment, onKeeperFailure } = options;
   const { addresses } = deployment;
   const { dataDir } = options.store;
   const { host, port } = options.api;
@@ -190,7 +192,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       closing.add(() => oracle.stop());
       oracle.start(STEP_EVERY_MS);
     }
-    const keeper = startKeeper(contracts, deployment);
+    const keeper = startKeeper(contracts, deployment, onKeeperFailure && { onFailure: onKeeperFailure });
     const agentOf = new Map<string, AgentHost>();
     const addAgents = async (hosts: readonly LocalHost[], folder: string) => {
       const agents = await startAgents(hosts, oracleHost, domain, join(dataDir, folder));

@@ -2,6 +2,7 @@ import { useQueryClient } from "@tanstack/react-query";
 import { Alert, Button, Group, Modal, Stack, Table, Text, type ButtonProps } from "@mantine/core";
 import type { TransactionReceipt, TransactionResponse } from "ethers";
 import { useEffect, useEffectEvent, useRef, useState, type ReactNode } from "react";
+import { Link } from "wouter";
 import { API_KEY, useAnswer } from "./api.tsx";
 import type { Chain, FailedAction } from "./chain.ts";
 import { AddressText } from "./components/AddressText.tsx";
@@ -321,6 +322,7 @@ function Failure({ failure }: { failure: FailedAction }) {
       {sentence ?? (
         <Stack gap={4}>
           {told !== undefined && <Text style={{ overflowWrap: "anywhere" }}>{told}</Text>}
+          {failure.code === "ERC7943CannotReceive" && <Link href="/start">{wallet.toPermission}</Link>}
           <Text size="xs" className="mono">
             {failure.code}
           </Text>

@@ -3,7 +3,7 @@ import { createContext, use, useCallback, useEffect, useMemo, useState, type Rea
 import type { DemoRole } from "../server/protocol/api/demo.ts";
 import type { Session } from "./answers.ts";
 import { API_KEY, ask, tell, useAnswer } from "./api.tsx";
-import { DEMO_WALLET, keptWallet } from "./demo/keptWallet.ts";
+import { DEMO_WALLET, keptWallet, type DemoWallet } from "./demo/keptWallet.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
 import { switchWallet } from "./walletChain.ts";
 import { discoverWallets } from "./walletDiscovery.ts";
@@ -43,7 +43,7 @@ const KEPT = "rackbond.wallet";
 export function WalletProvider({ children }: { children: ReactNode }) {
   const client = useQueryClient();
   const [wallets, setWallets] = useState<AnnouncedWallet[]>([]);
-  const [wallet, setWallet] = useState<AnnouncedWallet>();
+  const [wallet, setWallet] = useState<AnnouncedWallet | DemoWallet>();
   const [account, setAccount] = useState<string>();
   const [chainId, setChainId] = useState<number>();
   const deployment = useAnswer("/v1/deployment").data;
@@ -110,7 +110,6 @@ export function WalletProvider({ children }: { children: ReactNode }) {
         if (walletFaultOf(error) !== "Wallet_Declined") throw error;
       });
     };
-    const isDemo = wallet?.info.rdns === DEMO_WALLET && deployment !== undefined;
     return {
       wallets,
       wallet,
@@ -118,7 +117,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       viewer,
       isOnChain: deployment === undefined || chainId === undefined ? undefined : chainId === deployment.chainId,
       connect,
-      demoRole: isDemo ? keptWallet(deployment.id)?.role : undefined,
+      demoRole: wallet !== undefined && "role" in wallet ? wallet.role : undefined,
       tryDemo: async (role) => {
         const { openDemoWallet } = await import("./demo/demoWallet.ts");
         const found = openDemoWallet(deployment ?? (await ask("/v1/deployment")), role);

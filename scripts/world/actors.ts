@@ -1,6 +1,13 @@
 import { ZeroHash, type Block, type JsonRpcProvider, type Wallet } from "ethers";
 
-import { answerOrRefusal, contractsAt, send, sendAppraisal, type Contracts } from "../../server/protocol/contracts.ts";
+import {
+  answerOrRefusal,
+  contractsAt,
+  explainRevert,
+  send,
+  sendAppraisal,
+  type Contracts,
+} from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { signOrder, type Order } from "../../server/protocol/order.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
@@ -52,7 +59,16 @@ export async function fillRedemptions(vault: Contracts["vault"]): Promise<void> 
   }
 }
 
-export function actorsOf(world: World, fleet: readonly FleetLot[], provider: JsonRpcProvider): Actors {
+/**
+ * Visitors can change what the actors count on: they can revoke an attestation, or take all of the vault's cash. With
+ * `onRefusal`, an actor that a contract refuses leaves that step out.
+ */
+export function actorsOf(
+  world: World,
+  fleet: readonly FleetLot[],
+  provider: JsonRpcProvider,
+  onRefusal?: (subject: string, refusal: Refusal) => void,
+): Actors {
   const { deployment, cast } = world;
   const { addresses } = deployment;
   const place = deployment.facilities[0] as Deployment["facilities"][number];
@@ -148,6 +164,42 @@ export function actorsOf(world: World, fleet: readonly FleetLot[], provider: Jso
     return `vault pays its saver ${dollars(assets)} for shares asked back`;
   };
 
+  /** Returns whether an invoice was paid. */
+  const payLease = async (leaseId: bigint): Promise<boolean> => {
+    const { terms, status } = await as(cast.keeper).leases.lease(leaseId);
+    const lessee = cast.lessees.find(({ address }) => address === terms.lessee);
+    if (lessee === undefined) return false; // the lessee is not in the cast
+    let isPaid = false;
+    const { leases } = as(lessee);
+    const { settledCount, prepaidAssets, owedAssets } = status;
+    for (let period = 0n; owedAssets > 0n && period < settledCount; period++) {
+      const { assets: leftAssets, lateFeeAssets } = await leases.receivable(leaseId, period);
+      if (leftAssets === 0n) continue;
+      const assets = leftAssets + lateFeeAssets;
+      await fund(context, lessee, addresses.leases, assets);
+      await send(leases.pay(leaseId, period, assets));
+      isPaid = true;
+    }
+    const isOver = settledCount === status.endCount;
+    if (terms.baseRentAssets > prepaidAssets && !isOver) {
+      const missing = terms.baseRentAssets - prepaidAssets;
+      await fund(context, lessee, addresses.leases, missing);
+      await send(leases.prepay(leaseId, missing));
+    }
+    return isPaid;
+  };
+
+  const apart = async <T>(subject: string, work: Promise<T>): Promise<T | undefined> => {
+    try {
+      return await work;
+    } catch (error) {
+      const refusal = error instanceof Refusal ? error : explainRevert(error);
+      if (onRefusal === undefined || refusal === undefined) throw error;
+      onRefusal(subject, refusal);
+      return undefined;
+    }
+  };
+
   return {
     async endDay(at) {
       const keeper = as(cast.keeper);
@@ -156,31 +208,13 @@ export function actorsOf(world: World, fleet: readonly FleetLot[], provider: Jso
       if (leftSec < 0 || leftSec >= DAY_SEC) return;
       const { vault } = as(cast.saver);
       const shares = ((await vault.balanceOf(cast.saver.address)) * REDEEM_BPS) / BPS;
-      await send(vault.requestRedeem(shares, cast.saver.address, cast.saver.address));
+      await apart("the saver's redemption", send(vault.requestRedeem(shares, cast.saver.address, cast.saver.address)));
     },
     async payRent() {
       let isPaid = false;
       const leaseCount = await as(cast.keeper).leases.leaseCount();
       for (let leaseId = 1n; leaseId <= leaseCount; leaseId++) {
-        const { terms, status } = await as(cast.keeper).leases.lease(leaseId);
-        const lessee = cast.lessees.find(({ address }) => address === terms.lessee);
-        if (lessee === undefined) continue; // the lessee is not in the cast
-        const { leases } = as(lessee);
-        const { settledCount, prepaidAssets, owedAssets } = status;
-        for (let period = 0n; owedAssets > 0n && period < settledCount; period++) {
-          const { assets: leftAssets, lateFeeAssets } = await leases.receivable(leaseId, period);
-          if (leftAssets === 0n) continue;
-          const assets = leftAssets + lateFeeAssets;
-          await fund(context, lessee, addresses.leases, assets);
-          await send(leases.pay(leaseId, period, assets));
-          isPaid = true;
-        }
-        const isOver = settledCount === status.endCount;
-        if (terms.baseRentAssets > prepaidAssets && !isOver) {
-          const missing = terms.baseRentAssets - prepaidAssets;
-          await fund(context, lessee, addresses.leases, missing);
-          await send(leases.prepay(leaseId, missing));
-        }
+        if (await apart(`rent of lease ${leaseId}`, payLease(leaseId))) isPaid = true;
       }
       return isPaid;
     },
@@ -190,12 +224,13 @@ export function actorsOf(world: World, fleet: readonly FleetLot[], provider: Jso
       for (const investor of cast.investors) claimed.push(await claim(investor, senior));
       claimed.push(await claim(cast.equity, residual));
       const income = await as(cast.keeper).classToken(senior).claimableAssets(addresses.vault);
-      await send(as(cast.keeper).vault.claimIncome(senior));
+      await apart("the vault's income", send(as(cast.keeper).vault.claimIncome(senior)));
       const story = [`holders claim ${claimed.map(dollars).join(" + ")}, the vault ${dollars(income)}`];
-      await appraise();
-      if (paymentIndex === 0) story.push(await trade());
-      story.push(await redeem());
-      story.push(paymentIndex === 0 ? await borrow() : await repay());
+      await apart("the appraisal", appraise());
+      for (const step of paymentIndex === 0 ? [trade, redeem, borrow] : [redeem, repay]) {
+        const told = await apart(`a holder's ${step.name}`, step());
+        if (told !== undefined) story.push(told);
+      }
       return story;
     },
   };

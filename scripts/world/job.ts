@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../../server/closing.ts";
+import { messageOf } from "../../server/failure.ts";
 import { connectChain, startProgram, type ClosedEpoch, type LocalHost, type Program } from "../../server/main.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { openQueue } from "../../server/queue.ts";
@@ -103,10 +104,13 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     const parts = { seed: options.seed, startAt, world, provider, clock, turns, chainUrl: chain.url };
     const desk =
       hasDemo && world.hasDemo ? openDemo({ ...parts, model: fleet[0]!.model, program: () => program }) : undefined;
+    // Without visitors, a refusal is a fault of this program.
+    const onRefusal = desk && ((subject: string, error: unknown) => say(`${subject} is left out: ${messageOf(error)}`));
     const program: Program = await startProgram({
       ...programOptions(world, fleet, chain.url, options),
       store: { dataDir: folder.path, log: say },
       demo: desk,
+      onKeeperFailure: onRefusal,
     });
     closing.add(() => program.stop());
     closing.add(() => turns.ended());
@@ -122,7 +126,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       folder: folder.path,
       program,
       provider,
-      actors: actorsOf(world, fleet, provider),
+      actors: actorsOf(world, fleet, provider, onRefusal),
       doHoldersAct: true,
       say,
     };

@@ -28,7 +28,12 @@ export interface InjectedWallet {
 }
 
 /** Puts a wallet into every page of a browser context. With `otherChainId` it must be offered the chain first. */
-export async function injectWallet(context: BrowserContext, wallet: Wallet, rpcUrl: string, otherChainId?: number): Promise<InjectedWallet> {
+export async function injectWallet(
+  context: BrowserContext,
+  wallet: Wallet,
+  rpcUrl: string,
+  otherChainId?: number,
+): Promise<InjectedWallet> {
   // Nothing is cached: the nonce of the next of two transactions in a row is another one.
   const provider = new JsonRpcProvider(rpcUrl, undefined, { staticNetwork: true, batchMaxCount: 1, cacheTimeout: -1 });
   context.once("close", () => provider.destroy());
@@ -79,7 +84,8 @@ export async function injectWallet(context: BrowserContext, wallet: Wallet, rpcU
         offered.push(...(call.params![0] as { rpcUrls: string[] }).rpcUrls);
         return null;
       case "wallet_switchEthereumChain":
-        if (!isOnChain && offered.length === 0) throw Object.assign(new Error("Unrecognized chain"), { code: UNKNOWN_CHAIN });
+        if (!isOnChain && offered.length === 0)
+          throw Object.assign(new Error("Unrecognized chain"), { code: UNKNOWN_CHAIN });
         isOnChain = true;
         return null;
       case "personal_sign":

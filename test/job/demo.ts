@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { expect } from "chai";
 import { id, Wallet } from "ethers";
 
+import { actorsOf } from "../../scripts/world/actors.ts";
 import { headAt } from "../../scripts/world/blockTime.ts";
 import { nodeKeyOf } from "../../scripts/world/cast.ts";
 import { startJob, type Hour, type Job } from "../../scripts/world/job.ts";
@@ -157,7 +158,7 @@ describe("the main job at today's date", function () {
       const [hour] = await catchUp();
       expect(hour!.closed.report.devicesReportingCount).to.equal(72n);
       expect(await job.program.contracts.registry.lotCount()).to.equal(lotCount);
-      expect(said.filter((text) => /^(demo|epoch)/.test(text))).to.deep.equal([]);
+      expect(said.filter((text) => /^demo|^epoch|left out/.test(text))).to.deep.equal([]);
     });
   });
 
@@ -181,6 +182,17 @@ describe("the main job at today's date", function () {
       await admitted("second auditor", "auditor");
       const nextId = (await job.demo!.state()).waitingLotId!;
       expect([nextId === lotId, await registry.evidenceClass(nextId)]).to.deep.equal([false, 0n]);
+    });
+
+    it("lets its holders leave out what a visitor has made impossible", async () => {
+      const { world, fleet, provider } = job;
+      const { registry } = contractsOf(await admitted("strict auditor", "auditor"));
+      for (const lotId of [1, 2]) await send(registry.revokeAttestation(lotId, 1));
+      const left: string[] = [];
+      await actorsOf(world, fleet, provider, (subject) => left.push(subject)).afterPayment(0);
+      expect(left).to.include("a holder's trade");
+      const strict = actorsOf(world, fleet, provider).afterPayment(0);
+      expect(await strict.catch((error: unknown) => error)).to.be.an("error");
     });
 
     it("has GPU-hours to buy, and a power event to come", async () => {

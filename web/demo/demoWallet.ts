@@ -1,15 +1,11 @@
 import { BrowserProvider, getBytes, hexlify, randomBytes, Wallet, type TypedDataField } from "ethers";
 import type { DemoRole, RelayAnswer } from "../../server/protocol/api/demo.ts";
 import { tell } from "../api.tsx";
-import type { AnnouncedWallet, Eip1193Provider } from "../eip1193.ts";
-import { DEMO_WALLET, keepWallet, keptWallet } from "./keptWallet.ts";
+import type { Eip1193Provider } from "../eip1193.ts";
+import { DEMO_WALLET, keepWallet, keptWallet, type DemoWallet } from "./keptWallet.ts";
 
 // A wallet in the page, for the demo. It signs whatever the portal asks, and reaches the chain through the main job.
 // This module is loaded only when a visitor tries the demo.
-
-export interface DemoWallet extends AnnouncedWallet {
-  readonly address: string;
-}
 
 interface Transaction {
   to?: string;
@@ -41,7 +37,7 @@ export function openDemoWallet({ id, chainId }: { id: string; chainId: number },
   keepWallet({ deploymentId: id, role, keys: { ...keys, [role]: key } });
   const signer = new Wallet(key, new BrowserProvider(RELAY, chainId, { cacheTimeout: -1, staticNetwork: true }));
   const info = { uuid: DEMO_WALLET, rdns: DEMO_WALLET, name: "", icon: "" };
-  return { info, address: signer.address, provider: { request: (call) => answer(signer, call) } };
+  return { info, role, address: signer.address, provider: { request: (call) => answer(signer, call) } };
 }
 
 async function answer(signer: Wallet, call: Parameters<Eip1193Provider["request"]>[0]): Promise<unknown> {

@@ -1,4 +1,5 @@
 import type { DemoRole } from "../../server/protocol/api/demo.ts";
+import type { AnnouncedWallet } from "../eip1193.ts";
 
 // What the browser keeps of the demo wallet: a key for each role that was tried. The keys are worth nothing outside
 // their world, and the next world gets new ones.
@@ -7,9 +8,14 @@ import type { DemoRole } from "../../server/protocol/api/demo.ts";
 export const DEMO_WALLET = "org.rackbond.demo";
 const KEPT = "rackbond.demo";
 
+export interface DemoWallet extends AnnouncedWallet {
+  readonly role: DemoRole;
+  readonly address: string;
+}
+
 export interface KeptWallet {
   readonly deploymentId: string;
-  /** The role in use. */
+  /** The role that was tried last. */
   readonly role: DemoRole;
   readonly keys: Partial<Record<DemoRole, string>>;
 }

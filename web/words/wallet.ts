@@ -6,6 +6,7 @@ export const walletWords = inBoth({
   en: {
     faults: ENGLISH_FAULTS,
     chainId: (id: string) => `Chain ID: ${id}`,
+    toPermission: "How to get a credential",
     needsChain: (name: string, id: string) => `You can read everything. To act, switch it to ${name} (ID ${id}).`,
   },
   ja: {
@@ -27,6 +28,7 @@ export const walletWords = inBoth({
         "このアカウントにはガス代を支払う残高が足りません。チェーンの通貨を送金してから、もう一度お試しください。",
     },
     chainId: (id: string) => `チェーン ID: ${id}`,
+    toPermission: "資格証明の取得方法",
     needsChain: (name, id) => `閲覧はそのままできます。操作するには ${name}（ID ${id}）に切り替えてください。`,
   },
 });

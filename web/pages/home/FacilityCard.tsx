@@ -13,10 +13,7 @@ import { homeWords } from "../../words/home.ts";
 export function FacilityCard({ facility }: { facility: Facility }) {
   const words = useWords(homeWords);
   const { language } = useLanguage();
-  const { covenants, dscrBps, classes, nextPaymentAt } = facility;
-  const senior = classes.find(({ kind }) => kind === "Senior");
-  const owed = classes.reduce((sum, { outstandingAssets }) => sum + BigInt(outstandingAssets), 0n);
-  const isTight = dscrBps !== null && dscrBps < covenants.trapDscrBps;
+  const senior = facility.classes.find(({ kind }) => kind === "Senior");
   return (
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>
       <Link href={`/facilities/${facility.address}`} className="surface card">
@@ -27,28 +24,68 @@ export function FacilityCard({ facility }: { facility: Facility }) {
                 {facility.name}
               </Text>
               <Text size="sm" c="dimmed">
-                {words.lotsAndGpus(facility.lotIds.length, countText(facility.gpuCount, language))}
+                {facility.lotIds.length === 0
+                  ? words.noLots
+                  : words.lotsAndGpus(facility.lotIds.length, countText(facility.gpuCount, language))}
               </Text>
             </div>
             <StateBadge state={facility.state} />
           </Group>
           <SimpleGrid cols={{ base: 2, xs: 3 }} spacing="md" verticalSpacing="sm" component="dl" m={0}>
             <Fact label={words.coupon}>{senior === undefined ? "—" : percentText(senior.couponBps, language)}</Fact>
-            <Fact label={words.outstanding}>
-              <Money assets={owed} isShort />
-            </Fact>
-            <Fact label={words.dscr} tone={isTight ? "bad" : undefined}>
-              {dscrBps === null ? "—" : timesText(dscrBps, language)}
-            </Fact>
-            <Fact label={words.evidence}>{facility.evidenceClass ?? "—"}</Fact>
-            <Fact label={words.related}>{percentText(facility.relatedPartyBps, language, 1)}</Fact>
-            <Fact label={words.nextPayment}>
-              {nextPaymentAt === null ? words.noneDue : <When at={nextPaymentAt} isDateOnly />}
-            </Fact>
+            {facility.state === "Raising" || facility.state === "Funding" ? (
+              <RaiseFacts facility={facility} />
+            ) : (
+              <RunningFacts facility={facility} />
+            )}
           </SimpleGrid>
         </Stack>
       </Link>
     </InMoney>
+  );
+}
+
+function RaiseFacts({ facility }: { facility: Facility }) {
+  const words = useWords(homeWords);
+  const sumOf = (name: "outstandingAssets" | "targetAssets") =>
+    facility.classes.reduce((sum, one) => sum + BigInt(one[name]), 0n);
+  const isRaising = facility.state === "Raising";
+  return (
+    <>
+      <Fact label={words.raised}>
+        <Money assets={sumOf("outstandingAssets")} isShort />
+      </Fact>
+      <Fact label={words.target}>
+        <Money assets={sumOf("targetAssets")} isShort />
+      </Fact>
+      <Fact label={isRaising ? words.raiseEnds : words.firstPayment}>
+        <When at={isRaising ? facility.raiseUntilAt : facility.firstPaymentAt} isDateOnly />
+      </Fact>
+    </>
+  );
+}
+
+function RunningFacts({ facility }: { facility: Facility }) {
+  const words = useWords(homeWords);
+  const { language } = useLanguage();
+  const { covenants, dscrBps, classes, nextPaymentAt } = facility;
+  const owed = classes.reduce((sum, { outstandingAssets }) => sum + BigInt(outstandingAssets), 0n);
+  const isTight = dscrBps !== null && dscrBps < covenants.trapDscrBps;
+  const coverBps = dscrBps ?? facility.cover?.ratioBps ?? null;
+  return (
+    <>
+      <Fact label={words.outstanding}>
+        <Money assets={owed} isShort />
+      </Fact>
+      <Fact label={words.dscr} tone={isTight ? "bad" : undefined}>
+        {coverBps === null ? "—" : timesText(coverBps, language)}
+      </Fact>
+      <Fact label={words.evidence}>{facility.evidenceClass ?? "—"}</Fact>
+      <Fact label={words.related}>{percentText(facility.relatedPartyBps, language, 1)}</Fact>
+      <Fact label={words.nextPayment}>
+        {nextPaymentAt === null ? words.noneDue : <When at={nextPaymentAt} isDateOnly />}
+      </Fact>
+    </>
   );
 }
 
