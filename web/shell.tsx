@@ -40,7 +40,7 @@ export function Shell() {
   const demo = useDemo();
   const { account, isOnChain } = useWallet();
   const burger = useRef<HTMLButtonElement>(null);
-  const navigation = useRef<HTMLElement>(null);
+  const navigation = useRef<HTMLDivElement>(null);
   const content = useRef<HTMLDivElement>(null);
   const shownLocation = useRef(location);
   useEffect(() => {
