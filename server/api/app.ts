@@ -36,6 +36,7 @@ import { fleetMetricsRoutes, metricsRoutes } from "./routes/metrics.ts";
 import { paperRoutes } from "./routes/papers.ts";
 import { peerRoutes, type PeerSources } from "./routes/peers.ts";
 import { proofRoutes } from "./routes/proofs.ts";
+import { prospectusRoutes } from "./routes/prospectuses.ts";
 import { readingRoutes } from "./routes/readings.ts";
 import { reportRoutes } from "./routes/reports.ts";
 import { serviceRoutes } from "./routes/service.ts";
@@ -160,6 +161,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   historyRoutes(app, sources);
   lotRoutes(app, sources);
   if (sources.capital !== undefined) capitalRoutes(app, sources.capital);
+  if (sources.capital !== undefined) prospectusRoutes(app, sources, sources.capital);
   leaseRoutes(app, sources);
   computeRoutes(app, sources.compute);
   accountRoutes(app, sources);
