@@ -23,6 +23,7 @@ import { KeyFigures } from "./KeyFigures.tsx";
 import { InAMinute } from "./minute/InAMinute.tsx";
 import { OverviewTab } from "./OverviewTab.tsx";
 import { PaymentsTab } from "./PaymentsTab.tsx";
+import { ProspectusSection } from "./prospectus/ProspectusSection.tsx";
 import { ReportsTab } from "./ReportsTab.tsx";
 
 const TABS = [
@@ -72,6 +73,7 @@ function Shown({ facility }: { facility: Facility }) {
       <InAMinute facility={facility}>
         <KeyFigures facility={facility} />
       </InAMinute>
+      <ProspectusSection facility={facility} />
       <SubscribePanel facility={facility} />
       <OwnShares facility={facility} />
       <Tabs value={tab} onChange={(chosen) => navigate(`/${chosen ?? "overview"}`)} keepMounted={false}>
