@@ -53,7 +53,7 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       (await registry.country(lotId)) !== country;
     const isDoubted = nowAt < doubtedAt + FORGET_SEC;
     if (isGone || (isDoubted && nowAt >= doubtedAt + CURE_SEC))
-      return await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));
+      { await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId))); return; }
     if (isDoubted) defer({ subject, cause: { kind: "NotBacked", untilAt: doubtedAt + CURE_SEC } });
     else await act({ verb: "doubt", subject }, () => send(market.doubt(seriesId)));
   };
