@@ -8,7 +8,7 @@ import {
 import { ZERO_BYTES32, type Hex } from "../protocol/bytes.ts";
 import { addDrops, noDrops, type Drops } from "../protocol/telemetry/drops.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
-import { readingHash, type DeviceHour, type Reading } from "../protocol/telemetry/reading.ts";
+import { FLAG_SM_UNKNOWN, readingHash, type DeviceHour, type Reading } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { MAX_BOARD_MW, type Scrape } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt, epochStartAt } from "../protocol/units.ts";
@@ -31,6 +31,8 @@ export interface NodeSettings {
   readonly allocation: Allocation;
   /** If there is no scrape for longer than this, the time in between does not count as available. */
   readonly maxGapSec: number;
+  /** Whether the lot is committed to use less power in an hour. It is asked when the hour is closed. */
+  readonly isCommitted?: (lotId: bigint, epoch: bigint) => boolean;
 }
 
 /** The state of a node that must be kept between two readings. */
@@ -236,10 +238,12 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       const hour = hours.get(epoch);
       if (epoch <= state.epoch || hour === undefined || hour.boards.size === 0) return undefined;
       const lateCount = [...lateCounts.values()].reduce((sum, count) => sum + count, 0);
+      const isCommitted = settings.isCommitted?.(settings.lotId, epoch) === true;
       const devices = [...hour.boards]
         .map(([name, span]) => {
           const droppedCount = (hour.droppedCounts.get(name) ?? 0) + (lateCounts.get(name) ?? 0);
-          return deviceHour(name, places.get(name) as number, span, droppedCount);
+          const device = deviceHour(name, places.get(name) as number, span, droppedCount);
+          return isCommitted ? withIdleCurtailed(device) : device;
         })
         .sort((a, b) => a.deviceIndex - b.deviceIndex);
       const itEnergy = itEnergyOf(hour);
@@ -308,6 +312,17 @@ function deviceHour(name: string, deviceIndex: number, { start, end }: Span, dro
     flagsBitmap: end.flagsBitmap,
     droppedCount,
   };
+}
+
+/**
+ * A board's hour with its idle time counted as curtailed instead of available. Time in which nobody saw the board is
+ * neither, so a commitment hides no outage. If SM activity is not measured, nothing shows that the board was idle.
+ */
+function withIdleCurtailed(device: DeviceHour): DeviceHour {
+  if ((device.flagsBitmap & FLAG_SM_UNKNOWN) !== 0) return device;
+  const activeSec = (device.smActiveMilliSec + MILLI - 1n) / MILLI;
+  const curtailedSec = least(device.availableSec - device.allocatedSec, device.availableSec - activeSec);
+  return { ...device, availableSec: device.availableSec - curtailedSec, curtailedSec };
 }
 
 /**

@@ -7,6 +7,7 @@ import { Command, Option } from "commander";
 import { isAddress } from "ethers";
 
 import { checkOracle, checkRegistry, checkSources, runChecks, type Check } from "../agent/check.ts";
+import { followWindows } from "../agent/commitments.ts";
 import { deviceRows, findNodeId } from "../agent/enrol.ts";
 import { collectEvidence } from "../agent/evidence.ts";
 import { runAgent, type AgentSettings } from "../agent/run.ts";
@@ -194,6 +195,7 @@ async function settingsOf(given: Given, log: (line: string) => void): Promise<Pl
       ...(await devicesOf(given.devices, nodeId)),
       allocation: choice(given, "allocation", ["pod", "dedicated"]),
       maxGapSec: whole(given, "maxGapSec", 1, 1800),
+      ...(given.windows === "" ? {} : { isCommitted: followWindows(given.windows, log) }),
     },
     exporters: addresses(given, "exporter"),
     access: accessOf(given),

@@ -5,6 +5,7 @@ import { isAddress } from "ethers";
 import { Type, type Static } from "typebox";
 import { Compile } from "typebox/compile";
 
+import { followWindows } from "../agent/commitments.ts";
 import type { GatewaySettings } from "../agent/gateway.ts";
 import type { HostedNode } from "../agent/host.ts";
 import { toldToEnd } from "../closing.ts";
@@ -27,6 +28,7 @@ const GatewayFile = Type.Object(
     allowPrivate: Type.Optional(Type.Boolean()),
     listen: Type.Object({ host: Type.String(), port: Type.Integer({ minimum: 0, maximum: 65_535 }) }, strict),
     tokenFile: Type.Optional(Type.String()),
+    windowsFile: Type.Optional(Type.String()),
     hostLabels: Type.Optional(Type.Array(Type.String(), { minItems: 1 })),
     podIsExporters: Type.Optional(Type.Boolean()),
     closeDelaySec: Type.Optional(Type.Integer({ minimum: 1, maximum: 1800 })),
@@ -104,6 +106,7 @@ async function settingsOf(
   const hostnames = new Set(given.hosts.map(({ hostname }) => hostname));
   if (hostnames.size !== given.hosts.length)
     throw new Failure("Config_Invalid", `${file}: the same host is listed twice`);
+  const committed = given.windowsFile === undefined ? {} : { isCommitted: followWindows(at(given.windowsFile), log) };
   const signers: NodeSigner[] = [];
   const nodes: HostedNode[] = [];
   for (const { hostname, nodeId, lotId, key, keyPasswordFile, devices, allocation, maxGapSec = 120 } of given.hosts) {
@@ -116,6 +119,7 @@ async function settingsOf(
       lotId: BigInt(lotId),
       allocation,
       maxGapSec,
+      ...committed,
       ...(await devicesOf(at(devices), BigInt(nodeId))),
       sign: (readingHash) => signer.sign(readingHash),
     });

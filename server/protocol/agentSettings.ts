@@ -123,6 +123,12 @@ export const AGENT_SETTINGS = {
     env: "RACKBOND_AGENT_ALLOCATION",
     default: "pod",
   },
+  windows: {
+    flag: "--windows <file>",
+    what: "file with the hours in which the lot is committed to use less power; idle GPUs count as curtailed in them",
+    env: "RACKBOND_AGENT_WINDOWS",
+    default: "",
+  },
   maxGapSec: {
     flag: "--max-gap-sec <n>",
     what: "a gap between two scrapes of more than this many seconds counts as not available",
