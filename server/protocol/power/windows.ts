@@ -22,9 +22,12 @@ const Hour = Type.String({ pattern: "^2\\d{3}-\\d\\d-\\d\\dT\\d\\d:00:00Z$" });
 const WindowsFile = Type.Object(
   {
     version: Type.Literal(1),
-    windows: Type.Array(Type.Object({ lotId: Type.String({ pattern: "^\\d{1,19}$" }), from: Hour, until: Hour }, strict), {
-      maxItems: MAX_WINDOW_COUNT,
-    }),
+    windows: Type.Array(
+      Type.Object({ lotId: Type.String({ pattern: "^\\d{1,19}$" }), from: Hour, until: Hour }, strict),
+      {
+        maxItems: MAX_WINDOW_COUNT,
+      },
+    ),
   },
   strict,
 );
