@@ -17,6 +17,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   measure: async () => (await import("./measure/measure.ts")).measureCommand(),
   operator: async () => (await import("./operator.ts")).operatorCommand(),
   oracle: async () => (await import("./oracle.ts")).oracleCommand(),
+  power: async () => (await import("./power/command.ts")).powerCommand(),
   prove: async () => (await import("./prove.ts")).proveCommand(),
 };
 

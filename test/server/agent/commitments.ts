@@ -58,7 +58,11 @@ describe("an agent in a committed hour", () => {
       fc.property(rows, (steps) => {
         const rowAt = (step: number) => (step === 0 ? IDLE : steps[step - 1]);
         const { availableSec, curtailedSec, ...others } = hourOf(rowAt);
-        expect(hourOf(rowAt, {})).to.deep.equal({ ...others, availableSec: availableSec + curtailedSec, curtailedSec: 0n });
+        expect(hourOf(rowAt, {})).to.deep.equal({
+          ...others,
+          availableSec: availableSec + curtailedSec,
+          curtailedSec: 0n,
+        });
       }),
       { numRuns: 40 },
     );
