@@ -22,6 +22,7 @@ import type {
 import type { CalendarDate, Holder, NextPayment, Payment } from "../server/protocol/api/facilities.ts";
 import type { HistoryEvent, Reserve } from "../server/protocol/api/history.ts";
 import type { Invoice, Lease, Receivable } from "../server/protocol/api/leases.ts";
+import type { Allowance, Commitment, PowerEvent, Programme } from "../server/protocol/api/power.ts";
 import type { Liquidation, Market, MarketPoint, Position } from "../server/protocol/api/markets.ts";
 import type { Flow, Portfolio, TaxYear } from "../server/protocol/api/money.ts";
 import type { Alert, Bond, Dispute, IdentitySearch, Model, NodeRecord, Site } from "../server/protocol/api/registry.ts";
@@ -77,6 +78,10 @@ export interface Answers {
   "/v1/facilities/:address/values": Page<Appraisal>;
   "/v1/fills": Page<FillRecord>;
   "/v1/indexes/:model/history": Page<IndexDay>;
+  "/v1/power/programmes": Page<Programme>;
+  "/v1/power/events": Page<PowerEvent>;
+  "/v1/power/commitments": Page<Commitment>;
+  "/v1/power/allowances": Page<Allowance>;
   "/v1/lease-drafts": Page<LeaseDraft>;
   "/v1/leases": Page<Lease>;
   "/v1/leases/:leaseId": Lease;

@@ -31,6 +31,7 @@ import { leaseRoutes } from "./routes/leases.ts";
 import { lotRoutes } from "./routes/lots.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
 import { peerRoutes, type PeerSources } from "./routes/peers.ts";
+import { powerRoutes } from "./routes/power/programmes.ts";
 import { proofRoutes } from "./routes/proofs.ts";
 import { readingRoutes } from "./routes/readings.ts";
 import { reportRoutes } from "./routes/reports.ts";
@@ -151,6 +152,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   lotRoutes(app, sources);
   if (sources.capital !== undefined) capitalRoutes(app, sources.capital);
   leaseRoutes(app, sources);
+  powerRoutes(app, sources);
   accountRoutes(app, sources);
   reportRoutes(app, sources);
   telemetryRoutes(app, sources);

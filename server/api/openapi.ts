@@ -72,6 +72,7 @@ export async function openapi(app: Api, version: string): Promise<void> {
         { name: "exchange", description: "Orders, trades, prices and compute rates" },
         { name: "vault", description: "The income vault, which holds classes of several facilities" },
         { name: "registry", description: "Sites, nodes, GPU models, identities, and alerts" },
+        { name: "power", description: "Demand response, energy sales, and mining with idle power" },
         { name: "bonds", description: "Bonds of operators and oracles, and disputes" },
         { name: "access", description: "Permissions in the contracts, and auditors' statements" },
         { name: "telemetry", description: "Signed readings, reports and proofs" },

@@ -20,6 +20,7 @@ import { reservesAfter, reservesOf } from "./facility/reserves.ts";
 import { answerOrNull } from "./markets/markets.ts";
 import { moneySources } from "./moneySources.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
+import { powerSources } from "./power/sources.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
 import {
   absenceProofIn,
@@ -89,6 +90,7 @@ export function readModel(options: ReadModelOptions) {
   return {
     ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, contractsAfter }),
     ...platformSources({ ...options, view }),
+    ...powerSources(view),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
     async ready(): Promise<Ready | undefined> {

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, Option, type Command } from "commander";
+import type { Command } from "commander";
 
 import { replaceFileSync } from "../../disk.ts";
 import { Failure, codeOf, messageOf } from "../../failure.ts";
@@ -18,6 +18,7 @@ import { parseRecord, recordText, standingAdvice, withAdvice, type RecordedHour 
 import { FileFault } from "../../protocol/files/text.ts";
 import { hourText } from "../../protocol/power/windows.ts";
 import { readBounded } from "../attestation/boundedFiles.ts";
+import { countFrom, numberFrom } from "./numbers.ts";
 import { tableLines } from "./table.ts";
 
 // `rackbond power dispatch`: advice for a site's idle power from a table of prices. It needs no chain and no key.
@@ -35,19 +36,13 @@ interface Options {
 
 /** Gives a command the options and the action of `dispatch`. */
 export function withDispatch(command: Command): Command {
-  const option = (flags: string, description: string, min: number, max: number) =>
-    new Option(flags, description).argParser(numberFrom(min, max));
   return command
     .description("say hour by hour what idle power earns most with, beside the best possible in hindsight")
     .requiredOption("--prices <file>", "table (CSV) with the prices of each hour (docs/guide/power.md)")
-    .addOption(option("--gpus <count>", "number of GPUs, allocated or not", 1, 1e7).makeOptionMandatory())
-    .addOption(
-      option("--wall-watts <watts>", "a working GPU's power at the wall, with host and cooling", 1, 1e5).default(1000),
-    )
-    .addOption(
-      option("--switch-cost <dollars>", "cost of a change of mode, for each MW of idle power", 0, 1e6).default(20),
-    )
-    .addOption(option("--smoothing-hours <hours>", "span of the average over past real-time prices", 1, 168).default(3))
+    .requiredOption("--gpus <count>", "number of GPUs, allocated or not", countFrom(1, 1e7))
+    .option("--wall-watts <watts>", "a working GPU's power at the wall, with host and cooling", numberFrom(1, 1e5), 1000)
+    .option("--switch-cost <dollars>", "cost of a change of mode, for each MW of idle power", numberFrom(0, 1e6), 20)
+    .option("--smoothing-hours <hours>", "span of the average over past real-time prices", numberFrom(1, 168), 3)
     .option("--record <file>", "file that keeps the advice, for rackbond power compare")
     .option("--dry-run", "do not write the record")
     .option("--json", "print the result as one line of JSON")
@@ -55,14 +50,6 @@ export function withDispatch(command: Command): Command {
       const result = await advise(options);
       process.stdout.write(`${options.json === true ? JSON.stringify(result) : linesOf(result).join("\n")}\n`);
     });
-}
-
-/** A parser of a decimal number on the command line. */
-export function numberFrom(min: number, max: number): (text: string) => number {
-  return (text) => {
-    if (/^-?\d{1,15}(\.\d{1,9})?$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
-    throw new InvalidArgumentError(`It must be a number from ${min} to ${max}, with a decimal point.`);
-  };
 }
 
 /** The hours of a record; undefined if the file is not there. */

@@ -1,5 +1,6 @@
 import type { EventArgs, NamedEvent } from "../../chain/eventFields.ts";
 import { PROGRAMME_KINDS, type Allowance, type Commitment, type PowerEvent, type Programme } from "../../protocol/api/power.ts";
+import { earnedAssets } from "../../protocol/power/amounts.ts";
 import { COUNT } from "../../protocol/schemaTypes.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 
@@ -15,12 +16,6 @@ export interface PowerBook {
 
 /** `Power.SETTLEMENT_SEC`: a commitment lapses this long after its event. */
 const SETTLEMENT_SEC = 60n * DAY_SEC;
-const MWH_WH = 1_000_000n;
-
-/** The price of so much energy, rounded down as the contract pays it. */
-export function earnedAssets(energyWh: bigint | string, { mwhPriceAssets }: Pick<PowerEvent, "mwhPriceAssets">): bigint {
-  return (BigInt(energyWh) * BigInt(mwhPriceAssets)) / MWH_WH;
-}
 
 /** The book after these events, which are in the chain's order. */
 export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint): PowerBook {
@@ -76,7 +71,7 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
     if (commitment.state === "Settled") continue;
     const event = events.get(commitment.eventId)!;
     if (nowAt >= BigInt(event.untilAt) + SETTLEMENT_SEC) commitment.state = "Lapsed";
-    else event.reclaimableAssets = minus(event.reclaimableAssets, earnedAssets(commitment.offeredWh, event));
+    else event.reclaimableAssets = minus(event.reclaimableAssets, earnedAssets(BigInt(commitment.offeredWh), BigInt(event.mwhPriceAssets)));
   }
   return {
     programmes: [...programmes.values()],

@@ -36,6 +36,9 @@ const LISTS = [
   "/v1/leases/1/invoices",
   "/v1/receivables",
   "/v1/epochs",
+  "/v1/power/programmes",
+  "/v1/power/events",
+  "/v1/power/commitments",
   `/v1/accounts/${ADDRESS}/flows?year=2025`,
 ];
 

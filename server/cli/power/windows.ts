@@ -1,0 +1,37 @@
+import { accessSync, constants } from "node:fs";
+import { dirname } from "node:path";
+
+import { readWindows } from "../../agent/commitments.ts";
+import { replaceFileSync } from "../../disk.ts";
+import { Failure, codeOf } from "../../failure.ts";
+import { windowsText, type CommittedWindow } from "../../protocol/power/windows.ts";
+import { DAY_SEC, epochOf } from "../../protocol/units.ts";
+import type { Desk } from "./desk.ts";
+import { epochsOf } from "./plans.ts";
+
+/** An agent that was away still closes hours that are some days old. */
+const KEPT_SEC = 7n * DAY_SEC;
+
+/** Refuses a file that `writeWindows` could not renew, so that this is known before a lot is committed. */
+export function checkWindows(file: string): void {
+  readWindows(file);
+  try {
+    accessSync(dirname(file), constants.W_OK);
+  } catch (error) {
+    throw new Failure("Config_Windows", `cannot write ${file} (${codeOf(error)}); name another file with --windows`);
+  }
+}
+
+/**
+ * Writes the hours in which these lots are committed to use less power, and keeps those of other lots. Mining is left
+ * out, because it pays only for GPUs that stay available. Agents run as another user, so everybody may read the file.
+ */
+export function writeWindows({ book, nowAt }: Desk, file: string, lotIds: readonly bigint[]): CommittedWindow[] {
+  const own = book.commitments
+    .filter(({ kind, lotId }) => kind !== "Mining" && lotIds.includes(BigInt(lotId)))
+    .map((one) => ({ lotId: BigInt(one.lotId), ...epochsOf(one) }));
+  const others = readWindows(file).filter(({ lotId }) => !lotIds.includes(lotId));
+  const windows = [...others, ...own].filter(({ endEpoch }) => endEpoch > epochOf(nowAt - KEPT_SEC));
+  replaceFileSync(file, windowsText(windows), 0o644);
+  return windows;
+}
