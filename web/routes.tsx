@@ -25,6 +25,7 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/operator/register", page: lazily(() => import("./pages/operator/RegisterPage.tsx")) },
   { path: "/operator/agent", page: lazily(() => import("./pages/operator/AgentPage.tsx")) },
   { path: "/operator/leases", page: lazily(() => import("./pages/operator/LeasesPage.tsx")) },
+  { path: "/operator/power", page: lazily(() => import("./pages/operator/power/PowerPage.tsx")) },
   { path: "/audit", page: lazily(() => import("./pages/audit/ProofPage.tsx")) },
   { path: "/audit/search", page: lazily(() => import("./pages/audit/SearchPage.tsx")) },
   { path: "/audit/reserves", page: lazily(() => import("./pages/audit/ReservesPage.tsx")) },
@@ -52,6 +53,7 @@ export const NAVIGATION: readonly { role?: Named; links: readonly { href: string
       { href: "/operator/register", name: "register" },
       { href: "/operator/agent", name: "agent" },
       { href: "/operator/leases", name: "leases" },
+      { href: "/operator/power", name: "power" },
     ],
   },
   {

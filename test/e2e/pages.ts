@@ -51,6 +51,7 @@ const PAGES: readonly Shown[] = [
   { name: "operator-register", path: fixed("/operator/register"), wallet: operator },
   { name: "operator-agent", path: fixed("/operator/agent"), wallet: operator },
   { name: "operator-leases", path: fixed("/operator/leases"), wallet: operator },
+  { name: "operator-power", path: fixed("/operator/power"), wallet: operator },
   { name: "audit", path: fixed("/audit") },
   { name: "audit-search", path: fixed("/audit/search") },
   { name: "audit-reserves", path: fixed("/audit/reserves") },

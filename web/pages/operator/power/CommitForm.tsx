@@ -1,0 +1,60 @@
+import { Button, NativeSelect, Stack } from "@mantine/core";
+import { useState } from "react";
+import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
+import { KWH_DECIMAL_COUNT, mostOfferedWh } from "../../../../server/protocol/power/amounts.ts";
+import { ActionButton } from "../../../action.tsx";
+import { useList } from "../../../api.tsx";
+import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { clearing } from "../../../components/clearing.ts";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet.tsx";
+import type { Money } from "../money.ts";
+import { Hours } from "./Figures.tsx";
+import { commitAction } from "./powerActions.tsx";
+import { powerWords } from "./powerWords.ts";
+
+/** Commits one of the account's lots at the event's site. */
+export function CommitForm({ event, money, onClose }: { event: PowerEvent; money: Money; onClose: () => void }) {
+  const words = useWords(powerWords);
+  const { account } = useWallet();
+  const own = useList("/v1/lots", "after", account === undefined ? null : { query: { operator: account, limit: 200 } });
+  const lots = own.data?.filter(({ siteId, isRetired }) => siteId === event.siteId && !isRetired) ?? [];
+  const [chosenId, choose] = useState<string>();
+  const lot = lots.find(({ lotId }) => lotId === chosenId) ?? lots[0];
+  const offer = useAmountInput(KWH_DECIMAL_COUNT);
+  const mostWh = lot === undefined ? 0n : mostOfferedWh(lot, event);
+  return (
+    <Section
+      title={words.commitTitle(event.eventId)}
+      lead={<Hours {...event} />}
+      actions={
+        <Button size="xs" variant="default" onClick={onClose}>
+          {words.close}
+        </Button>
+      }
+    >
+      <Answered of={own} isEmpty={() => lot === undefined} empty={<Empty title={words.noLots} />}>
+        {() => (
+          <Stack maw={420}>
+            <NativeSelect
+              label={words.lot}
+              value={lot!.lotId}
+              onChange={({ currentTarget }) => choose(currentTarget.value)}
+              data={lots.map((one) => ({ value: one.lotId, label: words.lotChoice(one.lotId, one.gpuCount, one.modelName) }))}
+              autoFocus
+            />
+            <AmountField label={words.offer} input={offer} unit="kWh" most={mostWh} />
+            <ActionButton
+              action={clearing(commitAction(words, event, lot!, offer.units ?? 0n, money), offer)}
+              disabled={offer.units === undefined || offer.units > mostWh}
+            >
+              {words.preview}
+            </ActionButton>
+          </Stack>
+        )}
+      </Answered>
+    </Section>
+  );
+}

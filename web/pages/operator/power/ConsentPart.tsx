@@ -1,0 +1,74 @@
+import { Group, TextInput } from "@mantine/core";
+import { useState } from "react";
+import { ActionButton } from "../../../action.tsx";
+import type { Answers } from "../../../answers.ts";
+import { useAnswer } from "../../../api.tsx";
+import { clearing } from "../../../components/clearing.ts";
+import { DataTable } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { useWords } from "../../../language.tsx";
+import { allowAction } from "./powerActions.tsx";
+import { powerWords } from "./powerWords.ts";
+
+interface LeasedLot {
+  readonly lotId: string;
+  readonly leaseId: string;
+}
+
+/** The hours that lessees allow, for the leases of an account: as the lessee, who sets them, and as the operator. */
+export function ConsentPart({ account }: { account: string }) {
+  const words = useWords(powerWords);
+  const taken = useAnswer("/v1/leases", { query: { lessee: account, state: "Running", limit: 200 } }).data?.items ?? [];
+  const lots = useAnswer("/v1/lots", { query: { operator: account, limit: 200 } }).data?.items ?? [];
+  const isTaken = (id: string) => taken.some(({ leaseId }) => leaseId === id);
+  const given = lots.flatMap(({ lotId, leaseId }) => (leaseId === null || isTaken(leaseId) ? [] : { lotId, leaseId }));
+  const allowances = useAnswer("/v1/power/allowances", { query: { limit: 200 } }).data;
+  if (taken.length + given.length === 0) return null;
+  return (
+    <Section title={words.consent} lead={words.consentLead}>
+      <DataTable<LeasedLot>
+        caption={words.consent}
+        rows={[...taken, ...given]}
+        rowKey={({ leaseId }) => leaseId}
+        columns={[
+          { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+          { key: "lease", title: words.lease, cell: ({ leaseId }) => leaseId },
+          { key: "allowed", title: words.allowed, isFigure: true, cell: ({ leaseId }) => <Allowed leaseId={leaseId} newest={allowances} /> },
+          { key: "act", title: "", cell: ({ leaseId }) => isTaken(leaseId) && <AllowForm leaseId={leaseId} /> },
+        ]}
+      />
+    </Section>
+  );
+}
+
+/** A lease is asked for by itself only if the first page of all allowances may have left it out. */
+function Allowed({ leaseId, newest }: { leaseId: string; newest: Answers["/v1/power/allowances"] | undefined }) {
+  const isCut = newest !== undefined && newest.next !== null;
+  const own = useAnswer("/v1/power/allowances", isCut ? { query: { lease: leaseId } } : null).data;
+  const items = (isCut ? own : newest)?.items;
+  return items === undefined ? "…" : (items.find((one) => one.leaseId === leaseId)?.hourCount ?? 0);
+}
+
+function AllowForm({ leaseId }: { leaseId: string }) {
+  const words = useWords(powerWords);
+  const [text, set] = useState("");
+  const digits = text.normalize("NFKC").trim();
+  const isCount = /^\d{1,6}$/.test(digits);
+  return (
+    <Group gap="xs" wrap="nowrap" align="flex-start" justify="flex-end">
+      <TextInput
+        size="xs"
+        w="11rem"
+        inputMode="numeric"
+        aria-label={words.allowTitle(leaseId)}
+        title={words.allowHint}
+        value={text}
+        onChange={({ currentTarget }) => set(currentTarget.value)}
+        error={digits !== "" && !isCount && words.notHours}
+      />
+      <ActionButton size="xs" disabled={!isCount} action={clearing(allowAction(words, leaseId, Number(digits)), { set })}>
+        {words.allow}
+      </ActionButton>
+    </Group>
+  );
+}

@@ -1,0 +1,73 @@
+import { Button } from "@mantine/core";
+import { useState } from "react";
+import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
+import { hrefOf, useList } from "../../../api.tsx";
+import { Amount } from "../../../components/Amount.tsx";
+import { DataTable } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { useWords } from "../../../language.tsx";
+import { Mark } from "../Mark.tsx";
+import type { Money } from "../money.ts";
+import { CommitForm } from "./CommitForm.tsx";
+import { Energy, Hours, Named } from "./Figures.tsx";
+import { powerWords } from "./powerWords.ts";
+
+const TONES = { Open: "news", Closed: "plain", Running: "good", Over: "plain" } as const;
+
+interface EventsPartProps {
+  operator: string | undefined;
+  ownSiteIds: readonly string[];
+  money: Money;
+}
+
+/** The events of the programmes, and the form that commits a lot to one. */
+export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
+  const words = useWords(powerWords);
+  const query = { operator, limit: 10 };
+  const events = useList("/v1/power/events", "before", { query });
+  const [chosenId, choose] = useState<string>();
+  const chosen = events.data?.find(({ eventId }) => eventId === chosenId);
+  return (
+    <>
+      <Section title={words.events} lead={words.eventsLead}>
+        <Answered of={events} empty={<Empty title={words.noEvents}>{words.noEventsHint}</Empty>}>
+          {(list) => (
+            <DataTable<PowerEvent>
+              caption={words.events}
+              rows={list}
+              rowKey={({ eventId }) => eventId}
+              listHref={hrefOf("/v1/power/events", { query: { operator } })}
+              more={events}
+              columns={[
+                {
+                  key: "event",
+                  title: words.event,
+                  cell: ({ eventId, kind, name }) => <Named id={eventId} title={words.kinds[kind]} name={name} />,
+                },
+                { key: "site", title: words.site, cell: ({ siteId }) => siteId },
+                { key: "hours", title: words.hours, cell: (event) => <Hours {...event} /> },
+                { key: "price", title: words.price, isFigure: true, cell: (one) => <Amount assets={one.mwhPriceAssets} {...money} /> },
+                { key: "wanted", title: words.wanted, isFigure: true, cell: ({ wantedWh }) => <Energy wh={wantedWh} /> },
+                { key: "open", title: words.open, isFigure: true, cell: (one) => <Energy wh={one.state === "Open" ? one.openWh : null} /> },
+                { key: "state", title: words.state, cell: ({ state }) => <Mark tone={TONES[state]}>{words.eventStates[state]}</Mark> },
+                {
+                  key: "act",
+                  title: "",
+                  cell: ({ eventId, siteId, state }) =>
+                    state === "Open" &&
+                    ownSiteIds.includes(siteId) && (
+                      <Button size="xs" aria-label={words.commitTitle(eventId)} onClick={() => choose(eventId)}>
+                        {words.commit}
+                      </Button>
+                    ),
+                },
+              ]}
+            />
+          )}
+        </Answered>
+      </Section>
+      {chosen !== undefined && <CommitForm key={chosenId} event={chosen} money={money} onClose={() => choose(undefined)} />}
+    </>
+  );
+}

@@ -1,0 +1,76 @@
+import type { Programme } from "../../../../server/protocol/api/power.ts";
+import { hrefOf, useList } from "../../../api.tsx";
+import { AddressText } from "../../../components/AddressText.tsx";
+import { Amount } from "../../../components/Amount.tsx";
+import { DataTable } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { useWords } from "../../../language.tsx";
+import { LastingAction } from "../LastingAction.tsx";
+import { Mark } from "../Mark.tsx";
+import type { Money } from "../money.ts";
+import { Named } from "./Figures.tsx";
+import { membershipAction } from "./powerActions.tsx";
+import { powerWords } from "./powerWords.ts";
+
+interface ProgrammesPartProps {
+  operator: string | undefined;
+  ownSiteIds: readonly string[];
+  money: Money;
+}
+
+/** The programmes that are offered to sites. A site's operator joins and leaves them here. */
+export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartProps) {
+  const words = useWords(powerWords);
+  const query = { operator };
+  const programmes = useList("/v1/power/programmes", "before", { query });
+  const buttonsOf = (programme: Programme) =>
+    [true, false].map((isJoining) => {
+      const action = membershipAction(words, programme, isJoining);
+      return (
+        <LastingAction
+          key={String(isJoining)}
+          isOpen={programme.isJoined !== isJoining}
+          action={action}
+          size="xs"
+          variant={isJoining ? "filled" : "default"}
+          aria-label={action.title}
+        >
+          {isJoining ? words.join : words.leave}
+        </LastingAction>
+      );
+    });
+  return (
+    <Section title={words.programmes} lead={words.programmesLead}>
+      <Answered of={programmes} empty={<Empty title={words.noProgrammes}>{words.noProgrammesHint}</Empty>}>
+        {(list) => (
+          <DataTable<Programme>
+            caption={words.programmes}
+            rows={list}
+            rowKey={({ programmeId }) => programmeId}
+            listHref={hrefOf("/v1/power/programmes", { query })}
+            more={programmes}
+            columns={[
+              {
+                key: "programme",
+                title: words.programme,
+                cell: ({ programmeId, kind, name }) => <Named id={programmeId} title={words.kinds[kind]} name={name} />,
+              },
+              { key: "site", title: words.site, cell: ({ siteId }) => siteId },
+              { key: "payer", title: words.payer, cell: ({ payer }) => <AddressText value={payer} /> },
+              { key: "cap", title: words.cap, isFigure: true, cell: (one) => <Amount assets={one.mwhCapAssets} {...money} /> },
+              { key: "evidence", title: words.evidence, isFigure: true, cell: (one) => one.minEvidenceClass },
+              { key: "income", title: words.income, isFigure: true, cell: (one) => <Amount assets={one.paidAssets} {...money} /> },
+              {
+                key: "state",
+                title: words.state,
+                cell: ({ isJoined }) => <Mark tone={isJoined ? "good" : "plain"}>{isJoined ? words.joined : words.offered}</Mark>,
+              },
+              { key: "act", title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonsOf(one) },
+            ]}
+          />
+        )}
+      </Answered>
+    </Section>
+  );
+}
