@@ -1,9 +1,16 @@
+import { POWER_REFUSALS } from "../server/protocol/power/refusals.ts";
 import type { RefusalFacts } from "../server/protocol/refusal.ts";
 import { ENGLISH_REFUSALS } from "../server/protocol/refusals/sentences.ts";
 import { sentenceOf, type Unit } from "../server/protocol/refusals/telling.ts";
 import { useCoins } from "./coins.ts";
 import { useLanguage } from "./language.tsx";
+import { JAPANESE_POWER_REFUSALS } from "./words/powerRefusals.ts";
 import { JAPANESE_REFUSALS } from "./words/refusals.ts";
+
+const SENTENCES = {
+  en: { ...ENGLISH_REFUSALS, ...POWER_REFUSALS },
+  ja: { ...JAPANESE_REFUSALS, ...JAPANESE_POWER_REFUSALS },
+};
 
 /**
  * A refusal as a sentence in the visitor's language; undefined if there is none for it. Its amounts are in the token
@@ -18,5 +25,5 @@ export function useRefusalSentence(refusal: { code: string; facts: RefusalFacts 
       ? undefined
       : { symbol: String(facts["symbol"]), decimalCount: Number(facts["decimalCount"] ?? decimalCount) };
   const asset = { symbol: unit, decimalCount };
-  return sentenceOf(language === "ja" ? JAPANESE_REFUSALS : ENGLISH_REFUSALS, refusal, { asset, token });
+  return sentenceOf(SENTENCES[language], refusal, { asset, token });
 }

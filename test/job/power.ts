@@ -40,6 +40,7 @@ describe("the guide to power programmes", function () {
     env = {
       PATH: process.env["PATH"]!,
       NODE: process.execPath,
+      NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] ?? join(s.folder, "compiled"),
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: s.rpcUrl,
       PAYER_KEY: `plain:${s.bob.privateKey}`,
@@ -68,7 +69,8 @@ describe("the guide to power programmes", function () {
     expect(code, `${command}\n${said}`).to.equal(0);
     return out;
   }
-  const done = async <T = Record<string, unknown>>(command: string) => JSON.parse(await shown(`${command} --json`)) as T;
+  const done = async <T = Record<string, unknown>>(command: string) =>
+    JSON.parse(await shown(`${command} --json`)) as T;
   async function refused(command: string, words: string, exitCode = 1) {
     const before = await s.provider.getBlockNumber();
     const { code, said } = await run(command);
@@ -85,7 +87,11 @@ describe("the guide to power programmes", function () {
   /** Starts `rackbond api`, and returns a reader of its lists once it has the newest block. */
   async function startApi(deployment: string) {
     const own = { RACKBOND_DEPLOYMENT: deployment, RACKBOND_PORT: "0", RACKBOND_DATA: `data-${apis.length}` };
-    const child = spawn(process.execPath, [PROGRAM, "api"], { cwd: s.folder, env: { ...env, ...own }, stdio: ["ignore", "ignore", "pipe"] });
+    const child = spawn(process.execPath, [PROGRAM, "api"], {
+      cwd: s.folder,
+      env: { ...env, ...own },
+      stdio: ["ignore", "ignore", "pipe"],
+    });
     apis.push(child);
     const url = await new Promise<string>((resolve, reject) => {
       let said = "";
@@ -96,7 +102,11 @@ describe("the guide to power programmes", function () {
       child.once("close", () => reject(new Error(said)));
     });
     const newest = String(await s.provider.getBlockNumber());
-    await until(async () => (await fetch(`${url}/v1/summary`)).headers.get("x-block-number") === newest, "the API");
+    await until(
+      async () => (await fetch(`${url}/v1/summary`)).headers.get("x-block-number") === newest,
+      "the API",
+      120_000,
+    );
     return async <T>(path: string) => {
       const answer = await fetch(`${url}/v1/power/${path}`);
       expect(answer.status, path).to.equal(200);
@@ -162,17 +172,36 @@ describe("the guide to power programmes", function () {
     expect(readWindows(join(s.folder, "windows.json"))).to.deep.equal([window]);
 
     const [payer, operator] = [s.as(s.bob).power!, s.as(s.cast.operator).power!];
-    const terms = { siteId: 1, kind: 2, minEvidenceClass: 1, toleranceBps: 0, utcOffsetSec: 0, capAssetsPerMWh: 100n * USD };
+    const terms = {
+      siteId: 1,
+      kind: 2,
+      minEvidenceClass: 1,
+      toleranceBps: 0,
+      utcOffsetSec: 0,
+      capAssetsPerMWh: 100n * USD,
+    };
     // A name need not be text: these bytes are not UTF-8, and must stop neither the commands nor the API.
     const { to, data } = await payer.open.populateTransaction(terms, "name");
-    await send(s.bob.connect(s.provider).sendTransaction({ to, data: data.replace(hexlify(toUtf8Bytes("name")).slice(2), "fffe00ff") }));
+    await send(
+      s.bob
+        .connect(s.provider)
+        .sendTransaction({ to, data: data.replace(hexlify(toUtf8Bytes("name")).slice(2), "fffe00ff") }),
+    );
     await send(operator.join(2));
     await send(s.coinOf(s.bob).approve(payer.target, USD));
-    await send(payer.announce({ programmeId: 2, fromAt: hour(30), untilAt: hour(32), wantedWh: 10_000, assetsPerMWh: 100n * USD }, ""));
+    await send(
+      payer.announce(
+        { programmeId: 2, fromAt: hour(30), untilAt: hour(32), wantedWh: 10_000, assetsPerMWh: 100n * USD },
+        "",
+      ),
+    );
     await send(operator.commit(3, FREE, 5_000));
     await send(operator.commit(1, FREE, 10_000));
     expect(await done(next("windows"))).to.include({ windowCount: 2 });
-    expect(readWindows(join(s.folder, "windows.json")).map(({ startEpoch }) => Number(startEpoch) * 3600)).to.eql([hour(FROM), hour(118)]);
+    expect(readWindows(join(s.folder, "windows.json")).map(({ startEpoch }) => Number(startEpoch) * 3600)).to.eql([
+      hour(FROM),
+      hour(118),
+    ]);
   });
 
   it("settles once the meters are Final, by the lower baseline; reclaims the rest, and reports once", async () => {
@@ -187,7 +216,7 @@ describe("the guide to power programmes", function () {
     expect(commitment).to.include({ ...energies, likeDayCount: 1, isFlagged: true, paidAssets: "10080000" });
     expect(await s.contracts.leases.collectableAssets(s.facility, s.deployment.addresses.asset)).to.equal(10_080_000n);
     await refused(settle, "Commitment 1 is settled already");
-    expect(await shown(power('settle --commitment 2 --gas-key "$PAYER_KEY"'))).to.contain("paidKWh: 3.36");
+    expect(await shown(settle.replace("--commitment 1", "--commitment 2"))).to.contain("paidKWh: 3.36");
 
     const before = await s.coinOf(s.bob).balanceOf(s.bob);
     expect((await done(reclaim))["preview"]).to.include({ reclaimedAssets: "34920000" });
@@ -222,7 +251,9 @@ describe("the guide to power programmes", function () {
     expect(before.events.at(-1)).to.include({ eventId: "1", state: "Closed", reclaimableAssets: "27000000" });
     await s.reach(hour(120 + 60 * 24)); // the last commitment lapses
     const list = await startApi("deployment.json");
-    const listed = await done<{ programmes: Programme[]; events: PowerEvent[]; commitments: Commitment[] }>(power("list"));
+    const listed = await done<{ programmes: Programme[]; events: PowerEvent[]; commitments: Commitment[] }>(
+      power("list"),
+    );
     for (const [name, items] of Object.entries(listed)) expect((await list(name)).items).to.deep.equal(items);
     expect(listed.commitments.map(({ state }) => state)).to.deep.equal(["Lapsed", "Settled", "Settled"]);
     expect(listed.commitments[1]).to.include({ kind: "Mining", freeGpuCount: 8, sameDayWh: null, isFlagged: null });
@@ -230,10 +261,19 @@ describe("the guide to power programmes", function () {
       const stored = await s.contracts.power!.eventOf(eventId);
       expect([openWh, escrowAssets]).to.deep.equal([stored.openWh, stored.escrowAssets].map(String));
     }
-    expect(listed.events.at(-1)!.reclaimableAssets).to.equal(String(await s.as(s.bob).power!.reclaim.staticCall(1, s.bob)));
+    expect(listed.events.at(-1)!.reclaimableAssets).to.equal(
+      String(await s.as(s.bob).power!.reclaim.staticCall(1, s.bob)),
+    );
 
-    const idsOf = async (query: string) => (await list<Commitment>(`commitments?${query}`)).items.map((one) => one.commitmentId).join();
-    const queries = ["isFlagged=true", "lot=3", "before=3&limit=1", `operator=${s.cast.operator.address}`, `operator=${s.bob.address}`];
+    const idsOf = async (query: string) =>
+      (await list<Commitment>(`commitments?${query}`)).items.map((one) => one.commitmentId).join();
+    const queries = [
+      "isFlagged=true",
+      "lot=3",
+      "before=3&limit=1",
+      `operator=${s.cast.operator.address}`,
+      `operator=${s.bob.address}`,
+    ];
     expect(await Promise.all(queries.map(idsOf))).to.deep.equal(["1", "3,2", "2", "3,2,1", ""]);
     expect((await list("events?limit=2")).next).to.equal("2");
     expect((await list("allowances")).items).to.deep.equal([{ leaseId: "1", hourCount: 38 }]);
@@ -244,6 +284,7 @@ describe("the guide to power programmes", function () {
     writeFileSync(join(s.folder, "older.json"), JSON.stringify({ ...s.deployment, addresses }));
     await refused(power("list --deployment older.json"), "an older version made this deployment");
     const list = await startApi("older.json");
-    for (const name of ["programmes", "events", "commitments", "allowances"]) expect((await list(name)).items).to.eql([]);
+    for (const name of ["programmes", "events", "commitments", "allowances"])
+      expect((await list(name)).items).to.eql([]);
   });
 });

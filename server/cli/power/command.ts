@@ -82,7 +82,12 @@ export function powerCommand(): Command {
   const command = new Command("power").description(
     "earn from a site's power: demand response, energy sales, and mining with idle power",
   );
-  const sending = (name: string, whose: string, about: string, plan: (party: Party, options: Options) => Promise<Work>) =>
+  const sending = (
+    name: string,
+    whose: string,
+    about: string,
+    plan: (party: Party, options: Options) => Promise<Work>,
+  ) =>
     withKey(command.command(name), whose)
       .description(about)
       .action((options: Options, own: Command) => runSending(options, own, (party) => plan(party, options)));
@@ -96,9 +101,19 @@ export function powerCommand(): Command {
     .addOption(new Option("--kind <kind>", "what is paid for").choices(Object.keys(KINDS)).makeOptionMandatory())
     .requiredOption("--cap <amount>", "highest price of an event, for a MWh")
     .option("--name <text>", "name of the programme, such as that of its OpenADR program", "")
-    .option("--evidence-class <class>", "lowest evidence class of a lot; 3 has an independent meter", countFrom(1, 4), 3)
+    .option(
+      "--evidence-class <class>",
+      "lowest evidence class of a lot; 3 has an independent meter",
+      countFrom(1, 4),
+      3,
+    )
     .option("--tolerance <percent>", "baselines that differ by more are flagged", numberFrom(0, 100), 20)
-    .option("--utc-offset <hours>", "the site's clock against UTC, which says what a weekend is", numberFrom(-14, 14), 0);
+    .option(
+      "--utc-offset <hours>",
+      "the site's clock against UTC, which says what a weekend is",
+      numberFrom(-14, 14),
+      0,
+    );
   sending("join", "operator", "join a programme that is offered to your site", (party, { programme }) =>
     joinPlan(party, programme, true),
   ).requiredOption(...PROGRAMME);
@@ -129,11 +144,12 @@ export function powerCommand(): Command {
   reading("windows", "write the file that tells agents and gateways the committed hours", windows)
     .requiredOption("--lots <ids>", "ids of the lots, comma-separated", (text) => text.split(",").map(wholeNumber))
     .option(...WINDOWS);
-  sending("settle", "sender", "measure a commitment and pay it; anyone can, and the keeper does", settle).requiredOption(
-    "--commitment <id>",
-    "id of the commitment",
-    wholeNumber,
-  );
+  sending(
+    "settle",
+    "sender",
+    "measure a commitment and pay it; anyone can, and the keeper does",
+    settle,
+  ).requiredOption("--commitment <id>", "id of the commitment", wholeNumber);
   sending("reclaim", "payer", "take back the escrow that no lot can earn; this closes the event", (party, options) =>
     reclaimPlan(party, options.event, options.to ?? party.account),
   )
@@ -207,12 +223,20 @@ async function open(party: Party, options: Options): Promise<Work> {
     toleranceBps: BigInt(Math.round(options.tolerance * 100)),
     utcOffsetSec: BigInt(Math.round(options.utcOffset * HOUR_SEC)),
   });
-  return { ...plan, finish: (events) => ({ programmeId: events.find((one) => one.name === "ProgrammeOpened")?.args.programmeId }) };
+  return {
+    ...plan,
+    finish: (events) => ({ programmeId: events.find((one) => one.name === "ProgrammeOpened")?.args.programmeId }),
+  };
 }
 
 async function announce(party: Party, options: Options): Promise<Work> {
   const plan = await (options.vtn === undefined ? announceByHand : announceFetched)(party, options);
-  return { ...plan, finish: (events) => ({ eventIds: events.flatMap((one) => (one.name === "EventAnnounced" ? one.args.eventId : [])) }) };
+  return {
+    ...plan,
+    finish: (events) => ({
+      eventIds: events.flatMap((one) => (one.name === "EventAnnounced" ? one.args.eventId : [])),
+    }),
+  };
 }
 
 async function announceByHand(party: Party, options: Options): Promise<Work> {
@@ -285,7 +309,28 @@ function list({ book }: Desk, { site, limit, json }: Options): object {
       .map((item) => (json === true ? item : Object.fromEntries(fields.map((field) => [field, item[field]]))));
   return {
     programmes: newest(book.programmes, ["programmeId", "siteId", "kind", "isJoined", "mwhCapAssets", "payer", "name"]),
-    events: newest(book.events, ["eventId", "programmeId", "state", "fromAt", "untilAt", "mwhPriceAssets", "openWh", "reclaimableAssets", "name"]),
-    commitments: newest(book.commitments, ["commitmentId", "eventId", "lotId", "state", "offeredWh", "sameDayWh", "likeDaysWh", "usedWh", "isFlagged", "paidAssets"]),
+    events: newest(book.events, [
+      "eventId",
+      "programmeId",
+      "state",
+      "fromAt",
+      "untilAt",
+      "mwhPriceAssets",
+      "openWh",
+      "reclaimableAssets",
+      "name",
+    ]),
+    commitments: newest(book.commitments, [
+      "commitmentId",
+      "eventId",
+      "lotId",
+      "state",
+      "offeredWh",
+      "sameDayWh",
+      "likeDaysWh",
+      "usedWh",
+      "isFlagged",
+      "paidAssets",
+    ]),
   };
 }

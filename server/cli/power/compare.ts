@@ -44,7 +44,8 @@ export async function compare(desk: Desk, file: string, lotId: bigint, hourCount
   const hours = advised.map((hour) => {
     const { epoch, mode, expectedUsd, isLate } = hour;
     const [before, after] = [meters.get(epoch - 1), meters.get(epoch)];
-    const growth = before && after && after.gpuEnergyWh >= before.gpuEnergyWh ? subtractMeter(after, before) : undefined;
+    const growth =
+      before && after && after.gpuEnergyWh >= before.gpuEnergyWh ? subtractMeter(after, before) : undefined;
     const commitment = commitments.find(({ startEpoch, endEpoch }) => startEpoch <= epoch && epoch < endEpoch);
     const allocatedGpuSec = growth && Number(growth.allocatedGpuSec);
     return {

@@ -57,8 +57,10 @@ export function commitmentIn({ book }: Desk, id: bigint): Commitment {
 
 /** A lot of the registry; refuses an id that none has. */
 export async function lotIn({ contracts }: Desk, lotId: bigint) {
-  const lot = lotId <= (await contracts.registry.lotCount()) && lotId > 0n ? await contracts.registry.lot(lotId) : undefined;
-  if (lot === undefined) throw new Failure("Config_Unknown", `there is no lot ${lotId}; check the id and the deployment`);
+  const lot =
+    lotId <= (await contracts.registry.lotCount()) && lotId > 0n ? await contracts.registry.lot(lotId) : undefined;
+  if (lot === undefined)
+    throw new Failure("Config_Unknown", `there is no lot ${lotId}; check the id and the deployment`);
   return lot;
 }
 

@@ -40,7 +40,12 @@ export function withDispatch(command: Command): Command {
     .description("say hour by hour what idle power earns most with, beside the best possible in hindsight")
     .requiredOption("--prices <file>", "table (CSV) with the prices of each hour (docs/guide/power.md)")
     .requiredOption("--gpus <count>", "number of GPUs, allocated or not", countFrom(1, 1e7))
-    .option("--wall-watts <watts>", "a working GPU's power at the wall, with host and cooling", numberFrom(1, 1e5), 1000)
+    .option(
+      "--wall-watts <watts>",
+      "a working GPU's power at the wall, with host and cooling",
+      numberFrom(1, 1e5),
+      1000,
+    )
     .option("--switch-cost <dollars>", "cost of a change of mode, for each MW of idle power", numberFrom(0, 1e6), 20)
     .option("--smoothing-hours <hours>", "span of the average over past real-time prices", numberFrom(1, 168), 3)
     .option("--record <file>", "file that keeps the advice, for rackbond power compare")

@@ -4,12 +4,26 @@ import { Value } from "typebox/value";
 import { Failure } from "../../failure.ts";
 import type { PowerEvent } from "../../protocol/api/power.ts";
 import { escrowAssets } from "../../protocol/power/amounts.ts";
-import { EventSchema, ObjectIdSchema, UnusableEvent, reportOf, type OpenAdrProgram } from "../../protocol/power/openAdr.ts";
+import {
+  EventSchema,
+  ObjectIdSchema,
+  UnusableEvent,
+  reportOf,
+  type OpenAdrProgram,
+} from "../../protocol/power/openAdr.ts";
 import { requestOf, type Agreed } from "../../protocol/power/request.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Plan } from "../investPlans.ts";
 import { eventIn, type Desk } from "./desk.ts";
-import { announcePlan, announcedAs, checkAnnouncement, epochsOf, ownProgramme, type Announcement, type Party } from "./plans.ts";
+import {
+  announcePlan,
+  announcedAs,
+  checkAnnouncement,
+  epochsOf,
+  ownProgramme,
+  type Announcement,
+  type Party,
+} from "./plans.ts";
 import type { Ven } from "./ven.ts";
 import { wordsOf } from "./words.ts";
 

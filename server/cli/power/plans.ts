@@ -91,7 +91,11 @@ export function announcedAs({ book }: Desk, { programmeId }: Programme, name: st
 }
 
 /** Announces events that were checked, with one approval for all of them. */
-export async function announcePlan(party: Party, { programmeId }: Programme, all: readonly Announcement[]): Promise<Plan> {
+export async function announcePlan(
+  party: Party,
+  { programmeId }: Programme,
+  all: readonly Announcement[],
+): Promise<Plan> {
   const { power, contracts, deployment, account } = party;
   const events = all.map(({ name, startEpoch, hourCount, wantedWh, mwhPriceAssets }) => ({
     name,
@@ -136,7 +140,10 @@ export async function settlePlan(party: Party, commitmentId: bigint): Promise<Pl
   // The newest comes first: if it is not Final yet, nothing is sent.
   const epochs = [...new Set(await power.meterEpochs(commitmentId))].sort((a, b) => Number(b - a));
   if (tried instanceof Refusal && epochs[0]! > (await telemetry.lastEpoch()))
-    throw new Failure("Power_NotReported", "the oracles have not reported all hours that are measured; try again later");
+    throw new Failure(
+      "Power_NotReported",
+      "the oracles have not reported all hours that are measured; try again later",
+    );
   const records: Call[] = [];
   for (const epoch of tried instanceof Refusal ? epochs : []) {
     if (!((await answerOrRefusal(telemetry.meterAt(lotId, epoch))) instanceof Refusal)) continue;

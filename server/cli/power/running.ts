@@ -32,7 +32,11 @@ export async function runReading(options: PlaceOptions, work: (desk: Desk) => ob
 }
 
 /** Shows a verb's effect, then sends its calls. A dry run only asks the chain whether the first would succeed. */
-export async function runSending(options: SendingOptions, command: Command, plan: (party: Party) => Promise<Work>): Promise<void> {
+export async function runSending(
+  options: SendingOptions,
+  command: Command,
+  plan: (party: Party) => Promise<Work>,
+): Promise<void> {
   await withContext(
     options,
     command,

@@ -1,9 +1,10 @@
+import { dateText, reasonOf } from "../../exit/reasons.ts";
 import { KWH_DECIMAL_COUNT } from "../../protocol/power/amounts.ts";
+import { POWER_REFUSALS } from "../../protocol/power/refusals.ts";
 import type { Refusal } from "../../protocol/refusal.ts";
 import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";
 import { sentenceOf, type Unit } from "../../protocol/refusals/telling.ts";
 import { formatAssets } from "../../protocol/units.ts";
-import { dateText, reasonOf } from "../../exit/reasons.ts";
 import { tableLines } from "./table.ts";
 
 // How `rackbond power` shows results and refusals to people.
@@ -12,7 +13,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** A refusal as a sentence, with its code. */
 export function wordsOf(refusal: Refusal, asset: Unit): string {
-  const sentence = sentenceOf(ENGLISH_REFUSALS, refusal, { asset });
+  const sentence = sentenceOf({ ...ENGLISH_REFUSALS, ...POWER_REFUSALS }, refusal, { asset });
   return sentence === undefined ? reasonOf(refusal) : `${sentence} (${refusal.code})`;
 }
 

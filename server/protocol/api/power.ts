@@ -1,5 +1,18 @@
 import { Type, type Static } from "typebox";
-import { Address, Amount, Bps, Count, Flag, oneOf, orNull, PageLimit, strict, textOf, U64, UnixTime } from "../schemaTypes.ts";
+import {
+  Address,
+  Amount,
+  Bps,
+  Count,
+  Flag,
+  oneOf,
+  orNull,
+  PageLimit,
+  strict,
+  textOf,
+  U64,
+  UnixTime,
+} from "../schemaTypes.ts";
 
 // Power programmes, their events, and the lots that are committed to them (docs/rules/power.md).
 

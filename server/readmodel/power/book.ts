@@ -1,5 +1,12 @@
+import { printable } from "../../apiClient.ts";
 import type { EventArgs, NamedEvent } from "../../chain/eventFields.ts";
-import { PROGRAMME_KINDS, type Allowance, type Commitment, type PowerEvent, type Programme } from "../../protocol/api/power.ts";
+import {
+  PROGRAMME_KINDS,
+  type Allowance,
+  type Commitment,
+  type PowerEvent,
+  type Programme,
+} from "../../protocol/api/power.ts";
 import { earnedAssets } from "../../protocol/power/amounts.ts";
 import { COUNT } from "../../protocol/schemaTypes.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
@@ -33,7 +40,10 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
         programmes.get(args.programmeId)!.isJoined = name === "ProgrammeJoined";
         break;
       case "HoursAllowed":
-        allowances.set(args.leaseId, { leaseId: args.leaseId, hourCount: Math.min(Number(args.hourCount), COUNT.maximum) });
+        allowances.set(args.leaseId, {
+          leaseId: args.leaseId,
+          hourCount: Math.min(Number(args.hourCount), COUNT.maximum),
+        });
         break;
       case "EventAnnounced": {
         const programme = programmes.get(args.programmeId)!;
@@ -50,7 +60,8 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
       case "CommitmentSettled": {
         const event = events.get(args.eventId)!;
         event.escrowAssets = minus(event.escrowAssets, args.assets);
-        for (const one of [event, programmes.get(event.programmeId)!]) one.paidAssets = plus(one.paidAssets, args.assets);
+        for (const one of [event, programmes.get(event.programmeId)!])
+          one.paidAssets = plus(one.paidAssets, args.assets);
         commitments.set(args.commitmentId, settled(args, commitments.get(args.commitmentId)!));
         break;
       }
@@ -71,7 +82,11 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
     if (commitment.state === "Settled") continue;
     const event = events.get(commitment.eventId)!;
     if (nowAt >= BigInt(event.untilAt) + SETTLEMENT_SEC) commitment.state = "Lapsed";
-    else event.reclaimableAssets = minus(event.reclaimableAssets, earnedAssets(BigInt(commitment.offeredWh), BigInt(event.mwhPriceAssets)));
+    else
+      event.reclaimableAssets = minus(
+        event.reclaimableAssets,
+        earnedAssets(BigInt(commitment.offeredWh), BigInt(event.mwhPriceAssets)),
+      );
   }
   return {
     programmes: [...programmes.values()],
@@ -84,7 +99,7 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
 function opened({ programmeId, name, siteId, payer, terms }: EventArgs<"power", "ProgrammeOpened">): Programme {
   return {
     programmeId,
-    name: shownName(name),
+    name: printable(name),
     siteId,
     payer,
     kind: PROGRAMME_KINDS[Number(terms.kind)]!,
@@ -102,7 +117,7 @@ function announced(args: EventArgs<"power", "EventAnnounced">, { programmeId, si
   const { fromAt, untilAt, wantedWh, assetsPerMWh } = args.terms;
   return {
     eventId: args.eventId,
-    name: shownName(args.name),
+    name: printable(args.name),
     programmeId,
     siteId,
     kind,
@@ -145,20 +160,19 @@ function committed(args: EventArgs<"power", "LotCommitted">, event: PowerEvent):
   };
 }
 
-function settled({ measurement, paidWh, assets }: EventArgs<"power", "CommitmentSettled">, before: Commitment): Commitment {
+function settled(
+  { measurement, paidWh, assets }: EventArgs<"power", "CommitmentSettled">,
+  before: Commitment,
+): Commitment {
   const { sameDayWh, likeDaysWh, likeDayCount, isFlagged, usedWh, deliveredWh } = measurement;
-  const baselines = before.kind === "Mining" ? {} : { sameDayWh, likeDaysWh, likeDayCount: Number(likeDayCount), isFlagged };
+  const baselines =
+    before.kind === "Mining" ? {} : { sameDayWh, likeDaysWh, likeDayCount: Number(likeDayCount), isFlagged };
   return { ...before, ...baselines, state: "Settled", usedWh, deliveredWh, paidWh, paidAssets: assets };
 }
 
 function stateOf({ fromAt, untilAt, openWh }: PowerEvent, { isJoined }: Programme, nowAt: bigint): PowerEvent["state"] {
   if (nowAt >= BigInt(fromAt)) return nowAt >= BigInt(untilAt) ? "Over" : "Running";
   return isJoined && openWh !== "0" ? "Open" : "Closed";
-}
-
-/** A payer's text without the characters that control a terminal or the direction of writing. */
-function shownName(name: string): string {
-  return name.replace(/\p{C}/gu, " ");
 }
 
 function plus(amount: string, more: string): string {

@@ -38,10 +38,22 @@ export function powerSources(view: InView) {
       });
 
   return {
-    powerProgrammes: listOf<Programme>(({ programmes }) => programmes, ({ programmeId }) => programmeId),
-    powerEvents: listOf<PowerEvent>(({ events }) => events, ({ eventId }) => eventId),
-    powerCommitments: listOf<Commitment>(({ commitments }) => commitments, ({ commitmentId }) => commitmentId),
-    powerAllowances: listOf<Allowance>(({ allowances }) => allowances, ({ leaseId }) => leaseId),
+    powerProgrammes: listOf<Programme>(
+      ({ programmes }) => programmes,
+      ({ programmeId }) => programmeId,
+    ),
+    powerEvents: listOf<PowerEvent>(
+      ({ events }) => events,
+      ({ eventId }) => eventId,
+    ),
+    powerCommitments: listOf<Commitment>(
+      ({ commitments }) => commitments,
+      ({ commitmentId }) => commitmentId,
+    ),
+    powerAllowances: listOf<Allowance>(
+      ({ allowances }) => allowances,
+      ({ leaseId }) => leaseId,
+    ),
   };
 }
 

@@ -42,12 +42,15 @@ export function CommitForm({ event, money, onClose }: { event: PowerEvent; money
               label={words.lot}
               value={lot!.lotId}
               onChange={({ currentTarget }) => choose(currentTarget.value)}
-              data={lots.map((one) => ({ value: one.lotId, label: words.lotChoice(one.lotId, one.gpuCount, one.modelName) }))}
+              data={lots.map((one) => ({
+                value: one.lotId,
+                label: words.lotChoice(one.lotId, one.gpuCount, one.modelName),
+              }))}
               autoFocus
             />
             <AmountField label={words.offer} input={offer} unit="kWh" most={mostWh} />
             <ActionButton
-              action={clearing(commitAction(words, event, lot!, offer.units ?? 0n, money), offer)}
+              action={clearing(commitAction(words, event, lot!.lotId, offer.units ?? 0n, money), offer)}
               disabled={offer.units === undefined || offer.units > mostWh}
             >
               {words.preview}

@@ -33,7 +33,12 @@ export function ConsentPart({ account }: { account: string }) {
         columns={[
           { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
           { key: "lease", title: words.lease, cell: ({ leaseId }) => leaseId },
-          { key: "allowed", title: words.allowed, isFigure: true, cell: ({ leaseId }) => <Allowed leaseId={leaseId} newest={allowances} /> },
+          {
+            key: "allowed",
+            title: words.allowed,
+            isFigure: true,
+            cell: ({ leaseId }) => <Allowed leaseId={leaseId} newest={allowances} />,
+          },
           { key: "act", title: "", cell: ({ leaseId }) => isTaken(leaseId) && <AllowForm leaseId={leaseId} /> },
         ]}
       />
@@ -66,7 +71,11 @@ function AllowForm({ leaseId }: { leaseId: string }) {
         onChange={({ currentTarget }) => set(currentTarget.value)}
         error={digits !== "" && !isCount && words.notHours}
       />
-      <ActionButton size="xs" disabled={!isCount} action={clearing(allowAction(words, leaseId, Number(digits)), { set })}>
+      <ActionButton
+        size="xs"
+        disabled={!isCount}
+        action={clearing(allowAction(words, leaseId, Number(digits)), { set })}
+      >
         {words.allow}
       </ActionButton>
     </Group>

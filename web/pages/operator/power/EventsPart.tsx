@@ -47,10 +47,29 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
                 },
                 { key: "site", title: words.site, cell: ({ siteId }) => siteId },
                 { key: "hours", title: words.hours, cell: (event) => <Hours {...event} /> },
-                { key: "price", title: words.price, isFigure: true, cell: (one) => <Amount assets={one.mwhPriceAssets} {...money} /> },
-                { key: "wanted", title: words.wanted, isFigure: true, cell: ({ wantedWh }) => <Energy wh={wantedWh} /> },
-                { key: "open", title: words.open, isFigure: true, cell: (one) => <Energy wh={one.state === "Open" ? one.openWh : null} /> },
-                { key: "state", title: words.state, cell: ({ state }) => <Mark tone={TONES[state]}>{words.eventStates[state]}</Mark> },
+                {
+                  key: "price",
+                  title: words.price,
+                  isFigure: true,
+                  cell: (one) => <Amount assets={one.mwhPriceAssets} {...money} />,
+                },
+                {
+                  key: "wanted",
+                  title: words.wanted,
+                  isFigure: true,
+                  cell: ({ wantedWh }) => <Energy wh={wantedWh} />,
+                },
+                {
+                  key: "open",
+                  title: words.open,
+                  isFigure: true,
+                  cell: (one) => <Energy wh={one.state === "Open" ? one.openWh : null} />,
+                },
+                {
+                  key: "state",
+                  title: words.state,
+                  cell: ({ state }) => <Mark tone={TONES[state]}>{words.eventStates[state]}</Mark>,
+                },
                 {
                   key: "act",
                   title: "",
@@ -67,7 +86,9 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
           )}
         </Answered>
       </Section>
-      {chosen !== undefined && <CommitForm key={chosenId} event={chosen} money={money} onClose={() => choose(undefined)} />}
+      {chosen !== undefined && (
+        <CommitForm key={chosenId} event={chosen} money={money} onClose={() => choose(undefined)} />
+      )}
     </>
   );
 }

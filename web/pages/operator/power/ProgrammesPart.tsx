@@ -58,13 +58,25 @@ export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartPr
               },
               { key: "site", title: words.site, cell: ({ siteId }) => siteId },
               { key: "payer", title: words.payer, cell: ({ payer }) => <AddressText value={payer} /> },
-              { key: "cap", title: words.cap, isFigure: true, cell: (one) => <Amount assets={one.mwhCapAssets} {...money} /> },
+              {
+                key: "cap",
+                title: words.cap,
+                isFigure: true,
+                cell: (one) => <Amount assets={one.mwhCapAssets} {...money} />,
+              },
               { key: "evidence", title: words.evidence, isFigure: true, cell: (one) => one.minEvidenceClass },
-              { key: "income", title: words.income, isFigure: true, cell: (one) => <Amount assets={one.paidAssets} {...money} /> },
+              {
+                key: "income",
+                title: words.income,
+                isFigure: true,
+                cell: (one) => <Amount assets={one.paidAssets} {...money} />,
+              },
               {
                 key: "state",
                 title: words.state,
-                cell: ({ isJoined }) => <Mark tone={isJoined ? "good" : "plain"}>{isJoined ? words.joined : words.offered}</Mark>,
+                cell: ({ isJoined }) => (
+                  <Mark tone={isJoined ? "good" : "plain"}>{isJoined ? words.joined : words.offered}</Mark>
+                ),
               },
               { key: "act", title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonsOf(one) },
             ]}

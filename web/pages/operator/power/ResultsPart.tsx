@@ -42,7 +42,12 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
                 ),
               },
               { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-              { key: "offered", title: words.offeredEnergy, isFigure: true, cell: (one) => <Energy wh={one.offeredWh} /> },
+              {
+                key: "offered",
+                title: words.offeredEnergy,
+                isFigure: true,
+                cell: (one) => <Energy wh={one.offeredWh} />,
+              },
               { key: "sameDay", title: words.sameDay, isFigure: true, cell: (one) => <Energy wh={one.sameDayWh} /> },
               {
                 key: "likeDays",

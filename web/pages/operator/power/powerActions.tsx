@@ -1,4 +1,3 @@
-import type { Lot } from "../../../../server/protocol/api/api.ts";
 import type { PowerEvent, Programme } from "../../../../server/protocol/api/power.ts";
 import { earnedAssets } from "../../../../server/protocol/power/amounts.ts";
 import type { Action, Plan } from "../../../action.tsx";
@@ -33,7 +32,13 @@ export function membershipAction(words: PowerWords, programme: Programme, isJoin
   return { title: (isJoining ? words.joinTitle : words.leaveTitle)(programmeId), plan };
 }
 
-export function commitAction(words: PowerWords, event: PowerEvent, { lotId }: Lot, offeredWh: bigint, money: Money): Action {
+export function commitAction(
+  words: PowerWords,
+  event: PowerEvent,
+  lotId: string,
+  offeredWh: bigint,
+  money: Money,
+): Action {
   const { eventId } = event;
   const plan = async ({ contracts }: Chain): Promise<Plan> => {
     const power = contracts.power!;

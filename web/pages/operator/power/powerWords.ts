@@ -19,7 +19,8 @@ export const powerWords = inBoth({
     hourCount: (count: number) => `${count} h`,
 
     programmes: "Programmes",
-    programmesLead: "A programme binds nobody until the site's operator joins. Payers choose the names, so check the payer's address.",
+    programmesLead:
+      "A programme binds nobody until the site's operator joins. Payers choose the names, so check the payer's address.",
     noProgrammes: "No programmes",
     noProgrammesHint: "A utility, an aggregator or a mining host offers one to your site with rackbond power open.",
     programme: "Programme",
@@ -71,12 +72,14 @@ export const powerWords = inBoth({
     flagged: "Baselines differ",
 
     consent: "Leased lots",
-    consentLead: "Curtailed time earns a lessee no credit. So a leased lot can be committed only for as many hours as its lessee allows.",
+    consentLead:
+      "Curtailed time earns a lessee no credit. So a leased lot can be committed only for as many hours as its lessee allows.",
     allowed: "Hours still allowed",
     allow: "Allow hours",
     allowTitle: (id: string) => `Allow hours for lease ${id}`,
     allowHint: "This replaces the present number. Enter 0 to allow none.",
-    allowWarning: "The operator chooses the hours. Your work may be stopped in them, and the lease's fixed rent is still due.",
+    allowWarning:
+      "The operator chooses the hours. Your work may be stopped in them, and the lease's fixed rent is still due.",
     notHours: "Enter a whole number of hours",
   },
   ja: {
@@ -97,7 +100,8 @@ export const powerWords = inBoth({
     hourCount: (count: number) => `${count} 時間`,
 
     programmes: "プログラム",
-    programmesLead: "プログラムは、拠点の運用者が参加するまで効力を持ちません。名称は支払者が自由に付けられるため、支払者のアドレスを確認してください。",
+    programmesLead:
+      "プログラムは、拠点の運用者が参加するまで効力を持ちません。名称は支払者が自由に付けられるため、支払者のアドレスを確認してください。",
     noProgrammes: "プログラムはありません",
     noProgrammesHint: "電力会社、アグリゲーター、マイニング事業者が rackbond power open で拠点に提示します。",
     programme: "プログラム",
@@ -149,7 +153,8 @@ export const powerWords = inBoth({
     flagged: "ベースラインに乖離",
 
     consent: "リース中のロット",
-    consentLead: "電力制限の時間について、賃借人への減額はありません。そのため、リース中のロットで応募できるのは、賃借人が許可した時間数までです。",
+    consentLead:
+      "電力制限の時間について、賃借人への減額はありません。そのため、リース中のロットで応募できるのは、賃借人が許可した時間数までです。",
     allowed: "許可の残り時間数",
     allow: "時間数を許可",
     allowTitle: (id: string) => `リース ${id} の時間数を許可`,
