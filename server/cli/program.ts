@@ -19,6 +19,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   operator: async () => (await import("./operator.ts")).operatorCommand(),
   oracle: async () => (await import("./oracle.ts")).oracleCommand(),
   power: async () => (await import("./power/command.ts")).powerCommand(),
+  profile: async () => (await import("./invest/profile.ts")).profileCommand(),
   prove: async () => (await import("./prove.ts")).proveCommand(),
 };
 

@@ -138,6 +138,7 @@ const facility: api.Facility = {
     },
   ],
   lotIds: ["1"],
+  cover: { paymentCount: 1, netAssets: "3", serviceAssets: "2", ratioBps: 15_000 },
 };
 
 const payment: Payment = {
@@ -299,6 +300,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     },
     ...sampleMoney(),
     ...samplePower(),
+    profiles: () => give([{ account: ADDRESS, name: "Demo Operator", website: null, setAt: "1764000000" }]),
     epochs: ({ before, limit }) =>
       give(
         EPOCHS.filter((number) => before === undefined || number < before)
