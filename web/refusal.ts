@@ -1,4 +1,4 @@
-import { POWER_REFUSALS } from "../server/protocol/power/refusals.ts";
+import { POWER_REFUSALS } from "../server/protocol/refusals/power.ts";
 import type { RefusalFacts } from "../server/protocol/refusal.ts";
 import { ENGLISH_REFUSALS } from "../server/protocol/refusals/sentences.ts";
 import { sentenceOf, type Unit } from "../server/protocol/refusals/telling.ts";

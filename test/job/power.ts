@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { hexlify, toUtf8Bytes } from "ethers";
+import { Transaction, hexlify, toUtf8Bytes } from "ethers";
 
 import { readWindows } from "../../server/agent/commitments.ts";
 import type { Commitment, PowerEvent, Programme } from "../../server/protocol/api/power.ts";
@@ -131,7 +131,13 @@ describe("the guide to power programmes", function () {
     const announce = next("announce");
     await refused(announce.replace("--price 900", "--price 5001"), "at most 5,000 tUSD a MWh");
     await refused(announce.replace("22:00Z", "22:30Z"), "start of a UTC hour", 2);
-    expect(await done(announce)).to.deep.include({ eventIds: ["1"] });
+    const { eventIds, transactions } = await done<{ eventIds: string[]; transactions: string[] }>(announce);
+    expect(eventIds).to.deep.equal(["1"]);
+    // The state of a command that was killed before it saw its transaction in a block.
+    const signed = [Transaction.from((await s.provider.getTransaction(transactions.at(-1)!))!).serialized];
+    const state = { version: 1, chainId: s.deployment.chainId, sender: s.bob.address, signed };
+    writeFileSync(join(s.folder, "rackbond-payer.json"), JSON.stringify(state));
+    await refused(announce, "of an interrupted command has now taken effect");
     expect(await s.coinOf(s.bob).balanceOf(s.deployment.addresses.power!)).to.equal(36n * USD);
   });
 

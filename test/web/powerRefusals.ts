@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
-import { POWER_REFUSALS } from "../../server/protocol/power/refusals.ts";
+import { POWER_REFUSALS } from "../../server/protocol/refusals/power.ts";
 import { sentenceOf } from "../../server/protocol/refusals/telling.ts";
 import { JAPANESE_POWER_REFUSALS } from "../../web/words/powerRefusals.ts";
 

@@ -1,4 +1,4 @@
-import type { POWER_REFUSALS } from "../../server/protocol/power/refusals.ts";
+import type { POWER_REFUSALS } from "../../server/protocol/refusals/power.ts";
 import type { Sentences } from "../../server/protocol/refusals/telling.ts";
 
 /** The refusals of the power programmes in Japanese. */

@@ -42,7 +42,13 @@ export async function runSending(
     command,
     async ({ provider, deployment, signer, sender: openSender }) => {
       const sender = options.dryRun === true ? undefined : openSender();
-      await sender?.resume(); // before the programmes are read, so that an interrupted announcement is among them
+      const resumed = await sender?.resume();
+      // Going on could announce the same event twice, and pay for it twice.
+      if (resumed !== undefined && resumed.to === deployment.addresses.power)
+        throw new Failure(
+          "Power_Resumed",
+          `the transaction ${resumed.hash} of an interrupted command has now taken effect, and nothing else was sent; look at rackbond power list before you repeat the command, and after a commitment run rackbond power windows`,
+        );
       const desk = await openDesk(provider, deployment);
       await printed(desk, options, async () => {
         const { calls, preview, finish } = await plan({ ...desk, account: signer.address });

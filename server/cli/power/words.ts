@@ -1,6 +1,6 @@
 import { dateText, reasonOf } from "../../exit/reasons.ts";
 import { KWH_DECIMAL_COUNT } from "../../protocol/power/amounts.ts";
-import { POWER_REFUSALS } from "../../protocol/power/refusals.ts";
+import { POWER_REFUSALS } from "../../protocol/refusals/power.ts";
 import type { Refusal } from "../../protocol/refusal.ts";
 import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";
 import { sentenceOf, type Unit } from "../../protocol/refusals/telling.ts";

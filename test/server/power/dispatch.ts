@@ -45,7 +45,7 @@ const anyHours = (maxLength: number) =>
     .map(hoursOf);
 
 describe("the dispatch helper", () => {
-  it("August 2023: curtails when Riot did, which earns 3.5 times what was mined; GPUs would have gone on", () => {
+  it("August 2023: curtails as Riot did, which earns twice what mining all month would; GPUs would have gone on", () => {
     const { published, publishedAYearLater: later, assumed, derived } = vectors.august2023;
     expect(derived.siteMW).to.equal(later.deployedEHPerSec * assumed.joulesPerTH);
     expect(derived.miningHourCount).to.equal(Math.round((744 * later.operatingEHPerSec) / later.deployedEHPerSec));

@@ -1,4 +1,4 @@
-import type { Sentences } from "../refusals/telling.ts";
+import type { Sentences } from "./telling.ts";
 
 /** The refusals of the power programmes in English, for the portal and the command line. */
 export const POWER_REFUSALS = {
