@@ -3,6 +3,8 @@ import type { Follower } from "../chain/follow.ts";
 import type { Files } from "../store/files.ts";
 import { tradingSources } from "./marketSources.ts";
 import { operatorSources } from "./operator/operatorSources.ts";
+import { credentialSources } from "./papers/credentials.ts";
+import { prospectusSources } from "./papers/prospectuses.ts";
 import { factSources, type FactsOptions } from "./registrySources.ts";
 
 export type CapitalOptions = Omit<FactsOptions, "files" | "registry"> & {
@@ -37,5 +39,7 @@ export function openCapital(options: CapitalOptions) {
     ...tradingSources(options),
     ...factSources({ ...options, registry }),
     ...operatorSources({ ...options, registry }),
+    ...credentialSources(options),
+    ...prospectusSources(options),
   };
 }

@@ -20,6 +20,9 @@ import type { Store } from "./store.ts";
 const TABLES: Readonly<Record<string, string>> = {
   orders: "place",
   lease_drafts: "place",
+  findings: "findings_hash",
+  credential_requests: "place",
+  prospectuses: "facility, version",
   hosts: "operator, node_id",
   ended_sessions: "session_id",
   past_prices: "block_hash",

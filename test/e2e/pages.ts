@@ -36,6 +36,7 @@ const fixed = (path: string) => () => path;
 
 const PAGES: readonly Shown[] = [
   { name: "home", path: fixed("/") },
+  { name: "start", path: fixed("/start"), wallet: operator },
   { name: "facility", path: ({ performing }) => `/facilities/${performing}`, wallet: investor },
   { name: "facility-raising", path: ({ raising }) => `/facilities/${raising}`, wallet: investor },
   { name: "portfolio", path: fixed("/portfolio"), wallet: investor },
@@ -47,6 +48,9 @@ const PAGES: readonly Shown[] = [
     path: ({ job }) => `/markets/${job.world.deployment.facilities[0]!.markets[0]!.id}`,
     wallet: investor,
   },
+  { name: "compute", path: fixed("/compute") },
+  { name: "compute-hours", path: fixed("/compute/hours"), wallet: investor },
+  { name: "operator-compute", path: fixed("/operator/compute"), wallet: operator },
   { name: "operator", path: fixed("/operator"), wallet: operator },
   { name: "operator-register", path: fixed("/operator/register"), wallet: operator },
   { name: "operator-agent", path: fixed("/operator/agent"), wallet: operator },
@@ -54,6 +58,9 @@ const PAGES: readonly Shown[] = [
   { name: "operator-leases", path: fixed("/operator/leases"), wallet: operator },
   { name: "operator-power", path: fixed("/operator/power"), wallet: operator },
   { name: "audit", path: fixed("/audit") },
+  { name: "audit-attest", path: fixed("/audit/attest"), wallet: auditor },
+  { name: "audit-duplicates", path: fixed("/audit/duplicates") },
+  { name: "audit-papers", path: fixed("/audit/papers") },
   { name: "audit-search", path: fixed("/audit/search") },
   { name: "audit-reserves", path: fixed("/audit/reserves") },
   { name: "audit-waterfall", path: fixed("/audit/waterfall") },

@@ -1,0 +1,108 @@
+import { writeFile } from "node:fs/promises";
+
+import type { JsonRpcProvider } from "ethers";
+
+import { connectFirst } from "../../chain/provider.ts";
+import { Failure } from "../../failure.ts";
+import type { Summary } from "../../protocol/api/api.ts";
+import { chainGround, filedReport } from "../../protocol/audit/chainGround.ts";
+import {
+  AbsenceProofSchema,
+  requireForm,
+  verifyAbsence,
+  type AbsenceProof,
+  type DeviceProof,
+} from "../../protocol/audit/proof.ts";
+import { proofFileText, readProofFile, type ProofOrigin } from "../../protocol/audit/proofFile.ts";
+import { proveHour, type ProvenHour } from "../../protocol/audit/proofSteps.ts";
+import { servedBoards } from "../../protocol/audit/servedLots.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { identityAnchor } from "../../protocol/telemetry/identity.ts";
+import { epochStartAt } from "../../protocol/units.ts";
+import { readBounded } from "../attestation/boundedFiles.ts";
+import { readDeployment, type PlaceOptions } from "../commandContext.ts";
+import type { Outcome } from "./outcome.ts";
+import { openApi, type PortalApi } from "./portalApi.ts";
+
+// `rackbond auditor hour`: proves one GPU's hour against the auditor's own node of the chain.
+
+const MAX_PROOF_BYTES = 1 << 20;
+
+export interface HourOptions extends PlaceOptions {
+  readonly api?: string;
+  readonly proof?: string;
+  readonly gpu?: string;
+  readonly hour?: bigint;
+  readonly out?: string;
+}
+
+export async function proveOneHour(options: HourOptions): Promise<Outcome> {
+  const deployment = readDeployment(options.deployment);
+  const { telemetry, registry } = deployment.addresses;
+  const origin = { chainId: deployment.chainId, telemetry, registry };
+  const api = options.api === undefined ? undefined : openApi({ api: options.api });
+  const given = await proofOf(options, api);
+  const provider = await connectFirst(options.rpc, deployment);
+  try {
+    if (typeof given === "object" && given !== null && "below" in given)
+      return await proveAbsence(provider, origin, given as AbsenceProof);
+    const formed = await proveHour(given, {});
+    const { proof } = formed;
+    if (proof === undefined) return outcomeOf(formed);
+    if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
+    const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
+    return outcomeOf(await proveHour(proof, await chainGround(provider, origin, proof, boardsUnder)));
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** Checks the proof that a GPU did not report, as working papers have it. Throws the reason if it is false. */
+async function proveAbsence(provider: JsonRpcProvider, origin: ProofOrigin, absence: AbsenceProof): Promise<Outcome> {
+  requireForm(AbsenceProofSchema, absence);
+  const { lotId, deviceIndex, reportHash } = absence;
+  const { report, standing } = await filedReport(provider, origin, absence);
+  demand(report !== undefined && standing !== null, "Proof_NoReport", { reportHash });
+  verifyAbsence(report, absence);
+  const { epoch } = report;
+  return {
+    result: { verdict: "proven", absent: { lotId, deviceIndex, epoch } },
+    lines: [`proven: lot ${lotId}, index ${deviceIndex}, ${utcText(epochStartAt(epoch))}: did not report`],
+  };
+}
+
+function outcomeOf(proven: ProvenHour): Outcome {
+  const { verdict, leaf } = proven;
+  const steps = proven.steps.map(({ name, state, refusal }) => ({ name, state, refusal: refusal?.message }));
+  const about =
+    leaf === undefined
+      ? "the file is no proof of a GPU's hour"
+      : `lot ${leaf.lotId}, index ${leaf.device.deviceIndex}, ${utcText(epochStartAt(leaf.epoch))}: ` +
+        `available ${leaf.device.availableSec} s, allocated ${leaf.device.allocatedSec} s`;
+  const lines = steps.map(
+    ({ name, state, refusal }) => `${name}: ${state}${refusal === undefined ? "" : ` (${refusal})`}`,
+  );
+  return { result: { verdict, steps, leaf }, lines: [...lines, `${verdict}: ${about}`], isAmiss: verdict !== "proven" };
+}
+
+async function proofOf({ proof: file, gpu, hour }: HourOptions, api: PortalApi | undefined): Promise<unknown> {
+  if (file !== undefined) return readProofFile(await readBounded(file, MAX_PROOF_BYTES)).proof;
+  if (gpu === undefined || api === undefined)
+    throw new Failure(
+      "Config_NoProof",
+      "name a proof file with --proof, or a GPU with --gpu and the portal with --api",
+    );
+  const epoch = hour ?? (await api.request<Summary>("GET", "/v1/summary")).lastEpoch ?? 0;
+  const anchor = identityAnchor(gpu);
+  const text = await api.read(`/v1/epochs/${epoch}/devices/${anchor}/proof`);
+  const proof = text === undefined ? undefined : (JSON.parse(text) as DeviceProof);
+  // A true proof of another GPU or hour would pass every step.
+  if (proof?.leaf.device.deviceId === anchor && proof.leaf.epoch === String(epoch)) return proof;
+  const remedy =
+    "name it as its lot registered it (rackbond auditor search shows how), or name another hour with --hour";
+  throw new Failure(
+    "Proof_NotReported",
+    `the API has no reading of ${gpu} for ${utcText(epochStartAt(BigInt(epoch)))}; ${remedy}`,
+  );
+}

@@ -1,0 +1,58 @@
+import { Option, type Command } from "commander";
+
+import { apiAt, printable, type ApiClient } from "../../apiClient.ts";
+import { Failure, codeOf } from "../../failure.ts";
+import type { Facility } from "../../protocol/api/api.ts";
+import type { ReadPath } from "../../protocol/audit/servedLots.ts";
+
+// The API behind a portal, as the auditor's commands ask it.
+
+/** Working papers take long to make, and the identities of a lot can be large. */
+const LIMITS = { timeoutMs: 600_000, limitBytes: 256 << 20 };
+
+export interface ApiOptions {
+  readonly api: string;
+  readonly json?: boolean;
+}
+
+export interface PortalApi extends ApiClient {
+  readonly read: ReadPath;
+}
+
+/** Adds the option that names the API. */
+export function withApi(command: Command): Command {
+  return command.addOption(
+    new Option("--api <url>", "address of the portal, or of an API of your own").makeOptionMandatory(),
+  );
+}
+
+export function openApi({ api }: ApiOptions): PortalApi {
+  const client = apiAt(api, LIMITS);
+  const read: ReadPath = async (path) => {
+    try {
+      return (await client.answer("GET", path)).body.toString();
+    } catch (error) {
+      if (codeOf(error) === "File_Unknown" || codeOf(error) === "Device_Unknown") return undefined;
+      throw error;
+    }
+  };
+  return { ...client, read };
+}
+
+/** The facility with this address or name. Without either, the only one that there is. */
+export async function facilityNamed(api: PortalApi, given: string | undefined): Promise<Facility> {
+  const all = await api.list<Facility>("/v1/facilities", "after");
+  const wanted = given?.toLowerCase();
+  const byAddress = all.filter(({ address }) => address.toLowerCase() === wanted);
+  const found =
+    byAddress.length > 0 ? byAddress : all.filter(({ name }) => wanted === undefined || name.toLowerCase() === wanted);
+  if (found.length === 1) return found[0]!;
+  const choices = (found.length === 0 ? all : found)
+    .slice(0, 20)
+    .map(({ name, address }) => `${address} (${printable(name)})`);
+  const why = found.length === 0 ? "there is no such facility" : "several facilities fit";
+  throw new Failure(
+    "Config_Facility",
+    `${why}; name one by its address: ${choices.join(", ") || "there are none yet"}`,
+  );
+}
