@@ -1,74 +1,62 @@
+import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import type { Wallet } from "ethers";
 import type { Page } from "playwright-core";
+import { readSheet } from "read-excel-file/node";
 
-import { fund } from "../../scripts/world/seed.ts";
-import { send } from "../../server/protocol/contracts.ts";
-import { theStage, type Stage, type Visitor } from "./stage.ts";
-import type { InjectedWallet } from "./wallet.ts";
+import { theStage, type Newcomer, type Stage } from "./stage.ts";
 
-// What an investor does, in a browser with a wallet: subscribe, borrow, repay, sell to another investor, redeem from the
-// vault, claim what a payment date brought. Each through the preview; what the chain has afterwards is what the preview said.
+// A newcomer comes with a fresh browser, no wallet and no key. It reads about a facility, subscribes, claims income,
+// borrows and repays, sells to another newcomer, goes into the vault and out again, and saves its tax file. Each step
+// goes through the preview, and what the chain has afterwards is what the preview said.
 
-const SHOWN_MS = 30_000;
+const SHOWN_MS = 120_000;
 const POLL_MS = 500;
 const UNIT = 1_000_000n;
-
-/** How many transactions a wallet was asked for: an approval is one. */
-const sentBy = ({ requests }: InjectedWallet) => requests.filter((method) => method === "eth_sendTransaction").length;
 
 describe("investor's story", function () {
   this.timeout(1_200_000);
   let stage: Stage;
-  let first: Wallet;
-  let second: Wallet;
+  let first: Newcomer;
+  let page: Page;
 
   before(async () => {
     stage = await theStage();
-    const { cast, deployment } = stage.job.world;
-    [first, second] = cast.investors as [Wallet, Wallet];
-    const context = { provider: stage.job.provider, addresses: deployment.addresses };
-    // Money to act with; the allowance it leaves is for nobody that is asked here.
-    for (const wallet of [first, second, cast.saver]) {
-      await fund(context, wallet, deployment.addresses.registry, 100_000n * UNIT);
-    }
-    await stage.job.program.follow();
+    first = await stage.tryAs("investor");
+    ({ page } = first);
+    page.setDefaultTimeout(SHOWN_MS);
   });
+  afterEach(() => expect(first.complaints.splice(0)).to.deep.equal([]));
+  after(() => first.context.close());
 
   const contracts = () => stage.job.program.contracts;
-  const senior = () => contracts().classToken(stage.job.world.deployment.facilities[0]!.classTokens[0]!);
-  const market = () => stage.job.world.deployment.facilities[0]!.markets[0]!;
+  const place = () => stage.job.world.deployment.facilities[0]!;
+  const senior = () => contracts().classToken(place().classTokens[0]!);
+  const cash = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(first.account);
+  const field = (name: string, on = page) => on.getByRole("textbox", { name, exact: true });
 
-  /** Somebody at a page with the wallet connected; closed after the work. */
-  const at = async (path: string, wallet: Wallet, work: (page: Page, visitor: Visitor) => Promise<void>) => {
-    const visitor = await stage.visit(path, { wallet });
-    try {
-      await visitor.page.getByTestId("connect").click();
-      await visitor.page.getByTestId("wallet").waitFor({ timeout: SHOWN_MS });
-      await work(visitor.page, visitor);
-      expect(visitor.complaints).to.deep.equal([]);
-    } catch (error) {
-      const shown = await visitor.page.innerText("main").catch(() => "nothing");
-      throw new Error(`${path} showed: ${shown.slice(0, 600)}`, { cause: error });
-    } finally {
-      await visitor.context.close();
-    }
+  /** The text of the page, once it has this in it. */
+  const shown = async (text: string | RegExp): Promise<string> => {
+    await page.getByRole("main").getByText(text).first().waitFor();
+    return await page.innerText("main");
+  };
+
+  const open = async (button: string | RegExp, on = page) => {
+    await on.getByRole("main").getByRole("button", { name: button, exact: true }).click();
+    const dialog = on.getByRole("dialog");
+    return { dialog, failed: dialog.getByRole("alert").filter({ hasText: "This did not happen" }) };
   };
 
   /** Clicks what opens the preview, reads it, confirms, and waits until all is in a block. */
-  const act = async (page: Page, button: string | RegExp): Promise<string> => {
-    await page.getByRole("main").getByRole("button", { name: button, exact: true }).click({ timeout: SHOWN_MS });
-    const dialog = page.getByRole("dialog");
-    const confirm = dialog.getByRole("button", { name: "Confirm in the wallet" });
-    await dialog.getByText("What this does").first().waitFor({ timeout: SHOWN_MS });
+  const act = async (button: string | RegExp, on = page): Promise<string> => {
+    const { dialog, failed } = await open(button, on);
+    await dialog.getByText("What this does").or(failed).first().waitFor();
+    expect(await failed.allInnerTexts()).to.deep.equal([]);
     const said = await dialog.innerText();
-    await confirm.click();
-    const done = dialog.getByText("The figures here follow within a block.");
-    const failed = dialog.getByRole("alert").filter({ hasText: "This did not happen" });
-    const end = done.or(failed).first();
+    await dialog.getByRole("button", { name: "Confirm in the wallet" }).click();
+    const end = dialog.getByText("The figures here follow within a block.").or(failed).first();
     for (let waitedMs = 0; waitedMs < SHOWN_MS && !(await end.isVisible()); waitedMs += POLL_MS) {
       await stage.job.program.follow();
-      await page.waitForTimeout(POLL_MS);
+      await on.waitForTimeout(POLL_MS);
     }
     expect(await failed.allInnerTexts()).to.deep.equal([]);
     await dialog.getByRole("button", { name: "Close" }).last().click();
@@ -76,104 +64,136 @@ describe("investor's story", function () {
     return said;
   };
 
-  it("subscribes to a facility that raises, after the preview", async () => {
-    await at(`/facilities/${stage.raising}`, first, async (page, { wallet }) => {
-      await page.getByRole("textbox", { name: "Amount" }).fill("10,000");
-      const said = await act(page, "Subscribe");
-      expect(said).to.match(/Your RB2A[\s\S]*0\.00[\s\S]*10,000\.00/);
-      expect(sentBy(wallet!)).to.equal(2);
-    });
+  it("reads how a facility's four figures come about, what can go wrong, and who its sponsor says it is", async () => {
+    await page.goto(`/facilities/${stage.performing}`);
+    await shown("(self-declared)");
+    await shown("Without accrued interest");
+    const text = await shown("This is a local test chain.");
+    expect(text).to.match(/Senior yield\s+\d{1,2}\.\d\d%\s+Your yearly return if you pay [01]\.\d{4} a share/);
+    expect(text).to.match(
+      /Net asset value\s+\S+ tUSD\s+GPU lots with their future rent \(.+\), cash \(.+\) and unpaid/,
+    );
+    expect(text).to.match(/Reserve\s+\S+ tUSD\s+Cash that pays the senior class when rent is short/);
+    expect(text).to.match(/Debt service coverage\s+\d\.\d\d×\s+Rent after fees \(.+\) divided by/);
+    expect(text).to.match(/What can go wrong[^]+The net asset value can fall by \d+%/);
+    expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
+  });
+
+  it("is told in words what it lacks, then subscribes to a facility that raises", async () => {
+    await page.goto(`/facilities/${stage.raising}`);
+    expect(await shown("if you subscribe at 1.00 a share")).to.match(/Senior yield\s+\d{1,2}\.\d\d%/);
+    await field("Amount").fill("1000103.02");
+    const { dialog, failed } = await open("Subscribe");
+    expect(await failed.innerText()).to.include("You need 1,000,103.02 tUSD; you have 1,000,000.");
+    await dialog.getByRole("button", { name: "Cancel" }).click();
+
+    await field("Amount").fill("10000");
+    expect(await act("Subscribe")).to.match(/Your RB2A[^]*0\.00[^]*10,000\.00/);
+    expect(await field("Amount").inputValue(), "the form is empty again").to.equal("");
     const token = await contracts().facility(stage.raising).classToken(0);
-    expect(await contracts().classToken(token).balanceOf(first.address)).to.equal(10_000n * UNIT);
+    expect(await contracts().classToken(token).balanceOf(first.account)).to.equal(10_000n * UNIT);
   });
 
-  it("is told no by the contract's own error, and nothing is sent", async () => {
-    await at(`/facilities/${stage.raising}`, stage.job.world.cast.operator, async (page, { wallet }) => {
-      await page.getByRole("textbox", { name: "Amount" }).fill("1");
-      await page.getByRole("main").getByRole("button", { name: "Subscribe", exact: true }).click();
-      const failed = page.getByRole("dialog").getByRole("alert").filter({ hasText: "This did not happen" });
-      await failed.waitFor({ timeout: SHOWN_MS });
-      expect(await failed.innerText()).to.include("ERC7943CannotReceive");
-      expect(sentBy(wallet!)).to.equal(0);
-    });
-  });
-
-  it("borrows against posted shares and repays, with the health of both shown first", async () => {
-    const { markets } = contracts();
-    const owed = async () => (await markets.position(market().id, first.address)).borrowShares;
-    const before = await owed();
-    await at(`/markets/${market().id}`, first, async (page) => {
-      await page.getByRole("textbox", { name: "Amount" }).fill("1000");
-      const said = await act(page, "Borrow");
-      expect(said).to.match(/Health[\s\S]*1\.\d\d/);
-      expect(said).to.include("Liquidated if the price falls below");
-    });
-    const more = await owed();
-    expect(more > before).to.equal(true);
-    await at(`/markets/${market().id}`, first, async (page) => {
-      await page.getByRole("tab", { name: "Repay" }).click();
-      await page.getByRole("textbox", { name: "Amount" }).fill("2000");
-      await act(page, "Repay");
-    });
-    expect((await owed()) < before).to.equal(true);
-  });
-
-  it("signs a sell order; another investor fills a part of it out of the book", async () => {
-    const [soldBefore, boughtBefore] = [
-      await senior().balanceOf(first.address),
-      await senior().balanceOf(second.address),
-    ];
-    await at("/trade", first, async (page, { wallet }) => {
-      await page.getByText("Sell", { exact: true }).first().click();
-      await page.getByText("Place an order", { exact: true }).first().click();
-      await page.getByRole("textbox", { name: "Shares" }).fill("100");
-      await page.getByRole("textbox", { name: "Price per share" }).fill("1.01");
-      const said = await act(page, "Place an order");
-      expect(said).to.match(/You ask for[\s\S]*101\.00/);
-      expect(wallet!.requests).to.include("eth_signTypedData_v4");
-      await page.getByRole("region", { name: "Asks" }).getByText("1.0100").waitFor({ timeout: SHOWN_MS });
-    });
-    await at("/trade", second, async (page) => {
-      await page.getByRole("region", { name: "Asks" }).getByText("1.0100").waitFor({ timeout: SHOWN_MS });
-      await page.getByRole("textbox", { name: "Shares" }).fill("40");
-      const said = await act(page, "Buy RB1A");
-      expect(said).to.match(/Average price[\s\S]*1\.0100/);
-    });
-    expect(soldBefore - (await senior().balanceOf(first.address))).to.equal(40n * UNIT);
-    expect((await senior().balanceOf(second.address)) - boughtBefore).to.equal(40n * UNIT);
-  });
-
-  it("deposits to the vault, asks for redemption, and claims it when the queue was filled", async () => {
-    const { vault } = contracts();
-    const { saver } = stage.job.world.cast;
-    await at("/vault", saver, async (page) => {
-      await page.getByRole("textbox", { name: "Amount" }).fill("5000");
-      expect(await act(page, "Deposit")).to.include("Value of your shares");
-      await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();
-      await page.getByRole("textbox", { name: "Shares" }).fill("1000");
-      expect(await act(page, "Request redemption")).to.include("Worth now");
-    });
-    await stage.passHours(2);
-    const anyone = vault.connect(stage.job.world.cast.keeper.connect(stage.job.provider));
-    if ((await vault.pendingShares()) > 0n) await send(anyone.fulfil());
-    await stage.job.program.follow();
-    expect(await vault.maxRedeem(saver.address)).to.be.above(0n);
-    await at("/vault", saver, async (page) => {
-      await act(page, "Claim");
-    });
-    expect(await vault.maxRedeem(saver.address)).to.equal(0n);
-  });
-
-  it("claims what the next payment date brought", async () => {
-    await stage.passPayment();
-    const claimable = await senior().claimableAssets(first.address);
+  it("claims the income that waits", async () => {
+    const [claimable, before] = [await senior().claimableAssets(first.account), await cash()];
     expect(claimable).to.be.above(0n);
-    const coin = contracts().classToken(stage.job.world.deployment.addresses.asset);
-    const before = await coin.balanceOf(first.address);
-    await at("/portfolio", first, async (page) => {
-      expect(await act(page, /^Claim.* RB1A/)).to.include("tUSD");
-    });
-    expect(await senior().claimableAssets(first.address)).to.equal(0n);
-    expect((await coin.balanceOf(first.address)) - before).to.be.at.least(claimable);
+    await page.goto("/portfolio");
+    await act(/^Claim.* RB1A/);
+    expect((await cash()) - before).to.equal(claimable);
+  });
+
+  it("borrows against posted shares, sees its health fall with the schedule, and repays", async () => {
+    const { id } = place().markets[0]!;
+    await page.goto(`/markets/${id}`);
+    await page.getByRole("tab", { name: "Collateral" }).click();
+    await field("Amount").fill("2000");
+    await act("Post collateral");
+    await page.getByRole("tab", { name: "Borrow" }).click();
+    await field("Amount").fill("1900");
+    await shown(/^You would owe 1,900(\.01)? tUSD, and your collateral allows/);
+    await field("Amount").fill("1000");
+    expect(await act("Borrow")).to.match(/Health[^]*1\.\d\d/);
+    await shown("If you repay nothing, this position can be liquidated by");
+    const ahead = page.getByRole("region", { name: "Health after the coming payment dates" });
+    const healths = (await ahead.locator("tbody td:nth-child(2)").allInnerTexts()).map(Number);
+    expect(healths.slice(1).map((health, date) => health < healths[date]!)).to.deep.equal([true, true, true]);
+
+    await page.goto("/portfolio");
+    expect(await shown("Net value")).to.match(/Debt\s+1,000\.\d\d\s*tUSD/);
+    await page.goto(`/markets/${id}`);
+    await page.getByRole("tab", { name: "Repay" }).click();
+    await page.getByRole("button", { name: /^Amount: use all/ }).click();
+    await act("Repay");
+    expect((await contracts().markets.position(id, first.account)).borrowShares).to.equal(0n);
+  });
+
+  it("offers shares; another newcomer sees both prices and the yield, and buys a part", async () => {
+    const path = `/trade?class=${place().classTokens[0]!}`;
+    const before = await cash();
+    await page.goto(path);
+    await page.getByText("Sell", { exact: true }).first().click();
+    await page.getByText("Place an order", { exact: true }).first().click();
+    await field("Shares").fill("100");
+    await field("Price per share").fill("0.98");
+    expect(await act("Place an order")).to.match(/You ask for[^]*98\.00/);
+
+    const second = await stage.tryAs("investor");
+    try {
+      second.page.setDefaultTimeout(SHOWN_MS);
+      const heldShares = await senior().balanceOf(second.account);
+      await second.page.goto(path);
+      await second.page
+        .getByRole("region", { name: "Asks" })
+        .getByRole("row", { name: /^0\.9800.* 0\.98\d\d.* \d+\.\d\d%/ })
+        .waitFor();
+      await field("Shares", second.page).fill("40");
+      expect(await act("Buy RB1A", second.page)).to.match(
+        /Average price\s+0\.9800[^]*Yield at this price\s+\d+\.\d\d%/,
+      );
+      expect((await senior().balanceOf(second.account)) - heldShares).to.equal(40n * UNIT);
+    } finally {
+      await second.context.close();
+    }
+    expect((await cash()) - before).to.be.within(39n * UNIT, 40n * UNIT);
+  });
+
+  it("puts money into the vault, and has it back two hours later, between two payment dates", async () => {
+    const before = await cash();
+    await page.goto("/vault");
+    await shown("Demo Allocator");
+    expect(await shown("Earned in 7 days")).to.match(/Earned in 30 days[^]+Money back\s+\w{3} \d+, 20\d\d/);
+    await field("Amount").fill("5000");
+    expect(await act("Deposit")).to.include("Value of your shares");
+    await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();
+    await page.getByRole("button", { name: /^Shares: use all/ }).click();
+    expect(await act("Request redemption")).to.match(/Expected to be paid in full\s+\w{3} \d+, 20\d\d/);
+    await stage.passHours(2);
+    await stage.answer();
+    await page.goto("/vault");
+    await act("Claim");
+    expect(await contracts().vault.balanceOf(first.account)).to.equal(0n);
+    expect(before - (await cash()), "it lost only the difference of the two prices").to.be.within(-UNIT, 50n * UNIT);
+  });
+
+  it("gives itself a name, which stands beside its address", async () => {
+    await page.goto("/profile");
+    await field("Name").fill("Demo Investor");
+    await act("Publish the name");
+    expect(await shown("Demo Investor")).to.include(first.account.slice(0, 6));
+  });
+
+  it("saves the year for its adviser and for a tax program", async () => {
+    await page.goto("/portfolio");
+    const saved = async (form: string) => {
+      const downloading = page.waitForEvent("download");
+      await page.getByRole("button", { name: new RegExp(`^Tax \\d{4}: ${form}$`) }).click();
+      const download = await downloading;
+      expect(download.suggestedFilename()).to.match(/^Rackbond tax 20\d\d 0x/);
+      return readFileSync(await download.path());
+    };
+    const [titles, ...rows] = await readSheet(await saved("Excel"));
+    const amounts = rows.map((row) => row[titles!.indexOf("Cash")]);
+    expect(amounts).to.include.members([-10_000, 1_000, -5_000]);
+    expect((await saved("CoinTracking")).toString()).to.include("Trade,10000,RB2A,10000,tUSD");
   });
 });

@@ -39,6 +39,7 @@ const PAGES: readonly Shown[] = [
   { name: "facility", path: ({ performing }) => `/facilities/${performing}`, wallet: investor },
   { name: "facility-raising", path: ({ raising }) => `/facilities/${raising}`, wallet: investor },
   { name: "portfolio", path: fixed("/portfolio"), wallet: investor },
+  { name: "profile", path: fixed("/profile"), wallet: investor },
   { name: "trade", path: fixed("/trade"), wallet: investor },
   { name: "vault", path: fixed("/vault"), wallet: ({ job }) => job.world.cast.saver },
   { name: "markets", path: fixed("/markets") },

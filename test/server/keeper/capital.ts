@@ -77,6 +77,25 @@ describe("keeper of the vault and the markets", function () {
     expect(await run(keeper)).to.deep.equal([]);
   });
 
+  it("pays all batches that wait in one turn, as soon as a deposit brings the cash", async () => {
+    const { saver } = world.cast;
+    const { vault } = as(saver);
+    const { addresses } = world.deployment;
+    const shares = (await vault.balanceOf(saver.address)) / 5n; // twice the cash
+    const keeper = keeperOf();
+    const fills = async () => (await run(keeper)).filter((action) => action.startsWith("fulfil"));
+    for (const expected of [["fulfil request 1"], []]) {
+      await send(vault.requestRedeem(shares, saver.address, saver.address));
+      await stage.advanceTo((await nowAt()) + OPEN_SEC);
+      expect(await fills()).to.deep.equal(expected);
+    }
+    const assets = await vault.totalAssets();
+    await fund({ provider, addresses }, saver, addresses.vault, assets);
+    await send(vault.deposit(assets, saver.address));
+    expect(await fills()).to.deep.equal(["fulfil request 1", "fulfil request 2"]);
+    expect(await vault.pendingShares()).to.equal(0n);
+  });
+
   it("claims what a payment date gave the vault, and values the lots anew after it", async () => {
     const { addresses } = world.deployment;
     const [senior] = place().classTokens as [string];

@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { fund } from "../../../scripts/world/seed.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import type { Program } from "../../../server/main.ts";
+import type { CalendarDate } from "../../../server/protocol/api/facilities.ts";
+import type { VaultOutlook } from "../../../server/protocol/api/vaultOutlook.ts";
 import type * as exchange from "../../../server/protocol/api/exchange.ts";
 import type * as markets from "../../../server/protocol/api/markets.ts";
 import type { Problem } from "../../../server/protocol/api/api.ts";
@@ -353,6 +355,20 @@ describe("read model of capital", () => {
       expect(holding).to.include({ classToken: token, symbol: "RB1A", isUsable: true });
       const parts = BigInt(holding!.exitAssets) + BigInt(holding!.incomeAssets) + BigInt(shown.cashAssets);
       expect(String(parts)).to.equal(shown.exitAssets);
+    });
+
+    it("says who allocates, and expects its part of each coming payment", async () => {
+      const { vault } = world.deployment.addresses;
+      const outlook = await get<VaultOutlook>("/v1/vault/outlook");
+      expect(outlook.allocators.map(({ account }) => account)).to.deep.equal([world.cast.offices.ALLOCATOR.address]);
+      expect(outlook.earnings.map(({ dayCount }) => dayCount)).to.deep.equal([7, 30]);
+      const { address } = world.deployment.facilities[0]!;
+      const { items } = await get<Page<CalendarDate>>(`/v1/facilities/${address}/calendar`);
+      const next = items.find(({ state }) => state !== "Paid")!;
+      const dueAssets = BigInt(next.classes[0]!.interestDueAssets!) + BigInt(next.classes[0]!.principalDueAssets!);
+      const held = contracts.classToken(token);
+      const assets = (dueAssets * (await held.balanceOf(vault))) / (await held.totalSupply());
+      expect(outlook.inflows[0]).to.deep.equal({ dueAt: next.dueAt, assets: String(assets) });
     });
 
     it("shows batches to all, and requests to who made them", async () => {

@@ -4,16 +4,23 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { readSheet } from "read-excel-file/node";
 import { fund } from "../../../scripts/world/seed.ts";
+import { insertBlocks } from "../../../server/chain/events.ts";
 import type { Program } from "../../../server/main.ts";
 import type * as api from "../../../server/protocol/api/api.ts";
+import type { Vault } from "../../../server/protocol/api/exchange.ts";
 import type { CalendarDate, Holder, Payment } from "../../../server/protocol/api/facilities.ts";
 import type { Flow, Portfolio, TaxYear } from "../../../server/protocol/api/money.ts";
 import type { Profile } from "../../../server/protocol/api/profiles.ts";
 import type { MonthlyReport, ReportListItem } from "../../../server/protocol/api/reports.ts";
 import type { Appraisal, FacilityTelemetry, FacilityValue } from "../../../server/protocol/api/values.ts";
+import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send, sendAppraisal, type Contracts } from "../../../server/protocol/contracts.ts";
 import { signOrder } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
+import { DAY_SEC } from "../../../server/protocol/units.ts";
+import { openVaultPrices } from "../../../server/readmodel/markets/vaultPrices.ts";
+import { viewsOf } from "../../../server/readmodel/views.ts";
+import { openStore } from "../../../server/store/store.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import {
   FIRST_PAYMENT_AT,
@@ -26,6 +33,7 @@ import {
   type Page,
   type RunningWorld,
 } from "../running.ts";
+import { silentContracts } from "./silent.ts";
 
 const total = (values: (string | bigint)[]) => values.reduce<bigint>((sum, value) => sum + BigInt(value), 0n);
 
@@ -245,6 +253,19 @@ describe("read model of money", () => {
       expect(position!.xirrBps).to.equal(null); // it is not a week old
     });
 
+    it("has its vault shares and its loans in its portfolio", async () => {
+      const { saver, lender } = world.cast;
+      const portfolioOf = async (wallet: Wallet) =>
+        (await getAs<Portfolio>(wallet, `/v1/accounts/${wallet.address}/portfolio`)).body;
+      const saved = await portfolioOf(saver);
+      const worth = String(await contracts.vault.convertToAssets(await contracts.vault.balanceOf(saver.address)));
+      expect(saved.vault).to.include({ valueAssets: worth, queuedShares: "0" });
+      expect(saved.wealth[0]).to.include({ vaultAssets: worth, netAssets: worth });
+      const lent = await portfolioOf(lender);
+      const { totalSupplyAssets } = await contracts.markets.market(lent.loans[0]!.marketId);
+      expect(lent.wealth[0]).to.include({ lentAssets: String(totalSupplyAssets), marketInterestAssets: "0" });
+    });
+
     it("has a flow for each thing that happened, which add up to what it has", async () => {
       const { body } = await getAs<Page<Flow>>(seller, `/v1/accounts/${seller.address}/flows`);
       const kinds = body.items.map(({ kind }) => kind);
@@ -305,6 +326,26 @@ describe("read model of money", () => {
         expect((await fetch(program.apiUrl + url)).status, path).to.equal(401);
         expect((await getAs(buyer, url)).status, path).to.equal(403);
         expect((await getAs(world.cast.auditor, url)).status, path).to.equal(200);
+      }
+    });
+  });
+
+  describe("the vault", () => {
+    it("has its price of each day stored, for a node that forgets its states", async () => {
+      const store = await openStore({ dataDir: join(world.folder, "vault") });
+      try {
+        const { number, hash, timestamp } = (await world.provider.getBlock("latest"))!;
+        const head = { number: BigInt(number), hash: hash as Hex, time: BigInt(timestamp) };
+        await insertBlocks(store.db, [head]);
+        const options = { db: store.db, view: viewsOf(store) };
+        await openVaultPrices({ ...options, contractsAfter: () => contracts }).storeNew();
+        const forgetful = openVaultPrices({ ...options, contractsAfter: () => silentContracts });
+        const { exitWad } = await get<Vault>("/v1/vault");
+        expect(await forgetful.before(head.time + DAY_SEC)).to.deep.equal({ at: head.time, exitWad: BigInt(exitWad) });
+        expect(await forgetful.before(head.time - 1n)).to.equal(undefined);
+        expect(await forgetful.before(head.time + 4n * DAY_SEC)).to.equal(undefined);
+      } finally {
+        await store.close();
       }
     });
   });
