@@ -57,7 +57,7 @@ async function vaultPositionOf({ account, addresses, contracts, books }: WealthO
     vault.requestIds(account),
   ]);
   const queued = await Promise.all(
-    requestIds.flatMap((id) => [
+    [...requestIds].flatMap((id) => [
       vault.pendingRedeemRequest(id, account),
       vault.claimableCancelRedeemRequest(id, account),
     ]),
