@@ -52,8 +52,10 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       (await registry.isFrozen(lotId)) ||
       (await registry.country(lotId)) !== country;
     const isDoubted = nowAt < doubtedAt + FORGET_SEC;
-    if (isGone || (isDoubted && nowAt >= doubtedAt + CURE_SEC))
-      { await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId))); return; }
+    if (isGone || (isDoubted && nowAt >= doubtedAt + CURE_SEC)) {
+      await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));
+      return;
+    }
     if (isDoubted) defer({ subject, cause: { kind: "NotBacked", untilAt: doubtedAt + CURE_SEC } });
     else await act({ verb: "doubt", subject }, () => send(market.doubt(seriesId)));
   };

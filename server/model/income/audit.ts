@@ -81,7 +81,10 @@ export function auditIncome({ events, filed, money, facilities, onDifference }: 
     const category = CATEGORIES[Number(args.category) + 1]!;
     const subject = `${category} income of lot ${args.lotId}`;
     const due = dues.shift();
-    if (due === undefined) { differs(subject, "none", args.assets); return; }
+    if (due === undefined) {
+      differs(subject, "none", args.assets);
+      return;
+    }
     const payee = payeeOf(due.lotId, args.payee);
     findings.compare(subject, { ...due, payee }, { ...args, category });
     book(due.lotId, payee, due.category, due.assets);

@@ -125,6 +125,16 @@ describe("rackbond compute", function () {
     expect(allocations[0]).to.include({ user: s.bob.address, accessKey: SSH_KEY });
   });
 
+  it("lets a seller have its buyers' refunds paid, and then withdraw all its bond", async () => {
+    const { operator } = s.cast;
+    const before = await s.coinOf(s.alice).balanceOf(s.alice);
+    await json(`reclaim --series ${series} --from 2026-01-01`, operator);
+    await json(`refund --series ${series}`, operator);
+    expect((await s.coinOf(s.alice).balanceOf(s.alice)) - before).to.equal(48n * USD);
+    await json(`bond --series ${series} --withdraw all`, operator);
+    expect(await s.coinOf(s.alice).balanceOf(s.contracts.compute!)).to.equal(0n);
+  });
+
   it("gives sshd and the terminal nothing of a key that is not a plain one, and no key before its hour", async () => {
     const market = s.marketOf(s.alice);
     const rightId = (await market.queryFilter(market.filters.HoursBought()))[0]!.args.rightId;
