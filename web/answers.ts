@@ -9,7 +9,13 @@ import type {
   Summary,
 } from "../server/protocol/api/api.ts";
 import type { Access, Statement } from "../server/protocol/api/access.ts";
+import type { CredentialRequest, GateFacts, Permission } from "../server/protocol/api/credentials.ts";
 import type { Demo } from "../server/protocol/api/demo.ts";
+import type { CurvePoint, ForwardPoint, SpotPrice } from "../server/protocol/api/compute/curves.ts";
+import type * as holdings from "../server/protocol/api/compute/holdings.ts";
+import type { IncomeMonth } from "../server/protocol/api/compute/income.ts";
+import type { Match } from "../server/protocol/api/compute/match.ts";
+import type { Series, SeriesDay, SeriesHour } from "../server/protocol/api/compute/series.ts";
 import type { LeaseDraft } from "../server/protocol/api/drafts.ts";
 import type {
   FillRecord,
@@ -27,6 +33,7 @@ import type { Liquidation, Market, MarketPoint, Position } from "../server/proto
 import type { Flow, Portfolio, TaxYear } from "../server/protocol/api/money.ts";
 import type { Comparison, Financing, Hosts, Maintenance, WaitingRent } from "../server/protocol/api/operators.ts";
 import type { Alert, Bond, Dispute, IdentitySearch, Model, NodeRecord, Site } from "../server/protocol/api/registry.ts";
+import type { PublishedProspectus } from "../server/protocol/api/prospectus.ts";
 import type { Profile } from "../server/protocol/api/profiles.ts";
 import type { MonthlyReport, ReportListItem } from "../server/protocol/api/reports.ts";
 import type { VaultOutlook } from "../server/protocol/api/vaultOutlook.ts";
@@ -54,12 +61,29 @@ export interface Answers {
   "/ready": Ready;
   "/v1/access": Page<Access>;
   "/v1/accounts/:address/flows": Page<Flow>;
+  "/v1/accounts/:address/permission": Permission;
   "/v1/accounts/:address/portfolio": Portfolio;
   "/v1/accounts/:address/positions": Page<Position>;
   "/v1/accounts/:address/tax/:year": TaxYear;
   "/v1/alerts": Page<Alert>;
   "/v1/bonds": Page<Bond>;
   "/v1/chain": WalletChain;
+  "/v1/compute/accounts/:address/allocations": Page<holdings.Allocation>;
+  "/v1/compute/accounts/:address/bids": Page<holdings.OwnBid>;
+  "/v1/compute/accounts/:address/orders": Page<holdings.StandingOrder>;
+  "/v1/compute/accounts/:address/refunds": Page<holdings.PaidRefund>;
+  "/v1/compute/accounts/:address/rights": Page<holdings.HeldRight>;
+  "/v1/compute/curves": Page<CurvePoint>;
+  "/v1/compute/forwards": Page<ForwardPoint>;
+  "/v1/compute/listings": Page<holdings.Listing>;
+  "/v1/compute/match": Match;
+  "/v1/compute/prices": Page<SpotPrice>;
+  "/v1/compute/series": Page<Series>;
+  "/v1/compute/series/:seriesId": Series;
+  "/v1/compute/series/:seriesId/allocations": Page<holdings.Allocation>;
+  "/v1/compute/series/:seriesId/days": Page<SeriesDay>;
+  "/v1/compute/series/:seriesId/hours": Page<SeriesHour>;
+  "/v1/credential-requests": Page<CredentialRequest>;
   "/v1/demo": Demo;
   "/v1/deployment": PublicDeployment;
   "/v1/disputes": Page<Dispute>;
@@ -72,8 +96,10 @@ export interface Answers {
   "/v1/facilities/:address/calendar": Page<CalendarDate>;
   "/v1/facilities/:address/events": Page<HistoryEvent>;
   "/v1/facilities/:address/holders": Page<Holder>;
+  "/v1/facilities/:address/income": Page<IncomeMonth>;
   "/v1/facilities/:address/next-payment": NextPayment;
   "/v1/facilities/:address/payments": Page<Payment>;
+  "/v1/facilities/:address/prospectus": { versions: PublishedProspectus[] };
   "/v1/facilities/:address/receivables": Page<Receivable>;
   "/v1/facilities/:address/reports": Page<ReportListItem>;
   "/v1/facilities/:address/reports/:month": MonthlyReport;
@@ -81,6 +107,7 @@ export interface Answers {
   "/v1/facilities/:address/value": FacilityValue;
   "/v1/facilities/:address/values": Page<Appraisal>;
   "/v1/fills": Page<FillRecord>;
+  "/v1/gate": GateFacts;
   "/v1/hosts": Hosts;
   "/v1/indexes/:model/history": Page<IndexDay>;
   "/v1/lease-drafts": Page<LeaseDraft>;
@@ -90,6 +117,7 @@ export interface Answers {
   "/v1/leases/:leaseId/maintenance": Maintenance;
   "/v1/lots": Page<LotDetail>;
   "/v1/lots/:lotId": LotDetail;
+  "/v1/lots/:lotId/income": Page<IncomeMonth>;
   "/v1/lots/:lotId/comparison": Comparison;
   "/v1/lots/:lotId/financing": Financing;
   "/v1/lots/:lotId/meters": Page<LotMeterRecord>;

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../../server/closing.ts";
+import { messageOf } from "../../server/failure.ts";
 import { connectChain, startProgram, type ClosedEpoch, type LocalHost, type Program } from "../../server/main.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { openQueue } from "../../server/queue.ts";
@@ -11,7 +12,7 @@ import { nodeKeyOf } from "./cast.ts";
 import { SITE_FACTORS } from "./catalogue.ts";
 import { advanceTo, headAt } from "./blockTime.ts";
 import { startChain } from "./chain.ts";
-import { DAY_CLOSE_SEC, startClock, type WorldClock } from "./clock.ts";
+import { DAY_CLOSE_SEC, startClock, wallClockAt, type WorldClock } from "./clock.ts";
 import { openDemo, type RunningDemo } from "./demo/demo.ts";
 import type { Exporter } from "./exporter.ts";
 import { fleetOf, type FleetLot } from "./fleet.ts";
@@ -62,13 +63,13 @@ export interface Job {
 }
 
 /** Starts everything, or continues where the folder's last run ended. `say` gets the messages for people. */
-export async function startJob(options: RunOptions, say: (text: string) => void): Promise<Job> {
+export async function startJob(options: RunOptions, say: (text: string) => void, wallAt = wallClockAt): Promise<Job> {
   const folder = takeFolder(options.data);
   const closing = openClosing();
   closing.add(() => folder.release());
   try {
     const { followsWallClock = false, hasDemo = false } = options;
-    const timeline = takeTimeline(folder.path, followsWallClock ? Math.floor(Date.now() / 1000) : undefined);
+    const timeline = takeTimeline(folder.path, followsWallClock ? wallAt() : undefined);
     const { genesisAt, startAt } = timeline;
     const chain = await startChain({
       genesisAt,
@@ -98,15 +99,18 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
     const deploymentFile = join(folder.path, "deployment.json");
     writeFileSync(deploymentFile, `${JSON.stringify(world.deployment, null, 2)}\n`);
 
-    const clock = followsWallClock ? startClock(await headAt(provider)) : undefined;
+    const clock = followsWallClock ? startClock(await headAt(provider), wallAt) : undefined;
     const turns = openQueue();
     const parts = { seed: options.seed, startAt, world, provider, clock, turns, chainUrl: chain.url };
     const desk =
       hasDemo && world.hasDemo ? openDemo({ ...parts, model: fleet[0]!.model, program: () => program }) : undefined;
+    // Without visitors, a refusal is a fault of this program.
+    const onRefusal = desk && ((subject: string, error: unknown) => say(`${subject} is left out: ${messageOf(error)}`));
     const program: Program = await startProgram({
       ...programOptions(world, fleet, chain.url, options),
       store: { dataDir: folder.path, log: say },
       demo: desk,
+      onKeeperFailure: onRefusal,
     });
     closing.add(() => program.stop());
     closing.add(() => turns.ended());
@@ -122,7 +126,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void)
       folder: folder.path,
       program,
       provider,
-      actors: actorsOf(world, fleet, provider),
+      actors: actorsOf(world, fleet, provider, onRefusal),
       doHoldersAct: true,
       say,
     };
