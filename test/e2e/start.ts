@@ -39,7 +39,8 @@ describe("the way in", function () {
     await button(page, /^Claim.* RB1A/).click();
     await page.getByRole("dialog").getByText("The demo wallet signs as soon as").waitFor();
     await confirmAll(page);
-    expect((await coin().balanceOf(account)) - before).to.be.above(100_000_000n);
+    // The first date pays 9.5 % on 10,000 for 33 days of 360.
+    expect((await coin().balanceOf(account)) - before).to.be.at.least(87_083_333n);
   });
 
   it("loads the demo wallet's code only when it is tried", async () => {
