@@ -1,5 +1,6 @@
 import { Stack, Text, Title } from "@mantine/core";
-import { useEffect, useRef, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
+import { Opened } from "../../components/Opened.tsx";
 import { useTalk } from "./talk.tsx";
 
 /**
@@ -12,18 +13,18 @@ export function useChosen<T>(rows: readonly T[] | undefined, keyOf: (row: T) => 
   return { row: listed ?? chosen, isGone: listed === undefined, choose };
 }
 
-/** The form of a chosen row, below its list. It takes the focus, so that it is seen and heard. */
+/** The form of a chosen row, below its list. */
 export function ChosenPanel({ title, isGone, children }: { title: string; isGone: boolean; children: ReactNode }) {
   const { words } = useTalk();
-  const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), []);
   return (
-    <Stack gap="sm" mt="md" data-testid="chosen">
-      <Title order={3} size="h5" tabIndex={-1} ref={heading}>
-        {title}
-      </Title>
-      {isGone && <Text size="sm">{words.gone}</Text>}
-      {children}
-    </Stack>
+    <Opened>
+      <Stack gap="sm" mt="md" data-testid="chosen">
+        <Title order={3} size="h5">
+          {title}
+        </Title>
+        {isGone && <Text size="sm">{words.gone}</Text>}
+        {children}
+      </Stack>
+    </Opened>
   );
 }
