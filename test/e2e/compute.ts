@@ -59,7 +59,10 @@ describe("the compute market", function () {
     for (const wallet of Object.values(wallets))
       await fund({ provider, addresses: deployment.addresses }, wallet, deployment.addresses.asset, 100_000n * USD);
     const { registry } = contractsOf(cast.operator);
-    const lot = [1, id(gpuModel("H100").name), 8, 240_000n * USD, 1, id("a lot without an agent")] as const;
+    // The demo sells hours too, but none in Finland.
+    const siteId = await registry.registerSite.staticCall("0x4649", id("FI"));
+    await send(registry.registerSite("0x4649", id("FI")));
+    const lot = [siteId, id(gpuModel("H100").name), 8, 240_000n * USD, 1, id("a lot without an agent")] as const;
     lotId = await registry.registerLot.staticCall(...lot);
     await send(registry.registerLot(...lot));
     const nowAt = (await provider.getBlock("latest"))!.timestamp;
@@ -97,6 +100,8 @@ describe("the compute market", function () {
     const { page } = first;
     await page.goto("/compute");
     const find = page.getByTestId("find");
+    await find.getByText("More conditions").click();
+    await field(find, "Countries").fill("fi");
     await field(find, "GPUs").fill("9");
     await find.getByText("In the tightest hour, 8 GPUs are free").waitFor();
     await field(find, "GPUs").fill("4");
@@ -139,7 +144,7 @@ describe("the compute market", function () {
   it("lets another buyer take the resale and use it with a public key, which the operator sees", async () => {
     const { page } = second;
     await page.goto("/compute");
-    await press(rowsOf(page, "Resales").first(), "Buy…");
+    await press(rowsOf(page, "Resales").filter({ hasText: ", FI" }), "Buy…");
     const before = await cashOf(wallets.first);
     await act(page, "Buy from this holder");
     expect((await cashOf(wallets.first)) - before).to.equal(30n * USD);
@@ -151,7 +156,7 @@ describe("the compute market", function () {
     await field(page, "Public SSH key").fill(`${KEY} somebody@example.com`);
     await act(page, "Use these hours");
     await rowsOf(page, "Hours in use").getByText("not named yet").waitFor();
-    await press(seller.page, "Manage");
+    await press(rowsOf(seller.page, "Series").filter({ hasText: ", FI" }), "Manage");
     await rowsOf(seller.page, "Access to give").getByText(KEY, { exact: true }).waitFor();
   });
 
@@ -212,20 +217,6 @@ describe("the compute market", function () {
     await rowsOf(page, "Window").getByText("1.7500 tUSD").waitFor();
   });
 
-  it("names the devices, and refunds hours that the meters do not show", async () => {
-    const { page } = second;
-    await page.goto("about:blank");
-    await stage.passHours(5);
-    await page.goto("/compute/hours");
-    await rowsOf(page, "Hours in use").getByText("0–3").waitFor();
-    for (const visitor of [seller, first, second]) await visitor.page.goto("about:blank");
-    while ((await allSeries())[0]!.supply.lapsedUnits === 0) await stage.passHours(4);
-    await stage.passHours(2);
-    await page.goto("/compute/hours");
-    await rowsOf(page, "Hours in use").getByText("Not delivered: 16 hr").waitFor();
-    await rowsOf(page, "Refunds paid").first().waitFor();
-  });
-
   it("fits its pages into a phone, in Japanese", async () => {
     const [spot, auctioned] = (await allSeries()).map(({ seriesId }) => `/compute/series/${seriesId}`);
     const pages = {
@@ -251,5 +242,19 @@ describe("the compute market", function () {
         await visitor.context.close();
       }
     }
+  });
+
+  it("names the devices, and refunds hours that the meters do not show", async () => {
+    const { page } = second;
+    await page.goto("/health");
+    await stage.passHours(5);
+    await page.goto("/compute/hours");
+    await rowsOf(page, "Hours in use").getByText("0–3").waitFor();
+    for (const visitor of [seller, first, second]) await visitor.page.goto("/health");
+    while ((await allSeries())[0]!.supply.lapsedUnits === 0) await stage.passHours(4);
+    await stage.passHours(2);
+    await page.goto("/compute/hours");
+    await rowsOf(page, "Hours in use").getByText("Not delivered: 16 hr").waitFor();
+    await rowsOf(page, "Refunds paid").first().waitFor();
   });
 });
