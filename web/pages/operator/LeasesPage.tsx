@@ -2,6 +2,7 @@ import { Button, SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
 import { useList } from "../../api.tsx";
+import { Opened } from "../../components/Opened.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
@@ -36,7 +37,9 @@ export default function LeasesPage() {
         {money === undefined || own.data === undefined ? (
           <Loading />
         ) : (
-          <DraftForm lots={free} money={money} onDone={() => setDrafting(false)} />
+          <Opened>
+            <DraftForm lots={free} money={money} onDone={() => setDrafting(false)} />
+          </Opened>
         )}
       </>
     );
@@ -75,7 +78,11 @@ export default function LeasesPage() {
             chosenLeaseId={leaseId}
             onChoose={(chosen) => setSearch({ lease: chosen })}
           />
-          {leaseId !== undefined && <LeasePart key={leaseId} leaseId={leaseId} money={money} />}
+          {leaseId !== undefined && (
+            <Opened key={leaseId}>
+              <LeasePart leaseId={leaseId} money={money} />
+            </Opened>
+          )}
           {account !== undefined && <RentPart account={account} money={money} />}
         </>
       )}

@@ -5,6 +5,7 @@ import { countryName } from "../../../../server/protocol/wording/countries.ts";
 import { ActionButton, type Plan } from "../../../action.tsx";
 import type { ListAnswer } from "../../../api.tsx";
 import type { Chain } from "../../../chain.ts";
+import { Opened } from "../../../components/Opened.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
@@ -24,8 +25,17 @@ export function SitePart({ account, sites, siteId, onChoose }: SitePartProps) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const [isNew, setNew] = useState(false);
+  const [isAsked, setAsked] = useState(false);
   const open = (
-    <Button size="xs" variant="default" onClick={() => setNew(!isNew)} aria-expanded={isNew}>
+    <Button
+      size="xs"
+      variant="default"
+      onClick={() => {
+        setNew(!isNew);
+        setAsked(true);
+      }}
+      aria-expanded={isNew}
+    >
       {words.newSite}
     </Button>
   );
@@ -59,7 +69,11 @@ export function SitePart({ account, sites, siteId, onChoose }: SitePartProps) {
               />
             )}
           </Answered>
-          {(isNew || sites.data?.length === 0) && <NewSite onRegistered={() => setNew(true)} />}
+          {(isNew || sites.data?.length === 0) && (
+            <Opened takesFocus={isAsked}>
+              <NewSite onRegistered={() => setNew(true)} />
+            </Opened>
+          )}
         </Stack>
       )}
     </Section>
@@ -115,7 +129,7 @@ function NewSite({ onRegistered }: { onRegistered: () => void }) {
         value={zone}
         onChange={(event) => setZone(event.currentTarget.value)}
         error={zone !== "" && !isZone && words.badZone}
-        w={340}
+        w={380}
       />
       <ActionButton
         mt={{ base: 0, sm: 44 }}
