@@ -112,7 +112,7 @@ library Issuance {
     }
 
     /// @notice See `ComputeMarket.seriesIdOf`.
-    function seriesIdOf(SeriesTerms calldata terms) public pure returns (uint256) {
+    function seriesIdOf(SeriesTerms calldata terms) public pure returns (uint256 seriesId) {
         uint160 seriesKey = keyOf(uint256(keccak256(abi.encode(terms))));
         return idOf(Right(seriesKey, 0, (terms.untilAt - terms.fromAt) / EPOCH_SEC, 0));
     }
