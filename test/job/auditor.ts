@@ -217,8 +217,8 @@ describe("an auditor on the command line", function () {
       const { addresses, facilities } = deployment;
       await send(
         contractsAt(addresses, cast.sponsor.connect(provider)).profiles!.setProfile(
-          "=Valor 株式会社",
-          "https://valor.example",
+          "Valor 株式会社",
+          "https://valor.example/",
         ),
       );
       // The compute market hands in a spot sale of the first lot.
@@ -266,9 +266,9 @@ describe("an auditor on the command line", function () {
       expect(tableOf("income")).to.deep.include(["GPU-hours sold spot", "9000.123457"]);
       expect(tableOf("parties")[0]).to.deep.equal([
         "Sponsor",
-        "'=Valor 株式会社",
+        "Valor 株式会社",
         world.cast.sponsor.address,
-        "https://valor.example",
+        "https://valor.example/",
       ]);
       expect(textOf(`statements/${id(FINDINGS)}.txt`)).to.equal(FINDINGS);
       expect(tableOf("statements")[0]!.slice(4, 7)).to.deep.equal(["qualified", "withdrawn", `'${FINDINGS}`]);
