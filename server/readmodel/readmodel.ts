@@ -23,6 +23,7 @@ import { answerOrNull } from "./markets/markets.ts";
 import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
+import { powerSources } from "./power/sources.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
 import { profilesAfter } from "./registry/profiles.ts";
 import {
@@ -99,6 +100,7 @@ export function readModel(options: ReadModelOptions) {
   return {
     ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, vaultPrices, contractsAfter }),
     ...platformSources({ ...options, view }),
+    ...powerSources(view),
     compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter }),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
