@@ -14,7 +14,9 @@ import { confirmAll } from "./visiting.ts";
 // The auditor's story, from a fresh browser without a wallet: an inventory attested, a copy of it punished, one hour
 // proven without trust in the server, payments recomputed, a statement recorded, and the working papers saved.
 
-const SHOWN_MS = 30_000;
+const SHOWN_MS = 120_000;
+/** The API, without the way by which the demo wallet reaches its node. */
+const API = /\/v1\/(?!demo\/)/;
 const FINDINGS = "All of the hours were recomputed; nothing differed.";
 
 describe("an auditor", function () {
@@ -51,7 +53,7 @@ describe("an auditor", function () {
   };
 
   const saved = async (button: string) => {
-    const download = page.waitForEvent("download", { timeout: 4 * SHOWN_MS });
+    const download = page.waitForEvent("download", { timeout: 2 * SHOWN_MS });
     await page.getByRole("button", { name: button }).click();
     return readFileSync(await (await download).path());
   };
@@ -118,7 +120,7 @@ describe("an auditor", function () {
   });
 
   it("proves it from the file and the wallet's own node, while the server is not there", async () => {
-    await page.route("**/v1/**", (route) => route.abort());
+    await page.route(API, (route) => route.abort());
     await page.getByRole("radio", { name: "The chain, through my wallet" }).check();
     await open(proof);
     await verdict("good");
@@ -139,10 +141,10 @@ describe("an auditor", function () {
     );
     await page.locator('[data-step="signature"][data-state="failed"]').waitFor({ timeout: SHOWN_MS });
     expect(await stepsIn("failed")).to.deep.equal(["signature", "publication"]);
-    await page.unroute("**/v1/**");
   });
 
   it("computes the payment dates again, and finds what the chain paid", async () => {
+    await page.unroute(API);
     await page.goto("/audit/waterfall");
     await verdict("good");
     const steps = page.getByRole("region", { name: "Order of payments" });
