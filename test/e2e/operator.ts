@@ -223,12 +223,18 @@ describe("an operator", function () {
     await page.getByTestId("newest-final").filter({ hasText: "UTC" }).waitFor();
   });
 
-  it("replaces one board with one row", async () => {
+  it("replaces one board with one row, also if the connection is lost between its two steps", async () => {
     const [old = ""] = rows[2]!.split(",");
     await page.getByLabel("Old board (UUID or serial)").fill(old);
     await page.getByLabel("UUID of the new board").fill(NEW_BOARD);
     await button("Replace the board").click();
     await dialog().getByText("Board 3").waitFor();
+    const isUpload = (url: URL) => url.pathname.startsWith("/v1/files/identities/");
+    await page.route(isUpload, (route) => route.abort("aborted"), { times: 1 });
+    await confirm(page);
+    await dialog().getByRole("alert").getByText("This did not happen").waitFor({ timeout: SENT_MS });
+    await stage.job.program.follow();
+    await button("Preview again", dialog()).click();
     await confirmAll(page);
     const published = await fetch(
       `${stage.url}/v1/files/identities/${(await contracts().registry.lot(lotId)).identityRoot}`,

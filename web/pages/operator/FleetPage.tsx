@@ -78,7 +78,7 @@ export default function FleetPage() {
           <>
             <Overview
               operator={operator}
-              lotCount={list.length}
+              lotCount={list.filter(({ isRetired }) => !isRetired).length}
               gpuCount={list.reduce((sum, { gpuCount, isRetired }) => sum + (isRetired ? 0 : gpuCount), 0)}
               siteCount={sites.data?.length}
               alertCount={alerts.data?.length}

@@ -4,12 +4,10 @@ import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import { countryName } from "../../../server/protocol/wording/countries.ts";
 import { hrefOf, type ListAnswer } from "../../api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { EvidenceText } from "../../components/Badges.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
-import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { useMoney } from "./money.ts";
@@ -59,6 +57,7 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
             key: "state",
             title: words.state,
             wraps: true,
+            sortBy: (lot) => lot.evidenceClass,
             cell: (lot) => {
               const status = statusOf(lot);
               if (status === undefined) return "…";
@@ -68,22 +67,9 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
           },
           { key: "model", title: words.model, sortBy: (lot) => lot.modelName, cell: (lot) => lot.modelName },
           {
-            key: "gpus",
-            title: words.gpus,
-            isFigure: true,
-            sortBy: ({ gpuCount }) => gpuCount,
-            cell: ({ gpuCount }) => countText(gpuCount, language),
-          },
-          {
             key: "site",
             title: words.site,
             cell: ({ siteId, country }) => words.place(siteId, countryName(country, language)),
-          },
-          {
-            key: "evidence",
-            title: words.evidence,
-            sortBy: (lot) => lot.evidenceClass,
-            cell: (lot) => <EvidenceText evidenceClass={lot.evidenceClass} />,
           },
           {
             key: "cost",

@@ -83,6 +83,7 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
             <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
             <Group gap="xs">
               <LastingAction
+                variant={missing.length === 0 ? "filled" : "default"}
                 isOpen={isOperator && stage === "Open"}
                 action={offerAction(dealing, [...missing, ...cautions])}
               >

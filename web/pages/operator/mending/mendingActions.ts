@@ -2,8 +2,10 @@ import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
 import { replaceBoard, type ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
 import { parseBoards, type Board } from "../../../../server/protocol/telemetry/boardNames.ts";
+import { identityAnchor } from "../../../../server/protocol/telemetry/identity.ts";
 import { namedIdentityRoot } from "../../../../server/protocol/telemetry/identityTree.ts";
 import type { Action, ActionStep } from "../../../action.tsx";
+import { ask } from "../../../api.tsx";
 import type { Chain } from "../../../chain.ts";
 import { handOver, identitiesOf, knownNodes, lotIn, lotWith } from "../register/enrolAction.ts";
 import type { Look } from "../useLook.ts";
@@ -33,8 +35,12 @@ export function replaceAction(
   return {
     title: words.replace,
     async plan({ contracts: { registry } }) {
-      const { identityRoot: formerRoot, siteId } = await registry.lot(lot.lotId);
-      const before = (await boardsUnder(formerRoot)) ?? (await refuse(words.noIdentities));
+      const { identityRoot: presentRoot, siteId } = await registry.lot(lot.lotId);
+      const present = await boardsUnder(presentRoot);
+      // If an attempt ended between its two steps, the same row gives the lot's root again from the one before.
+      const formerRoot = present === undefined ? await rootBefore(lot.lotId, row.old) : presentRoot;
+      const before = present ?? (formerRoot && (await boardsUnder(formerRoot)));
+      if (!Array.isArray(before)) return await refuse(words.noIdentities);
       const nodes = await knownNodes((await registry.sites(siteId)).operator);
       const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
       const rootOf = (boards: readonly Board[]) => namedIdentityRoot(boards, (nodeId) => keyHashes.get(nodeId)!);
@@ -45,7 +51,10 @@ export function replaceAction(
       const { boards, deviceIndex, isDone } = replaced;
       if (isDone) return await refuse(faults.InLot(boards[deviceIndex]!.name));
       const identityRoot = rootOf(boards);
-      await registry.swapDevices.staticCall(lot.lotId, identityRoot);
+      const isSwapped = identityRoot === presentRoot;
+      if (present === undefined && !isSwapped) return await refuse(words.noIdentities);
+      if (!isSwapped) await registry.swapDevices.staticCall(lot.lotId, identityRoot);
+      const swap = { label: words.stepSwap, run: () => registry.swapDevices(lot.lotId, identityRoot) };
       const publish = async () => {
         await handOver(identityRoot, await identitiesOf(boards));
         return undefined;
@@ -59,14 +68,18 @@ export function replaceAction(
           },
           { label: words.evidence, before: lot.evidenceClass, after: 0, tone: "warn" },
         ],
-        steps: [
-          { label: words.stepSwap, run: () => registry.swapDevices(lot.lotId, identityRoot) },
-          { label: words.stepPublish, run: publish },
-        ],
+        steps: [...(isSwapped ? [] : [swap]), { label: words.stepPublish, run: publish }],
         warnings: [words.keptWarning],
       };
     },
   };
+}
+
+/** The newest root of a lot that had a board; undefined if no root that is known here had it. */
+async function rootBefore(lotId: string, name: string): Promise<string | undefined> {
+  const { places } = await ask("/v1/search/identity/:anchor", { params: { anchor: identityAnchor(name) } });
+  const own = places.filter((place) => place.lotId === lotId);
+  return own.toSorted((one, other) => Number(one.fromAt) - Number(other.fromAt)).at(-1)?.identityRoot;
 }
 
 /** The boards under a root, with all their names if these are published. */

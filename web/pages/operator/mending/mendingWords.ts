@@ -17,7 +17,8 @@ export const mendingWords = inBoth({
     evidence: "Evidence class",
     keptWarning:
       "The other boards keep reporting for 14 days. Have the lot attested again by then. Only after that, give the new identities to the agent of this host.",
-    noIdentities: "This server does not have the lot's identities. Send them with: rackbond operator publish",
+    noIdentities:
+      "This server does not have the lot's identities. If a replacement was interrupted, enter the same boards again. Otherwise send them with: rackbond operator publish",
     wrongIdentities: "The identities on this server are not those of the lot. Nothing was sent.",
     stepSwap: "Register the new board",
     stepPublish: "Send the identities to the oracle",
@@ -67,7 +68,8 @@ export const mendingWords = inBoth({
     evidence: "証拠クラス",
     keptWarning:
       "他のボードは14日間報告を続けます。それまでにロットの証明を受け直してください。このホストのエージェントに新しい識別子を渡すのは、その後です。",
-    noIdentities: "このサーバーにはロットの識別子がありません。rackbond operator publish で送信してください。",
+    noIdentities:
+      "このサーバーにはロットの識別子がありません。交換が中断された場合は、同じボードをもう一度入力してください。それ以外の場合は rackbond operator publish で送信してください。",
     wrongIdentities: "このサーバーの識別子はロットのものと一致しません。何も送信されていません。",
     stepSwap: "新しいボードを登録",
     stepPublish: "識別子をオラクルに送信",

@@ -115,7 +115,7 @@ function NewSite({ onRegistered }: { onRegistered: () => void }) {
         value={zone}
         onChange={(event) => setZone(event.currentTarget.value)}
         error={zone !== "" && !isZone && words.badZone}
-        w={340}
+        w={380}
       />
       <ActionButton
         mt={{ base: 0, sm: 44 }}
