@@ -23,8 +23,11 @@ export const FAULTS: readonly PlantedFault[] = [
   {
     name: "rent and fees that are merely signed count in full in the entry value",
     file: "contracts/valuation/LotValue.sol",
-    find: "worth.costAssets / SIGNED_PARTS",
-    replace: "worth.costAssets * SIGNED_PARTS",
+    find: "worth.entryAssets += Math.min(partAssets, signed.accruedAssets);",
+    replace: `
+      partAssets = worth.costAssets * SIGNED_PARTS;
+      allAssets = worth.entryAssets + Math.min(partAssets, signed.accruedAssets + worth.unpaidAssets);
+      worth.entryAssets += Math.min(partAssets, signed.accruedAssets);`,
     moves: "a newcomer pays for a rent that is only signed",
   },
   {
@@ -108,6 +111,41 @@ export const FAULTS: readonly PlantedFault[] = [
     find: "if (cover.creditor != loss.injured && (cover.creditor != address(0) || !isRuled)) continue;",
     replace: "",
     moves: "a cover pays an accomplice",
+  },
+  {
+    name: "two series have the same hours of a device",
+    file: "contracts/compute/Issuance.sol",
+    find: "if (timesAt[1] <= fromAt || endAt <= timesAt[0]) continue;",
+    replace: "continue;",
+    moves: "hours are given to a friend, sold on and not delivered",
+  },
+  {
+    name: "a right is resold for more than its largest refund",
+    file: "contracts/compute/Resale.sol",
+    find: "listing.priceAssets <= capAssets",
+    replace: "true",
+    moves: "hours are given to a friend, sold on and not delivered",
+  },
+  {
+    name: "buyers pay for the hours of an outage",
+    file: "contracts/compute/Delivery.sol",
+    find: "return upGpuSec >= allGpuSec;",
+    replace: "return true;",
+    moves: "hours are given to a friend, sold on and not delivered",
+  },
+  {
+    name: "the hours of a pledged lot are sold for nothing",
+    file: "contracts/compute/Prices.sol",
+    find: "book.weekIndexAssets(series, block.timestamp) / 2",
+    replace: "0",
+    moves: "friends trade the hours of a pledged lot",
+  },
+  {
+    name: "a host whose agent is stopped counts as curtailed",
+    file: "contracts/power/Baselines.sol",
+    find: "to.facilityEnergyWh - from.facilityEnergyWh + unreportedWh",
+    replace: "to.facilityEnergyWh - from.facilityEnergyWh",
+    moves: "power is sold that nobody gave up",
   },
 ];
 

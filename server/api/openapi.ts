@@ -18,6 +18,11 @@ export function answers<const T extends Record<number, TSchema>>(given: T, ...st
   return { ...Object.fromEntries(problems), ...given } as T;
 }
 
+/** The type of a file, which is not serialised by a schema. */
+export function document<T>(type: string, description: string) {
+  return Type.Unsafe<T>({ description, content: { [type]: { schema: Type.String({ description }) } } });
+}
+
 const PROBLEMS: Record<number, string> = {
   400: "The request does not match its schema",
   401: "Not signed in, or the signature is not valid",
@@ -73,6 +78,7 @@ export async function openapi(app: Api, version: string): Promise<void> {
         { name: "exchange", description: "Orders, trades, prices and compute rates" },
         { name: "vault", description: "The income vault, which holds classes of several facilities" },
         { name: "registry", description: "Sites, nodes, GPU models, identities, and alerts" },
+        { name: "power", description: "Demand response, energy sales, and mining with idle power" },
         { name: "bonds", description: "Bonds of operators and oracles, and disputes" },
         { name: "access", description: "Permissions in the contracts, and auditors' statements" },
         { name: "telemetry", description: "Signed readings, reports and proofs" },

@@ -6,7 +6,9 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   api: async () => (await import("./api.ts")).apiCommand(),
   attest: async () => (await import("./attest.ts")).attestCommand(),
   audit: async () => (await import("./audit.ts")).auditCommand(),
+  auditor: async () => (await import("./auditor/command.ts")).auditorCommand(),
   backup: async () => (await import("./backup/command.ts")).backupCommand(),
+  credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
   exit: async () => (await import("./exit/command.ts")).exitCommand(),
   facility: async () => (await import("./deploy/command.ts")).facilityCommand(),
@@ -18,6 +20,9 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   notify: async () => (await import("./notify.ts")).notifyCommand(),
   operator: async () => (await import("./operator.ts")).operatorCommand(),
   oracle: async () => (await import("./oracle.ts")).oracleCommand(),
+  power: async () => (await import("./power/command.ts")).powerCommand(),
+  profile: async () => (await import("./invest/profile.ts")).profileCommand(),
+  prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
   prove: async () => (await import("./prove.ts")).proveCommand(),
 };
 

@@ -10,6 +10,7 @@ import type { Follower } from "../chain/follow.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
 import type { ProofIndex } from "./telemetry/proofIndex.ts";
 import type { Proofs } from "./telemetry/proofIndexes.ts";
+import { auditSources } from "./audit/auditSources.ts";
 import type { CapitalSources } from "./capital.ts";
 import { computeSources } from "./compute/sources.ts";
 import { cashOf } from "./facility/cash.ts";
@@ -19,9 +20,12 @@ import { historyAfter } from "./facility/history.ts";
 import { paymentsBefore } from "./facility/payments.ts";
 import { reservesAfter, reservesOf } from "./facility/reserves.ts";
 import { answerOrNull } from "./markets/markets.ts";
+import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
+import { powerSources } from "./power/sources.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
+import { profilesAfter } from "./registry/profiles.ts";
 import {
   absenceProofIn,
   deviceProofIn,
@@ -68,6 +72,8 @@ export function readModel(options: ReadModelOptions) {
   const tokens = openTokens(contractsAfter);
   const pastPrices = openPastPrices({ db: store.db, view, contractsAfter });
   follower.afterEach(pastPrices.storeNew);
+  const vaultPrices = openVaultPrices({ db: store.db, view, contractsAfter });
+  follower.afterEach(vaultPrices.storeNew);
 
   /** A report from the events. Work on its readings comes afterwards, when no database connection is held. */
   const reportAt = async (epoch: bigint): Promise<PlacedReport | undefined> =>
@@ -86,10 +92,15 @@ export function readModel(options: ReadModelOptions) {
     const index = report && (await indexFor(options.proofs, report));
     return index && prove(index, report);
   };
+  const deviceProof = (epoch: bigint, deviceId: Hex) =>
+    proven(epoch, (index, report) => deviceProofIn(index, report, deviceId));
+  const absenceProof = (epoch: bigint, lotId: bigint, deviceIndex: number) =>
+    proven(epoch, (index, report) => absenceProofIn(index, report, lotId, deviceIndex));
 
   return {
-    ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, contractsAfter }),
+    ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, vaultPrices, contractsAfter }),
     ...platformSources({ ...options, view }),
+    ...powerSources(view),
     compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter }),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
@@ -140,6 +151,9 @@ export function readModel(options: ReadModelOptions) {
       return asked && (await reservesOf(asked, head, { contracts: contractsAfter(head), tokens }));
     },
 
+    profiles: (page: PageAfter<string>, accounts?: readonly string[]) =>
+      view((now) => profilesAfter(now, page, accounts)),
+
     lots: (page: PageAfter<bigint>, filter?: LotFilter) => view((now) => lotsAfter(now, page, filter)),
     lot: (lotId: bigint) => view((now) => lotAt(now, lotId)),
     meters: (lotId: bigint, range: MeterRange) => view((now) => metersOf(now, lotId, range)),
@@ -156,10 +170,9 @@ export function readModel(options: ReadModelOptions) {
 
     file: (kind: FileKind, hash: Hex) => options.files.find(kind, hash),
 
-    deviceProof: (epoch: bigint, deviceId: Hex) =>
-      proven(epoch, (index, report) => deviceProofIn(index, report, deviceId)),
-    absenceProof: (epoch: bigint, lotId: bigint, deviceIndex: number) =>
-      proven(epoch, (index, report) => absenceProofIn(index, report, lotId, deviceIndex)),
+    deviceProof,
+    absenceProof,
+    ...auditSources({ ...options, view, tokens, deviceProof, absenceProof }),
     lotProof: (epoch: bigint, lotId: bigint): Promise<Iterable<string> | undefined> =>
       proven(epoch, (index, report) => lotProofLines(index, report, lotId)),
     lotHour: (epoch: bigint, lotId: bigint) => proven(epoch, (index) => lotHourIn(index, lotId)),

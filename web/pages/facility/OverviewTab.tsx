@@ -1,7 +1,9 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
+import { IncomeSection } from "../compute/IncomeSection.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
 import { CovenantsSection } from "./CovenantsSection.tsx";
 import { PricesSection } from "./PricesSection.tsx";
+import { QuotesSection } from "./QuotesSection.tsx";
 import { ValueSection } from "./ValueSection.tsx";
 
 /** The classes, their value, and the covenants that protect them. */
@@ -9,7 +11,9 @@ export function OverviewTab({ facility }: { facility: Facility }) {
   return (
     <>
       <ClassesSection facility={facility} />
+      <QuotesSection facility={facility} />
       <ValueSection facility={facility} />
+      <IncomeSection address={facility.address} />
       <PricesSection facility={facility} />
       <CovenantsSection facility={facility} />
     </>

@@ -3,6 +3,13 @@ import { inBoth } from "../../language.tsx";
 export const startWords = inBoth({
   en: {
     title: "Get started",
+    lead: "Everybody can read all public figures without a wallet. This page says who lets you do more, and how.",
+    operators: "For operators",
+    operatorsHow:
+      "You need no permission to register a site and its GPUs, only a wallet with gas and money for the lot's bond. Before a facility finances a lot, an auditor has to attest it.",
+    auditors: "For auditors",
+    auditorsHow:
+      "Anyone can check proofs and payments. To attest lots and see private data you need the auditor's role, which the administrator grants after a delay. This page shows who that is:",
     demoLead: "Try a role with a demo wallet. You need no wallet of your own, and nothing here has any value.",
     choose: "Choose a role",
     chooseOther: "Try another role",
@@ -86,6 +93,13 @@ export const startWords = inBoth({
   },
   ja: {
     title: "はじめる",
+    lead: "公開されている数値は、ウォレットなしで誰でも閲覧できます。それ以上の操作を誰がどのように許可するかを説明します。",
+    operators: "運用者の方へ",
+    operatorsHow:
+      "拠点とGPUの登録に許可は不要で、ガス代とロットの保証金があるウォレットだけが必要です。ファシリティから資金を調達するには、監査人によるロットの証明が必要です。",
+    auditors: "監査人の方へ",
+    auditorsHow:
+      "証明と支払いの検証は誰でもできます。ロットの証明と非公開データの閲覧には監査人の役割が必要で、管理者が待機期間の後に付与します。管理者は次のページで確認できます：",
     demoLead: "デモウォレットで役割を試せます。ご自身のウォレットは不要で、ここで扱うものに金銭的な価値はありません。",
     choose: "役割を選ぶ",
     chooseOther: "別の役割を試す",
@@ -94,7 +108,7 @@ export const startWords = inBoth({
     jobs: {
       investor: "支払い中のファシリティから収益を受け取り、募集中のファシリティに申し込みます。",
       operator: "GPUを登録してリースし、ファシリティから資金を調達します。",
-      auditor: "ロットを棚卸表と照合して認証し、チェーン上の数値を検証して、監査調書を保存します。",
+      auditor: "ロットを棚卸表と照合して証明し、チェーン上の数値を検証して、監査調書を保存します。",
     },
     tryAs: { investor: "投資家として試す", operator: "運用者として試す", auditor: "監査人として試す" },
     ownAs: {
@@ -107,8 +121,8 @@ export const startWords = inBoth({
     stepsOf: { investor: "投資家の手順", operator: "運用者の手順", auditor: "監査人の手順" },
     given: {
       investor: "テスト用の資金と保有許可があります。最初の12人には Rackbond One のシニア持分も与えられます。",
-      operator: "テスト用の資金があります。シミュレーションの監査人、借り手、スポンサーが数秒で応答します。",
-      auditor: "監査人の役割があり、ロットの認証と、全員の非公開データの閲覧ができます。",
+      operator: "テスト用の資金があります。シミュレーションの監査人、賃借人、スポンサーが数秒で応答します。",
+      auditor: "監査人の役割があり、ロットの証明と、全員の非公開データの閲覧ができます。",
     },
     steps: {
       read: "支払い中のファシリティを見る",
@@ -116,11 +130,11 @@ export const startWords = inBoth({
       subscribe: "募集中のファシリティに申し込む",
       save: "ボールトに預け入れる",
       devices: "デバイス一覧をダウンロードする",
-      register: "サイトとロットを登録する",
+      register: "拠点とロットを登録する",
       lease: "ロットをリースする",
       finance: "ロットで資金を調達する",
       inventory: "棚卸表をダウンロードする",
-      attest: "ロットを認証する",
+      attest: "ロットを証明する",
       prove: "GPU時間を証明する",
       papers: "監査調書を保存する",
     },
@@ -129,25 +143,25 @@ export const startWords = inBoth({
       claim: "最初の支払日の後は、持分の収益をポートフォリオで受け取れます。",
       subscribe: "Rackbond Two の目論見書に、購入予定の設備とリスクが書かれています。",
       save: "ボールトの持分で複数のファシリティに分散投資できます。償還を請求することもできます。",
-      devices: "1台のホストにある8基のシミュレーションGPUの一覧です。ロットが認証されると毎時報告します。",
-      register: "この一覧、米国のサイト、取得原価（例：240,000）で登録します。その後、監査人がロットを認証します。",
-      lease: "月額賃料（例：8,400）でリースの草案を作り、署名されたら開始します。借り手：",
-      finance: "ロットを Rackbond Three に提示します。スポンサーが取得原価の70%を引き出して、あなたに支払います。",
-      inventory: "サイトで実査したボードの一覧です。",
+      devices: "1台のホストにある8基のシミュレーションGPUの一覧です。ロットが証明されると毎時報告します。",
+      register: "この一覧、米国の拠点、取得原価（例：240,000）で登録します。その後、監査人がロットを証明します。",
+      lease: "月額賃料（例：8,400）でリースの草案を作り、署名されたら開始します。賃借人：",
+      finance: "ロットを Rackbond Three に申し出ます。スポンサーが取得原価の70%を引き出して、あなたに支払います。",
+      inventory: "拠点で実査したボードの一覧です。",
       attest: "ポータルが棚卸表を運用者の登録内容と照合します。",
       prove: "1基のGPUの1時間を、ブラウザがチェーン上のルートと照合します。",
       papers: "残高、抽出した時間、再計算した支払日が含まれます。",
     },
     ofLot: (lotId) => `対象はロット ${lotId} です。`,
     notes: "シミュレーションの当事者の対応",
-    noteAttested: (lotId) => `監査人がロット ${lotId} を認証しました。`,
-    noteSigned: (lotId) => `借り手がロット ${lotId} の草案に署名しました。リースを開始できます。`,
+    noteAttested: (lotId) => `監査人がロット ${lotId} を証明しました。`,
+    noteSigned: (lotId) => `賃借人がロット ${lotId} の草案に署名しました。リースを開始できます。`,
     noteRentTooHigh: (lotId, amount) =>
-      `借り手はロット ${lotId} の草案に署名しません。支払える賃料は月額 ${amount} tUSD までです。賃料を下げてください。`,
-    noteOtherToken: (lotId) => `借り手はロット ${lotId} の草案に署名しません。支払いは tUSD に限られます。`,
+      `賃借人はロット ${lotId} の草案に署名しません。支払える賃料は月額 ${amount} tUSD までです。賃料を下げてください。`,
+    noteOtherToken: (lotId) => `賃借人はロット ${lotId} の草案に署名しません。支払いは tUSD に限られます。`,
     noteDrawn: (lotId, amount) => `スポンサーがロット ${lotId} で ${amount} tUSD を引き出し、運用者に支払いました。`,
     noteNotDrawn: (lotId, code) => `ファシリティがロット ${lotId} での引き出しを拒否しました：${code}`,
-    notAttested: (lotId) => `スポンサーはロット ${lotId} の認証を待っています。認証には識別情報の公開が必要です。`,
+    notAttested: (lotId) => `スポンサーはロット ${lotId} の証明を待っています。証明にはデバイス一覧の公開が必要です。`,
     time: "時間",
     paces: {
       Steady: "時間はお手元の時計と同じ速さで進みます。各時間は終了の数分後に報告されます。",
@@ -159,7 +173,7 @@ export const startWords = inBoth({
     ahead: (span) => `お手元の時計より ${span} 進んでいます。`,
     skips: { hour: "次の報告まで進める", day: "1日進める", payment: "次の支払日まで進める" },
     skipHint:
-      "すべての時間をシミュレーションするため、1か月には数分かかります。進めた時間は戻せず、その後は実際のエージェントの測定値が間に合わなくなります。",
+      "すべての時間をシミュレーションするため、1か月には数分かかります。進めた時間は戻せず、その後は実際のエージェントの計測値が間に合わなくなります。",
     commands: "同じアカウントをコマンドラインで使う",
     commandsLead:
       "次の行を実行すると、ガイドのコマンドがデモウォレットとして動作します。本物の資金は送らないでください。",

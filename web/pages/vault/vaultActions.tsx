@@ -1,8 +1,11 @@
 import { useMemo, type ReactNode } from "react";
+import { paidInFullAt } from "../../../server/model/quote.ts";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
+import type { VaultOutlook } from "../../../server/protocol/api/vaultOutlook.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { Action } from "../../action.tsx";
-import { approvalOf } from "../../approval.ts";
+import { useAnswer } from "../../api.tsx";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
 import type { Chain } from "../../chain.ts";
 import { useCoins } from "../../coins.ts";
 import type { MoneyUnit } from "../../components/Money.tsx";
@@ -20,6 +23,7 @@ export interface VaultTalk {
   field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
   vault: Vault;
+  outlook: VaultOutlook | undefined;
   cash: (assets: bigint) => ReactNode;
   shares: (shares: bigint) => ReactNode;
 }
@@ -29,17 +33,35 @@ export function useVaultTalk(vault: Vault): VaultTalk {
   const words = useWords(vaultWords) as VaultTalk["words"];
   const field = useWords(fieldWords) as VaultTalk["field"];
   const coin = useCoins().coinOf(vault.asset);
+  const outlook = useAnswer("/v1/vault/outlook").data;
   return useMemo(
     () => ({
       words,
       field,
       coin,
       vault,
+      outlook,
       cash: (assets) => <Amount assets={assets} decimalCount={coin.decimalCount} unit={coin.unit} />,
       shares: (shares) => <Amount assets={shares} decimalCount={vault.shareDecimalCount} unit={vault.symbol} />,
     }),
-    [words, field, coin, vault],
+    [words, field, coin, vault, outlook],
   );
+}
+
+/**
+ * When the queue and a further request worth `addedAssets` are paid in full, from cash and from what the vault's classes
+ * pay by their schedules. Null if that is not known.
+ */
+export function moneyBackAt({ vault, outlook }: VaultTalk, addedAssets: bigint): bigint | null {
+  if (outlook === undefined || vault.totalShares === "0") return null;
+  const waitingAssets = (BigInt(vault.pendingShares) * BigInt(vault.exitAssets)) / BigInt(vault.totalShares);
+  const cash = {
+    cashAssets: BigInt(vault.cashAssets) + BigInt(outlook.incomeAssets),
+    inflows: outlook.inflows.map(({ dueAt, assets }) => ({ dueAt: BigInt(dueAt), assets: BigInt(assets) })),
+  };
+  const isNew = addedAssets > 0n || vault.fillableAt === null;
+  const earliestAt = isNew ? BigInt(outlook.asOfAt) + OPEN_SEC : BigInt(vault.fillableAt ?? 0);
+  return paidInFullAt(cash, waitingAssets + addedAssets, earliestAt);
 }
 
 /** An account's request for redemption. */
@@ -96,19 +118,20 @@ export function depositAction(assets: bigint, talk: VaultTalk): Action {
     async plan(chain) {
       const { account, contracts, addresses } = chain;
       const { vault } = contracts;
-      const [own, maxAssets, newShares, isPaused] = await Promise.all([
+      const [own, maxAssets, mayHold, isPaused] = await Promise.all([
         ownVault(chain, facts),
         vault.maxDeposit(account),
-        vault.previewDeposit(assets),
+        vault.canReceive(account),
         vault.isPaused(),
       ]);
       if (isPaused) throw new Refusal("Vault_Paused", {});
+      if (!mayHold) throw new Refusal("ERC7943CannotReceive", { account });
       if (assets > maxAssets) throw new Refusal("ERC4626ExceededMaxDeposit", { receiver: account, assets, maxAssets });
-      if (assets > own.cashAssets)
-        throw new Refusal("Wallet_NotEnough", { askedUnits: assets, heldUnits: own.cashAssets });
+      demandHeld(assets, own.cashAssets, coin);
       const label = field.allow(field.theVault, coin.unit);
       const approvals = await approvalOf(chain, { token: facts.asset, spender: addresses.vault, units: assets, label });
-      if (approvals.length === 0) await vault.deposit.staticCall(assets, account);
+      await demandPossibleAfter(approvals, () => vault.deposit.staticCall(assets, account));
+      const newShares = await vault.previewDeposit(assets);
       const worthAssets = await vault.convertToAssets(own.shares + newShares);
       return {
         effects: [
@@ -131,8 +154,9 @@ export function requestAction(asked: bigint, talk: VaultTalk): Action {
     async plan(chain) {
       const { account, contracts } = chain;
       const { vault } = contracts;
-      const [own, requestId, pendingShares, worthAssets, block] = await Promise.all([
-        ownVault(chain, facts),
+      const own = await ownVault(chain, facts);
+      demandHeld(asked, own.shares, { unit: facts.symbol, decimalCount: facts.shareDecimalCount });
+      const [requestId, pendingShares, worthAssets, block] = await Promise.all([
         vault.requestRedeem.staticCall(asked, account, account),
         vault.pendingShares(),
         vault.convertToAssets(asked),
@@ -148,6 +172,7 @@ export function requestAction(asked: bigint, talk: VaultTalk): Action {
           { label: words.ahead, before: shares(pendingShares), after: shares(pendingShares + asked) },
           { label: words.worthAtExit, after: cash(worthAssets) },
           { label: words.fillableFrom, after: <When at={firstAt + OPEN_SEC} /> },
+          { label: words.expected, after: <When at={moneyBackAt(talk, worthAssets)} /> },
         ],
         steps: [{ label: words.redeem, run: (now) => now.contracts.vault.requestRedeem(asked, account, account) }],
         warnings: [words.estimateNote],
