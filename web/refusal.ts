@@ -1,17 +1,19 @@
 import type { RefusalFacts } from "../server/protocol/refusal.ts";
 import { COMPUTE_REFUSALS } from "../server/protocol/refusals/compute.ts";
+import { OPERATOR_REFUSALS } from "../server/protocol/refusals/operator.ts";
 import { POWER_REFUSALS } from "../server/protocol/refusals/power.ts";
 import { ENGLISH_REFUSALS } from "../server/protocol/refusals/sentences.ts";
 import { sentenceOf, type Unit } from "../server/protocol/refusals/telling.ts";
 import { useCoins } from "./coins.ts";
 import { useLanguage } from "./language.tsx";
 import { JAPANESE_COMPUTE_REFUSALS } from "./words/computeRefusals.ts";
+import { JAPANESE_OPERATOR_REFUSALS } from "./words/operatorRefusals.ts";
 import { JAPANESE_POWER_REFUSALS } from "./words/powerRefusals.ts";
 import { JAPANESE_REFUSALS } from "./words/refusals.ts";
 
 const SENTENCES = {
-  en: { ...COMPUTE_REFUSALS, ...POWER_REFUSALS, ...ENGLISH_REFUSALS },
-  ja: { ...JAPANESE_COMPUTE_REFUSALS, ...JAPANESE_POWER_REFUSALS, ...JAPANESE_REFUSALS },
+  en: { ...OPERATOR_REFUSALS, ...COMPUTE_REFUSALS, ...POWER_REFUSALS, ...ENGLISH_REFUSALS },
+  ja: { ...JAPANESE_OPERATOR_REFUSALS, ...JAPANESE_COMPUTE_REFUSALS, ...JAPANESE_POWER_REFUSALS, ...JAPANESE_REFUSALS },
 };
 
 /**

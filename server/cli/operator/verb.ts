@@ -4,6 +4,10 @@ import type { TransactionReceipt } from "ethers";
 import { Failure } from "../../failure.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
 import { exactSpan } from "../../protocol/leasing/termLines.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import { OPERATOR_REFUSALS } from "../../protocol/refusals/operator.ts";
+import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";
+import { sentenceOf } from "../../protocol/refusals/telling.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { amountWords } from "../../protocol/wording/amountWords.ts";
 import { countryName } from "../../protocol/wording/countries.ts";
@@ -49,7 +53,22 @@ export async function runVerb(
     if (isJson || lines === undefined) printResult(isDryRun ? { dryRun: true, ...result } : result, isJson);
     else process.stdout.write([...lines, ...(isDryRun ? ["dry run: nothing was sent"] : []), ""].join("\n"));
   };
-  await withContext(options, command, (context) => work(verbContext(context, isDryRun)), print);
+  const run = (context: CommandContext) =>
+    work(verbContext(context, isDryRun)).catch(async (error: unknown) => {
+      throw await inWords(error, context);
+    });
+  await withContext(options, command, run, print);
+}
+
+const SENTENCES = { ...OPERATOR_REFUSALS, ...ENGLISH_REFUSALS };
+
+/** A contract's refusal with a sentence before its code and figures. Other errors stay as they are. */
+async function inWords(error: unknown, context: CommandContext): Promise<unknown> {
+  const refusal = error instanceof Refusal ? error : explainRevert(error);
+  if (refusal === undefined) return error;
+  const { unit: symbol, decimalCount } = await lookOf(context, context.deployment.addresses.asset);
+  const sentence = sentenceOf(SENTENCES, refusal, { asset: { symbol, decimalCount } });
+  return sentence === undefined ? refusal : new Failure(refusal.code, `${sentence} (${refusal.message})`);
 }
 
 function verbContext(context: CommandContext, isDryRun: boolean): VerbContext {
@@ -103,6 +122,7 @@ export async function lookOf({ contracts }: Pick<CommandContext, "contracts">, a
   const amount = (assets: bigint | string) => `${formatAssets(BigInt(assets), decimalCount)} ${unit}`;
   return {
     asset,
+    unit,
     decimalCount,
     amount,
     /** An amount in digits and in words, for where it is final. */

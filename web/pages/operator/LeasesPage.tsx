@@ -38,8 +38,8 @@ export default function LeasesPage() {
           <Loading />
         ) : (
           <Opened>
-<DraftForm lots={free} money={money} onDone={() => setDrafting(false)} />
-</Opened>
+            <DraftForm lots={free} money={money} onDone={() => setDrafting(false)} />
+          </Opened>
         )}
       </>
     );
@@ -78,9 +78,11 @@ export default function LeasesPage() {
             chosenLeaseId={leaseId}
             onChoose={(chosen) => setSearch({ lease: chosen })}
           />
-          {leaseId !== undefined && <Opened key={leaseId}>
-<LeasePart leaseId={leaseId} money={money} />
-</Opened>}
+          {leaseId !== undefined && (
+            <Opened key={leaseId}>
+              <LeasePart leaseId={leaseId} money={money} />
+            </Opened>
+          )}
           {account !== undefined && <RentPart account={account} money={money} />}
         </>
       )}

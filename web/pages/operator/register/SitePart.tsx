@@ -27,10 +27,15 @@ export function SitePart({ account, sites, siteId, onChoose }: SitePartProps) {
   const [isNew, setNew] = useState(false);
   const [isAsked, setAsked] = useState(false);
   const open = (
-    <Button size="xs" variant="default" onClick={() => {
-setNew(!isNew);
-setAsked(true);
-}} aria-expanded={isNew}>
+    <Button
+      size="xs"
+      variant="default"
+      onClick={() => {
+        setNew(!isNew);
+        setAsked(true);
+      }}
+      aria-expanded={isNew}
+    >
       {words.newSite}
     </Button>
   );
@@ -64,9 +69,11 @@ setAsked(true);
               />
             )}
           </Answered>
-          {(isNew || sites.data?.length === 0) && <Opened takesFocus={isAsked}>
-<NewSite onRegistered={() => setNew(true)} />
-</Opened>}
+          {(isNew || sites.data?.length === 0) && (
+            <Opened takesFocus={isAsked}>
+              <NewSite onRegistered={() => setNew(true)} />
+            </Opened>
+          )}
         </Stack>
       )}
     </Section>

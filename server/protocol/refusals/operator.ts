@@ -1,0 +1,40 @@
+import type { Sentences } from "./telling.ts";
+
+/** The refusals that operators, sponsors and lessees meet, in English, for the portal and the command line. */
+export const OPERATOR_REFUSALS = {
+  Registry_UnknownLot: (f) => `There is no lot ${f.text("lotId")}.`,
+  Registry_NotOperator: (f) =>
+    `${f.text("caller")} is not the operator of this site or lot. Use the operator's account.`,
+  Registry_Retired: (f) => `Lot ${f.text("lotId")} is retired.`,
+  Registry_LienHeld: (f) => `Lot ${f.text("lotId")} is pledged to ${f.text("holder")}, which has to release it first.`,
+  Registry_LienOffered: (f) =>
+    `Lot ${f.text("lotId")} is offered to ${f.text("offeredTo")}. Take the offer back first.`,
+  Registry_LienNotOffered: (f) =>
+    `Lot ${f.text("lotId")} is not offered to this facility. Its operator has to offer it.`,
+  Facility_NotSponsor: (f) => `${f.text("caller")} is not the facility's sponsor. Use the sponsor's account.`,
+  Facility_OverAdvance: (f) =>
+    `At most ${f.amount("limitAssets", "down")} can be drawn on lot ${f.text("lotId")} in all.`,
+  Facility_OverEscrow: (f) => `The facility has only ${f.amount("escrowAssets", "down")} left.`,
+  Facility_ClassShort: (f) =>
+    `A class has raised ${f.amount("raisedAssets", "down")} of the ${f.amount("neededAssets", "up")} that it needs.`,
+  Facility_CannotPerform: (f) =>
+    `The draws can end only after the first draw, and before ${f.time("firstPaymentAt")} only by the sponsor.`,
+  Lease_Unknown: (f) => `There is no lease ${f.text("leaseId")}.`,
+  Lease_NotOperator: (f) => `Only the operator of lot ${f.text("lotId")} can open its lease. Use that account.`,
+  Lease_NotLessee: (f) => `${f.text("caller")} is not the lessee. Use the lessee's account.`,
+  Lease_LotLeased: (f) => `Lot ${f.text("lotId")} has lease ${f.text("leaseId")}, which has to end first.`,
+  Lease_WrongPayee: (f) => `The rent has to go to ${f.text("expected")} now. Draft the lease again.`,
+  Lease_StartPassed: (f) => `The start, ${f.time("startAt")}, has passed. Draft the lease again.`,
+  Lease_TermsWithdrawn: () => "The lessee has voided its signature of these terms.",
+  Lease_Ended: (f) => `Lease ${f.text("leaseId")} has ended, or notice was given.`,
+  Lease_NotDue: (f) => `The month ends ${f.time("untilAt")}. It can be invoiced when its last hour is final.`,
+  Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
+  Maintenance_NotLessee: (f) => `Only the lessee of lease ${f.text("leaseId")} can agree to maintenance.`,
+  Maintenance_NotOperator: (f) =>
+    `Only the operator of the lot of lease ${f.text("leaseId")} can announce maintenance.`,
+  Maintenance_BadHours: (f) => `The hours must be above ${f.text("agreedCount")}, and at most ${f.text("maxCount")}.`,
+  Maintenance_BadWindow: (f) => `The window must lie between ${f.time("earliestAt")} and ${f.time("latestAt")}.`,
+  Maintenance_Overlap: (f) => `The window overlaps the one from ${f.time("fromAt")} to ${f.time("untilAt")}.`,
+  Maintenance_TooManyWindows: (f) => `A month can have at most ${f.text("maxCount")} windows.`,
+  Bonds_UnderRequired: (f) => `The bond has to hold ${f.amount("requiredAssets", "up")} while it is relied on.`,
+} satisfies Sentences;

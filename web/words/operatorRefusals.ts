@@ -1,0 +1,45 @@
+import type { OPERATOR_REFUSALS } from "../../server/protocol/refusals/operator.ts";
+import type { Sentences } from "../../server/protocol/refusals/telling.ts";
+
+/** The refusals that operators, sponsors and lessees meet, in Japanese. */
+export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSALS> = {
+  Registry_UnknownLot: (f) => `ロット ${f.text("lotId")} は存在しません。`,
+  Registry_NotOperator: (f) =>
+    `${f.text("caller")} はこの拠点またはロットの運用者ではありません。運用者のアカウントを使ってください。`,
+  Registry_Retired: (f) => `ロット ${f.text("lotId")} は除却済みです。`,
+  Registry_LienHeld: (f) =>
+    `ロット ${f.text("lotId")} は ${f.text("holder")} に担保提供中です。先に担保の解除が必要です。`,
+  Registry_LienOffered: (f) =>
+    `ロット ${f.text("lotId")} は ${f.text("offeredTo")} に申し出中です。先に申し出を取り下げてください。`,
+  Registry_LienNotOffered: (f) =>
+    `ロット ${f.text("lotId")} はこのファシリティに申し出られていません。運用者の申し出が必要です。`,
+  Facility_NotSponsor: (f) =>
+    `${f.text("caller")} はファシリティのスポンサーではありません。スポンサーのアカウントを使ってください。`,
+  Facility_OverAdvance: (f) =>
+    `ロット ${f.text("lotId")} で引き出せるのは、合計 ${f.amount("limitAssets", "down")} までです。`,
+  Facility_OverEscrow: (f) => `ファシリティの残り資金は ${f.amount("escrowAssets", "down")} です。`,
+  Facility_ClassShort: (f) =>
+    `必要な ${f.amount("neededAssets", "up")} に対して ${f.amount("raisedAssets", "down")} しか集まっていないクラスがあります。`,
+  Facility_CannotPerform: (f) =>
+    `引き出しを終了できるのは最初の引き出しの後です。${f.time("firstPaymentAt")} より前はスポンサーだけが終了できます。`,
+  Lease_Unknown: (f) => `リース ${f.text("leaseId")} は存在しません。`,
+  Lease_NotOperator: (f) => `リースを開始できるのは、ロット ${f.text("lotId")} の運用者だけです。`,
+  Lease_NotLessee: (f) => `${f.text("caller")} は賃借人ではありません。賃借人のアカウントを使ってください。`,
+  Lease_LotLeased: (f) =>
+    `ロット ${f.text("lotId")} にはリース ${f.text("leaseId")} があります。先にその終了が必要です。`,
+  Lease_WrongPayee: (f) => `賃料の受取人は現在 ${f.text("expected")} です。草案を作成し直してください。`,
+  Lease_StartPassed: (f) => `開始日 ${f.time("startAt")} を過ぎています。草案を作成し直してください。`,
+  Lease_TermsWithdrawn: () => "賃借人がこの条件への署名を無効にしています。",
+  Lease_Ended: (f) => `リース ${f.text("leaseId")} は終了しているか、解約が予告されています。`,
+  Lease_NotDue: (f) => `この月は ${f.time("untilAt")} に終わります。最後の1時間が確定すると請求できます。`,
+  Lease_TooEarly: (f) => `実行できるのは ${f.time("earliestAt")} からです。`,
+  Maintenance_NotLessee: (f) => `メンテナンスに同意できるのは、リース ${f.text("leaseId")} の賃借人だけです。`,
+  Maintenance_NotOperator: (f) =>
+    `メンテナンスを予告できるのは、リース ${f.text("leaseId")} のロットの運用者だけです。`,
+  Maintenance_BadHours: (f) =>
+    `時間数は ${f.text("agreedCount")} より大きく、${f.text("maxCount")} 以下にしてください。`,
+  Maintenance_BadWindow: (f) => `${f.time("earliestAt")} から ${f.time("latestAt")} の間で指定してください。`,
+  Maintenance_Overlap: (f) => `${f.time("fromAt")} から ${f.time("untilAt")} の予告と重なっています。`,
+  Maintenance_TooManyWindows: (f) => `予告できるのは1か月に ${f.text("maxCount")} 件までです。`,
+  Bonds_UnderRequired: (f) => `この保証金は現在 ${f.amount("requiredAssets", "up")} を維持する必要があります。`,
+};
