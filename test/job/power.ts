@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,8 +9,8 @@ import { Transaction, hexlify, toUtf8Bytes } from "ethers";
 import { readWindows } from "../../server/agent/commitments.ts";
 import type { Commitment, PowerEvent, Programme } from "../../server/protocol/api/power.ts";
 import { send } from "../../server/protocol/contracts.ts";
-import { end, until } from "../server/agent/places.ts";
 import { FREE, LEASED, USD, hour, outage, startMarket, type MarketStage } from "../server/keeper/marketStage.ts";
+import { serveApi } from "../server/power/servedApi.ts";
 import { CLIENT, eventOf, startVtn, type VtnDouble } from "../server/power/vtnDouble.ts";
 import vectors from "../vectors/dispatch.json" with { type: "json" };
 
@@ -30,7 +30,7 @@ describe("the guide to power programmes", function () {
   let s: MarketStage;
   let vtn: VtnDouble;
   let env: Record<string, string>;
-  const apis: ChildProcess[] = [];
+  const closing: (() => Promise<unknown>)[] = [];
   const left = [...COMMANDS];
 
   before(async () => {
@@ -50,7 +50,7 @@ describe("the guide to power programmes", function () {
     };
   });
   after(async () => {
-    for (const api of apis) await end(api, "SIGTERM");
+    for (const close of closing) await close();
     await vtn.close();
     await s.stop();
   });
@@ -86,27 +86,8 @@ describe("the guide to power programmes", function () {
 
   /** Starts `rackbond api`, and returns a reader of its lists once it has the newest block. */
   async function startApi(deployment: string) {
-    const own = { RACKBOND_DEPLOYMENT: deployment, RACKBOND_PORT: "0", RACKBOND_DATA: `data-${apis.length}` };
-    const child = spawn(process.execPath, [PROGRAM, "api"], {
-      cwd: s.folder,
-      env: { ...env, ...own },
-      stdio: ["ignore", "ignore", "pipe"],
-    });
-    apis.push(child);
-    const url = await new Promise<string>((resolve, reject) => {
-      let said = "";
-      child.stderr.on("data", (chunk: Buffer) => {
-        const found = /api at (\S+)/.exec((said += chunk.toString()))?.[1];
-        if (found !== undefined) resolve(found);
-      });
-      child.once("close", () => reject(new Error(said)));
-    });
-    const newest = String(await s.provider.getBlockNumber());
-    await until(
-      async () => (await fetch(`${url}/v1/summary`)).headers.get("x-block-number") === newest,
-      "the API",
-      120_000,
-    );
+    const { url, close } = await serveApi(s, deployment);
+    closing.push(close);
     return async <T>(path: string) => {
       const answer = await fetch(`${url}/v1/power/${path}`);
       expect(answer.status, path).to.equal(200);

@@ -6,9 +6,13 @@ import fc from "fast-check";
 
 import { followWindows } from "../../../server/agent/commitments.ts";
 import type { NodeSettings } from "../../../server/agent/node.ts";
+import { agentCommand } from "../../../server/cli/agent.ts";
+import { gatewayCommand } from "../../../server/cli/gateway.ts";
+import { messageOf } from "../../../server/failure.ts";
 import { windowsText } from "../../../server/protocol/power/windows.ts";
+import { canonicalDeviceName } from "../../../server/protocol/telemetry/identity.ts";
 import { checkReading } from "../../../server/protocol/telemetry/rules.ts";
-import { AT, EPOCH, LOT, bench, newFolder, scrapeOf, type Row } from "./bench.ts";
+import { AT, EPOCH, LOT, UUIDS, bench, newFolder, scrapeOf, type Row } from "./bench.ts";
 
 const STEP_SEC = 300;
 const IDLE: Row = { pod: "", smActive: 0 };
@@ -94,5 +98,45 @@ describe("the file of committed hours", () => {
     expect(() => followWindows(file, () => undefined)).to.throw("must last 1 to 24 hours; write the file anew");
     writeFileSync(file, windowsText([window]).replace(":00:00Z", ":30:00Z"));
     expect(() => followWindows(file, () => undefined)).to.throw("/windows/0/from");
+  });
+
+  it("is a setting of the agent and of the gateway", async () => {
+    const folder = newFolder();
+    const written = (name: string, json: object) => {
+      writeFileSync(join(folder, name), JSON.stringify(json));
+      return join(folder, name);
+    };
+    const [windows, devices] = [
+      written("windows.json", {}),
+      written("lot.ndjson", { name: canonicalDeviceName(UUIDS[0]), nodeId: "3" }),
+    ];
+    const [telemetry, oracle, key] = [`0x${"11".repeat(20)}`, "http://127.0.0.1:0", `pem:${join(folder, "none.pem")}`];
+    const config = written("gateway.json", {
+      chainId: 1,
+      telemetry,
+      oracles: [oracle],
+      listen: { host: "127.0.0.1", port: 0 },
+      windowsFile: "windows.json",
+      hosts: [{ hostname: "a", nodeId: 3, lotId: 7, key, devices, allocation: "pod" }],
+    });
+    const flags = {
+      "node-id": "3",
+      "lot-id": "7",
+      "chain-id": "1",
+      telemetry,
+      exporter: oracle,
+      oracle,
+      key,
+      devices,
+      windows,
+    };
+    for (const [command, given] of [
+      [agentCommand(), flags],
+      [gatewayCommand(), { config }],
+    ] as const) {
+      const words = Object.entries(given).flatMap(([flag, value]) => [`--${flag}`, value]);
+      const said = await command.parseAsync(words, { from: "user" }).then(() => "", messageOf);
+      expect(said).to.contain(`${windows}: not a list of committed hours`);
+    }
   });
 });

@@ -46,9 +46,8 @@ export function CommitForm({ event, money, onClose }: { event: PowerEvent; money
                 value: one.lotId,
                 label: words.lotChoice(one.lotId, one.gpuCount, one.modelName),
               }))}
-              autoFocus
             />
-            <AmountField label={words.offer} input={offer} unit="kWh" most={mostWh} />
+            <AmountField label={words.offer} input={offer} unit="kWh" most={mostWh} mostLabel={words.most} />
             <ActionButton
               action={clearing(commitAction(words, event, lot!.lotId, offer.units ?? 0n, money), offer)}
               disabled={offer.units === undefined || offer.units > mostWh}

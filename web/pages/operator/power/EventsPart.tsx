@@ -4,6 +4,7 @@ import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
 import { hrefOf, useList } from "../../../api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
+import { Opened } from "../../../components/Opened.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
@@ -27,7 +28,8 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
   const query = { operator, limit: 10 };
   const events = useList("/v1/power/events", "before", { query });
   const [chosenId, choose] = useState<string>();
-  const chosen = events.data?.find(({ eventId }) => eventId === chosenId);
+  // The form stays when its own commitment fills the event, because it holds the dialog.
+  const chosen = events.data?.find(({ eventId, state }) => eventId === chosenId && ["Open", "Closed"].includes(state));
   return (
     <>
       <Section title={words.events} lead={words.eventsLead}>
@@ -87,7 +89,9 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
         </Answered>
       </Section>
       {chosen !== undefined && (
-        <CommitForm key={chosenId} event={chosen} money={money} onClose={() => choose(undefined)} />
+        <Opened key={chosenId}>
+          <CommitForm event={chosen} money={money} onClose={() => choose(undefined)} />
+        </Opened>
       )}
     </>
   );

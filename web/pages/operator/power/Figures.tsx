@@ -8,7 +8,7 @@ import { powerWords } from "./powerWords.ts";
 
 /** Energy in kWh; null is shown as a dash. */
 export function Energy({ wh }: { wh: bigint | string | null }) {
-  return wh === null ? "—" : <Amount assets={wh} decimalCount={KWH_DECIMAL_COUNT} unit="kWh" digitCount={1} />;
+  return wh === null ? "—" : <Amount assets={wh} decimalCount={KWH_DECIMAL_COUNT} unit="kWh" />;
 }
 
 /** The start and the length of an event. */
