@@ -8,6 +8,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   audit: async () => (await import("./audit.ts")).auditCommand(),
   auditor: async () => (await import("./auditor/command.ts")).auditorCommand(),
   backup: async () => (await import("./backup/command.ts")).backupCommand(),
+  compute: async () => (await import("./compute/command.ts")).computeCommand(),
   credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
   exit: async () => (await import("./exit/command.ts")).exitCommand(),
