@@ -32,6 +32,7 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/operator/compute", page: lazily(() => import("./pages/operator/compute/SellingPage.tsx")) },
   { path: "/operator/financing", page: lazily(() => import("./pages/operator/FinancingPage.tsx")) },
   { path: "/operator/leases", page: lazily(() => import("./pages/operator/LeasesPage.tsx")) },
+  { path: "/operator/power", page: lazily(() => import("./pages/operator/power/PowerPage.tsx")) },
   { path: "/audit", page: lazily(() => import("./pages/audit/ProofPage.tsx")) },
   { path: "/audit/attest", page: lazily(() => import("./pages/audit/attest/AttestPage.tsx")) },
   { path: "/audit/duplicates", page: lazily(() => import("./pages/audit/duplicates/DuplicatesPage.tsx")) },
@@ -77,6 +78,7 @@ export const NAVIGATION: readonly { role?: Named; links: readonly { href: string
       { href: "/operator/compute", name: "sellHours" },
       { href: "/operator/financing", name: "financing" },
       { href: "/operator/leases", name: "leases" },
+      { href: "/operator/power", name: "power" },
     ],
   },
   {

@@ -35,6 +35,7 @@ import { lotRoutes } from "./routes/lots.ts";
 import { fleetMetricsRoutes, metricsRoutes } from "./routes/metrics.ts";
 import { paperRoutes } from "./routes/papers.ts";
 import { peerRoutes, type PeerSources } from "./routes/peers.ts";
+import { powerRoutes } from "./routes/power/programmes.ts";
 import { proofRoutes } from "./routes/proofs.ts";
 import { prospectusRoutes } from "./routes/prospectuses.ts";
 import { readingRoutes } from "./routes/readings.ts";
@@ -163,6 +164,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   if (sources.capital !== undefined) capitalRoutes(app, sources.capital);
   if (sources.capital !== undefined) prospectusRoutes(app, sources, sources.capital);
   leaseRoutes(app, sources);
+  powerRoutes(app, sources);
   computeRoutes(app, sources.compute);
   accountRoutes(app, sources);
   vaultOutlookRoutes(app, sources);
