@@ -115,6 +115,7 @@ describe("The simulation of the spot market", () => {
       ],
       [{ pricing: { ...content.pricing, least: "0" } }, '/pricing/least is "0": must be above 0'],
       [{ pricing: { ...content.pricing, stepBps: 501 } }, "/pricing/stepBps is 501"],
+      [{ centsPerMWh: 800_000 }, "/centsPerMWh is 800000: puts the floor above the cap"],
       [{ incidents: [outage, outage] }, "/incidents/1/fromHour is 10: must be after the incident before it"],
       [{ incidents: [{ ...outage, fromHour: 670 }] }, "must end by hour 672"],
       [{ incidents: [{ ...outage, kind: "maintenance", hourCount: 73 }] }, "at most 72 hours"],

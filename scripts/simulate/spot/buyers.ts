@@ -1,12 +1,11 @@
 import { isHexString } from "ethers";
 
-import { assetsOf } from "../../../server/model/dealFigures.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { demandContract } from "../../../server/protocol/systemContracts.ts";
 import { wantedGpus } from "./demand.ts";
 import type { MarketInputs } from "./inputs.ts";
 import type { HourResult, MarketResult } from "./result.ts";
-import { DAY_HOUR_COUNT, HOUR_COUNT, timeOf } from "./scenario.ts";
+import { DAY_HOUR_COUNT, HOUR_COUNT, powerAssets, timeOf } from "./scenario.ts";
 import { LET_LOT, offerOf, type MarketStage } from "./stage.ts";
 
 /** Those who buy hours, and those who try to get more of them than there are. */
@@ -17,9 +16,6 @@ export interface Buyers {
   overreach(hour: number): Promise<void>;
   attempts: MarketResult["market"]["overCapacityAttempts"];
 }
-
-/** Cents in a dollar × Wh in a MWh. */
-const CENT_MWH_SCALE = 100n * 1_000_000n;
 
 export function buyersOf(stage: MarketStage, seriesId: bigint, { demand, rents }: MarketInputs): Buyers {
   const { scenario, chain, parties, as } = stage;
@@ -32,8 +28,8 @@ export function buyersOf(stage: MarketStage, seriesId: bigint, { demand, rents }
 
   // The floor by the rules, so that the quoted price is compared with something other than itself.
   const floorOf = (gpuHourWh: bigint) => {
-    const powerAssets = (gpuHourWh * BigInt(scenario.centsPerMWh) * assetsOf("1")) / CENT_MWH_SCALE;
-    return powerAssets > floor.minAssets ? powerAssets : floor.minAssets;
+    const assets = powerAssets(scenario, gpuHourWh);
+    return assets > floor.minAssets ? assets : floor.minAssets;
   };
 
   const attempt = async (sent: Promise<unknown>, reasons: readonly string[]) => {

@@ -72,8 +72,10 @@ export async function keeperOf(
     },
     async finish() {
       for (const { args } of await market.queryFilter(market.filters.Allocated())) {
-        const { paidAssets } = await market.refundOf(args.allocation.rightId, args.allocation.gpuCount);
-        if (paidAssets > 0n) await chain.send(() => market.refundAllocation(args.allocationId));
+        const isHit = scenario.incidents.some(
+          ({ fromHour, hourCount }) => timeOf(fromHour) < args.untilAt && args.fromAt < timeOf(fromHour + hourCount),
+        );
+        if (isHit) await chain.send(() => market.refundAllocation(args.allocationId));
       }
       await chain.send(() => contracts.leases.settle(stage.leaseId, 0));
       await chain.send(() => as(parties.operator).leases.collect(addresses.asset));

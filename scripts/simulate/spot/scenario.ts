@@ -18,6 +18,11 @@ export const timeOf = (hourIndex: number): number => FROM_AT + hourIndex * HOUR_
 /** The market allows a series so many hours of maintenance. */
 const MAX_MAINTENANCE_HOURS = 72;
 
+/** The most energy for a GPU-hour that the floor counts in a run: 1.5 × design power, until a day is metered. */
+const MOST_GPU_HOUR_WH = 1050n;
+/** Cents in a dollar × Wh in a MWh. */
+const CENT_MWH_SCALE = 100n * 1_000_000n;
+
 const strict = { additionalProperties: false };
 const between = (minimum: number, maximum: number) => Type.Integer({ minimum, maximum });
 const Price = Type.String({ pattern: "^\\d{1,3}(\\.\\d{1,6})?$", description: "dollars for a GPU-hour" });
@@ -89,6 +94,8 @@ export function parseMarketScenario(file: string, json: unknown): Marked<MarketS
       pricing.start,
       `must be from least (${pricing.least}) to cap (${pricing.cap})`,
     );
+  if (powerAssets(marked.content, MOST_GPU_HOUR_WH) >= assetsOf(pricing.cap))
+    throw refuse(file, "/centsPerMWh", marked.content.centsPerMWh, "puts the floor above the cap, so nothing is sold");
   let freeHour = 0;
   for (const [index, { fromHour, hourCount }] of incidents.entries()) {
     if (fromHour < freeHour)
@@ -103,6 +110,11 @@ export function parseMarketScenario(file: string, json: unknown): Marked<MarketS
     throw refuse(file, "/incidents", incidents, rule);
   }
   return marked;
+}
+
+/** What the power of a GPU-hour costs. */
+export function powerAssets({ centsPerMWh }: MarketScenario, gpuHourWh: bigint): bigint {
+  return (gpuHourWh * BigInt(centsPerMWh) * assetsOf("1")) / CENT_MWH_SCALE;
 }
 
 /** The windows of maintenance, and the terms of a series that allow them. */
