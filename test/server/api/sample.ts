@@ -16,6 +16,7 @@ import type { EvidenceSink, ReadingReceipt, ReadingSink, Sinks, Taken } from "..
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { sampleAbsence, sampleAudit } from "./sampleAudit.ts";
 import { sampleCapital } from "./sampleCapital.ts";
+import { samplePower } from "./samplePower.ts";
 import { sampleCompute } from "./sampleCompute.ts";
 
 // One small world for the API's tests: a facility, three lots, three epochs.
@@ -298,6 +299,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
       return give(range.slice(0, limit).map(meterRecord));
     },
     ...sampleMoney(),
+    ...samplePower(),
     profiles: () => give([{ account: ADDRESS, name: "Demo Operator", website: null, setAt: "1764000000" }]),
     epochs: ({ before, limit }) =>
       give(
