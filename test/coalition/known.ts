@@ -122,6 +122,7 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["allocate"],
     ["assign"],
     ["set a floor", "low", "dear evenings"],
+    ["buy hours", "customer", 0, 4, 1],
     ["buy hours", "customer", 17, 4, "all"],
     ["announce maintenance"],
     ["take the bond"],
