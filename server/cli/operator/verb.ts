@@ -133,7 +133,8 @@ export async function lookOf({ contracts }: Pick<CommandContext, "contracts">, a
 
     /** The amount of an option. Refuses a text that can mean two amounts, such as 240.000. */
     read(text: string, flag: string): bigint {
-      const typed = amountIn(text, decimalCount, undefined);
+      // A single point is the decimal mark, as in all other commands.
+      const typed = amountIn(text, decimalCount, /^\d+\.\d+$/.test(text) ? "en" : undefined);
       if (typed.kind === "amount") return typed.units;
       throw new Failure(
         "Amount_Malformed",
