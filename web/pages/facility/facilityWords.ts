@@ -22,7 +22,7 @@ export const facilityWords = inBoth({
     trapped: "Cash held back",
     trappedNote: "until coverage is high enough again",
     nextPayment: "Next payment",
-    nextPaymentNote: (count: string) => `${count} payments so far`,
+    nextPaymentNote: (count: string) => `payments so far: ${count}`,
     untested: "not tested",
     breach: (trigger: string) => `Covenant broken: ${trigger}`,
     breachSince: "since",

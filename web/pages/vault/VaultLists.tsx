@@ -99,6 +99,6 @@ function requestColumns({ words, shares, cash }: VaultTalk, language: Language):
     { key: "fillable", title: words.fillableFrom, cell: ({ fillableAt }) => <When at={fillableAt} /> },
     { key: "pending", title: words.pending, isFigure: true, cell: (one) => shares(BigInt(one.pendingShares)) },
     { key: "filled", title: words.filled, isFigure: true, cell: (one) => percentText(one.filledBps, language) },
-    { key: "claimable", title: words.claimable, isFigure: true, cell: (one) => cash(BigInt(one.claimableAssets)) },
+    { key: "paid", title: words.paidAmount, isFigure: true, cell: (one) => cash(BigInt(one.claimableAssets)) },
   ];
 }
