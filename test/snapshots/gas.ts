@@ -86,14 +86,14 @@ describe("gas of the hot paths", () => {
     await verb("announce", seller.announce(seriesId, hour(48), hour(52), 0));
     await s.buy(s.bob, seriesId, 0, 1, 1);
     await verb("buy, an hour", alice.buy([s.purchase(seriesId, 1, 2, 1)]));
-    await s.perform();
-    await verb("buy, an hour of a pledged lot", alice.buy([s.purchase(seriesId, 2, 3, 1)]));
-    await verb("countForward", market.countForward(seriesId));
     const order = { seriesId, gpuCount: 1, hourCount: 8, maxPriceAssets: 3n * USD, expiresAt: hour(48), isAllOrNone: true };
     await alice.placeOrder(order, "");
     await verb("placeOrder", alice.placeOrder(order, "k".repeat(80)));
     await verb("closeOrder", alice.closeOrder(1));
     await s.reach(hour(0));
+    await s.perform();
+    await verb("buy, an hour of a pledged lot", alice.buy([s.purchase(seriesId, 2, 3, 1)]));
+    await verb("countForward", market.countForward(seriesId));
     await verb("fillOrder", market.fillOrder(2));
     await s.reach(hour(23));
     await verb("assign, 1 GPU", market.assign(1));

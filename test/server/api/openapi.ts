@@ -31,6 +31,7 @@ const TYPES: Record<string, string> = {
   "get /v1/accounts/{address}/tax/{year}.xlsx": WORKBOOK_TYPE,
   "get /v1/accounts/{address}/tax/{year}.csv": "text/csv",
   "get /metrics": "text/plain",
+  "get /metrics/fleet": "text/plain",
   "get /v1/stream": "text/event-stream",
 };
 
