@@ -16,8 +16,9 @@ const FOOT = 22;
 const SIZE = 7.5;
 const LINE = 9.5;
 const PADDING = 3;
-/** The room that a table's heading needs, so that it does not stand alone at the end of a page. */
-const HEADING_ROOM = 110;
+/** A table begins on a new page unless its heading and so many rows fit, so that a short table is not divided. */
+const HEADING_ROOM = 84;
+const KEPT_ROW_COUNT = 10;
 /** A table with few columns is not stretched over the page. */
 const MOST_COLUMN_WIDTH = 190;
 const [INK, PALE, RULE, ACCENT, BAD] = ["#1b2430", "#56626f", "#d5dae0", "#17616b", "#b3261e"];
@@ -84,7 +85,8 @@ function writeTable(pdf: Pdf, table: PaperTable, number: number, { assetDecimalC
     return { x, width: unit * width, isFigure: hasFigures[at]! };
   });
 
-  if (pdf.y + HEADING_ROOM > bottomOf(pdf)) pdf.addPage();
+  const keptRoom = Math.min(rows.length + 1, KEPT_ROW_COUNT) * (LINE + 2 * PADDING);
+  if (pdf.y + HEADING_ROOM + keptRoom > bottomOf(pdf)) pdf.addPage();
   else pdf.y += 16;
   pdf.font("Helvetica-Bold").fontSize(11.5).fillColor(INK).text(`${number}. ${table.title}`, MARGIN, pdf.y);
   const notes = [

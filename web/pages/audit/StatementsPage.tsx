@@ -84,8 +84,16 @@ export default function StatementsPage() {
                   wraps: true,
                   cell: (statement) => <FindingsText statement={statement} />,
                 },
-                { key: "auditor", title: words.auditor, cell: ({ auditor }) => <AddressText value={auditor} /> },
-                { key: "signed", title: words.signed, cell: ({ signedAt }) => <When at={signedAt} /> },
+                {
+                  key: "signed",
+                  title: `${words.auditor} · ${words.signed}`,
+                  cell: ({ auditor, signedAt }) => (
+                    <Stack gap={0}>
+                      <AddressText value={auditor} />
+                      <When at={signedAt} />
+                    </Stack>
+                  ),
+                },
                 {
                   key: "state",
                   title: words.state,

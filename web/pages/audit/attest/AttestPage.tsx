@@ -38,7 +38,8 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
   // The choice is made once, so that the page stays with a lot when that is attested.
   const [lotId, setLotId] = useState(
     () =>
-      new URLSearchParams(location.search).get("lot") ?? lots.find(({ evidenceClass }) => evidenceClass === 0)?.lotId,
+      new URLSearchParams(location.search).get("lot") ??
+      lots.find(({ evidenceClass, isFrozen }) => evidenceClass === 0 && !isFrozen)?.lotId,
   );
   const [listed, setListed] = useState<Listed>();
   const lot = lots.find((one) => one.lotId === lotId) ?? lots[0]!;
