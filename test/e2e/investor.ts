@@ -127,15 +127,15 @@ describe("investor's story", function () {
     expect((await contracts().markets.position(id, first.account)).borrowShares).to.equal(0n);
   });
 
-  it("offers shares; another newcomer sees both prices and the yield, and buys a part", async () => {
+  it("offers shares; another newcomer sees both prices and the yield, and buys them", async () => {
     const path = `/trade?class=${place().classTokens[0]!}`;
     const before = await cash();
     await page.goto(path);
     await page.getByText("Sell", { exact: true }).first().click();
     await page.getByText("Place an order", { exact: true }).first().click();
-    await field("Shares").fill("100");
+    await field("Shares").fill("40"); // all are bought, so the book is empty for the next story
     await field("Price per share").fill("0.98");
-    expect(await act("Place an order")).to.match(/You ask for[^]*98\.00/);
+    expect(await act("Place an order")).to.match(/You ask for[^]*39\.20/);
 
     const second = await stage.tryAs("investor");
     try {
