@@ -137,11 +137,29 @@ export async function answerOrRefusal<T>(answer: Promise<T>): Promise<T | Refusa
   }
 }
 
+/** The market's answer or refusal. The holder of a lot's lien can refuse a sale with an error that nobody knows. */
+export async function trial<T>(answer: Promise<T>): Promise<T | Refusal> {
+  try {
+    return await answerOrRefusal(answer);
+  } catch (error) {
+    if (isError(error, "CALL_EXCEPTION")) return new Refusal("CALL_EXCEPTION", {});
+    throw error;
+  }
+}
+
 /** The custom error of a failed call, as a refusal. Undefined if it is not an error of our contracts. */
 export function explainRevert(error: unknown): Refusal | undefined {
   if (!isError(error, "CALL_EXCEPTION")) return undefined;
   const { data } = error;
   if (data === null || data.length < 10) return undefined; // a revert without a selector
+  try {
+    return refusalIn(data);
+  } catch {
+    return undefined; // anybody's contract can revert with a known selector and data that does not fit it
+  }
+}
+
+function refusalIn(data: string): Refusal | undefined {
   for (const contract of Object.values(INTERFACES)) {
     const parsed = contract.parseError(data);
     if (parsed === null) continue;

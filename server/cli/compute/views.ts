@@ -157,11 +157,11 @@ export function allocations(desk: Desk, options: AllocationsOptions): object | s
     .flatMap(({ seriesId, endAt, allocations: own }) =>
       [...own.values()]
         .filter(isWanted)
-        .map(({ allocationId, user, fromAt, untilAt, gpuCount, deviceIndexes, accessKey }) => ({
+        .map(({ allocationId, user, fromAt, untilAt, gpuCount, deviceIndexes, devicesFromAt, accessKey }) => ({
           allocationId,
           series: seriesName(seriesId),
           user,
-          fromAt,
+          fromAt: devicesFromAt ?? fromAt,
           untilAt: min(untilAt, endAt),
           gpuCount,
           devices: deviceIndexes ?? [],

@@ -119,7 +119,11 @@ async function portfolio(context: CommandContext, options: Options): Promise<obj
   const api = apiAt(options.api);
   await api.signIn(signer);
   const shown = await api.request<Portfolio>("GET", `v1/accounts/${signer.address}/portfolio?method=${options.method}`);
-  return { ...shown, decimals: await decimalsOf(context) };
+  const loans = shown.loans.map((loan) => ({
+    ...loan,
+    assetDecimalCount: shown.wealth.find(({ asset }) => asset === loan.asset)?.assetDecimalCount,
+  }));
+  return { ...shown, loans, decimals: await decimalsOf(context) };
 }
 
 async function tax({ signer }: CommandContext, { year, form, method, ...options }: Options): Promise<object> {

@@ -1,6 +1,4 @@
-import { isError } from "ethers";
-
-import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { causeOf, type Cause } from "../../protocol/waits.ts";
@@ -74,16 +72,6 @@ export function openErrands(dayCount: number): RunErrands {
     });
     for (const wait of waits.slice(0, TOLD_COUNT)) defer(wait);
   };
-}
-
-/** The market's answer or refusal. The holder of a lot's lien can refuse a sale with an error that nobody knows. */
-export async function trial<T>(answer: Promise<T>): Promise<T | Refusal> {
-  try {
-    return await answerOrRefusal(answer);
-  } catch (error) {
-    if (isError(error, "CALL_EXCEPTION")) return new Refusal("CALL_EXCEPTION", {});
-    throw error;
-  }
 }
 
 function restAfter(refusal: Refusal, nowAt: bigint): Rest {

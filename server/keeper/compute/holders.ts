@@ -1,10 +1,10 @@
 import { owedOf, type Owed } from "../../model/compute/claims.ts";
 import { hoursOf, rightName, type Book, type Order, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
-import { send, type Contracts } from "../../protocol/contracts.ts";
+import { send, trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import { trial, type Errand } from "./errands.ts";
+import type { Errand } from "./errands.ts";
 
 // Finds what is due for the buyers of the compute market: their orders, their devices and their refunds.
 

@@ -3,13 +3,12 @@ import { ZeroAddress } from "ethers";
 import { min } from "../../model/waterfall.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
-import { send, type Contracts } from "../../protocol/contracts.ts";
+import { send, trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { causeOf, type Cause } from "../../protocol/waits.ts";
 import type { LotWait, Turn } from "../action.ts";
 import type { Recorder } from "../meters.ts";
-import { trial } from "./errands.ts";
 
 // The keeper's work on one series: its auction, its backing, its days, and what its forward sales count for. An auditor
 // must attest a lot before it has series, so strangers cannot multiply this work.

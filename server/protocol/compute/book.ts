@@ -39,6 +39,8 @@ export interface Allocation {
   readonly untilAt: bigint;
   readonly accessKey: string;
   deviceIndexes?: readonly bigint[];
+  /** Later than `fromAt` if the devices were named late. Until then they may be another allocation's. */
+  devicesFromAt?: bigint;
 }
 
 export interface Order extends Args<"OrderPlaced"> {
@@ -134,7 +136,10 @@ export function openBook(): Book {
       seriesOf(rightId).allocations.set(allocationId, allocation);
       unassigned.set(allocationId, allocation);
     } else if (name === "DevicesAssigned") {
-      unassigned.get(args.allocationId)!.deviceIndexes = args.deviceIndexes;
+      Object.assign(unassigned.get(args.allocationId)!, {
+        deviceIndexes: args.deviceIndexes,
+        devicesFromAt: args.fromAt,
+      });
       unassigned.delete(args.allocationId);
     }
   };

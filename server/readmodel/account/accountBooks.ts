@@ -19,7 +19,7 @@ export interface AccountBooks {
 export async function accountBooksOf(view: View, tokens: Tokens, options: LedgerOptions): Promise<AccountBooks> {
   const ledgers = await ledgersOf(view, tokens, options);
   const vault = await vaultLedgerOf(view, tokens, options);
-  const loans = await loanEntriesOf(view, tokens, options.account);
+  const loans = await loanEntriesOf(view, tokens, options.account, options.addresses.asset);
   const entries = [...ledgers.flatMap(classEntries), ...vault.entries, ...loans];
   return { ledgers, vault, entries: entries.sort((a, b) => comparePlaces(a.key, b.key)) };
 }

@@ -28,7 +28,12 @@ interface Loans {
 type Figures = Pick<Entry, "kind" | "assets"> & Partial<Pick<Entry, "incomeAssets" | "gainAssets">>;
 
 /** The entries of an account in all lending markets. A market whose loan token does not answer is left out. */
-export async function loanEntriesOf({ db, head }: View, tokens: Tokens, account: string): Promise<Entry[]> {
+export async function loanEntriesOf(
+  { db, head }: View,
+  tokens: Tokens,
+  account: string,
+  asset: string,
+): Promise<Entry[]> {
   const moved = eventSql("markets", NAMES, "e");
   const liquidated = eventSql("markets", "Liquidate", "e");
   const created = eventSql("markets", "CreateMarket", "m");
@@ -43,6 +48,11 @@ export async function loanEntriesOf({ db, head }: View, tokens: Tokens, account:
   );
   const markets = await inTurn([...Map.groupBy(rows, ({ args }) => args.id).values()], async (events) => {
     const { loanToken, collateralToken } = events[0]!.params;
+    // Anyone can open a market for a token that only calls itself USDC, and lend it in another's name.
+    const hasActed = events.some(
+      ({ name, args }) => name === "Borrow" || name === "Withdraw" || ("caller" in args && args.caller === account),
+    );
+    if (loanToken !== asset && !hasActed) return [];
     const coin = await answerOrNull(tokens.factsOf(loanToken, head));
     if (coin === null) return [];
     const token = (await answerOrNull(tokens.factsOf(collateralToken, head))) ?? { symbol: "", decimalCount: 0 };

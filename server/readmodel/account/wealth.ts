@@ -76,11 +76,13 @@ async function vaultPositionOf({ account, addresses, contracts, books }: WealthO
   };
 }
 
-async function loansOf({ account, head, contracts, tokens, markets }: WealthOptions): Promise<Portfolio["loans"]> {
+async function loansOf(options: WealthOptions): Promise<Portfolio["loans"]> {
+  const { account, addresses, books, head, contracts, tokens, markets } = options;
   const found = await inTurn(markets, async (book) => {
     const own = openPositions(book, { limit: ALL }).find((position) => position.account === account);
     const { loanToken, collateralToken } = book.params;
-    // Anyone can open a market for an address that is no token, and post to it in another's name.
+    // Anyone can open a market for an address that is no token, or a false one, and post to it in another's name.
+    if (loanToken !== addresses.asset && !books.entries.some(({ asset }) => asset === loanToken)) return [];
     if (own === undefined || (await answerOrNull(tokens.factsOf(loanToken, head))) === null) return [];
     const collateral = await answerOrNull(tokens.factsOf(collateralToken, head));
     const position = await shownPosition(contracts, await marketNow(contracts, book, head.time), own);

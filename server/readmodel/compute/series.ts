@@ -3,7 +3,7 @@ import type { Series } from "../../protocol/api/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS, MAINTENANCE_REASONS } from "../../protocol/compute/names.ts";
 import { horizonAt, nextHourAt, powerAssets, salesCoveredBy } from "../../protocol/compute/sale.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
@@ -126,7 +126,7 @@ async function saleOf({ market, nowAt }: MarketNow, { seriesId, terms }: Issued,
   if (status.settledUntilAt >= status.endAt) return unsold("Settled");
   if (hourAt >= status.endAt) return unsold("Ended");
   if (hourAt >= horizonAt(nowAt)) return unsold("Upcoming");
-  const quote = await answerOrRefusal(market.quote(seriesId, hourAt, hourAt + HOUR_SEC));
+  const quote = await trial(market.quote(seriesId, hourAt, hourAt + HOUR_SEC));
   if (quote instanceof Refusal) return { state: "Suspended", suspendedBy: quote.code, spot: null };
   const { priceAssets, freeGpuCount } = quote;
   const spot = { hourAt: String(hourAt), priceAssets: String(priceAssets), freeGpuCount: Number(freeGpuCount) };

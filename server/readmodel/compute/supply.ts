@@ -1,7 +1,7 @@
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS, type Interconnect } from "../../protocol/compute/names.ts";
 import { powerAssets, salesCoveredBy } from "../../protocol/compute/sale.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
@@ -90,7 +90,7 @@ async function offerOf(now: MarketNow, stock: Stock, wanted: Wanted): Promise<Se
   // In the hour with the cheapest power, the quote is the least that any purchase costs: only power can add to it.
   const [cheapest] = [...cents.keys()].filter((hour) => freeCounts[hour]! > 0).sort((a, b) => cents[a]! - cents[b]!);
   if (cheapest === undefined) return undefined;
-  const quote = await answerOrRefusal(now.market.quote(seriesId, timeOf(cheapest), timeOf(cheapest + 1)));
+  const quote = await trial(now.market.quote(seriesId, timeOf(cheapest), timeOf(cheapest + 1)));
   if (quote instanceof Refusal) return undefined;
   const leastAssets = quote.priceAssets;
   const { gpuHourWh } = status;

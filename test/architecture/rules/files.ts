@@ -13,7 +13,7 @@ const MADE_FOLDERS = new Set(["node_modules", "artifacts", "cache", "types", "co
 const DATA_FILES = new Set(".csv .tsv .parquet .db .sqlite .log .zip .gz .tgz .tar .bin .pem .key .dump".split(" "));
 const SIZE_CAP_BYTES = 200_000;
 /** Commands write these files, which are as long as what they describe. */
-const MADE_FILES = new Set(["package-lock.json", "test/snapshots/openapi.json"]);
+const MADE_FILES = new Set(["docs/reference/errors.md", "package-lock.json", "test/snapshots/openapi.json"]);
 
 /** The page that a browser asks for when it names none: its name is the web's. */
 const ENTRY_PAGE = "web/index.html";
