@@ -11,6 +11,8 @@ import { filesOf, shardsOf } from "./checks/shards.ts";
 const ROOT = join(import.meta.dirname, "..");
 /** Many tests wait for a timer, a socket or another process, so a core can serve two processes. */
 const PROCESSES_A_CORE = 2;
+/** A process is ended after this time. A guide with dozens of commands needs a quarter of an hour on a slow machine. */
+const LIMIT_MS = 40 * 60_000;
 const isLong = process.argv[2] === "long";
 // Node keeps what it compiled here. The tests start hundreds of processes, which would all compile the same modules.
 const env = { SUITE_BUILT: "true", NODE_COMPILE_CACHE: join(ROOT, "cache/node") };
@@ -28,7 +30,7 @@ const sum: Outcome = { passed: 0, failed: 0, skipped: 0 };
 const work = async () => {
   for (let run = runs.shift(); run !== undefined; run = runs.shift()) {
     const startedMs = performance.now();
-    const outcome = await runTests(run.runner, run.files, { env, isWhole: true });
+    const outcome = await runTests(run.runner, run.files, { env, isWhole: true, limitMs: LIMIT_MS });
     const sec = Math.round((performance.now() - startedMs) / 1000);
     console.log(`${run.runner} ${run.files[0] ?? "all"}, ${run.files.length} files: ${sumLine(outcome)} in ${sec} s\n`);
     sum.passed += outcome.passed;

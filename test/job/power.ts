@@ -88,6 +88,7 @@ describe("the guide to power programmes", function () {
   async function startApi(deployment: string) {
     const { url, close } = await serveApi(s, deployment);
     closing.push(close);
+    // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- the caller names the answer
     return async <T>(path: string) => {
       const answer = await fetch(`${url}/v1/power/${path}`);
       expect(answer.status, path).to.equal(200);

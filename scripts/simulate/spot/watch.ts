@@ -18,7 +18,7 @@ export interface Watch {
   /** The chain, with the check after each of its blocks. */
   chain: Chain;
   /** The GPUs that are sold for an hour. */
-  soldAt(hourAt: number): number;
+  readonly soldAt: (hourAt: number) => number;
   measures(): CapacityMeasures;
 }
 

@@ -46,7 +46,10 @@ export async function draw(scene: Scene, { lotId, operator, costAssets }: SeenLo
   // One lot takes half of what is left at most, so that the next visitor finds money too.
   const assets = advanceAssets < escrowAssets / 2n ? advanceAssets : escrowAssets / 2n;
   const refusal = await answerOrRefusal(facility.draw.staticCall(lotId, assets));
-  if (refusal instanceof Refusal) return await scene.note({ kind: "NotDrawn", lotId, code: refusal.code });
+  if (refusal instanceof Refusal) {
+    await scene.note({ kind: "NotDrawn", lotId, code: refusal.code });
+    return;
+  }
   await send(facility.draw(lotId, assets));
   await send(facility.withdraw(operator));
   await scene.note({ kind: "Drawn", lotId, assets });

@@ -29,6 +29,7 @@ export function auditorCommand(): Command {
   const command = new Command("auditor").description(
     "attest inventories, check hours, payments and reserves, record statements, save working papers",
   );
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- each verb has options of its own
   const sending = <O extends SendingOptions>(
     name: string,
     description: string,
@@ -43,6 +44,7 @@ export function auditorCommand(): Command {
     <O extends { readonly json?: boolean }>(work: (options: O) => Promise<Outcome>) =>
     async (options: O) =>
       printOutcome(await work(options), options.json === true);
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- each verb has options of its own
   const reading = <O extends { readonly json?: boolean }>(
     name: string,
     description: string,

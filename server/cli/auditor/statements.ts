@@ -176,13 +176,15 @@ async function reportHashOf({ telemetry }: Contracts, epoch: bigint): Promise<st
 }
 
 async function publish(api: PortalApi, text: string, patienceMs: number): Promise<void> {
-  for (const untilMs = Date.now() + patienceMs; ; await sleep(RETRY_MS)) {
+  const untilMs = Date.now() + patienceMs;
+  for (;;) {
     try {
       await api.request("PUT", `/v1/findings/${keccakText(text)}`, { text });
       return;
     } catch (error) {
       if (codeOf(error) !== "Findings_NotRecorded" || Date.now() >= untilMs) throw error;
     }
+    await sleep(RETRY_MS);
   }
 }
 

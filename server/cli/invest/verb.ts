@@ -21,6 +21,7 @@ export interface Work extends Plan {
 }
 
 /** Makes a command a verb that sends what its plan says. `whose` names the key's owner. */
+// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- each verb has options of its own
 export function sendingVerb<Options extends SendingOptions>(
   command: Command,
   plan: (context: CommandContext, options: Options) => Promise<Work>,
@@ -34,6 +35,7 @@ export function sendingVerb<Options extends SendingOptions>(
 }
 
 /** Makes a command a verb that has a key and the chain, prints its result, and tells a refusal in words. */
+// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- each verb has options of its own
 export function keyedVerb<Options extends SendingOptions>(
   command: Command,
   work: (context: CommandContext, options: Options) => Promise<object>,

@@ -97,8 +97,8 @@ const status: Verb<Options> = async (_options, context, portal) => {
 
 const present: Verb<Options> = async ({ dryRun }, context, portal) => {
   const { requests } = await permissionOf(context, portal);
-  const { credential, signature } = requests.find(({ state }) => state === "Signed") ?? {};
-  if (credential == null || signature == null)
+  const { credential = null, signature = null } = requests.find(({ state }) => state === "Signed") ?? {};
+  if (credential === null || signature === null)
     throw new Failure("Credential_NotSigned", "no signed credential waits for you; see `rackbond credential status`");
   const { gate } = context.contracts;
   const sender = dryRun === true ? undefined : context.sender();

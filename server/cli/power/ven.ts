@@ -141,7 +141,7 @@ export function openVen(settings: VenSettings): Ven {
         );
       const url = urlOf(path, [...query, ["skip", String(all.length)], ["limit", String(PAGE_SIZE)]]);
       const answer = await askSignedIn(url);
-      const page = bodyOf(url, answer, Type.Array(schema, { maxItems: PAGE_SIZE })) as Static<T>[];
+      const page: Static<T>[] = bodyOf(url, answer, Type.Array(schema, { maxItems: PAGE_SIZE }));
       if (page.length === 0) return all;
       all.push(...page);
       byteCount += answer.body.length;

@@ -43,7 +43,7 @@ function titleOf(name: string): string {
 
 function shown(name: string, value: unknown, { decimalCount }: Unit): string {
   if (value === null || value === undefined) return "";
-  const text = String(value as string | number | bigint | boolean);
+  const text = `${value as string | number | bigint | boolean}`;
   if (name.endsWith("Assets")) return formatAssets(BigInt(text), decimalCount);
   if (name.endsWith("Wh")) return formatAssets(BigInt(text), KWH_DECIMAL_COUNT);
   return name.endsWith("At") ? dateText(text) : text;

@@ -51,7 +51,7 @@ export function demandCategory(category: Credential["category"], minCategory: Ga
 
 /** Refuses a contact or a reason that is too long, or is no plain text. */
 export function demandNote(text: string, at: string): void {
-  demand([...text].length <= MAX_NOTE_LENGTH, "Text_TooLong", {
+  demand(Array.from(text).length <= MAX_NOTE_LENGTH, "Text_TooLong", {
     at,
     remedy: `write at most ${MAX_NOTE_LENGTH} characters`,
   });

@@ -102,7 +102,8 @@ export const ISSUE_MOVES = {
     withSeries(game, ({ lotId, startAt }) => {
       const fromAt = Math.max(startAt, nextHourAt(game.stage.clock.now()));
       const loss = { gpuCount, isCurtailed: why === "curtailed" };
-      return Promise.resolve(game.books.ledger.gpus.lose(lotId, fromAt, fromAt + hourCount * HOUR, loss));
+      game.books.ledger.gpus.lose(lotId, fromAt, fromAt + hourCount * HOUR, loss);
+      return Promise.resolve();
     }),
   ),
   reclaim: kind(3, [one(0, 1, 12)], (game, hourCount) =>

@@ -37,7 +37,10 @@ function bruteForce(offers: readonly Offer[], request: Request): [bigint, number
   const taken: [offer: number, from: number, until: number][] = [];
   let best: [bigint, number] | undefined;
   const fill = (gpu: number, from: number): void => {
-    if (from === hourCount) return fill(gpu + 1, 0);
+    if (from === hourCount) {
+      fill(gpu + 1, 0);
+      return;
+    }
     const assets = spent.reduce((sum, one) => sum + one);
     if (best !== undefined && assets > best[0]) return;
     if (gpu === gpuCount) {

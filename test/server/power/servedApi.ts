@@ -19,7 +19,9 @@ export async function serveApi({ folder, rpcUrl, provider }: MarketStage, deploy
     RACKBOND_REQUESTS_PER_MINUTE: "1000000",
   };
   const child = spawn(process.execPath, [PROGRAM, "api"], { cwd: folder, env, stdio: ["ignore", "ignore", "pipe"] });
-  const close = async () => void (await end(child, "SIGTERM"));
+  const close = async () => {
+    await end(child, "SIGTERM");
+  };
   try {
     const url = await new Promise<string>((resolve, reject) => {
       let said = "";

@@ -131,7 +131,7 @@ interface DateProps {
 function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate }) {
   const words = useWords(booksWords);
   const { language } = useLanguage();
-  const { figures, steps, state } = date;
+  const { figures, state } = date;
   const money = { decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol };
   const figure = (name: string) => figures.find((one) => one.name === name);
   const net = figure("netAssets");

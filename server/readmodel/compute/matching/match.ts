@@ -41,7 +41,7 @@ export async function match<T extends Offer>(
   const program = programOf(enough.flat(), request, cuts.hours);
   if (program === undefined) return { pieces, method, isOptimal: cuts.isComplete, mostGpuCount };
 
-  let isProven = false;
+  let isProven = false as boolean; // the solver's turn sets it
   await solver(async (solve) => {
     const improve = async (text: string) => {
       const solution = await solve(text);

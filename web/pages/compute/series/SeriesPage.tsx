@@ -16,7 +16,7 @@ import { TradePart } from "./TradePart.tsx";
 
 /** One series: its price, the ways to buy it, its terms and its delivery. */
 export default function SeriesPage() {
-  const { seriesId = "" } = useParams<{ seriesId: string }>();
+  const { seriesId } = useParams<{ seriesId: string }>();
   const market = useWords(computeWords);
   const words = useWords(seriesWords);
   const answer = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId } });

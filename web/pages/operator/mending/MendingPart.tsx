@@ -88,7 +88,8 @@ function ReplaceForm({ mending }: { mending: Mending }) {
 
 function CorrectForm({ mending, money, onCorrected }: Omit<MendingPartProps, "lot"> & { mending: Mending }) {
   const { words, lot } = mending;
-  const registeredDay = new Date(Number(lot.commissionedAt) * 1000).toJSON()?.slice(0, 10) ?? "";
+  const commissioned = new Date(Number(lot.commissionedAt) * 1000);
+  const registeredDay = Number.isNaN(commissioned.getTime()) ? "" : commissioned.toISOString().slice(0, 10);
   const cost = useAmountInput(money.decimalCount, textOfAmount(BigInt(lot.costAssets), money.decimalCount));
   const [day, setDay] = useState(registeredDay);
   const commissionedAt = useDayOf()(day);
@@ -98,6 +99,7 @@ function CorrectForm({ mending, money, onCorrected }: Omit<MendingPartProps, "lo
   const isChanged = lot.isRetired || cost.units !== BigInt(lot.costAssets) || day !== registeredDay;
   const figures = { costAssets: cost.units ?? 0n, commissionedAt: commissionedAt ?? 0n };
   const action = {
+    // eslint-disable-next-line react-hooks/refs -- the function is called when the lot is registered, not while rendering
     ...correctAction(mending, figures, (lotId) => (newId.current = lotId)),
     onDone: () => newId.current !== undefined && onCorrected(newId.current),
   };
