@@ -21,7 +21,7 @@ import {
 
 const SEED = "7";
 const KILL_COUNT = 10;
-const STEP_COUNT = 36;
+const STEP_COUNT = 50;
 const LLTV_STEP = 33;
 const WAIT_MS = 240_000;
 

@@ -15,7 +15,7 @@ import { parseDeployment } from "../../../server/protocol/deployment.ts";
 import { parseMethodology } from "../../../server/protocol/telemetry/methodology.ts";
 import { AUDITOR, DEPLOYER, GENESIS_AT, deployArgs, startDeployStage, type DeployStage } from "./deployStage.ts";
 
-const [STEP_COUNT, CONTRACT_COUNT] = [36, 27];
+const [STEP_COUNT, CONTRACT_COUNT] = [50, 40];
 /** A contract that returns 5 to every call, as a token with five decimals does. */
 const RETURNS_FIVE = "0x600560005260206000f3";
 
