@@ -22,7 +22,7 @@ import {
 const SEED = "7";
 const KILL_COUNT = 10;
 const STEP_COUNT = 50;
-const LLTV_STEP = 33;
+const LLTV_STEP = 47;
 const WAIT_MS = 240_000;
 
 describe("a deployment to a network", function () {
