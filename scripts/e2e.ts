@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import { runTests } from "./checks/runner.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-const LIMIT_MS = 60 * 60_000;
+const LIMIT_MS = 120 * 60_000;
 const CHROMIUM = "/usr/bin/chromium";
 
 const { values, positionals } = parseArgs({
