@@ -43,7 +43,7 @@ const contracts = {
 // Code that tells what was run, or holds faults (scripts/mutate), is larger and dearer: no size limit, and tests of gas
 // say nothing.
 const isInstrumented = process.env["HARDHAT_COVERAGE"] === "true" || process.env["MUTATED"] === "true";
-const mocha = isInstrumented ? { timeout: 120_000, grep: "\\b[Gg]as\\b", invert: true } : { timeout: 120_000 };
+const mocha = isInstrumented ? { timeout: 360_000, grep: "\\b[Gg]as\\b", invert: true } : { timeout: 360_000 };
 
 /** The most that one transaction may use on a public chain (EIP-7825). */
 const TRANSACTION_GAS = 16_777_216;

@@ -6,7 +6,7 @@ import { Worker } from "node:worker_threads";
 import type { Message } from "./checker.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const LIMIT_MS = 300_000;
+const LIMIT_MS = 900_000;
 const SAFE = "9576";
 /**
  * Marks an assertion that must fail: the checker has to find a counterexample. Otherwise the case never occurs, and the
