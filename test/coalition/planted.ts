@@ -17,7 +17,6 @@ describe("Planted fault", () => {
   let game: Game;
 
   before(async function () {
-    this.timeout(300_000);
     game = await Game.create(areBuilt ? undefined : replacePayments);
   });
 

@@ -16,7 +16,6 @@ const roleOf = (roleId: bigint) =>
   (Object.keys(ROLES) as RoleName[]).find((role) => ROLES[role].roleId === roleId) ?? String(roleId);
 
 describe("Governance", function () {
-  this.timeout(120_000);
   let d: Deployed;
   let samples: Record<string, Sample>;
 

@@ -22,7 +22,6 @@ const rows = [...PAGE.matchAll(/^\| ([A-Z]+) +\| ([^|]+?) +\| ([^|]*?) *\|/gm)].
 }));
 
 describe("the threats of offices", function () {
-  this.timeout(120_000);
   let d: Deployed;
   before(async () => {
     d = await startDeployed();

@@ -16,7 +16,6 @@ const MONTH_COUNT = 30;
 
 describe("Differential: replay", () => {
   it("computes every payment date of random histories from events alone, and the ledger to the unit", async function () {
-    this.timeout(300_000);
     const world = await createWorld();
     const { asset, rent, facility, senior, ethers } = world;
     const stage = await Stage.create(world, ACTOR_COUNT, [facility.interface, senior.interface]);

@@ -100,7 +100,6 @@ export function theStage(): Promise<Stage> {
 }
 
 after(async function () {
-  this.timeout(60_000);
   for (const close of closing.splice(0).reverse()) await close();
 });
 

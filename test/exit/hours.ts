@@ -9,7 +9,6 @@ import { send } from "../../server/protocol/contracts.ts";
 import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../server/keeper/marketStage.ts";
 
 describe("leaving the compute market without a keeper", function () {
-  this.timeout(300_000);
   let s: MarketStage;
   let restore: () => Promise<void>;
   let start: bigint[];

@@ -38,7 +38,6 @@ interface Filed {
 }
 
 describe("findings: history after a rollback", function () {
-  this.timeout(30_000);
   let root: string;
   let store: Store;
   let files: Files;

@@ -20,7 +20,6 @@ const DAY_SEC = 86_400;
 const STABLE = TestStable__factory.createInterface();
 
 describe("Findings: jobs", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let oracles: Oracle[];
 

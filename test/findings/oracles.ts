@@ -23,7 +23,6 @@ const E = FIRST_EPOCH;
 const SIGNATURE: Hex = `0x${"11".repeat(64)}`;
 
 describe("Findings: oracles", function () {
-  this.timeout(60_000);
   let stage: Stage;
 
   before(async () => {

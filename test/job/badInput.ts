@@ -23,7 +23,6 @@ const E = FIRST_EPOCH;
 const END_AT = (E + 1n) * 3600n;
 
 describe("bad input", function () {
-  this.timeout(300_000);
   let stage: Stage;
   let oracles: Oracle[];
   let hours: SignedReadingJson[];

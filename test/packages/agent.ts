@@ -22,7 +22,6 @@ describe("the package rackbond-agent", () => {
   const installed = () => join(folder, "host", "node_modules", "rackbond-agent", "rackbond-agent.cjs");
 
   before(async function () {
-    this.timeout(300_000);
     folder = mkdtempSync(join(tmpdir(), "rackbond-package-"));
     made = await makePackage("agent", join(folder, "made"));
     // Without a registry: the package depends on nothing else.

@@ -9,7 +9,6 @@ import { firstReading } from "./firstReading.ts";
 
 describe("the single executable of rackbond-agent", () => {
   it("brings a new host's first reading to an oracle", async function () {
-    this.timeout(300_000);
     needs(this, canMakeExecutable, "run it on Linux x64");
     const folder = mkdtempSync(join(tmpdir(), "rackbond-executable-"));
     try {

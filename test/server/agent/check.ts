@@ -122,7 +122,6 @@ describe("rackbond agent check", () => {
   });
 
   it("runs by the agent's own settings, and ends with 1 if something fails", async function () {
-    this.timeout(120_000);
     const folder = newFolder();
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
     const pem = privateKey.export({ type: "pkcs8", format: "pem" }) as string;

@@ -60,7 +60,6 @@ describe("rackbond agent", () => {
   });
 
   it("S13 S19: runs by its environment, refuses a second one on its folder, ends on SIGTERM, and shows no key", async function () {
-    this.timeout(30_000);
     const { env, pem, folder, oracle, key } = await place();
     const { child, output } = start(env, "--allow-private", "yes");
     await until(() => output().includes("metrics are served"), "its start");
@@ -84,7 +83,6 @@ describe("rackbond agent", () => {
   });
 
   it("S11 S21: refuses wrong settings before it does anything, by their names", async function () {
-    this.timeout(60_000);
     const { env } = await place();
     const wrong: [Record<string, string>, string][] = [
       [{ RACKBOND_AGENT_INTERVAL_SEC: "0" }, "RACKBOND_AGENT_INTERVAL_SEC"],

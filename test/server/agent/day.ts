@@ -92,7 +92,6 @@ describe("agent over a day with faults", () => {
   const hours: DeviceHour[][] = FAULTS.map(() => []);
 
   before(async function () {
-    this.timeout(120_000);
     const host = startAgentHost({
       folder: newFolder(),
       domain: DOMAIN,

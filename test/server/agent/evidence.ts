@@ -12,7 +12,6 @@ import { serve, until } from "./places.ts";
 const BLOCK = { blockNumber: "7", blockHash: `0x${"ab".repeat(32)}`, blockAt: "1790000000" };
 
 describe("an agent that collects evidence", function () {
-  this.timeout(60_000);
   const maker = gpuMaker();
   const gpus = [maker.gpu(), maker.gpu()];
   const closing: (() => Promise<unknown>)[] = [];

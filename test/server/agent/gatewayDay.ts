@@ -117,7 +117,6 @@ function sumOf(samples: readonly Sample[]): Sum {
 }
 
 describe("a day of a gateway", function () {
-  this.timeout(120_000);
   const servers = [serverOf(1, 4000, 0), serverOf(2, 9000, -7000)];
   let day: PlayedDay;
 

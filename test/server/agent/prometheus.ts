@@ -42,7 +42,6 @@ const TOKEN = "a-token-of-the-test";
 // Prometheus stamps samples with the wall clock, so the epoch is the hour that it is; what follows, the gateway's clock
 // and the chain's, then jumps to the hour's end.
 describe("a stock Prometheus server", function () {
-  this.timeout(120_000);
   const closing: (() => Promise<void> | void)[] = [];
   let world: RunningWorld;
   let program: Program;

@@ -82,7 +82,6 @@ describe("running agent", () => {
   });
 
   it("S01: killed at any moment, every epoch arrives once, signed once, and the energies are the counters'", async function () {
-    this.timeout(60_000);
     const folder = newFolder();
     const [startMs, originMs, rate] = [Date.now(), AT * 1000 + 1_000_000, 5_000];
     const clock = { nowMs: () => Math.floor(originMs + (Date.now() - startMs) * rate) };

@@ -188,7 +188,6 @@ const TOLERANCE: Sum = {
 };
 
 describe("a day with every fault", function () {
-  this.timeout(120_000);
   let readings: readonly Reading[];
 
   before(async () => {

@@ -15,7 +15,6 @@ const STABLE = TestStable__factory.createInterface();
 const HOLDER = `0x${"ab".repeat(20)}`;
 
 describe("transmitter", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let wallet: Wallet;
 

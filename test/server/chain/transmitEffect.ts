@@ -8,7 +8,6 @@ import { HOLDER, STABLE, transmitBench } from "./transmitBench.ts";
 const GWEI = 10n ** 9n;
 
 describe("transmitter's effect", function () {
-  this.timeout(60_000);
   const bench = transmitBench();
   const { rpc, item, start, mint, minted, queue, until, wallet } = bench;
 

@@ -8,7 +8,6 @@ import { HOLDER, transmitBench } from "./transmitBench.ts";
 const GWEI = 10n ** 9n;
 
 describe("transmitter under faults", function () {
-  this.timeout(60_000);
   const bench = transmitBench();
   const { rpc, item, start, mint, minted, versions, queue, until, wallet } = bench;
 

@@ -7,7 +7,6 @@ import { HOLDER, STABLE, transmitBench } from "./transmitBench.ts";
 const MISSING = "missing trie node 5b3d (path ) state 0x5b3d is not available, not found";
 
 describe("S22: transmitter before a full node, which lacks old states", function () {
-  this.timeout(60_000);
   const bench = transmitBench();
   const { rpc, item, start, mint, minted, queue, until, wallet } = bench;
 

@@ -7,7 +7,6 @@ import { startWorld, type RunningWorld } from "../running.ts";
 const PROGRAM = join(import.meta.dirname, "../../../server/cli/rackbond.ts");
 
 describe("rackbond api", function () {
-  this.timeout(120_000);
   let world: RunningWorld;
   before(async () => {
     world = await startWorld();

@@ -21,7 +21,6 @@ import { startStage, type Stage } from "../stage.ts";
 const LOT_ID = 1n;
 
 describe("rackbond attest", function () {
-  this.timeout(60_000);
   const folder = keyFolder();
   let stage: Stage;
   let service: Service;

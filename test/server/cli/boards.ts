@@ -53,7 +53,6 @@ function exporterText(energyMJ: bigint): string {
 }
 
 describe("a lot of H100, listed by UUID and serial", function () {
-  this.timeout(300_000);
   const folder = keyFolder();
   let stage: Stage;
 

@@ -23,7 +23,6 @@ interface Proven {
 }
 
 describe("an operator who publishes the names of another lot's boards as his own", function () {
-  this.timeout(300_000);
   const folder = keyFolder();
   const cheater = Wallet.createRandom();
   const OWN = ["1654923000901", "1654923000902"];

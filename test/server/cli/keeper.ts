@@ -11,7 +11,6 @@ const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 const DAY_SEC = 86_400;
 
 describe("rackbond keeper", function () {
-  this.timeout(120_000);
   let stage: Stage;
   let facility: string;
 

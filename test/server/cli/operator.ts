@@ -227,7 +227,6 @@ describe("rackbond operator", () => {
   });
 
   it("says what a list by serial lacks, adds it later without a change on the chain, and takes no board twice", async function () {
-    this.timeout(300_000);
     const bySerial = listText(2);
     const uuidOf = (row: number) => `GPU-12345678-1234-1234-1234-00000000000${row}`;
     const withUuids = (text: string) =>

@@ -14,7 +14,6 @@ import { startWorld, type RunningWorld } from "../running.ts";
 const PROGRAM = join(import.meta.dirname, "../../../server/cli/rackbond.ts");
 
 describe("rackbond oracle", function () {
-  this.timeout(120_000);
   let world: RunningWorld;
   before(async () => {
     world = await startWorld();

@@ -36,7 +36,6 @@ const at = (index: number) => String(hour(index));
 const priced = (startAssets: bigint) => ({ pricing: { ...PRICING, startAssets } });
 
 describe("the compute market in the API", function () {
-  this.timeout(120_000);
   let s: Stage;
   let api: Served;
   before(async () => (api = await serve()));

@@ -19,7 +19,6 @@ const LAST = FIRST_EPOCH + 743n;
 const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 
 describe("keeper of the vault and the markets", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let world: Stage["world"];
   let provider: Stage["provider"];

@@ -9,7 +9,6 @@ import { FREE, LEASED, PAYMENT_AT, RENT, USD, hour, outage, startMarket, type Ma
 const epochBefore = (index: number) => hour(index) / 3600 - 1;
 
 describe("the keeper in the compute market", function () {
-  this.timeout(120_000);
   let s: MarketStage;
   let restore: () => Promise<void>;
   before(async () => {

@@ -28,7 +28,6 @@ const DAY_SEC = 86_400;
 const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 
 describe("keeper", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let keeper: Keeper;
   let monthSnapshot: string;

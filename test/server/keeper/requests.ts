@@ -11,7 +11,6 @@ import { contractsAt, type Contracts } from "../../../server/protocol/contracts.
 import { startWorld, type RunningWorld } from "../running.ts";
 
 describe("S22: the keeper's requests", function () {
-  this.timeout(120_000);
   let world: RunningWorld;
   before(async () => (world = await startWorld()));
   after(() => world.stop());

@@ -181,7 +181,6 @@ describe("marked signer", () => {
   });
 
   it("S01: whatever was signed when a kill -9 came is at or below the mark", async function () {
-    this.timeout(30_000);
     for (const afterMs of [3, 11, 29]) {
       const child = signingChild(file);
       await child.lines.next();

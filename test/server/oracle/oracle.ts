@@ -22,7 +22,6 @@ const NOW = (E + 1n) * 3600n;
 const LATER = (E + 3n) * 3600n;
 
 describe("oracle", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let oracles: Oracle[];
 

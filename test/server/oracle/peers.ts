@@ -32,7 +32,6 @@ const ROUND_MS = 400;
 type Twist = (honest: Peer) => Peer;
 
 describe("oracles over HTTP", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let oracles: Oracle[] = [];
   let apps: Api[] = [];

@@ -14,7 +14,6 @@ const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;
 
 describe("oracle reports", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let oracles: Oracle[];
 

@@ -33,8 +33,6 @@ function faultsOf({ decisions, undecided, proposedByHonest, doubleVotes }: Outco
 }
 
 describe("consensus", function () {
-  this.timeout(60_000);
-
   it("S14: agrees on one valid value, and ends once the network is in time, whatever f of 4 or 7 oracles do", () => {
     fc.assert(
       fc.property(network, (options) => {

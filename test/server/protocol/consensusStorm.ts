@@ -177,7 +177,6 @@ function lieOf(dice: Dice, signerIndex: number, round: number, named: readonly H
 }
 
 describe("consensus in a storm", function () {
-  this.timeout(60_000);
   const STORMS = Number(process.env["STORMS"] ?? 200);
 
   for (const isLiarLoud of [false, true]) {

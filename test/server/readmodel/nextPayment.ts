@@ -15,7 +15,6 @@ const HOUR_SEC = 3600;
 const DAY_SEC = 86_400;
 
 describe("the next payment date in the API", function () {
-  this.timeout(60_000);
   let stage: Stage;
   let app: Awaited<ReturnType<typeof buildApp>>;
   let facility: string;

@@ -164,7 +164,6 @@ describe("a PostgreSQL elsewhere", () => {
       });
 
     it("a pool that is too small is named as the reason", async function () {
-      this.timeout(60_000);
       await start("pool_mode = session\ndefault_pool_size = 1");
       expect((await failureOf(() => open(urlTo(port)))).message).to.match(/two connections at once/);
     });

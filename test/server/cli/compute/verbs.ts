@@ -19,7 +19,6 @@ import { SSH_KEY } from "./keys.ts";
 // What the guide does not show: refusals, dry runs and other people's input. The commands run in this process.
 
 describe("rackbond compute", function () {
-  this.timeout(120_000);
   let s: MarketStage;
   let restore: () => Promise<void>;
   let seriesId: bigint;
