@@ -184,13 +184,13 @@ describe("the main job at today's date", function () {
       expect([nextId === lotId, await registry.evidenceClass(nextId)]).to.deep.equal([false, 0n]);
     });
 
-    it("lets its holders leave out what a visitor has made impossible", async () => {
+    it("lets its holders leave out a step that a contract refuses", async () => {
       const { world, fleet, provider } = job;
       const { registry } = contractsOf(await admitted("strict auditor", "auditor"));
       for (const lotId of [1, 2]) await send(registry.revokeAttestation(lotId, 1));
       const left: string[] = [];
       await actorsOf(world, fleet, provider, (subject) => left.push(subject)).afterPayment(0);
-      expect(left).to.include("a holder's trade");
+      expect(left).to.include("the vault's income");
       const strict = actorsOf(world, fleet, provider).afterPayment(0);
       expect(await strict.catch((error: unknown) => error)).to.be.an("error");
     });
