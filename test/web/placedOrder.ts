@@ -62,6 +62,7 @@ describe("an order placed in the portal", () => {
       price: said,
       percent: said,
       when: said,
+      quote: () => undefined,
       of: { token, asset, symbol: "A", name: "A", coin: { unit: "USD", decimalCount: 6 } },
     };
     const handedIn: SignedOrder[] = [];

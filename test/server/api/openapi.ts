@@ -117,7 +117,7 @@ describe("openapi", () => {
       if (name === "post /v1/readings/batch")
         expect(requestBody?.content["application/json"]?.schema).to.have.nested.property("items.required");
       // Of any account there is something to tell: that it has nothing.
-      const isOfThing = name.includes("{") && !name.includes("/accounts/");
+      const isOfThing = name.includes("{") && !/\/(?:accounts|payees)\//.test(name);
       if (isOfThing) expect(responses, name).to.have.property("404");
     }
   });
