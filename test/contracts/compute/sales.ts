@@ -157,20 +157,18 @@ describe("ComputeMarket: sales", () => {
 
   describe("standing orders", () => {
     const place = (seriesId: bigint, more = {}, key = "ssh-ed25519 AAAA") =>
-      s.market
-        .connect(s.alice)
-        .placeOrder(
-          {
-            seriesId,
-            gpuCount: 4,
-            hourCount: 2,
-            maxPriceAssets: PRICE,
-            expiresAt: hour(20),
-            isAllOrNone: true,
-            ...more,
-          },
-          key,
-        );
+      s.market.connect(s.alice).placeOrder(
+        {
+          seriesId,
+          gpuCount: 4,
+          hourCount: 2,
+          maxPriceAssets: PRICE,
+          expiresAt: hour(20),
+          isAllOrNone: true,
+          ...more,
+        },
+        key,
+      );
 
     it("wait for their price, pay the posted one, and are allocated once", async () => {
       const seriesId = await s.issue(MOVING);
