@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { id } from "ethers";
 
@@ -221,7 +222,8 @@ describe("keeper", function () {
       await stage.provider.send("anvil_impersonateAccount", [from]);
       const data = INTERFACES.telemetry.encodeFunctionData("halt", [epoch]);
       const hash = (await stage.provider.send("eth_sendTransaction", [{ from, to, data }])) as string;
-      await stage.provider.waitForTransaction(hash);
+      // waitForTransaction waits for a higher block than it has seen, which may never come after a snapshot was restored.
+      while ((await stage.provider.send("eth_getTransactionReceipt", [hash])) === null) await sleep(20);
       expect(await stage.contracts.telemetry.haltedFromEpoch()).to.equal(epoch);
     };
 
