@@ -186,4 +186,4 @@ export function accountRoutes(app: Api, sources: Sources): void {
   );
 }
 
-type TaxRequest = FastifyRequest<{ Params: { address: string; year: string }; Querystring: { method: BasisMethod } }>;
+type TaxRequest = FastifyRequest & { params: { address: string; year: string }; query: { method: BasisMethod } };
