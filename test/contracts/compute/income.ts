@@ -10,9 +10,9 @@ import { AUCTIONED, computeStage, floorOf, FORWARD, hour, PRICE, PRICING, SPOT, 
 describe("ComputeMarket: income", () => {
   let s: Stage;
   beforeEach(async () => (s = await computeStage()));
-  const auctioned = async (buyers: Signer[], priceAssets = PRICE) => {
+  const auctioned = async (buyers: Signer[], priceAssets = PRICE, lotId: bigint = LOT_1) => {
     const seriesId = await s.issue(
-      { ...AUCTIONED, pricing: { ...PRICING, capAssets: priceAssets } },
+      { ...AUCTIONED, lotId, pricing: { ...PRICING, capAssets: priceAssets } },
       floorOf(USD),
       200n * priceAssets,
     );
@@ -175,6 +175,13 @@ describe("ComputeMarket: income", () => {
       await counted(await auctioned([s.alice, s.bob, s.mallory], 1_000n * USD));
       expect((await appraised())[1]).to.equal(62_500n * USD);
       expect((await appraised(1_000))[1]).to.equal(15_000n * USD);
+    });
+
+    it("round the twelfth of the cost down", async () => {
+      await rate(s.alice);
+      await s.fix(-5, 2_000n * USD);
+      await counted(await auctioned([s.alice], 2_000n * USD, LOT_2));
+      expect((await appraised())[1]).to.equal(41_666_666_666n); // of 500,000
     });
   });
 });
