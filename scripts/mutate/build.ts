@@ -81,7 +81,7 @@ export function testsOf(copy: string): string[] {
     if (!texts.has(path)) texts.set(path, readFileSync(join(copy, path), "utf8"));
     return texts.get(path)!;
   };
-  return globSync("test/{contracts,findings}/*.ts", { cwd: copy })
+  return globSync("test/{contracts,findings}/**/*.ts", { cwd: copy })
     .sort()
     .filter((path) => {
       if (!/\bdescribe\(/.test(textOf(path))) return false;

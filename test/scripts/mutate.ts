@@ -31,7 +31,7 @@ contract Till {
     }
 }
 `,
-  "test/contracts/till.ts": `
+  "test/contracts/till/fees.ts": `
     import { expect } from "chai";
     import { network } from "hardhat";
     describe("Till", () => {
