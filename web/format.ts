@@ -6,11 +6,26 @@ import { BPS, WAD, formatAssets } from "../server/protocol/units.ts";
 const LOCALES = { en: "en-US", ja: "ja-JP" } as const;
 type Spoken = keyof typeof LOCALES;
 
+/** Keeps each formatter. Making one costs as much as a hundred uses, and a table or a list of hours has thousands. */
+function kept<Options, Formatter>(Make: new (locale: string, options?: Options) => Formatter) {
+  const made = new Map<string, Formatter>();
+  return (spoken: Spoken, options?: Options): Formatter => {
+    const key = JSON.stringify([spoken, options]);
+    const formatter = made.get(key) ?? new Make(LOCALES[spoken], options);
+    made.set(key, formatter);
+    return formatter;
+  };
+}
+
+/** The formatter of numbers for a language and options. */
+export const numberFormat = kept<Intl.NumberFormatOptions, Intl.NumberFormat>(Intl.NumberFormat);
+const dateFormat = kept<Intl.DateTimeFormatOptions, Intl.DateTimeFormat>(Intl.DateTimeFormat);
+
 /** An amount in base units as a decimal number with separators, cut after `digitCount` places. */
 export function amountText(assets: bigint | string, decimalCount: number, spoken: Spoken, digitCount = 2): string {
   const value = BigInt(assets);
   const [whole = "0", fraction = ""] = formatAssets(value < 0n ? -value : value, decimalCount).split(".");
-  const grouped = new Intl.NumberFormat(LOCALES[spoken]).format(BigInt(whole));
+  const grouped = numberFormat(spoken).format(BigInt(whole));
   const places = Math.min(digitCount, decimalCount);
   const cut = fraction.slice(0, places).padEnd(places, "0");
   return `${value < 0n ? "−" : ""}${grouped}${cut === "" ? "" : `.${cut}`}`;
@@ -24,7 +39,7 @@ export function amountShort(assets: bigint | string, decimalCount: number, spoke
   if (value < 0n) return `−${amountShort(-value, decimalCount, spoken)}`;
   const whole = value / 10n ** BigInt(decimalCount);
   if (whole < 10_000n) return amountText(value, decimalCount, spoken, whole < 100n ? 2 : 0);
-  return new Intl.NumberFormat(LOCALES[spoken], {
+  return numberFormat(spoken, {
     notation: "compact",
     minimumFractionDigits: 2,
     maximumFractionDigits: 2,
@@ -33,28 +48,30 @@ export function amountShort(assets: bigint | string, decimalCount: number, spoke
 
 /** A count or another whole number with separators between thousands. */
 export function countText(count: bigint | number | string, spoken: Spoken): string {
-  return new Intl.NumberFormat(LOCALES[spoken]).format(typeof count === "string" ? BigInt(count) : count);
+  return numberFormat(spoken).format(typeof count === "string" ? BigInt(count) : count);
 }
 
 /** Basis points as a percentage. */
 export function percentText(bps: bigint | number | string, spoken: Spoken, digitCount = 2): string {
   const format = { style: "percent", minimumFractionDigits: digitCount, maximumFractionDigits: digitCount } as const;
-  return new Intl.NumberFormat(LOCALES[spoken], format).format(Number(bps) / 10_000).replace("-", "−");
+  return numberFormat(spoken, format)
+    .format(Number(bps) / 10_000)
+    .replace("-", "−");
 }
 
 /** Basis points as a multiple: 1.43×. */
 export function timesText(ratioBps: bigint | number | string, spoken: Spoken): string {
   const format = { minimumFractionDigits: 2, maximumFractionDigits: 2 };
-  return `${new Intl.NumberFormat(LOCALES[spoken], format).format(Number(ratioBps) / 10_000)}×`;
+  return `${numberFormat(spoken, format).format(Number(ratioBps) / 10_000)}×`;
 }
 
 /** Unix seconds as a UTC date and time, or as the date only. */
 export function timeText(at: bigint | number | string, spoken: Spoken, isDateOnly = false): string {
   const date = new Date(Number(at) * 1000);
   const day = { year: "numeric", month: "short", day: "numeric", timeZone: "UTC" } as const;
-  if (isDateOnly) return new Intl.DateTimeFormat(LOCALES[spoken], day).format(date);
+  if (isDateOnly) return dateFormat(spoken, day).format(date);
   const clock = { ...day, hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
-  return `${new Intl.DateTimeFormat(LOCALES[spoken], clock).format(date)} UTC`;
+  return `${dateFormat(spoken, clock).format(date)} UTC`;
 }
 
 /** The start of an epoch, which is an hour of UTC. */
@@ -78,7 +95,7 @@ export function spanText(seconds: bigint | number | string, spoken: Spoken): str
     const count = Math.floor(left / sec);
     left -= count * sec;
     if (count === 0 && place > 0) return [];
-    return [new Intl.NumberFormat(LOCALES[spoken], { style: "unit", unit, unitDisplay: "short" }).format(count)];
+    return [numberFormat(spoken, { style: "unit", unit, unitDisplay: "short" }).format(count)];
   });
   return parts.join(" ");
 }

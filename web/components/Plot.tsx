@@ -3,7 +3,7 @@ import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
-import { timeText } from "../format.ts";
+import { numberFormat, timeText } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
 import { partsWords } from "../words/parts.ts";
 
@@ -95,7 +95,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
 
 function figureText(value: number | null, language: Language): string {
   if (value === null) return "—";
-  return new Intl.NumberFormat(language, { maximumSignificantDigits: 6 }).format(value);
+  return numberFormat(language, { maximumSignificantDigits: 6 }).format(value);
 }
 
 /** The range of the value axis. If a series is filled, the range includes zero. */
