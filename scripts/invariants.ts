@@ -27,7 +27,8 @@ const { runs, depth, seed, faults } = new Command("npm run invariants --")
   .opts<{ runs: number; depth: number; seed: number; faults: boolean }>();
 
 /**
- * Divides the histories among one process for each core. Each process prints at its end how often each move was made.
+ * Divides the histories among one process for each core. Each process prints a line for each history that held, so that
+ * a stopped run can go on from a later seed, and at its end how often each move was made.
  */
 async function playHistories(): Promise<Outcome> {
   const jobCount = Math.min(availableParallelism(), runs);
@@ -39,7 +40,7 @@ async function playHistories(): Promise<Outcome> {
       COALITION_DEPTH: String(depth),
       COALITION_SEED: String(seed + from),
     };
-    return runTests("mocha", ["test/coalition/histories.ts"], { env, limitMs: LIMIT_MS, isWhole: true });
+    return runTests("mocha", ["test/coalition/histories.ts"], { env, limitMs: LIMIT_MS });
   };
   const outcomes = await Promise.all(Array.from({ length: jobCount }, (_, job) => play(job)));
   const sum = (part: "passed" | "failed" | "skipped") => outcomes.reduce((total, outcome) => total + outcome[part], 0);

@@ -8,6 +8,7 @@ import { COMPUTE_MOVES } from "./moves/all.ts";
 const RUNS = Number(process.env["COALITION_RUNS"] ?? 6);
 const DEPTH = Number(process.env["COALITION_DEPTH"] ?? 30);
 const SEED = Number(process.env["COALITION_SEED"] ?? 1);
+const isDeep = process.env["COALITION_RUNS"] !== undefined;
 /** The chain computes beside the test: two stages keep two cores busy. */
 const LANE_COUNT = Number(process.env["COALITION_LANES"] ?? 2);
 /** Where faults are planted it is enough to know that one is found. */
@@ -37,7 +38,10 @@ describe("Coalition", () => {
         const run = ++next;
         const { name, moves } = RUNS_TO_PLAY[run - 1]!;
         const found = await play(game, moves(), { depth: DEPTH, counts });
-        if (found === undefined) continue;
+        if (found === undefined) {
+          if (isDeep) process.stdout.write(`    ${name}: held\n`);
+          continue;
+        }
         next = Infinity; // the other lane stops too
         const { message } = found;
         if (!isShortened) throw new Error(`run ${run}, ${name}: ${message}`);
