@@ -1,7 +1,7 @@
 import { Table, Text, useComputedColorScheme } from "@mantine/core";
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
-import { DAY_SEC } from "../../server/protocol/seconds.ts";
+import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
 import { numberFormat, timeText } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
@@ -98,6 +98,12 @@ function figureText(value: number | null, language: Language): string {
   return numberFormat(language, { maximumSignificantDigits: 6 }).format(value);
 }
 
+/** The range of the time axis. A single point is in the middle of two hours; uPlot would show 1,000 days after it. */
+const spanOf: uPlot.Range.Function = (plot, firstAt, lastAt) => {
+  const [times] = plot.data;
+  return times.length === 1 ? [times[0]! - HOUR_SEC, times[0]! + HOUR_SEC] : [firstAt, lastAt];
+};
+
 /** The range of the value axis. If a series is filled, the range includes zero. */
 function scaleOf(series: Series[]): uPlot.Range.Function {
   const isFilled = series.some((one) => one.isFilled === true);
@@ -135,7 +141,7 @@ function optionsOf(series: Series[], { width, height, range, isDark, language }:
     height,
     tzDate: (at) => uPlot.tzDate(new Date(at * 1000), "Etc/UTC"),
     cursor: { y: false, points: { size: 7 } },
-    scales: { x: { time: true }, y: { range: range ?? scaleOf(series) } },
+    scales: { x: { time: true, range: spanOf }, y: { range: range ?? scaleOf(series) } },
     axes: [
       {
         ...axis,
