@@ -10,14 +10,18 @@ import { withoutBytecode } from "./scripts/packages/withoutBytecode.ts";
 const root = join(import.meta.dirname, "web");
 const api = process.env["RACKBOND_API"] ?? "http://127.0.0.1:3000";
 
-export default defineConfig({
-  root,
-  plugins: [withoutBytecode(), react()],
-  worker: { format: "es", plugins: () => [withoutBytecode()] }, // its modules await, as the protocol's hashing does
-  build: { outDir: "dist", emptyOutDir: true, target: "es2022", manifest: true, reportCompressedSize: false },
-  server: {
-    host: "127.0.0.1",
-    fs: { allow: [import.meta.dirname] },
-    proxy: Object.fromEntries(["/v1", "/docs", "/health", "/ready"].map((path) => [path, { target: api }])),
-  },
+export default defineConfig(({ command }) => {
+  // With another NODE_ENV, Vite would build in React's code for development, which is larger and several times slower.
+  if (command === "build") process.env["NODE_ENV"] = "production";
+  return {
+    root,
+    plugins: [withoutBytecode(), react()],
+    worker: { format: "es", plugins: () => [withoutBytecode()] }, // its modules await, as the protocol's hashing does
+    build: { outDir: "dist", emptyOutDir: true, target: "es2022", manifest: true, reportCompressedSize: false },
+    server: {
+      host: "127.0.0.1",
+      fs: { allow: [import.meta.dirname] },
+      proxy: Object.fromEntries(["/v1", "/docs", "/health", "/ready"].map((path) => [path, { target: api }])),
+    },
+  };
 });

@@ -25,7 +25,7 @@ describe("the portal's bundle", () => {
     outDir = mkdtempSync(join(tmpdir(), "rackbond-portal-"));
     execFileSync(join(ROOT, "node_modules", ".bin", "vite"), ["build", "--outDir", outDir, "--emptyOutDir"], {
       cwd: ROOT,
-      env: { ...process.env, NODE_ENV: "production" },
+      env: { ...process.env, NODE_ENV: "development" }, // as in many developers' shells
       stdio: ["ignore", "ignore", "inherit"],
     });
     manifest = JSON.parse(readFileSync(join(outDir, ".vite", "manifest.json"), "utf8")) as Record<string, Chunk>;
@@ -61,6 +61,10 @@ describe("the portal's bundle", () => {
       expect(first.has(manifest[name]!.file), name).to.equal(false);
     for (const name of pages.filter((page) => !/\/(?:operator|audit)\//.test(page)))
       expect(filesOf([name]).has(manifest["chain.ts"]!.file), name).to.equal(false);
+  });
+
+  it("has React's code for production, whatever NODE_ENV says", () => {
+    expect(scripts().filter((text) => text.includes("jsxDEV"))).to.have.length(0);
   });
 
   it("carries no bytecode of a contract", () => {
