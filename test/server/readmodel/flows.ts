@@ -254,6 +254,17 @@ describe("flows out of events", () => {
       expect(unitsOf(1, 2), "nothing is left of a class that was repaid and written off").to.equal(unitsOf(3, 4));
     });
 
+    it("leave out a false token that a stranger lent in the account's name, until the account takes it", async () => {
+      const [victim, id] = [account(31), word(8)];
+      const params = { loanToken: account(32), collateralToken: at.token };
+      const lent = { id, caller: at.other, onBehalf: victim, assets: "9000000", shares: "9" };
+      const kinds = async () => (await model.taxBooks(victim, 1970, "fifo")).entries.map(({ kind }) => kind);
+      await tell(["markets", at.markets, "CreateMarket", { id, params }], market("Supply", lent));
+      expect(await kinds()).to.deep.equal([]);
+      await tell(market("Withdraw", { ...lent, caller: victim }));
+      expect(await kinds()).to.deep.equal(["Lent", "Withdrawn"]);
+    });
+
     it("keep a symbol as text, whatever it begins with", async () => {
       const { sums, entries } = await model.taxBooks(saver, 1970, "fifo");
       const named = entries.map((entry) => ({ ...entry, token: { symbol: "=1+1", decimalCount: 6 } }));
