@@ -77,7 +77,7 @@ describe("S12: whatever is asked of the API", () => {
   const fuzz = async (app: Api): Promise<Map<string, Set<number>>> => {
     const seen = new Map<string, Set<number>>();
     const { paths } = app.swagger() as unknown as Description;
-    const cookie = await signIn(app);
+    let cookie = await signIn(app);
     let clientCount = 0;
     for (const [path, methods] of Object.entries(paths))
       for (const [method, operation] of Object.entries(methods)) {
@@ -99,6 +99,7 @@ describe("S12: whatever is asked of the API", () => {
           if (given !== undefined && !problem.Check(given)) throw new Error(`not as a problem is: ${said}`);
         });
         await fc.assert(property, { numRuns: RUNS, seed: SEED });
+        if (path === "/v1/session" && method === "delete") cookie = await signIn(app);
       }
     return seen;
   };
@@ -113,7 +114,7 @@ describe("S12: whatever is asked of the API", () => {
     const seen = await fuzz(await build(sample));
     // What is never answered was never tried either; some takes what no generator makes, such as a signature.
     const answered = [...seen.values()].filter((statuses) => [...statuses].some((status) => status < 400));
-    expect(answered.length / seen.size).to.be.greaterThan(0.6);
+    expect(answered.length / seen.size).to.be.greaterThan(0.7);
     const unrefused = [...seen].filter(([, statuses]) => ![...statuses].some((status) => status >= 400));
     expect(unrefused.map(([operationId]) => operationId)).to.deep.equal([]);
   });
