@@ -1,5 +1,5 @@
 // Makes Hardhat compile on all cores, in threads that stay. By itself it leaves a core unused, and starts a process for
-// each job, in which Node has to optimize the compiler's WebAssembly anew. The output is the same.
+// each job, in which Node has to optimize the compiler's WebAssembly anew. The code is the same.
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -17,7 +17,8 @@ async function compile(input: CompilerInput): Promise<CompilerOutput> {
   const [output] = (await once(thread, "message")) as [string];
   thread.unref();
   idle.push(thread);
-  return JSON.parse(output) as CompilerOutput;
+  // A job with free functions alone has no `contracts`, and the simulated chain would refuse to start with its output.
+  return { contracts: {}, ...(JSON.parse(output) as CompilerOutput) };
 }
 
 /** Hardhat takes a plugin's hooks from the default export. */
