@@ -20,6 +20,7 @@ import { metrics } from "./metrics.ts";
 import { openapi } from "./openapi.ts";
 import { portal } from "./portal.ts";
 import { HttpProblem, onClientError, problems, sendProblem } from "./problems.ts";
+import { lateSerializers } from "./serializers.ts";
 import { openStreams } from "./stream.ts";
 import { sessions } from "./session.ts";
 import { accountRoutes } from "./routes/accounts.ts";
@@ -89,6 +90,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     // No value is converted, dropped or added, except for the defaults that a schema has. Input that does not match is
     // refused.
     ajv: { customOptions: { coerceTypes: false, removeAdditional: false } },
+    schemaController: { compilersFactory: { buildSerializer: lateSerializers } },
     bodyLimit: config.bodyLimitBytes,
     requestTimeout: config.requestTimeoutMs,
     connectionTimeout: config.requestTimeoutMs * 2,
