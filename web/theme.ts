@@ -40,6 +40,8 @@ export const theme = createTheme({
   defaultRadius: "sm",
   cursorType: "pointer",
   respectReducedMotion: true,
+  // Colour alone would not tell a link from the text around it.
+  components: { Anchor: { defaultProps: { underline: "always" } } },
 });
 
 /** Colours with enough contrast in both schemes, also for dimmed text. */
