@@ -28,7 +28,8 @@ export function amountText(assets: bigint | string, decimalCount: number, spoken
   const grouped = numberFormat(spoken).format(BigInt(whole));
   const places = Math.min(digitCount, decimalCount);
   const cut = fraction.slice(0, places).padEnd(places, "0");
-  return `${value < 0n ? "−" : ""}${grouped}${cut === "" ? "" : `.${cut}`}`;
+  const sign = value < 0n && /[1-9]/.test(whole + cut) ? "−" : "";
+  return `${sign}${grouped}${cut === "" ? "" : `.${cut}`}`;
 }
 
 /**
@@ -36,9 +37,9 @@ export function amountText(assets: bigint | string, decimalCount: number, spoken
  */
 export function amountShort(assets: bigint | string, decimalCount: number, spoken: Spoken): string {
   const value = BigInt(assets);
-  if (value < 0n) return `−${amountShort(-value, decimalCount, spoken)}`;
-  const whole = value / 10n ** BigInt(decimalCount);
+  const whole = (value < 0n ? -value : value) / 10n ** BigInt(decimalCount);
   if (whole < 10_000n) return amountText(value, decimalCount, spoken, whole < 100n ? 2 : 0);
+  if (value < 0n) return `−${amountShort(-value, decimalCount, spoken)}`;
   return numberFormat(spoken, {
     notation: "compact",
     minimumFractionDigits: 2,
@@ -53,7 +54,12 @@ export function countText(count: bigint | number | string, spoken: Spoken): stri
 
 /** Basis points as a percentage. */
 export function percentText(bps: bigint | number | string, spoken: Spoken, digitCount = 2): string {
-  const format = { style: "percent", minimumFractionDigits: digitCount, maximumFractionDigits: digitCount } as const;
+  const format = {
+    style: "percent",
+    signDisplay: "negative",
+    minimumFractionDigits: digitCount,
+    maximumFractionDigits: digitCount,
+  } as const;
   return numberFormat(spoken, format)
     .format(Number(bps) / 10_000)
     .replace("-", "−");

@@ -24,6 +24,12 @@ describe("what the portal shows", () => {
       );
     });
 
+    it("has no minus if only zeros are shown", () => {
+      const shown = [amountText("-9999", 6, "en"), amountShort("-9999", 6, "en"), percentText(-4, "en", 0)];
+      expect(shown).to.deep.equal(["0.00", "0.00", "0%"]);
+      expect([amountText("-10000", 6, "en"), amountShort("-10000", 6, "en")]).to.deep.equal(["−0.01", "−0.01"]);
+    });
+
     it("keeps a minus, has no point without decimals, and no more places than the token", () => {
       expect(amountText("-1500000", 6, "en")).to.equal("−1.50");
       expect(amountText("42", 0, "en")).to.equal("42");
