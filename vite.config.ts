@@ -17,7 +17,17 @@ export default defineConfig(({ command }) => {
     root,
     plugins: [withoutBytecode(), react()],
     worker: { format: "es", plugins: () => [withoutBytecode()] }, // its modules await, as the protocol's hashing does
-    build: { outDir: "dist", emptyOutDir: true, target: "es2022", manifest: true, reportCompressedSize: false },
+    build: {
+      outDir: "dist",
+      emptyOutDir: true,
+      target: "es2022",
+      manifest: true,
+      reportCompressedSize: false,
+      // The libraries that every page needs are one file. Split by the pages that share them, they are dozens.
+      rolldownOptions: {
+        output: { codeSplitting: { groups: [{ name: "frame", tags: ["$initial"], test: /node_modules/ }] } },
+      },
+    },
     server: {
       host: "127.0.0.1",
       fs: { allow: [import.meta.dirname] },
