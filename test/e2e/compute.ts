@@ -78,6 +78,7 @@ describe("the compute market", function () {
     first = await visit("/compute/hours", wallets.first, "de-DE");
     second = await visit("/compute/hours", wallets.second);
   });
+  after(() => Promise.all([seller, first, second].map(({ context }) => context.close())));
   afterEach(() => expect([seller, first, second].flatMap(({ complaints }) => complaints)).to.deep.equal([]));
 
   it("lets an operator offer a lot with one price, and says why it cannot offer the same hours again", async () => {

@@ -99,6 +99,13 @@ export function theStage(): Promise<Stage> {
   return started;
 }
 
+// The run takes long, and Mocha gives the reasons of failures only at its end.
+afterEach(function () {
+  const error = this.currentTest?.err;
+  if (error !== undefined)
+    process.stderr.write(`${error.stack}\n${"actual" in error ? `actual: ${String(error.actual)}\n` : ""}`);
+});
+
 after(async function () {
   for (const close of closing.splice(0).reverse()) await close();
 });
