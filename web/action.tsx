@@ -1,11 +1,12 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { Alert, Button, Group, Modal, Stack, Table, Text, type ButtonProps } from "@mantine/core";
 import type { TransactionReceipt, TransactionResponse } from "ethers";
-import { useEffect, useEffectEvent, useRef, useState, type ReactNode } from "react";
+import { useEffect, useEffectEvent, useRef, useState, type ReactNode, type RefObject } from "react";
 import { Link } from "wouter";
 import { API_KEY, useAnswer } from "./api.tsx";
 import type { Chain, FailedAction } from "./chain.ts";
 import { AddressText } from "./components/AddressText.tsx";
+import { useShowDialog } from "./components/DialogPlace.tsx";
 import { returnFocus } from "./components/Opened.tsx";
 import { Loading } from "./components/States.tsx";
 import { Step, type StepState } from "./components/Step.tsx";
@@ -78,31 +79,48 @@ interface ActionButtonProps extends Omit<ButtonProps, "children"> {
 /** A button that opens an action's dialog: preview, wallet and waiting. */
 export function ActionButton({ action, children, disabled, ...look }: ActionButtonProps) {
   const words = useWords(partsWords);
-  const [isOpen, setOpen] = useState(false);
-  const openChain = useChain();
-  const isReady = openChain !== undefined;
+  const show = useShowDialog();
+  const isReady = useChain() !== undefined;
+  const newest = useRef(action);
+  useEffect(() => {
+    // With another title the button stands for another action, such as leaving after joining.
+    if (action.title === newest.current.title) newest.current = action;
+  });
+  const open = () => {
+    newest.current = action;
+    show(<ConnectedDialog title={action.title} action={newest} onClose={() => show(undefined)} />);
+  };
   return (
-    <>
-      <Button
-        {...look}
-        disabled={disabled === true || !isReady}
-        title={isReady ? undefined : words.connectFirst}
-        onClick={() => setOpen(true)}
-      >
-        {children}
-      </Button>
-      {isOpen && isReady && <ActionDialog action={action} openChain={openChain} onClose={() => setOpen(false)} />}
-    </>
+    <Button
+      {...look}
+      disabled={disabled === true || !isReady}
+      title={isReady ? undefined : words.connectFirst}
+      onClick={open}
+    >
+      {children}
+    </Button>
   );
 }
 
-interface ActionDialogProps {
-  action: Action;
-  openChain: () => Promise<Chain>;
+interface DialogProps {
+  title: string;
+  /** The action as its button had it last, so that a new preview uses the page's newest figures. */
+  action: RefObject<Action>;
   onClose: () => void;
 }
 
-function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
+/** The dialog, which closes when the wallet is disconnected. */
+function ConnectedDialog(props: DialogProps) {
+  const openChain = useChain();
+  const isConnected = openChain !== undefined;
+  const { onClose } = props;
+  useEffect(() => {
+    if (!isConnected) onClose();
+  }, [isConnected, onClose]);
+  return isConnected && <ActionDialog {...props} openChain={openChain} />;
+}
+
+function ActionDialog({ title, action, openChain, onClose }: DialogProps & { openChain: () => Promise<Chain> }) {
   const words = useWords(partsWords);
   const demo = useWords(demoWords);
   const { isOnChain, demoRole } = useWallet();
@@ -124,7 +142,7 @@ function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
     <Modal
       opened
       onClose={onClose}
-      title={action.title}
+      title={title}
       size="lg"
       returnFocus={false}
       closeOnClickOutside={!isBusy}
@@ -185,14 +203,14 @@ function ActionDialog({ action, openChain, onClose }: ActionDialogProps) {
   );
 }
 
-function useAction(action: Action, openChain: () => Promise<Chain>) {
+function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
   const client = useQueryClient();
   const [stage, setStage] = useState<Stage>({ name: "planning" });
 
   const planned = async (): Promise<Stage> => {
     try {
       const chain = await openChain();
-      return { name: "planned", plan: await action.plan(chain), account: chain.account };
+      return { name: "planned", plan: await action.current.plan(chain), account: chain.account };
     } catch (error) {
       const { failureOf } = await import("./chain.ts");
       return { name: "failed", plan: undefined, place: 0, failure: failureOf(error) };
@@ -207,6 +225,7 @@ function useAction(action: Action, openChain: () => Promise<Chain>) {
   const confirm = async () => {
     if (stage.name !== "planned") return;
     const { plan, account } = stage;
+    const confirmed = action.current;
     const [{ demandAccount, failureOf }, { untilMined }] = await Promise.all([
       import("./chain.ts"),
       import("./following.ts"),
@@ -228,7 +247,7 @@ function useAction(action: Action, openChain: () => Promise<Chain>) {
       }
       setStage({ name: "done", plan, hashes });
       void client.invalidateQueries({ queryKey: [API_KEY] });
-      action.onDone?.();
+      confirmed.onDone?.();
     } catch (error) {
       setStage({ name: "failed", plan, place, failure: failureOf(error) });
     }

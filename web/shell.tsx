@@ -15,6 +15,7 @@ import {
 import { useDisclosure } from "@mantine/hooks";
 import { Suspense, useEffect, useRef } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
+import { DialogPlace } from "./components/DialogPlace.tsx";
 import { Glyph } from "./components/Glyph.tsx";
 import { Empty, Loading } from "./components/States.tsx";
 import { PageFence } from "./components/PageFence.tsx";
@@ -119,18 +120,20 @@ export function Shell() {
           {account !== undefined && isOnChain === false && <WrongChain />}
           {demo !== undefined && <DemoBanner demo={demo} isAtStart={location === "/start"} />}
           <PageFence key={location}>
-            <Suspense fallback={<Loading lineCount={6} />}>
-              <Switch>
-                {ROUTES.map(({ path, page }) => (
-                  <Route key={path} path={path} component={page} />
-                ))}
-                <Route>
-                  <Empty title={words.notFound}>
-                    {words.notFoundHint} <Link href="/">{words.toOverview}</Link>
-                  </Empty>
-                </Route>
-              </Switch>
-            </Suspense>
+            <DialogPlace>
+              <Suspense fallback={<Loading lineCount={6} />}>
+                <Switch>
+                  {ROUTES.map(({ path, page }) => (
+                    <Route key={path} path={path} component={page} />
+                  ))}
+                  <Route>
+                    <Empty title={words.notFound}>
+                      {words.notFoundHint} <Link href="/">{words.toOverview}</Link>
+                    </Empty>
+                  </Route>
+                </Switch>
+              </Suspense>
+            </DialogPlace>
           </PageFence>
         </Box>
       </AppShell.Main>

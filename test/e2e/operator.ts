@@ -7,7 +7,7 @@ import { fund } from "../../scripts/world/seed.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { TERM_WORDS } from "../../server/protocol/leasing/termLines.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
-import { confirm, confirmAll, connect, settled } from "./visiting.ts";
+import { closeWhenDone, confirm, confirmAll, connect, settled } from "./visiting.ts";
 
 // An operator's afternoon, from a browser without a wallet: a site and a lot from an export, a cost that is corrected, a
 // lease with maintenance, telemetry that arrives, a facility that finances the lot, and a board that is replaced.
@@ -103,7 +103,7 @@ describe("an operator", function () {
     await page.getByTestId("sound").waitFor();
     await button("Register lot").click();
     await dialog().getByText("twenty-four thousand tUSD").waitFor();
-    await confirm(page);
+    await confirmAll(page);
     const enrolled = page.getByTestId("enrolled");
     await enrolled.waitFor({ timeout: SENT_MS });
     lotId = (await enrolled.getAttribute("data-lot"))!;
@@ -118,7 +118,7 @@ describe("an operator", function () {
     await page.getByLabel("Right cost of the lot").fill("240,000");
     await button("Correct the lot").click();
     await dialog().getByText("two hundred forty thousand tUSD").waitFor();
-    await confirm(page);
+    await confirmAll(page);
     const [wrongId, rightId] = [lotId, String(BigInt(lotId) + 1n)];
     await page.getByRole("heading", { name: `Change lot ${rightId}` }).waitFor({ timeout: SENT_MS });
     lotId = rightId;
@@ -301,8 +301,11 @@ describe("the sponsor of a facility", function () {
       await page.getByLabel("Amount to draw", { exact: true }).fill("6000");
       await page.getByRole("button", { name: "Draw", exact: true }).click();
       await page.getByRole("dialog").getByText("six thousand tUSD").waitFor();
-      await confirmAll(page);
+      await confirm(page);
+      await stage.job.program.follow();
+      // The form goes when the page shows the draw. Its dialog stays, and says how the payment ended.
       await page.getByText("The lot is financed with 6,000.00 tUSD").waitFor();
+      await closeWhenDone(page);
 
       await connect(collecting);
       await collecting.page.getByRole("button", { name: "Collect the rent" }).click();

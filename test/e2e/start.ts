@@ -3,7 +3,7 @@ import { id, Wallet } from "ethers";
 import type { Page } from "playwright-core";
 
 import { theStage, type Stage, type Visitor } from "./stage.ts";
-import { confirm, confirmAll, connect, settled } from "./visiting.ts";
+import { confirmAll, connect, settled } from "./visiting.ts";
 
 // The way in, and the frame around all pages: the demo wallet, one's own wallet, credentials, the keyboard.
 
@@ -92,11 +92,11 @@ describe("the way in", function () {
 
     await ask("holder@example.org");
     await button(provider.page, "Sign the credential").click();
-    await confirm(provider.page);
+    await confirmAll(provider.page);
     await provider.page.getByText("No request waits").waitFor();
     await holder.page.reload();
     await button(holder.page, "Present the credential").click();
-    await confirm(holder.page);
+    await confirmAll(holder.page);
     await holder.page.getByText("You may hold shares. Your credential is valid until").waitFor();
     expect((await stage.job.program.contracts.gate.holderOf(wallet.address)).country).to.equal("0x4a50");
   });

@@ -35,6 +35,11 @@ export async function confirm(page: Page): Promise<void> {
 /** Confirms the open dialog, waits until all of it is in its block, and closes it. */
 export async function confirmAll(page: Page): Promise<void> {
   await confirm(page);
+  await closeWhenDone(page);
+}
+
+/** Waits until all steps of the open dialog are in their blocks, and closes it. */
+export async function closeWhenDone(page: Page): Promise<void> {
   const dialog = page.getByRole("dialog");
   await dialog.getByText("The figures here follow").waitFor({ timeout: SENT_MS });
   await dialog.getByRole("button", { name: "Close" }).last().click();

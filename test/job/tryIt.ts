@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 
 import { headAt } from "../../scripts/world/blockTime.ts";
 import { CHROMIUM, startStage, type Newcomer, type Stage } from "../e2e/stage.ts";
-import { confirm, confirmAll } from "../e2e/visiting.ts";
+import { confirmAll } from "../e2e/visiting.ts";
 import { needs } from "../needs.ts";
 
 // One short story for each role, in a browser that has no wallet, on a world without a history. Each follows the links
@@ -89,7 +89,7 @@ describe('a newcomer who presses "Try it"', function () {
     await page.locator("input[type=file]").first().setInputFiles(devices);
     await page.getByTestId("sound").waitFor();
     await press("Register lot");
-    await confirm(page);
+    await confirmAll(page);
     const lotId = (await page.getByTestId("enrolled").getAttribute("data-lot"))!;
     await stage.answer();
 

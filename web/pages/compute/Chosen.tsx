@@ -5,7 +5,7 @@ import { useTalk } from "./talk.tsx";
 
 /**
  * The row of a list that the visitor acts on. An action often takes its row off the list, so the row is remembered: its
- * form stays, and with it the dialog that shows the result.
+ * form stays, and says that the row is gone.
  */
 export function useChosen<T>(rows: readonly T[] | undefined, keyOf: (row: T) => string) {
   const [chosen, choose] = useState<T>();

@@ -1,5 +1,5 @@
 import type { Bond } from "../../../server/protocol/api/registry.ts";
-import type { Action, ActionStep, Plan } from "../../action.tsx";
+import { ActionButton, type Action, type ActionStep, type Plan } from "../../action.tsx";
 import { approvalOf } from "../../approval.ts";
 import { hrefOf, useList } from "../../api.tsx";
 import type { Chain } from "../../chain.ts";
@@ -9,7 +9,6 @@ import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
-import { LastingAction } from "./LastingAction.tsx";
 import { Mark } from "./Mark.tsx";
 import { useMoney, type Money } from "./money.ts";
 import { useLook } from "./useLook.ts";
@@ -94,8 +93,10 @@ function PostButton({ bond, money }: { bond: Bond; money: Money }) {
   };
   const action: Action = { title: words.postTitle(bond.lotId ?? ""), plan };
   return (
-    <LastingAction isOpen={!bond.isMet} action={action} size="xs" variant="default">
-      {words.post}
-    </LastingAction>
+    !bond.isMet && (
+      <ActionButton action={action} size="xs" variant="default">
+        {words.post}
+      </ActionButton>
+    )
   );
 }

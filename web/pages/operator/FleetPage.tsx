@@ -34,7 +34,7 @@ export default function FleetPage() {
   const isOwn = useIsOwn();
   const money = useMoney();
   const firstLot = lots.data?.find(({ isRetired }) => !isRetired) ?? lots.data?.[0];
-  // The first choice stays, so that a dialog about a lot outlives the lot's retirement.
+  // The first choice stays, so that a lot is still shown after its retirement, with the button that frees its bond.
   if (chosenLotId === undefined && firstLot !== undefined) chooseLot(firstLot.lotId);
   const lot = lots.data?.find((one) => one.lotId === chosenLotId) ?? firstLot;
   const lotId = lot?.lotId;

@@ -1,5 +1,5 @@
 import { Group, Text } from "@mantine/core";
-import type { Plan } from "../../action.tsx";
+import { ActionButton, type Plan } from "../../action.tsx";
 import { useAnswer } from "../../api.tsx";
 import type { Chain } from "../../chain.ts";
 import { Amount } from "../../components/Amount.tsx";
@@ -7,7 +7,6 @@ import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { financingWords } from "./financing/financingWords.ts";
-import { LastingAction } from "./LastingAction.tsx";
 import type { Money } from "./money.ts";
 
 /** The rent that waits for an account in the lease contract, and the button that collects it. */
@@ -36,9 +35,9 @@ export function RentPart({ account, money }: { account: string; money: Money }) 
             <Text fw={600} component="div" data-testid="waiting-rent">
               {amount(collectableAssets)}
             </Text>
-            <LastingAction isOpen={collectableAssets !== "0"} action={{ title: words.collect, plan }}>
-              {words.collect}
-            </LastingAction>
+            {collectableAssets !== "0" && (
+              <ActionButton action={{ title: words.collect, plan }}>{words.collect}</ActionButton>
+            )}
           </Group>
         )}
       </Answered>

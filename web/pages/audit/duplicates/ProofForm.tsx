@@ -31,13 +31,9 @@ export function ProofForm({ places }: Pick<DoubledBoard, "places">) {
           onChange={(event) => setKeeping(event.currentTarget.checked)}
         />
       )}
-      {/* The button is hidden and not removed, so that its dialog stays open to the end. */}
-      <ActionButton
-        action={{ title: words.proveTitle, plan }}
-        {...(isProven && isOwed !== true && { display: "none" })}
-      >
-        {isProven ? words.finish : words.prove}
-      </ActionButton>
+      {(!isProven || isOwed === true) && (
+        <ActionButton action={{ title: words.proveTitle, plan }}>{isProven ? words.finish : words.prove}</ActionButton>
+      )}
     </Stack>
   );
 }

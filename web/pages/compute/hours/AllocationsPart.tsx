@@ -1,10 +1,10 @@
 import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
+import { ActionButton } from "../../../action.tsx";
 import { hrefOf, useList } from "../../../api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { LastingAction } from "../../operator/LastingAction.tsx";
 import { marketAction } from "../marketAction.ts";
 import { useTalk } from "../talk.tsx";
 import { devicesText, refundAssets, useDeliveryColumns, useRefundCall } from "./delivery.tsx";
@@ -28,18 +28,20 @@ export function AllocationsPart({ address }: { address: string }) {
     {
       key: "action",
       title: talk.words.action,
-      cell: (row) => (
-        <LastingAction
-          size="compact-sm"
-          isOpen={row.state === "Settled" && !row.isRefunded && refundAssets(row.refund) > 0n}
-          action={marketAction(talk, words.takeRefund, (market) => ({
-            ...refundCall(row.refund),
-            transaction: market.refundAllocation.populateTransaction(row.allocationId),
-          }))}
-        >
-          {words.takeRefund}
-        </LastingAction>
-      ),
+      cell: (row) =>
+        row.state === "Settled" &&
+        !row.isRefunded &&
+        refundAssets(row.refund) > 0n && (
+          <ActionButton
+            size="compact-sm"
+            action={marketAction(talk, words.takeRefund, (market) => ({
+              ...refundCall(row.refund),
+              transaction: market.refundAllocation.populateTransaction(row.allocationId),
+            }))}
+          >
+            {words.takeRefund}
+          </ActionButton>
+        ),
     },
   ];
   return (

@@ -10,7 +10,6 @@ import { Answered } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
-import { LastingAction } from "../../operator/LastingAction.tsx";
 import { ChosenPanel, useChosen } from "../Chosen.tsx";
 import { marketAction } from "../marketAction.ts";
 import { seriesWords } from "../series/seriesWords.ts";
@@ -108,20 +107,20 @@ export function OrdersPart({ address }: { address: string }) {
     {
       key: "action",
       title: market.action,
-      cell: ({ orderId, heldAssets }) => (
-        <LastingAction
-          size="compact-sm"
-          variant="default"
-          isOpen={heldAssets !== "0"}
-          action={marketAction(talk, words.closeOrder, (contract) => ({
-            transaction: contract.closeOrder.populateTransaction(orderId),
-            paidAssets: -BigInt(heldAssets),
-            effects: [],
-          }))}
-        >
-          {words.closeOrder}
-        </LastingAction>
-      ),
+      cell: ({ orderId, heldAssets }) =>
+        heldAssets !== "0" && (
+          <ActionButton
+            size="compact-sm"
+            variant="default"
+            action={marketAction(talk, words.closeOrder, (contract) => ({
+              transaction: contract.closeOrder.populateTransaction(orderId),
+              paidAssets: -BigInt(heldAssets),
+              effects: [],
+            }))}
+          >
+            {words.closeOrder}
+          </ActionButton>
+        ),
     },
     { key: "state", title: market.state, cell: (row) => words.orderStates[row.state] },
     { key: "gpus", title: words.filled, isFigure: true, cell: (row) => `${row.filledGpuCount} / ${row.gpuCount}` },
@@ -179,9 +178,11 @@ export function KeptPart() {
           {words.kept(talk.cash(keptAssets))}
         </Alert>
       )}
-      <LastingAction isOpen={keptAssets > 0n} action={action} mb="xl">
-        {words.collect}
-      </LastingAction>
+      {keptAssets > 0n && (
+        <ActionButton action={action} mb="xl">
+          {words.collect}
+        </ActionButton>
+      )}
     </>
   );
 }

@@ -14,7 +14,6 @@ import { Section } from "../../../components/Section.tsx";
 import { Step } from "../../../components/Step.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { LastingAction } from "../LastingAction.tsx";
 import type { Money } from "../money.ts";
 import { useLook } from "../useLook.ts";
 import { useIsOwn } from "../whose.ts";
@@ -82,20 +81,19 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
           <Step place={1} title={words.offerStep} state={stage === "Open" ? "waiting" : "done"}>
             <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
             <Group gap="xs">
-              <LastingAction
-                variant={missing.length === 0 ? "filled" : "default"}
-                isOpen={isOperator && stage === "Open"}
-                action={offerAction(dealing, [...missing, ...cautions])}
-              >
-                {words.offer}
-              </LastingAction>
-              <LastingAction
-                variant="default"
-                isOpen={isOperator && stage === "Offered"}
-                action={withdrawOfferAction(dealing)}
-              >
-                {words.withdrawOffer}
-              </LastingAction>
+              {isOperator && stage === "Open" && (
+                <ActionButton
+                  variant={missing.length === 0 ? "filled" : "default"}
+                  action={offerAction(dealing, [...missing, ...cautions])}
+                >
+                  {words.offer}
+                </ActionButton>
+              )}
+              {isOperator && stage === "Offered" && (
+                <ActionButton variant="default" action={withdrawOfferAction(dealing)}>
+                  {words.withdrawOffer}
+                </ActionButton>
+              )}
             </Group>
           </Step>
           <Step place={2} title={words.drawStep} state={stage === "Pledged" ? "done" : "waiting"}>
@@ -120,12 +118,9 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
           <Step place={3} title={words.releaseStep} state="waiting">
             <Lines lines={[words.releaseHint, ...said(advance.releaseObstacles)]} />
             <Group>
-              <LastingAction
-                isOpen={stage === "Pledged" && advance.releaseObstacles.length === 0}
-                action={releaseAction(dealing)}
-              >
-                {words.release}
-              </LastingAction>
+              {stage === "Pledged" && advance.releaseObstacles.length === 0 && (
+                <ActionButton action={releaseAction(dealing)}>{words.release}</ActionButton>
+              )}
             </Group>
           </Step>
         </Stack>

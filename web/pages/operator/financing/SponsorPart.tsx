@@ -1,12 +1,11 @@
 import { Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
 import type { Facility, LotDetail } from "../../../../server/protocol/api/api.ts";
-import type { Action } from "../../../action.tsx";
+import { ActionButton, type Action } from "../../../action.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
-import { LastingAction } from "../LastingAction.tsx";
 import { useLook } from "../useLook.ts";
 import { financingWords } from "./financingWords.ts";
 
@@ -69,25 +68,25 @@ function Sponsored({ facility }: { facility: Facility }) {
         <b>{name}</b> <StateBadge state={state} /> {words.escrowOf(look.amount(escrowAssets), look.amount(drawnAssets))}
       </Text>
       <Group gap="xs">
-        <LastingAction
-          size="xs"
-          variant="default"
-          isOpen={state === "Raising"}
-          action={start("startFunding", "Funding", [])}
-        >
-          {words.startFunding}
-        </LastingAction>
-        <LastingAction
-          size="xs"
-          variant="default"
-          isOpen={state === "Funding" && drawnAssets !== "0"}
-          action={start("startPerforming", "Performing", [words.performingWarning(look.amount(escrowAssets))])}
-        >
-          {words.startPerforming}
-        </LastingAction>
-        <LastingAction size="xs" variant="default" isOpen={drawnAssets !== "0"} action={withdraw}>
-          {words.withdraw}
-        </LastingAction>
+        {state === "Raising" && (
+          <ActionButton size="xs" variant="default" action={start("startFunding", "Funding", [])}>
+            {words.startFunding}
+          </ActionButton>
+        )}
+        {state === "Funding" && drawnAssets !== "0" && (
+          <ActionButton
+            size="xs"
+            variant="default"
+            action={start("startPerforming", "Performing", [words.performingWarning(look.amount(escrowAssets))])}
+          >
+            {words.startPerforming}
+          </ActionButton>
+        )}
+        {drawnAssets !== "0" && (
+          <ActionButton size="xs" variant="default" action={withdraw}>
+            {words.withdraw}
+          </ActionButton>
+        )}
       </Group>
     </Group>
   );

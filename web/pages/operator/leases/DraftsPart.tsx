@@ -5,7 +5,7 @@ import type { LeaseDraft } from "../../../../server/protocol/api/drafts.ts";
 import { contractTerms, openingAssets, signTerms, termsDigest } from "../../../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../../../server/protocol/typed.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
-import type { Plan } from "../../../action.tsx";
+import { ActionButton, type Plan } from "../../../action.tsx";
 import { approvalOf } from "../../../approval.ts";
 import { API_KEY, tell, useList } from "../../../api.tsx";
 import type { Chain } from "../../../chain.ts";
@@ -17,7 +17,6 @@ import { When } from "../../../components/When.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
-import { LastingAction } from "../LastingAction.tsx";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
 import { useLook } from "../useLook.ts";
@@ -157,20 +156,16 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
       >
         <TermsList terms={terms} money={money} />
       </Modal>
-      <LastingAction
-        size="xs"
-        isOpen={state === "Drafted" && isSame(terms.lessee)}
-        action={{ title: words.signTitle(terms.lotId), plan: planSigning }}
-      >
-        {words.sign}
-      </LastingAction>
-      <LastingAction
-        size="xs"
-        isOpen={state === "Signed" && isSame(draft.operator)}
-        action={{ title: words.openTitle(terms.lotId), plan: planOpening }}
-      >
-        {words.open}
-      </LastingAction>
+      {state === "Drafted" && isSame(terms.lessee) && (
+        <ActionButton size="xs" action={{ title: words.signTitle(terms.lotId), plan: planSigning }}>
+          {words.sign}
+        </ActionButton>
+      )}
+      {state === "Signed" && isSame(draft.operator) && (
+        <ActionButton size="xs" action={{ title: words.openTitle(terms.lotId), plan: planOpening }}>
+          {words.open}
+        </ActionButton>
+      )}
       <Withdrawal draft={draft} isLessee={isSame(terms.lessee)} isOperator={isSame(draft.operator)} />
     </Group>
   );
@@ -204,14 +199,11 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
   };
   if (isLessee && signedAt !== null)
     return (
-      <LastingAction
-        size="xs"
-        variant="default"
-        isOpen={state !== "Opened"}
-        action={{ title: words.voidSignature, plan }}
-      >
-        {words.voidSignature}
-      </LastingAction>
+      state !== "Opened" && (
+        <ActionButton size="xs" variant="default" action={{ title: words.voidSignature, plan }}>
+          {words.voidSignature}
+        </ActionButton>
+      )
     );
   if (state === "Opened" || state === "Withdrawn" || !(isLessee || isOperator)) return null;
   return (

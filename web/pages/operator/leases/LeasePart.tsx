@@ -14,7 +14,6 @@ import { amountText, countText, percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet.tsx";
 import { leasesWords } from "./leasesWords.ts";
-import { LastingAction } from "../LastingAction.tsx";
 import type { Money } from "../money.ts";
 import { LeaseState } from "./LeasesPart.tsx";
 import { MaintenancePart } from "./MaintenancePart.tsx";
@@ -174,16 +173,12 @@ function Invoices({ lease, money }: LeaseProps) {
               {
                 key: "act",
                 title: "",
-                cell: (row) => (
-                  <LastingAction
-                    size="xs"
-                    variant="default"
-                    isOpen={row.leftAssets !== "0"}
-                    action={payAction(words, lease, row, money)}
-                  >
-                    {words.pay}
-                  </LastingAction>
-                ),
+                cell: (row) =>
+                  row.leftAssets !== "0" && (
+                    <ActionButton size="xs" variant="default" action={payAction(words, lease, row, money)}>
+                      {words.pay}
+                    </ActionButton>
+                  ),
               },
             ]}
           />

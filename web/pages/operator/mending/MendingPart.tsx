@@ -7,7 +7,6 @@ import { textOfAmount } from "../../../amount.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
-import { LastingAction } from "../LastingAction.tsx";
 import type { Money } from "../money.ts";
 import { useDayOf } from "../register/LotPart.tsx";
 import { useLook } from "../useLook.ts";
@@ -124,9 +123,11 @@ function CorrectForm({ mending, money, onCorrected }: Omit<MendingPartProps, "lo
         >
           {lot.isRetired ? words.again : words.correct}
         </ActionButton>
-        <LastingAction variant="default" isOpen={!lot.isRetired} action={retireAction(mending)}>
-          {words.retire}
-        </LastingAction>
+        {!lot.isRetired && (
+          <ActionButton variant="default" action={retireAction(mending)}>
+            {words.retire}
+          </ActionButton>
+        )}
         {lot.isRetired && (
           <ActionButton variant="default" action={unbondAction(mending)}>
             {words.unbond}

@@ -28,8 +28,7 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
   const query = { operator, limit: 10 };
   const events = useList("/v1/power/events", "before", { query });
   const [chosenId, choose] = useState<string>();
-  // The form stays when its own commitment fills the event, because it holds the dialog.
-  const chosen = events.data?.find(({ eventId, state }) => eventId === chosenId && ["Open", "Closed"].includes(state));
+  const chosen = events.data?.find(({ eventId, state }) => eventId === chosenId && state === "Open");
   return (
     <>
       <Section title={words.events} lead={words.eventsLead}>

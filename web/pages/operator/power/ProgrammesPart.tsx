@@ -1,4 +1,5 @@
 import type { Programme } from "../../../../server/protocol/api/power.ts";
+import { ActionButton } from "../../../action.tsx";
 import { hrefOf, useList } from "../../../api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -6,7 +7,6 @@ import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { LastingAction } from "../LastingAction.tsx";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
 import { Named } from "./Figures.tsx";
@@ -24,22 +24,15 @@ export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartPr
   const words = useWords(powerWords);
   const query = { operator };
   const programmes = useList("/v1/power/programmes", "before", { query });
-  const buttonsOf = (programme: Programme) =>
-    [true, false].map((isJoining) => {
-      const action = membershipAction(words, programme, isJoining);
-      return (
-        <LastingAction
-          key={String(isJoining)}
-          isOpen={programme.isJoined !== isJoining}
-          action={action}
-          size="xs"
-          variant={isJoining ? "filled" : "default"}
-          aria-label={action.title}
-        >
-          {isJoining ? words.join : words.leave}
-        </LastingAction>
-      );
-    });
+  const buttonOf = (programme: Programme) => {
+    const isJoining = !programme.isJoined;
+    const action = membershipAction(words, programme, isJoining);
+    return (
+      <ActionButton action={action} size="xs" variant={isJoining ? "filled" : "default"} aria-label={action.title}>
+        {isJoining ? words.join : words.leave}
+      </ActionButton>
+    );
+  };
   return (
     <Section title={words.programmes} lead={words.programmesLead}>
       <Answered of={programmes} empty={<Empty title={words.noProgrammes}>{words.noProgrammesHint}</Empty>}>
@@ -78,7 +71,7 @@ export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartPr
                   <Mark tone={isJoined ? "good" : "plain"}>{isJoined ? words.joined : words.offered}</Mark>
                 ),
               },
-              { key: "act", title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonsOf(one) },
+              { key: "act", title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonOf(one) },
             ]}
           />
         )}
