@@ -44,7 +44,7 @@ describe("the way in", function () {
   });
 
   it("loads the demo wallet's code only when it is tried", async () => {
-    const { page } = kept(await stage.visit("/docs"));
+    const { page } = kept(await stage.visit("/health"));
     const loaded: string[] = [];
     page.on("request", (request) => loaded.push(request.url()));
     const isLoaded = () => loaded.some((url) => url.includes("/demoWallet-"));
