@@ -166,6 +166,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
           const closed = await program.closeEpoch(BigInt(endAt));
           for (const refusal of closed.refusals) say(`epoch ${epoch}: ${refusal.message}`);
           if (endAt % DAY_SEC === 0) payments = await closeDay(run, endAt + DAY_CLOSE_SEC, payments);
+          else if (await demo?.hasBuyers()) await program.keep(BigInt(endAt));
           return { endAt, epoch, closed };
         }),
     };

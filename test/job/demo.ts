@@ -205,6 +205,20 @@ describe("the main job at today's date", function () {
       await send(compute!.buy([{ ...purchase, maxPriceAssets: 5_000_000n }]));
       expect((await power!.eventOf(1)).terms.fromAt).to.be.above(wallAt);
     });
+
+    it("names a buyer's devices in the hour before its hours begin", async () => {
+      const { compute, classToken } = contractsOf(await admitted("user", "investor"));
+      const [series] = await compute!.queryFilter(compute!.filters.SeriesIssued());
+      const fromAt = (Number(job.program.nextEpoch()) + 3) * HOUR_SEC;
+      await send(classToken(job.world.deployment.addresses.asset).approve(await compute!.getAddress(), 10_000_000n));
+      const hours = { seriesId: series!.args.seriesId, fromAt, untilAt: fromAt + HOUR_SEC };
+      await send(compute!.buy([{ ...hours, gpuCount: 2, maxPriceAssets: 5_000_000n }]));
+      const bought = await compute!.queryFilter(compute!.filters.HoursBought());
+      await send(compute!.allocate(bought.at(-1)!.args.rightId, 2, "a key"));
+      for (let hour = 0; hour < 2; hour++) await job.passHour();
+      const named = await compute!.queryFilter(compute!.filters.DevicesAssigned());
+      expect(named.map(({ args }) => [args.fromAt, args.deviceIndexes.length])).to.deep.equal([[BigInt(fromAt), 2]]);
+    });
   });
 
   describe("the guide to credentials and prospectuses", () => {

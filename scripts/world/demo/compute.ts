@@ -1,6 +1,6 @@
 import { id } from "ethers";
 
-import { send } from "../../../server/protocol/contracts.ts";
+import { INTERFACES, send } from "../../../server/protocol/contracts.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { headAt } from "../blockTime.ts";
 import { COUNTRY } from "../facility.ts";
@@ -58,4 +58,17 @@ export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot): Pr
   const bondAssets = terms.pricing.capAssets * gpuCount * BigInt(WINDOW_SEC / HOUR_SEC);
   await fund(scene, cast.operator, await compute.getAddress(), bondAssets);
   await send(compute.issue(terms, { minAssets: listAssets, centsPerMWh: CENTS_PER_MWH }, bondAssets));
+}
+
+/** Returns a function that says whether anybody has used hours or placed a standing order so far. */
+export function watchBuyers({ provider, addresses }: Scene): () => Promise<boolean> {
+  const topics = [(["Allocated", "OrderPlaced"] as const).map((name) => INTERFACES.compute.getEvent(name).topicHash)];
+  let [fromBlock, isSeen] = [0, false];
+  return async () => {
+    if (isSeen || addresses.compute === undefined) return isSeen;
+    const toBlock = await provider.getBlockNumber();
+    isSeen = (await provider.getLogs({ address: addresses.compute, topics, fromBlock, toBlock })).length > 0;
+    fromBlock = toBlock;
+    return isSeen;
+  };
 }

@@ -13,7 +13,7 @@ import type { WorldClock } from "../clock.ts";
 import type { Exporter } from "../exporter.ts";
 import type { World } from "../world.ts";
 import { openPartiesApi } from "./api.ts";
-import { offerHours } from "./compute.ts";
+import { offerHours, watchBuyers } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
 import { equip } from "./faucet.ts";
 import * as lots from "./lots.ts";
@@ -25,6 +25,8 @@ import type { Scene } from "./scene.ts";
 export interface RunningDemo extends DemoDesk {
   /** Lets the simulated parties do what is open. If one fails, the others still act, and then its error is thrown. */
   answer(): Promise<void>;
+  /** Whether a visitor has used GPU-hours or placed a standing order. Both need the keeper every hour. */
+  hasBuyers(): Promise<boolean>;
   /** The simulated hosts beyond the fleet whose readings count in the hour that ends at a time. */
   hostsUntil(endAt: number): ReportingHost[];
 }
@@ -145,6 +147,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
 
   return {
     answer: () => turns.run(answer),
+    hasBuyers: watchBuyers(scene),
     hostsUntil: (endAt) => [...reporting.values()].filter(({ sinceAt }) => sinceAt <= endAt),
     async state() {
       const nowAt = await headAt(provider);
