@@ -57,6 +57,18 @@ describe("an operator in a power programme", function () {
     await s.stop();
   });
 
+  it("comes to a deployment without the demo, whose way in says who gives permission", async () => {
+    const newcomer = await browser!.newPage({ locale: "en-US" });
+    newcomer.setDefaultTimeout(PATIENCE_MS);
+    await newcomer.goto(api!.url);
+    await newcomer.getByTestId("way-in").click();
+    await newcomer.getByText("You need no permission to register a site").waitFor();
+    await settled(newcomer);
+    expect(await newcomer.getByTestId("permission").innerText()).to.match(/KYC providers[^]+0x\w{4}…\w{4}/);
+    expect(await newcomer.getByTestId("try-operator").count()).to.equal(0);
+    await newcomer.close();
+  });
+
   it("joins; the payer's name for the programme stays text", async () => {
     await page.getByText("<b>Summer peak</b>").waitFor();
     await press("Join programme 1");
