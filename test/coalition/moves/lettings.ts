@@ -100,8 +100,8 @@ export const LETTING_MOVES = {
       const { openLease, people, registry, clock } = game.stage;
       const holder = await registry.lienHolder(lotId);
       const now = clock.now();
-      const leaseId = await game.compare(() =>
-        openLease(BigInt(lotId), people[who], {
+      await game.compare(async () => {
+        const leaseId = await openLease(BigInt(lotId), people[who], {
           ...(BigInt(holder) === 0n ? { payee: people.operator.address } : {}),
           startAt: now - (now % DAY),
           periodCount: months,
@@ -111,9 +111,10 @@ export const LETTING_MOVES = {
             purchaseAssets: prices[option],
             terminationFeeAssets: { none: 0n, "for show": 1_000n * RENT, huge: HUGE }[fee],
           },
-        }),
-      );
-      game.books.let(leaseId, lotId, who, prices[option]);
+        });
+        // Before the books are read again: a new lease ends the lot's last purchase, whose price then waits no more.
+        game.books.let(leaseId, lotId, who, prices[option]);
+      });
     },
   ),
   terminate: kind(3, [], (game) => withLease(game, (by, leaseId) => game.compare(() => by.terminate(leaseId)))),
