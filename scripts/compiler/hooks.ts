@@ -9,8 +9,8 @@ import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
 
 const idle: Worker[] = [];
 
-/** A thread that fails has ended, and is not used again. An idle one does not keep the program running. */
-async function compile(input: CompilerInput): Promise<CompilerOutput> {
+/** Compiles in a thread. One that fails has ended, and is not used again. An idle one does not keep the program running. */
+export async function compile(input: CompilerInput): Promise<CompilerOutput> {
   const thread = idle.pop() ?? new Worker(join(import.meta.dirname, "thread.ts"));
   thread.ref();
   thread.postMessage(input);
