@@ -47,8 +47,11 @@ export interface Plan {
 
 export interface Action {
   title: string;
-  /** Asks the contracts what the action would do. Throws the error that they would throw. */
-  plan(chain: Chain): Promise<Plan>;
+  /**
+   * Asks the contracts what the action would do. Throws the error that they would throw. `mined` has the labels of the
+   * steps that earlier attempts in this dialog brought into a block.
+   */
+  plan(chain: Chain, mined: ReadonlySet<string>): Promise<Plan>;
   /** Called when the last step is in a block. */
   onDone?(): void;
 }
@@ -206,11 +209,15 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
 function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
   const client = useQueryClient();
   const [stage, setStage] = useState<Stage>({ name: "planning" });
+  const mined = useRef(new Set<string>());
+  // The action was made from the figures of the account that opened the dialog.
+  const [opener] = useState(useWallet().account);
 
   const planned = async (): Promise<Stage> => {
     try {
-      const chain = await openChain();
-      return { name: "planned", plan: await action.current.plan(chain), account: chain.account };
+      const [chain, { demandAccount }] = await Promise.all([openChain(), import("./chain.ts")]);
+      demandAccount(chain, opener!);
+      return { name: "planned", plan: await action.current.plan(chain, mined.current), account: chain.account };
     } catch (error) {
       const { failureOf } = await import("./chain.ts");
       return { name: "failed", plan: undefined, place: 0, failure: failureOf(error) };
@@ -243,6 +250,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
         setStage({ name: "running", plan, place, isSent: true, hashes: [...hashes, sent.hash] });
         const receipt = await untilMined(chain.provider, sent);
         hashes.push(receipt.hash);
+        mined.current.add(step.label);
         step.onMined?.(receipt);
       }
       setStage({ name: "done", plan, hashes });

@@ -266,7 +266,7 @@ describe("an operator", function () {
 describe("the sponsor of a facility", function () {
   this.timeout(1_800_000);
 
-  it("finds the lot that is offered, draws on it and pays its operator, who then collects rent", async () => {
+  it("finds the lot that is offered, draws on it once in two attempts and pays its operator, who then collects rent", async () => {
     const stage = await theStage();
     const { provider, world } = stage.job;
     const { operator, auditor, sponsor } = world.cast;
@@ -301,15 +301,18 @@ describe("the sponsor of a facility", function () {
       await page.getByLabel("Amount to draw", { exact: true }).fill("6000");
       await page.getByRole("button", { name: "Draw", exact: true }).click();
       await page.getByRole("dialog").getByText("six thousand tUSD").waitFor();
+      drawing.wallet!.rejectNext(1); // the withdrawal, after the draw
       await confirm(page);
-      await stage.job.program.follow();
-      // The form goes when the page shows the draw. Its dialog stays, and says how the payment ended.
+      await page.getByRole("dialog").getByRole("button", { name: "Preview again" }).click({ timeout: SENT_MS });
+      await confirmAll(page);
       await page.getByText("The lot is financed with 6,000.00 tUSD").waitFor();
-      await closeWhenDone(page);
 
       await connect(collecting);
-      await collecting.page.getByRole("button", { name: "Collect the rent" }).click();
-      await confirmAll(collecting.page);
+      const collect = collecting.page.locator("main button", { hasText: "Collect the rent" });
+      await collect.click();
+      await confirm(collecting.page);
+      await collect.waitFor({ state: "detached" }); // its dialog stays
+      await closeWhenDone(collecting.page);
       expect(await leases.collectableAssets(operator, addresses.asset)).to.equal(0n);
       expect((await coin.balanceOf(operator.address)) - before).to.equal(6_000n * UNITS);
       expect([...drawing.complaints, ...collecting.complaints]).to.deep.equal([]);

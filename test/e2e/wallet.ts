@@ -19,8 +19,8 @@ const UNKNOWN_CHAIN = 4902;
 
 export interface InjectedWallet {
   readonly address: string;
-  /** The next request to sign or send is refused, as by a person who says no. */
-  rejectNext(): void;
+  /** Refuses a request to sign or send, as a person who says no: the next one, or the one after so many others. */
+  rejectNext(otherCount?: number): void;
   /** What was signed or sent, in order. */
   readonly requests: readonly string[];
   /** The nodes of the chains that it was offered. */
@@ -42,13 +42,10 @@ export async function injectWallet(
   const offered: string[] = [];
   let isOnChain = otherChainId === undefined;
   let isConnected = false;
-  let isRejecting = false;
+  let rejectsIn = Infinity;
 
   const sign = async ({ method, params = [] }: Call): Promise<unknown> => {
-    if (isRejecting) {
-      isRejecting = false;
-      throw Object.assign(new Error("User rejected the request."), { code: REJECTED });
-    }
+    if (rejectsIn-- === 0) throw Object.assign(new Error("User rejected the request."), { code: REJECTED });
     requests.push(method);
     if (method === "personal_sign") return await signer.signMessage(getBytes(params[0] as string));
     if (method === "eth_signTypedData_v4") {
@@ -108,7 +105,7 @@ export async function injectWallet(
     }
   });
   await context.addInitScript(announce, BINDING);
-  return { address: wallet.address, requests, offered, rejectNext: () => (isRejecting = true) };
+  return { address: wallet.address, requests, offered, rejectNext: (otherCount = 0) => (rejectsIn = otherCount) };
 }
 
 async function forward(rpcUrl: string, { method, params = [] }: Call): Promise<unknown> {

@@ -48,30 +48,35 @@ export function withdrawOfferAction({ words, lot: { lotId }, advance }: Dealing)
   };
 }
 
-/** The sponsor draws and withdraws. Its claim may hold draws on other lots too, so the operator is paid by itself. */
+/**
+ * The sponsor draws and withdraws. Its claim may hold draws on other lots too, so the operator is paid by itself. After
+ * a failure, a new preview has only the steps that are left: a second draw would borrow the amount again.
+ */
 export function drawAction({ words, look, lot, advance }: Dealing, assets: bigint, isPaying: boolean): Action {
   return {
     title: words.drawTitle(lot.lotId),
-    async plan({ contracts, account }) {
+    async plan({ contracts, account }, mined) {
       const facility = contracts.facility(advance.facility);
-      await facility.draw.staticCall(lot.lotId, assets);
+      const moreAssets = mined.has(words.draw) ? 0n : assets;
+      if (moreAssets > 0n) await facility.draw.staticCall(lot.lotId, assets);
       const [drawn, escrow] = await Promise.all([facility.drawnAssets(lot.lotId), facility.escrowAssets()]);
       const pay: ActionStep = {
         label: words.payOperator,
         run: () => contracts.classToken(advance.asset).transfer(lot.operator, assets), // `classToken` fits any ERC-20
       };
+      const steps = [
+        { label: words.draw, run: () => facility.draw(lot.lotId, assets) },
+        { label: words.withdraw, run: () => facility.withdraw(account) },
+        ...(isPaying ? [pay] : []),
+      ];
       return {
         effects: [
           look.final(words.drawAmount, assets),
-          { label: words.drawn, before: look.amount(drawn), after: look.amount(drawn + assets) },
-          { label: words.escrow, before: look.amount(escrow), after: look.amount(escrow - assets) },
+          { label: words.drawn, before: look.amount(drawn), after: look.amount(drawn + moreAssets) },
+          { label: words.escrow, before: look.amount(escrow), after: look.amount(escrow - moreAssets) },
           { label: words.paidTo, after: isPaying ? lot.operator : account },
         ],
-        steps: [
-          { label: words.draw, run: () => facility.draw(lot.lotId, assets) },
-          { label: words.withdraw, run: () => facility.withdraw(account) },
-          ...(isPaying ? [pay] : []),
-        ],
+        steps: steps.filter(({ label }) => !mined.has(label)),
       };
     },
   };
