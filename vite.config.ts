@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, "web");
 const api = process.env["RACKBOND_API"] ?? "http://127.0.0.1:3000";
 
 export default defineConfig(({ command }) => {
-  // With another NODE_ENV, Vite would build in React's code for development, which is larger and several times slower.
+  // With another NODE_ENV, Vite would build in React's code for development, which is larger and slower.
   if (command === "build") process.env["NODE_ENV"] = "production";
   return {
     root,

@@ -9,7 +9,7 @@ import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
 
 const idle: Worker[] = [];
 
-/** Compiles in a thread. One that fails has ended, and is not used again. An idle one does not keep the program running. */
+/** Compiles in a thread. One that fails is not used again. An idle one does not keep the program running. */
 export async function compile(input: CompilerInput): Promise<CompilerOutput> {
   const thread = idle.pop() ?? new Worker(join(import.meta.dirname, "thread.ts"));
   thread.ref();
