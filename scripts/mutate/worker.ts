@@ -57,26 +57,24 @@ registerHooks({
   },
 });
 
-/** Code with faults in it costs many times its gas, and more while the places that are reached are recorded. */
+/**
+ * Code with faults in it costs many times its gas, and more while the places that are reached are recorded. So each
+ * transaction gets ten billion units, at a price that any account of a test can pay.
+ */
+const TRANSACTION_GAS = "0x2540be400";
 const GAS_UNITS = 1_000_000_000_000n;
-const TRANSACTION_GAS = "0x2540be400"; // ten billion units, which the accounts of a test can pay for
+const GAS_SETTINGS = { blockGasLimit: GAS_UNITS, transactionGasCap: GAS_UNITS, gasPrice: 1n, initialBaseFeePerGas: 0n };
 
 const create = network.create.bind(network);
-const limits = { blockGasLimit: GAS_UNITS, transactionGasCap: GAS_UNITS };
 network.create = (async (options?: { override?: object }) => {
-  const connection = await create({ ...options, override: { ...options?.override, coinbase, ...limits } });
+  const connection = await create({ ...options, override: { ...options?.override, coinbase, ...GAS_SETTINGS } });
   open.push(connection);
-  if (isRecording) {
-    tellFixtures(connection);
-    raiseGas(connection);
-  }
+  raiseGas(connection);
+  if (isRecording) tellFixtures(connection);
   return connection;
 }) as typeof network.create;
 
-/**
- * Gives each transaction plenty of gas. Estimates are too low while the places that are reached are recorded, and a
- * test that fails for that reason could judge nothing.
- */
+/** Replaces the gas limit of each transaction. A test that runs out of gas with no fault on could judge nothing. */
 function raiseGas({ provider }: Connection): void {
   const request = provider.request.bind(provider);
   provider.request = (asked) => {
