@@ -5,11 +5,12 @@
 // stale.
 import { globSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { Command } from "commander";
-import { build, testsOf } from "./mutate/build.ts";
+import { build, buildIn, testsOf } from "./mutate/build.ts";
 import type { Fault } from "./mutate/faults.ts";
 import { cover, makeJudge, type Verdict } from "./mutate/judge.ts";
+import { keepIn, keepNothing, textsOf } from "./mutate/kept.ts";
 import { describeFault, isEnough, lineOf, readAccepted, reportOf, type FolderReport } from "./mutate/report.ts";
 import { makeSchemata } from "./mutate/schemata.ts";
 import { startWorker, type Worker } from "./mutate/workers.ts";
@@ -17,7 +18,11 @@ import { whole } from "./world/options.ts";
 import { startProgress } from "./world/progress.ts";
 import { randomOf } from "./world/random.ts";
 
-const FOLDERS = ["valuation", "facility", "credit", "vault", "exchange", "bond", "lease"];
+const FOLDERS = ["valuation", "facility", "credit", "vault", "exchange", "bond", "lease", "compute", "power"];
+const KEPT = "cache/mutate";
+/** What decides, beside the tests, which faults there are and which of them a test reaches. */
+const PROJECT_INPUTS = ["contracts/**/*.sol", "hardhat.config.ts", "package-lock.json"];
+const OWN_INPUTS = ["mutate/{faults,places,schemata,syntax,worker}.ts"];
 
 interface Options {
   only: string[];
@@ -25,6 +30,7 @@ interface Options {
   seed: number;
   jobs: number;
   minutes?: number;
+  keep: boolean;
   list: boolean;
   json: boolean;
   root: string;
@@ -37,6 +43,7 @@ const options = new Command("npm run mutate --")
   .option("--seed <n>", "of the draw", whole(0, 2 ** 31), 1)
   .option("--jobs <n>", "processes at a time", whole(1, 64), availableParallelism())
   .option("--minutes <n>", "plant no new fault after so long", whole(1, 1e6))
+  .option("--keep", `keep the build and what each test reaches in ${KEPT}, and use what is there`, false)
   .option("--list", "name the faults and plant none", false)
   .option("--json", "print the result as JSON on standard output, and progress on standard error", false)
   .option("--root <dir>", "the project", join(import.meta.dirname, ".."))
@@ -89,27 +96,33 @@ function draw(folders: Fault[][]): Fault[] {
 }
 
 async function mutate(places: Map<string, string[]>): Promise<FolderReport[]> {
-  const found = makeSchemata(options.root, [...places.values()].flat());
+  const paths = [...places.values()].flat();
+  const kept = resolve(options.root, KEPT);
+  const inputs = [...paths, ...textsOf(options.root, PROJECT_INPUTS), ...textsOf(import.meta.dirname, OWN_INPUTS)];
+  const keep = options.keep ? keepIn(join(kept, "results"), inputs) : keepNothing;
+  const found = await keep("faults", [], () => makeSchemata(options.root, paths));
   const inFolder = (faults: Fault[], files: string[]) => faults.filter(({ file }) => files.includes(file));
   progress.say(`${found.faults.length} faults in ${[...places.keys()].join(", ")}; building them`);
-  const copy = await build(options.root, found.files);
-  copies.add(copy);
+  const copy = options.keep ? join(kept, "project") : await build(options.root, found.files);
+  if (options.keep) await buildIn(copy, options.root, found.files);
+  else copies.add(copy);
   const workers: Worker[] = [];
   const start = () => workers.splice(0, Infinity, ...Array.from({ length: options.jobs }, () => startWorker(copy)));
   try {
     const tests = testsOf(copy);
     progress.say(`running ${tests.length} test files without a fault, to see what they reach`);
     start();
-    const coverage = await cover(workers, tests, (left) => {
+    const coverage = await cover(workers, tests, keep, (left) => {
       progress.show("what the tests reach", [["files left", String(left)]]);
     });
-    for (const title of coverage.failing) progress.say(`fails without a fault, and judges nothing: ${title}`);
+    const sayFailing = (reason: string) => progress.say(`fails without a fault, and judges nothing: ${reason}`);
+    coverage.failing.forEach(sayFailing);
     progress.say(`${coverage.testCount} tests may notice; ${secondsSoFar()} s so far`);
     // Processes that record which faults are reached are slower, so new ones are started.
     for (const worker of workers) worker.stop();
     start();
 
-    const judge = makeJudge(coverage);
+    const judge = makeJudge(coverage, sayFailing);
     const verdicts: Verdict[] = [];
     const left = draw([...places.values()].map((files) => inFolder(found.faults, files)));
     const total = left.length;
@@ -139,7 +152,6 @@ async function mutate(places: Map<string, string[]>): Promise<FolderReport[]> {
     });
   } finally {
     for (const worker of workers) worker.stop();
-    rmSync(copy, { recursive: true, force: true });
   }
 }
 

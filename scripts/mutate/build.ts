@@ -1,11 +1,24 @@
 // Builds a copy of the project with faults in it. The user's own files, artifacts and cache stay as they are.
 import { spawn } from "node:child_process";
-import { cpSync, globSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { LISTENER } from "./schemata.ts";
 
-const LEFT_OUT = new Set([".git", "node_modules", "coverage"]);
+const LEFT_OUT = new Set([".git", "node_modules", "coverage", ".data"]);
+const BUILT = new Set(["artifacts", "types"]);
 /**
  * Hardhat's list of what it has built, by absolute paths. With adjusted paths the copy need not build unchanged files
  * again.
@@ -20,25 +33,33 @@ export function ownEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(?:HARDHAT|HH)_/.test(name)));
 }
 
-/** Copies the project, replaces the given files and builds the copy. */
+/** Copies the project to a new temporary folder, replaces the given files and builds the copy. */
 export async function build(root: string, files: Map<string, string>): Promise<string> {
   const copy = realpathSync(mkdtempSync(join(tmpdir(), "rackbond-mutate-")));
   try {
-    cpSync(root, copy, { recursive: true, filter: (path) => !LEFT_OUT.has(relative(root, path)) });
-    symlinkSync(realpathSync(join(root, "node_modules")), join(copy, "node_modules"));
-    try {
-      const memory = readFileSync(join(copy, MEMORY), "utf8");
-      writeFileSync(join(copy, MEMORY), memory.replaceAll(JSON.stringify(`${root}/`).slice(0, -1), `"${copy}/`));
-    } catch {
-      // Nothing was built in the project yet.
-    }
-    for (const [path, text] of files) writeFileSync(join(copy, path), text);
-    await compile(copy);
+    await buildIn(copy, root, files);
     return copy;
   } catch (error) {
     rmSync(copy, { recursive: true });
     throw error;
   }
+}
+
+/** The same in a given folder. If it has an earlier build, only contracts that differ from that one are compiled. */
+export async function buildIn(copy: string, root: string, files: Map<string, string>): Promise<void> {
+  mkdirSync(join(copy, dirname(MEMORY)), { recursive: true });
+  const isBuilt = existsSync(join(copy, MEMORY));
+  const stays = (name: string) => name === dirname(MEMORY) || (isBuilt && BUILT.has(name));
+  for (const name of readdirSync(copy)) if (!stays(name)) rmSync(join(copy, name), { recursive: true });
+  for (const name of readdirSync(root))
+    if (!stays(name) && !LEFT_OUT.has(name)) cpSync(join(root, name), join(copy, name), { recursive: true });
+  symlinkSync(realpathSync(join(root, "node_modules")), join(copy, "node_modules"));
+  if (!isBuilt && existsSync(join(root, MEMORY))) {
+    const memory = readFileSync(join(root, MEMORY), "utf8");
+    writeFileSync(join(copy, MEMORY), memory.replaceAll(JSON.stringify(`${root}/`).slice(0, -1), `"${copy}/`));
+  }
+  for (const [path, text] of files) writeFileSync(join(copy, path), text);
+  await compile(copy);
 }
 
 async function compile(copy: string): Promise<void> {
@@ -55,11 +76,17 @@ async function compile(copy: string): Promise<void> {
   if (code !== 0) throw new Error(`The faults do not compile:\n${output}`);
 }
 
+/** A file of tests, with its own text and those of the project's modules that it imports, directly or not. */
+export interface TestFile {
+  file: string;
+  texts: string[];
+}
+
 /**
  * The test files that may run a fault: those that start simulated chains and name, directly or through an import, a
  * contract that has a fault in its code.
  */
-export function testsOf(copy: string): string[] {
+export function testsOf(copy: string): TestFile[] {
   const mark = LISTENER.slice(2).toLowerCase();
   const names = globSync("artifacts/contracts/**/*.json", { cwd: copy })
     .filter((path) => readFileSync(join(copy, path), "utf8").includes(mark))
@@ -76,18 +103,17 @@ export function testsOf(copy: string): string[] {
     }
     return graph;
   };
-  const texts = new Map<string, string>();
+  const known = new Map<string, string>();
   const textOf = (path: string) => {
-    if (!texts.has(path)) texts.set(path, readFileSync(join(copy, path), "utf8"));
-    return texts.get(path)!;
+    if (!known.has(path)) known.set(path, readFileSync(join(copy, path), "utf8"));
+    return known.get(path)!;
   };
   return globSync("test/{contracts,findings}/**/*.ts", { cwd: copy })
     .sort()
-    .filter((path) => {
-      if (!/\bdescribe\(/.test(textOf(path))) return false;
-      const graph = [...graphOf(path)].map(textOf);
-      return graph.some((text) => isNamed.test(text)) && graph.some((text) => text.includes("network.create("));
-    });
+    .filter((file) => /\bdescribe\(/.test(textOf(file)))
+    .map((file) => ({ file, texts: [...graphOf(file)].map(textOf) }))
+    .filter(({ texts }) => texts.some((text) => isNamed.test(text)))
+    .filter(({ texts }) => texts.some((text) => text.includes("network.create(")));
 }
 
 /** The project's modules that a module imports, without the generated types. */

@@ -1,6 +1,8 @@
 // Finds out which test notices a fault. Only tests that reach the fault's place are run, first those that noticed
 // faults near it.
+import type { TestFile } from "./build.ts";
 import type { Fault } from "./faults.ts";
+import type { Keep } from "./kept.ts";
 import { NO_FAULT } from "./schemata.ts";
 import type { Answer } from "./worker.ts";
 import type { Worker } from "./workers.ts";
@@ -44,15 +46,20 @@ const [LEAST_LIMIT_MS, LIMIT_FACTOR] = [20_000, 5];
 const LONG_MS = 2000;
 
 /** Runs each file once with no fault on, to see what its tests reach. */
-export async function cover(workers: Worker[], files: string[], onFile: (left: number) => void): Promise<Coverage> {
+export async function cover(
+  workers: Worker[],
+  files: TestFile[],
+  keep: Keep,
+  onFile: (left: number) => void,
+): Promise<Coverage> {
   const coverage: Coverage = { reaching: new Map(), testCount: 0, fileMs: new Map(), failing: [] };
   const left = [...files];
   await Promise.all(
     workers.map(async (worker) => {
-      for (let file = left.shift(); file !== undefined; file = left.shift()) {
-        const beganMs = performance.now();
-        const answer = await worker.run({ file, faultId: 0, limitMs: FILE_LIMIT_MS }, FILE_LIMIT_MS);
-        coverage.fileMs.set(file, performance.now() - beganMs);
+      for (let next = left.shift(); next !== undefined; next = left.shift()) {
+        const { file, texts } = next;
+        const answer = await keep(file, texts, () => record(worker, file));
+        coverage.fileMs.set(file, answer?.wholeMs ?? FILE_LIMIT_MS);
         if (answer?.records === undefined) coverage.failing.push(`${file}: ${answer?.failure?.message ?? "no answer"}`);
         for (const [place, { title, milliseconds, isPassed, message, reached }] of (answer?.records ?? []).entries()) {
           if (title === "") continue; // skipped tests, such as those of gas
@@ -67,6 +74,12 @@ export async function cover(workers: Worker[], files: string[], onFile: (left: n
   return coverage;
 }
 
+async function record(worker: Worker, file: string): Promise<(Answer & { wholeMs: number }) | undefined> {
+  const beganMs = performance.now();
+  const answer = await worker.run({ file, faultId: 0, limitMs: FILE_LIMIT_MS }, FILE_LIMIT_MS);
+  return answer && { ...answer, wholeMs: performance.now() - beganMs };
+}
+
 function listOf<K, T>(map: Map<K, T[]>, key: K): T[] {
   if (!map.has(key)) map.set(key, []);
   return map.get(key)!;
@@ -74,8 +87,12 @@ function listOf<K, T>(map: Map<K, T[]>, key: K): T[] {
 
 /**
  * Returns a function that judges one fault at a time. It remembers which tests noticed faults, and runs those first.
+ * `onUnsound` hears of each test that turns out to fail by itself with no fault on.
  */
-export function makeJudge({ reaching, fileMs }: Coverage): (worker: Worker, fault: Fault) => Promise<Verdict> {
+export function makeJudge(
+  { reaching, fileMs }: Coverage,
+  onUnsound: (reason: string) => void,
+): (worker: Worker, fault: Fault) => Promise<Verdict> {
   const kills = new Map<string, Test[]>(); // by function and by file, the newest last
   const sound = new Set<string>();
   const unsound = new Set<string>();
@@ -95,6 +112,7 @@ export function makeJudge({ reaching, fileMs }: Coverage): (worker: Worker, faul
     if (!sound.has(killer) && !unsound.has(killer)) {
       const answer = await run(worker, NO_FAULT, tests);
       (answer?.failure || !answer ? unsound : sound).add(killer);
+      if (unsound.has(killer)) onUnsound(`${killer}: ${answer?.failure?.message.split("\n")[0] ?? "no answer"}`);
     }
     return sound.has(killer);
   }

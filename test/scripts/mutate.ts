@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect } from "chai";
@@ -17,7 +17,8 @@ const FILES = {
     export default defineConfig({
       plugins: [toolbox],
       solidity: { version: "0.8.37", path, settings: { evmVersion: "prague" } },
-      networks: { default: { type: "edr-simulated", chainType: "l1", hardfork: "prague" } },
+      // The gas is too little for the contract with its faults.
+      networks: { default: { type: "edr-simulated", chainType: "l1", hardfork: "prague", gas: 150_000 } },
     });`,
   "contracts/till/Till.sol": `// SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
@@ -43,6 +44,17 @@ contract Till {
       });
     });`,
 };
+// The second test notices the boundary, but fails by itself.
+const DEPENDENT_TESTS = `
+    import { expect } from "chai";
+    import { network } from "hardhat";
+    describe("Till", () => {
+      let till;
+      it("is deployed", async () => {
+        till = await (await network.create()).ethers.deployContract("Till");
+      });
+      it("takes 1,000", async () => expect(await till.feeAssets(1000)).to.equal(333));
+    });`;
 const BOUNDARY = "assets <= 1000 → assets < 1000";
 const CONSTANT = "assets <= 1000 → assets <= (1000 + 1)";
 
@@ -56,25 +68,53 @@ describe("mutate", () => {
     return { file: "contracts/till/Till.sol", subject: "Till.feeAssets", change, why: "The test is small." };
   };
 
-  before(() => {
+  async function mutate(...more: string[]) {
+    const args = [join(ROOT, "scripts/mutate.ts"), "--root", root, "--only", "till", "--jobs", "1", "--json", ...more];
+    const { code, stdout, said } = await new Promise<{ code: unknown; stdout: string; said: string }>((done) =>
+      execFile(process.execPath, args, (error, text, log) => done({ code: error?.code ?? 0, stdout: text, said: log })),
+    );
+    return { code, said, ...(JSON.parse(stdout) as { folders: [FolderReport] }).folders[0] };
+  }
+
+  beforeEach(() => {
     root = realpathSync(mkdtempSync(join(tmpdir(), "rackbond-till-")));
     for (const [path, text] of Object.entries(FILES)) put(path, text);
     symlinkSync(realpathSync(join(ROOT, "node_modules")), join(root, "node_modules"));
   });
-  after(() => rmSync(root, { recursive: true }));
+  afterEach(() => rmSync(root, { recursive: true }));
 
   it("names the test that notices a fault, the faults that none does, and an accepted line that is stale", async () => {
     put("test/mutation/accepted.json", JSON.stringify([line(CONSTANT), line("assets / 3 → 3 / assets")]));
-    const args = [join(ROOT, "scripts/mutate.ts"), "--root", root, "--only", "till", "--jobs", "1", "--json"];
-    const { code, stdout } = await new Promise<{ code: unknown; stdout: string }>((done) =>
-      execFile(process.execPath, args, (error, text) => done({ code: error?.code ?? 0, stdout: text })),
-    );
-    const { folders } = JSON.parse(stdout) as { folders: FolderReport[] };
-    const [{ rounding, others, survivors, stale }] = folders as [FolderReport];
+    const { code, rounding, others, survivors, stale } = await mutate();
     expect(rounding).to.deep.include({ killed: 1, survived: 0, rate: 1 });
     expect(others).to.deep.include({ planted: 5, killed: 3, accepted: 1, survived: 1, rate: 0.75 });
     expect(survivors.map(({ change }) => change)).to.deep.equal([BOUNDARY]);
     expect(stale.map(({ change }) => change)).to.deep.equal(["assets / 3 → 3 / assets"]);
     expect(code).to.equal(1);
+  });
+
+  it("names a test that fails by itself, and does not count what it notices", async () => {
+    put("test/mutation/accepted.json", "[]");
+    put("test/contracts/till/most.ts", DEPENDENT_TESTS);
+    const { said, survivors } = await mutate();
+    expect(said).to.contain("judges nothing: test/contracts/till/most.ts: Till takes 1,000: Cannot read properties");
+    expect(survivors.map(({ change }) => change)).to.have.members([BOUNDARY, CONSTANT]);
+  });
+
+  it("compiles once with --keep, and sees a changed test and a changed contract", async () => {
+    const change = (path: keyof typeof FILES, from: string, to: string) => put(path, FILES[path].replace(from, to));
+    const survivors = async () => (await mutate("--keep")).survivors.map((fault) => fault.change);
+    const builtAt = () =>
+      statSync(join(root, "cache/mutate/project/artifacts/contracts/till/Till.sol/Till.json")).mtimeMs;
+    put("test/mutation/accepted.json", "[]");
+    expect(await survivors()).to.have.members([BOUNDARY, CONSTANT]);
+    const firstAt = builtAt();
+
+    change("test/contracts/till/fees.ts", "(100)).to.equal(33)", "(1000)).to.equal(333)");
+    expect(await survivors()).to.deep.equal([CONSTANT]);
+    expect(builtAt()).to.equal(firstAt);
+
+    change("contracts/till/Till.sol", "<= 1000", "<= 1001");
+    expect(await survivors()).to.deep.equal(["assets <= 1001 → assets < 1001"]);
   });
 });
