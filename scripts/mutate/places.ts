@@ -78,8 +78,8 @@ export function findFaults(
       visitCondition(condition, "&&");
       return;
     }
-    // A reference to storage must be set on every path, so its assignment is never removed.
-    if (!/ storage pointer$/.test(typeOf(expression.leftHandSide ?? expression))) remove(node);
+    // A reference to storage must be set on every path, so its assignment is never removed, not even in a tuple.
+    if (!/ storage pointer\b/.test(typeOf(expression.leftHandSide ?? expression))) remove(node);
     if (expression.nodeType === "Assignment" && (expression.operator === "+=" || expression.operator === "-=")) {
       const [left, right] = [textOf(expression.leftHandSide!), textOf(expression.rightHandSide!)];
       instead("sign", node, `${left} ${expression.operator === "+=" ? "-=" : "+="} ${right}`);

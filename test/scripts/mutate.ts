@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect } from "chai";
 import type { FolderReport } from "../../scripts/mutate/report.ts";
+import { makeSchemata } from "../../scripts/mutate/schemata.ts";
 import { ROOT } from "../architecture/project.ts";
 
 // A project with one contract. Its test notices what happens to the fee, and never asks for 1,000 itself.
@@ -44,6 +45,22 @@ contract Till {
       });
     });`,
 };
+const DRAWERS = `// SPDX-License-Identifier: MIT
+pragma solidity 0.8.37;
+
+contract Drawers {
+    uint256[] private coins;
+
+    function fill() external {
+        (uint256[] storage drawer, uint256 count) = _counted();
+        drawer.push(count);
+    }
+
+    function _counted() private view returns (uint256[] storage drawer, uint256 count) {
+        (drawer, count) = (coins, coins.length);
+    }
+}
+`;
 // The second test notices the boundary, but fails by itself.
 const DEPENDENT_TESTS = `
     import { expect } from "chai";
@@ -91,6 +108,14 @@ describe("mutate", () => {
     expect(survivors.map(({ change }) => change)).to.deep.equal([BOUNDARY]);
     expect(stale.map(({ change }) => change)).to.deep.equal(["assets / 3 → 3 / assets"]);
     expect(code).to.equal(1);
+  });
+
+  it("leaves the assignment of a reference to storage in place, in a tuple too", () => {
+    put("contracts/till/Drawers.sol", DRAWERS);
+    const { faults } = makeSchemata(root, ["contracts/till/Drawers.sol"]);
+    expect(faults.filter(({ kind }) => kind === "statement").map(({ subject }) => subject)).to.deep.equal([
+      "Drawers.fill",
+    ]);
   });
 
   it("names a test that fails by itself, and does not count what it notices", async () => {
