@@ -191,6 +191,14 @@ describe("ClassToken: standards", () => {
       expect(await w.token.nonces(w.bob.address)).to.equal(0);
     });
 
+    it("takes a permit in the second of its deadline", async () => {
+      const deadline = BigInt(await w.networkHelpers.time.latest()) + 100n;
+      const permit = await signed(400n, { deadline });
+      await w.networkHelpers.time.setNextBlockTimestamp(deadline);
+      await w.token.permit(...permit);
+      expect(await w.token.allowance(w.bob.address, w.carol.address)).to.equal(400);
+    });
+
     it("has the clone's address in its domain, not the implementation's", async () => {
       const [, name, version, , verifyingContract] = await w.token.eip712Domain();
       expect([name, version, verifyingContract]).to.deep.equal([await w.token.name(), "1", await w.token.getAddress()]);

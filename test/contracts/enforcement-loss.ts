@@ -223,9 +223,10 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
         timeAt = await w.facility.nextPaymentAt();
         if (timeAt < soldAt + YEAR_SEC) await w.distributeAt(Number(await w.facility.paymentCount()));
       }
-      await w.networkHelpers.time.setNextBlockTimestamp(soldAt + YEAR_SEC - 1n);
-      await waits(RENT - 1n);
       await w.leases.connect(w.mallory).pay(leaseId, 0, 1n);
+      await w.networkHelpers.time.setNextBlockTimestamp(soldAt + YEAR_SEC - 1n);
+      await waits(RENT - 2n);
+      await w.networkHelpers.time.setNextBlockTimestamp(soldAt + YEAR_SEC);
       await close();
       expect(await w.leases.collectableAssets(w.facility, w.asset)).to.equal(0n);
       expect(await w.facility.state()).to.equal(CLOSED);

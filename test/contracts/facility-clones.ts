@@ -4,6 +4,7 @@ import {
   SCHEDULED,
   at,
   createWorld,
+  FEE,
   FIRST_PAYMENT_AT,
   LOT,
   PERFORMING_LIST,
@@ -40,6 +41,7 @@ describe("Facilities", () => {
       expect(await w.facility.classCount()).to.equal(2);
       expect((await w.facility.steps(PERFORMING_LIST)).length).to.equal(5);
       expect((await w.facility.classAt(SENIOR_CLASS)).terms.couponBps).to.equal(1200);
+      expect(await w.facility.poolFactorWad(SENIOR_CLASS), "nothing is raised").to.equal(0);
     });
 
     it("M26: refuses a second initialisation, of the clone and of the implementation", async () => {
@@ -190,6 +192,32 @@ describe("Facilities", () => {
       const countries = Array<string>(32).fill("0x5553");
       const performingSteps = trapping(w.settings.performingSteps);
       await w.create({ covenants: { ...w.settings.covenants, countries }, performingSteps });
+    });
+
+    it("takes settings that are each at their limit, in the last second of the raise", async () => {
+      const { settings } = w;
+      const fees = Array.from({ length: 8 }, () => ({ ...settings.fees[0]!, collectionsBps: 10_000 }));
+      const withFees = (steps: typeof settings.performingSteps) => [
+        ...fees.map((_, subjectIndex) => ({ kind: FEE, subjectIndex })),
+        ...steps.slice(1),
+      ];
+      await w.networkHelpers.time.setNextBlockTimestamp(RAISE_UNTIL_AT);
+      const created = w.facilities.create({
+        ...settings,
+        advanceBps: 10_000,
+        classes: settings.classes.map((one, i) =>
+          i === SENIOR_CLASS ? { ...one, terms: { ...one.terms, callPremiumBps: 10_000 } } : one,
+        ),
+        fees,
+        covenants: { ...settings.covenants, trapDscrBps: 1, dscrPeriodCount: 12, minCoverageBps: 10_000 },
+        // The margin need not rise from row to row.
+        ratchet: Array.from({ length: 32 }, (_, place) => ({ maxPueE4: place, marginBps: 50 })),
+        auction: { ...settings.auction, floorBps: 10_000 },
+        performingSteps: trapping(withFees(settings.performingSteps)),
+        amortisationSteps: withFees(settings.amortisationSteps),
+        enforcementSteps: withFees(settings.enforcementSteps),
+      });
+      await expect(created).to.emit(w.facilities, "FacilityCreated");
     });
 
     it("refuses a ratchet whose PUE does not rise, whose margin falls, or that is too long", async () => {

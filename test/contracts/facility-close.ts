@@ -185,6 +185,18 @@ describe("Facility: collecting and winding up", () => {
       }
     });
 
+    it("in the second of a payment date runs that date first, so that its fee is paid", async () => {
+      await pay(500_000n * w.unit);
+      await pay(500_000n * w.unit);
+      await w.repayResidual();
+      await w.payRent(700n * w.unit);
+      await w.facility.release(LOT);
+      const dueAt = await w.facility.nextPaymentAt();
+      await w.networkHelpers.time.setNextBlockTimestamp(dueAt);
+      await expect(w.facility.close()).to.emit(w.facility, "FacilityClosed").withArgs(dueAt);
+      expect(await w.facility.feesPaidAssets()).to.equal(4n * 500n * w.unit);
+    });
+
     it("conserves: rent in = fees + claims, once all is closed", async () => {
       const rents = [500_000n, 500_000n, 1_234n].map((rent) => rent * w.unit);
       for (const rent of rents) await pay(rent);

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { ZeroAddress } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import {
   A,
@@ -12,6 +13,7 @@ import {
   settle,
   type EnforcementWorld,
 } from "./enforcement-world.ts";
+import { at, CASH_TRAP, createWorld, trapOn, US, type World } from "./facility-world.ts";
 import { setUpOnce } from "./setUpOnce.ts";
 
 // What a lot goes for. The sponsor, the operator and the lessee are one person here, who wants the lots for less than
@@ -117,5 +119,53 @@ describe("Facility: the least price of a lot", () => {
     await w.leases.connect(w.mallory).terminate(leaseId);
     expect(await least(LOT_2)).to.equal(400_000n * w.unit);
     await w.facility.distribute();
+  });
+});
+
+describe("Facility: the least price of a lot, where there is no appraisal", () => {
+  let w: World;
+
+  const renewed = setUpOnce(async () => {
+    const world = await createWorld({
+      couponBps: 10_000,
+      change: (settings) => trapOn({ countries: [US] })({ ...settings, appraisal: ZeroAddress }),
+    });
+    await world.fund();
+    for (const [lotId, drawn] of [
+      [LOT_1, 600_000n],
+      [LOT_2, 400_000n],
+    ] as const) {
+      await world.offerLot(lotId, (drawn * world.unit * 10n) / 8n);
+      await world.facility.connect(world.sponsor).draw(lotId, drawn * world.unit);
+    }
+    await world.facility.startPerforming();
+    return world;
+  });
+  beforeEach(async () => {
+    w = await renewed();
+  });
+
+  const least = (lotId: bigint) => w.facility.releaseAssets(lotId, w.asset);
+
+  it("goes by what was drawn: of all classes' principal, or of the seniors' claim once that is more", async () => {
+    expect(await least(LOT_1)).to.equal(600_000n * w.unit);
+    // Nine months of 100 % on 700,000.
+    await w.networkHelpers.time.increaseTo(at("2027-09-30"));
+    const claim = await w.facility.owedAssets(A);
+    expect(claim).to.be.closeTo(1_225_000n * w.unit, 9n);
+    expect(await least(LOT_1)).to.equal(claim - (claim * 4n) / 10n);
+  });
+
+  it("is nothing for a lot that is not pledged", async () => {
+    expect(await least(9n)).to.equal(0n);
+  });
+
+  it("does not fall by money that is paid in during a cash trap, which a cure would pass on", async () => {
+    await w.pledges.setCountry(LOT_2, "0x4445");
+    await w.facility.declareCountry(LOT_2);
+    expect(await w.facility.state()).to.equal(CASH_TRAP);
+    await w.asset.mint(w.target, 500_000n * w.unit);
+    await w.facility.sync();
+    expect(await least(LOT_1)).to.equal(600_000n * w.unit);
   });
 });

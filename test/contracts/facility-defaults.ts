@@ -169,6 +169,7 @@ describe("Facility: defaults and margin", () => {
       await w.networkHelpers.time.setNextBlockTimestamp(lastAt + CURE + 1);
       await expect(declare()).to.emit(w.facility, "DefaultDeclared").withArgs(MATURITY, SENIOR_CLASS);
       expect(await state()).to.equal(ENFORCEMENT);
+      await refuses(declare(), "Facility_WrongState", ENFORCEMENT);
     });
 
     it("M13: refuses a class that was repaid", async () => {
@@ -194,16 +195,15 @@ describe("Facility: defaults and margin", () => {
       await w.toDate(paymentIndex);
       return (await w.pay(0n)).get(`${INTEREST}.0`)?.due;
     };
-    beforeEach(() =>
-      start((settings) => ({
-        ...settings,
-        ratchet: [
-          { maxPueE4: 12_000, marginBps: 0 },
-          { maxPueE4: 13_000, marginBps: 25 },
-          { maxPueE4: 14_000, marginBps: 75 },
-        ],
-      })),
-    );
+    const change = (settings: Settings) => ({
+      ...settings,
+      ratchet: [
+        { maxPueE4: 12_000, marginBps: 0 },
+        { maxPueE4: 13_000, marginBps: 25 },
+        { maxPueE4: 14_000, marginBps: 75 },
+      ],
+    });
+    beforeEach(() => start(change));
 
     it("adds nothing in the first period, and the last row's margin while nobody shows the PUE", async () => {
       expect(await w.facility.marginBps(0)).to.equal(0);
@@ -259,6 +259,23 @@ describe("Facility: defaults and margin", () => {
       await refuses(show([LOT, LOT]), "Facility_WrongLotCount", 2, 1);
       await refuses(show([8n]), "Facility_NotPledged", 8);
       await expect(show()).to.be.revertedWithCustomError(w.appraisal, "MockAppraisal_NoEnergy");
+    });
+
+    it("takes several lots in rising order only, so that none stands in for another", async () => {
+      w = await createWorld({ change });
+      await w.fund();
+      for (const lotId of [LOT, 8n]) {
+        await w.offerLot(lotId);
+        await w.facility.connect(w.sponsor).draw(lotId, 500_000n * w.unit);
+      }
+      await w.facility.startPerforming();
+      await w.pay(7_500n * w.unit);
+      await w.appraisal.setPue(FUNDED_AT, FIRST_PAYMENT_AT, 12_000);
+      await refuses(show([LOT, LOT]), "Facility_LotsUnsorted", LOT);
+      await refuses(show([8n, LOT]), "Facility_LotsUnsorted", LOT);
+      await expect(show([LOT, 8n]))
+        .to.emit(w.facility, "MarginSet")
+        .withArgs(1, 12_000, 0);
     });
 
     it("is part of what accrues now", async () => {

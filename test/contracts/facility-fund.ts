@@ -38,6 +38,9 @@ describe("Facility: funding", () => {
       expect(await w.facility.escrowAssets()).to.equal(600_000n * w.unit);
       const withdrawn = w.facility.connect(w.sponsor).withdraw(w.carol.address);
       await expect(withdrawn).to.changeTokenBalances(w.ethers, w.asset, [w.carol], [400_000n * w.unit]);
+      await expect(withdrawn)
+        .to.emit(w.facility, "Withdrawn")
+        .withArgs(w.sponsor.address, w.carol.address, 400_000n * w.unit);
       await expect(w.facility.connect(w.sponsor).withdraw(w.carol.address))
         .to.be.revertedWithCustomError(w.facility, "Facility_NothingToWithdraw")
         .withArgs(w.sponsor.address);
@@ -112,8 +115,10 @@ describe("Facility: funding", () => {
       await expect(w.facility.connect(w.mallory).startPerforming())
         .to.be.revertedWithCustomError(w.facility, "Facility_CannotPerform")
         .withArgs(1, 1_000_000n * w.unit - 1n, FIRST_PAYMENT_AT);
-      await w.networkHelpers.time.increaseTo(FIRST_PAYMENT_AT);
-      await w.facility.connect(w.mallory).startPerforming();
+      await w.networkHelpers.time.setNextBlockTimestamp(FIRST_PAYMENT_AT);
+      await expect(w.facility.connect(w.mallory).startPerforming())
+        .to.emit(w.facility, "PerformingStarted")
+        .withArgs(FIRST_PAYMENT_AT, 1_000_000n * w.unit - 1n, 0);
     });
 
     it("refuses while nothing was drawn: the sponsor cannot strand the money", async () => {
@@ -122,7 +127,7 @@ describe("Facility: funding", () => {
         "Facility_CannotPerform",
       );
       await expect(w.facility.declareFailed()).to.be.revertedWithCustomError(w.facility, "Facility_RaiseNotFailed");
-      await w.networkHelpers.time.increaseTo(FIRST_PAYMENT_AT);
+      await w.networkHelpers.time.setNextBlockTimestamp(FIRST_PAYMENT_AT);
       await w.facility.connect(w.mallory).declareFailed();
       expect(await w.facility.state()).to.equal(REFUNDING);
       await w.facility.connect(w.alice).refund(w.alice.address);

@@ -116,6 +116,22 @@ describe("Facility: rules for lettings", () => {
     await draw(LOT_2);
   });
 
+  it("takes a lease that ends with the last of the months agreed on, and none that ends a second later", async () => {
+    const endAt = at("2030-01-31");
+    const letting = {
+      lotId: LOT_1,
+      asset: w.asset,
+      endAt,
+      unpaidSec: 0,
+      yearRentAssets: yearAssets,
+      purchaseAssets: 0,
+    };
+    await w.facility.requireLetting(letting);
+    await expect(w.facility.requireLetting({ ...letting, endAt: endAt + 1 }))
+      .to.be.revertedWithCustomError(w.facility, "Facility_LeaseTooLong")
+      .withArgs(LOT_1, endAt + 1, endAt);
+  });
+
   it("names the numbers", async () => {
     await draw();
     const baseRentAssets = RENT / 4n;

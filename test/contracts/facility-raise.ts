@@ -80,7 +80,11 @@ describe("Facility: raising", () => {
   describe("startFunding", () => {
     it("starts at once when every target is met; anyone may call", async () => {
       await w.raise();
-      await expect(w.facility.connect(w.mallory).startFunding()).to.emit(w.facility, "FundingStarted");
+      const startedAt = RAISE_UNTIL_AT - 100;
+      await w.networkHelpers.time.setNextBlockTimestamp(startedAt);
+      await expect(w.facility.connect(w.mallory).startFunding())
+        .to.emit(w.facility, "FundingStarted")
+        .withArgs(startedAt, 1_000_000n * w.unit);
       expect(await w.facility.state()).to.equal(FUNDING);
     });
 
@@ -95,6 +99,7 @@ describe("Facility: raising", () => {
       await w.raise(500_000n * w.unit - 1n, 200_000n * w.unit);
       const last = w.facility.connect(w.alice).subscribe(SENIOR_CLASS, 1);
       await last;
+      await w.networkHelpers.time.setNextBlockTimestamp(RAISE_UNTIL_AT);
       await expect(w.facility.startFunding()).to.be.revertedWithCustomError(w.facility, "Facility_ClassShort");
       await w.networkHelpers.time.increaseTo(RAISE_UNTIL_AT + 1);
       await w.facility.startFunding();
@@ -133,6 +138,13 @@ describe("Facility: raising", () => {
       await expect(tooEarly).to.be.revertedWithCustomError(w.facility, "Facility_RaiseNotFailed");
       await failed();
       expect(await w.facility.state()).to.equal(REFUNDING);
+    });
+
+    it("is not declared in the last second of the raise, in which money is still taken", async () => {
+      await w.networkHelpers.time.setNextBlockTimestamp(RAISE_UNTIL_AT);
+      await expect(w.facility.declareFailed())
+        .to.be.revertedWithCustomError(w.facility, "Facility_RaiseNotFailed")
+        .withArgs(RAISE_UNTIL_AT, RAISE_UNTIL_AT, FIRST_PAYMENT_AT, 0);
     });
 
     it("is not declared when every minimum is met", async () => {
@@ -185,7 +197,9 @@ describe("Facility: raising", () => {
       await w.facility.connect(w.bob).refund(w.bob.address);
       await w.gate.freeze(w.alice.address, false);
       await w.facility.connect(w.alice).refund(w.alice.address);
-      await w.facility.connect(w.carol).refund(w.bob.address);
+      await expect(w.facility.connect(w.carol).refund(w.bob.address))
+        .to.emit(w.facility, "Refunded")
+        .withArgs(w.carol.address, w.bob.address, SENIOR_CLASS, 50n * w.unit);
       expect(await w.asset.balanceOf(w.target)).to.equal(0);
     });
 
@@ -227,7 +241,9 @@ describe("Facility: raising", () => {
       await w.facility.sync();
       await w.offerLot();
       const snapshot = await w.networkHelpers.takeSnapshot();
-      await w.facility.connect(w.sponsor).cancel();
+      await expect(w.facility.connect(w.sponsor).cancel())
+        .to.emit(w.facility, "RefundingStarted")
+        .withArgs(1_000_000n * w.unit, 77);
       expect(await w.facility.claimableAssets(w.sponsor.address)).to.equal(77);
       await w.facility.connect(w.alice).refund(w.alice.address);
       await w.facility.connect(w.bob).refund(w.bob.address);

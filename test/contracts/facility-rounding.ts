@@ -105,7 +105,7 @@ describe("Facility: rounding", () => {
       expect(await w.facility.releaseAssets(LOT, w.asset)).to.equal(DRAWN + interestDueAssets - 1_005_833n);
     });
 
-    it("M14: start and floor of an auction are rounded down", async () => {
+    it("M14: start and floor of an auction are rounded down, but not to nothing", async () => {
       await w.facility.connect(w.sponsor).startPerforming();
       await w.pay(0n);
       await w.networkHelpers.time.increase(5 * DAY + 1);
@@ -113,6 +113,8 @@ describe("Facility: rounding", () => {
       await w.offerLot(LOT, 1_003n);
       // 77 % of 1,003 are 772.31, and 33 % of 772 are 254.76.
       await expect(w.facility.startAuction(LOT)).to.emit(w.facility, "AuctionStarted").withArgs(LOT, 772, 254);
+      await w.offerLot(OTHER_LOT, 1n);
+      await expect(w.facility.startAuction(OTHER_LOT)).to.emit(w.facility, "AuctionStarted").withArgs(OTHER_LOT, 1, 1);
     });
   });
 
@@ -134,7 +136,7 @@ describe("Facility: rounding", () => {
       .withArgs(LOT, 6, 7);
   });
 
-  it("M10: the part of a sequential class that stays, as of the class above, is rounded up", async () => {
+  it("M10: the part of a sequential class that stays, as of the class above, is rounded up; none stays on its last date", async () => {
     const steps = [
       [FEE, 0],
       [INTEREST, 0],
@@ -148,10 +150,14 @@ describe("Facility: rounding", () => {
       reserveTargetAssets: 0n,
       change: (settings) => {
         const [senior, residual] = settings.classes;
-        const table = { principalKind: SCHEDULED, termMonthCount: 2, scheduledWad: [333_333_333_333_333_333n, 0n] };
+        const table = {
+          principalKind: SCHEDULED,
+          termMonthCount: 3,
+          scheduledWad: [333_333_333_333_333_333n, 10n ** 17n, 0n],
+        };
         const classes = [
           { ...senior!, terms: { ...senior!.terms, ...table } },
-          { ...senior!, terms: { ...senior!.terms, principalKind: SEQUENTIAL } },
+          { ...senior!, terms: { ...senior!.terms, principalKind: SEQUENTIAL, termMonthCount: 2 } },
           residual!,
         ].map((one, i) => ({
           ...one,
@@ -172,6 +178,10 @@ describe("Facility: rounding", () => {
     // 133,333,333,333 of 400,000 stays of the first class: of the second 99,999,999,999.75
     expect(paid.get(`${PRINCIPAL}.0`)?.due).to.equal(266_666_666_667n);
     expect(paid.get(`${PRINCIPAL}.1`)?.due).to.equal(200_000_000_000n);
+    // A tenth of the first class stays beyond the second's term.
+    const last = await w.pay(0n);
+    expect(last.get(`${PRINCIPAL}.0`)?.due).to.equal(360_000_000_000n);
+    expect(last.get(`${PRINCIPAL}.1`)?.due).to.equal(300_000_000_000n);
   });
 
   describe("of days, where payment dates are at one o'clock in the afternoon", () => {
@@ -179,6 +189,7 @@ describe("Facility: rounding", () => {
     const DUE_AT = FIRST_PAYMENT_AT + 13 * HOUR;
     // Of 100,000, less the fee, the reserve and a level payment.
     const LEFT = 89_500_000_000n - 62_194_152_075n;
+    const CAME = 100_000_000_000n;
 
     const renewed = setUpOnce(() =>
       createWorld({
@@ -208,15 +219,38 @@ describe("Facility: rounding", () => {
       });
     }
 
-    for (const [what, cameAt, leftAssets] of [
-      ["in the afternoon of a date is that date's to pass on", DUE_AT + 2 * HOUR, LEFT],
-      ["the next morning only pays what that date lacks", FIRST_PAYMENT_AT + DAY + 9 * HOUR, 0n],
+    for (const [what, breachedAt, trappedAssets] of [
+      ["in the second of a date traps", DUE_AT, LEFT],
+      ["a second after a date does not trap", DUE_AT + 1, 0n],
+    ] as const) {
+      it(`M12: a breach that was shown ${what} its cash, if it is run after the cure`, async () => {
+        await w.payRent(100_000n * w.unit);
+        await w.pledges.setCountry(LOT, "0x4445");
+        await w.networkHelpers.time.setNextBlockTimestamp(breachedAt);
+        await w.facility.declareCountry(LOT);
+        await w.pledges.setCountry(LOT, US);
+        await w.networkHelpers.time.increase(DAY);
+        await w.facility.cureCountry(LOT);
+        expect((await w.pay(0n)).get(`${TRAP}.0`)?.paid).to.equal(trappedAssets);
+      });
+    }
+
+    for (const [what, cameAt, leftAssets, setAside] of [
+      ["in the afternoon of a date is that date's to pass on", DUE_AT + 2 * HOUR, LEFT, []],
+      [
+        "the next morning only pays what that date lacks",
+        FIRST_PAYMENT_AT + DAY + 9 * HOUR,
+        0n,
+        [[0n, 0n, 0n, CAME, CAME, 0n]],
+      ],
     ] as const) {
       it(`M09: money that came ${what}`, async () => {
         await w.networkHelpers.time.increaseTo(cameAt);
-        await w.asset.mint(w.target, 100_000n * w.unit);
+        await w.asset.mint(w.target, CAME);
         await w.facility.sync();
         expect((await w.pay(0n)).get(`${RESIDUAL}.1`)?.paid).to.equal(leftAssets);
+        const events = await w.facility.queryFilter(w.facility.filters.SetAside(), "latest");
+        expect(events.map(({ args }) => [...args])).to.deep.equal(setAside);
       });
     }
   });

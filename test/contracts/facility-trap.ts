@@ -7,6 +7,7 @@ import {
   EARLY_AMORTISATION,
   FEE,
   INTEREST,
+  LOT,
   PERFORMING,
   PRINCIPAL,
   RESERVE,
@@ -103,7 +104,16 @@ describe("Facility: debt service cover", () => {
       expect(paid.get(`${PRINCIPAL}.0`)).to.deep.equal({ due: outstanding, paid: left });
       expect(await w.facility.reserveAssets()).to.equal(reserve);
       expect(await w.facility.ledgerAssets()).to.equal(await w.asset.balanceOf(w.target));
-      await w.pay(900_000n * w.unit); // repays the seniors
+      // With the reserve, this rent repays the seniors to the unit.
+      const rest = outstanding - left;
+      const enough = FEE_ASSETS + rest / 100n + rest - reserve;
+      const snapshot = await w.networkHelpers.takeSnapshot();
+      await w.pay(enough - 1n);
+      expect(await w.facility.outstandingAssets(SENIOR_CLASS)).to.equal(reserve + 1n);
+      expect(await w.facility.reserveAssets()).to.equal(reserve);
+      await snapshot.restore();
+      await w.pay(enough);
+      expect(await w.facility.outstandingAssets(SENIOR_CLASS)).to.equal(0);
       expect(await w.facility.reserveAssets()).to.equal(0);
     });
 
@@ -133,6 +143,12 @@ describe("Facility: debt service cover", () => {
       await w.pay(900_000n * w.unit);
       expect(await state()).to.equal(EARLY_AMORTISATION);
       expect(await w.facility.outstandingAssets(SENIOR_CLASS)).to.equal(0);
+    });
+
+    it("lots may still be let in early amortisation", async () => {
+      await w.pay(0n);
+      expect(await state()).to.equal(EARLY_AMORTISATION);
+      await w.facility.requireLet(LOT, w.asset);
     });
 
     it("no debt service passes", async () => {

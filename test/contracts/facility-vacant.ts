@@ -43,8 +43,9 @@ describe("Facility: a lot whose lessee defaulted", () => {
   it("may be sold 60 days after somebody showed it, for no less than it is worth; the price repays the seniors", async () => {
     const { facility, leaseId, unit } = w;
     await expect(facility.startAuction(LOT_1)).to.be.revertedWithCustomError(facility, "Facility_SeniorsOwed");
-    await facility.connect(w.bob).declareVacant(LOT_1, leaseId);
+    const shown = await facility.connect(w.bob).declareVacant(LOT_1, leaseId);
     const saleFromAt = (await w.networkHelpers.time.latest()) + 60 * DAY;
+    await expect(shown).to.emit(facility, "LotVacant").withArgs(LOT_1, leaseId, saleFromAt);
     await expect(facility.declareVacant(LOT_1, leaseId)).to.be.revertedWithCustomError(
       facility,
       "Facility_VacancyShown",

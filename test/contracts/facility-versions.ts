@@ -61,6 +61,13 @@ describe("a new version of the facilities", () => {
       .withArgs(2, ...codes);
   });
 
+  it("M24: is not added by a stranger", async () => {
+    const { facilities, codes, mallory } = await fresh();
+    await expect(facilities.connect(mallory).addVersion(...codes))
+      .to.be.revertedWithCustomError(facilities, "AccessManagedUnauthorized")
+      .withArgs(mallory.address);
+  });
+
   it("takes no lot, even at the full price, unless the sponsor names it and stands by that", async () => {
     const { facilities, facility, next, asset, rogue, mallory, seize, name, reach } = await fresh();
     await reach("2027-02-15");

@@ -55,7 +55,7 @@ async function refinancingWorld() {
     const principal = outstanding[i]!;
     const { couponBps, callPremiumBps } = dealSettings.classes[i]!.terms;
     const premium = (principal * BigInt(callPremiumBps) + 9_999n) / 10_000n;
-    return { principal, income: premium + thirtyAccrued(principal, BigInt(couponBps), 15, 28) };
+    return { principal, premium, income: premium + thirtyAccrued(principal, BigInt(couponBps), 15, 28) };
   });
   const claims = prices.reduce((sum, { principal, income }) => sum + principal + income, 0n);
   /** Draws of all of the price on the second lot as far as it goes, the rest on the first. */
@@ -144,6 +144,11 @@ describe("Facility: redemption by a new facility", () => {
       await expect(call)
         .to.emit(w.next, "Refinanced")
         .withArgs(await w.facility.getAddress(), w.claims, 0n);
+      for (const [i, { principal, premium, income }] of w.prices.entries())
+        await expect(call)
+          .to.emit(w.facility, "ClassRedeemed")
+          .withArgs(i, income - premium, premium, principal);
+      for (const lotId of [LOT_1, LOT_2]) await expect(call).to.emit(w.facility, "LotRedeemed").withArgs(lotId, w.next);
       for (const i of [A, B]) expect(await w.facility.owedAssets(i)).to.equal(0n);
       expect(await w.facility.ledgerAssets()).to.equal(await w.asset.balanceOf(w.facility));
       expect(await w.next.ledgerAssets()).to.equal(await w.asset.balanceOf(w.next));
@@ -186,7 +191,9 @@ describe("Facility: redemption by a new facility", () => {
     it("pays what the hardware is worth beyond the claims; the old facility winds up for its residual class", async () => {
       await w.setHardware(w.claims + 12_345n);
       await w.nextAt(MID_PERIOD_AT);
-      await w.refinance(w.claims + 12_345n);
+      await expect(w.refinance(w.claims + 12_345n))
+        .to.emit(w.facility, "Redeemed")
+        .withArgs(w.next, w.claims + 12_345n, 12_345n);
       expect(await w.facility.collectionsAssets()).to.equal(12_345n);
       expect(await w.incomes(w.facility.close())).to.deep.equal([
         [0n, 0n],
@@ -228,6 +235,7 @@ describe("Facility: redemption by a new facility", () => {
       await networkHelpers.time.increaseTo(MID_PERIOD_AT);
       await facility.declareAmortisation(1, 0);
       expect(await facility.state()).to.equal(AMORTISING);
+      expect(await facility.callPremiumAssets(A)).to.equal(6_000n * unit);
       expect(await facility.redemptionAssets()).to.equal(priceAt(await networkHelpers.time.latest()));
       const next = await late.funded({ raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") });
       await next.startFunding();
@@ -352,6 +360,7 @@ describe("Facility: redemption by a new facility", () => {
       await w.networkHelpers.time.increaseTo(await w.facility.nextPaymentAt());
       await w.enforceNow();
       await refused(w.refinance(w.claims), "Facility_WrongState", 5n);
+      expect(await w.facility.callPremiumAssets(A), "no call, so no premium").to.equal(0n);
     });
 
     it("M18: on an appraisal that is too old", async () => {
