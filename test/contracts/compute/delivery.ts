@@ -97,8 +97,15 @@ describe("ComputeMarket: delivery", () => {
     expect(await refundOf(rightId)).to.deep.equal([4n * PRICE, 0n, 320_000n]); // 2.4 of the 4 hours are excused
   });
 
+  it("rounds the day's flexibility down", async () => {
+    const { seriesId } = await sold({ flexibilityBps: 1 });
+    await s.record([0, 10, 24], { 3: { curtailed: 100 } });
+    const [event] = await s.eventsOf(s.market.settle(seriesId, 1), "HoursMissed");
+    expect([...(event!["missed"] as bigint[])]).to.deep.equal([0n, 0n, 69n, 31n]); // of 69.12 GPU-seconds
+  });
+
   it("excuses announced maintenance, as often and as long as agreed, and no downtime beside it", async () => {
-    const { seriesId, rightId } = await sold();
+    const { seriesId, rightId } = await sold({ maintenanceSec: 5 * 3600 - 1 });
     await s.reach(hour(-23));
     await s.refuses(s.seller.announce(seriesId, hour(1), hour(2), 0), "NoticeTooShort");
     for (const until of [2, 7]) await s.refuses(s.seller.announce(seriesId, hour(2), hour(until), 0), "BadHour");

@@ -111,17 +111,19 @@ describe("Power", () => {
       ])
         await refuses(payer().open({ ...TERMS, ...changed }, ""), "BadTerms");
       await refuses(payer().open(TERMS, "n".repeat(129)), "NameTooLong");
-      await expect(payer().open({ ...TERMS, capAssetsPerMWh: 10_000n * USD }, "n".repeat(128))).to.emit(
-        s.power,
-        "ProgrammeOpened",
-      );
+      for (const [place, utcOffsetSec] of [-14 * 3600, 14 * 3600].entries()) {
+        const terms = { ...TERMS, toleranceBps: 10_000, utcOffsetSec, capAssetsPerMWh: 10_000n * USD };
+        await expect(payer().open(terms, "n".repeat(128)))
+          .to.emit(s.power, "ProgrammeOpened")
+          .withArgs(place + 1, 1, s.alice, Object.values(terms), "n".repeat(128));
+      }
     });
 
     it("has events only while the site's operator has joined", async () => {
       await payer().open(TERMS, "");
       await refuses(payer().announce(eventOf(1n), ""), "NotJoined");
       await refuses(payer().join(1), "NotAllowed");
-      await operator().join(1);
+      await expect(operator().join(1)).to.emit(s.power, "ProgrammeJoined").withArgs(1);
       await refuses(operator().join(1), "Joined");
       await announced(1n);
       await refuses(payer().quit(1), "NotAllowed");
@@ -134,13 +136,17 @@ describe("Power", () => {
   describe("announce", () => {
     it("takes the price of all that is wanted, rounded up", async () => {
       const terms = { ...eventOf(await joined()), wantedWh: 3, assetsPerMWh: 500_000n };
-      expect(await s.gainOf(s.alice, () => payer().announce(terms, ""))).to.equal(-2n);
+      const announce = () =>
+        expect(payer().announce(terms, "peak"))
+          .to.emit(s.power, "EventAnnounced")
+          .withArgs(1, 1, Object.values(terms), 2, "peak");
+      expect(await s.gainOf(s.alice, announce)).to.equal(-2n);
     });
 
     it("refuses other callers, hours that are not whole or to come, and prices above the cap", async () => {
       const terms = eventOf(await joined());
       await refuses(operator().announce(terms, ""), "NotAllowed");
-      await s.reach(hour(0));
+      await s.time.setNextBlockTimestamp(hour(0));
       for (const [fromAt, untilAt] of [
         [hour(0), hour(1)],
         [hour(1) + 1, hour(2)],
@@ -154,7 +160,8 @@ describe("Power", () => {
         await refuses(payer().announce({ ...terms, assetsPerMWh }, ""), "BadPrice");
       await refuses(payer().announce({ ...terms, wantedWh: 0 }, ""), "BadEnergy");
       await refuses(payer().announce(terms, "n".repeat(129)), "NameTooLong");
-      await payer().announce({ ...terms, fromAt: hour(744), untilAt: hour(768), assetsPerMWh: 5_000n * USD }, "");
+      await s.time.setNextBlockTimestamp(hour(1));
+      await payer().announce({ ...terms, fromAt: hour(745), untilAt: hour(769), assetsPerMWh: 5_000n * USD }, "");
     });
   });
 
@@ -177,7 +184,9 @@ describe("Power", () => {
       await refuses(operator().commit(eventId, LOT_1, 33_601), "BadEnergy").withArgs(33_601, 33_600);
       await operator().commit(eventId, LOT_1, 33_600);
       await refuses(operator().commit(eventId, LOT_2, 16_401), "BadEnergy").withArgs(16_401, 16_400);
-      await operator().commit(eventId, LOT_2, 16_400);
+      await expect(operator().commit(eventId, LOT_2, 16_400))
+        .to.emit(s.power, "LotCommitted")
+        .withArgs(2, eventId, LOT_2, 16_400, 0);
     });
 
     it("curtails a leased lot for no more hours than its lessee has allowed", async () => {
@@ -185,7 +194,7 @@ describe("Power", () => {
       const eventId = await announced(await joined());
       await refuses(operator().commit(eventId, LOT_1, 1), "HoursNotAllowed").withArgs(leaseId, 2, 0);
       await refuses(operator().allow(leaseId, 4), "NotAllowed");
-      await s.power.connect(s.carol).allow(leaseId, 4);
+      await expect(s.power.connect(s.carol).allow(leaseId, 4)).to.emit(s.power, "HoursAllowed").withArgs(leaseId, 4);
       await expect(operator().commit(eventId, LOT_1, 1))
         .to.emit(s.power, "HoursAllowed")
         .withArgs(leaseId, 2);
@@ -256,6 +265,10 @@ describe("Power", () => {
       expect(await likeDaysOf(await committed())).to.deep.equal([1, 2, 5, 6, 7, 8, 9, 12, 13, 14]);
     });
 
+    it("has no like days while the lot was never reported", async () => {
+      expect(await s.power.meterEpochs(await committed())).to.have.length(6);
+    });
+
     it("has weekends as the like days of an event that is on a weekend by the site's clock", async () => {
       // Monday 02:00 UTC is Sunday evening in Texas.
       const eventId = await announced(await joined({ utcOffsetSec: -6 * 3600 }), 14 * 24 + 2);
@@ -288,8 +301,8 @@ describe("Power", () => {
     });
 
     it("pays for no allocated GPU, however little it draws", async () => {
-      const load = during({ wh: 1_400, allocated: 6 * 3600 });
-      expect(await measured(await mining(), load)).to.include({ delivered: 4_200 });
+      const load = during({ wh: 1_400, allocated: 6 * 3600 + 1 });
+      expect(await measured(await mining(), load)).to.include({ delivered: 4_199 }); // of 4,199.4
     });
 
     for (const off of ["down", "curtailed"])
@@ -336,8 +349,20 @@ describe("Power", () => {
       await payer().announce({ ...eventOf(await joined()), assetsPerMWh: 1_500n }, "");
       await operator().commit(1, LOT_1, 1_000);
       await meter(1n, during({ wh: 0 }));
-      await s.power.settle(1);
+      await expect(s.power.settle(1))
+        .to.emit(s.power, "CommitmentSettled")
+        .withArgs(1, 1, LOT_1, [16_000, 16_000, 10, 0, 16_000, false], 1_000, 1);
       expect(await s.income()).to.equal(1n);
+    });
+
+    it("passes nothing on if nothing was given up, and frees the escrow", async () => {
+      const commitmentId = await committed();
+      await meter(commitmentId, () => ({}));
+      expect(await s.power.settle.staticCall(commitmentId)).to.equal(0);
+      await expect(s.power.settle(commitmentId)).not.to.emit(s.leases, "Remitted");
+      await expect(payer().reclaim(1, s.bob))
+        .to.emit(s.power, "EscrowReclaimed")
+        .withArgs(1, s.bob, 50n * USD);
     });
 
     it("waits for the hours after the event, and knows no other commitment", async () => {
@@ -379,9 +404,12 @@ describe("Power", () => {
     it("returns everything 60 days after the event, and nothing is settled any more", async () => {
       const commitmentId = await committed();
       await meter(commitmentId, during({ wh: 0 }));
+      const metered = await s.networkHelpers.takeSnapshot();
+      await s.time.setNextBlockTimestamp(hour(FROM + 2) + 60 * DAY);
+      await refuses(s.power.settle(commitmentId), "TooLate");
+      await metered.restore();
       await s.time.setNextBlockTimestamp(hour(FROM + 2) + 60 * DAY);
       expect(await s.gainOf(s.alice, () => payer().reclaim(1, s.alice))).to.equal(50n * USD);
-      await refuses(s.power.settle(commitmentId), "TooLate");
     });
   });
 });

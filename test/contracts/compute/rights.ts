@@ -31,6 +31,12 @@ describe("ComputeMarket: rights", () => {
     expect(await s.market.balanceOf(s.bob, rightId)).to.equal(20);
   });
 
+  it("are held by nobody under an id without hours", async () => {
+    const emptyId = partOf(rightId, 5, 5);
+    await s.refuses(s.market.refundRight(s.alice, emptyId), "NothingHeld");
+    await lacks(alice.allocate(emptyId, 1, "")).withArgs(s.alice, 0, 1, emptyId);
+  });
+
   it("are split by their holder, inside, at an hour that has not begun", async () => {
     for (const index of [2, 12]) await s.refuses(alice.split(rightId, 1, hour(index)), "BadHour");
     await lacks(bob.split(rightId, 1, hour(5)));

@@ -3,7 +3,7 @@ import { id } from "ethers";
 import { LOT_1 } from "../enforcement-world.ts";
 import { DAY, USD } from "../facility-world.ts";
 import { MODEL } from "../reports.ts";
-import { AUCTIONED, BOND, computeStage, floorOf, hour, partOf, PRICE, PRICING, type Stage } from "./stage.ts";
+import { ALL, AUCTIONED, BOND, computeStage, floorOf, hour, partOf, PRICE, PRICING, type Stage } from "./stage.ts";
 
 describe("ComputeMarket: sales", () => {
   let s: Stage;
@@ -21,15 +21,19 @@ describe("ComputeMarket: sales", () => {
       expect(await s.supplyOf(seriesId)).to.deep.equal([384, 369, 15, 0, 0, 0]);
       for (const [index, count] of [
         [-1, 0],
-        [1, 0],
+        [1.5, 0],
         [2, 3],
         [6, 3],
         [7, 0],
         [48, 0],
       ] as const)
         expect(await s.market.soldGpuCount(LOT_1, hour(index))).to.equal(count);
+      await s.buy(s.bob, seriesId, 0, 1, 1);
+      expect(await s.market.soldGpuCount(LOT_1, hour(0))).to.equal(1);
       await s.refuses(s.buy(s.alice, seriesId, 2, 7, 1, PRICE - 1n), "PriceAbove");
       await s.refuses(s.buy(s.alice, seriesId, 2, 7, 0), "BadGpuCount");
+      await s.seller.reclaim(seriesId, hour(6));
+      expect(await s.market.soldGpuCount(LOT_1, hour(6))).to.equal(0);
     });
 
     it("sells no more GPUs than are free in the fullest hour, all or none", async () => {
@@ -116,6 +120,26 @@ describe("ComputeMarket: sales", () => {
       expect(await quoted(seriesId, 40, 42)).to.equal(2_512_516n); // 1,001 Wh
     });
 
+    it("may be as high as the cap", async () => {
+      expect(await quoted(await s.issue({}, floorOf(5n * USD)), 0, 1)).to.equal(5n * USD);
+    });
+
+    it("takes a day's energy only if the GPUs were available for half of it, and rounds design power down", async () => {
+      await s.registry.addModel("odd", 10_001);
+      await s.registry.connect(s.sponsor).registerLot(1, id("odd"), 1, USD, 1, id("odd"));
+      await s.registry.attest(3, 2, 2n ** 40n, id("report"));
+      const energyOf = async (seriesId: bigint) => (await s.market.statusOf(seriesId)).gpuHourWh;
+      expect(await energyOf(await s.issue({ lotId: 3n, gpuCount: 1, modelId: id("odd") }))).to.equal(15_001);
+
+      const seriesId = await s.issue();
+      await s.buy(s.alice, seriesId, 0, 48, 1);
+      await s.record([0, 24, 48], { 0: { down: 12 * ALL + 1 }, 24: { down: 12 * ALL } });
+      for (const energyWh of [1_050, 2_000]) {
+        await s.market.settle(seriesId, 1);
+        expect(await energyOf(seriesId)).to.equal(energyWh);
+      }
+    });
+
     it("keeps an operator from giving a pledged lot's hours to an accomplice", async () => {
       const seriesId = await s.issue({ pricing: { ...PRICING, startAssets: 1n } }, floorOf(1n));
       await s.index.setRate(id(MODEL), hour(-120), 3n * 10n ** 18n + 19n * 10n ** 11n);
@@ -197,8 +221,11 @@ describe("ComputeMarket: sales", () => {
       await s.refuses(s.market.fillOrder(2), "SoldOut");
       await s.refuses(s.market.closeOrder(2), "NotAllowed");
       expect(await s.gainOf(s.alice, () => s.market.connect(s.alice).closeOrder(2))).to.equal(12n * USD);
+      const expiring = await s.networkHelpers.takeSnapshot();
       await s.time.setNextBlockTimestamp(hour(20));
       await s.refuses(s.market.fillOrder(1), "TooLate");
+      await expiring.restore();
+      await s.time.setNextBlockTimestamp(hour(20));
       expect(await s.gainOf(s.alice, () => s.market.closeOrder(1))).to.equal(16n * USD);
       await s.refuses(s.market.closeOrder(1), "OrderNotOpen");
     });
@@ -209,12 +236,16 @@ describe("ComputeMarket: sales", () => {
       await s.seller.setFloor(seriesId, floorOf(4n * USD));
       const setAt = await s.time.latest();
       await s.refuses(s.seller.fillOrder(1), "TooEarly").withArgs(setAt + 3600);
+      await s.time.setNextBlockTimestamp(setAt + 3600);
+      await s.market.fillOrder(1);
     });
 
     it("are refused if they could never be filled", async () => {
       const seriesId = await s.issue();
       for (const more of [{ hourCount: 0 }, { hourCount: 169 }, { expiresAt: 1 }, { expiresAt: hour(48) + 1 }])
         await s.refuses(place(seriesId, more), "BadOrder");
+      await s.time.setNextBlockTimestamp(hour(-5));
+      await s.refuses(place(seriesId, { expiresAt: hour(-5) }), "BadOrder");
       for (const gpuCount of [0, 9]) await s.refuses(place(seriesId, { gpuCount }), "BadGpuCount");
       await s.refuses(place(seriesId, { maxPriceAssets: USD - 1n }), "PriceBelow");
       await s.refuses(place(seriesId, {}, "k".repeat(1025)), "KeyTooLong");
@@ -289,14 +320,16 @@ describe("ComputeMarket: sales", () => {
       const seriesId = await s.issue({ lotId: 3n, gpuCount: 65, forward: { gpuCount: 65, closesAt: hour(-24) } });
       const frozen = s.market.connect(s.mallory);
       await s.refuses(frozen.bid(seriesId, 1, USD), "BadGpuCount").withArgs(1, 2, 65);
-      for (let i = 0; i < 64; ++i) await frozen.bid(seriesId, 2, USD);
+      for (let i = 0; i < 64; ++i) await frozen.bid(seriesId, 2, i < 63 ? PRICE : USD);
       await s.asset.setBlacklisted(s.mallory, true);
       await s.refuses(s.market.connect(s.alice).bid(seriesId, 65, USD), "PriceBelow");
-      await s.market.connect(s.alice).bid(seriesId, 65, USD + 1n);
+      await s.market.connect(s.bob).bid(seriesId, 2, USD + 1n);
+      expect(await s.market.keptAssets(s.mallory)).to.equal(96n * USD);
+      await s.market.connect(s.alice).bid(seriesId, 65, PRICE + 1n);
       await s.reach(hour(-24));
       await s.market.clear(seriesId);
       expect(await s.market.balanceOf(s.alice, seriesId)).to.equal(65 * 48);
-      expect(await s.gainOf(s.bob, () => frozen.collect(s.bob))).to.equal(128n * 48n * USD);
+      expect(await s.gainOf(s.bob, () => frozen.collect(s.bob))).to.equal(96n * (63n * PRICE + USD));
       await s.refuses(frozen.collect(s.bob), "NothingHeld");
     });
   });

@@ -99,6 +99,13 @@ describe("ComputeMarket: series", () => {
       await s.issue({ ...MARCH, ...service({ refundCapBps: 10_000, noticeSec: 3600 }) });
     });
 
+    it("takes a window that begins in 366 days, and no auction that closes now", async () => {
+      await s.time.setNextBlockTimestamp(hour(-48));
+      await s.issue({ fromAt: hour(364 * 24), untilAt: hour(365 * 24) });
+      await s.time.setNextBlockTimestamp(hour(-24));
+      await s.refuses(s.issue(AUCTIONED), "BadForward");
+    });
+
     it("wants every level of evidence to last to the window's end", async () => {
       for (const level of [1, 2]) {
         await s.registry.renew(LOT_1, level, hour(48) - 1, id("report"));
@@ -208,7 +215,7 @@ describe("ComputeMarket: series", () => {
       for (const [day, assets] of [
         [-9, 9n * USD],
         [-8, 2_400_000n],
-        [-2, 2_600_000n],
+        [-2, 2_600_001n],
       ] as const)
         await s.fix(day, assets);
       await s.time.setNextBlockTimestamp(hour(-14));
@@ -255,6 +262,16 @@ describe("ComputeMarket: series", () => {
       expect([...(await s.market.refundOf(rightId, 1))]).to.deep.equal([96n * USD, 0n, (5n * PRICE) / 10n]);
     });
 
+    it("penalises all hours that are left if the notice would reach none of them", async () => {
+      const seriesId = await s.issue();
+      const rightId = await s.buy(s.mallory, seriesId, 40, 48, 1);
+      await s.registry.connect(s.sponsor).passLot(LOT_1, s.mallory);
+      await s.registry.connect(s.mallory).retireLot(LOT_1);
+      await s.time.setNextBlockTimestamp(hour(24));
+      await s.market.declareVoid(seriesId);
+      expect([...(await s.market.refundOf(rightId, 1))]).to.deep.equal([8n * PRICE, 0n, (8n * PRICE) / 10n]);
+    });
+
     it("gives a week to attest a swapped board, and forgets an old doubt", async () => {
       const seriesId = await s.issue(MARCH);
       await s.refuses(s.market.doubt(seriesId), "NoDoubt");
@@ -270,8 +287,11 @@ describe("ComputeMarket: series", () => {
       const doubtedAt = await s.time.latest();
       await s.refuses(s.market.declareVoid(seriesId), "TooEarly").withArgs(doubtedAt + 7 * DAY);
       await s.refuses(s.market.doubt(seriesId), "TooEarly").withArgs(doubtedAt + 9 * DAY);
+      const doubted = await s.networkHelpers.takeSnapshot();
       await s.time.setNextBlockTimestamp(doubtedAt + 9 * DAY);
       await s.refuses(s.market.declareVoid(seriesId), "NoDoubt");
+      await doubted.restore();
+      await s.time.setNextBlockTimestamp(doubtedAt + 9 * DAY);
       await s.market.doubt(seriesId);
       await s.time.setNextBlockTimestamp((await s.time.latest()) + 7 * DAY);
       await s.market.declareVoid(seriesId);
