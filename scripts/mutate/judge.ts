@@ -80,6 +80,11 @@ async function record(worker: Worker, file: string): Promise<(Answer & { wholeMs
   return answer && { ...answer, wholeMs: performance.now() - beganMs };
 }
 
+/** The failure of tests whose process was ended, because it took too long or too much memory. */
+function noAnswerOf(tests: Test[]): NonNullable<Answer["failure"]> {
+  return { title: `tests ${tests.map(({ place }) => place + 1).join(", ")}`, isTimeout: true, message: "no answer" };
+}
+
 function listOf<K, T>(map: Map<K, T[]>, key: K): T[] {
   if (!map.has(key)) map.set(key, []);
   return map.get(key)!;
@@ -142,8 +147,7 @@ export function makeJudge(
       let judges = group.filter((test) => !unsound.has(keyOf(test)));
       while (judges.length > 0) {
         const answer = await run(worker, fault.id, judges);
-        if (answer === undefined) return { fault, result: "out of time", killer: group[0]!.file, reachedBy };
-        const { failure } = answer;
+        const failure = answer === undefined ? noAnswerOf(judges) : answer.failure;
         if (failure === undefined) break;
         const killer = judges.find(({ place }) => place === failure.test);
         const name = killer ? keyOf(killer) : `${group[0]!.file}: ${failure.title}`;

@@ -6,6 +6,7 @@ import { ownEnvironment } from "./build.ts";
 import type { Answer, Task } from "./worker.ts";
 
 const WORKER = join(import.meta.dirname, "worker.ts");
+const MEMORY_LIMIT = new URL("memoryLimit.ts", import.meta.url).href;
 const MAX_MEMORY_BYTES = 1.5e9;
 
 export interface Worker {
@@ -23,7 +24,7 @@ export function startWorker(copy: string): Worker {
     const fresh = fork(WORKER, [], {
       cwd: copy,
       env,
-      execArgv: TEST_PROCESS.execArgv,
+      execArgv: [...TEST_PROCESS.execArgv, "--import", MEMORY_LIMIT],
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
     child = fresh;
