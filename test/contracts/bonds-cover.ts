@@ -78,6 +78,20 @@ describe("Bonds: cover", () => {
     expect([await left(0), await left(1), await left(2)]).to.deep.equal([10n, 0n, 1000n]);
   });
 
+  it("pays no loss that was proven in the second in which it was given", async () => {
+    await ethers.provider.send("evm_setAutomine", [false]);
+    try {
+      await give(1000n);
+      await w.slash(300n);
+      await ethers.provider.send("evm_mine", []);
+    } finally {
+      await ethers.provider.send("evm_setAutomine", [true]);
+    }
+    expect((await w.bonds.coverAt(1, 0)).givenAt).to.equal((await w.bonds.losses(lossId)).provenAt);
+    await w.bonds.meetLoss(lossId, 9);
+    expect([await left(0), (await w.bonds.losses(lossId)).assets]).to.deep.equal([1000n, 200n]);
+  });
+
   it("owes nothing to the treasury, for an oracle, or where the bond met it all", async () => {
     await give(1000n);
     await w.slash(300n, { injured: w.treasury.address });
@@ -102,7 +116,9 @@ describe("Bonds: cover", () => {
     await networkHelpers.time.setNextBlockTimestamp(untilAt);
     await refused(own.endCover(1, 0, w.insurer), "Bonds_CoverStands", 1, 0, untilAt, untilAt);
     await networkHelpers.time.setNextBlockTimestamp(untilAt + 1n);
-    await expect(own.endCover(1, 0, w.injured)).to.changeTokenBalance(ethers, w.coin, w.injured, 70n);
+    const ended = own.endCover(1, 0, w.injured);
+    await expect(ended).to.changeTokenBalance(ethers, w.coin, w.injured, 70n);
+    await expect(ended).to.emit(w.bonds, "CoverEnded").withArgs(1, 0, w.insurer, w.injured, 70n);
     await refused(own.endCover(1, 0, w.insurer), "Bonds_NoAmount");
     await expect(own.endCover(1, 1, w.insurer)).to.revert(ethers);
   });

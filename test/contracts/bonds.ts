@@ -31,10 +31,24 @@ describe("Bonds", () => {
       await deploy({ unbondingSec: windowsSec + 1n });
     });
 
+    it("refuses an unbonding time that is longer than a lot answers for its former devices", async () => {
+      const formerSec = await w.registry.formerRootSec();
+      await refused(deploy({ unbondingSec: formerSec + 1n }), "Bonds_UnbondingTooLong", formerSec + 1n, formerSec);
+      await deploy({ unbondingSec: formerSec });
+    });
+
+    it("tells its settings", async () => {
+      const addresses = await Promise.all([w.coin, w.registry, w.windows, w.treasury].map((one) => one.getAddress()));
+      await expect(w.bonds.deploymentTransaction())
+        .to.emit(w.bonds, "Opened")
+        .withArgs(w.coin, [...addresses, UNBONDING_SEC, 500n, ORACLE_BOND, world.BOUNTY_BPS]);
+    });
+
     it("refuses shares above the whole, and no treasury", async () => {
       await refused(deploy({ lotBondBps: 10_001n }), "Bonds_BadShares", 10_001n, world.BOUNTY_BPS);
       await refused(deploy({ proverBountyBps: 10_001n }), "Bonds_BadShares", 500n, 10_001n);
       await refused(deploy({ treasury: ZeroAddress }), "Bonds_NoAddress");
+      await deploy({ lotBondBps: 10_000n, proverBountyBps: 10_000n });
     });
 
     it("says what a lot's and an oracle's bond have to hold; the share of an odd cost is rounded up", async () => {
@@ -98,7 +112,7 @@ describe("Bonds", () => {
       );
       await networkHelpers.time.setNextBlockTimestamp(unbondsAt);
       const sent = operator().withdraw(w.lotBond, w.stranger);
-      await expect(sent).to.emit(w.bonds, "Withdrawn");
+      await expect(sent).to.emit(w.bonds, "Withdrawn").withArgs(w.lotBond, w.operator, w.stranger, 400n, 400n);
       await expect(sent).to.changeTokenBalances(ethers, w.coin, [w.bonds, w.stranger], [-400n, 400n]);
       expect(await stakeOf()).to.deep.equal([600n, 0n, unbondsAt]);
       await refused(
@@ -121,6 +135,7 @@ describe("Bonds", () => {
         .to.emit(w.bonds, "UnbondingCancelled")
         .withArgs(w.lotBond, w.operator.address, 401n);
       expect((await stakeOf()).slice(0, 2)).to.deep.equal([1000n, 0n]);
+      expect(await w.bonds.standingAssets(w.lotBond)).to.equal(1000n);
       await refused(
         operator().cancelUnbonding(w.lotBond),
         ...(["Bonds_NotUnbonding", w.lotBond, w.operator.address] as const),
@@ -199,7 +214,11 @@ describe("Bonds", () => {
     it("gives the bounty, burns, and credits the rest as claims; the parts are the whole, to the unit", async () => {
       await expect(w.slash(333n, { bps: [1_000n, 2_500n] }))
         .to.emit(w.bonds, "Slashed")
-        .withArgs(w.lotBond, FAULT, w.injured.address, 333n, 333n, w.prover.address, 33n, 83n);
+        .withArgs(w.lotBond, FAULT, w.injured.address, 333n, 333n, w.prover.address, 33n, 83n)
+        .and.to.emit(w.bonds, "Credited")
+        .withArgs(w.prover, 33n)
+        .and.to.emit(w.bonds, "Credited")
+        .withArgs(w.injured, 217n);
       expect(await w.bonds.claimableAssets(w.prover)).to.equal(33n);
       expect(await w.bonds.claimableAssets(w.injured)).to.equal(217n);
       expect(await w.bonds.burnedAssets()).to.equal(83n);
@@ -207,6 +226,14 @@ describe("Bonds", () => {
       expect(await stakeOf()).to.deep.equal([667n, 0n, 0n]);
       const claimed = w.bonds.claim(w.injured);
       await expect(claimed).to.changeTokenBalances(ethers, w.coin, [w.bonds, w.injured], [-217n, 217n]);
+      await expect(claimed).to.emit(w.bonds, "Claimed").withArgs(w.injured, w.injured, 217n);
+    });
+
+    it("leaves the injured nothing where the bounty and the burned part are the whole", async () => {
+      await w.slash(1000n, { bps: [9_000n, 1_000n] });
+      expect(await w.bonds.claimableAssets(w.prover)).to.equal(900n);
+      expect(await w.bonds.burnedAssets()).to.equal(100n);
+      expect(await w.bonds.claimableAssets(w.injured)).to.equal(0n);
     });
 
     it("gives what has no receiver to the treasury", async () => {

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { ZeroAddress } from "ethers";
 import { commitmentOf, meterWordsOf } from "../../server/protocol/telemetry/report.ts";
 import { Disputes__factory } from "../../types/factories/bond/Disputes__factory.ts";
 import { deployFaults, ethers, networkHelpers } from "./faults-world.ts";
@@ -155,14 +156,20 @@ describe("Disputes", () => {
   it("E06: the right answer: the disputer's bond is the loser's, and the lot's is whole", async () => {
     await dispute();
     await expect(rule(false)).to.be.revertedWithCustomError(world.disputes, "Disputes_WrongState");
-    await answer();
+    const at = BigInt(await networkHelpers.time.latest()) + 10n;
+    await networkHelpers.time.setNextBlockTimestamp(at);
+    await expect(answer())
+      .to.emit(world.disputes, "Answered")
+      .withArgs(1, hashOf("answer"), at + RULING_SEC);
     await expect(answer()).to.be.revertedWithCustomError(world.disputes, "Disputes_WrongState");
     await rule(false);
     expect(await stateOf()).to.equal(OPERATOR_WON);
     expect(await bondLeft()).to.equal(LOT_BOND);
     expect(await claims()).to.deep.equal({ here: [0n, 5_000n, 3_000n, 0n], there: [0n, 0n, 0n, 0n] });
     expect(await world.disputes.burnedAssets()).to.equal(2_000n);
-    await world.disputes.connect(world.operator).claimTo(world.operator);
+    await expect(world.disputes.connect(world.operator).claimTo(world.operator))
+      .to.emit(world.disputes, "Claimed")
+      .withArgs(world.operator, world.operator, 5_000n);
     expect(await world.coin.balanceOf(world.operator)).to.equal(105_000n);
     await expect(world.disputes.connect(world.operator).claimTo(world.operator)).to.be.revertedWithCustomError(
       world.disputes,
@@ -188,7 +195,9 @@ describe("Disputes", () => {
     const { deadlineAt } = await world.disputes.disputes(1);
     await networkHelpers.time.setNextBlockTimestamp(deadlineAt);
     await expect(rule(true)).to.be.revertedWithCustomError(world.disputes, "Disputes_Late");
-    await world.disputes.close(1);
+    await expect(world.disputes.close(1))
+      .to.emit(world.disputes, "Decided")
+      .withArgs(1, UNDECIDED, 0, ZeroAddress, ZeroAddress, 500n);
     expect(await stateOf()).to.equal(UNDECIDED);
     expect(await bondLeft()).to.equal(LOT_BOND);
     expect(await claims()).to.deep.equal({ here: [9_500n, 0n, 0n, 0n], there: [0n, 0n, 0n, 0n] });
@@ -301,6 +310,15 @@ describe("Disputes", () => {
       .to.be.revertedWithCustomError(disputes, "Disputes_UnbondingTooShort")
       .withArgs(unbondingSec, unbondingSec);
     await deploy(unbondingSec - windowsSec - 1n);
+  });
+
+  it("may burn all that the winner does not get, and tells its settings", async () => {
+    const { admin, manager, settings, coin, registry, telemetry, bonds } = world;
+    const disputes = await new Disputes__factory(admin).deploy(manager, { ...settings, burnBps: 5000 });
+    const addresses = await Promise.all([coin, registry, telemetry, bonds].map((one) => one.getAddress()));
+    await expect(disputes.deploymentTransaction())
+      .to.emit(disputes, "Opened")
+      .withArgs([...addresses, STAKE, 5000n, ANSWER_SEC, RULING_SEC]);
   });
 
   it("refuses settings that would make losing free, or leave no time", async () => {

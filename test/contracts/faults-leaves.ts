@@ -141,6 +141,32 @@ describe("Faults: leaves", () => {
       await expect(at.world.faults.proveFallenCounter(...call(second, next))).to.emit(at.world.telemetry, "Halted");
     });
 
+    it("is none: between two readings of one epoch", async () => {
+      const filed = await at.liars.file([at.reading(), at.reading({}, { lotId: 2n, sequenceIndex: 1n })]);
+      const leaves = deviceLeavesOf(filed.report.epoch, filed.readings);
+      const statement = statementCall(filed);
+      const [before, after] = [leafCall(leaves[1]!, leaves), leafCall(leaves[3]!, leaves)];
+      const { faults, prover } = at.world;
+      await expect(
+        faults.proveFallenCounter(at.config, statement, after, statement.report, filed.submittedAt, before, prover),
+      )
+        .to.be.revertedWithCustomError(faults, "Faults_NotNext")
+        .withArgs(filed.report.epoch, filed.report.epoch);
+    });
+
+    it("costs with 72 epochs between the node's two readings, and is none with 73", async () => {
+      const forgotten = await at.liars.file([at.reading({}, { sequenceIndex: 0n })]);
+      const known = await at.liars.file([at.reading({}, { sequenceIndex: 0n })]);
+      for (let i = 0; i < 72; i++) await at.liars.pen.fileSkip();
+      const next = await at.liars.file([at.reading({}, { sequenceIndex: 1n })]);
+      await expect(at.world.faults.proveFallenCounter(...call(forgotten, next)))
+        .to.be.revertedWithCustomError(at.world.faults, "Faults_NotNext")
+        .withArgs(next.report.epoch, forgotten.report.epoch);
+      await expect(at.world.faults.proveFallenCounter(...call(known, next)))
+        .to.emit(at.world.telemetry, "Halted")
+        .withArgs(next.report.epoch);
+    });
+
     it("is none: after a report that is not on-chain: whoever makes one up could frame honest oracles", async () => {
       const madeUp = await at.liars.report([at.reading({ energyEndMJ: 3_000_000n })]);
       const [first, second] = await hours(2_000_000n);
@@ -222,6 +248,17 @@ describe("Faults: leaves", () => {
           ZeroAddress,
         ),
       ).to.be.revertedWithCustomError(at.world.faults, "Faults_NotNodeKey");
+    });
+
+    it("is none: what the newest node signed", async () => {
+      const filed = await at.liars.file([at.reading({}, { nodeId: 2n })]);
+      const { reading, readingHash, signature } = filed.readings[0]!;
+      const proof = readingProof({ ...reading, leafIndex: 0, readingHash, signature }, filed);
+      const { faults, points, prover } = at.world;
+      const { publicX, publicY } = points[1]!;
+      await expect(faults.proveFalseSignature(at.config, statementCall(filed), proof, publicX, publicY, prover))
+        .to.be.revertedWithCustomError(faults, "Faults_SignatureHolds")
+        .withArgs(2);
     });
 
     it("is none: the state's leaf, or a device's hour", async () => {

@@ -1,6 +1,7 @@
 // Reports that cannot both be and hours that cannot be: shown, they cost their signers their bonds, once; and no proof is
 // to be made of what honest oracles sign.
 import { expect } from "chai";
+import { concat } from "ethers";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import {
   deviceLeavesOf,
@@ -17,6 +18,7 @@ import { NEVER_AT, hashOf, oracleWallets } from "./reports.ts";
 describe("Faults: reports and hours", () => {
   const at = new Stage();
   const WHOLE = 5n * ORACLE_BOND;
+  const TWO_REPORTS = 1;
 
   describe("E04: two reports", () => {
     const pair = async (byA?: number[], byB?: number[], change = { dataHash: hashOf("another") }) => {
@@ -38,7 +40,13 @@ describe("Faults: reports and hours", () => {
 
     it("cost a single signer, and stop nothing: one faulty oracle halts no telemetry", async () => {
       const [a, b] = await pair([1], [0, 1, 3]);
-      await expect(at.prove(twoReports(at.config, a, b)!)).not.to.emit(at.world.telemetry, "Halted");
+      const proven = at.prove(twoReports(at.config, a, b)!);
+      await expect(proven).not.to.emit(at.world.telemetry, "Halted");
+      const { faults, oracles, prover } = at.world;
+      const fault = [TWO_REPORTS, a.report.configDigest, a.report.epoch, oracles[1]!.address] as const;
+      await expect(proven)
+        .to.emit(faults, "Proven")
+        .withArgs(await faults.faultIdOf(...fault), ...fault, prover, ORACLE_BOND);
       expect(await at.bonds()).to.deep.equal([WHOLE, WHOLE - ORACLE_BOND, WHOLE, WHOLE]);
       expect(await at.world.telemetry.haltedFromEpoch()).to.equal(0);
     });
@@ -176,6 +184,21 @@ describe("Faults: reports and hours", () => {
       });
     });
 
+    it("costs: a lot whose line in the report breaks off before the number of its GPUs", async () => {
+      const made = await at.liars.sign(await at.liars.report([at.reading({}, { lotId: 2n })]));
+      const leaves = deviceLeavesOf(made.report.epoch, made.readings);
+      const whole = statementCall(made);
+      const report = { ...whole.report, meterWords: whole.report.meterWords.slice(0, 5) };
+      const digest = await at.world.telemetry.reportDigest(report);
+      const parts = at.world.oracles.slice(0, 3).map(({ signingKey }) => signingKey.sign(digest).compactSerialized);
+      await at.costs({
+        verb: "proveFalseLeaf",
+        epoch: made.report.epoch,
+        says: "",
+        args: [at.config, { ...whole, report, signatures: concat(parts) as Hex }, leafCall(leaves[0]!, leaves)],
+      });
+    });
+
     it("is none: any hour at its bounds", async () => {
       const [leaf] = deviceLeavesOf(at.liars.pen.epoch, [at.reading()]) as [DeviceLeaf];
       const edges = {
@@ -189,7 +212,14 @@ describe("Faults: reports and hours", () => {
         flagsBitmap: 15,
         droppedCount: 0xffff_ffff,
       };
-      for (const device of [edges, { availableSec: 0n, allocatedSec: 0n, smActiveMilliSec: 0n, curtailedSec: 3600n }]) {
+      const off = {
+        availableSec: 0n,
+        allocatedSec: 0n,
+        smActiveMilliSec: 0n,
+        curtailedSec: 3600n,
+        energyEndMJ: leaf.device.energyStartMJ,
+      };
+      for (const device of [edges, off]) {
         await at.again();
         const honest = { ...leaf, device: { ...leaf.device, ...device } };
         const filed = await at.liars.file([at.reading()], [honest]);

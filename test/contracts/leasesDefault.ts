@@ -117,6 +117,17 @@ describe("Leases: default", () => {
       await expect(leases.declareDefault(1, 0)).to.emit(leases, "Defaulted");
     });
 
+    it("frees the lot from the lease's end on, to the second, though the last period is not settled", async () => {
+      const { leases, open, endAt } = await defaulted();
+      await time.setNextBlockTimestamp(endAt - 1);
+      await expect(open({ startAt: ENDS[2] }))
+        .to.be.revertedWithCustomError(leases, "Lease_LotLeased")
+        .withArgs(LOT_ID, 1);
+      await time.setNextBlockTimestamp(endAt);
+      await open({ startAt: ENDS[2] });
+      expect(await leases.leaseOf(LOT_ID)).to.equal(2);
+    });
+
     it("M13: refuses a second time, by another period too", async () => {
       const { leases, endAt, record } = await defaulted();
       await record(endAt, whole(endAt));

@@ -110,6 +110,9 @@ describe("Leases: early end, purchase, renewal", () => {
         .withArgs(1, ENDS[2] - 3600, ENDS[2]);
       await time.setNextBlockTimestamp(noticeAt + 1);
       await expect(leases.connect(lessee).terminate(1)).to.emit(leases, "Terminated").withArgs(1, ENDS[2], 2);
+      // An end between two periods shortens neither.
+      expect(await leases.periodAt(1, 1)).to.deep.equal([ENDS[1], ENDS[2]]);
+      expect(await leases.periodAt(1, 2)).to.deep.equal([ENDS[2], ENDS[3]]);
     });
 
     it("refuses all but the lessee, an end that is none, a second notice, a broken lease and an unknown one", async () => {
@@ -197,6 +200,18 @@ describe("Leases: early end, purchase, renewal", () => {
       await expect(without.leases.connect(without.lessee).purchase(1))
         .to.be.revertedWithCustomError(leases, "Lease_NoOption")
         .withArgs(1);
+    });
+
+    it("in the lease's last hour is no early end, and the lien's holder cannot end the options after it", async () => {
+      const { leases, lessee, payee } = await settled(2, clauses);
+      for (const periodIndex of [0, 1]) await leases.connect(lessee).pay(1, periodIndex, BASE);
+      await time.setNextBlockTimestamp(april - 1);
+      await expect(leases.connect(lessee).purchase(1))
+        .to.emit(leases, "Purchased")
+        .withArgs(1, lessee, payee, PRICE, 0, 3);
+      await expect(leases.connect(payee).endOptions(1))
+        .to.be.revertedWithCustomError(leases, "Lease_Bought")
+        .withArgs(1, lessee);
     });
 
     it("refuses from the lease's end on", async () => {

@@ -1,7 +1,8 @@
 import { expect } from "chai";
-import { ZeroAddress } from "ethers";
+import { TypedDataEncoder, ZeroAddress } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { LOT_1, enforcementWorld, openLease, settle, signTerms, type EnforcementWorld } from "./enforcement-world.ts";
+import { TERMS_TYPES } from "./leasesStage.ts";
 import { setUpOnce } from "./setUpOnce.ts";
 
 // A lot that its lessee buys of an operator or a wallet: the money and the lot change hands together, or not at all.
@@ -37,9 +38,10 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
 
   it("goes back 30 days later where the operator kept the lot, and the lot can be let again", async () => {
     const leaseId = await letTo(w.sponsor.address);
-    const bought = buy(leaseId);
-    await expect(bought).to.emit(w.leases, "PriceHeld");
+    const bought = await buy(leaseId);
     const untilAt = (await w.networkHelpers.time.latest()) + 30 * DAY;
+    await expect(bought).to.emit(w.leases, "PriceHeld").withArgs(leaseId, w.sponsor, price, untilAt);
+    expect(await w.leases.soldAssets(w.sponsor, w.asset)).to.equal(price);
     expect(await w.leases.heldAssets(w.sponsor, w.asset)).to.equal(price);
     await settle(w, leaseId, 0n);
     await w.networkHelpers.time.setNextBlockTimestamp(untilAt - 1);
@@ -49,7 +51,10 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     await w.networkHelpers.time.setNextBlockTimestamp(untilAt);
     await expect(w.leases.connect(w.mallory).endPurchase(leaseId))
       .to.emit(w.leases, "PurchaseUndone")
-      .withArgs(leaseId, w.alice.address);
+      .withArgs(leaseId, w.alice.address)
+      .and.to.emit(w.leases, "PriceFreed")
+      .withArgs(leaseId, w.alice, price);
+    expect(await w.leases.soldAssets(w.sponsor, w.asset)).to.equal(0n);
     expect([await collectable(w.alice.address), await collectable(w.sponsor.address)]).to.deep.equal([price, 0n]);
     await expect(w.leases.connect(w.alice).collect(w.asset)).to.changeTokenBalance(w.ethers, w.asset, w.alice, price);
     expect(await w.leases.heldAssets(w.sponsor, w.asset)).to.equal(0n);
@@ -83,7 +88,11 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     const leaseId = await letTo(w.sponsor.address);
     await buy(leaseId);
     await w.registry.connect(w.sponsor).passLot(LOT_1, w.leases);
-    await w.leases.connect(w.sponsor).handOver(leaseId);
+    await expect(w.leases.connect(w.sponsor).handOver(leaseId))
+      .to.emit(w.leases, "PriceFreed")
+      .withArgs(leaseId, w.sponsor, price)
+      .and.to.emit(w.leases, "HandedOver")
+      .withArgs(leaseId, w.alice);
     expect((await w.registry.lot(LOT_1)).operator).to.equal(w.alice.address);
     expect(await collectable(w.sponsor.address)).to.equal(price);
   });
@@ -113,6 +122,23 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     expect(await collectable(w.alice.address)).to.equal(price);
   });
 
+  it("goes back from a contract with the lien a year after an unsettled lease's end, and only if it could be asked", async () => {
+    const leaseId = await letTo(w.sponsor.address);
+    const holder = await (await w.ethers.deployContract("MockActor")).getAddress();
+    await w.leases.connect(await lienOf(holder)).takeRent(leaseId);
+    await buy(leaseId);
+    const yearAt = Number((await w.leases.lease(leaseId)).status.endAt) + 365 * DAY;
+    await w.networkHelpers.time.setNextBlockTimestamp(yearAt - 1);
+    await expect(w.leases.endPurchase(leaseId)).to.be.revertedWithCustomError(w.leases, "Lease_NotEnded");
+    await w.networkHelpers.time.setNextBlockTimestamp(yearAt);
+    // The caller must leave twice the 2,000,000 gas that the holder gets for the hand-over.
+    await expect(w.leases.endPurchase.staticCall(leaseId, { gasLimit: 4_000_000, blockTag: "pending" }))
+      .to.be.revertedWithCustomError(w.leases, "Lease_NoAnswer")
+      .withArgs(holder);
+    await w.leases.endPurchase(leaseId);
+    expect(await collectable(w.alice.address)).to.equal(price);
+  });
+
   it("counts as cash of a facility that took the lease over, which has it once anyone hands the lot over", async () => {
     const leaseId = await letTo(w.sponsor.address);
     await w.perform();
@@ -135,7 +161,9 @@ describe("Leases: terms that a lessee withdraws", () => {
     const { terms, signature } = await signTerms(w, alice, { payee });
     await expect(leases.connect(mallory).withdrawTerms(terms)).to.be.revertedWithCustomError(leases, "Lease_NotLessee");
     const withdrawn = leases.connect(alice).withdrawTerms(terms);
-    await expect(withdrawn).to.emit(leases, "TermsWithdrawn");
+    await expect(withdrawn)
+      .to.emit(leases, "TermsWithdrawn")
+      .withArgs(TypedDataEncoder.hashStruct("Terms", TERMS_TYPES, terms), alice);
     for (const call of [
       () => leases.connect(sponsor).open(terms, signature),
       () => leases.connect(alice).withdrawTerms(terms),

@@ -4,7 +4,7 @@ import { contractTerms, openingAssets, signTerms, termsDigest, termsFaults } fro
 import type { LeaseTermsJson } from "../../server/protocol/api/drafts.ts";
 import { domainOf as signedDomainOf } from "../../server/protocol/typed.ts";
 import type { Terms } from "./leasesStage.ts";
-import { at, BASE, ENDS, ethers, FULL_CLAUSES, LINKED_CLAUSES, LOT_ID, stage } from "./leasesStage.ts";
+import { at, BASE, ENDS, ethers, FULL_CLAUSES, LINKED_CLAUSES, LOT_ID, networkHelpers, stage } from "./leasesStage.ts";
 
 const DAY = 86_400n;
 const DUE = 10n * DAY;
@@ -179,11 +179,38 @@ describe("Leases: terms", () => {
         .withArgs(2, 9000, 5, 9);
     });
 
+    it("takes an index-linked rent in a token of eighteen decimals, and tells its clause to a valuation", async () => {
+      const { leases, open } = await stage();
+      const coin = await ethers.deployContract("MockCoin", [18]);
+      await open({ ...linked({}), asset: await coin.getAddress() });
+      const { source, participationBps, floorAssets, capAssets, assetDecimalCount } = await leases.standing(1);
+      expect({ source, participationBps, floorAssets, capAssets }).to.deep.equal(LINKED_CLAUSES.index);
+      expect(assetDecimalCount).to.equal(18);
+    });
+
+    it("refuses a payee that uses up all that it is given instead of answering", async () => {
+      const { leases, payee, open } = await stage();
+      await networkHelpers.setCode(payee.address, "0xfe"); // the invalid instruction
+      await expect(open()).to.be.revertedWithCustomError(leases, "Lease_NoAnswer").withArgs(payee);
+    });
+
     for (const [what, changed] of [
       ["every clause of a take-or-pay lease", FULL_CLAUSES],
       ["an index-linked lease", LINKED_CLAUSES],
       ["triple-net", { tripleNet: true, sla: [] }],
       ["the country that the lot is in, among others", { countries: ["0x5553", "0x4445"] }],
+      [
+        "a start, a late fee, a cure, a notice, a limit on the saving and countries that are all at their limits",
+        {
+          startAt: at("2031-01-11"),
+          ...payment({ lateFeeBps: 10_000n, cureSec: 366n * DAY }),
+          ...exit({ noticeSec: 366n * DAY }),
+          ...efficiency({ maxBps: 10_000n }),
+          countries: Array<string>(16).fill("0x4445"),
+        },
+      ],
+      ["the highest metered rate", { ...metered, gpuHourRateAssets: HUGE - 1n }],
+      ["the highest cap, and a floor that is as high", linked({ floorAssets: HUGE - 1n, capAssets: HUGE - 1n })],
     ] as [string, Partial<Terms>][]) {
       it(`takes ${what}`, async () => {
         const { leases, open, terms } = await stage();
