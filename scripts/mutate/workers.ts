@@ -43,7 +43,8 @@ export function startWorker(copy: string): Worker {
       running.send(task);
       const result = (await answer) as Answer | undefined;
       clearTimeout(timer);
-      if (result === undefined || result.memoryBytes > MAX_MEMORY_BYTES) stop();
+      // The chain of a test that ran out of time may still be computing, and would slow the next test down.
+      if (result === undefined || result.failure?.isTimeout || result.memoryBytes > MAX_MEMORY_BYTES) stop();
       return result;
     },
     stop,
