@@ -54,6 +54,7 @@ describe("ComputeIndex", () => {
       ["four quotes: the mean of the two in the middle", [200, 215, 205, 220], 210n * CENT],
       ["four quotes: a mean rounded down", [10n, 10n, 11n, 11n], 10n],
       ["equal quotes", [200, 200, 200], 200n * CENT],
+      ["quotes of the highest rate", [2n ** 128n - 1n, 2n ** 128n - 1n, 2n ** 128n - 1n], 2n ** 128n - 1n],
     ];
     for (const [what, cents, rateWad] of medians) {
       it(`fixes the median of ${what}`, async () => {

@@ -228,6 +228,18 @@ describe("ShareExchange: signatures", () => {
       await buy();
     });
 
+    it("a permit counts with either parity of its signature", async () => {
+      const { exchange, alice, senior } = s;
+      const signature = await s.sign(s.buying);
+      for (const parity of [0n, 1n]) {
+        await senior.connect(alice).approve(exchange, 0);
+        let permit = await permitOf(alice, SHARES);
+        while (BigInt(permit.vs) >> 255n !== parity) permit = await permitOf(alice, permit.valueUnits + 1n);
+        await exchange.connect(alice).fillWithPermit(s.buying, signature, SHARES / 2n, 0, alice, permit);
+        expect(await senior.allowance(alice, exchange)).to.equal(permit.valueUnits - SHARES / 2n);
+      }
+    });
+
     it("a permit that somebody brought first: the fill completes", async () => {
       const { exchange, alice, mallory, senior } = s;
       await senior.connect(alice).approve(exchange, 0);

@@ -27,6 +27,12 @@ describe("ShareExchange: hostile tokens", () => {
     expect(await s.senior.balanceOf(s.carol)).to.equal(0n);
   };
 
+  it("an order for shares without a gate is open to any taker", async () => {
+    const { token } = await inToken("MockCoin", [6]);
+    const order = { ...s.selling, shareToken: await token.getAddress(), maxAccruedAssets: 0n };
+    expect(await s.exchange.statusOf(order, await s.sign(order), s.mallory)).to.deep.equal([STATUS.Open, SHARES]);
+  });
+
   describe("M05: money", () => {
     it("that returns nothing (USDT) is supported: filled, matched, with a fee", async () => {
       const { token, sell, buy } = await inToken("MockTether");

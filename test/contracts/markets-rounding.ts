@@ -189,6 +189,15 @@ describe("Markets: a liquidation repays up and seizes down", () => {
     await expectLiquidation(odd, [0n, 401n * MILLION], assetsFor(shares), shares, 10_009n, lost, lostShares);
   });
 
+  it("M19: debt that buys exactly all collateral is repaid as asked", async () => {
+    const odd = await networkHelpers.loadFixture(deployOdd);
+    await odd.setCost(4940n, 100_095n); // 494 buy 10,009.5 shares
+    const shares = sharesFor(494n) + 1000n;
+    const lostShares = 401n * MILLION - shares;
+    const lost = up(lostShares * (BORROWED - assetsFor(shares)), BORROW_SHARES - shares);
+    await expectLiquidation(odd, [0n, shares], assetsFor(shares), shares, 10_009n, lost, lostShares);
+  });
+
   it("the bonus is rounded down: what is taken off, the full bonus, and the fifth of it at the flag", async () => {
     const { markets, params, borrower } = await networkHelpers.loadFixture(deployWorld);
     const lltv = (77n * WAD) / 100n + 4n;
@@ -218,6 +227,14 @@ describe("Markets: a liquidation repays up and seizes down", () => {
     await markets.connect(borrower).borrow(market, 5000, 0, borrower, borrower);
     await valuation.setPrice(fund, 0, WAD / 2n);
     await markets.flag(market, borrower);
+    // An entry price counts up to the highest price that a market takes. At that price a unit buys no share.
+    const seizedAt = async (entryPrice: bigint) => {
+      await valuation.setAssets(fund, 0, 1n, entryPrice);
+      return (await markets.connect(liquidator).liquidate.staticCall(market, borrower, 0, 100n * MILLION, "0x"))[0];
+    };
+    expect(await seizedAt(2n ** 192n)).to.equal(0n);
+    expect(await seizedAt(2n ** 192n + 1n)).to.be.above(200n);
+    await valuation.setAssets(fund, 0, 1n, entry);
     await networkHelpers.time.setNextBlockTimestamp((await markets.flaggedAt(id, borrower)) + 16_200n);
     await expect(markets.connect(liquidator).liquidate(market, borrower, 1009, 0, "0x"))
       .to.emit(markets, "Liquidate")

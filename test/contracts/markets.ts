@@ -236,8 +236,12 @@ describe("Markets", () => {
 
     it("pays the fee in supply shares, worth that part of the interest", async () => {
       const { markets, params, id, keeper } = await networkHelpers.loadFixture(deployIndebted);
-      await markets.setFeeRecipient(keeper);
-      await markets.setFee(params, 1000);
+      await expect(markets.setFeeRecipient(keeper)).to.emit(markets, "SetFeeRecipient").withArgs(keeper);
+      const setting = await markets.setFee(params, 1000);
+      await expect(setting).to.emit(markets, "SetFee").withArgs(id, 1000);
+      await expect(setting)
+        .to.emit(markets, "SetFeeWad")
+        .withArgs(id, WAD / 10n);
       const before = await markets.market(id);
       await pass(10n * YEAR_SEC);
       await markets.accrueInterest(params);
@@ -248,6 +252,27 @@ describe("Markets", () => {
       const worth = (supplyShares * (after.totalSupplyAssets + 1n)) / (after.totalSupplyShares + 1_000_000n);
       expect(worth).to.be.within(interest / 10n - 1n, interest / 10n);
       expect(after.feeWad).to.equal(WAD / 10n);
+    });
+
+    it("pays a fee of a single supply share", async () => {
+      const { markets, params, lender, borrower, keeper } = await networkHelpers.loadFixture(deployWorld);
+      const steep = await ethers.deployContract("KinkedRate", [100n * WAD, 100n * WAD, 100n * WAD, WAD / 2n]);
+      await markets.enableIrm(steep);
+      await markets.setFeeRecipient(keeper);
+      const market = { ...params, irm: await steep.getAddress() };
+      const id = idOf(market);
+      await markets.createMarket(market);
+      await markets.connect(lender).supply(market, 1, 0, lender, "0x");
+      await markets.connect(borrower).supplyCollateral(market, 10, borrower, "0x");
+      await markets.connect(borrower).borrow(market, 1, 0, borrower, borrower);
+      // In two years the unit grows to 1.35 million, for 2 million shares with the virtual ones. The next second brings
+      // 4 units of interest. A quarter of that is worth 1.48 shares.
+      const feeFromAt = (await markets.market(id)).lastUpdateAt + 2n * YEAR_SEC;
+      await networkHelpers.time.setNextBlockTimestamp(feeFromAt);
+      await markets.setFee(market, 2500);
+      await networkHelpers.time.setNextBlockTimestamp(feeFromAt + 1n);
+      await markets.accrueInterest(market);
+      expect((await markets.position(id, keeper)).supplyShares).to.equal(1n);
     });
 
     it("M20: a century at 100 % utilization and at the highest rate locks nothing", async () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { Signature, type TypedDataDomain } from "ethers";
-import { deployIndebted, ethers, networkHelpers, usd } from "./marketsWorld.ts";
+import { deployIndebted, deployWorld, ethers, networkHelpers, usd } from "./marketsWorld.ts";
 
 const ORDER_OF_CURVE = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 
@@ -44,7 +44,11 @@ describe("Markets authorizations", () => {
       }
     };
     await refused();
-    for (const owner of [lender, borrower]) await markets.connect(owner).setAuthorization(stranger, true);
+    for (const owner of [lender, borrower]) {
+      await expect(markets.connect(owner).setAuthorization(stranger, true))
+        .to.emit(markets, "SetAuthorization")
+        .withArgs(owner, owner, stranger, true);
+    }
     for (const verb of verbs) await verb();
     await expect(markets.connect(lender).setAuthorization(stranger, true)).to.be.revertedWithCustomError(
       markets,
@@ -62,6 +66,24 @@ describe("Markets authorizations", () => {
     expect(await markets.position(id, stranger)).to.deep.equal([0n, 0n, 0n]);
   });
 
+  it("show in the events: each names the caller, the owner and who receives", async () => {
+    const { markets, params, id, borrower, stranger, keeper } = await networkHelpers.loadFixture(deployWorld);
+    await markets.connect(borrower).setAuthorization(stranger, true);
+    const other = markets.connect(stranger);
+    // The loan is too small for a unit of interest, so an asset is a million shares.
+    for (const [verb, event, args] of [
+      [() => other.supply(params, 9, 0, borrower, "0x"), "Supply", [9, 9_000_000]],
+      [() => other.supplyCollateral(params, 20, borrower, "0x"), "SupplyCollateral", [20]],
+      [() => other.borrow(params, 4, 0, borrower, keeper), "Borrow", [keeper, 4, 4_000_000]],
+      [() => other.repay(params, 3, 0, borrower, "0x"), "Repay", [3, 3_000_000]],
+      [() => other.withdrawCollateral(params, 6, borrower, keeper), "WithdrawCollateral", [keeper, 6]],
+    ] as const) {
+      await expect(verb())
+        .to.emit(markets, event)
+        .withArgs(id, stranger, borrower, ...args);
+    }
+  });
+
   describe("by signature", () => {
     it("the type string is that of the ABI", async () => {
       const { markets, types } = await networkHelpers.loadFixture(signed);
@@ -72,7 +94,9 @@ describe("Markets authorizations", () => {
     it("M22: works whoever brings it, and stands when it is brought again", async () => {
       const { markets, params, borrower, stranger, keeper, message, sign } = await networkHelpers.loadFixture(signed);
       const signature = parts(await sign());
-      await markets.connect(keeper).setAuthorizationWithSig(message, signature);
+      const brought = await markets.connect(keeper).setAuthorizationWithSig(message, signature);
+      await expect(brought).to.emit(markets, "IncrementNonce").withArgs(keeper, borrower, 0);
+      await expect(brought).to.emit(markets, "SetAuthorization").withArgs(keeper, borrower, stranger, true);
       await expect(markets.connect(stranger).setAuthorizationWithSig(message, signature))
         .to.be.revertedWithCustomError(markets, "Market_WrongNonce")
         .withArgs(borrower.address, 0n, 1n);

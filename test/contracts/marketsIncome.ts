@@ -1,5 +1,6 @@
 import { expect } from "chai";
-import { deployIndebted, deployWorld, ethers, networkHelpers, PAR, usd, WAD } from "./marketsWorld.ts";
+import { createToken, US } from "./facility-world.ts";
+import { deployIndebted, deployWorld, ethers, idOf, networkHelpers, PAR, usd, WAD } from "./marketsWorld.ts";
 
 const SUPPLY = usd(4_000_000); // shares that exist in the world: 4 holders of 1,000,000
 
@@ -24,6 +25,28 @@ async function twoMarkets() {
   return { ...world, second };
 }
 
+/** A market without interest whose collateral is a real class token, at par. */
+async function overClassToken() {
+  const world = await createToken();
+  const { ethers, manager, gate, asset, token } = world;
+  const markets = await ethers.deployContract("Markets", [await manager.getAddress()]);
+  const irm = await ethers.deployContract("KinkedRate", [0n, 0n, 0n, WAD / 2n]);
+  const oracle = await ethers.deployContract("MockSeams", [asset]);
+  await oracle.setPrice(PAR);
+  await markets.enableIrm(irm);
+  await markets.enableLltv(WAD / 2n);
+  await gate.listHolder(markets, true);
+  const params = {
+    loanToken: await asset.getAddress(),
+    collateralToken: await token.getAddress(),
+    oracle: await oracle.getAddress(),
+    irm: await irm.getAddress(),
+    lltv: WAD / 2n,
+  };
+  await markets.createMarket(params);
+  return { ...world, markets, params, id: idOf(params) };
+}
+
 describe("Income of posted collateral", () => {
   it("belongs to the borrowers by shares, over all markets, and none of it to the contract", async () => {
     const world = await networkHelpers.loadFixture(twoMarkets);
@@ -43,6 +66,20 @@ describe("Income of posted collateral", () => {
     }
     const book = await markets.incomeBook(params.collateralToken);
     expect([book.cashAssets, book.unclaimedAssets, book.postedShares]).to.deep.equal([0n, 0n, usd(4500)]);
+  });
+
+  it("is announced when its book is opened, when it is booked and when it is claimed from the token", async () => {
+    const world = await networkHelpers.loadFixture(twoMarkets);
+    const { markets, params, borrower, share, loan } = world;
+    const opened = await markets.queryFilter(markets.filters.OpenIncome());
+    expect(opened.map(({ args }) => [...args])).to.deep.equal([[share.target, loan.target]]);
+    await pay(world, SUPPLY / 10n);
+    const claim = await markets.connect(borrower).claimIncome(params, borrower, borrower);
+    await expect(claim)
+      .to.emit(markets, "BookIncome")
+      .withArgs(share, usd(450), 10n ** 26n, usd(450));
+    await expect(claim).to.emit(markets, "HarvestIncome").withArgs(share, usd(450), 0, usd(450));
+    await expect(claim).to.emit(markets, "TakeIncome").withArgs(world.id, borrower, borrower, borrower, usd(100));
   });
 
   it("goes to those who had posted while it accrued", async () => {
@@ -127,7 +164,9 @@ describe("Income of posted collateral", () => {
       await pay(world, SUPPLY / 10n);
       const before = await markets.market(id);
       const held = await loan.balanceOf(markets);
-      await markets.connect(borrower).repayFromIncome(params, borrower);
+      await expect(markets.connect(borrower).repayFromIncome(params, borrower))
+        .to.emit(markets, "TakeIncome")
+        .withArgs(id, borrower, borrower, markets, usd(100));
       const [interest] = await markets.queryFilter(markets.filters.AccrueInterest(), "latest");
       const after = await markets.market(id);
       expect(before.totalBorrowAssets + interest!.args.interestAssets - after.totalBorrowAssets).to.equal(usd(100));
@@ -139,6 +178,15 @@ describe("Income of posted collateral", () => {
       expect((await markets.position(id, borrower)).borrowShares).to.equal(0n);
       expect(await markets.claimableIncome(params, borrower)).to.be.within(usd(599), usd(600));
       await markets.connect(borrower).claimIncome(params, borrower, borrower);
+    });
+
+    it("repays nothing without income", async () => {
+      const { markets, params, id, borrower } = await networkHelpers.loadFixture(deployIndebted);
+      const before = await markets.position(id, borrower);
+      await expect(markets.connect(borrower).repayFromIncome(params, borrower))
+        .to.emit(markets, "Repay")
+        .withArgs(id, borrower, borrower, 0, 0);
+      expect(await markets.position(id, borrower)).to.deep.equal(before);
     });
 
     it("is open to anyone once the position is unhealthy, and to nobody else before", async () => {
@@ -182,6 +230,34 @@ describe("Income of posted collateral", () => {
     expect((await markets.position(id, stranger)).collateralShares).to.equal(2n);
   });
 
+  it("M07: at the limit of holders, is posted for one who has a single share posted, and for no newcomer", async () => {
+    const { markets, params, gate, token, admit, alice, carol, mallory } = await overClassToken();
+    await admit(mallory.address);
+    await token.connect(alice).approve(markets, 3);
+    const post = (onBehalf: typeof alice) => markets.connect(alice).supplyCollateral(params, 1, onBehalf, "0x");
+    await post(carol);
+    const rules = { homeCountry: US, homeLockUpSec: 0, abroadLockUpSec: 0, freeCategory: 0 };
+    await gate.ruleClass(token, { ...rules, maxHolderCount: await token.holderCount() });
+    await expect(post(mallory)).to.be.revertedWithCustomError(markets, "Market_MayNotHold");
+    await post(carol);
+    expect(await token.balanceOf(markets)).to.equal(2n);
+  });
+
+  it("M07: a lost wallet's loan is announced as closed for it and opened for its successor", async () => {
+    const { markets, params, id, asset, token, alice, carol } = await overClassToken();
+    await asset.connect(alice).approve(markets, 30);
+    await token.connect(alice).approve(markets, 100);
+    await markets.connect(alice).supply(params, 30, 0, alice, "0x");
+    await markets.connect(alice).supplyCollateral(params, 100, alice, "0x");
+    await markets.connect(alice).borrow(params, 30, 0, alice, alice);
+    await token.recover(alice.address, carol.address);
+    const recovery = await markets.connect(carol).recover(params, alice);
+    await expect(recovery).to.emit(markets, "WithdrawCollateral").withArgs(id, carol, alice, carol, 100);
+    await expect(recovery).to.emit(markets, "SupplyCollateral").withArgs(id, carol, carol, 100);
+    await expect(recovery).to.emit(markets, "Repay").withArgs(id, carol, alice, 30, 30_000_000);
+    await expect(recovery).to.emit(markets, "Borrow").withArgs(id, carol, carol, carol, 30, 30_000_000);
+  });
+
   it("M07: collateral that pays no income is posted for anyone", async () => {
     const { markets, params, borrower, stranger } = await networkHelpers.loadFixture(deployIndebted);
     const plain = await ethers.deployContract("TestStable");
@@ -218,6 +294,10 @@ describe("Income of posted collateral", () => {
     await pay(world, SUPPLY / 10n);
     await loan.setBlacklisted(share, true);
     await expect(markets.connect(borrower).claimIncome(params, borrower, borrower)).to.be.revertedWithCustomError(
+      loan,
+      "MockToken_Blacklisted",
+    );
+    await expect(markets.connect(borrower).repayFromIncome(params, borrower)).to.be.revertedWithCustomError(
       loan,
       "MockToken_Blacklisted",
     );

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { deployAuthority } from "./marketsWorld.ts";
-import { DAY_SEC, deployValuation, ethers, LIMITS, networkHelpers, pledge, usd } from "./valuation-world.ts";
+import { DAY_SEC, deployValuation, ethers, LIMITS, MODEL, networkHelpers, pledge, usd } from "./valuation-world.ts";
 import { emptyMeter, type Meter } from "../../server/protocol/telemetry/meter.ts";
 
 const HOUR_SEC = 3600n;
@@ -60,6 +60,16 @@ describe("Valuation: what a facility asks", () => {
     });
   });
 
+  describe("lotAssets", () => {
+    it("counts a cost only as far as it fits into 112 bits, and an unknown lot as nothing", async () => {
+      const own = await deployValuation();
+      await own.valuation.setCurve(MODEL, own.startAt, 90n * DAY_SEC, 0, [10_000]);
+      await pledge(own, 1, 4, 0n, 2n ** 112n);
+      expect(await own.valuation.lotAssets(1)).to.deep.equal([2n ** 112n - 1n, 2n ** 112n - 1n]);
+      expect(await own.valuation.lotAssets(2)).to.deep.equal([0n, 0n]);
+    });
+  });
+
   describe("coverageBps", () => {
     async function week(reporting: readonly bigint[]) {
       for (const [day, reportingCount] of reporting.entries())
@@ -109,6 +119,15 @@ describe("Valuation: what a facility asks", () => {
         await lots.setLot(1, { ...lot, commissionedAt });
         expect(await valuation.coverageBps(1, todayAt), String(commissionedAt)).to.equal(coverageBps);
       }
+      // The week begins in the second of the commissioning, and ends with any report, however old.
+      const commissionedAt = BigInt(await networkHelpers.time.latest()) + 100n;
+      await lots.setLot(1, { ...lot, commissionedAt });
+      await networkHelpers.time.increaseTo(commissionedAt - 1n);
+      expect(await valuation.coverageBps(1, todayAt)).to.equal(0n);
+      await networkHelpers.time.increaseTo(commissionedAt);
+      expect(await valuation.coverageBps(1, todayAt)).to.equal(10_000n);
+      await meters.record(1, 1, emptyMeter(GPUS));
+      expect(await valuation.coverageBps(1, todayAt)).to.equal(0n);
     });
 
     it("M13: refuses a time that is no midnight, a midnight nobody recorded, and an unknown lot", async () => {

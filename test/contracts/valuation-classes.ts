@@ -1,5 +1,15 @@
 import { expect } from "chai";
-import { A, B, CURE_SEC, R, enforcementWorld, openLease, settle, type EnforcementWorld } from "./enforcement-world.ts";
+import {
+  A,
+  B,
+  CASH_TRAP,
+  CURE_SEC,
+  R,
+  enforcementWorld,
+  openLease,
+  settle,
+  type EnforcementWorld,
+} from "./enforcement-world.ts";
 import { classesOf } from "./valuation-model.ts";
 import { BASE_RATE, EVIDENCE, LIMITS, RECEIVABLES, SPREADS } from "./valuation-world.ts";
 import { setUpOnce } from "./setUpOnce.ts";
@@ -290,6 +300,24 @@ describe("Facility: what enforcement would give the classes", () => {
       await expect(valuation.accruedAssets(await w.ethers.deployContract("MockShare", [w.asset, 6]), 1)).to.revert(
         w.ethers,
       );
+    });
+
+    it("tells accrued interest from the start of funding, and in a cash trap", async () => {
+      w = await enforcementWorld({ trapDscrBps: 13_500, dscrPeriodCount: 1 });
+      const { valuation } = await valued();
+      const expectAccrued = async () => {
+        await w.networkHelpers.time.increase(DAY_SEC);
+        const assets = await valuation.accruedAssets(w.tokens[A]!, await w.tokens[A]!.totalSupply());
+        expect(assets).to.equal(await w.facility.accruedAssets(A));
+        expect(assets).to.be.above(0n);
+      };
+      await expectAccrued();
+      await w.perform();
+      await w.deposit(100_000n * w.unit); // pays the interest, but is no rent
+      await nextDate();
+      await w.facility.distribute();
+      expect(await w.facility.state()).to.equal(CASH_TRAP);
+      await expectAccrued();
     });
 
     it("tells none while raising, in early amortisation and in enforcement, and refuses a stranger's token", async () => {

@@ -52,6 +52,34 @@ describe("ClassPrice", () => {
     expect(await price.classToken()).to.equal(await share.getAddress());
   });
 
+  it("has an entry price of 0 for a class without shares", async () => {
+    const { price, share } = await deployClass();
+    const [admin] = await ethers.getSigners();
+    await share.burn(admin!, 100n * WAD);
+    expect(await price.entryPrice()).to.equal(0n);
+  });
+
+  it("answers the highest price that fits into 96 bits, and none above it", async () => {
+    const { price, valuation, seams, appraise } = await deployClass(18);
+    await appraise();
+    await seams.setLedger(100n * (2n ** 96n - 1n), 0);
+    expect((await price.latestRoundData()).answer).to.equal(2n ** 96n - 1n);
+    await seams.setLedger(100n * 2n ** 96n, 0);
+    await expect(price.latestRoundData())
+      .to.be.revertedWithCustomError(valuation, "Valuation_BadPrice")
+      .withArgs(seams, 0, 2n ** 96n);
+  });
+
+  it("M19: does not call a class worthless whose lot has no curve, and names the model", async () => {
+    const { price, valuation, seams } = await deployClass();
+    const startAt = BigInt(await time.latest());
+    await seams.setLedger(0, 0);
+    await seams.setReportedUntil(startAt);
+    await pledge({ seams, startAt }, 1, 4);
+    await valuation.appraise(seams, [1]);
+    await expect(price.isWorthless()).to.be.revertedWithCustomError(valuation, "Valuation_NoCurve").withArgs(MODEL);
+  });
+
   it("has the latest round, under the time of its oldest input, and no other", async () => {
     const { price, appraise } = await deployClass();
     const computedAt = await appraise();

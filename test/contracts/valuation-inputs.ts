@@ -44,6 +44,17 @@ describe("Valuation: inputs", () => {
     });
   });
 
+  it("tells of new haircuts and rates, each with the count of inputs", async () => {
+    const { valuation } = await networkHelpers.loadFixture(deployValuation);
+    const count = await valuation.inputCount();
+    await expect(valuation.setHaircuts(EVIDENCE, RECEIVABLES))
+      .to.emit(valuation, "HaircutsSet")
+      .withArgs(EVIDENCE, RECEIVABLES, count + 1n);
+    await expect(valuation.setDiscount(500, SPREADS))
+      .to.emit(valuation, "DiscountSet")
+      .withArgs(500, SPREADS, count + 2n);
+  });
+
   describe("M24", () => {
     it("refuses a stranger", async () => {
       const { valuation, stranger, startAt } = await networkHelpers.loadFixture(deployValuation);

@@ -11,9 +11,10 @@ describe("Valuation: held values", () => {
       await pledge(world, 1, 4, 0n, costAssets);
       let asOfAt = startAt;
       /** Appraises at a flat curve of so many parts of cost. */
-      const appraise = async (residualBps: number, lotIds = [1]) => {
+      const appraise = async (residualBps: number, lotIds = [1], timeAt?: bigint) => {
         await valuation.setCurve(MODEL, ++asOfAt, 90n * DAY_SEC, 0, [residualBps]);
         await seams.setReportedUntil(await time.latest());
+        if (timeAt !== undefined) await time.setNextBlockTimestamp(timeAt);
         await valuation.appraise(seams, lotIds);
         const { heldUntilAt } = await valuation.appraisal(seams);
         return { heldUntilAt, nowAt: BigInt(await time.latest()) };
@@ -70,6 +71,30 @@ describe("Valuation: held values", () => {
       expect((await appraise(5000)).heldUntilAt).to.equal(0n);
       await time.increase(DAY_SEC + 100n);
       expect((await appraise(500)).heldUntilAt).to.equal(0n);
+    });
+
+    it("is asked against an appraisal until the last second of its max age", async () => {
+      for (const lateSec of [0n, 1n]) {
+        const { appraise, valuation, seams } = await jumping();
+        await appraise(5000);
+        const timeAt = (await valuation.appraisal(seams)).computedAt + LIMITS.maxAgeSec + lateSec;
+        expect((await appraise(500, [1], timeAt)).heldUntilAt).to.equal(lateSec === 0n ? timeAt + LIMITS.holdSec : 0n);
+      }
+    });
+
+    it("that the hardware's price did not cause is held only from three holds after the last hold", async () => {
+      for (const earlySec of [1n, 0n]) {
+        const { appraise, seams } = await jumping();
+        await appraise(5000);
+        const { heldUntilAt } = await appraise(3000);
+        await time.increaseTo(heldUntilAt);
+        await appraise(3000);
+        await seams.setEvidence(1, 1);
+        const timeAt = heldUntilAt + 3n * LIMITS.holdSec - earlySec;
+        expect((await appraise(3000, [1], timeAt)).heldUntilAt).to.equal(
+          earlySec === 0n ? timeAt + LIMITS.holdSec : heldUntilAt,
+        );
+      }
     });
 
     it("is asked of a void one too: per cost, so that another lot is no jump of itself", async () => {

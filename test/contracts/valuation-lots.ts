@@ -236,6 +236,7 @@ describe("Valuation: let lots", () => {
         [0n, 0, 0],
         [5000n, 100_000, 0],
         [5000n, 0, 24], // may be prolonged for nothing
+        [0n, 0, 1], // by a single month
       ] as const) {
         const gpuHourRateAssets = cents * 10_000n;
         const exit = { purchaseAssets: usd(price), renewalPeriodCount: BigInt(moreCount), renewalRentBps: 1n };
@@ -244,6 +245,14 @@ describe("Valuation: let lots", () => {
         await expectWorth(factsOf("metered", { hourAssets, priceAssets: usd(price), moreCount, renewalBps: 1n }));
         nowAt += 100n;
       }
+    });
+
+    it("count no renewal from the second in which the lease ends", async () => {
+      const exit = { renewalPeriodCount: 12n, renewalRentBps: 1n };
+      const { terms } = await let_({ pricing: 1, baseRentAssets: 0n, periodCount: 1, exit });
+      nowAt = monthsAfter(terms.startAt, 1);
+      const month = { termCount: 1, endCount: 1, minPeriodCount: 1 };
+      await expectWorth(factsOf("metered", { ...month, hourAssets: 0n, moreCount: 0, renewalBps: 1n }));
     });
 
     it("M29: linked to an index: at the newest day's rate of the valuation's own, at the floor of any other", async () => {

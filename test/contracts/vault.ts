@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { USD } from "./facility-world.ts";
-import { deployBare, deployWorld, ethers, HOUR, networkHelpers, SHARES } from "./vaultWorld.ts";
+import { createToken, USD } from "./facility-world.ts";
+import { deployBare, deployVault, deployWorld, ethers, HOUR, networkHelpers, SHARES } from "./vaultWorld.ts";
 
 const id = (signature: string) => BigInt(ethers.id(signature).slice(0, 10));
 const interfaceId = (...signatures: string[]) =>
@@ -10,6 +10,16 @@ const interfaceId = (...signatures: string[]) =>
   );
 
 describe("IncomeVault", () => {
+  it("is created with a discount of at most 100 %, and announces itself as its asset's vault (ERC-7575)", async () => {
+    const { vault, manager, asset, gate, valuation, exchange } = await networkHelpers.loadFixture(deployBare);
+    const settings = { name: "Income", symbol: "INC", asset, gate, valuation, exchange, maxDailyLossBps: 0 };
+    await expect(deployVault(manager, { ...settings, maxDiscountBps: 10_001 }))
+      .to.be.revertedWithCustomError(vault, "Vault_BadDiscount")
+      .withArgs(10_001);
+    const created = await deployVault(manager, { ...settings, maxDiscountBps: 10_000 });
+    await expect(created.deploymentTransaction()).to.emit(created, "VaultUpdate").withArgs(asset, created);
+  });
+
   describe("as a token", () => {
     it("is its own share, six decimals finer than the asset, and finds itself by the asset (ERC-7575)", async () => {
       const { vault, asset, target } = await networkHelpers.loadFixture(deployBare);
@@ -72,6 +82,28 @@ describe("IncomeVault", () => {
       expect([await vault.canSend(alice), await vault.canReceive(alice)]).to.deep.equal([false, false]);
     });
 
+    it("M07: is recovered only to a wallet that may receive it now", async () => {
+      const { ethers, manager, gate, asset, token, alice, carol } = await createToken();
+      const valuation = await ethers.deployContract("MockValuation");
+      const fund = await ethers.deployContract("MockClassFund", [asset, token]);
+      await valuation.setAssets(fund, 0, 0n, 0n);
+      const Holdings = await (await ethers.deployContract("Holdings")).getAddress();
+      const settings = { name: "Income", symbol: "INC", asset, gate, valuation, exchange: ethers.ZeroAddress };
+      const vault = await ethers.deployContract(
+        "IncomeVault",
+        [await manager.getAddress(), { ...settings, maxDiscountBps: 0, maxDailyLossBps: 0 }],
+        { libraries: { Holdings } },
+      );
+      await vault.list(fund, 0, 1n);
+      await token.recover(alice.address, carol.address);
+      await gate.freeze(carol.address, true);
+      await expect(vault.recover(token, alice))
+        .to.be.revertedWithCustomError(vault, "ERC7943CannotReceive")
+        .withArgs(carol.address);
+      await gate.freeze(carol.address, false);
+      await vault.recover(token, alice);
+    });
+
     it("M07: keeps the gate by approval, permit and transferFrom", async () => {
       const { vault, alice, bob, mallory, target, deposit } = await networkHelpers.loadFixture(deployBare);
       await deposit(alice, 100n * USD);
@@ -98,6 +130,7 @@ describe("IncomeVault", () => {
     it("take exactly what was previewed and mint a million shares per unit into an empty vault", async () => {
       const { vault, asset, alice, target } = await networkHelpers.loadFixture(deployBare);
       expect(await vault.previewDeposit(100n * USD)).to.equal(100n * USD * SHARES);
+      expect(await vault.previewMint(100n * USD * SHARES)).to.equal(100n * USD);
       const deposit = vault.connect(alice).deposit(100n * USD, alice.address);
       await expect(deposit)
         .to.emit(vault, "Deposit")
@@ -181,6 +214,24 @@ describe("IncomeVault", () => {
       await deposit(alice, USD);
     });
 
+    it("M18: are open from the second in which a hold ends to the last second of the value's max age", async () => {
+      const { vault, alice, funds, buy, deposit, valuation } = await networkHelpers.loadFixture(deployWorld);
+      await deposit(alice, 1_000n * USD);
+      await buy(0, 500n * USD);
+      const computedAt = await networkHelpers.time.latest();
+      const times = { computedAt, maxAgeSec: 2 * HOUR, heldUntilAt: computedAt + HOUR };
+      await valuation.setValue(funds[0], 0, { exitAssets: USD, entryAssets: USD, ...times });
+      for (const [ageSec, isOpen] of [
+        [HOUR - 1, false],
+        [HOUR, true],
+        [2 * HOUR, true],
+        [2 * HOUR + 1, false],
+      ] as const) {
+        await networkHelpers.time.increaseTo(computedAt + ageSec);
+        expect((await vault.maxDeposit(alice.address)) > 0n, String(ageSec)).to.equal(isOpen);
+      }
+    });
+
     it("M18: are refused too where a single share of that class is held", async () => {
       const { vault, alice, classes, buy, deposit, hold } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);
@@ -203,6 +254,11 @@ describe("IncomeVault", () => {
       for (const call of [
         () => vault.totalAssets(),
         () => vault.freeAssets(),
+        () => vault.entryAssets(),
+        () => vault.convertToShares(USD),
+        () => vault.convertToAssets(SHARES),
+        () => vault.previewDeposit(USD),
+        () => vault.previewMint(SHARES),
         () => vault.connect(alice).deposit(USD, alice.address),
       ])
         await expect(call())
@@ -239,6 +295,12 @@ describe("IncomeVault", () => {
       await expect(vault.connect(alice).deposit(room * 2n, alice.address)).to.revert(ethers);
       await vault.connect(alice).deposit(room, alice.address);
       expect(await vault.totalSupply()).to.be.lt(2n ** 128n);
+      await vault.connect(alice).mint(await vault.maxMint(alice.address), alice.address);
+      expect(await vault.totalSupply()).to.equal(2n ** 128n - 1n);
+      await expect(vault.connect(alice).mint(1n, alice.address)).to.be.revertedWithCustomError(
+        vault,
+        "Vault_OverLimit",
+      );
     });
 
     it("M01: an attacker who inflates the price of an empty vault loses more than the next depositor", async () => {

@@ -214,6 +214,15 @@ describe("IncomeVault against the world", () => {
       expect(await vault.totalAssets()).to.equal(100n * USD - 1n);
     });
 
+    it("are not sold if the vault's balance falls by another number than was asked", async () => {
+      const { vault, asset, classes, target, sell } = await fixture(queued);
+      const token = classes[0]!;
+      await asset.setHook(token, token.interface.encodeFunctionData("mint", [target, 1n]));
+      await expect(sell(0, USD, USD))
+        .to.be.revertedWithCustomError(vault, "Vault_WrongShares")
+        .withArgs(token, USD, USD - 1n);
+    });
+
     it("are refused to the vault by their own gate: the purchase is refused with them (M07)", async () => {
       const { vault, classes, target, deposit, alice, buy } = await fixture(deployWorld);
       await deposit(alice, 100n * USD);
