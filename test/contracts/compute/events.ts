@@ -37,7 +37,8 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     await s.registry.revokeAttestation(LOT_1, 1);
     await s.time.setNextBlockTimestamp(hour(-50));
     await tells(s.market.doubt(seriesId), "Doubted", seriesId, hour(-50));
-    expect((await s.market.statusOf(seriesId)).toObject()).to.deep.include({
+    const { endAt, settledUntilAt, gpuHourWh, doubtedAt, isAuctionOpen, isBacked } = await s.market.statusOf(seriesId);
+    expect({ endAt, settledUntilAt, gpuHourWh, doubtedAt, isAuctionOpen, isBacked }).to.deep.equal({
       endAt: BigInt(hour(40)),
       settledUntilAt: BigInt(hour(0)),
       gpuHourWh: 1_050n,
