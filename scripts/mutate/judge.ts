@@ -39,9 +39,9 @@ export interface Coverage {
 const FILE_LIMIT_MS = 600_000;
 /**
  * The time limit of a test: at least this long, and at least so many times its duration with no fault on, because other
- * work may keep the machine busy.
+ * work may keep the machine busy, and the first chain of a new worker takes seconds to start.
  */
-const [LEAST_LIMIT_MS, LIMIT_FACTOR] = [20_000, 5];
+const [LEAST_LIMIT_MS, LIMIT_FACTOR] = [60_000, 5];
 /** In a file that takes longer than this, the tests that noticed a nearby fault run first. */
 const LONG_MS = 2000;
 
