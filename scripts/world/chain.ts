@@ -22,6 +22,8 @@ export interface LocalChainOptions {
   folder: string;
   /** Whether to keep the state for the next run. */
   isKept: boolean;
+  /** A file with the state of another anvil, which this one begins with and does not change. */
+  stateFile?: string;
   engine?: ChainEngine;
   /** Whether anvil follows the newest rules of public chains: Osaka, with its limit on a transaction's gas (EIP-7825). */
   isStrict?: boolean;
@@ -155,7 +157,8 @@ function commandOf(options: LocalChainOptions, port: number, chainId: number): {
     // By default anvil writes a megabyte to the disk for each old block.
     const states = ["--prune-history", String(STATE_COUNT)];
     rmSync(join(options.folder, "chain.cache"), { recursive: true, force: true }); // of earlier versions
-    const args = ["--host", "127.0.0.1", ...where, ...world, ...states, ...(options.isKept ? state : [])];
+    const given = options.stateFile === undefined ? [] : ["--load-state", options.stateFile];
+    const args = ["--host", "127.0.0.1", ...where, ...world, ...states, ...(options.isKept ? state : given)];
     return { program: anvil, args };
   }
   const platform = `${process.platform} ${process.arch}`;

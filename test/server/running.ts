@@ -1,13 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Block, JsonRpcProvider } from "ethers";
 import { gpuModel, SITE_FACTORS } from "../../scripts/world/catalogue.ts";
 import { nodeKeyOf } from "../../scripts/world/cast.ts";
-import { startChain } from "../../scripts/world/chain.ts";
 import { generateHost } from "../../scripts/world/exporter.ts";
 import type { FleetLot } from "../../scripts/world/fleet.ts";
-import { buildWorld, type World } from "../../scripts/world/world.ts";
+import type { World } from "../../scripts/world/world.ts";
 import { ZERO_BYTES32 } from "../../server/protocol/bytes.ts";
 import { noDrops } from "../../server/protocol/telemetry/drops.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
@@ -18,7 +14,8 @@ import {
   type SignedReadingJson,
 } from "../../server/protocol/telemetry/reading.ts";
 import { signReading } from "../../server/nodekey.ts";
-import { connectChain, startProgram, type Program } from "../../server/main.ts";
+import { startProgram, type Program } from "../../server/main.ts";
+import { startWorldOnChain } from "./worldOnChain.ts";
 
 // A small world on a local chain: two lots of one host with two GPUs each, a facility, leases, a market.
 
@@ -39,10 +36,6 @@ export interface RunningWorld extends World {
 
 /** `given`: other hosts, and the first hour that is reported, where it is not the leases' first. */
 export async function startWorld(given: { fleet?: FleetLot[]; startEpoch?: bigint } = {}): Promise<RunningWorld> {
-  const folder = mkdtempSync(join(tmpdir(), "rackbond-world-"));
-  const chain = await startChain({ genesisAt: GENESIS_AT, port: 0, folder, isKept: false });
-  const provider = await connectChain(chain.url, chain.chainId);
-  await provider.send("anvil_setBlockTimestampInterval", [1]);
   const model = gpuModel("H100");
   const generated = () =>
     [0, 1].map((hostIndex) => {
@@ -58,28 +51,15 @@ export async function startWorld(given: { fleet?: FleetLot[]; startEpoch?: bigin
       return { model, hosts: [host], gpuCount: 2 };
     });
   const fleet = given.fleet ?? generated();
-  const world = await buildWorld({
+  const { world, chain, folder, provider, stop } = await startWorldOnChain({
     seed: SEED,
-    provider,
     fleet,
-    folder,
     genesisAt: GENESIS_AT,
     startAt: START_AT,
     firstPaymentAt: FIRST_PAYMENT_AT,
-    ...(given.startEpoch === undefined ? {} : { startEpoch: given.startEpoch }),
+    startEpoch: given.startEpoch,
   });
-  return {
-    ...world,
-    folder,
-    rpcUrl: chain.url,
-    provider,
-    fleet,
-    async stop() {
-      provider.destroy();
-      await chain.stop();
-      rmSync(folder, { recursive: true, force: true });
-    },
-  };
+  return { ...world, folder, rpcUrl: chain.url, provider, fleet, stop };
 }
 
 /** The program on that world; the second host has no agent: its readings come from outside. */

@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -14,7 +12,6 @@ import { startTransmitter, type Transmitter } from "../../server/chain/transmit.
 import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
 import { signReading } from "../../server/nodekey.ts";
-import { connectChain } from "../../server/chain/provider.ts";
 import type { Directory } from "../../server/chain/registry.ts";
 import type { Files } from "../../server/store/files.ts";
 import type { FiledReport, TelemetryHead } from "../../server/chain/telemetryHead.ts";
@@ -36,10 +33,11 @@ import {
 import type { Refusal } from "../../server/protocol/refusal.ts";
 import { nodeKeyOf } from "../../scripts/world/cast.ts";
 import { gpuModel } from "../../scripts/world/catalogue.ts";
-import { startChain, type LocalChain } from "../../scripts/world/chain.ts";
+import type { LocalChain } from "../../scripts/world/chain.ts";
 import { generateHost } from "../../scripts/world/exporter.ts";
 import type { FleetLot } from "../../scripts/world/fleet.ts";
-import { buildWorld, type World } from "../../scripts/world/world.ts";
+import type { World } from "../../scripts/world/world.ts";
+import { startWorldOnChain } from "./worldOnChain.ts";
 
 // A small world on a chain and a store of its own: two lots, three nodes of one board each, four oracles. Tests drive the
 // clock; `reset` brings chain and store back to where they were.
@@ -121,7 +119,6 @@ const UNTIL_MS = 30_000;
 
 /** `startEpoch`: the first hour that is reported, where it is not the leases' first. */
 export async function startStage(startEpoch?: bigint): Promise<Stage> {
-  const folder = mkdtempSync(join(tmpdir(), "rackbond-stage-"));
   const model = gpuModel("H100");
   const host = (hostIndex: number) =>
     generateHost({ seed: SEED, hostIndex, gpuCount: 1, modelName: model.name, tdpW: model.tdpW, startAt: START_AT });
@@ -129,14 +126,9 @@ export async function startStage(startEpoch?: bigint): Promise<Stage> {
     { model, hosts: [host(0), host(1)], gpuCount: 2 },
     { model, hosts: [host(2)], gpuCount: 1 },
   ];
-  const chain = await startChain({ genesisAt: GENESIS_AT, port: 0, folder, isKept: false });
-  const provider = await connectChain(chain.url, chain.chainId);
-  await provider.send("anvil_setBlockTimestampInterval", [1]);
-  const world = await buildWorld({
+  const { world, chain, folder, provider, stop } = await startWorldOnChain({
     seed: SEED,
-    provider,
     fleet,
-    folder,
     genesisAt: GENESIS_AT,
     startAt: START_AT,
     firstPaymentAt: FIRST_PAYMENT_AT,
@@ -258,10 +250,8 @@ export async function startStage(startEpoch?: bigint): Promise<Stage> {
     },
     async stop() {
       await stopOracles();
-      provider.destroy();
       await station.close();
-      await chain.stop();
-      rmSync(folder, { recursive: true, force: true });
+      await stop();
     },
   };
   return stage;
