@@ -5,6 +5,7 @@ import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import { MODEL, deployRegistry } from "./reports.ts";
 import { FEE, INTEREST, PRINCIPAL, RESIDUAL, type Settings, at, createWorld, trapping } from "./facility-world.ts";
 import { TERMS_TYPES, type Terms, deployLeases, domainOf } from "./leasesStage.ts";
+import { quick } from "./quickDeploy.ts";
 
 // A facility of two senior classes over the real registry and the real leases, two lots, and the way into enforcement.
 
@@ -21,7 +22,8 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
   const { ethers, networkHelpers, unit, asset, appraisal, facilities, sponsor, alice, bob, carol, mallory, settings } =
     base;
   const { registry, manager } = await deployRegistry(ethers);
-  const meters = await ethers.deployContract("MockMeters");
+  const { deployContract, getContractAt } = quick(ethers);
+  const meters = await deployContract("MockMeters");
   const leases = await deployLeases(registry, meters, ethers);
   const lotIds = [LOT_1, LOT_2];
   for (const account of [alice, bob, carol, mallory]) await asset.connect(account).approve(leases, ethers.MaxUint256);
@@ -63,7 +65,7 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
     const all = { ...dealSettings, ...changed };
     const address = await factory.create.staticCall(all);
     await factory.create(all);
-    return ethers.getContractAt("Facility", address);
+    return getContractAt("Facility", address);
   };
   /** One that every class subscribed to, in full. */
   const funded = async (changed: Partial<typeof dealSettings> = {}, factory = facilities) => {
@@ -80,7 +82,7 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
   await networkHelpers.time.setNextBlockTimestamp(at("2026-12-31"));
   await facility.startFunding();
   const tokens = await Promise.all(
-    [A, B, R].map(async (i) => ethers.getContractAt("ClassToken", await facility.classToken(i))),
+    [A, B, R].map(async (i) => getContractAt("ClassToken", await facility.classToken(i))),
   );
 
   /** Draws 600,000 and 400,000, all that the lots allow. */

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { network } from "hardhat";
 import type { MockCoin } from "../../types/mocks/MockCoin.ts";
+import { deployCode, quick } from "./quickDeploy.ts";
 
 // One facility of two classes over test doubles of the registry and the leases, and the verbs that tests repeat.
 
@@ -161,6 +162,7 @@ export const trapOn =
 
 export async function createWorld(options: WorldOptions = {}) {
   const { ethers, networkHelpers } = await network.create();
+  const { deployContract, getContractAt } = quick(ethers);
   const [admin, sponsor, servicer, alice, bob, carol, mallory, provider] = (await ethers.getSigners()) as [
     Signer,
     Signer,
@@ -175,17 +177,17 @@ export async function createWorld(options: WorldOptions = {}) {
 
   const { abi, bytecode } = accessManager;
   const manager = await new ethers.ContractFactory(abi, bytecode, admin).deploy(admin.address);
-  const gate = await ethers.deployContract("Gate", [await manager.getAddress(), 1]);
+  const gate = await deployContract("Gate", [await manager.getAddress(), 1]);
   // A plain coin has no habits to set, but all that the verbs below need.
   const asset = (await (options.plainCoin === true
-    ? ethers.deployContract("TestStable")
-    : ethers.deployContract("MockCoin", [options.decimals ?? 6]))) as MockCoin;
-  const pledges = await ethers.deployContract("MockPledges");
-  const rent = await ethers.deployContract("MockRent");
-  const facilities = await ethers.deployContract("Facilities", [
+    ? deployContract("TestStable")
+    : deployContract("MockCoin", [options.decimals ?? 6]))) as MockCoin;
+  const pledges = await deployContract("MockPledges");
+  const rent = await deployContract("MockRent");
+  const facilities = await deployContract("Facilities", [
     await manager.getAddress(),
     await (await deployFacilityCode(ethers)).getAddress(),
-    await (await ethers.deployContract("ClassToken")).getAddress(),
+    await (await deployContract("ClassToken")).getAddress(),
   ]);
 
   await gate.listProvider(provider.address, true);
@@ -202,7 +204,7 @@ export async function createWorld(options: WorldOptions = {}) {
   };
   for (const holder of [alice, bob, carol]) await admit(holder.address);
 
-  const appraisal = await ethers.deployContract("MockAppraisal");
+  const appraisal = await deployContract("MockAppraisal");
   const unit = 10n ** BigInt(options.decimals ?? 6);
   const standard = settingsOf(options, servicer.address, {
     asset: await asset.getAddress(),
@@ -218,11 +220,11 @@ export async function createWorld(options: WorldOptions = {}) {
     const all = { ...settings, ...changed };
     const address = await facilities.create.staticCall(all);
     await facilities.create(all);
-    return ethers.getContractAt("Facility", address);
+    return getContractAt("Facility", address);
   };
   const facility = await create();
-  const senior = await ethers.getContractAt("ClassToken", await facility.classToken(0));
-  const residual = await ethers.getContractAt("ClassToken", await facility.classToken(1));
+  const senior = await getContractAt("ClassToken", await facility.classToken(0));
+  const residual = await getContractAt("ClassToken", await facility.classToken(1));
   const target = await facility.getAddress();
 
   for (const account of [sponsor, alice, bob, carol, mallory]) {
@@ -301,13 +303,11 @@ export type World = Awaited<ReturnType<typeof createWorld>>;
 
 /// The code of facilities, with the libraries it is linked to.
 export async function deployFacilityCode(ethers: Ethers) {
-  const place = async (name: string, libraries?: Record<string, string>) =>
-    (await ethers.deployContract(name, [], { libraries })).getAddress();
-  const Raise = await place("Raise");
-  const Payments = await place("Payments");
-  const Covenants = await place("Covenants");
-  const Enforcement = await place("Enforcement", { Payments });
-  return ethers.deployContract("Facility", [], { libraries: { Raise, Payments, Covenants, Enforcement } });
+  const Raise = await deployCode(ethers, "Raise");
+  const Payments = await deployCode(ethers, "Payments");
+  const Covenants = await deployCode(ethers, "Covenants");
+  const Enforcement = await deployCode(ethers, "Enforcement", { Payments });
+  return quick(ethers).deployContract("Facility", [], { libraries: { Raise, Payments, Covenants, Enforcement } });
 }
 
 /// One class token with a mock for its facility: Alice holds 600 shares, Bob 400.

@@ -4,7 +4,6 @@ import type { Terms } from "./leasesStage.ts";
 import {
   at,
   BASE,
-  deployCode,
   domainOf,
   ENDS,
   ethers,
@@ -18,6 +17,7 @@ import {
   stage,
   TERMS_TYPES,
 } from "./leasesStage.ts";
+import { deployCode } from "./quickDeploy.ts";
 
 const { time } = networkHelpers;
 const OTHER_LOT_ID = 8n;
@@ -160,7 +160,7 @@ describe("Leases: opening", () => {
       const encoder = ethers.TypedDataEncoder.from(TERMS_TYPES);
       expect(encoder.primaryType).to.equal("Terms");
       const abi = ["function TERMS_TYPEHASH() view returns (bytes32)"];
-      const library = await ethers.getContractAt(abi, await deployCode("LeaseTerms"));
+      const library = await ethers.getContractAt(abi, await deployCode(ethers, "LeaseTerms"));
       expect(await library["TERMS_TYPEHASH"]!()).to.equal(ethers.id(encoder.encodeType("Terms")));
     });
 

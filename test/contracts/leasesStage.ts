@@ -1,8 +1,9 @@
-import { artifacts, network } from "hardhat";
+import { network } from "hardhat";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
-import { ContractFactory, type Addressable, type Signer, type TypedDataDomain, type TypedDataField } from "ethers";
+import type { Addressable, Signer, TypedDataDomain, TypedDataField } from "ethers";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import type { Leases } from "../../types/lease/Leases.ts";
+import { deployCode, quick } from "./quickDeploy.ts";
 
 // One lot of 8 GPUs under a lien, an anchor day that most months lack, and a clock that does not depend on today.
 export const { ethers, networkHelpers } = await network.create({
@@ -107,20 +108,13 @@ export async function domainOf(leases: Leases): Promise<TypedDataDomain> {
   return { name, version, chainId, verifyingContract };
 }
 
-/** Deploys a library; without its ABI, whose types of structs and enums ethers does not know. */
-export async function deployCode(name: string, chain = ethers): Promise<string> {
-  const { bytecode } = await artifacts.readArtifact(name);
-  const [deployer] = await chain.getSigners();
-  return await (await new ContractFactory([], bytecode, deployer).deploy()).getAddress();
-}
-
 /** The leases with the code they are linked to. */
 export async function deployLeases(registry: Addressable, telemetry: Addressable, chain = ethers): Promise<Leases> {
   const libraries = {
-    Invoice: await deployCode("Invoice", chain),
-    LeaseTerms: await deployCode("LeaseTerms", chain),
+    Invoice: await deployCode(chain, "Invoice"),
+    LeaseTerms: await deployCode(chain, "LeaseTerms"),
   };
-  return chain.deployContract("Leases", [registry, telemetry], { libraries });
+  return quick(chain).deployContract("Leases", [registry, telemetry], { libraries });
 }
 
 /**
@@ -131,9 +125,10 @@ export async function stage() {
   await genesis.restore();
   const [operator, lessee, payee, stranger] = await ethers.getSigners();
   if (!operator || !lessee || !payee || !stranger) throw new Error("the chain has too few accounts");
-  const lots = await ethers.deployContract("MockLots");
-  const meters = await ethers.deployContract("MockMeters");
-  const coin = await ethers.deployContract("MockCoin", [6]);
+  const { deployContract } = quick(ethers);
+  const lots = await deployContract("MockLots");
+  const meters = await deployContract("MockMeters");
+  const coin = await deployContract("MockCoin", [6]);
   const leases = await deployLeases(lots, meters);
   const addLot = (lotId: bigint, owner: Addressable = operator) =>
     lots.setLot(lotId, {
