@@ -1,4 +1,5 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -7,8 +8,8 @@ import { startChain, type LocalChain } from "../../scripts/world/chain.ts";
 import { buildWorld, type World, type WorldOptions } from "../../scripts/world/world.ts";
 import { connectChain } from "../../server/chain/provider.ts";
 
-// A world takes over a hundred transactions. A process sends them once, and starts each test's chain from the result.
-// That chain has all blocks and events, and the state of the last block only: it is like a node that prunes.
+// A world takes over a hundred transactions. They are sent once in a run, and each test's chain starts from the result.
+// That chain has all blocks and events, but the state of the last block only, like a node that prunes.
 
 interface Started {
   readonly folder: string;
@@ -17,45 +18,44 @@ interface Started {
   readonly stop: () => Promise<void>;
 }
 
-/** The chain's state, and the file in which `buildWorld` records the deployment. */
-interface Built {
-  readonly state: Buffer;
-  readonly record: Buffer;
-}
-
 type Plan = Omit<WorldOptions, "provider" | "folder">;
 
+/** The file in which `buildWorld` records a deployment. If it finds one, it sends nothing. */
 const RECORD_FILE = "world.json";
-const builtByPlan = new Map<string, Built>();
+/** The processes of `npm test` share this folder. It lasts for one run, so no world is older than the code. */
+let worlds = process.env["SUITE_WORLDS"];
 
 /** Starts a new chain, in a new folder, with the world of this plan on it. */
 export async function startWorldOnChain(plan: Plan): Promise<Started & { world: World }> {
-  const key = JSON.stringify(plan, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
-  const built = builtByPlan.get(key) ?? (await build(plan));
-  builtByPlan.set(key, built);
-  const started = await start(plan, built.state);
+  const text = JSON.stringify(plan, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+  const built = join((worlds ??= folderOfProcess()), hash("sha256", text));
+  const [stateFile, recordFile] = [`${built}.state.json`, `${built}.json`];
+  if (!existsSync(recordFile)) await build(plan, stateFile, recordFile);
+  const started = await start(plan, stateFile);
   const { folder, provider } = started;
-  await provider.send("evm_setTime", [(await provider.getBlock("latest"))!.timestamp]); // anvil's clock is at the genesis
-  writeFileSync(join(folder, RECORD_FILE), built.record); // with this file, `buildWorld` sends nothing
+  // A loaded anvil has the clock of its first block.
+  await provider.send("evm_setTime", [(await provider.getBlock("latest"))!.timestamp]);
+  copyFileSync(recordFile, join(folder, RECORD_FILE));
   return { ...started, world: await buildWorld({ ...plan, provider, folder }) };
 }
 
-async function build(plan: Plan): Promise<Built> {
+/** Two processes may build one plan at once. Their chains are equal, and each file appears whole, the record last. */
+async function build(plan: Plan, stateFile: string, recordFile: string): Promise<void> {
   const { folder, provider, stop } = await start(plan);
   try {
     await buildWorld({ ...plan, provider, folder });
     const packed = (await provider.send("anvil_dumpState", [])) as string;
-    return { state: gunzipSync(Buffer.from(packed.slice(2), "hex")), record: readFileSync(join(folder, RECORD_FILE)) };
+    writeFileSync(join(folder, "state.json"), gunzipSync(Buffer.from(packed.slice(2), "hex")));
+    renameSync(join(folder, "state.json"), stateFile);
+    renameSync(join(folder, RECORD_FILE), recordFile);
   } finally {
     await stop();
   }
 }
 
-async function start({ genesisAt }: Plan, state?: Buffer): Promise<Started> {
+async function start({ genesisAt }: Plan, stateFile?: string): Promise<Started> {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-world-"));
-  const stateFile = join(folder, "first.state.json");
-  if (state !== undefined) writeFileSync(stateFile, state);
-  const chain = await startChain({ genesisAt, port: 0, folder, isKept: false, stateFile: state && stateFile });
+  const chain = await startChain({ genesisAt, port: 0, folder, isKept: false, stateFile });
   const provider = await connectChain(chain.url, chain.chainId);
   const stop = async () => {
     provider.destroy();
@@ -63,4 +63,10 @@ async function start({ genesisAt }: Plan, state?: Buffer): Promise<Started> {
     rmSync(folder, { recursive: true, force: true });
   };
   return { folder, chain, provider, stop };
+}
+
+function folderOfProcess(): string {
+  const folder = mkdtempSync(join(tmpdir(), "rackbond-worlds-"));
+  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
 }
