@@ -48,15 +48,20 @@ const mocha = isInstrumented ? { timeout: 360_000, grep: "\\b[Gg]as\\b", invert:
 /** The most that one transaction may use on a public chain (EIP-7825). */
 const TRANSACTION_GAS = 16_777_216;
 
-const compilerThreads: HardhatPlugin = {
-  id: "rackbond-compiler-threads",
-  hookHandlers: { solidity: () => import("./scripts/compiler/hooks.ts") },
+const quickCompiler: HardhatPlugin = {
+  id: "rackbond-compiler",
+  hookHandlers: {
+    config: () => import("./scripts/compiler/jobs.ts"),
+    solidity: () => import("./scripts/compiler/hooks.ts"),
+  },
 };
 
 export default defineConfig({
-  plugins: [hardhatToolboxMochaEthers, compilerThreads],
+  plugins: [hardhatToolboxMochaEthers, quickCompiler],
   solidity: {
     profiles: { default: contracts, production: contracts },
+    // The Solidity tests take a third of the compiler's time, and only their own runner needs them.
+    splitTestsCompilation: true,
   },
   paths: { tests: { mocha: "test", solidity: "test/invariants" } },
   typechain: { outDir: "types", tsNocheck: true },

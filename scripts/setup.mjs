@@ -192,7 +192,7 @@ const contractsBuilt = () =>
 async function buildContracts() {
   const sources = sourcesNow();
   await timed("compiling the contracts", async () => {
-    const { ok, output } = await run("hardhat", ["build"], innerPath);
+    const { ok, output } = await run("hardhat", ["build", "--no-tests"], innerPath);
     if (!ok) throw explain("the contracts could not be compiled", output);
   });
   mkdirSync(at("cache"), { recursive: true });

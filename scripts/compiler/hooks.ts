@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { SolidityHooks } from "hardhat/types/hooks";
 import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
+import { compileOwn } from "./ownCode.ts";
 
 const idle: Worker[] = [];
 
@@ -34,6 +35,14 @@ export default function solidityHooks(): Promise<Partial<SolidityHooks>> {
     async getCompiler(context, config, next) {
       const { version, longVersion, compilerPath, isSolcJs } = await next(context, config);
       return { version, longVersion, compilerPath, isSolcJs, compile };
+    },
+    async invokeSolc(context, compiler, input, config, next) {
+      const isOwn = (source: string) =>
+        Object.values(context.config.solidity.profiles).some(({ compilers, overrides }) => {
+          const override = overrides[source.replace(/^project\//, "")];
+          return override === undefined ? compilers.includes(config) : override === config;
+        });
+      return await compileOwn(input, isOwn, (narrowed) => next(context, compiler, narrowed, config));
     },
   });
 }

@@ -30,6 +30,7 @@ chmod +x node_modules/.bin/hardhat node_modules/.bin/vite
 `;
 
 const CI = "ci --include=dev --include=optional --no-audit --no-fund --no-progress";
+const BUILD = "hardhat build --no-tests";
 
 describe("setup", () => {
   let project: string;
@@ -87,7 +88,7 @@ describe("setup", () => {
   it("installs the locked packages, compiles and builds the portal, says so on standard error, and is done the next time", async () => {
     const first = await setup();
     expect(first.code, first.said).to.equal(0);
-    expect(calls()).to.deep.equal([`npm ${CI}`, "hardhat build", "vite build"]);
+    expect(calls()).to.deep.equal([`npm ${CI}`, BUILD, "vite build"]);
     expect(first.said).to.match(
       /^setup: installing packages …\nsetup: installing packages: done in \d+ s\nsetup: compiling the contracts …\nsetup: .*\nsetup: building the portal …\nsetup: .*\n$/,
     );
@@ -100,16 +101,16 @@ describe("setup", () => {
     calls();
     write("package-lock.json", "{ }");
     expect((await setup()).code).to.equal(0);
-    expect(calls()).to.deep.equal([`npm ${CI}`, "hardhat build", "vite build"]);
+    expect(calls()).to.deep.equal([`npm ${CI}`, BUILD, "vite build"]);
     write("contracts/a/A.sol", "contract A { }");
     await setup();
-    expect(calls()).to.deep.equal(["hardhat build", "vite build"]);
+    expect(calls()).to.deep.equal([BUILD, "vite build"]);
     write("contracts/a/B.sol", "contract B {}");
     await setup();
-    expect(calls()).to.deep.equal(["hardhat build", "vite build"]);
+    expect(calls()).to.deep.equal([BUILD, "vite build"]);
     rmSync(join(project, "types"), { recursive: true });
     await setup();
-    expect(calls()).to.deep.equal(["hardhat build"]);
+    expect(calls()).to.deep.equal([BUILD]);
   });
 
   it("only builds the portal when a file of it or of the core changed, or when it is gone", async () => {
@@ -192,7 +193,7 @@ describe("setup", () => {
   it("runs once when two are started together, and both end well", async () => {
     const both = await Promise.all([setup({ NPM_SLEEP: "0.3" }), setup({ NPM_SLEEP: "0.3" })]);
     expect(both.map(({ code }) => code)).to.deep.equal([0, 0]);
-    expect(calls()).to.deep.equal([`npm ${CI}`, "slept", "hardhat build", "vite build"]);
+    expect(calls()).to.deep.equal([`npm ${CI}`, "slept", BUILD, "vite build"]);
     expect(both.map(({ said }) => said).join("")).to.match(/another setup is running \(process \d+\); waiting for it/);
   });
 
@@ -203,7 +204,7 @@ describe("setup", () => {
     await once(child, "exit");
     const { code, said } = await setup();
     expect(code, said).to.equal(0);
-    expect(calls()).to.deep.equal([`npm ${CI}`, "slept", `npm ${CI}`, "hardhat build", "vite build"]);
+    expect(calls()).to.deep.equal([`npm ${CI}`, "slept", `npm ${CI}`, BUILD, "vite build"]);
     expect(existsSync(join(project, ".data", "setup.lock"))).to.equal(false);
   });
 

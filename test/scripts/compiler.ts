@@ -1,0 +1,59 @@
+import { expect } from "chai";
+import { config } from "hardhat";
+import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
+import { compile } from "../../scripts/compiler/hooks.ts";
+import { compileOwn } from "../../scripts/compiler/ownCode.ts";
+
+const HEAD = "// SPDX-License-Identifier: MIT\npragma solidity 0.8.37;\n";
+const SOURCES = {
+  "Till.sol": `import "Fees.sol"; import "Drawer.sol";
+    contract Till { function open(uint256 assets) external returns (uint256) { new Drawer(); return Fees.on(assets); } }`,
+  "Fees.sol": "library Fees { function on(uint256 assets) external pure returns (uint256) { return assets / 3; } }",
+  "Drawer.sol": "contract Drawer { uint256 public coinCount; }",
+};
+const INPUT: CompilerInput = {
+  language: "Solidity",
+  sources: Object.fromEntries(Object.entries(SOURCES).map(([file, text]) => [file, { content: HEAD + text }])),
+  settings: {
+    optimizer: { enabled: true },
+    outputSelection: { "*": { "": ["ast"], "*": ["abi", "evm.bytecode.object", "evm.methodIdentifiers"] } },
+  },
+};
+
+describe("the jobs of the compiler", () => {
+  const { overrides } = config.solidity.profiles["default"]!;
+
+  it("are one for files with equal settings", () => {
+    expect(overrides["contracts/compute/Spot.sol"]).to.equal(overrides["contracts/registry/Registry.sol"]);
+    expect(overrides["contracts/compute/Spot.sol"]).not.to.deep.equal(overrides["contracts/facility/Facility.sol"]);
+  });
+
+  it("stay apart for files that go through the intermediate language", () => {
+    const telemetry = overrides["contracts/telemetry/Telemetry.sol"];
+    expect(telemetry).to.deep.equal(overrides["contracts/valuation/Valuation.sol"]);
+    expect(telemetry).not.to.equal(overrides["contracts/valuation/Valuation.sol"]);
+  });
+});
+
+describe("a job that compiles its own code only", () => {
+  let whole: CompilerOutput;
+  let own: CompilerOutput;
+  const contractOf = ({ contracts }: CompilerOutput, name: string) => contracts![`${name}.sol`]![name]!;
+  const codeOf = (output: CompilerOutput, name: string) => contractOf(output, name).evm!.bytecode!.object;
+
+  before(async () => {
+    whole = await compile(INPUT);
+    own = await compileOwn(INPUT, (source) => source === "Till.sol", compile);
+  });
+
+  it("gives the same code for its own contract, and for one that this creates", () => {
+    for (const name of ["Till", "Drawer"]) expect(codeOf(own, name)).to.equal(codeOf(whole, name)).and.not.equal("");
+  });
+
+  it("gives a linked library like an interface: with its functions and its syntax tree, without code", () => {
+    expect(codeOf(whole, "Fees")).not.to.equal("");
+    expect(codeOf(own, "Fees")).to.equal("");
+    expect(contractOf(own, "Fees").evm!.methodIdentifiers).to.have.keys("on(uint256)");
+    expect(own.sources).to.deep.equal(whole.sources);
+  });
+});
