@@ -124,6 +124,8 @@ describe("read model of money", () => {
     program = await startRunning(world, dataDir);
     contracts = program.contracts;
     for (let n = 0; n < 2; n++) epochs.push(await runHour(world, program));
+    // The chain has the state of this appraisal's block, unlike that of the world's own first one.
+    await sendAppraisal(as(buyer).valuation, facility, [1n, 2n]);
     await tradeAndPay();
   });
 
@@ -158,7 +160,7 @@ describe("read model of money", () => {
       const { items } = await get<Page<Appraisal>>(`/v1/facilities/${facility}/values`);
       expect(items[0]).to.include({ exitAssets: value.exitAssets, entryAssets: value.entryAssets });
       expect(items[0]!.classes[0]!.exitPriceWad).to.equal(value.classes[0]!.exitPriceWad);
-      expect(items.length).to.equal(2);
+      expect(items.map(({ exitAssets }) => exitAssets !== null)).to.deep.equal([true, true, false]);
       const before = await get<Page<Appraisal>>(`/v1/facilities/${facility}/values?before=${items[0]!.blockNumber}`);
       expect(before.items).to.deep.equal(items.slice(1));
     });

@@ -6,7 +6,7 @@ import type { Program } from "../../../server/main.ts";
 import type * as api from "../../../server/protocol/api/api.ts";
 import type { Payment } from "../../../server/protocol/api/facilities.ts";
 import type { Lease } from "../../../server/protocol/api/leases.ts";
-import { contractsAt, send, type Contracts } from "../../../server/protocol/contracts.ts";
+import { contractsAt, send, sendAppraisal, type Contracts } from "../../../server/protocol/contracts.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import { canBeAudited } from "./auditable.ts";
 import {
@@ -271,6 +271,12 @@ describe("read model", () => {
         "/v1/epochs",
         `/v1/lots/1/meters?from=${epochs[0]}&to=${epochs[3]}`,
       ];
+      // The chain has no state for the world's own appraisal, so that one has no prices.
+      const { valuation } = contractsAt(world.deployment.addresses, world.cast.saver.connect(world.provider));
+      await sendAppraisal(valuation, facility, [1n, 2n]);
+      await program.follow();
+      const { items } = await get<Page<{ exitAssets: string | null }>>(`/v1/facilities/${facility}/values`);
+      expect(items[0]!.exitAssets).to.not.equal(null);
       const live = await Promise.all(paths.map((path) => get(path)));
       const again = await startRunning(world, dataDir("second"));
       try {
