@@ -1,5 +1,6 @@
 // Runs one of Hardhat's test runners in this process: node scripts/suite.ts mocha|solidity [files]. If SUITE_BUILT is
-// set, nothing is compiled before. It exits when the runner is done, even if a test left something open.
+// set, the contracts are not compiled before; the Solidity tests always are. It exits when the runner is done, even if
+// a test left something open.
 import hre from "hardhat";
 
 // A busy machine is no reason for a server in a test to refuse requests.

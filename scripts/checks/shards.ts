@@ -9,8 +9,8 @@ const SLOW = /^test\/(?:server\/cli|coalition|scripts|packages)\//;
 
 /**
  * Divides the test files into groups, one for each process. Files of one folder are together, so that what they share
- * is set up once. Other folders are kept out: a simulated chain changes how chai compares numbers in its process.
- * Large groups come before small ones, so that all processes end at about the same time.
+ * is set up once. A group never mixes folders, because a simulated chain changes how chai compares numbers in its
+ * process. Large folders come before small ones, so that all processes end at about the same time.
  */
 export function shardsOf(files: string[]): string[][] {
   const sorted = [...files].sort();

@@ -8,14 +8,16 @@ const NO_CODE = { object: "", opcodes: "", sourceMap: "", linkReferences: {} };
 const WITHOUT_CODE = ["abi", "evm.methodIdentifiers"];
 
 /**
- * Compiles an input, with code only for the job's own files and for those whose contract is created with `new`. The
- * compiler makes the code of these anyway, and the simulated chain needs it to name their errors.
+ * Compiles an input, with code only for the job's own files and for each file whose name follows a `new`. The compiler
+ * makes the code of a created contract anyway, and the simulated chain needs it to name that contract's errors.
  */
 export async function compileOwn(
   input: CompilerInput,
   isOwn: (source: string) => boolean,
   compile: (input: CompilerInput) => Promise<CompilerOutput>,
 ): Promise<CompilerOutput> {
+  // Without this check, a Hardhat that names files or settings differently would give contracts without code.
+  if (!Object.keys(input.sources).some(isOwn)) throw new Error("a job of the compiler has no file with its settings");
   const texts = Object.values(input.sources).map(({ content }) => content);
   const created = new Set(texts.flatMap((text) => [...text.matchAll(/\bnew (\w+)/g)].map(([, name]) => name)));
   const asked = input.settings.outputSelection["*"] ?? {};

@@ -56,4 +56,9 @@ describe("a job that compiles its own code only", () => {
     expect(contractOf(own, "Fees").evm!.methodIdentifiers).to.have.keys("on(uint256)");
     expect(own.sources).to.deep.equal(whole.sources);
   });
+
+  it("is refused if no file is its own", async () => {
+    const refusal = await compileOwn(INPUT, () => false, compile).catch(String);
+    expect(refusal).to.contain("has no file with its settings");
+  });
 });

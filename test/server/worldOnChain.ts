@@ -22,7 +22,7 @@ type Plan = Omit<WorldOptions, "provider" | "folder">;
 
 /** The file in which `buildWorld` records a deployment. If it finds one, it sends nothing. */
 const RECORD_FILE = "world.json";
-/** The processes of `npm test` share this folder. It lasts for one run, so no world is older than the code. */
+/** The processes of a run share this folder. It ends with the run, so no world is older than the code. */
 let worlds = process.env["SUITE_WORLDS"];
 
 /** Starts a new chain, in a new folder, with the world of this plan on it. */
