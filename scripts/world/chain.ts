@@ -22,7 +22,7 @@ export interface LocalChainOptions {
   folder: string;
   /** Whether to keep the state for the next run. */
   isKept: boolean;
-  /** A file with the state of another anvil, which this one begins with and does not change. */
+  /** A file with the state that anvil begins with. It is only read, and not used if the state is kept. */
   stateFile?: string;
   engine?: ChainEngine;
   /** Whether anvil follows the newest rules of public chains: Osaka, with its limit on a transaction's gas (EIP-7825). */

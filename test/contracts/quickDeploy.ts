@@ -3,7 +3,7 @@ import { artifacts } from "hardhat";
 import type { HardhatEthers } from "@nomicfoundation/hardhat-ethers/types";
 
 // For worlds that hundreds of tests set up anew. Hardhat's `deployContract` reads the artifact and parses its ABI each
-// time, and ethers turns the code from text to bytes and back five times. This sends the same transaction without that.
+// time, and ethers turns the code from text to bytes and back many times. This sends the same transaction without that.
 
 type Libraries = Record<string, string>;
 
