@@ -40,7 +40,7 @@ export default defineConfig(
   },
   {
     // Programs for people: what they print is their result.
-    files: ["scripts/**/*.ts", "server/main.ts"],
+    files: ["{scripts,simulate,world}/**/*.ts", "server/local.ts"],
     rules: { "no-console": "off" },
   },
   {

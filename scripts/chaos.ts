@@ -7,7 +7,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { judge, type Judgement } from "./chaos/judge.ts";
 import { FAULT_KINDS, FAULTS, type FaultKind } from "./chaos/plan.ts";
 import { runChaos, type Spell } from "./chaos/run.ts";
-import { whole } from "./world/options.ts";
+import { whole } from "../world/options.ts";
 
 // Runs four oracle processes, a chain and thousands of readings while everything that can fail does. Afterwards every
 // epoch must be on-chain exactly once, with the meters that follow from the readings. Progress goes to standard error,

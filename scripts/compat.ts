@@ -2,15 +2,15 @@ import { rmSync } from "node:fs";
 
 import { Command } from "commander";
 
-import { openClosing, toldToEnd } from "../server/closing.ts";
-import { messageOf } from "../server/failure.ts";
+import { openClosing, toldToEnd } from "../server/base/closing.ts";
+import { messageOf } from "../server/base/failure.ts";
 import { TRIAL_SETTINGS, isSetting } from "./compat/child.ts";
 import { commandsOf, contractsOf } from "./compat/offered.ts";
 import { buildOf, dataFolder, fillWithMonth } from "./compat/older.ts";
 import { breaks } from "./compat/surface.ts";
 import { compareAtRest, goOn } from "./compat/upgrade.ts";
 import { ROOT } from "./packages/files.ts";
-import { whole } from "./world/options.ts";
+import { whole } from "../world/options.ts";
 
 // `npm run compat -- COMMIT`: checks that this version still serves the users and the data of an older main.
 

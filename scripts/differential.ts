@@ -1,7 +1,7 @@
 // Plays random histories on the contracts and on the model of a deal (server/model), which must agree on every balance:
 // npm run differential -- --histories N --seed S. The tests play the first hundred.
 import { Command } from "commander";
-import { historySeed, whole } from "./world/options.ts";
+import { historySeed, whole } from "../world/options.ts";
 import { runTests } from "./checks/runner.ts";
 
 const LIMIT_MS = 24 * 3_600_000;

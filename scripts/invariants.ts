@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { build } from "./mutate/build.ts";
 import { plant } from "./mutate/planted.ts";
-import { historySeed, whole } from "./world/options.ts";
+import { historySeed, whole } from "../world/options.ts";
 import { runTests, type Outcome } from "./checks/runner.ts";
 
 const ROOT = join(import.meta.dirname, "..");

@@ -14,9 +14,9 @@ import { keepIn, keepNothing, textsOf } from "./mutate/kept.ts";
 import { describeFault, isEnough, lineOf, readAccepted, reportOf, type FolderReport } from "./mutate/report.ts";
 import { makeSchemata } from "./mutate/schemata.ts";
 import { startWorker, type Worker } from "./mutate/workers.ts";
-import { whole } from "./world/options.ts";
-import { startProgress } from "./world/progress.ts";
-import { randomOf } from "./world/random.ts";
+import { whole } from "../world/options.ts";
+import { startProgress } from "../world/progress.ts";
+import { randomOf } from "../world/random.ts";
 
 const FOLDERS = ["valuation", "facility", "credit", "vault", "exchange", "bond", "lease", "compute", "power"];
 const KEPT = "cache/mutate";

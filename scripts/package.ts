@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 
-import { messageOf } from "../server/failure.ts";
+import { messageOf } from "../server/base/failure.ts";
 import { clientLibrary } from "./packages/client.ts";
 import { contractsLibrary } from "./packages/contracts.ts";
 import { canMakeExecutable, makeExecutable } from "./packages/executable.ts";

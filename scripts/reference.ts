@@ -1,7 +1,7 @@
 // Writes the pages of docs/reference, and the tables of docs/governance.md from the tables in governance.ts.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { settingsTable } from "../server/config.ts";
+import { settingsTable } from "../server/base/config.ts";
 import { errorsPage, eventsPage, gasPage, routesPage } from "./checks/referencePages.ts";
 import { CONTRACT_ROLES, delayText, RESTRICTIONS, ROLES, type RoleName } from "../server/deploy/governance.ts";
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 
 import { Command, Option } from "commander";
 
-import { openClosing, toldToEnd, type Closing } from "../server/closing.ts";
-import { messageOf } from "../server/failure.ts";
+import { openClosing, toldToEnd, type Closing } from "../server/base/closing.ts";
+import { messageOf } from "../server/base/failure.ts";
 import { centsOf } from "../server/model/dealFigures.ts";
 import { later } from "../server/model/dealTerms.ts";
 import { countRequests } from "./rehearse/counting.ts";
@@ -16,7 +16,7 @@ import { openFacility } from "./rehearse/opening.ts";
 import { checkServices, claimMonth } from "./rehearse/outcome.ts";
 import { startServices } from "./rehearse/services.ts";
 import { setStage, type Stage } from "./rehearse/stage.ts";
-import { whole } from "./world/options.ts";
+import { whole } from "../world/options.ts";
 
 // Takes the real commands and services from an empty chain to a paid claim (docs/networks.md). Progress goes to standard
 // error, the result to standard output.

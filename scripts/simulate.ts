@@ -1,22 +1,22 @@
 import { writeFileSync } from "node:fs";
 
-import { startBar } from "../server/bar.ts";
-import { readSimulateOptions, type MarketOptions, type SimulateOptions } from "./simulate/command.ts";
-import { csvOf } from "./simulate/output/csv.ts";
-import { readDeal } from "./simulate/deal.ts";
+import { startBar } from "../server/base/bar.ts";
+import { readSimulateOptions, type MarketOptions, type SimulateOptions } from "../simulate/command.ts";
+import { csvOf } from "../simulate/output/csv.ts";
+import { readDeal } from "../simulate/deal.ts";
 import type { Deal } from "../server/model/dealFile.ts";
 import type { Marked } from "../server/model/dealFigures.ts";
-import { htmlOf } from "./simulate/output/html.ts";
-import { runPaths, type PathsResult } from "./simulate/montecarlo.ts";
-import type { SimulationResult } from "./simulate/result.ts";
-import { readScenario } from "./simulate/scenario.ts";
-import { pathsText, periodText, summaryText } from "./simulate/output/text.ts";
-import { timesOf } from "./simulate/output/words.ts";
-import { dayText, marketCsv, marketHtml, marketSvg, marketText } from "./simulate/output/spot.ts";
-import { readInputs } from "./simulate/spot/inputs.ts";
-import { HOUR_COUNT, readMarketScenario } from "./simulate/spot/scenario.ts";
-import { brokenRules } from "./simulate/spot/verdict.ts";
-import { calledAs } from "./world/calledAs.ts";
+import { htmlOf } from "../simulate/output/html.ts";
+import { runPaths, type PathsResult } from "../simulate/montecarlo.ts";
+import type { SimulationResult } from "../simulate/result.ts";
+import { readScenario } from "../simulate/scenario.ts";
+import { pathsText, periodText, summaryText } from "../simulate/output/text.ts";
+import { timesOf } from "../simulate/output/words.ts";
+import { dayText, marketCsv, marketHtml, marketSvg, marketText } from "../simulate/output/spot.ts";
+import { readInputs } from "../simulate/spot/inputs.ts";
+import { HOUR_COUNT, readMarketScenario } from "../simulate/spot/scenario.ts";
+import { brokenRules } from "../simulate/spot/verdict.ts";
+import { calledAs } from "../world/calledAs.ts";
 
 // Runs a multi-year deal on the real contracts in this process, or on random paths with the independent model; or runs
 // four weeks of the compute market. Progress goes to standard error; standard output carries the result and nothing else.
@@ -39,7 +39,7 @@ async function runMarket(options: MarketOptions, say: (text: string) => void): P
   const { demand, rents } = inputs;
   process.stderr.write(`Demand: ${demand.about}${demand.isReal ? "" : " Name real traces with --demand."}\n`);
   process.stderr.write(`Rents: ${rents.about}${rents.isReal ? "" : " Name real ones with --rents."}\n`);
-  const { simulateMarket } = await import("./simulate/spot/run.ts");
+  const { simulateMarket } = await import("../simulate/spot/run.ts");
   const bar = startBar(PLAIN_LINE_HOURS);
   const run = await simulateMarket(scenario, inputs, (hours) => {
     bar.end();
@@ -76,7 +76,7 @@ async function onChain(
   say: (text: string) => void,
 ): Promise<SimulationResult> {
   // Hardhat takes a second to load, so random paths and wrong options do without it.
-  const { simulate } = await import("./simulate/run.ts");
+  const { simulate } = await import("../simulate/run.ts");
   const bar = startBar(PLAIN_LINE_MONTHS);
   const run = await simulate(deal, scenario, (period, done, of) => {
     bar.end();

@@ -1,12 +1,12 @@
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
-import { calledAs } from "./world/calledAs.ts";
-import type { FleetLot } from "./world/fleet.ts";
-import { startJob, type Hour, type Job } from "./world/job.ts";
-import { readOptions, type RunOptions } from "./world/options.ts";
-import { startProgress, type Progress } from "./world/progress.ts";
-import { letRun } from "./world/running.ts";
-import { averageGas, cashOf, dateText, dollars } from "./world/statement.ts";
-import type { World } from "./world/world.ts";
+import { calledAs } from "../world/calledAs.ts";
+import type { FleetLot } from "../world/fleet.ts";
+import { startJob, type Hour, type Job } from "../world/job.ts";
+import { readOptions, type RunOptions } from "../world/options.ts";
+import { startProgress, type Progress } from "../world/progress.ts";
+import { letRun } from "../world/running.ts";
+import { averageGas, cashOf, dateText, dollars } from "../world/statement.ts";
+import type { World } from "../world/world.ts";
 
 // The main job, `npm start`: the running system. It catches up with the wall clock, or runs as fast as the options say.
 

@@ -1,8 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
-import { useChain } from "./action.tsx";
-import { API_KEY } from "./api.tsx";
-import type { Chain } from "./chain.ts";
-import { useWallet } from "./wallet.tsx";
+import { useChain } from "./action/action.tsx";
+import { API_KEY } from "./api/api.tsx";
+import type { Chain } from "./wallet/chain.ts";
+import { useWallet } from "./wallet/wallet.tsx";
 
 /**
  * Reads the connected account's own figures from the contracts, at the newest block and through its own wallet, so no

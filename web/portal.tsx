@@ -4,11 +4,11 @@ import { MantineProvider } from "@mantine/core";
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import { FreshnessProvider } from "./freshness.tsx";
+import { FreshnessProvider } from "./api/freshness.tsx";
 import { LanguageProvider } from "./language.tsx";
 import { Shell } from "./shell.tsx";
 import { theme, variables } from "./theme.ts";
-import { WalletProvider } from "./wallet.tsx";
+import { WalletProvider } from "./wallet/wallet.tsx";
 
 const client = new QueryClient();
 const place = document.getElementById("portal");

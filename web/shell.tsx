@@ -24,10 +24,10 @@ import { WrongChain } from "./components/WrongChain.tsx";
 import { DemoBanner } from "./demo/DemoBanner.tsx";
 import { useDemo } from "./demo/useDemo.ts";
 import { countText } from "./format.ts";
-import { useFreshness } from "./freshness.tsx";
+import { useFreshness } from "./api/freshness.tsx";
 import { useLanguage, useWords } from "./language.tsx";
 import { NAVIGATION, ROUTES } from "./routes.tsx";
-import { useWallet } from "./wallet.tsx";
+import { useWallet } from "./wallet/wallet.tsx";
 import { shellWords } from "./words/shell.ts";
 
 /**

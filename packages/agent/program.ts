@@ -2,8 +2,8 @@ import "./node20.ts";
 
 import { Command } from "commander";
 
-import { agentCommand } from "../../server/cli/agent.ts";
-import { gatewayCommand } from "../../server/cli/gateway.ts";
+import { agentCommand } from "../../server/cli/agent/command.ts";
+import { gatewayCommand } from "../../server/cli/gateway/command.ts";
 import { runProgram } from "../../server/cli/runProgram.ts";
 import manifest from "./package.json" with { type: "json" };
 

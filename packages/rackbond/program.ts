@@ -1,6 +1,6 @@
 import { program } from "../../server/cli/program.ts";
 import { runProgram } from "../../server/cli/runProgram.ts";
-import { VERSION } from "../../server/version.ts";
+import { VERSION } from "../../server/base/version.ts";
 
 // The whole `rackbond`: the server's commands, and the scripts that run it on a local chain.
 

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { execFileSync } from "node:child_process";
 import autocannon from "autocannon";
 
-import { SETTINGS } from "../../server/settings.ts";
-import { startJob, type Job } from "../world/job.ts";
+import { SETTINGS } from "../../server/base/settings.ts";
+import { startJob, type Job } from "../../world/job.ts";
 import { type Row, rowOf } from "./rows.ts";
 
 // Measures the API of a running system at a fixed rate over all its public read routes, while new blocks arrive. Each

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 
-import { randomOf } from "../world/random.ts";
+import { randomOf } from "../../world/random.ts";
 
 /** A stream of random numbers. It depends only on the seed and the name, not on the use of other streams. */
 export interface Dice {

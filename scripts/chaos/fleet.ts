@@ -10,8 +10,8 @@ import {
   type SignedReadingJson,
 } from "../../server/protocol/telemetry/reading.ts";
 import { EPOCH_SEC, MILLI, epochEndAt, epochStartAt } from "../../server/protocol/units.ts";
-import { signReading } from "../../server/nodekey.ts";
-import { nodeKeyOf } from "../world/cast.ts";
+import { signReading } from "../../server/attestation/nodekey.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
 import { diceOf, type Dice } from "./dice.ts";
 
 /** A simulated host: its key, its boards' counters, and its chain of readings. */

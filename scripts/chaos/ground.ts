@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { encodeBytes32String, id, keccak256, toUtf8Bytes, Wallet } from "ethers";
 import pg from "pg";
 
-import { openClosing, type Closing } from "../../server/closing.ts";
-import { connectChain } from "../../server/main.ts";
+import { openClosing, type Closing } from "../../server/base/closing.ts";
+import { connectChain } from "../../server/local.ts";
 import { startPostgres } from "../../server/store/postgres.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
@@ -14,10 +14,10 @@ import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
 import { identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
 import type { SiteFactors } from "../../server/protocol/telemetry/lot.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
-import { castOf } from "../world/cast.ts";
-import { SITE_FACTORS } from "../world/catalogue.ts";
+import { castOf } from "../../world/cast.ts";
+import { SITE_FACTORS } from "../../world/catalogue.ts";
 import { askChain } from "./pace.ts";
-import { startChain, type LocalChain } from "../world/chain.ts";
+import { startChain, type LocalChain } from "../../world/chain.ts";
 import { deploy } from "../../server/deploy/deploy.ts";
 import type { SimLot } from "./fleet.ts";
 

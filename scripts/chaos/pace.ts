@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { openQueue } from "../../server/queue.ts";
-import type { LocalChain } from "../world/chain.ts";
+import { openQueue } from "../../server/base/queue.ts";
+import type { LocalChain } from "../../world/chain.ts";
 
 /**
  * Mines the blocks of the local chain: one at a fixed interval, each a fixed number of seconds later than the last. It

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { JsonRpcProvider } from "ethers";
 
-import { openClosing } from "../../server/closing.ts";
-import { connectChain } from "../../server/main.ts";
+import { openClosing } from "../../server/base/closing.ts";
+import { connectChain } from "../../server/local.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";

@@ -1,10 +1,10 @@
-import { globSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import type { Command } from "commander";
 
-import { readJsonFile } from "../../server/jsonFile.ts";
+import { readJsonFile } from "../../server/base/jsonFile.ts";
 import { isShipped } from "../packages/artifacts.ts";
 import { startChild } from "./child.ts";
 import { abiParts, commandParts, type AbiItem, type Part } from "./surface.ts";
@@ -15,7 +15,9 @@ import { abiParts, commandParts, type AbiItem, type Part } from "./surface.ts";
 export async function commandsOf(build: string): Promise<Part[]> {
   const load = (path: string): Promise<unknown> => import(pathToFileURL(join(build, path)).href);
   const { program } = (await load("server/cli/program.ts")) as { program: () => Command | Promise<Command> };
-  const { SETTINGS } = (await load("server/settings.ts")) as { SETTINGS: Record<string, { env: string }> };
+  // The released builds have their settings in the server's root.
+  const settings = ["server/base/settings.ts", "server/settings.ts"].find((path) => existsSync(join(build, path)))!;
+  const { SETTINGS } = (await load(settings)) as { SETTINGS: Record<string, { env: string }> };
   const { scripts } = readJsonFile(join(build, "package.json")) as { scripts: object };
   const lines = [
     ...Object.values(SETTINGS).map(({ env }) => `setting ${env}`),

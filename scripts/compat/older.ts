@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { Closing } from "../../server/closing.ts";
+import type { Closing } from "../../server/base/closing.ts";
 import { ROOT } from "../packages/files.ts";
 import { startChild } from "./child.ts";
 

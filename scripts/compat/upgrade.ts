@@ -3,9 +3,9 @@ import { join } from "node:path";
 
 import { parseUnits } from "ethers";
 
-import type { Closing } from "../../server/closing.ts";
-import { messageOf } from "../../server/failure.ts";
-import { readJsonFile } from "../../server/jsonFile.ts";
+import type { Closing } from "../../server/base/closing.ts";
+import { messageOf } from "../../server/base/failure.ts";
+import { readJsonFile } from "../../server/base/jsonFile.ts";
 import type { EpochDetail } from "../../server/protocol/api/api.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
@@ -14,10 +14,10 @@ import { TestStable__factory } from "../../types/factories/mocks/TestStable__fac
 import { readPaths } from "../bench/api.ts";
 import { ROOT } from "../packages/files.ts";
 import { operationsOf, type Description } from "../packages/operations.ts";
-import { castOf } from "../world/cast.ts";
-import { startChain } from "../world/chain.ts";
-import { startJob } from "../world/job.ts";
-import { readOptions } from "../world/options.ts";
+import { castOf } from "../../world/cast.ts";
+import { startChain } from "../../world/chain.ts";
+import { startJob } from "../../world/job.ts";
+import { readOptions } from "../../world/options.ts";
 import { answersAt, descriptionAt, differences, misfits, operationAt, post, signIn } from "./answers.ts";
 import { startChild, type Child } from "./child.ts";
 import { rowCounts } from "./rows.ts";

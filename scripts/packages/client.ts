@@ -1,5 +1,5 @@
 import { buildApp } from "../../server/api/app.ts";
-import { loadConfig } from "../../server/config.ts";
+import { loadConfig } from "../../server/base/config.ts";
 import { textOf } from "./files.ts";
 import type { Library } from "./library.ts";
 import { jsonSchemaOf, operationsOf, type Description, type Operation, type Schema } from "./operations.ts";

@@ -1,7 +1,7 @@
 import { basename } from "node:path/posix";
 
-import { messageOf } from "../../server/failure.ts";
-import { readJsonFile } from "../../server/jsonFile.ts";
+import { messageOf } from "../../server/base/failure.ts";
+import { readJsonFile } from "../../server/base/jsonFile.ts";
 import { parseDeployment, type PublicDeployment } from "../../server/protocol/deployment.ts";
 import { isShipped, shippedArtifacts } from "./artifacts.ts";
 import { pathsOf, textOf } from "./files.ts";

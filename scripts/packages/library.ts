@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import ts from "typescript";
 
-import { VERSION } from "../../server/version.ts";
+import { VERSION } from "../../server/base/version.ts";
 import { put, textOf } from "./files.ts";
 import { withoutTypes } from "./javascript.ts";
 import { pack } from "./make.ts";

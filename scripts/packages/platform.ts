@@ -26,7 +26,7 @@ export function buildPlatform(to: string): string[] {
   rmSync(to, { recursive: true, force: true });
   for (const [path, code] of files) put(to, path, code);
   put(to, "package.json", JSON.stringify({ name, version, type: "module" }));
-  for (const path of [...pathsOf("{server,scripts}/**/*.{json,sql}"), "web/dist", ...compilerFiles()])
+  for (const path of [...pathsOf("{server,simulate}/**/*.{json,sql}"), "web/dist", ...compilerFiles()])
     cpSync(join(ROOT, path), join(to, path), { recursive: true });
   return [...packages.keys()];
 }

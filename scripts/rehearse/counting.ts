@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Closing } from "../../server/closing.ts";
+import type { Closing } from "../../server/base/closing.ts";
 import { EPOCH_SEC, epochEndAt } from "../../server/protocol/units.ts";
 import { deliver } from "./hours.ts";
 import { creditsOf } from "./limits.ts";

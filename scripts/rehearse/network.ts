@@ -1,9 +1,9 @@
 import { toQuantity } from "ethers";
 
-import type { Closing } from "../../server/closing.ts";
-import { openQueue } from "../../server/queue.ts";
+import type { Closing } from "../../server/base/closing.ts";
+import { openQueue } from "../../server/base/queue.ts";
 import { askChain } from "../chaos/pace.ts";
-import { startChain } from "../world/chain.ts";
+import { startChain } from "../../world/chain.ts";
 
 // A local chain that looks like a public one. The rehearsal makes every block, so it decides how fast the time passes.
 

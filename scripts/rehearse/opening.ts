@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import { encodeBytes32String, id, type Wallet } from "ethers";
 
-import { readJsonFile } from "../../server/jsonFile.ts";
+import { readJsonFile } from "../../server/base/jsonFile.ts";
 import { assetsOf } from "../../server/model/dealFigures.ts";
 import type { Deal } from "../../server/model/dealFile.ts";
 import { contractsAt, send, type Contracts } from "../../server/protocol/contracts.ts";
@@ -12,10 +12,10 @@ import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
 import { domainOf, structOf } from "../../server/protocol/typed.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { MockSequencer__factory } from "../../types/factories/mocks/MockSequencer.sol/MockSequencer__factory.ts";
-import { readDeal } from "../simulate/deal.ts";
-import { leaseTermsOf } from "../simulate/leaseTerms.ts";
-import { COUNTRY } from "../world/facility.ts";
-import { admit, fund } from "../world/seed.ts";
+import { readDeal } from "../../simulate/deal.ts";
+import { leaseTermsOf } from "../../simulate/leaseTerms.ts";
+import { COUNTRY } from "../../world/facility.ts";
+import { admit, fund } from "../../world/seed.ts";
 import type { Stage } from "./stage.ts";
 
 // From an empty chain to a facility whose one lot is let.

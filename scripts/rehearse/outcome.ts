@@ -2,7 +2,7 @@ import { assetsOf } from "../../server/model/dealFigures.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { EPOCH_SEC } from "../../server/protocol/units.ts";
-import { fund } from "../world/seed.ts";
+import { fund } from "../../world/seed.ts";
 import { RATE, type Opened } from "./opening.ts";
 import type { Services } from "./services.ts";
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 
-import type { Closing } from "../../server/closing.ts";
+import type { Closing } from "../../server/base/closing.ts";
 import { seatPort } from "../chaos/oracles.ts";
 import { startProvider, type Plan, type Provider } from "./provider.ts";
 import { API_DATABASE, PROGRAM, type Stage } from "./stage.ts";

@@ -8,12 +8,12 @@ import { promisify } from "node:util";
 import { encryptKeystoreJsonSync, parseEther, toQuantity, type JsonRpcProvider, type Wallet } from "ethers";
 
 import { connectChain } from "../../server/chain/provider.ts";
-import type { Closing } from "../../server/closing.ts";
+import type { Closing } from "../../server/base/closing.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { simulateFleet, type SimNode } from "../chaos/fleet.ts";
 import { seatPostgres, type PostgresSeat } from "../chaos/ground.ts";
 import { askChain } from "../chaos/pace.ts";
-import { castOf, type Cast } from "../world/cast.ts";
+import { castOf, type Cast } from "../../world/cast.ts";
 import { startNetwork, type Network, type Shape } from "./network.ts";
 import { compressedPlan, startProvider } from "./provider.ts";
 

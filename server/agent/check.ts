@@ -1,5 +1,5 @@
-import { Failure, messageOf } from "../failure.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { LotDetail } from "../protocol/api/api.ts";
 import type { IdentitySearch, NodeRecord } from "../protocol/api/registry.ts";

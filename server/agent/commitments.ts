@@ -1,5 +1,5 @@
-import { Failure, codeOf, messageOf } from "../failure.ts";
-import { readJsonFile } from "../jsonFile.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { readJsonFile } from "../base/jsonFile.ts";
 import { parseWindows, type CommittedWindow } from "../protocol/power/windows.ts";
 
 /** The windows in a file of committed hours. A file that is not there has none. */

@@ -1,5 +1,5 @@
-import { messageOf } from "../failure.ts";
-import { ask, type OutboundAnswer } from "../outbound.ts";
+import { messageOf } from "../base/failure.ts";
+import { ask, type OutboundAnswer } from "../base/outbound.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 
 /** An oracle's answer for one reading: it has the reading, will never accept it, or cannot accept it now. */

@@ -1,4 +1,4 @@
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import { textOfPoint, type NodePoint } from "../protocol/telemetry/nodePoint.ts";
 import { readScrape } from "../protocol/telemetry/scrape.ts";

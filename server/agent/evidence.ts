@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
-import { replaceFileSync } from "../disk.ts";
-import { Failure, messageOf } from "../failure.ts";
-import { NVIDIA_ROOT, evidencesIn, verifyGpus } from "../gpuEvidence.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { replaceFileSync } from "../base/disk.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { NVIDIA_ROOT, evidencesIn, verifyGpus } from "../attestation/gpuEvidence.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
 import {
   evidenceHash,
   evidenceNonce,

@@ -2,10 +2,10 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { openClosing } from "../closing.ts";
-import { Failure, messageOf } from "../failure.ts";
-import { takeLock } from "../lock.ts";
-import { isOwnHost } from "../outbound.ts";
+import { openClosing } from "../base/closing.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { takeLock } from "../base/lock.ts";
+import { isOwnHost } from "../base/outbound.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { epochStartAt } from "../protocol/units.ts";
 import { startGatewayMetrics } from "./gatewayMetrics.ts";

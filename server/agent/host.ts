@@ -6,7 +6,7 @@ import { readingJson, type SignedReadingJson } from "../protocol/telemetry/readi
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { isCounted, scrapeOf } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt, epochStartAt, u64 } from "../protocol/units.ts";
-import { openQueue } from "../queue.ts";
+import { openQueue } from "../base/queue.ts";
 import { epochUntil } from "./hours.ts";
 import { fromOneServer, type TimedScrape } from "./oneServer.ts";
 import { openJournal, type JournalStatus, type Segment } from "./journal.ts";

@@ -12,9 +12,9 @@ import {
 import { open, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 
-import { Failure, codeOf, messageOf } from "../failure.ts";
-import { openQueue } from "../queue.ts";
-import { syncFolderSync } from "../disk.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { openQueue } from "../base/queue.ts";
+import { syncFolderSync } from "../base/disk.ts";
 import { epochUntil } from "./hours.ts";
 import {
   MAX_RECORD_BYTES,

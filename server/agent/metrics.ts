@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 
 import { Counter, Gauge, Registry } from "prom-client";
 
-import { Failure, codeOf } from "../failure.ts";
+import { Failure, codeOf } from "../base/failure.ts";
 import { DROP_REASONS, type Drops } from "../protocol/telemetry/drops.ts";
 import type { SenderEvent } from "./sender.ts";
 

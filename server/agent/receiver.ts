@@ -4,9 +4,9 @@ import type { AddressInfo } from "node:net";
 import Fastify, { type FastifyReply, type FastifyRequest } from "fastify";
 import { Registry } from "prom-client";
 
-import { RetryLater } from "../retryLater.ts";
-import { closesInTime } from "../closing.ts";
-import { codeOf, messageOf } from "../failure.ts";
+import { RetryLater } from "../base/retryLater.ts";
+import { closesInTime } from "../base/closing.ts";
+import { codeOf, messageOf } from "../base/failure.ts";
 import { MAX_EXPOSITION_CHARS } from "../protocol/telemetry/exposition.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { AgentHost } from "./host.ts";

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 
-import { openClosing } from "../closing.ts";
-import { Failure, messageOf } from "../failure.ts";
-import { takeLock } from "../lock.ts";
+import { openClosing } from "../base/closing.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { takeLock } from "../base/lock.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { readScrape } from "../protocol/telemetry/scrape.ts";

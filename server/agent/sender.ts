@@ -2,11 +2,11 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
-import { Failure, messageOf } from "../failure.ts";
-import { outboundUrl } from "../outbound.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { outboundUrl } from "../base/outbound.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { post, skewNow, type Verdict } from "./delivery.ts";
-import { replaceFileSync } from "../disk.ts";
+import { replaceFileSync } from "../base/disk.ts";
 import type { Spool } from "./spool.ts";
 
 export interface SenderOptions {

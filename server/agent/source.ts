@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
-import { Failure, codeOf, messageOf } from "../failure.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
 
 // Where the agent reads the metrics of a host's GPUs: exporters, or the program nvidia-smi.
 

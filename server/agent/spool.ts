@@ -2,11 +2,11 @@ import { createReadStream, existsSync, mkdirSync, readFileSync, readdirSync, ren
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { Failure, codeOf, messageOf } from "../failure.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import { newAccumulator, type Accumulator } from "../protocol/telemetry/accumulator.ts";
 import { bytes32 } from "../protocol/bytes.ts";
 import { parseReading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
-import { replaceFileSync, syncFolderSync, writeDurably } from "../disk.ts";
+import { replaceFileSync, syncFolderSync, writeDurably } from "../base/disk.ts";
 import { newNodeState, type NodeState } from "./node.ts";
 
 /** The changes that closing an epoch makes. They are stored all together or not at all. */

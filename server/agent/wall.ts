@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
-import { Failure, messageOf } from "../failure.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
 import { readExposition } from "../protocol/telemetry/exposition.ts";
 import { parseScaled } from "../protocol/units.ts";
 

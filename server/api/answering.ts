@@ -4,7 +4,7 @@ import { gzip } from "node:zlib";
 import type { FastifyReply, FastifyRequest, RouteHandlerMethod, RouteOptions } from "fastify";
 import { LRUCache } from "lru-cache";
 import type { TSchema } from "typebox";
-import type { Config } from "../config.ts";
+import type { Config } from "../base/config.ts";
 import type { PlatformSources } from "../readmodel/platformSources.ts";
 import { atOneBlock, type BlockMark } from "../readmodel/asOf.ts";
 import { csvOf } from "./csv.ts";

@@ -1,8 +1,8 @@
 import { STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { FastifyError, FastifyReply, FastifyRequest, FastifySchemaValidationError } from "fastify";
-import { RetryLater } from "../retryLater.ts";
-import { codeOf, messageOf } from "../failure.ts";
+import { RetryLater } from "../base/retryLater.ts";
+import { codeOf, messageOf } from "../base/failure.ts";
 import type { Api } from "./http.ts";
 import type { PageServer } from "./portal.ts";
 import type { Problem } from "../protocol/api/api.ts";

@@ -1,4 +1,4 @@
-import type { Config } from "../config.ts";
+import type { Config } from "../base/config.ts";
 import type { WalletChain } from "../protocol/api/walletChain.ts";
 
 // What the API tells wallets that do not know the chain.

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { getAddress, toQuantity } from "ethers";
 
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
-import { Failure } from "../failure.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { Failure } from "../base/failure.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
 import type { FiledCall, FiledEpoch } from "../protocol/audit/auditHistory.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";

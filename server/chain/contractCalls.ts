@@ -1,7 +1,7 @@
 import { Interface, ZeroAddress, isError, type JsonRpcProvider } from "ethers";
 import { LRUCache } from "lru-cache";
 
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import { atMost } from "./atMost.ts";

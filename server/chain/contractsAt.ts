@@ -1,6 +1,6 @@
 import { isError, type ContractRunner } from "ethers";
 
-import { RetryLater } from "../retryLater.ts";
+import { RetryLater } from "../base/retryLater.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Addresses } from "../protocol/deployment.ts";
 import { openCalls, type Call, type CallProvider, type ContractCalls } from "./contractCalls.ts";

@@ -1,6 +1,6 @@
 import type { JsonRpcProvider, Transaction } from "ethers";
 
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 
 /** The gas fees that a transaction offers (EIP-1559), wei. */
 export interface Fees {

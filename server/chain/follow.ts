@@ -1,13 +1,13 @@
 import { getAddress, toQuantity, type JsonRpcProvider } from "ethers";
 
-import { Failure, codeOf } from "../failure.ts";
+import { Failure, codeOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES, type ContractName } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { jsonFields } from "../protocol/eventJson.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { deployedContracts } from "../protocol/systemContracts.ts";
-import { openQueue } from "../queue.ts";
+import { openQueue } from "../base/queue.ts";
 import {
   announced,
   blocksDownFrom,

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { toQuantity } from "ethers";
 
-import { Failure, codeOf } from "../failure.ts";
+import { Failure, codeOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { atMost } from "./atMost.ts";
 import { isTelling, isWanted, mayHold, type LogFilter } from "./logsBloom.ts";

@@ -1,6 +1,6 @@
 import { keccak256 as hashOfEthers, type JsonRpcProvider, type TransactionReceipt } from "ethers";
 
-import { Failure, codeOf, messageOf } from "../failure.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { keccak256 } from "../protocol/keccak.ts";

@@ -1,8 +1,8 @@
 import type { KeyObject } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { Failure } from "../failure.ts";
-import { keyOf } from "../nodekey.ts";
+import { Failure } from "../base/failure.ts";
+import { keyOf } from "../attestation/nodekey.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { isSameLeaf } from "../protocol/hardware/keptRoot.ts";
@@ -17,7 +17,7 @@ import type { Lot } from "../protocol/telemetry/lot.ts";
 import { MAX_LOT_COUNT, lotList } from "../protocol/telemetry/lotList.ts";
 import { factorsOf, type Methodology } from "../protocol/telemetry/methodology.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { openQueue } from "../queue.ts";
+import { openQueue } from "../base/queue.ts";
 import type { Db } from "../store/db.ts";
 import type { Files } from "../store/files.ts";
 import {

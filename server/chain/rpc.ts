@@ -2,11 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { FetchRequest, JsonRpcProvider, type FetchResponse, type JsonRpcPayload, type JsonRpcResult } from "ethers";
 
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import { bytesOf } from "../protocol/bytes.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { openQueue } from "../queue.ts";
+import { openQueue } from "../base/queue.ts";
 import { openLogs, type AskNode, type LogReader, type LogRequest, type RpcAnswer, type RpcHeader } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
 import { backoffMsOf, isLateNode, isLimit, type RpcError } from "./rpcError.ts";

@@ -2,7 +2,7 @@ import { ZERO_BYTES32, type Hex } from "../protocol/bytes.ts";
 import { reportFrom, type Filing, type Report } from "../protocol/telemetry/report.ts";
 import { headBlock, type BlockRow } from "./events.ts";
 import type { Db } from "../store/db.ts";
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { EPOCH_SEC } from "../protocol/units.ts";
 import { eventSql, type EventArgs, type EventName } from "./eventFields.ts";
 

@@ -2,11 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { Transaction, isError, type JsonRpcProvider, type TransactionLike, type TransactionReceipt } from "ethers";
 
-import { messageOf } from "../failure.ts";
+import { messageOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { explainRevert } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { openQueue } from "../queue.ts";
+import { openQueue } from "../base/queue.ts";
 import { finalNumber, type Finality } from "./finality.ts";
 import { receiptAmong } from "./provider.ts";
 import { isStateMissing } from "./rpcError.ts";

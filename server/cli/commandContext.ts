@@ -3,9 +3,9 @@ import { resolve } from "node:path";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { parseUnits, type JsonRpcProvider } from "ethers";
 
-import { openClosing } from "../closing.ts";
-import { Failure, messageOf } from "../failure.ts";
-import { readJsonFile } from "../jsonFile.ts";
+import { openClosing } from "../base/closing.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { readJsonFile } from "../base/jsonFile.ts";
 import { GasSigner } from "../keys/gasSigner.ts";
 import { FINAL_TAGS, finalityOf, type Finality, type FinalTag } from "../chain/finality.ts";
 import { connectFirst } from "../chain/provider.ts";

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 
 import { feeRulesOf, type FeeRules } from "../chain/fees.ts";
-import { loadConfig, type Config } from "../config.ts";
-import { Failure } from "../failure.ts";
+import { loadConfig, type Config } from "../base/config.ts";
+import { Failure } from "../base/failure.ts";
 import { openSigner } from "../keys/signer.ts";
 
 /** The source of a `--gas-key` that Hardhat took from its keystore. It is plain text only in this process. */

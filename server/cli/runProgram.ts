@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 
-import { Failure, messageOf } from "../failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 
 /**
  * The documented exit codes: 0 done · 1 a difference or a refusal was found · 2 the command or its settings are wrong.

@@ -6,13 +6,13 @@ import { Compile } from "typebox/compile";
 
 import { eip1559, feesOf, firstFees, raisedFees, suggestedFees, type FeeRules, type Fees } from "../chain/fees.ts";
 import { finalNumber, type Finality } from "../chain/finality.ts";
-import { replaceFileSync } from "../disk.ts";
-import { Failure, codeOf, messageOf } from "../failure.ts";
+import { replaceFileSync } from "../base/disk.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import type { GasSigner } from "../keys/gasSigner.ts";
-import { takeLock } from "../lock.ts";
+import { takeLock } from "../base/lock.ts";
 import { explainRevert } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { SETTINGS } from "../settings.ts";
+import { SETTINGS } from "../base/settings.ts";
 
 // Sends one transaction after the other from a gas key that nothing else uses meanwhile. A signed transaction is on the
 // disk before it is sent. After an interruption it is sent again under the same nonce, so that it takes effect once.

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { openClosing, toldToEnd, type Closing } from "../closing.ts";
-import { loadConfig, type Config, type SettingName } from "../config.ts";
-import { SETTINGS } from "../settings.ts";
-import { Failure, messageOf } from "../failure.ts";
-import { readJsonFile } from "../jsonFile.ts";
+import { openClosing, toldToEnd, type Closing } from "../base/closing.ts";
+import { loadConfig, type Config, type SettingName } from "../base/config.ts";
+import { SETTINGS } from "../base/settings.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { readJsonFile } from "../base/jsonFile.ts";
 import type { StoreOptions } from "../store/store.ts";
 import { textOf } from "../protocol/files/text.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";

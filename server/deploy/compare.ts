@@ -13,7 +13,7 @@ import {
 
 import { ClassPrice__factory } from "../../types/factories/valuation/ClassPrice__factory.ts";
 import { IndexFeed__factory } from "../../types/factories/valuation/IndexFeed__factory.ts";
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Builder, Creation } from "./builder.ts";

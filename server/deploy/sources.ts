@@ -3,7 +3,7 @@ import { join, posix } from "node:path";
 
 import { AbiCoder, Interface, getAddress, type InterfaceAbi, type JsonRpcProvider, type Result } from "ethers";
 
-import { Failure, messageOf } from "../failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import { contractsAt } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Comparison } from "./compare.ts";

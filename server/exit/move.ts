@@ -1,4 +1,4 @@
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { facilitiesOf, lotsOf, stateOf } from "./places.ts";

@@ -1,6 +1,6 @@
 import { getCreateAddress, ZeroAddress } from "ethers";
 
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { MarketPlace } from "./marketNow.ts";
 import type { Holder } from "./steps.ts";

@@ -1,4 +1,4 @@
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
 import { PAYING_STATES } from "../protocol/deal.ts";
 import { hasStake, postedTokens } from "./classes.ts";

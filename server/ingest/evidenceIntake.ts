@@ -3,9 +3,9 @@ import { join } from "node:path";
 
 import { eventSql } from "../chain/eventFields.ts";
 import { headBlock, settledBlock } from "../chain/events.ts";
-import { replaceFile } from "../disk.ts";
-import { codeOf } from "../failure.ts";
-import { isSignedBy, keyOf } from "../nodekey.ts";
+import { replaceFile } from "../base/disk.ts";
+import { codeOf } from "../base/failure.ts";
+import { isSignedBy, keyOf } from "../attestation/nodekey.ts";
 import { evidenceHash, evidenceOf, parseNodeEvidence, type SignedEvidence } from "../protocol/audit/nodeEvidence.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { demand } from "../protocol/refusal.ts";

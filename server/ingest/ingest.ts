@@ -1,5 +1,5 @@
-import { RetryLater } from "../retryLater.ts";
-import { messageOf } from "../failure.ts";
+import { RetryLater } from "../base/retryLater.ts";
+import { messageOf } from "../base/failure.ts";
 import { insertPacked, type Outcome, type PackedRow } from "../store/queries.ts";
 import type { Roster } from "../chain/roster.ts";
 import type { Store } from "../store/store.ts";

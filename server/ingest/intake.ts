@@ -1,5 +1,5 @@
-import { RetryLater } from "../retryLater.ts";
-import { messageOf } from "../failure.ts";
+import { RetryLater } from "../base/retryLater.ts";
+import { messageOf } from "../base/failure.ts";
 import type { Directory, Registry } from "../chain/registry.ts";
 import { headBlock } from "../chain/events.ts";
 import { rosterOf } from "../chain/roster.ts";

@@ -1,7 +1,7 @@
 import { statfs } from "node:fs/promises";
 
 import { Refusal } from "../protocol/refusal.ts";
-import { RetryLater } from "../retryLater.ts";
+import { RetryLater } from "../base/retryLater.ts";
 import type { Db } from "../store/db.ts";
 import type { Files } from "../store/files.ts";
 

@@ -1,6 +1,6 @@
 import { Worker } from "node:worker_threads";
 
-import { Failure, messageOf } from "../failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import type { Roster } from "../chain/roster.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { Refusal, type RefusalFacts } from "../protocol/refusal.ts";

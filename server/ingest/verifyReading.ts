@@ -1,6 +1,6 @@
 import type { KeyObject } from "node:crypto";
 
-import { isSignedBy } from "../nodekey.ts";
+import { isSignedBy } from "../attestation/nodekey.ts";
 import { isDeviceOf, keyAt, lotAt, searchId, type Roster } from "../chain/roster.ts";
 import { bytesOf, type Hex } from "../protocol/bytes.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 
 import { Signature, computeAddress, recoverAddress } from "ethers";
 
-import { Failure, codeOf } from "../failure.ts";
+import { Failure, codeOf } from "../base/failure.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
 import { keccak256 } from "../protocol/keccak.ts";
 import type { KeySigner } from "./key.ts";

@@ -13,7 +13,7 @@ import {
   type TypedDataField,
 } from "ethers";
 
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import type { KeySigner } from "./key.ts";
 
 /** A gas key in the form that ethers needs, wherever the key is kept. */

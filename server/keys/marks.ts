@@ -1,13 +1,13 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-import { replaceFile } from "../disk.ts";
-import { Failure, codeOf, messageOf } from "../failure.ts";
-import { takeLock } from "../lock.ts";
+import { replaceFile } from "../base/disk.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { takeLock } from "../base/lock.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
 import { keccakHex, keccakText } from "../protocol/keccak.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { openQueue } from "../queue.ts";
+import { openQueue } from "../base/queue.ts";
 import type { KeySigner } from "./key.ts";
 
 // The high-water mark of a report key says what the key signed for the chain last. It has its own file, apart from the

@@ -2,9 +2,9 @@ import { createHash, createPrivateKey, generateKeyPairSync, type KeyObject } fro
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 
-import { replaceFileSync } from "../disk.ts";
-import { Failure, codeOf, messageOf } from "../failure.ts";
-import { isSignedBy, keyOf, pointOf, signReading } from "../nodekey.ts";
+import { replaceFileSync } from "../base/disk.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { isSignedBy, keyOf, pointOf, signReading } from "../attestation/nodekey.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
 import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";
 import { P256_ORDER, signedBytes } from "../protocol/telemetry/signature.ts";

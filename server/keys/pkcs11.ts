@@ -1,8 +1,8 @@
 import type * as Pkcs11 from "pkcs11js";
 import type { Handle, PKCS11, Template } from "pkcs11js";
 
-import { Failure, messageOf } from "../failure.ts";
-import { openQueue } from "../queue.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { openQueue } from "../base/queue.ts";
 import { decoded, type KeyUri } from "./uri.ts";
 import { readSecret, type KeyRules } from "./secrets.ts";
 

@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 
-import { Failure, codeOf } from "../failure.ts";
+import { Failure, codeOf } from "../base/failure.ts";
 import { utf8Of } from "../protocol/files/text.ts";
 
 // Reads secrets from files that nobody else can read. Errors never contain any part of a secret.

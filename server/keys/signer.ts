@@ -1,6 +1,6 @@
 import { SigningKey, computeAddress, decryptKeystoreJson } from "ethers";
 
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import { externalSigner, moduleSigner } from "./external.ts";

@@ -1,4 +1,4 @@
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 
 // A URI says where a key is kept: SCHEME:PLACE?NAME=VALUE&… Secrets are never part of it, except with `plain:`. So
 // errors do not repeat the URI.

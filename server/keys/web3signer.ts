@@ -1,8 +1,8 @@
 import { computeAddress, getAddress, isAddress } from "ethers";
 import pRetry from "p-retry";
 
-import { Failure } from "../failure.ts";
-import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "../outbound.ts";
+import { Failure } from "../base/failure.ts";
+import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "../base/outbound.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
 import { keccak256 } from "../protocol/keccak.ts";
 import { SECP256K1_ORDER, compactOf, parseEcdsa } from "./external.ts";

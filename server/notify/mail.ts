@@ -1,7 +1,7 @@
 import { createTransport } from "nodemailer";
 
-import { Failure } from "../failure.ts";
-import { isOwnHost } from "../outbound.ts";
+import { Failure } from "../base/failure.ts";
+import { isOwnHost } from "../base/outbound.ts";
 import { bodyOf, titleOf } from "./notice.ts";
 import type { Channel } from "./outbox.ts";
 

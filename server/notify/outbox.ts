@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 
-import { replaceFile } from "../disk.ts";
-import { Failure, messageOf } from "../failure.ts";
-import { readJsonFile } from "../jsonFile.ts";
+import { replaceFile } from "../base/disk.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { readJsonFile } from "../base/jsonFile.ts";
 import { SEVERITIES, type Change, type Message, type Notice, type Subject, type Told } from "./notice.ts";
 
 // Remembers what was told, and keeps each message on the disk until its recipient has taken it.

@@ -4,10 +4,10 @@ import { getAddress, isAddress } from "ethers";
 import { Type, type Static } from "typebox";
 import { Compile } from "typebox/compile";
 
-import { Failure } from "../failure.ts";
-import { readSettingsFile } from "../jsonFile.ts";
+import { Failure } from "../base/failure.ts";
+import { readSettingsFile } from "../base/jsonFile.ts";
 import { readSecret } from "../keys/secrets.ts";
-import { outboundUrl } from "../outbound.ts";
+import { outboundUrl } from "../base/outbound.ts";
 import { strict } from "../protocol/schemaTypes.ts";
 import { mailRecipient } from "./mail.ts";
 import { SUBJECTS, type Subject } from "./notice.ts";

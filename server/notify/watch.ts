@@ -1,8 +1,8 @@
-import { apiAt, printable } from "../apiClient.ts";
+import { apiAt, printable } from "../base/apiClient.ts";
 import { atMost } from "../chain/atMost.ts";
 import { connectFirst } from "../chain/provider.ts";
-import { messageOf } from "../failure.ts";
-import { ask } from "../outbound.ts";
+import { messageOf } from "../base/failure.ts";
+import { ask } from "../base/outbound.ts";
 import type { Facility, LotDetail, LotMeterRecord, Summary } from "../protocol/api/api.ts";
 import type { NextPayment } from "../protocol/api/facilities.ts";
 import type { Lease } from "../protocol/api/leases.ts";

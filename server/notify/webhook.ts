@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 
 import { Webhook } from "standardwebhooks";
 
-import { Failure, messageOf } from "../failure.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
 import { bodyOf } from "./notice.ts";
 import type { Channel } from "./outbox.ts";
 

@@ -1,4 +1,4 @@
-import { printable } from "../apiClient.ts";
+import { printable } from "../base/apiClient.ts";
 import type { Facility, LotDetail, LotMeterRecord } from "../protocol/api/api.ts";
 import type { NextPayment } from "../protocol/api/facilities.ts";
 import type { Lease } from "../protocol/api/leases.ts";

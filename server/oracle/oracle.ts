@@ -1,6 +1,6 @@
 import { getAddress } from "ethers";
 
-import type { Clock } from "../clock.ts";
+import type { Clock } from "../base/clock.ts";
 import type { MarkedSigner } from "../keys/marks.ts";
 import { forgetBallots, saveDecisionSignatures } from "../store/ballots.ts";
 import type { Registry } from "../chain/registry.ts";

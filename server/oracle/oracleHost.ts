@@ -1,5 +1,5 @@
-import { openClosing } from "../closing.ts";
-import { Failure } from "../failure.ts";
+import { openClosing } from "../base/closing.ts";
+import { Failure } from "../base/failure.ts";
 import { connectChain } from "../chain/provider.ts";
 import type { SwitchingProvider } from "../chain/rpc.ts";
 import { openRegistry, type Registry } from "../chain/registry.ts";

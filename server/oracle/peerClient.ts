@@ -1,7 +1,7 @@
 import { Readable, pipeline } from "node:stream";
 import { createZstdDecompress } from "node:zlib";
 
-import { Failure, messageOf } from "../failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import { bundleJson, parseBundle } from "../protocol/telemetry/ballot.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
 import { linesOf } from "../protocol/lines.ts";

@@ -1,4 +1,4 @@
-import { isSignedBy } from "../nodekey.ts";
+import { isSignedBy } from "../attestation/nodekey.ts";
 import { reportedReadings, type ReportedReading } from "../store/ballots.ts";
 import { isNamed, type Directory, type Registry } from "../chain/registry.ts";
 import { insertReadings, readingsOf, type Outcome, type ReadingRow } from "../store/queries.ts";

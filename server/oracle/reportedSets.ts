@@ -1,5 +1,5 @@
-import { Failure } from "../failure.ts";
-import { openQueue } from "../queue.ts";
+import { Failure } from "../base/failure.ts";
+import { openQueue } from "../base/queue.ts";
 import { forgetReportedAfter, hasReportedAfter, newestStandingEpoch, saveReportedReadings } from "../store/ballots.ts";
 import type { Files } from "../store/files.ts";
 import { filedReports, type FiledReport, type TelemetryHead } from "../chain/telemetryHead.ts";

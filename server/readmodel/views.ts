@@ -1,4 +1,4 @@
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { noteBlock } from "./asOf.ts";
 import { headBlock, type View } from "../chain/events.ts";
 import type { Store } from "../store/store.ts";

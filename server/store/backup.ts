@@ -4,8 +4,8 @@ import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { replaceFileSync, syncFolder } from "../disk.ts";
-import { Failure, messageOf } from "../failure.ts";
+import { replaceFileSync, syncFolder } from "../base/disk.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { FILE_KINDS } from "../protocol/telemetry/publication.ts";
 import type { Db } from "./db.ts";

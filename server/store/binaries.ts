@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { devNull, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { Failure, codeOf, messageOf } from "../failure.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
 
 // The PostgreSQL programs of the platform package, and the account that PostgreSQL runs under. PostgreSQL refuses to
 // run as root. If root starts it, it runs as an unprivileged user, who may have no access to the programs' folder. Then

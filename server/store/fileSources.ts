@@ -2,8 +2,8 @@ import { Readable, pipeline } from "node:stream";
 import { stat } from "node:fs/promises";
 import { createZstdDecompress } from "node:zlib";
 
-import { Failure, messageOf } from "../failure.ts";
-import { ask, outboundUrl } from "../outbound.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { linesOf } from "../protocol/lines.ts";
 import { FILE_LIMITS, type FileKind } from "../protocol/telemetry/publication.ts";

@@ -6,8 +6,8 @@ import { Readable, pipeline as connect } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { constants, createZstdCompress, createZstdDecompress } from "node:zlib";
 
-import { syncFolder } from "../disk.ts";
-import { Failure, codeOf, messageOf } from "../failure.ts";
+import { syncFolder } from "../base/disk.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
 import { linesOf } from "../protocol/lines.ts";
 import { FILE_KINDS, FILE_LIMITS, type FileKind } from "../protocol/telemetry/publication.ts";

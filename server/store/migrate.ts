@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readdirSync } from "node:fs";
-import { Failure, messageOf } from "../failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import type { Db, Transact } from "./db.ts";
 
 // Brings the schema to this program's version. The files NNN_name.sql of the migrations folder are applied in order,

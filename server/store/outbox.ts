@@ -1,4 +1,4 @@
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Db } from "./db.ts";
 import { bytes } from "./queries.ts";

@@ -4,9 +4,9 @@ import { chownSync, closeSync, existsSync, fstatSync, mkdirSync, openSync, readF
 import { readSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure, codeOf, messageOf } from "../failure.ts";
-import { freePort } from "../freePort.ts";
-import { exists, takeLock } from "../lock.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { freePort } from "../base/freePort.ts";
+import { exists, takeLock } from "../base/lock.ts";
 import { type Account, accountFor } from "./binaries.ts";
 import { endPostgres, isPostgresOf } from "./processes.ts";
 import { findPrograms } from "./programs.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync, realpathSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure } from "../failure.ts";
-import { ask, processMark } from "../lock.ts";
+import { Failure } from "../base/failure.ts";
+import { ask, processMark } from "../base/lock.ts";
 
 // Finds and ends PostgreSQL servers among the machine's processes.
 

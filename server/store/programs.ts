@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { Failure, messageOf } from "../failure.ts";
-import { SETTINGS } from "../settings.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { SETTINGS } from "../base/settings.ts";
 import { type Account, nativeFolder, packageVersion, runnable } from "./binaries.ts";
 
 // Finds the PostgreSQL that runs the data folder: one that is installed on the machine, else that of the npm package.

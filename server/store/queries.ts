@@ -1,4 +1,4 @@
-import { Failure } from "../failure.ts";
+import { Failure } from "../base/failure.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
 import { byteaArray, int8Array } from "./arrays.ts";
 import type { Db } from "./db.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 
 import pg from "pg";
 
-import { Failure, messageOf } from "../failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 
 // The connection to a PostgreSQL that this program did not start, by the URL in DATABASE_URL. The words of `sslmode` mean
 // what they mean to PostgreSQL's own programs; node-postgres by itself takes them all for `verify-full`.

@@ -15,7 +15,7 @@ import {
   parseIdentities,
   type NamedDevice,
 } from "../../server/protocol/telemetry/identityTree.ts";
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
 import type { Bonds } from "../../types/bond/Bonds.ts";
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
 import * as world from "./bonds-world.ts";

@@ -1,7 +1,7 @@
 // From outside: whoever reads the chain's events and transactions and the published files, and nothing else, has each
 // liar slashed.
 import { expect } from "chai";
-import { isSignedBy, keyOf } from "../../server/nodekey.ts";
+import { isSignedBy, keyOf } from "../../server/attestation/nodekey.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import {
   findFaults,

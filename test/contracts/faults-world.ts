@@ -1,7 +1,7 @@
 // What the tests of faults share: telemetry, bonds and Faults; nodes that sign; and oracles that sign what they are told.
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { network } from "hardhat";
-import { keyOf, isSignedBy, pointOf, signReading } from "../../server/nodekey.ts";
+import { keyOf, isSignedBy, pointOf, signReading } from "../../server/attestation/nodekey.ts";
 import {
   dataTreeOf,
   initialState,

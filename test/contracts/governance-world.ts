@@ -15,12 +15,12 @@ import {
 
 import { connectChain } from "../../server/chain/provider.ts";
 import { contractsAt, explainRevert, INTERFACES, send } from "../../server/protocol/contracts.ts";
-import { gpuModel } from "../../scripts/world/catalogue.ts";
-import { startChain } from "../../scripts/world/chain.ts";
-import { generateHost } from "../../scripts/world/exporter.ts";
+import { gpuModel } from "../../world/catalogue.ts";
+import { startChain } from "../../world/chain.ts";
+import { generateHost } from "../../world/exporter.ts";
 import { CONTRACT_ROLES, type Office, type Restriction } from "../../server/deploy/governance.ts";
 import { governedTargets } from "../../server/deploy/handover.ts";
-import { buildWorld, type World } from "../../scripts/world/world.ts";
+import { buildWorld, type World } from "../../world/world.ts";
 
 // The system as `npm start` deploys, seeds and hands it over, on a chain whose clock the tests drive.
 

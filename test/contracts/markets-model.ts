@@ -10,7 +10,7 @@ import {
   type MarketVerb,
 } from "../../server/model/market.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
-import { randomOf } from "../../scripts/world/random.ts";
+import { randomOf } from "../../world/random.ts";
 import { deployIndebted, networkHelpers, PAR, usd, YEAR_SEC } from "./marketsWorld.ts";
 
 // The model of a market that previews are made with, against the contract: a random history to the unit, and the most

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { network } from "hardhat";
 import { Wallet, ZeroAddress, ZeroHash, id, toBeHex } from "ethers";
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
 import { GPUS, MODEL, START_AT, TDP_W, deployRegistry, plain, registerLots } from "./reports.ts";

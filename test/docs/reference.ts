@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { expect } from "chai";
 import { governancePage, referencePages, settingsPage } from "../../scripts/reference.ts";
-import { settingsTable } from "../../server/config.ts";
+import { settingsTable } from "../../server/base/config.ts";
 import { read } from "../architecture/project.ts";
 
 describe("reference", () => {

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Wallet, encryptKeystoreJson } from "ethers";
 
-import { startJob, type Job } from "../../scripts/world/job.ts";
-import { readOptions } from "../../scripts/world/options.ts";
+import { startJob, type Job } from "../../world/job.ts";
+import { readOptions } from "../../world/options.ts";
 import { ROOT } from "../architecture/project.ts";
 import { keyFolder } from "../server/keys/bench.ts";
 

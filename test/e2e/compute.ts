@@ -3,8 +3,8 @@ import { expect } from "chai";
 import { id, type Wallet } from "ethers";
 import type { Locator, Page } from "playwright-core";
 
-import { gpuModel } from "../../scripts/world/catalogue.ts";
-import { fund } from "../../scripts/world/seed.ts";
+import { gpuModel } from "../../world/catalogue.ts";
+import { fund } from "../../world/seed.ts";
 import type { Series } from "../../server/protocol/api/compute/series.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { startStage, type Stage, type Visitor, type VisitOptions } from "./stage.ts";

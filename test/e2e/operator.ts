@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { JsonRpcSigner, id, toQuantity } from "ethers";
 import type { Locator, Page } from "playwright-core";
 
-import { fund } from "../../scripts/world/seed.ts";
+import { fund } from "../../world/seed.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { TERM_WORDS } from "../../server/protocol/leasing/termLines.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";

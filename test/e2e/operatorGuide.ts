@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Wallet, ZeroAddress, concat } from "ethers";
 
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
-import { startJob, type Job } from "../../scripts/world/job.ts";
-import { readOptions } from "../../scripts/world/options.ts";
-import { apiAt, type ApiClient } from "../../server/apiClient.ts";
-import { codeOf } from "../../server/failure.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
+import { startJob, type Job } from "../../world/job.ts";
+import { readOptions } from "../../world/options.ts";
+import { apiAt, type ApiClient } from "../../server/base/apiClient.ts";
+import { codeOf } from "../../server/base/failure.ts";
 import type { LotDetail } from "../../server/protocol/api/api.ts";
 import type { LeaseDraft } from "../../server/protocol/api/drafts.ts";
 import type { Financing, Hosts } from "../../server/protocol/api/operators.ts";

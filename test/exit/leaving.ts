@@ -6,7 +6,7 @@ import { expect } from "chai";
 import { formatUnits, type Wallet } from "ethers";
 import { chromium } from "playwright-core";
 
-import { openClosing } from "../../server/closing.ts";
+import { openClosing } from "../../server/base/closing.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import { at, CLOSED, DAY, PERFORMING, USD } from "../contracts/facility-world.ts";
 import { injectWallet } from "../e2e/wallet.ts";

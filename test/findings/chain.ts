@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { JsonRpcProvider } from "ethers";
 
-import { startChain } from "../../scripts/world/chain.ts";
+import { startChain } from "../../world/chain.ts";
 
 describe("findings: local chain", () => {
   it("writes no state of an old block to the disk: killed chains left 66 GB in the home", async function () {

@@ -7,7 +7,7 @@ import { expect } from "chai";
 import { startDrafts } from "../../server/oracle/reportDrafts.ts";
 import type { History } from "../../server/oracle/reportedSets.ts";
 import { startReadings, type HeldReading, type Readings } from "../../server/oracle/readings.ts";
-import { pointOf, signReading } from "../../server/nodekey.ts";
+import { pointOf, signReading } from "../../server/attestation/nodekey.ts";
 import type { Db } from "../../server/store/db.ts";
 import { openRegistry, placeOf, reportedLots, type Directory, type Registry } from "../../server/chain/registry.ts";
 import { openFiles, type Files } from "../../server/store/files.ts";

@@ -11,9 +11,9 @@ import {
   readingHash,
   type SignedReadingJson,
 } from "../../server/protocol/telemetry/reading.ts";
-import { signReading } from "../../server/nodekey.ts";
-import type { Program } from "../../server/main.ts";
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
+import { signReading } from "../../server/attestation/nodekey.ts";
+import type { Program } from "../../server/local.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
 import {
   advanceTo,
   postReading,

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 
-import { codeOf, messageOf } from "../../server/failure.ts";
-import type { Program } from "../../server/main.ts";
+import { codeOf, messageOf } from "../../server/base/failure.ts";
+import type { Program } from "../../server/local.ts";
 import {
   advanceTo,
   outsideReading,

@@ -6,7 +6,7 @@ import { expect } from "chai";
 import { parse } from "csv-parse/sync";
 import { JsonRpcSigner, Wallet, id } from "ethers";
 
-import type { Program } from "../../server/main.ts";
+import type { Program } from "../../server/local.ts";
 import type { Statement } from "../../server/protocol/api/access.ts";
 import { nodeKeyHashes } from "../../server/protocol/audit/lotRecord.ts";
 import { INTERFACES, contractsAt, send } from "../../server/protocol/contracts.ts";

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { expect } from "chai";
 import { ZeroHash } from "ethers";
 
-import { codeOf, messageOf } from "../../server/failure.ts";
+import { codeOf, messageOf } from "../../server/base/failure.ts";
 import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";

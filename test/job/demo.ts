@@ -7,16 +7,16 @@ import { promisify } from "node:util";
 import { expect } from "chai";
 import { id, Wallet } from "ethers";
 
-import { actorsOf } from "../../scripts/world/actors.ts";
-import { headAt } from "../../scripts/world/blockTime.ts";
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
-import { startJob, type Hour, type Job } from "../../scripts/world/job.ts";
-import { readOptions } from "../../scripts/world/options.ts";
-import { letRun } from "../../scripts/world/running.ts";
-import { apiAt } from "../../server/apiClient.ts";
+import { actorsOf } from "../../world/actors.ts";
+import { headAt } from "../../world/blockTime.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
+import { startJob, type Hour, type Job } from "../../world/job.ts";
+import { readOptions } from "../../world/options.ts";
+import { letRun } from "../../world/running.ts";
+import { apiAt } from "../../server/base/apiClient.ts";
 import { startAgentHost } from "../../server/agent/host.ts";
-import { codeOf } from "../../server/failure.ts";
-import { signReading } from "../../server/nodekey.ts";
+import { codeOf } from "../../server/base/failure.ts";
+import { signReading } from "../../server/attestation/nodekey.ts";
 import type { Permission } from "../../server/protocol/api/credentials.ts";
 import type { PublishedProspectus } from "../../server/protocol/api/prospectus.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
@@ -26,7 +26,7 @@ import { HOUR_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
 import { identityAnchor, nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
 import { identityLines, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
-import { generateHost } from "../../scripts/world/exporter.ts";
+import { generateHost } from "../../world/exporter.ts";
 import { ROOT } from "../architecture/project.ts";
 
 // The main job as `npm start` runs it, under a wall clock that the test sets. Its world began two hours ago.

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
 import { diceOf } from "../../scripts/chaos/dice.ts";
-import { freePort } from "../../server/freePort.ts";
+import { freePort } from "../../server/base/freePort.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import {

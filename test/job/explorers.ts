@@ -4,7 +4,7 @@ import { readDeployment } from "../../server/cli/commandContext.ts";
 import { verifyOn, type Explorer } from "../../server/cli/deploy/explorer.ts";
 import { compareCode } from "../../server/deploy/compare.ts";
 import { sourcesOf, type Source } from "../../server/deploy/sources.ts";
-import { messageOf } from "../../server/failure.ts";
+import { messageOf } from "../../server/base/failure.ts";
 import { AUDITOR, DEPLOYER, deployArgs, startDeployStage, type DeployStage } from "../server/cli/deployStage.ts";
 import { API_KEY, startExplorers } from "../server/cli/explorerDouble.ts";
 import { facilityArgs, runHere } from "../server/cli/officeStage.ts";

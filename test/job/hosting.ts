@@ -6,9 +6,9 @@ import { expect } from "chai";
 import { encryptKeystoreJsonSync, id, type Wallet } from "ethers";
 
 import { CHAOS_FACTORS, seatPostgres, type PostgresSeat } from "../../scripts/chaos/ground.ts";
-import { openClosing } from "../../server/closing.ts";
-import { loadConfig } from "../../server/config.ts";
-import { messageOf } from "../../server/failure.ts";
+import { openClosing } from "../../server/base/closing.ts";
+import { loadConfig } from "../../server/base/config.ts";
+import { messageOf } from "../../server/base/failure.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
 import { needs } from "../needs.ts";
 import { PROGRAM } from "../server/cli/deployStage.ts";

@@ -9,9 +9,9 @@ import { text } from "node:stream/consumers";
 import { expect } from "chai";
 import { Interface, MaxUint256, toBeHex } from "ethers";
 
-import { cashOf } from "../../scripts/world/statement.ts";
+import { cashOf } from "../../world/statement.ts";
 import type { RpcLog } from "../../server/chain/logs.ts";
-import { audit } from "../../server/cli/audit.ts";
+import { audit } from "../../server/cli/audit/command.ts";
 import { INTERFACES, send } from "../../server/protocol/contracts.ts";
 import {
   FREE,

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { JsonRpcProvider } from "ethers";
 
-import { audit } from "../../server/cli/audit.ts";
+import { audit } from "../../server/cli/audit/command.ts";
 import { parseDeployment } from "../../server/protocol/deployment.ts";
-import { LOCAL_CHAIN_ID, startChain, type LocalChain } from "../../scripts/world/chain.ts";
+import { LOCAL_CHAIN_ID, startChain, type LocalChain } from "../../world/chain.ts";
 import { epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
 import { readLedger, readTransfers, type Ledger } from "./ledger.ts";
 

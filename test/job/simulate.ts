@@ -4,9 +4,9 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { DEAL_NAMES, readDeal } from "../../scripts/simulate/deal.ts";
-import type { SimulationResult } from "../../scripts/simulate/result.ts";
-import { SCENARIO_NAMES } from "../../scripts/simulate/scenario.ts";
+import { DEAL_NAMES, readDeal } from "../../simulate/deal.ts";
+import type { SimulationResult } from "../../simulate/result.ts";
+import { SCENARIO_NAMES } from "../../simulate/scenario.ts";
 import { openCalmChain } from "./calmDeal.ts";
 import { run, type Outcome } from "./simulating.ts";
 import { recompute, SMALL_DEAL, type Recomputed } from "./smallDeal.ts";

@@ -1,4 +1,4 @@
-import type { SimulationResult, StepResult } from "../../scripts/simulate/result.ts";
+import type { SimulationResult, StepResult } from "../../simulate/result.ts";
 
 // A deal of ten months, small enough to be run in every scenario, and a reader of results that knows its terms and the
 // rules of docs/deal.md: it recomputes each date from the rent alone.

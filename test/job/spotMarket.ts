@@ -4,9 +4,9 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { DATA_FOLDER } from "../../scripts/simulate/spot/inputs.ts";
-import type { MarketResult } from "../../scripts/simulate/spot/result.ts";
-import { MARKET_SCENARIO, readMarketScenario } from "../../scripts/simulate/spot/scenario.ts";
+import { DATA_FOLDER } from "../../simulate/spot/inputs.ts";
+import type { MarketResult } from "../../simulate/spot/result.ts";
+import { MARKET_SCENARIO, readMarketScenario } from "../../simulate/spot/scenario.ts";
 import { run, type Outcome } from "./simulating.ts";
 
 // The market's scenario as people run it: on the real data where that is here, and else on generated demand. A second

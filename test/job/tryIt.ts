@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import type { Page } from "playwright-core";
 
-import { headAt } from "../../scripts/world/blockTime.ts";
+import { headAt } from "../../world/blockTime.ts";
 import { CHROMIUM, startStage, type Newcomer, type Stage } from "../e2e/stage.ts";
 import { confirmAll } from "../e2e/visiting.ts";
 import { needs } from "../needs.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { isSignedBy, keyOf } from "../../server/nodekey.ts";
+import { isSignedBy, keyOf } from "../../server/attestation/nodekey.ts";
 import { canonicalDeviceName } from "../../server/protocol/telemetry/identity.ts";
 import { pointOfText } from "../../server/protocol/telemetry/nodePoint.ts";
 import { parseReading, readingHash } from "../../server/protocol/telemetry/reading.ts";

@@ -8,11 +8,11 @@ import { Wallet, toQuantity } from "ethers";
 
 import { startChild, type Child } from "../../scripts/compat/child.ts";
 import { ROOT } from "../../scripts/packages/files.ts";
-import { LOCAL_CHAIN_ID, startChain } from "../../scripts/world/chain.ts";
-import { openClosing } from "../../server/closing.ts";
-import { freePort } from "../../server/freePort.ts";
-import { connectChain } from "../../server/main.ts";
-import { VERSION } from "../../server/version.ts";
+import { LOCAL_CHAIN_ID, startChain } from "../../world/chain.ts";
+import { openClosing } from "../../server/base/closing.ts";
+import { freePort } from "../../server/base/freePort.ts";
+import { connectChain } from "../../server/local.ts";
+import { VERSION } from "../../server/base/version.ts";
 
 // Installs the archive of `npm pack` into an empty folder, and uses it there with the machine's own Node.
 // INSTALLED_IN names a folder in which the package is installed already, for example from a git URL.

@@ -10,8 +10,8 @@ import { clientLibrary } from "../../scripts/packages/client.ts";
 import { contractsLibrary } from "../../scripts/packages/contracts.ts";
 import { ROOT, put } from "../../scripts/packages/files.ts";
 import { makeLibrary } from "../../scripts/packages/library.ts";
-import { openClosing } from "../../server/closing.ts";
-import type { Program } from "../../server/main.ts";
+import { openClosing } from "../../server/base/closing.ts";
+import type { Program } from "../../server/local.ts";
 import { runHour, startRunning, startWorld, type RunningWorld } from "../server/running.ts";
 import { installedNodes } from "./firstReading.ts";
 

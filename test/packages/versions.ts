@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { parse } from "yaml";
 
-import { VERSION } from "../../server/version.ts";
+import { VERSION } from "../../server/base/version.ts";
 
 describe("the project's version number", () => {
   const textOf = (path: string) => readFileSync(join(import.meta.dirname, "../../packages", path), "utf8");

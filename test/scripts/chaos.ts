@@ -8,7 +8,7 @@ import { simulateFleet } from "../../scripts/chaos/fleet.ts";
 import { FAULT_KINDS, FAULTS, planFaults } from "../../scripts/chaos/plan.ts";
 import { writeEpoch, type Made } from "../../scripts/chaos/readings.ts";
 import { openWire, type WireMode } from "../../scripts/chaos/wire.ts";
-import { SITE_FACTORS } from "../../scripts/world/catalogue.ts";
+import { SITE_FACTORS } from "../../world/catalogue.ts";
 import { aggregate, initialState } from "../../server/protocol/telemetry/aggregate.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { unpackMeter } from "../../server/protocol/telemetry/meter.ts";

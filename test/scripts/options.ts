@@ -5,10 +5,10 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { DEAL } from "../../scripts/world/catalogue.ts";
-import { takeFolder } from "../../scripts/world/folder.ts";
-import { readOptions } from "../../scripts/world/options.ts";
-import { readText } from "../../scripts/world/replay.ts";
+import { DEAL } from "../../world/catalogue.ts";
+import { takeFolder } from "../../world/folder.ts";
+import { readOptions } from "../../world/options.ts";
+import { readText } from "../../world/replay.ts";
 
 describe("command line of a run", () => {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-options-"));
@@ -53,7 +53,7 @@ describe("command line of a run", () => {
       ["surplus"],
     ];
     it("refuse each bad value by its name, and end with 1", () => {
-      const module = join(import.meta.dirname, "../../scripts/world/options.ts");
+      const module = join(import.meta.dirname, "../../world/options.ts");
       const program = `
         const { readOptions } = await import(${JSON.stringify(module)});
         process.exit = (code) => { throw code; };

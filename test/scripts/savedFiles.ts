@@ -5,13 +5,13 @@ import { gzipSync } from "node:zlib";
 
 import { expect } from "chai";
 
-import { devicesOf } from "../../server/cli/agent.ts";
+import { devicesOf } from "../../server/cli/agent/command.ts";
 import { readDeviceTable } from "../../server/protocol/telemetry/deviceTable.ts";
 import { readScrape } from "../../server/protocol/telemetry/scrape.ts";
-import { readDeal } from "../../scripts/simulate/deal.ts";
-import { readScenario } from "../../scripts/simulate/scenario.ts";
-import { readOptions } from "../../scripts/world/options.ts";
-import { readPowerTrace, replayScrapes } from "../../scripts/world/replay.ts";
+import { readDeal } from "../../simulate/deal.ts";
+import { readScenario } from "../../simulate/scenario.ts";
+import { readOptions } from "../../world/options.ts";
+import { readPowerTrace, replayScrapes } from "../../world/replay.ts";
 import { ROOT } from "../architecture/project.ts";
 import { ENCODINGS } from "../server/protocol/files/encodings.ts";
 
@@ -66,13 +66,13 @@ const KINDS: readonly Kind[] = [
   {
     name: "a deal",
     form: "JSON",
-    text: textOf("scripts/deals/crusoe-2023.json").replace('"title": "', '"title": "Zürich '),
+    text: textOf("simulate/deals/crusoe-2023.json").replace('"title": "', '"title": "Zürich '),
     read: (path) => readDeal(path).content,
   },
   {
     name: "a scenario",
     form: "JSON",
-    text: textOf("scripts/scenarios/outage.json").replace('"about": "', '"about": "Zürich '),
+    text: textOf("simulate/scenarios/outage.json").replace('"about": "', '"about": "Zürich '),
     read: (path) => readScenario(path).content,
   },
   {

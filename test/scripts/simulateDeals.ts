@@ -4,19 +4,19 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { DEAL_NAMES, readDeal } from "../../scripts/simulate/deal.ts";
+import { DEAL_NAMES, readDeal } from "../../simulate/deal.ts";
 import { parseDeal } from "../../server/model/dealFile.ts";
 import { assetsOf } from "../../server/model/dealFigures.ts";
-import { parseScenario, readScenario, SCENARIO_NAMES } from "../../scripts/simulate/scenario.ts";
-import { MARKET_SCENARIO } from "../../scripts/simulate/spot/scenario.ts";
+import { parseScenario, readScenario, SCENARIO_NAMES } from "../../simulate/scenario.ts";
+import { MARKET_SCENARIO } from "../../simulate/spot/scenario.ts";
 import { facilityTermsOf } from "../../server/model/dealTerms.ts";
 import { ENCODINGS } from "../server/protocol/files/encodings.ts";
 
-const SCRIPTS = join(import.meta.dirname, "../../scripts");
+const SIMULATE = join(import.meta.dirname, "../../simulate");
 
 /** A file's JSON, to be spoilt. */
 function jsonOf(folder: string, name: string): Record<string, never> {
-  return JSON.parse(readFileSync(join(SCRIPTS, folder, `${name}.json`), "utf8")) as Record<string, never>;
+  return JSON.parse(readFileSync(join(SIMULATE, folder, `${name}.json`), "utf8")) as Record<string, never>;
 }
 
 /** Sets a value by its path, through marks or not. */
@@ -41,7 +41,7 @@ describe("deals and scenarios of the simulation", () => {
 
   describe("files", () => {
     it("are those that can be named", () => {
-      const names = (folder: string) => readdirSync(join(SCRIPTS, folder)).map((file) => file.replace(".json", ""));
+      const names = (folder: string) => readdirSync(join(SIMULATE, folder)).map((file) => file.replace(".json", ""));
       expect(names("deals")).to.have.members([...DEAL_NAMES]);
       expect(names("scenarios")).to.have.members([...SCENARIO_NAMES, MARKET_SCENARIO]);
       for (const name of DEAL_NAMES) expect(readDeal(name).content.name).to.equal(name);
@@ -75,7 +75,7 @@ describe("deals and scenarios of the simulation", () => {
 
   for (const [name, write] of ENCODINGS) {
     it(`are read in ${name}`, () => {
-      const text = readFileSync(join(SCRIPTS, "deals", "crusoe-2023.json"), "utf8");
+      const text = readFileSync(join(SIMULATE, "deals", "crusoe-2023.json"), "utf8");
       const folder = mkdtempSync(join(tmpdir(), "rackbond-deal-"));
       try {
         const file = join(folder, "deal.json");
@@ -194,7 +194,7 @@ describe("deals and scenarios of the simulation", () => {
     it("a name that is no file, and a file that is no JSON", () => {
       expect(() => readDeal("xai")).to.throw('deal "xai" is not a file, and not one of xai-2026, ');
       expect(() => readScenario("crash")).to.throw('scenario "crash" is not a file, and not one of base, ');
-      const page = join(SCRIPTS, "simulate.ts");
+      const page = join(import.meta.dirname, "../../scripts/simulate.ts");
       expect(() => readDeal(page)).to.throw(`${page}: cannot be read as JSON: `);
     });
   });

@@ -4,13 +4,13 @@ import { dirname, join } from "node:path";
 
 import { expect } from "chai";
 
-import { wantedGpus } from "../../scripts/simulate/spot/demand.ts";
-import { DATA_FOLDER, readInputs, type MarketSources } from "../../scripts/simulate/spot/inputs.ts";
-import { measurePath } from "../../scripts/simulate/spot/measures.ts";
-import type { HourResult, MarketResult } from "../../scripts/simulate/spot/result.ts";
-import { MARKET_SCENARIO, parseMarketScenario, readMarketScenario } from "../../scripts/simulate/spot/scenario.ts";
-import { Tally } from "../../scripts/simulate/spot/tally.ts";
-import { brokenRules } from "../../scripts/simulate/spot/verdict.ts";
+import { wantedGpus } from "../../simulate/spot/demand.ts";
+import { DATA_FOLDER, readInputs, type MarketSources } from "../../simulate/spot/inputs.ts";
+import { measurePath } from "../../simulate/spot/measures.ts";
+import type { HourResult, MarketResult } from "../../simulate/spot/result.ts";
+import { MARKET_SCENARIO, parseMarketScenario, readMarketScenario } from "../../simulate/spot/scenario.ts";
+import { Tally } from "../../simulate/spot/tally.ts";
+import { brokenRules } from "../../simulate/spot/verdict.ts";
 import { needs } from "../needs.ts";
 
 // The parts of the market's simulation that need no chain. test/job/spotMarket.ts runs the command.
@@ -126,7 +126,7 @@ describe("The simulation of the spot market", () => {
 
     it("of a deal is refused with the missing option", () => {
       const json: unknown = JSON.parse(
-        readFileSync(join(import.meta.dirname, "../../scripts/scenarios/base.json"), "utf8"),
+        readFileSync(join(import.meta.dirname, "../../simulate/scenarios/base.json"), "utf8"),
       );
       expect(() => parseMarketScenario("mine.json", json)).to.throw("mine.json is a scenario of a deal; name the deal");
     });

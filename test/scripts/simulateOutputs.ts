@@ -2,20 +2,20 @@ import { PassThrough } from "node:stream";
 
 import { expect } from "chai";
 
-import { startBar } from "../../server/bar.ts";
-import { checkConserved, checkLevelPayment, checkSeniorFirst } from "../../scripts/simulate/checks.ts";
-import { csvOf } from "../../scripts/simulate/output/csv.ts";
-import { readDeal } from "../../scripts/simulate/deal.ts";
+import { startBar } from "../../server/base/bar.ts";
+import { checkConserved, checkLevelPayment, checkSeniorFirst } from "../../simulate/checks.ts";
+import { csvOf } from "../../simulate/output/csv.ts";
+import { readDeal } from "../../simulate/deal.ts";
 import type { Deal } from "../../server/model/dealFile.ts";
 import { centsOf } from "../../server/model/dealFigures.ts";
-import { htmlOf } from "../../scripts/simulate/output/html.ts";
-import type { PaidDate } from "../../scripts/simulate/ledger.ts";
-import { distributionOf, runPaths } from "../../scripts/simulate/montecarlo.ts";
-import { randomOf } from "../../scripts/world/random.ts";
-import { runPath, startOf } from "../../scripts/simulate/path.ts";
-import type { Conservation, PeriodResult, SimulationResult } from "../../scripts/simulate/result.ts";
+import { htmlOf } from "../../simulate/output/html.ts";
+import type { PaidDate } from "../../simulate/ledger.ts";
+import { distributionOf, runPaths } from "../../simulate/montecarlo.ts";
+import { randomOf } from "../../world/random.ts";
+import { runPath, startOf } from "../../simulate/path.ts";
+import type { Conservation, PeriodResult, SimulationResult } from "../../simulate/result.ts";
 import { facilityTermsOf } from "../../server/model/dealTerms.ts";
-import { summaryText } from "../../scripts/simulate/output/text.ts";
+import { summaryText } from "../../simulate/output/text.ts";
 import { monthlyYield, xirr } from "../../server/model/yields.ts";
 
 const DAY_SEC = 86_400;

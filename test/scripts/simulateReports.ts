@@ -14,9 +14,9 @@ import {
   type Report,
 } from "../../server/protocol/telemetry/report.ts";
 import { domainSeparator, structOf } from "../../server/protocol/typed.ts";
-import { readDeal } from "../../scripts/simulate/deal.ts";
-import { stretchesOf } from "../../scripts/simulate/meters.ts";
-import { oracleKeys } from "../../scripts/simulate/parties.ts";
+import { readDeal } from "../../simulate/deal.ts";
+import { stretchesOf } from "../../simulate/meters.ts";
+import { oracleKeys } from "../../simulate/parties.ts";
 import {
   metersBefore,
   packed,
@@ -24,8 +24,8 @@ import {
   selectorOf,
   type ReportBatch,
   type ReportPlan,
-} from "../../scripts/simulate/reports.ts";
-import { readScenario } from "../../scripts/simulate/scenario.ts";
+} from "../../simulate/reports.ts";
+import { readScenario } from "../../simulate/scenario.ts";
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 

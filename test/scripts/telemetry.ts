@@ -7,10 +7,10 @@ import { expect } from "chai";
 import fc from "fast-check";
 
 import { parseScrape, readScrape, type GpuSample } from "../../server/protocol/telemetry/scrape.ts";
-import { KALOS, gpuModel, type Quantile } from "../../scripts/world/catalogue.ts";
-import { generateHost, madeUpUuid, quantile, type GeneratedHost } from "../../scripts/world/exporter.ts";
-import { fleetOf, type FleetOptions } from "../../scripts/world/fleet.ts";
-import { readPowerTrace, replayPower, replayScrapes } from "../../scripts/world/replay.ts";
+import { KALOS, gpuModel, type Quantile } from "../../world/catalogue.ts";
+import { generateHost, madeUpUuid, quantile, type GeneratedHost } from "../../world/exporter.ts";
+import { fleetOf, type FleetOptions } from "../../world/fleet.ts";
+import { readPowerTrace, replayPower, replayScrapes } from "../../world/replay.ts";
 
 const HOUR = 3600;
 const AT = 490_000 * HOUR;

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 
-import { startClock } from "../../scripts/world/clock.ts";
-import { readOptions } from "../../scripts/world/options.ts";
-import { takeTimeline, timelineUntil } from "../../scripts/world/timeline.ts";
+import { startClock } from "../../world/clock.ts";
+import { readOptions } from "../../world/options.ts";
+import { takeTimeline, timelineUntil } from "../../world/timeline.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 
 const at = (text: string) => Date.parse(`${text}Z`) / 1000;

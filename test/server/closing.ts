@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
-import { openClosing } from "../../server/closing.ts";
-import { openQueue } from "../../server/queue.ts";
+import { openClosing } from "../../server/base/closing.ts";
+import { openQueue } from "../../server/base/queue.ts";
 
 describe("closing", () => {
   it("goes from the newest to the oldest, once, also past one that fails", async () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { formOf, loadConfig, settingNames, settingsTable } from "../../server/config.ts";
-import { SETTINGS } from "../../server/settings.ts";
+import { formOf, loadConfig, settingNames, settingsTable } from "../../server/base/config.ts";
+import { SETTINGS } from "../../server/base/settings.ts";
 
 describe("config", () => {
   const refusal = (env: Record<string, string>, given = {}): string => {

@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { devicesOf } from "../../server/cli/agent.ts";
+import { devicesOf } from "../../server/cli/agent/command.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
-import { readJsonFile } from "../../server/jsonFile.ts";
+import { readJsonFile } from "../../server/base/jsonFile.ts";
 
 describe("files of people: settings and identities", () => {
   let folder: string;

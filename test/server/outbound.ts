@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 
 import { expect } from "chai";
 
-import { ask, isLoopback, isPrivate, outboundUrl, type Outbound } from "../../server/outbound.ts";
+import { ask, isLoopback, isPrivate, outboundUrl, type Outbound } from "../../server/base/outbound.ts";
 import { failureOf } from "./keys/bench.ts";
 
 const BOUNDS: Outbound = { timeoutMs: 300, limitBytes: 1_000, isPrivateAllowed: true };

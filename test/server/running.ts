@@ -1,9 +1,9 @@
 import type { Block, JsonRpcProvider } from "ethers";
-import { gpuModel, SITE_FACTORS } from "../../scripts/world/catalogue.ts";
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
-import { generateHost } from "../../scripts/world/exporter.ts";
-import type { FleetLot } from "../../scripts/world/fleet.ts";
-import type { World } from "../../scripts/world/world.ts";
+import { gpuModel, SITE_FACTORS } from "../../world/catalogue.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
+import { generateHost } from "../../world/exporter.ts";
+import type { FleetLot } from "../../world/fleet.ts";
+import type { World } from "../../world/world.ts";
 import { ZERO_BYTES32 } from "../../server/protocol/bytes.ts";
 import { noDrops } from "../../server/protocol/telemetry/drops.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
@@ -13,8 +13,8 @@ import {
   readingHash,
   type SignedReadingJson,
 } from "../../server/protocol/telemetry/reading.ts";
-import { signReading } from "../../server/nodekey.ts";
-import { startProgram, type Program } from "../../server/main.ts";
+import { signReading } from "../../server/attestation/nodekey.ts";
+import { startProgram, type Program } from "../../server/local.ts";
 import { startWorldOnChain } from "./worldOnChain.ts";
 
 // A small world on a local chain: two lots of one host with two GPUs each, a facility, leases, a market.

@@ -3,15 +3,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { SigningKey, Wallet, type Block, type JsonRpcProvider } from "ethers";
 
-import { chainClock, type Clock } from "../../server/clock.ts";
-import { loadConfig } from "../../server/config.ts";
+import { chainClock, type Clock } from "../../server/base/clock.ts";
+import { loadConfig } from "../../server/base/config.ts";
 import type { Oracle, OracleOptions } from "../../server/oracle/oracle.ts";
 import { openOracleHost, type OracleHost } from "../../server/oracle/oracleHost.ts";
 import { feeRulesOf } from "../../server/chain/fees.ts";
 import { startTransmitter, type Transmitter } from "../../server/chain/transmit.ts";
 import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
-import { signReading } from "../../server/nodekey.ts";
+import { signReading } from "../../server/attestation/nodekey.ts";
 import type { Directory } from "../../server/chain/registry.ts";
 import type { Files } from "../../server/store/files.ts";
 import type { FiledReport, TelemetryHead } from "../../server/chain/telemetryHead.ts";
@@ -31,12 +31,12 @@ import {
   type SignedReadingJson,
 } from "../../server/protocol/telemetry/reading.ts";
 import type { Refusal } from "../../server/protocol/refusal.ts";
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
-import { gpuModel } from "../../scripts/world/catalogue.ts";
-import type { LocalChain } from "../../scripts/world/chain.ts";
-import { generateHost } from "../../scripts/world/exporter.ts";
-import type { FleetLot } from "../../scripts/world/fleet.ts";
-import type { World } from "../../scripts/world/world.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
+import { gpuModel } from "../../world/catalogue.ts";
+import type { LocalChain } from "../../world/chain.ts";
+import { generateHost } from "../../world/exporter.ts";
+import type { FleetLot } from "../../world/fleet.ts";
+import type { World } from "../../world/world.ts";
 import { startWorldOnChain } from "./worldOnChain.ts";
 
 // A small world on a chain and a store of its own: two lots, three nodes of one board each, four oracles. Tests drive the

@@ -1,4 +1,4 @@
-import { loadConfig, type Config, type SettingName } from "../../server/config.ts";
+import { loadConfig, type Config, type SettingName } from "../../server/base/config.ts";
 
 /** A server's settings for tests: it logs nothing, and answers however busy the machine is. */
 export function testConfig(settings: Partial<Record<SettingName, string>> = {}): Config {

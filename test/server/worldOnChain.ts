@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { JsonRpcProvider } from "ethers";
-import { startChain, type LocalChain } from "../../scripts/world/chain.ts";
-import { buildWorld, type World, type WorldOptions } from "../../scripts/world/world.ts";
+import { startChain, type LocalChain } from "../../world/chain.ts";
+import { buildWorld, type World, type WorldOptions } from "../../world/world.ts";
 import { connectChain } from "../../server/chain/provider.ts";
 
 // A world takes over a hundred transactions. They are sent once in a run, and each test's chain starts from the result.

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { ContractFactory, dataLength, type TransactionReceipt } from "ethers";
 import { network } from "hardhat";
-import { readDeal } from "../../scripts/simulate/deal.ts";
-import { createdIn } from "../../scripts/world/facility.ts";
+import { readDeal } from "../../simulate/deal.ts";
+import { createdIn } from "../../world/facility.ts";
 import type { Builder } from "../../server/deploy/builder.ts";
 import { buildSystem } from "../../server/deploy/deploy.ts";
 import { buildFacility } from "../../server/deploy/facility.ts";

@@ -6,7 +6,7 @@ import { network } from "hardhat";
 import { build } from "vite";
 import { ROOT } from "../architecture/project.ts";
 
-/** What is used of web/approval.ts, whose own types need a browser's. */
+/** What is used of web/action/approval.ts, whose own types need a browser's. */
 interface Approval {
   approvalOf(
     chain: object,
@@ -25,7 +25,7 @@ describe("portal: an approval", () => {
       root: ROOT,
       logLevel: "error",
       ssr: { noExternal: true },
-      build: { ssr: "web/approval.ts", outDir, emptyOutDir: true },
+      build: { ssr: "web/action/approval.ts", outDir, emptyOutDir: true },
     });
     portal = (await import(join(outDir, "approval.js"))) as Approval;
   });

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { createPublicKey } from "node:crypto";
 import { Readable } from "node:stream";
 import { concat } from "ethers";
-import { nodeKeyOf } from "../../scripts/world/cast.ts";
-import { readDeviceList } from "../../server/cli/deviceList.ts";
+import { nodeKeyOf } from "../../world/cast.ts";
+import { readDeviceList } from "../../server/cli/operator/deviceList.ts";
 import { readListFile } from "../../web/pages/operator/register/readList.ts";
 
 const pointText = (hostname: string) => {

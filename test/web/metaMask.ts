@@ -1,4 +1,4 @@
-import type { Eip1193Provider } from "../../web/eip1193.ts";
+import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
 
 // A wallet that treats chains as MetaMask does: it refuses chains that it does not know, and most descriptions of them.
 

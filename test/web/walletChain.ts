@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { walletChainOf } from "../../server/api/walletChain.ts";
-import type { SettingName } from "../../server/config.ts";
-import { switchWallet } from "../../web/walletChain.ts";
-import { walletFaultOf } from "../../web/walletFault.ts";
+import type { SettingName } from "../../server/base/config.ts";
+import { switchWallet } from "../../web/wallet/walletChain.ts";
+import { walletFaultOf } from "../../web/wallet/walletFault.ts";
 import { testConfig } from "../server/testConfig.ts";
 import { chainWallet, RpcError, type ChainWallet } from "./metaMask.ts";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { AnnouncedWallet, Eip1193Provider } from "../../web/eip1193.ts";
-import { discoverWallets, UNANNOUNCED, type WalletPage } from "../../web/walletDiscovery.ts";
+import type { AnnouncedWallet, Eip1193Provider } from "../../web/wallet/eip1193.ts";
+import { discoverWallets, UNANNOUNCED, type WalletPage } from "../../web/wallet/walletDiscovery.ts";
 
 const providerOf = (): Eip1193Provider => ({ request: () => Promise.resolve([]) });
 

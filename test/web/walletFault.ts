@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { BrowserProvider, toBeHex } from "ethers";
 import { network } from "hardhat";
-import { failureOf, openChain } from "../../web/chain.ts";
-import type { Eip1193Provider } from "../../web/eip1193.ts";
+import { failureOf, openChain } from "../../web/wallet/chain.ts";
+import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
 import { RpcError } from "./metaMask.ts";
 
 // What a visitor is told if the wallet does not send. The wallet's errors take the whole way, through ethers.

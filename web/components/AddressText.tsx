@@ -1,7 +1,7 @@
 import { ActionIcon, CopyButton, Tooltip } from "@mantine/core";
 import { shortHex } from "../format.ts";
 import { useWords } from "../language.tsx";
-import { useProfile } from "../profiles.ts";
+import { useProfile } from "../api/profiles.ts";
 import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
 

@@ -1,8 +1,8 @@
 import { Button, Group, Skeleton, Stack, Text } from "@mantine/core";
 import { useState, type ReactNode } from "react";
-import type { Answer, ApiProblem } from "../api.tsx";
+import type { Answer, ApiProblem } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
-import { useWallet } from "../wallet.tsx";
+import { useWallet } from "../wallet/wallet.tsx";
 import { partsWords } from "../words/parts.ts";
 import { shellWords } from "../words/shell.ts";
 import { Glyph } from "./Glyph.tsx";

@@ -1,6 +1,6 @@
 import { Button, Stack, Text } from "@mantine/core";
 import { useState } from "react";
-import { askFile, type ApiProblem } from "../api.tsx";
+import { askFile, type ApiProblem } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
 import { saveFile } from "../save.ts";
 import { partsWords } from "../words/parts.ts";

@@ -1,7 +1,7 @@
 import { Text } from "@mantine/core";
-import { useAnswer } from "../api.tsx";
+import { useAnswer } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
-import { walletFaultOf } from "../walletFault.ts";
+import { walletFaultOf } from "../wallet/walletFault.ts";
 import { walletWords } from "../words/wallet.ts";
 
 /** Says why a request to the wallet failed and what to do about it. Other errors are shown in their own words. */

@@ -5,7 +5,7 @@ import { demoWords } from "../demo/demoWords.ts";
 import { useDemo } from "../demo/useDemo.ts";
 import { shortHex } from "../format.ts";
 import { useWords } from "../language.tsx";
-import { useWallet } from "../wallet.tsx";
+import { useWallet } from "../wallet/wallet.tsx";
 import { shellWords } from "../words/shell.ts";
 import { WalletFailure } from "./WalletFailure.tsx";
 

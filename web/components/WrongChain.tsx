@@ -1,8 +1,8 @@
 import { Alert, Button, Stack, Text } from "@mantine/core";
 import { useState } from "react";
-import { useAnswer } from "../api.tsx";
+import { useAnswer } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
-import { useWallet } from "../wallet.tsx";
+import { useWallet } from "../wallet/wallet.tsx";
 import { shellWords } from "../words/shell.ts";
 import { walletWords } from "../words/wallet.ts";
 import { WalletFailure } from "./WalletFailure.tsx";

@@ -1,4 +1,4 @@
-import type { Action } from "../action.tsx";
+import type { Action } from "../action/action.tsx";
 
 /** The action, which also empties its form when it is done. An amount that stayed would invite a second payment. */
 export function clearing(action: Action, ...fields: { set: (text: string) => void }[]): Action {

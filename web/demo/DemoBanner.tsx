@@ -3,7 +3,7 @@ import { Link } from "wouter";
 import type { Demo } from "../../server/protocol/api/demo.ts";
 import { timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
-import { useWallet } from "../wallet.tsx";
+import { useWallet } from "../wallet/wallet.tsx";
 import { shellWords } from "../words/shell.ts";
 import { demoWords } from "./demoWords.ts";
 

@@ -1,7 +1,7 @@
 import { BrowserProvider, getBytes, hexlify, randomBytes, Wallet, type TypedDataField } from "ethers";
 import type { DemoRole, RelayAnswer } from "../../server/protocol/api/demo.ts";
-import { tell } from "../api.tsx";
-import type { Eip1193Provider } from "../eip1193.ts";
+import { tell } from "../api/api.tsx";
+import type { Eip1193Provider } from "../wallet/eip1193.ts";
 import { DEMO_WALLET, keepWallet, keptWallet, type DemoWallet } from "./keptWallet.ts";
 
 // A wallet in the page, for the demo. It signs whatever the portal asks, and reaches the chain through the main job.

@@ -1,5 +1,5 @@
 import type { DemoRole } from "../../server/protocol/api/demo.ts";
-import type { AnnouncedWallet } from "../eip1193.ts";
+import type { AnnouncedWallet } from "../wallet/eip1193.ts";
 
 // What the browser keeps of the demo wallet: a key for each role that was tried. The keys are worth nothing outside
 // their world, and the next world gets new ones.

@@ -1,5 +1,5 @@
 import type { Demo } from "../../server/protocol/api/demo.ts";
-import { useAnswer } from "../api.tsx";
+import { useAnswer } from "../api/api.tsx";
 
 /** The demo of the main job; undefined on every other server. */
 export function useDemo(): Demo | undefined {

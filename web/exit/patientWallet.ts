@@ -2,7 +2,7 @@ import { toQuantity } from "ethers";
 
 import { openRangeSize } from "../../server/chain/rangeSize.ts";
 import { backoffMsOf, isLimit, type RpcError } from "../../server/chain/rpcError.ts";
-import type { Eip1193Provider } from "../eip1193.ts";
+import type { Eip1193Provider } from "../wallet/eip1193.ts";
 
 type Request = Parameters<Eip1193Provider["request"]>[0];
 

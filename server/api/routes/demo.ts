@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { Config } from "../../config.ts";
+import type { Config } from "../../base/config.ts";
 import { NoQuerySchema } from "../../protocol/api/api.ts";
 import {
   DemoSchema,

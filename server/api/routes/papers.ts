@@ -7,9 +7,9 @@ import {
   PapersQuerySchema,
 } from "../../protocol/api/papers.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { openQueue } from "../../queue.ts";
+import { openQueue } from "../../base/queue.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
-import { RetryLater } from "../../retryLater.ts";
+import { RetryLater } from "../../base/retryLater.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { papersPdf } from "../papers/papersPdf.ts";

@@ -1,8 +1,8 @@
 import { Transform, type TransformCallback } from "node:stream";
 import type { FastifyRequest } from "fastify";
 import { Type } from "typebox";
-import { RetryLater } from "../../retryLater.ts";
-import type { Config } from "../../config.ts";
+import { RetryLater } from "../../base/retryLater.ts";
+import type { Config } from "../../base/config.ts";
 import { NoQuerySchema, ReceiptSchema } from "../../protocol/api/api.ts";
 import { SignedReadingSchema } from "../../protocol/telemetry/reading.ts";
 import { BatchResultsSchema, type BatchResult } from "../../protocol/api/readings.ts";

@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import type { JsonRpcProvider } from "ethers";
 
 import { connectFirst } from "../../chain/provider.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Summary } from "../../protocol/api/api.ts";
 import { chainGround, filedReport } from "../../protocol/audit/chainGround.ts";
 import {
@@ -20,7 +20,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { epochStartAt } from "../../protocol/units.ts";
-import { readBounded } from "../attestation/boundedFiles.ts";
+import { readBounded } from "../attest/boundedFiles.ts";
 import { readDeployment, type PlaceOptions } from "../commandContext.ts";
 import type { Outcome } from "./outcome.ts";
 import { openApi, type PortalApi } from "./portalApi.ts";

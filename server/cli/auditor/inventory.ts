@@ -1,6 +1,6 @@
 import { readFile, stat } from "node:fs/promises";
 
-import { Failure, messageOf } from "../../failure.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
 import {
   MAX_INVENTORY_BYTES,
   MAX_INVENTORY_DAYS,
@@ -18,7 +18,7 @@ import { FileFault } from "../../protocol/files/text.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
-import { keepEvidence } from "../attestation/evidenceFile.ts";
+import { keepEvidence } from "../attest/evidenceFile.ts";
 import type { CommandContext, SendingOptions } from "../commandContext.ts";
 import { sendOrTry, sentText, type Outcome } from "./outcome.ts";
 import { openApi, type ApiOptions } from "./portalApi.ts";

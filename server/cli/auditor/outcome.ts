@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "commander";
 
-import { printable } from "../../apiClient.ts";
-import { Failure } from "../../failure.ts";
+import { printable } from "../../base/apiClient.ts";
+import { Failure } from "../../base/failure.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import type { CommandContext, SendingOptions } from "../commandContext.ts";

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 
 import { unzipSync } from "fflate";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { PapersQuery } from "../../protocol/api/papers.ts";
 import type { Outcome } from "./outcome.ts";
 import { facilityNamed, openApi, type ApiOptions } from "./portalApi.ts";

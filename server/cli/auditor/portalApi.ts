@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
 
-import { apiAt, printable, type ApiClient } from "../../apiClient.ts";
-import { Failure, codeOf } from "../../failure.ts";
+import { apiAt, printable, type ApiClient } from "../../base/apiClient.ts";
+import { Failure, codeOf } from "../../base/failure.ts";
 import type { Facility } from "../../protocol/api/api.ts";
 import type { ReadPath } from "../../protocol/audit/servedLots.ts";
 

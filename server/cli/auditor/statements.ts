@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { ZeroHash } from "ethers";
 
-import { Failure, codeOf, messageOf } from "../../failure.ts";
+import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import type { Statement } from "../../protocol/api/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../protocol/api/papers.ts";
 import {
@@ -17,7 +17,7 @@ import { INTERFACES, type Contracts } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { epochStartAt } from "../../protocol/units.ts";
-import { readBounded } from "../attestation/boundedFiles.ts";
+import { readBounded } from "../attest/boundedFiles.ts";
 import type { CommandContext, SendingOptions } from "../commandContext.ts";
 import { sendOrTry, sentText, type Outcome } from "./outcome.ts";
 import { facilityNamed, openApi, type ApiOptions, type PortalApi } from "./portalApi.ts";

@@ -3,9 +3,9 @@ import { join } from "node:path";
 
 import { Command } from "commander";
 
-import { loadConfig, type Config } from "../../config.ts";
-import { replaceFileSync } from "../../disk.ts";
-import { Failure } from "../../failure.ts";
+import { loadConfig, type Config } from "../../base/config.ts";
+import { replaceFileSync } from "../../base/disk.ts";
+import { Failure } from "../../base/failure.ts";
 import { claimStore } from "../../oracle/oracleHost.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
 import { markOf } from "../../store/queries.ts";

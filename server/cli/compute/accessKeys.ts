@@ -1,5 +1,5 @@
-import { Failure } from "../../failure.ts";
-import { readBounded } from "../attestation/boundedFiles.ts";
+import { Failure } from "../../base/failure.ts";
+import { readBounded } from "../attest/boundedFiles.ts";
 
 // The public SSH keys with which buyers reach their devices. A key is on the chain for good, where anybody can write
 // anything in its place.

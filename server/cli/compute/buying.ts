@@ -1,4 +1,4 @@
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { min } from "../../model/waterfall.ts";
 import { hoursOf, rightName } from "../../protocol/compute/book.ts";
 import { Refusal } from "../../protocol/refusal.ts";

@@ -1,4 +1,4 @@
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { owedOf } from "../../model/compute/claims.ts";
 import { max, min } from "../../model/waterfall.ts";
 import { rightName } from "../../protocol/compute/book.ts";

@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "commander";
 import { getAddress, isAddress, ZeroAddress } from "ethers";
 
 import { plainText } from "../../exit/reasons.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { momentReadings } from "../../protocol/files/readings.ts";
 import type { Unit } from "../../protocol/refusals/telling.ts";
 import { DAY_SEC, HOUR_SEC, parseScaled } from "../../protocol/units.ts";

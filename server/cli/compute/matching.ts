@@ -1,8 +1,8 @@
 import { toUtf8String } from "ethers";
 import { Value } from "typebox/value";
 
-import { apiAt } from "../../apiClient.ts";
-import { Failure } from "../../failure.ts";
+import { apiAt } from "../../base/apiClient.ts";
+import { Failure } from "../../base/failure.ts";
 import { MatchSchema, type Match } from "../../protocol/api/compute/match.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { isError, type TransactionReceipt } from "ethers";
 
 import { connectFirst } from "../../chain/provider.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { approvals } from "../../protocol/approvals.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
 import { formatAssets } from "../../protocol/units.ts";

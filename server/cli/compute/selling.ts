@@ -1,6 +1,6 @@
 import { toUtf8String } from "ethers";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { ceilDiv } from "../../model/schedule.ts";
 import { max } from "../../model/waterfall.ts";
 import { claimsOf, hoursOf, seriesName, type SeriesTerms } from "../../protocol/compute/book.ts";

@@ -1,7 +1,7 @@
 import { toUtf8String } from "ethers";
 
 import { plainText } from "../../exit/reasons.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { owedOf } from "../../model/compute/claims.ts";
 import { min } from "../../model/waterfall.ts";
 import { hoursOf, rightName, seriesName, type Allocation, type Series } from "../../protocol/compute/book.ts";

@@ -1,5 +1,5 @@
 import { reasonOf } from "../../exit/reasons.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";

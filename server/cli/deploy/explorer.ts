@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { Failure, codeOf, messageOf } from "../../failure.ts";
+import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import type { Source } from "../../deploy/sources.ts";
-import { ask } from "../../outbound.ts";
+import { ask } from "../../base/outbound.ts";
 import { visible } from "../govern/outline.ts";
 
 // Has the source of a contract verified by an explorer. Blockscout offers the same three actions as Etherscan, with other

@@ -4,8 +4,8 @@ import type { Command } from "commander";
 import { ZeroAddress, id } from "ethers";
 
 import { inTurn } from "../../chain/events.ts";
-import { Failure, messageOf } from "../../failure.ts";
-import { readJsonFile } from "../../jsonFile.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
 import { parseDeal, type Deal } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
 import type { Deployment } from "../../protocol/deployment.ts";

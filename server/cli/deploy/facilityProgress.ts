@@ -2,7 +2,7 @@ import { Transaction, ZeroAddress, dataSlice, id, keccak256, type Interface, typ
 
 import { inTurn } from "../../chain/events.ts";
 import type { FacilityOptions } from "../../deploy/facility.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import type { Governance, OfficeCall } from "../govern/authority.ts";
 import { contractBy } from "../govern/names.ts";

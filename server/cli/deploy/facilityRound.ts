@@ -4,7 +4,7 @@ import type { Builder } from "../../deploy/builder.ts";
 import { buildFacility, type FacilityOptions } from "../../deploy/facility.ts";
 import { ROLES } from "../../deploy/governance.ts";
 import { adminDelayCall, facilityCalls } from "../../deploy/handover.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { accessOf, type Governance, type OfficeCall } from "../govern/authority.ts";
 import { contractBy, officeFunctionOf } from "../govern/names.ts";
 import { toAuthority } from "../govern/transactions.ts";

@@ -2,8 +2,8 @@ import type { Command } from "commander";
 
 import { OFFICES, ROLES, delayText, type Office } from "../../deploy/governance.ts";
 import { handOverCall, type Seats } from "../../deploy/handover.ts";
-import { Failure, messageOf } from "../../failure.ts";
-import { readJsonFile } from "../../jsonFile.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { withContext } from "../commandContext.ts";
 import { accountIn, type HandOverFlags } from "./flags.ts";

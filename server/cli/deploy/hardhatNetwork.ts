@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { HDNodeWallet, computeAddress } from "ethers";
 import type { HttpNetworkConfig, HttpNetworkUserConfig, SensitiveString } from "hardhat/types/config";
 
-import { Failure, messageOf } from "../../failure.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
 
 // Reads a network of the user's Hardhat configuration. Hardhat resolves its variables, from the environment or its
 // keystore. No other file of the server loads Hardhat.

@@ -1,6 +1,6 @@
 import type { Command, Option } from "commander";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { readDeployment } from "../commandContext.ts";
 import { FROM_KEYSTORE } from "../gasKey.ts";
 

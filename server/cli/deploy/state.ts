@@ -4,8 +4,8 @@ import { Transaction } from "ethers";
 import { Type, type Static } from "typebox";
 import { Compile } from "typebox/compile";
 
-import { replaceFileSync } from "../../disk.ts";
-import { Failure, codeOf, messageOf } from "../../failure.ts";
+import { replaceFileSync } from "../../base/disk.ts";
+import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import type { Journal } from "../sender.ts";
 
 // The state file of a deployment. A signed transaction is written together with the name of its step before it is sent,

@@ -1,8 +1,8 @@
 import { connectFirst } from "../../chain/provider.ts";
 import { compareCode, compareVersion } from "../../deploy/compare.ts";
 import { sourcesOf, type Source } from "../../deploy/sources.ts";
-import { Failure } from "../../failure.ts";
-import { outboundUrl } from "../../outbound.ts";
+import { Failure } from "../../base/failure.ts";
+import { outboundUrl } from "../../base/outbound.ts";
 import { readDeployment } from "../commandContext.ts";
 import { printOutline } from "../govern/outline.ts";
 import { verifyOn, type Explorer } from "./explorer.ts";

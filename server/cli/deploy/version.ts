@@ -3,7 +3,7 @@ import { id } from "ethers";
 
 import { placeVersion } from "../../deploy/deploy.ts";
 import { planSteps } from "../../deploy/plan.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { answerOr, contractsAt } from "../../protocol/contracts.ts";
 import { printResult, readDeployment, type SendingOptions } from "../commandContext.ts";
 import { carryOut, checkCost, stepsLeft, withRun } from "./run.ts";

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline/promises";
 import type { Command } from "commander";
 
 import { openHolder, type Exit, type Step } from "../../exit/steps.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { printResult, withContext, type CommandContext, type SendingOptions } from "../commandContext.ts";
 
 export interface ExitOptions extends SendingOptions {

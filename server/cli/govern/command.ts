@@ -2,7 +2,7 @@ import { Argument, Command, InvalidArgumentError } from "commander";
 import { isHexString } from "ethers";
 
 import { OFFICES, type Office } from "../../deploy/governance.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { readDeployment, wholeNumber, withKey, withPlace, type PlaceOptions } from "../commandContext.ts";
 import { handOverCommand } from "../deploy/command.ts";
 import { accountIn } from "../deploy/flags.ts";

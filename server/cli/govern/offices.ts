@@ -1,5 +1,5 @@
 import { ROLES, delayText, type Office } from "../../deploy/governance.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import type { Intent } from "./acting.ts";
 import { accessOf, holdersOf, type Governance } from "./authority.ts";

@@ -1,6 +1,6 @@
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Intent } from "./acting.ts";
 import { accessOf, isOpen, proposalsOf, type Governance, type Proposal } from "./authority.ts";
 import { roleName } from "./names.ts";

@@ -4,9 +4,9 @@ import { getAddress, id } from "ethers";
 import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 
-import { replaceFileSync } from "../../disk.ts";
-import { Failure, messageOf } from "../../failure.ts";
-import { readJsonFile } from "../../jsonFile.ts";
+import { replaceFileSync } from "../../base/disk.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
 import type { OfficeCall } from "./authority.ts";
 
 // A transaction in the file format of Safe's Transaction Builder.

@@ -1,5 +1,5 @@
 import { inTurn } from "../../chain/events.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { accessOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { roleName } from "./names.ts";
 import { rehearse, simulate } from "./review.ts";

@@ -1,8 +1,8 @@
 import { AbiCoder, concat, getAddress, hexlify, id, isAddress, isHexString, toUtf8Bytes, type ParamType } from "ethers";
 
 import { ROLES, type RoleName } from "../../deploy/governance.ts";
-import { Failure, messageOf } from "../../failure.ts";
-import { readJsonFile } from "../../jsonFile.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import type { OfficeCall } from "./authority.ts";
 import { contractBy, isTimeName, marketBy, officeFunctions } from "./names.ts";

@@ -1,5 +1,5 @@
-import { printable } from "../../apiClient.ts";
-import { Failure } from "../../failure.ts";
+import { printable } from "../../base/apiClient.ts";
+import { Failure } from "../../base/failure.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";

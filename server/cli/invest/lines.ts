@@ -1,6 +1,6 @@
 import { formatUnits } from "ethers";
 
-import { printable } from "../../apiClient.ts";
+import { printable } from "../../base/apiClient.ts";
 
 // The result of a verb for people: one line per field. A field's name says what it measures (docs/adr/0004-units.md).
 

@@ -1,7 +1,7 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
-import { codeOf, Failure } from "../../failure.ts";
+import { codeOf, Failure } from "../../base/failure.ts";
 
 /** Refuses a file that could not be written, before anything is sent or signed for it. */
 export function demandWritable(file: string): void {

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { profileOf } from "../../protocol/profile.ts";
 import { demandContract } from "../../protocol/systemContracts.ts";
 import type { CommandContext, SendingOptions } from "../commandContext.ts";

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import { apiAt, type ApiClient } from "../../apiClient.ts";
+import { apiAt, type ApiClient } from "../../base/apiClient.ts";
 import type { Facility, Summary } from "../../protocol/api/api.ts";
 import type { Vault, VaultHolding } from "../../protocol/api/exchange.ts";
 import { BASIS_METHODS, type BasisMethod, type Portfolio, type TaxYear } from "../../protocol/api/money.ts";

@@ -6,7 +6,7 @@ import { INTERFACES } from "../../protocol/contracts.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { withContext, withKey, type CommandContext, type SendingOptions } from "../commandContext.ts";
 import { feeRules } from "../gasKey.ts";
-import type { Plan } from "../investPlans.ts";
+import type { Plan } from "./plans.ts";
 import { affordableFees, type Call } from "../sender.ts";
 import { inWords } from "./inWords.ts";
 import { linesOf, printForPeople, type Decimals } from "./lines.ts";

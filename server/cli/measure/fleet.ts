@@ -1,6 +1,6 @@
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 
-import { pointOf, signReading } from "../../nodekey.ts";
+import { pointOf, signReading } from "../../attestation/nodekey.ts";
 import type { Roster } from "../../chain/roster.ts";
 import { ZERO_BYTES32, bytesOf, type Hex } from "../../protocol/bytes.ts";
 import { noDrops } from "../../protocol/telemetry/drops.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-import { familyOf } from "../../cpuTime.ts";
+import { familyOf } from "../../base/cpuTime.ts";
 
 /**
  * The most memory that was in use, MiB: by this process, and by the database's processes, whose shared memory counts

@@ -4,13 +4,13 @@ import { existsSync, writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { Wallet, encodeBytes32String, encryptKeystoreJson } from "ethers";
 
-import { printable } from "../../apiClient.ts";
-import { Failure } from "../../failure.ts";
+import { printable } from "../../base/apiClient.ts";
+import { Failure } from "../../base/failure.ts";
 import { readSecret } from "../../keys/secrets.ts";
 import { countryBytes } from "../../protocol/leaseTerms.ts";
 import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
 import { printResult, withKey, type SendingOptions } from "../commandContext.ts";
-import { eachRange, modelNames } from "../enrol.ts";
+import { eachRange, modelNames } from "./enrol.ts";
 import { runVerb, type VerbContext } from "./verb.ts";
 
 // What an operator needs before the first lot: a key, a site, and the name of a model.

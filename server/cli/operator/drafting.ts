@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { ZeroAddress } from "ethers";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { LeaseDraft, LeaseTermsJson } from "../../protocol/api/drafts.ts";
 import { approvals } from "../../protocol/approvals.ts";
 import { countryText, hexOf } from "../../protocol/bytes.ts";
@@ -23,8 +23,8 @@ import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
-import { knownLot } from "../enrol.ts";
-import { apiAt, type ApiClient } from "../../apiClient.ts";
+import { knownLot } from "./enrol.ts";
+import { apiAt, type ApiClient } from "../../base/apiClient.ts";
 import { apiOption, chainTimeAt, lookOf, runVerb, twoMeanings, withLot, type Look, type VerbContext } from "./verb.ts";
 
 // A lease before it is on the chain: the operator drafts it, the lessee signs it, and the operator opens it. The portal's

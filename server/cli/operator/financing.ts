@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { ZeroAddress, getAddress, isAddress } from "ethers";
 
-import { printable } from "../../apiClient.ts";
-import { Failure } from "../../failure.ts";
+import { printable } from "../../base/apiClient.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Advance } from "../../protocol/api/operators.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { advanceOf, type Lender } from "../../protocol/financing/advance.ts";
@@ -10,7 +10,7 @@ import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../protocol/f
 import { formatAssets } from "../../protocol/units.ts";
 import { nameOf } from "../../readmodel/facility/deals.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
-import { eachRange, knownLot } from "../enrol.ts";
+import { eachRange, knownLot } from "./enrol.ts";
 import { chainTimeAt, lookOf, runVerb, withLot, type Look, type VerbContext } from "./verb.ts";
 
 // Makes a lot the collateral of a facility: its operator pledges it, the facility's sponsor draws on it, and the facility

@@ -5,7 +5,7 @@ import type { Comparison } from "../../protocol/api/operators.ts";
 import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../protocol/wording/lotStatus.ts";
 import { E4, formatAssets } from "../../protocol/units.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
-import { apiAt, printable } from "../../apiClient.ts";
+import { apiAt, printable } from "../../base/apiClient.ts";
 import { apiOption, lookOf, runVerb, withLot } from "./verb.ts";
 
 // How an operator's lots are doing, by themselves and beside others.

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { codeOf } from "../../failure.ts";
+import { codeOf } from "../../base/failure.ts";
 import { MAX_HOST_COUNT } from "../../protocol/api/operators.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { namedHosts, nodeIdsOf } from "../../protocol/telemetry/enrolment.ts";
-import { readNodes } from "../enrol.ts";
-import type { ApiClient } from "../../apiClient.ts";
+import { readNodes } from "./enrol.ts";
+import type { ApiClient } from "../../base/apiClient.ts";
 import type { VerbContext } from "./verb.ts";
 
 /** How often a server is asked again that has not read the nodes from the chain yet. */

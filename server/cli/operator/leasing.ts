@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Invoice, Lease } from "../../protocol/api/leases.ts";
 import type { Maintenance } from "../../protocol/api/operators.ts";
 import { approvals } from "../../protocol/approvals.ts";
@@ -19,7 +19,7 @@ import { demandContract } from "../../protocol/systemContracts.ts";
 import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { addDrafting, linesOfTerms } from "./drafting.ts";
-import { apiAt } from "../../apiClient.ts";
+import { apiAt } from "../../base/apiClient.ts";
 import { apiOption, chainTimeAt, lookOf, runVerb, timeText, type Look } from "./verb.ts";
 
 // `rackbond operator lease`: a lease from its draft to its last invoice, for both parties.

@@ -1,7 +1,7 @@
 import { ZeroAddress } from "ethers";
 
-import { Failure } from "../../failure.ts";
-import { ask } from "../../outbound.ts";
+import { Failure } from "../../base/failure.ts";
+import { ask } from "../../base/outbound.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { REPLACEMENT_FAULT_WORDS, replaceBoard } from "../../protocol/hardware/replacement.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
@@ -9,9 +9,9 @@ import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/board
 import { identityLines, namedIdentityRoot } from "../../protocol/telemetry/identityTree.ts";
 import { FILE_LIMITS } from "../../protocol/telemetry/publication.ts";
 import { openFiles } from "../../store/files.ts";
-import { keepBoards, keptBoards } from "../boardFiles.ts";
-import { knownLot, liveLotWith, readNodes, requireNewBoards } from "../enrol.ts";
-import { handOver, requireReachable, type HandOver } from "../handOver.ts";
+import { keepBoards, keptBoards } from "./boardFiles.ts";
+import { knownLot, liveLotWith, readNodes, requireNewBoards } from "./enrol.ts";
+import { handOver, requireReachable, type HandOver } from "./handOver.ts";
 import { chainTimeAt, lookOf, timeText, type Told, type VerbContext } from "./verb.ts";
 
 // Mends a lot: one of its boards, or a cost or day that was registered wrongly.

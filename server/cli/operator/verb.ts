@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
 import type { TransactionReceipt } from "ethers";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
 import { exactSpan } from "../../protocol/leasing/termLines.ts";
 import { Refusal } from "../../protocol/refusal.ts";

@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { getAddress, isAddress } from "ethers";
 
-import { printable, type ApiClient } from "../../apiClient.ts";
-import { Failure } from "../../failure.ts";
+import { printable, type ApiClient } from "../../base/apiClient.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Summary } from "../../protocol/api/api.ts";
 import {
   HOLDER_CATEGORIES,

@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { Command } from "commander";
 import { getAddress, isAddress } from "ethers";
 
-import { Failure, messageOf } from "../../failure.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
 import type { Facility } from "../../protocol/api/api.ts";
 import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospectus.ts";
 import { FileFault } from "../../protocol/files/text.ts";

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 
-import { apiAt, type ApiClient } from "../../apiClient.ts";
+import { apiAt, type ApiClient } from "../../base/apiClient.ts";
 import { printResult, withContext, withKey, type CommandContext, type SendingOptions } from "../commandContext.ts";
 
 // What the commands share that hand signed papers to the portal's API.

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { getAddress, isAddress } from "ethers";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { readSecret } from "../../keys/secrets.ts";
 import type { ProgrammeKind } from "../../protocol/api/power.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";

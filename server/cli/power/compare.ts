@@ -1,6 +1,6 @@
 import { atMost } from "../../chain/atMost.ts";
 import { filingAt } from "../../chain/filingAt.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Mode } from "../../model/power/dispatch.ts";
 import { modeDone } from "../../model/power/record.ts";
 import type { ProgrammeKind } from "../../protocol/api/power.ts";

@@ -2,7 +2,7 @@ import type { JsonRpcProvider } from "ethers";
 
 import type { NamedEvent } from "../../chain/eventFields.ts";
 import { decimalCountOf } from "../../chain/provider.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Commitment, PowerEvent, Programme } from "../../protocol/api/power.ts";
 import { INTERFACES, answerOr, contractsAt, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 
-import { replaceFileSync } from "../../disk.ts";
-import { Failure, codeOf, messageOf } from "../../failure.ts";
-import { readJsonFile } from "../../jsonFile.ts";
+import { replaceFileSync } from "../../base/disk.ts";
+import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
 import {
   bestModes,
   dispatch,
@@ -17,7 +17,7 @@ import { MAX_PRICES_BYTES, readPrices } from "../../model/power/prices.ts";
 import { parseRecord, recordText, standingAdvice, withAdvice, type RecordedHour } from "../../model/power/record.ts";
 import { FileFault } from "../../protocol/files/text.ts";
 import { hourText } from "../../protocol/power/windows.ts";
-import { readBounded } from "../attestation/boundedFiles.ts";
+import { readBounded } from "../attest/boundedFiles.ts";
 import { countFrom, numberFrom } from "./numbers.ts";
 import { tableLines } from "./table.ts";
 

@@ -1,7 +1,7 @@
 import { parseUnits } from "ethers";
 import { Value } from "typebox/value";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import type { PowerEvent } from "../../protocol/api/power.ts";
 import { escrowAssets } from "../../protocol/power/amounts.ts";
 import {
@@ -13,7 +13,7 @@ import {
 } from "../../protocol/power/openAdr.ts";
 import { requestOf, type Agreed } from "../../protocol/power/request.ts";
 import { Refusal } from "../../protocol/refusal.ts";
-import type { Plan } from "../investPlans.ts";
+import type { Plan } from "../invest/plans.ts";
 import { eventIn, type Desk } from "./desk.ts";
 import {
   announcePlan,

@@ -1,5 +1,5 @@
 import { filingAt } from "../../chain/filingAt.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { PROGRAMME_KINDS, type Programme, type ProgrammeKind } from "../../protocol/api/power.ts";
 import { approvals } from "../../protocol/approvals.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
@@ -7,7 +7,7 @@ import { earnedAssets, escrowAssets, mostOfferedWh } from "../../protocol/power/
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { filingCall } from "../../protocol/telemetry/report.ts";
 import { EPOCH_SEC, DAY_SEC, epochStartAt } from "../../protocol/units.ts";
-import type { Plan } from "../investPlans.ts";
+import type { Plan } from "../invest/plans.ts";
 import type { Call } from "../sender.ts";
 import { commitmentIn, eventIn, lotIn, programmeIn, type Desk } from "./desk.ts";
 

@@ -2,11 +2,11 @@ import type { Command } from "commander";
 
 import type { NamedEvent } from "../../chain/eventFields.ts";
 import { connectFirst } from "../../chain/provider.ts";
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment, withContext, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
-import type { Plan } from "../investPlans.ts";
+import type { Plan } from "../invest/plans.ts";
 import { eventOf, openDesk, type Desk } from "./desk.ts";
 import type { Party } from "./plans.ts";
 import { textOf, wordsOf } from "./words.ts";

@@ -1,4 +1,4 @@
-import { printable } from "../../apiClient.ts";
+import { printable } from "../../base/apiClient.ts";
 
 /** A table for a terminal. Columns of numbers are aligned to the right, and control characters become spaces. */
 export function tableLines(header: readonly string[], rows: readonly (readonly string[])[]): string[] {

@@ -1,8 +1,8 @@
 import { Type, type Static, type TSchema } from "typebox";
 import { Value } from "typebox/value";
 
-import { Failure } from "../../failure.ts";
-import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "../../outbound.ts";
+import { Failure } from "../../base/failure.ts";
+import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "../../base/outbound.ts";
 import {
   ObjectIdSchema,
   ProgramSchema,

@@ -2,8 +2,8 @@ import { accessSync, constants } from "node:fs";
 import { dirname } from "node:path";
 
 import { readWindows } from "../../agent/commitments.ts";
-import { replaceFileSync } from "../../disk.ts";
-import { Failure, codeOf } from "../../failure.ts";
+import { replaceFileSync } from "../../base/disk.ts";
+import { Failure, codeOf } from "../../base/failure.ts";
 import { windowsText, type CommittedWindow } from "../../protocol/power/windows.ts";
 import { DAY_SEC, epochOf } from "../../protocol/units.ts";
 import type { Desk } from "./desk.ts";

@@ -1,7 +1,7 @@
 import { isError } from "ethers";
 
 import { settledBlock, type BlockRow, type View } from "../../chain/events.ts";
-import { codeOf } from "../../failure.ts";
+import { codeOf } from "../../base/failure.ts";
 import { min } from "../../model/waterfall.ts";
 import type { Statement } from "../../protocol/api/access.ts";
 import type { HistoryEvent, Reserve } from "../../protocol/api/history.ts";

@@ -1,4 +1,4 @@
-import { printable } from "../../apiClient.ts";
+import { printable } from "../../base/apiClient.ts";
 import type { EventArgs, NamedEvent } from "../../chain/eventFields.ts";
 import {
   PROGRAMME_KINDS,

@@ -1,4 +1,4 @@
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { bytesOf, type Hex } from "../../protocol/bytes.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { readIdentities, type NamedDevice } from "../../protocol/telemetry/identityTree.ts";

@@ -1,6 +1,6 @@
 import { LRUCache } from "lru-cache";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { bytesOf, type Hex } from "../../protocol/bytes.ts";
 import { boardsOfLot } from "../../protocol/audit/signedNames.ts";
 import { Refusal } from "../../protocol/refusal.ts";

@@ -1,6 +1,6 @@
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { dataTreeOf, stateLine } from "../../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { deviceLeafBytes, placedLeafHash, readingLeafHash } from "../../protocol/telemetry/leaf.ts";

@@ -1,9 +1,9 @@
 import { Worker } from "node:worker_threads";
 
-import { RetryLater as Busy } from "../../retryLater.ts";
-import { Failure } from "../../failure.ts";
+import { RetryLater as Busy } from "../../base/retryLater.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { openQueue } from "../../queue.ts";
+import { openQueue } from "../../base/queue.ts";
 import type { Files } from "../../store/files.ts";
 import { buildProofIndex, sizeOf, type ProofIndex } from "./proofIndex.ts";
 

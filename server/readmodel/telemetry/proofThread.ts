@@ -1,6 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 
-import { codeOf, messageOf } from "../../failure.ts";
+import { codeOf, messageOf } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { openFiles } from "../../store/files.ts";
 import { buildProofIndex } from "./proofIndex.ts";

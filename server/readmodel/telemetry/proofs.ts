@@ -1,4 +1,4 @@
-import { Failure } from "../../failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { hexOf, type Hex } from "../../protocol/bytes.ts";
 import type { AbsenceProof, DeviceProof } from "../../protocol/audit/proof.ts";
 import type { LotProof } from "../../protocol/audit/proofLot.ts";

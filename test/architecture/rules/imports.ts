@@ -25,9 +25,8 @@ const CONTRACTS: Record<string, string[]> = {
   audit: [],
 };
 
-/** The server's own ground: its root files, except the one that composes the program. */
-const GROUND = "server/*.ts";
-const BASE = ["server/protocol", GROUND, "types"];
+/** What every role may use: the pure core, small tools and settings, and the checks of keys and evidence. */
+const BASE = ["server/protocol", "server/base", "server/attestation", "types"];
 /** The roles of the server, a folder each. */
 const ROLES = [
   "server/store",
@@ -49,7 +48,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/protocol": ["types"],
   // The model of a deal, to which contracts are compared: pure, it runs where the protocol does.
   "server/model": ["server/protocol"],
-  [GROUND]: ["server/protocol", "types"],
+  "server/base": ["server/protocol", "types"],
+  "server/attestation": ["server/protocol", "server/base", "types"],
   "server/store": BASE,
   // Report and node keys, wherever they are kept: a key never leaves this folder.
   "server/keys": BASE,
@@ -68,35 +68,41 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/api": [...BASE, "server/readmodel", "server/ingest", "server/oracle", "server/store", "server/keys"],
   // Deploys the contracts, for the command and for the local chains. Nobody else loads their bytecode.
   "server/deploy": [...BASE, "server/model"],
-  "server/main.ts": [...BASE, ...ROLES],
-  "server/cli": [...BASE, ...ROLES, "server/main.ts", "server/model", "server/deploy"],
+  "server/local.ts": [...BASE, ...ROLES],
+  "server/cli": [...BASE, ...ROLES, "server/local.ts", "server/model", "server/deploy"],
   // Its faults need a database of their own.
-  "scripts/chaos": [...BASE, "server/store", "server/main.ts", "server/deploy", "scripts"],
+  "scripts/chaos": [...BASE, "server/store", "server/local.ts", "server/deploy", "world", "scripts"],
   // The client's types come from the API's own description.
   "scripts/packages": [...BASE, "server/api"],
   // It counts the rows of an older version's database.
-  "scripts/compat": [...BASE, "server/store", "scripts/packages", "scripts"],
+  "scripts/compat": [...BASE, "server/store", "scripts/packages", "world", "scripts"],
   // Its providers answer the calls that the programs make to public chains.
-  "scripts/rehearse": [...BASE, "server/chain", "server/model", "scripts/chaos", "scripts"],
-  // The simulation composes the whole program; it enters the server by this door, and deploys as the command does.
+  "scripts/rehearse": [...BASE, "server/chain", "server/model", "scripts/chaos", "world", "simulate", "scripts"],
+  // The main job composes the whole program; it enters the server by this door, and deploys as the command does.
+  world: [...BASE, "server/model", "server/local.ts", "server/deploy"],
+  simulate: [...BASE, "server/model", "server/local.ts", "server/deploy", "world"],
   scripts: [
     ...BASE,
+    "world",
+    "simulate",
     "scripts/chaos",
     "scripts/packages",
     "scripts/compat",
     "scripts/rehearse",
     "server/model",
-    "server/main.ts",
+    "server/local.ts",
     "server/deploy",
   ],
   // The installed command: those of the server, the main job and the simulation.
-  "packages/rackbond": [GROUND, "server/cli", "scripts"],
+  "packages/rackbond": ["server/base", "server/cli", "scripts"],
   // What is shipped by itself: a few commands of the whole program.
   packages: ["server/cli"],
   // The page that needs no server reads the chain by itself.
   "web/exit": [...BASE, "web", "server/exit", "server/chain"],
   web: ["server/protocol", "server/model", "types"],
   test: [
+    "world",
+    "simulate",
     "scripts",
     "scripts/chaos",
     "scripts/packages",
@@ -106,7 +112,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     "hardhat.config.ts",
     "server/model",
     "server/cli",
-    "server/main.ts",
+    "server/local.ts",
     "server/deploy",
     ...BASE,
     ...ROLES,
@@ -181,7 +187,7 @@ function fileImport(path: string, target: string): string | undefined {
   if (to === undefined) return "it belongs to no area of the table";
   if (/^types\/(?:factories\/)?mocks\//.test(target)) {
     const isTestMoney =
-      ["scripts", "scripts/compat", "server/deploy"].includes(from) && /\/TestStable(?:__factory)?\.ts$/.test(target);
+      ["scripts", "scripts/compat", "server/deploy", "simulate", "world"].includes(from) && /\/TestStable(?:__factory)?\.ts$/.test(target);
     // The rehearsal is a test: its chain needs the feed that an L2 has.
     const isTest = from === "test" || (from === "scripts/rehearse" && target.endsWith("/MockSequencer__factory.ts"));
     if (!isTest && !isTestMoney) return "only tests use mocks, and deployments the test money";
@@ -207,8 +213,7 @@ function packageImport(path: string, target: string): string | undefined {
 }
 
 function areaOf(path: string): string | undefined {
-  const area = Object.keys(TYPESCRIPT).find((name) => path === name || path.startsWith(`${name}/`));
-  return area ?? (/^server\/[^/]+\.ts$/.test(path) ? GROUND : undefined);
+  return Object.keys(TYPESCRIPT).find((name) => path === name || path.startsWith(`${name}/`));
 }
 
 /** Import cycles, each as one path that returns to its start (one for every edge that closes a cycle). */

@@ -1,4 +1,4 @@
-import { Tally } from "../../../scripts/simulate/spot/tally.ts";
+import { Tally } from "../../../simulate/spot/tally.ts";
 import { rightOf } from "../../../server/protocol/compute/rights.ts";
 import type { FloorStructOutput, SeriesTermsStructOutput } from "../../../types/compute/ComputeMarket.ts";
 import { HOUR } from "../../contracts/capital-stage.ts";

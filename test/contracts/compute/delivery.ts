@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { randomOf } from "../../../scripts/world/random.ts";
+import { randomOf } from "../../../world/random.ts";
 import { LOT_1 } from "../enforcement-world.ts";
 import { DAY, USD } from "../facility-world.ts";
 import {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import { isSignedBy, keyOf, signReading } from "../../../server/nodekey.ts";
+import { isSignedBy, keyOf, signReading } from "../../../server/attestation/nodekey.ts";
 import { canonicalDeviceName, identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import {
   FLAG_COUNTER_RESET,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 
 import { startNode, type NodeSettings, type NodeState } from "../../../server/agent/node.ts";
-import { pointOf, signReading } from "../../../server/nodekey.ts";
+import { pointOf, signReading } from "../../../server/attestation/nodekey.ts";
 import {
   parseReading,
   readingDomain,
@@ -17,8 +17,8 @@ import {
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { parseScrape } from "../../../server/protocol/telemetry/scrape.ts";
 import type { Lot } from "../../../server/protocol/telemetry/lot.ts";
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
-import { madeUpUuid } from "../../../scripts/world/exporter.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
+import { madeUpUuid } from "../../../world/exporter.ts";
 
 /** The epoch that tests begin in, and its first second. */
 export const EPOCH = 490_000n;

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 
 import { checkOracle, checkRegistry, checkSources, runChecks } from "../../../server/agent/check.ts";
-import { pointOf } from "../../../server/nodekey.ts";
+import { pointOf } from "../../../server/attestation/nodekey.ts";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import type { IdentitySearch, NodeRecord } from "../../../server/protocol/api/registry.ts";
 import { canonicalDeviceName, identityAnchor } from "../../../server/protocol/telemetry/identity.ts";

@@ -6,9 +6,9 @@ import fc from "fast-check";
 
 import { followWindows } from "../../../server/agent/commitments.ts";
 import type { NodeSettings } from "../../../server/agent/node.ts";
-import { agentCommand } from "../../../server/cli/agent.ts";
-import { gatewayCommand } from "../../../server/cli/gateway.ts";
-import { messageOf } from "../../../server/failure.ts";
+import { agentCommand } from "../../../server/cli/agent/command.ts";
+import { gatewayCommand } from "../../../server/cli/gateway/command.ts";
+import { messageOf } from "../../../server/base/failure.ts";
 import { windowsText } from "../../../server/protocol/power/windows.ts";
 import { canonicalDeviceName } from "../../../server/protocol/telemetry/identity.ts";
 import { checkReading } from "../../../server/protocol/telemetry/rules.ts";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import { startAgentHost } from "../../../server/agent/host.ts";
-import { signReading } from "../../../server/nodekey.ts";
+import { signReading } from "../../../server/attestation/nodekey.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import {
   FLAG_COUNTER_RESET,
@@ -10,7 +10,7 @@ import {
   type DeviceHour,
 } from "../../../server/protocol/telemetry/reading.ts";
 import { checkReading } from "../../../server/protocol/telemetry/rules.ts";
-import { madeUpUuid } from "../../../scripts/world/exporter.ts";
+import { madeUpUuid } from "../../../world/exporter.ts";
 import { AT, DOMAIN, EPOCH, KEY, LOT, newFolder } from "./bench.ts";
 
 // A day of a host on which every board has another fault. The agent is asked every 15 s, and dcgm-exporter measures every

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { expect } from "chai";
 
 import { startAgentHost } from "../../../server/agent/host.ts";
-import { signReading } from "../../../server/nodekey.ts";
+import { signReading } from "../../../server/attestation/nodekey.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { parseReading } from "../../../server/protocol/telemetry/reading.ts";
 import { AT, DOMAIN, EPOCH, KEY, NODE, newFolder, scrapeOf } from "./bench.ts";

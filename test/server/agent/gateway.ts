@@ -7,7 +7,7 @@ import { expect } from "chai";
 
 import { requireToken, runGateway } from "../../../server/agent/gateway.ts";
 import { openJournal } from "../../../server/agent/journal.ts";
-import { codeOf } from "../../../server/failure.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 
 const EPOCH = 490_000;

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 
-import { signReading } from "../../../server/nodekey.ts";
+import { signReading } from "../../../server/attestation/nodekey.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Reading } from "../../../server/protocol/telemetry/reading.ts";
-import { madeUpUuid } from "../../../scripts/world/exporter.ts";
+import { madeUpUuid } from "../../../world/exporter.ts";
 import { EPOCH, KEY } from "./bench.ts";
 import { MAX_GAP_MS, at, playDay, type PlayedDay, type WritingServer } from "./gatewayDayBench.ts";
 import type { WrittenSeries } from "./remoteWriteBench.ts";

@@ -5,7 +5,7 @@ import { expect } from "chai";
 import fc from "fast-check";
 
 import { startAgentHost, type AgentHost, type AgentHostOptions } from "../../../server/agent/host.ts";
-import { isSignedBy, keyOf, signReading } from "../../../server/nodekey.ts";
+import { isSignedBy, keyOf, signReading } from "../../../server/attestation/nodekey.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { parseReading, readingHash, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { checkFollows } from "../../../server/protocol/telemetry/rules.ts";

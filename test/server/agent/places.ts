@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 
 import type { AgentSettings } from "../../../server/agent/run.ts";
-import { signReading } from "../../../server/nodekey.ts";
+import { signReading } from "../../../server/attestation/nodekey.ts";
 import { parseReading, readingHash, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { AT, DOMAIN, KEY, NODE, UUIDS } from "./bench.ts";
 

@@ -7,8 +7,8 @@ import { expect } from "chai";
 
 import { runGateway, type RunningGateway } from "../../../server/agent/gateway.ts";
 import type { EpochDetail } from "../../../server/protocol/api/api.ts";
-import { startProgram, type Program } from "../../../server/main.ts";
-import { signReading } from "../../../server/nodekey.ts";
+import { startProgram, type Program } from "../../../server/local.ts";
+import { signReading } from "../../../server/attestation/nodekey.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { unpackMeter } from "../../../server/protocol/telemetry/meter.ts";
 import {
@@ -19,9 +19,9 @@ import {
   type SignedReadingJson,
 } from "../../../server/protocol/telemetry/reading.ts";
 import { reportFrom } from "../../../server/protocol/telemetry/report.ts";
-import { gpuModel, SITE_FACTORS } from "../../../scripts/world/catalogue.ts";
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
-import type { FleetLot } from "../../../scripts/world/fleet.ts";
+import { gpuModel, SITE_FACTORS } from "../../../world/catalogue.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
+import type { FleetLot } from "../../../world/fleet.ts";
 import {
   missing,
   moving,

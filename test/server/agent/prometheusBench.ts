@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { freePort } from "../../../server/freePort.ts";
+import { freePort } from "../../../server/base/freePort.ts";
 import type { RawSeries } from "./prometheusSum.ts";
 
 // A stock Prometheus server, and exporters that serve recorded texts to it: as they are, and with the traps of real ones.

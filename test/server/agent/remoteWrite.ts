@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { startReceiver, type Receiver, type ReceiverOptions } from "../../../server/agent/receiver.ts";
 import { readWrite } from "../../../server/agent/remoteWrite.ts";
 import { uncompress } from "../../../server/agent/snappy.ts";
-import { Failure } from "../../../server/failure.ts";
+import { Failure } from "../../../server/base/failure.ts";
 import { parseScrape } from "../../../server/protocol/telemetry/scrape.ts";
 import { refusalOf } from "./bench.ts";
 import { STALE, compressed, writeRequest, writeRequestV2, type WrittenSeries } from "./remoteWriteBench.ts";

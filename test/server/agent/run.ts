@@ -7,7 +7,7 @@ import { expect } from "chai";
 
 import { runAgent, type AgentClock, type AgentSettings } from "../../../server/agent/run.ts";
 import { openWall } from "../../../server/agent/wall.ts";
-import { isSignedBy, keyOf } from "../../../server/nodekey.ts";
+import { isSignedBy, keyOf } from "../../../server/attestation/nodekey.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { parseReading, readingHash } from "../../../server/protocol/telemetry/reading.ts";
 import { checkFollows, checkReading } from "../../../server/protocol/telemetry/rules.ts";

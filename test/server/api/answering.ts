@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { expect } from "chai";
 import { Type } from "typebox";
 import { buildApp } from "../../../server/api/app.ts";
-import type { SettingName } from "../../../server/config.ts";
+import type { SettingName } from "../../../server/base/config.ts";
 import { noteBlock, type BlockMark } from "../../../server/readmodel/asOf.ts";
 import { columnsOf, csvOf } from "../../../server/api/csv.ts";
 import type { Api } from "../../../server/api/http.ts";

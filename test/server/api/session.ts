@@ -6,7 +6,7 @@ import { expect } from "chai";
 import Fastify from "fastify";
 import { ROLES } from "../../../server/deploy/governance.ts";
 import { buildApp } from "../../../server/api/app.ts";
-import type { SettingName } from "../../../server/config.ts";
+import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { answering } from "../../../server/api/answering.ts";
 import { sendProblem } from "../../../server/api/problems.ts";

@@ -1,5 +1,5 @@
 import type { Wallet } from "ethers";
-import type { Program } from "../../../server/main.ts";
+import type { Program } from "../../../server/local.ts";
 import type { Challenge } from "../../../server/protocol/api/session.ts";
 
 // Asking a running program's API as an account that signed in.

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { expect } from "chai";
 import { buildApp, listen } from "../../../server/api/app.ts";
-import type { SettingName } from "../../../server/config.ts";
+import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { Happening } from "../../../server/protocol/api/stream.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";

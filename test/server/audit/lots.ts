@@ -1,8 +1,8 @@
 import { ZeroHash, type JsonRpcProvider, type Wallet } from "ethers";
 
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
-import { fund } from "../../../scripts/world/seed.ts";
-import type { Program } from "../../../server/main.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
+import { fund } from "../../../world/seed.ts";
+import type { Program } from "../../../server/local.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
 import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";

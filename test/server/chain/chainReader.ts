@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { expect } from "chai";
 
 import { Telemetry__factory } from "../../../types/factories/telemetry/Telemetry__factory.ts";
-import { codeOf } from "../../../server/failure.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import { chainReader } from "../../../server/chain/chainReader.ts";
 import type { FiledEpoch } from "../../../server/protocol/audit/auditHistory.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";

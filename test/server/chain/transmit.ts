@@ -7,7 +7,7 @@ import { enqueue, itemByKey, markMined, markSent } from "../../../server/store/o
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { Outgoing } from "../../../server/chain/transmit.ts";
-import { freePort } from "../../../server/freePort.ts";
+import { freePort } from "../../../server/base/freePort.ts";
 import { refusalOf } from "../agent/bench.ts";
 import { startStage, type Stage } from "../stage.ts";
 

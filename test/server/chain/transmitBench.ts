@@ -3,7 +3,7 @@ import { Transaction, type JsonRpcProvider, type Wallet } from "ethers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
-import { loadConfig } from "../../../server/config.ts";
+import { loadConfig } from "../../../server/base/config.ts";
 import { feeRulesOf } from "../../../server/chain/fees.ts";
 import {
   startTransmitter,

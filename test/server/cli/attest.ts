@@ -6,7 +6,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { NVIDIA_ROOT } from "../../../server/gpuEvidence.ts";
+import { NVIDIA_ROOT } from "../../../server/attestation/gpuEvidence.ts";
 import { openFiles } from "../../../server/store/files.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";

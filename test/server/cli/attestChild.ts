@@ -1,5 +1,5 @@
-import { attestCommand } from "../../../server/cli/attest.ts";
-import { messageOf } from "../../../server/failure.ts";
+import { attestCommand } from "../../../server/cli/attest/command.ts";
+import { messageOf } from "../../../server/base/failure.ts";
 
 // `rackbond attest` with the root certificate of a test's own maker of GPUs, whose fingerprint is the first argument. The
 // released command has no way to name another root.

@@ -5,9 +5,9 @@ import { fileURLToPath } from "node:url";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { expect } from "chai";
 
-import { audit, type AuditRequest } from "../../../server/cli/audit.ts";
-import { codeOf } from "../../../server/failure.ts";
-import type { Program } from "../../../server/main.ts";
+import { audit, type AuditRequest } from "../../../server/cli/audit/command.ts";
+import { codeOf } from "../../../server/base/failure.ts";
+import type { Program } from "../../../server/local.ts";
 import type { LotHour } from "../../../server/protocol/api/api.ts";
 import { FLAG_SM_FROM_ENGINE } from "../../../server/protocol/telemetry/reading.ts";
 import {

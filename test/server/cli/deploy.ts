@@ -9,7 +9,7 @@ import { compareCode } from "../../../server/deploy/compare.ts";
 import { costOf } from "../../../server/deploy/cost.ts";
 import { OFFICES, ROLES } from "../../../server/deploy/governance.ts";
 import { BONDS, amountIn } from "../../../server/deploy/parameters.ts";
-import { messageOf } from "../../../server/failure.ts";
+import { messageOf } from "../../../server/base/failure.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { parseDeployment } from "../../../server/protocol/deployment.ts";
 import { parseMethodology } from "../../../server/protocol/telemetry/methodology.ts";
@@ -142,7 +142,7 @@ describe("rackbond deploy", function () {
   });
 
   it("adds a facility from a deal file, with its prices and markets", async () => {
-    const deal = join(import.meta.dirname, "../../../scripts/deals/xai-2026.json");
+    const deal = join(import.meta.dirname, "../../../simulate/deals/xai-2026.json");
     const past = file("past.json");
     writeFileSync(past, readFileSync(deal, "utf8").replace('"2026-01-01"', '"2025-12-01"'));
     const payees = `${AUDITOR},${DEPLOYER.address}`;

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { Transaction, Wallet, id, type JsonRpcProvider } from "ethers";
-import { startChain, type LocalChain } from "../../../scripts/world/chain.ts";
+import { startChain, type LocalChain } from "../../../world/chain.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 
 // A chain with blocks of 12 seconds and the limits of public chains, and `rackbond` as a person starts it.

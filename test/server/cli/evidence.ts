@@ -10,7 +10,7 @@ import { buildApp, listen } from "../../../server/api/app.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { openEvidenceIntake } from "../../../server/ingest/evidenceIntake.ts";
 import type { EvidenceSink } from "../../../server/ingest/sinks.ts";
-import { signReading } from "../../../server/nodekey.ts";
+import { signReading } from "../../../server/attestation/nodekey.ts";
 import {
   evidenceHash,
   evidenceNonce,
@@ -21,7 +21,7 @@ import {
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { identityLines } from "../../../server/protocol/telemetry/identityTree.ts";
 import { openFiles } from "../../../server/store/files.ts";
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
 import { collected, startNvattest } from "../agent/nvattest.ts";
 import { end, until } from "../agent/places.ts";
 import { sampleSources } from "../api/sample.ts";

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Wallet, concat, id } from "ethers";
 
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
-import type { Program } from "../../../server/main.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
+import type { Program } from "../../../server/local.ts";
 import type { Alert, IdentitySearch } from "../../../server/protocol/api/registry.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { Wallet, concat, toBeHex } from "ethers";
 
 import { Telemetry__factory } from "../../../types/factories/telemetry/Telemetry__factory.ts";
-import { isSignedBy, keyOf, pointOf, signReading } from "../../../server/nodekey.ts";
+import { isSignedBy, keyOf, pointOf, signReading } from "../../../server/attestation/nodekey.ts";
 import {
   aggregate,
   initialState,

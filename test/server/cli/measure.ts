@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import { measureEpoch, measureIngest } from "../../../server/cli/measure/measure.ts";
+import { measureEpoch, measureIngest } from "../../../server/cli/measure/command.ts";
 
 describe("measure", () => {
   const options = { nodes: 60, boards: 3, lots: 4, threads: 1 };

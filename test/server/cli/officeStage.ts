@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { mock } from "node:test";
 import type { Command } from "commander";
 import { program } from "../../../server/cli/program.ts";
-import { messageOf } from "../../../server/failure.ts";
+import { messageOf } from "../../../server/base/failure.ts";
 import { AUDITOR } from "./deployStage.ts";
 
 // Runs `rackbond` in the test's own process: a story of fifty commands would otherwise spend minutes on starting Node.
@@ -42,7 +42,7 @@ export async function runHere(folder: string, env: Record<string, string>, args:
 
 /** Writes a deal that begins on a day, and returns the command that creates its facility. */
 export function facilityArgs(folder: string, startOn: string): string[] {
-  const deal = readFileSync(join(import.meta.dirname, "../../../scripts/deals/xai-2026.json"), "utf8");
+  const deal = readFileSync(join(import.meta.dirname, "../../../simulate/deals/xai-2026.json"), "utf8");
   writeFileSync(join(folder, "deal.json"), deal.replace('"2026-01-01"', `"${startOn}"`));
   return ["facility", "--deal", "deal.json", "--sponsor", AUDITOR, "--payees", `${AUDITOR},${AUDITOR}`];
 }

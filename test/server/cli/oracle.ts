@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
-import { SITE_FACTORS } from "../../../scripts/world/catalogue.ts";
+import { SITE_FACTORS } from "../../../world/catalogue.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";
 import { enqueue } from "../../../server/store/outbox.ts";

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { expect } from "chai";
 import { Wallet } from "ethers";
 
-import type { Program } from "../../../server/main.ts";
+import type { Program } from "../../../server/local.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { statementIn } from "../../../server/protocol/audit/faults.ts";
 import { packSignatures } from "../../../server/protocol/telemetry/quorum.ts";

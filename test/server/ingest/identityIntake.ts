@@ -6,9 +6,9 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
 import { buildApp } from "../../../server/api/app.ts";
-import { codeOf } from "../../../server/failure.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { openFiles, type Files } from "../../../server/store/files.ts";

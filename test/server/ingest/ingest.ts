@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
-import { RetryLater } from "../../../server/retryLater.ts";
+import { RetryLater } from "../../../server/base/retryLater.ts";
 import { BUDGET_LIMITS } from "../../../server/ingest/budget.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";
 import { openVerifierPool } from "../../../server/ingest/verifierPool.ts";

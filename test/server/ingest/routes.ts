@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { expect } from "chai";
 
 import { buildApp } from "../../../server/api/app.ts";
-import type { SettingName } from "../../../server/config.ts";
+import type { SettingName } from "../../../server/base/config.ts";
 import type { BatchResult } from "../../../server/protocol/api/readings.ts";
 import { equivocationsOf, readingsOf } from "../../../server/store/queries.ts";
 import type { Api } from "../../../server/api/http.ts";

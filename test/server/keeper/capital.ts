@@ -6,9 +6,9 @@ import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
 import { waitText } from "../../../server/protocol/waits.ts";
-import { actorsOf } from "../../../scripts/world/actors.ts";
-import { fund } from "../../../scripts/world/seed.ts";
-import { fixDay } from "../../../scripts/world/quotes.ts";
+import { actorsOf } from "../../../world/actors.ts";
+import { fund } from "../../../world/seed.ts";
+import { fixDay } from "../../../world/quotes.ts";
 import { makePicky } from "../picky.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
 

@@ -9,10 +9,10 @@ import { Refusal } from "../../../server/protocol/refusal.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
 import { waitText } from "../../../server/protocol/waits.ts";
 import { Leases__factory } from "../../../types/factories/lease/Leases__factory.ts";
-import { actorsOf } from "../../../scripts/world/actors.ts";
-import { createdIn, facilitySettings } from "../../../scripts/world/facility.ts";
-import { fixDay } from "../../../scripts/world/quotes.ts";
-import { cashOf } from "../../../scripts/world/statement.ts";
+import { actorsOf } from "../../../world/actors.ts";
+import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { fixDay } from "../../../world/quotes.ts";
+import { cashOf } from "../../../world/statement.ts";
 import {
   FIRST_EPOCH,
   FIRST_PAYMENT_AT,

@@ -5,12 +5,12 @@ import { join } from "node:path";
 
 import { MaxUint256, ZeroHash, encodeBytes32String, id, type Wallet } from "ethers";
 
-import { castOf } from "../../../scripts/world/cast.ts";
-import { gpuModel } from "../../../scripts/world/catalogue.ts";
-import { startChain } from "../../../scripts/world/chain.ts";
-import { COUNTRY, createdIn, facilitySettings } from "../../../scripts/world/facility.ts";
-import { signQuotes } from "../../../scripts/world/quotes.ts";
-import { admit } from "../../../scripts/world/seed.ts";
+import { castOf } from "../../../world/cast.ts";
+import { gpuModel } from "../../../world/catalogue.ts";
+import { startChain } from "../../../world/chain.ts";
+import { COUNTRY, createdIn, facilitySettings } from "../../../world/facility.ts";
+import { signQuotes } from "../../../world/quotes.ts";
+import { admit } from "../../../world/seed.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import { deploy } from "../../../server/deploy/deploy.ts";
 import { startKeeper, type KeeperOptions } from "../../../server/keeper/keeper.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { SigningKey, computeAddress, encryptKeystoreJson, recoverAddress, sha256, toUtf8Bytes } from "ethers";
 
-import { Failure } from "../../../server/failure.ts";
+import { Failure } from "../../../server/base/failure.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { keccakHex } from "../../../server/protocol/keccak.ts";
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import { SigningKey } from "ethers";
 
-import { isSignedBy, keyOf, pointOf } from "../../../server/nodekey.ts";
+import { isSignedBy, keyOf, pointOf } from "../../../server/attestation/nodekey.ts";
 import { openNodeSigner } from "../../../server/keys/nodeSigner.ts";
 import { openSigner } from "../../../server/keys/signer.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";

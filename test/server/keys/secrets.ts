@@ -7,8 +7,8 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { loadConfig } from "../../../server/config.ts";
-import { keyMaterialIn } from "../../../server/production.ts";
+import { loadConfig } from "../../../server/base/config.ts";
+import { keyMaterialIn } from "../../../server/base/production.ts";
 import { ADDRESS, KEY, PASSWORD, failureOf, keyFolder } from "./bench.ts";
 
 const MODULE = "/usr/lib/softhsm/libsofthsm2.so";

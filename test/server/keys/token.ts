@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import type * as Pkcs11 from "pkcs11js";
 
-import { isSignedBy, keyOf } from "../../../server/nodekey.ts";
+import { isSignedBy, keyOf } from "../../../server/attestation/nodekey.ts";
 import { openNodeSigner } from "../../../server/keys/nodeSigner.ts";
 import { openSigner } from "../../../server/keys/signer.ts";
 import { PRODUCTION, failureOf, keyFolder, signerOf } from "./bench.ts";

@@ -1,6 +1,6 @@
 import { createPublicKey } from "node:crypto";
 import { expect } from "chai";
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
 import { replaceBoard } from "../../../server/protocol/hardware/replacement.ts";
 import { headOfTable, type ColumnChoice } from "../../../server/protocol/telemetry/deviceTable.ts";
 import { readListFile } from "../../../web/pages/operator/register/readList.ts";

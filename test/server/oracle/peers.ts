@@ -7,7 +7,7 @@ import { SigningKey } from "ethers";
 
 import type { Oracle } from "../../../server/oracle/oracle.ts";
 import { memorySigner } from "../../../server/keys/signer.ts";
-import { closesInTime } from "../../../server/closing.ts";
+import { closesInTime } from "../../../server/base/closing.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import type { Peer } from "../../../server/oracle/peers.ts";

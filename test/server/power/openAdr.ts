@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import { openVen, type VenSettings } from "../../../server/cli/power/ven.ts";
-import { messageOf } from "../../../server/failure.ts";
+import { messageOf } from "../../../server/base/failure.ts";
 import {
   UnusableEvent,
   durationSecOf,

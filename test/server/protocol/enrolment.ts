@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
 import { concat } from "ethers";
-import { nodeKeyOf } from "../../../scripts/world/cast.ts";
-import { pointOf } from "../../../server/nodekey.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
+import { pointOf } from "../../../server/attestation/nodekey.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { DeviceListReader, type DeviceList } from "../../../server/protocol/telemetry/deviceList.ts";

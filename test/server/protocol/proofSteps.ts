@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect } from "chai";
 
-import { pointOf, signReading } from "../../../server/nodekey.ts";
+import { pointOf, signReading } from "../../../server/attestation/nodekey.ts";
 import { buildProofIndex } from "../../../server/readmodel/telemetry/proofIndex.ts";
 import { deviceProofIn, type PlacedReport } from "../../../server/readmodel/telemetry/proofs.ts";
 import { aggregate, initialState, type VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";

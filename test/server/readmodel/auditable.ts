@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { ledgerOf, replay } from "../../../server/model/replay.ts";
-import type { Program } from "../../../server/main.ts";
+import type { Program } from "../../../server/local.ts";
 import type { Problem } from "../../../server/protocol/api/api.ts";
 import type { HistoryEvent, Reserve } from "../../../server/protocol/api/history.ts";
 import type { Lease } from "../../../server/protocol/api/leases.ts";

@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { FUNCTIONS, RESTRICTIONS, ROLES } from "../../../server/deploy/governance.ts";
 import { facilityCalls } from "../../../server/deploy/handover.ts";
-import type { Program } from "../../../server/main.ts";
+import type { Program } from "../../../server/local.ts";
 import type { LotDetail, Problem } from "../../../server/protocol/api/api.ts";
 import type * as access from "../../../server/protocol/api/access.ts";
 import type { LeaseDraft, LeaseTermsJson } from "../../../server/protocol/api/drafts.ts";

@@ -5,7 +5,7 @@ import { startKeeper } from "../../../server/keeper/keeper.ts";
 import type { NextPayment } from "../../../server/protocol/api/facilities.ts";
 import { readModel } from "../../../server/readmodel/readmodel.ts";
 import { openProofs } from "../../../server/readmodel/telemetry/proofIndexes.ts";
-import { actorsOf } from "../../../scripts/world/actors.ts";
+import { actorsOf } from "../../../world/actors.ts";
 import { sampleSources } from "../api/sample.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
 import { testConfig } from "../testConfig.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 
-import { codeOf } from "../../../server/failure.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import { openFiles, type Files } from "../../../server/store/files.ts";
 import { openProofs } from "../../../server/readmodel/telemetry/proofIndexes.ts";
 import { sizeOf } from "../../../server/readmodel/telemetry/proofIndex.ts";

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { expect } from "chai";
 import { filingAt } from "../../../server/chain/filingAt.ts";
 import { meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
-import type { Program } from "../../../server/main.ts";
+import type { Program } from "../../../server/local.ts";
 import type * as api from "../../../server/protocol/api/api.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { fund } from "../../../scripts/world/seed.ts";
-import type { Program } from "../../../server/main.ts";
+import { fund } from "../../../world/seed.ts";
+import type { Program } from "../../../server/local.ts";
 import type * as api from "../../../server/protocol/api/api.ts";
 import type { Payment } from "../../../server/protocol/api/facilities.ts";
 import type { Lease } from "../../../server/protocol/api/leases.ts";

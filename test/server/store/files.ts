@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { expect } from "chai";
 
-import { codeOf } from "../../../server/failure.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import { openFiles, type Files } from "../../../server/store/files.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, delimiter, join } from "node:path";
-import { codeOf, messageOf } from "../../../server/failure.ts";
+import { codeOf, messageOf } from "../../../server/base/failure.ts";
 import { accountFor } from "../../../server/store/binaries.ts";
 import { findPrograms } from "../../../server/store/programs.ts";
 

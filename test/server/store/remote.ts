@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
-import { freePort } from "../../../server/freePort.ts";
+import { freePort } from "../../../server/base/freePort.ts";
 import { startPostgres, type EmbeddedPostgres } from "../../../server/store/postgres.ts";
 import { openStore, type Store } from "../../../server/store/store.ts";
 import { failureOf } from "../keys/bench.ts";

@@ -1,7 +1,7 @@
 import { Group, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import type { Access } from "../../../server/protocol/api/access.ts";
-import { hrefOf, useList } from "../../api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";

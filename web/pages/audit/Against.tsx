@@ -1,7 +1,7 @@
 import { Radio, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { proofWords } from "./auditProofWords.ts";
 import type { TypedFacts } from "./ground.ts";
 

@@ -5,7 +5,7 @@ import type { Statement } from "../../../server/protocol/api/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
 import { textOf } from "../../../server/protocol/files/text.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { API_KEY } from "../../api.tsx";
+import { API_KEY } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";

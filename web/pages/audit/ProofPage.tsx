@@ -5,13 +5,13 @@ import { DeviceProofSchema, requireForm, type DeviceProof } from "../../../serve
 import { readProofFile, type ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
 import { proveHour, type ProofGround } from "../../../server/protocol/audit/proofSteps.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { proofWords } from "./auditProofWords.ts";
 import { Against, type AgainstWhat } from "./Against.tsx";
 import { domainIn, groundOfApi, groundOfFacts, NO_FACTS } from "./ground.ts";

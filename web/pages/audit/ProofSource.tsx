@@ -3,7 +3,7 @@ import { Autocomplete, Button, Group, Select, Stack, Tabs, Text, Textarea, TextI
 import { useRef, useState, type DragEvent, type SyntheticEvent } from "react";
 import type { DeviceProof } from "../../../server/protocol/audit/proof.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
-import { ApiProblem, ask, useAnswer } from "../../api.tsx";
+import { ApiProblem, ask, useAnswer } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";

@@ -5,9 +5,9 @@ import { OPINIONS, signStatement, type Opinion } from "../../../server/protocol/
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import { ActionButton, type Action, type ActionStep, type Plan } from "../../action.tsx";
-import { ask, useAnswer } from "../../api.tsx";
-import type { Chain } from "../../chain.ts";
+import { ActionButton, type Action, type ActionStep, type Plan } from "../../action/action.tsx";
+import { ask, useAnswer } from "../../api/api.tsx";
+import type { Chain } from "../../wallet/chain.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -57,7 +57,7 @@ export function StatementForm() {
     };
     if (unpublished.current === findings) return { effects: [], warnings: [words.unpublished], steps: [publish] };
     const { statements, authority } = chain.contracts;
-    const { FailedAction } = await import("../../chain.ts");
+    const { FailedAction } = await import("../../wallet/chain.ts");
     const [isAuditor] = await authority.hasRole(await statements.auditorRoleId(), chain.account);
     if (!isAuditor) throw new FailedAction("AuditStatements_NotAuditor", {}, words.notAuditor);
     const [fromEpoch, toEpoch] = [epochIn(fromHour), epochIn(toHour)];

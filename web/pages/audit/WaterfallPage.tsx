@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { Beside, ReplayedDate } from "../../../server/model/replay.ts";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import { BPS } from "../../../server/protocol/units.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";

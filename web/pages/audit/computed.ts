@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import { allItems } from "../../../server/protocol/audit/servedLots.ts";
-import { API_KEY, ApiProblem, type Answer } from "../../api.tsx";
+import { API_KEY, ApiProblem, type Answer } from "../../api/api.tsx";
 import { readPath } from "./ground.ts";
 
 /**

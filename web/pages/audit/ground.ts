@@ -7,7 +7,7 @@ import type { ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
 import type { ProofGround } from "../../../server/protocol/audit/proofSteps.ts";
 import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
 import { servedBoards, type ReadPath } from "../../../server/protocol/audit/servedLots.ts";
-import { ApiProblem, ask, askFile } from "../../api.tsx";
+import { ApiProblem, ask, askFile } from "../../api/api.tsx";
 
 // The facts that a proof is compared with: what the API says about the chain, or what the visitor read there and typed
 // in.

@@ -1,5 +1,5 @@
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { ApiProblem, tell } from "../../api.tsx";
+import { ApiProblem, tell } from "../../api/api.tsx";
 
 /** How long the server is given to see the block of a new statement. */
 const PATIENCE_MS = 120_000;

@@ -1,7 +1,7 @@
 import { replay, type Replay } from "../../../server/model/replay.ts";
 import type { HistoryEvent } from "../../../server/protocol/api/history.ts";
 import { allItems } from "../../../server/protocol/audit/servedLots.ts";
-import { API_KEY, type Answer } from "../../api.tsx";
+import { API_KEY, type Answer } from "../../api/api.tsx";
 import { useComputed } from "./computed.ts";
 import { readPath } from "./ground.ts";
 

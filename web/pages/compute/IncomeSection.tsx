@@ -1,5 +1,5 @@
 import type { IncomeMonth } from "../../../server/protocol/api/compute/income.ts";
-import { hrefOf, useList, type ListAnswer } from "../../api.tsx";
+import { hrefOf, useList, type ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";

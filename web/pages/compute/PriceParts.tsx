@@ -1,7 +1,7 @@
 import { SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import type { CurvePoint, ForwardPoint } from "../../../server/protocol/api/compute/curves.ts";
-import { hrefOf, useList } from "../../api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { Bar } from "../../components/Bar.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

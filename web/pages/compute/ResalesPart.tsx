@@ -1,7 +1,7 @@
 import { Button, Group } from "@mantine/core";
 import type { Listing } from "../../../server/protocol/api/compute/holdings.ts";
-import { ActionButton } from "../../action.tsx";
-import { useList } from "../../api.tsx";
+import { ActionButton } from "../../action/action.tsx";
+import { useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";

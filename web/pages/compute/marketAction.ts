@@ -1,9 +1,9 @@
 import type { ContractTransaction } from "ethers";
 import type { Contracts } from "../../../server/protocol/contracts.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
-import type { Action, Effect } from "../../action.tsx";
-import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
-import type { Chain } from "../../chain.ts";
+import type { Action, Effect } from "../../action/action.tsx";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../action/approval.ts";
+import type { Chain } from "../../wallet/chain.ts";
 import type { Talk } from "./talk.tsx";
 
 type Market = NonNullable<Contracts["compute"]>;

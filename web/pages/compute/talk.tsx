@@ -1,6 +1,6 @@
 import { createContext, use, type ReactNode } from "react";
 import { nextHourAt } from "../../../server/protocol/compute/sale.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { amountText, timeText } from "../../format.ts";

@@ -1,7 +1,7 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { FacilityClass } from "../../../server/protocol/api/facilities.ts";
 import type { ClassValue } from "../../../server/protocol/api/values.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Bar } from "../../components/Bar.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

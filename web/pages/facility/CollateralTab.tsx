@@ -1,6 +1,6 @@
 import type { Facility, LotDetail } from "../../../server/protocol/api/api.ts";
 import type { Lease, Receivable } from "../../../server/protocol/api/leases.ts";
-import { hrefOf, useList } from "../../api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

@@ -1,5 +1,5 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { percentText, spanText, timesText } from "../../format.ts";

@@ -2,7 +2,7 @@ import { Alert, Anchor, Group, Tabs, Text } from "@mantine/core";
 import { useParams } from "wouter";
 import { useHashLocation } from "wouter/use-hash-location";
 import type { Facility } from "../../../server/protocol/api/api.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { InMoney } from "../../components/Money.tsx";

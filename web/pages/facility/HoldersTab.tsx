@@ -1,6 +1,6 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { FacilityClass, Holder } from "../../../server/protocol/api/facilities.ts";
-import { hrefOf, useList } from "../../api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,6 +1,6 @@
 import { Skeleton } from "@mantine/core";
 import type { Facility } from "../../../server/protocol/api/api.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Money } from "../../components/Money.tsx";

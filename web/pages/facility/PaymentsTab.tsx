@@ -3,7 +3,7 @@ import { useMemo, useState } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { CalendarDate, ClassDate, Payment } from "../../../server/protocol/api/facilities.ts";
-import { hrefOf, useAnswer, useList } from "../../api.tsx";
+import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Money, useMoney } from "../../components/Money.tsx";

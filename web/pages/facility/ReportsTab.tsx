@@ -1,7 +1,7 @@
 import { Anchor, Group } from "@mantine/core";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { ReportListItem } from "../../../server/protocol/api/reports.ts";
-import { hrefOf, useAnswer } from "../../api.tsx";
+import { hrefOf, useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";

@@ -3,7 +3,7 @@ import { useMemo, useState } from "react";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { FacilityTelemetry } from "../../../server/protocol/api/values.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Section } from "../../components/Section.tsx";

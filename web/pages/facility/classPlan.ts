@@ -1,7 +1,7 @@
 import { useMemo } from "react";
 import { classPlanOf, type ClassPlan } from "../../../server/model/quote.ts";
-import { useAnswer } from "../../api.tsx";
-import { useCoins } from "../../coins.ts";
+import { useAnswer } from "../../api/api.tsx";
+import { useCoins } from "../../api/coins.ts";
 
 /**
  * The coming payments of a facility's classes, by their tokens. There are none while it raises money, because its

@@ -1,5 +1,5 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { epochText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { paymentWaitWords } from "./paymentWaitWords.ts";

@@ -1,5 +1,5 @@
 import type { Epoch } from "../../../server/protocol/api/api.ts";
-import { hrefOf, useAnswer } from "../../api.tsx";
+import { hrefOf, useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,7 +1,7 @@
 import { Button, SimpleGrid } from "@mantine/core";
 import { Link } from "wouter";
 import type { Summary } from "../../../server/protocol/api/api.ts";
-import { useAnswer, useList } from "../../api.tsx";
+import { useAnswer, useList } from "../../api/api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -11,7 +11,7 @@ import { demoWords } from "../../demo/demoWords.ts";
 import { useDemo } from "../../demo/useDemo.ts";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { homeWords } from "../../words/home.ts";
 import { shellWords } from "../../words/shell.ts";
 import { EpochTable } from "./EpochTable.tsx";

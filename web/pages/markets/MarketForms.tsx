@@ -10,10 +10,10 @@ import {
 } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/protocol/api/markets.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { ActionButton } from "../../action.tsx";
+import { ActionButton } from "../../action/action.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
-import { useRefusalSentence } from "../../refusal.ts";
+import { useRefusalSentence } from "../../action/refusal.ts";
 import { amountOf, marketAction, type Ask } from "./marketActions.ts";
 import { marketOf, type OwnMarket } from "./marketNow.ts";
 import type { MarketTalk } from "./talk.tsx";

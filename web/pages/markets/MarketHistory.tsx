@@ -1,6 +1,6 @@
 import { SimpleGrid } from "@mantine/core";
 import type { MarketPoint } from "../../../server/protocol/api/markets.ts";
-import { useList } from "../../api.tsx";
+import { useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";

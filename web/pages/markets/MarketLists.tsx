@@ -1,6 +1,6 @@
 import type { Liquidation, Market, Position } from "../../../server/protocol/api/markets.ts";
 import { WAD } from "../../../server/protocol/units.ts";
-import { hrefOf, useList } from "../../api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,8 +1,8 @@
 import { Text } from "@mantine/core";
 import { Link } from "wouter";
 import type { Market } from "../../../server/protocol/api/markets.ts";
-import { hrefOf, useList } from "../../api.tsx";
-import { useCoins } from "../../coins.ts";
+import { hrefOf, useList } from "../../api/api.tsx";
+import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";

@@ -11,9 +11,9 @@ import {
   type MarketVerb,
 } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/protocol/api/markets.ts";
-import type { Action, ActionStep, Effect } from "../../action.tsx";
-import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
-import type { Chain } from "../../chain.ts";
+import type { Action, ActionStep, Effect } from "../../action/action.tsx";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../action/approval.ts";
+import type { Chain } from "../../wallet/chain.ts";
 import { marketNow, ownMarket, paramsOf, type OwnMarket } from "./marketNow.ts";
 import { toneOf, type MarketTalk } from "./talk.tsx";
 

@@ -1,6 +1,6 @@
 import { accrued, type MarketPosition, type MarketPrice, type MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/protocol/api/markets.ts";
-import type { Chain } from "../../chain.ts";
+import type { Chain } from "../../wallet/chain.ts";
 
 /** The API's figures of a market as numbers. */
 export function marketOf(market: Market): { totals: MarketTotals; price: MarketPrice } {

@@ -1,7 +1,7 @@
 import { useMemo, type ReactNode } from "react";
 import { PRICE_SCALE, type MarketHealth } from "../../../server/model/market.ts";
 import { WAD } from "../../../server/protocol/units.ts";
-import { useCoins } from "../../coins.ts";
+import { useCoins } from "../../api/coins.ts";
 import type { MoneyUnit } from "../../components/Money.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { amountText, percentText } from "../../format.ts";

@@ -4,7 +4,7 @@ import { Link, useSearchParams } from "wouter";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
-import { useAnswer, useList } from "../../api.tsx";
+import { useAnswer, useList } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";

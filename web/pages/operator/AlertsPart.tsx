@@ -1,6 +1,6 @@
 import { Group, Stack, Text } from "@mantine/core";
 import type { Alert } from "../../../server/protocol/api/registry.ts";
-import type { ListAnswer } from "../../api.tsx";
+import type { ListAnswer } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,8 +1,8 @@
 import type { Bond } from "../../../server/protocol/api/registry.ts";
-import { ActionButton, type Action, type ActionStep, type Plan } from "../../action.tsx";
-import { approvalOf } from "../../approval.ts";
-import { hrefOf, useList } from "../../api.tsx";
-import type { Chain } from "../../chain.ts";
+import { ActionButton, type Action, type ActionStep, type Plan } from "../../action/action.tsx";
+import { approvalOf } from "../../action/approval.ts";
+import { hrefOf, useList } from "../../api/api.tsx";
+import type { Chain } from "../../wallet/chain.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -70,7 +70,7 @@ function PostButton({ bond, money }: { bond: Bond; money: Money }) {
     ]);
     const lacking = required > standing ? required - standing : 0n;
     if (balance < lacking) {
-      const { FailedAction } = await import("../../chain.ts");
+      const { FailedAction } = await import("../../wallet/chain.ts");
       const facts = { neededAssets: String(lacking), balanceAssets: String(balance) };
       throw new FailedAction("Wallet_LacksAssets", facts);
     }

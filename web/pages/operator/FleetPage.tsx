@@ -1,14 +1,14 @@
 import { Button, SegmentedControl } from "@mantine/core";
 import { Fragment, useState } from "react";
 import { Link } from "wouter";
-import { useAnswer, useList } from "../../api.tsx";
+import { useAnswer, useList } from "../../api/api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { AlertsPart } from "./AlertsPart.tsx";
 import { BondsPart } from "./BondsPart.tsx";

@@ -1,12 +1,12 @@
 import { Button, SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import { useList } from "../../api.tsx";
+import { useList } from "../../api/api.tsx";
 import { Opened } from "../../components/Opened.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { draftWords } from "./leases/draftWords.ts";
 import { leasesWords } from "./leases/leasesWords.ts";
 import { DraftForm } from "./leases/DraftForm.tsx";

@@ -1,7 +1,7 @@
 import { Group, Text } from "@mantine/core";
-import { ActionButton, type Plan } from "../../action.tsx";
-import { useAnswer } from "../../api.tsx";
-import type { Chain } from "../../chain.ts";
+import { ActionButton, type Plan } from "../../action/action.tsx";
+import { useAnswer } from "../../api/api.tsx";
+import type { Chain } from "../../wallet/chain.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";

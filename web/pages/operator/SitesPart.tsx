@@ -1,6 +1,6 @@
 import type { Site } from "../../../server/protocol/api/registry.ts";
 import { countryName } from "../../../server/protocol/wording/countries.ts";
-import { hrefOf, type ListAnswer } from "../../api.tsx";
+import { hrefOf, type ListAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

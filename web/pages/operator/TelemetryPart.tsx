@@ -1,7 +1,7 @@
 import { Stack } from "@mantine/core";
 import { useMemo } from "react";
 import type { LotMeterRecord } from "../../../server/protocol/api/api.ts";
-import { hrefOf, useAnswer, useList } from "../../api.tsx";
+import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { TableLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";

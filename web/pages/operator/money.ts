@@ -1,4 +1,4 @@
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { shortHex } from "../../format.ts";
 
 /** The settlement token, in which rent, costs and bonds are paid. */

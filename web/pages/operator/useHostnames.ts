@@ -1,6 +1,6 @@
 import { useQueries } from "@tanstack/react-query";
-import { API_KEY, ask } from "../../api.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { API_KEY, ask } from "../../api/api.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 
 /** As many hosts as one request may name. */
 export const HOSTS_PER_REQUEST = 200;

@@ -2,7 +2,7 @@ import { exactSpan } from "../../../server/protocol/leasing/termLines.ts";
 import { formatAssets } from "../../../server/protocol/units.ts";
 import { amountWords } from "../../../server/protocol/wording/amountWords.ts";
 import { countryName } from "../../../server/protocol/wording/countries.ts";
-import type { Effect } from "../../action.tsx";
+import type { Effect } from "../../action/action.tsx";
 import { amountText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import type { Money } from "./money.ts";

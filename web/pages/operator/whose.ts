@@ -1,5 +1,5 @@
 import { useState } from "react";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 
 /** Whose hardware is shown: the connected account's, or every operator's. */
 export interface Whose {

@@ -3,7 +3,7 @@ import { useState } from "react";
 import { Link } from "wouter";
 import type { BasisMethod, Portfolio, TaxYear } from "../../../server/protocol/api/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/protocol/api/taxForms.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { FileLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";

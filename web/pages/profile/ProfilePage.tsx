@@ -2,15 +2,15 @@ import { Group, Stack, Text, TextInput } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import { profileOf } from "../../../server/protocol/profile.ts";
-import { ActionButton, type Action } from "../../action.tsx";
-import { useAnswer } from "../../api.tsx";
+import { ActionButton, type Action } from "../../action/action.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { PROFILE_KEY } from "../../profiles.ts";
-import { useWallet } from "../../wallet.tsx";
+import { PROFILE_KEY } from "../../api/profiles.ts";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { profileWords } from "./profileWords.ts";
 
 /** The name that the connected account gives itself. */

@@ -1,5 +1,5 @@
 import type { DemoRole } from "../../../server/protocol/api/demo.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { keptWallet } from "../../demo/keptWallet.ts";
 import { useWords } from "../../language.tsx";

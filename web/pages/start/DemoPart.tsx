@@ -1,12 +1,12 @@
 import { Button, Group, SimpleGrid, Stack, Text, Title } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { DEMO_ROLES, type DemoRole } from "../../../server/protocol/api/demo.ts";
-import { tell, useAnswer } from "../../api.tsx";
+import { tell, useAnswer } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { shellWords } from "../../words/shell.ts";
 import { CommandLine } from "./CommandLine.tsx";
 import { RoleSteps } from "./RoleSteps.tsx";

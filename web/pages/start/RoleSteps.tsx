@@ -2,7 +2,7 @@ import { List, Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Demo, DemoNote, DemoRole } from "../../../server/protocol/api/demo.ts";
-import { useAnswer } from "../../api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Opened } from "../../components/Opened.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,7 +1,7 @@
 import { Button, Group, Stack, Text } from "@mantine/core";
 import { DEMO_SKIPS, type DemoTime } from "../../../server/protocol/api/demo.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
-import { tell } from "../../api.tsx";
+import { tell } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { spanText, timeText } from "../../format.ts";

@@ -1,6 +1,6 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
-import { API_KEY } from "../../api.tsx";
+import { API_KEY } from "../../api/api.tsx";
 
 /** Runs what a button asks for, one thing at a time, and then requests the page's answers again. */
 export function useAttempt() {

@@ -1,6 +1,6 @@
 import { SimpleGrid, Table, Text } from "@mantine/core";
 import { priceWad, type Book } from "../../../server/model/book.ts";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { maxAccruedWadOf, type SignedOffer } from "../../../server/model/offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 

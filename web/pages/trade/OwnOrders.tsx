@@ -1,13 +1,13 @@
 import { Text } from "@mantine/core";
 import { priceWad } from "../../../server/model/book.ts";
 import type { OrderRecord } from "../../../server/protocol/api/exchange.ts";
-import { ActionButton } from "../../action.tsx";
-import { hrefOf, useList } from "../../api.tsx";
+import { ActionButton } from "../../action/action.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { offerOf, orderOfTerms } from "../../../server/model/offers.ts";
 import { cancelAction, cancelAllAction } from "./tradeActions.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";

@@ -1,6 +1,6 @@
 import { priceWad } from "../../../server/model/book.ts";
 import type { FillRecord } from "../../../server/protocol/api/exchange.ts";
-import { hrefOf, useList } from "../../api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

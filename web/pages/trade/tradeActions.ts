@@ -1,10 +1,10 @@
 import { orderOf, priceWad, type PlannedFill } from "../../../server/model/book.ts";
 import type { Order } from "../../../server/protocol/fill.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import type { Action, ActionStep, Effect } from "../../action.tsx";
-import { ApiProblem, tell } from "../../api.tsx";
-import { approvalOf, demandHeld, demandPossibleAfter } from "../../approval.ts";
-import type { Chain } from "../../chain.ts";
+import type { Action, ActionStep, Effect } from "../../action/action.tsx";
+import { ApiProblem, tell } from "../../api/api.tsx";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../action/approval.ts";
+import type { Chain } from "../../wallet/chain.ts";
 import { maxAccruedWadOf, termsOf, type SignedOffer } from "../../../server/model/offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 

@@ -1,6 +1,6 @@
 import type { VaultHolding, VaultRequest } from "../../../server/protocol/api/exchange.ts";
 import { Link } from "wouter";
-import { hrefOf, useList } from "../../api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

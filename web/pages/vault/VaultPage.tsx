@@ -1,8 +1,8 @@
 import { Alert, Box, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
-import { ActionButton } from "../../action.tsx";
-import { useAnswer } from "../../api.tsx";
+import { ActionButton } from "../../action/action.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
@@ -16,7 +16,7 @@ import { When } from "../../components/When.tsx";
 import { amountText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
-import { useWallet } from "../../wallet.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
 import {
   cancelAction,

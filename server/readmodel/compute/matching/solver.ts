@@ -1,6 +1,6 @@
 import { Worker } from "node:worker_threads";
 
-import { openQueue } from "../../../queue.ts";
+import { openQueue } from "../../../base/queue.ts";
 
 // Runs HiGHS in a thread of its own, so that the server goes on answering. One match is solved at a time.
 

@@ -10,7 +10,7 @@ import type { Command } from "commander";
 import type { Wallet } from "ethers";
 
 import { computeCommand } from "../../../../server/cli/compute/command.ts";
-import { messageOf } from "../../../../server/failure.ts";
+import { messageOf } from "../../../../server/base/failure.ts";
 import { rightName, seriesName } from "../../../../server/protocol/compute/book.ts";
 import { send } from "../../../../server/protocol/contracts.ts";
 import { FREE, USD, hour, startMarket, type MarketStage } from "../../keeper/marketStage.ts";

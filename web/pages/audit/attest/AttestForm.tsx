@@ -11,8 +11,8 @@ import {
 import { keccakText } from "../../../../server/protocol/keccak.ts";
 import type { NamedDevice } from "../../../../server/protocol/telemetry/identityTree.ts";
 import { DAY_SEC } from "../../../../server/protocol/units.ts";
-import { ActionButton, type Plan } from "../../../action.tsx";
-import type { Chain } from "../../../chain.ts";
+import { ActionButton, type Plan } from "../../../action/action.tsx";
+import type { Chain } from "../../../wallet/chain.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { countText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
@@ -37,7 +37,7 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
 
   const plan = async ({ contracts, addresses, provider, signer, account }: Chain): Promise<Plan> => {
     const [{ FailedAction }, { devicesUnder, inventoryCall, nodeKeyHashes, seenNow }] = await Promise.all([
-      import("../../../chain.ts"),
+      import("../../../wallet/chain.ts"),
       import("../../../../server/protocol/audit/lotRecord.ts"),
     ]);
     const { registry, authority, statements } = contracts;

@@ -1,9 +1,9 @@
 import { Checkbox, Stack } from "@mantine/core";
 import { useState } from "react";
 import type { DoubledBoard } from "../../../../server/protocol/audit/servedLots.ts";
-import { ActionButton, useChain } from "../../../action.tsx";
-import { API_KEY } from "../../../api.tsx";
-import type { Chain } from "../../../chain.ts";
+import { ActionButton, useChain } from "../../../action/action.tsx";
+import { API_KEY } from "../../../api/api.tsx";
+import type { Chain } from "../../../wallet/chain.ts";
 import { useWords } from "../../../language.tsx";
 import { useComputed } from "../computed.ts";
 import { duplicatesWords } from "./duplicatesWords.ts";

@@ -14,8 +14,8 @@ import type { BoardPlace, DoubledBoard } from "../../../../server/protocol/audit
 import type { Hex } from "../../../../server/protocol/bytes.ts";
 import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { identifiedLeaf } from "../../../../server/protocol/telemetry/identityTree.ts";
-import type { ActionStep, Effect, Plan } from "../../../action.tsx";
-import { FailedAction, type Chain } from "../../../chain.ts";
+import type { ActionStep, Effect, Plan } from "../../../action/action.tsx";
+import { FailedAction, type Chain } from "../../../wallet/chain.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { identitiesUnder } from "../ground.ts";

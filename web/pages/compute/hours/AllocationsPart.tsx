@@ -1,6 +1,6 @@
 import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
-import { ActionButton } from "../../../action.tsx";
-import { hrefOf, useList } from "../../../api.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";

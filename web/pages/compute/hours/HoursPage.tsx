@@ -3,7 +3,7 @@ import { Link } from "wouter";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
 import { computeWords } from "../computeWords.ts";
 import { InMarket } from "../talk.tsx";
 import { AllocationsPart } from "./AllocationsPart.tsx";

@@ -1,6 +1,6 @@
 import { Button } from "@mantine/core";
 import type { HeldRight } from "../../../../server/protocol/api/compute/holdings.ts";
-import { useList } from "../../../api.tsx";
+import { useList } from "../../../api/api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";

@@ -2,7 +2,7 @@ import { Alert, Anchor, Stack } from "@mantine/core";
 import { Link, useParams } from "wouter";
 import type { Series } from "../../../../server/protocol/api/compute/series.ts";
 import { seriesName } from "../../../../server/protocol/compute/book.ts";
-import { useAnswer } from "../../../api.tsx";
+import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered } from "../../../components/States.tsx";

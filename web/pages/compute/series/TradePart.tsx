@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { Series } from "../../../../server/protocol/api/compute/series.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
-import { ActionButton } from "../../../action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";

@@ -1,13 +1,13 @@
 import { Button, Group, Modal, Stack, Text, TextInput, type ButtonProps } from "@mantine/core";
 import { useState } from "react";
-import { ActionButton } from "../../../action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
 import type { MoneyUnit } from "../../../components/Money.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
-import { useWallet } from "../../../wallet.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
 import { partsWords } from "../../../words/parts.ts";
 import { claimAction, transferAction, type ClassPlace } from "./sharesActions.ts";
 import { useSharesTalk, type SharesTalk } from "./sharesTalk.tsx";

@@ -1,7 +1,7 @@
 import { Select, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
-import { ActionButton } from "../../../action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";

@@ -1,6 +1,6 @@
 import { Refusal } from "../../../../server/protocol/refusal.ts";
-import type { Action } from "../../../action.tsx";
-import { approvalOf, demandHeld, demandPossibleAfter } from "../../../approval.ts";
+import type { Action } from "../../../action/action.tsx";
+import { approvalOf, demandHeld, demandPossibleAfter } from "../../../action/approval.ts";
 import type { SharesTalk } from "./sharesTalk.tsx";
 
 // An investor's actions on shares of a class. Each is one action with a preview of everything that it changes.

@@ -1,7 +1,7 @@
 import { Grid, List, Stack, Text, Title } from "@mantine/core";
 import type { ReactNode } from "react";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
-import { useAnswer } from "../../../api.tsx";
+import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";

@@ -3,7 +3,7 @@ import { Fragment, useState, type ReactNode } from "react";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
 import type { Prospectus } from "../../../../server/protocol/api/prospectus.ts";
 import { countryName } from "../../../../server/protocol/wording/countries.ts";
-import { useAnswer } from "../../../api.tsx";
+import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -11,7 +11,7 @@ import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { countText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
 import { prospectusWords } from "./prospectusWords.ts";
 import { PublishForm } from "./PublishForm.tsx";
 

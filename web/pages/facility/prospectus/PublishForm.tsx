@@ -1,8 +1,8 @@
 import { FileInput, Group } from "@mantine/core";
 import { useState } from "react";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
-import { ActionButton, type Action } from "../../../action.tsx";
-import { tell } from "../../../api.tsx";
+import { ActionButton, type Action } from "../../../action/action.tsx";
+import { tell } from "../../../api/api.tsx";
 import { useWords } from "../../../language.tsx";
 import { prospectusWords } from "./prospectusWords.ts";
 

@@ -1,5 +1,5 @@
 import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
-import { hrefOf, useList } from "../../../api.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";

@@ -1,12 +1,12 @@
 import { Button } from "@mantine/core";
 import type { Series } from "../../../../server/protocol/api/compute/series.ts";
-import { useList } from "../../../api.tsx";
+import { useList } from "../../../api/api.tsx";
 import type { Column } from "../../../components/DataTable.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
 import { useChosen } from "../../compute/Chosen.tsx";
 import { LotIncomeSection } from "../../compute/IncomeSection.tsx";
 import { SeriesTable } from "../../compute/SeriesTable.tsx";

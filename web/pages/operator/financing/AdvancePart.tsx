@@ -4,7 +4,7 @@ import { Link } from "wouter";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { Advance } from "../../../../server/protocol/api/operators.ts";
 import { obstacleText, type AnyObstacle } from "../../../../server/protocol/financing/obstacleWords.ts";
-import { ActionButton } from "../../../action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";

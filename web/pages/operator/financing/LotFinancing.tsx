@@ -1,6 +1,6 @@
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { Financing } from "../../../../server/protocol/api/operators.ts";
-import { useAnswer, useList } from "../../../api.tsx";
+import { useAnswer, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";

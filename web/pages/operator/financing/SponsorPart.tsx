@@ -1,7 +1,7 @@
 import { Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
 import type { Facility, LotDetail } from "../../../../server/protocol/api/api.ts";
-import { ActionButton, type Action } from "../../../action.tsx";
+import { ActionButton, type Action } from "../../../action/action.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";

@@ -1,6 +1,6 @@
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { Advance } from "../../../../server/protocol/api/operators.ts";
-import type { Action, ActionStep } from "../../../action.tsx";
+import type { Action, ActionStep } from "../../../action/action.tsx";
 import type { Look } from "../useLook.ts";
 import type { financingWords } from "./financingWords.ts";
 

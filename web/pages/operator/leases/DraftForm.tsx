@@ -11,7 +11,7 @@ import {
   type DraftSaid,
   type SaidField,
 } from "../../../../server/protocol/leasing/draftSaid.ts";
-import { API_KEY, tell, useAnswer } from "../../../api.tsx";
+import { API_KEY, tell, useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { Section } from "../../../components/Section.tsx";

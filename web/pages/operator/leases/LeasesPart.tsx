@@ -1,6 +1,6 @@
 import { UnstyledButton } from "@mantine/core";
 import type { Lease } from "../../../../server/protocol/api/leases.ts";
-import { hrefOf, useList } from "../../../api.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";

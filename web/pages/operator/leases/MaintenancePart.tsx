@@ -12,9 +12,9 @@ import {
   type MaintainedLease,
   type MaintenanceReason,
 } from "../../../../server/protocol/leasing/maintenance.ts";
-import { ActionButton, type Plan } from "../../../action.tsx";
-import { useAnswer } from "../../../api.tsx";
-import type { Chain } from "../../../chain.ts";
+import { ActionButton, type Plan } from "../../../action/action.tsx";
+import { useAnswer } from "../../../api/api.tsx";
+import type { Chain } from "../../../wallet/chain.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";

@@ -1,7 +1,7 @@
 import type { Invoice, Lease } from "../../../../server/protocol/api/leases.ts";
-import type { Action, Plan } from "../../../action.tsx";
-import { approvalOf } from "../../../approval.ts";
-import type { Chain } from "../../../chain.ts";
+import type { Action, Plan } from "../../../action/action.tsx";
+import { approvalOf } from "../../../action/approval.ts";
+import type { Chain } from "../../../wallet/chain.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { When } from "../../../components/When.tsx";
 import type { leasesWords } from "./leasesWords.ts";

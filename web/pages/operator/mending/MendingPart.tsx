@@ -2,7 +2,7 @@ import { Divider, Group, SimpleGrid, Stack, Text, TextInput, Title } from "@mant
 import { useRef, useState } from "react";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
-import { ActionButton } from "../../../action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
 import { textOfAmount } from "../../../amount.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";

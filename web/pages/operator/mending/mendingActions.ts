@@ -4,9 +4,9 @@ import { replaceBoard, type ReplacedRow } from "../../../../server/protocol/hard
 import { parseBoards, type Board } from "../../../../server/protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../../../server/protocol/telemetry/identity.ts";
 import { namedIdentityRoot } from "../../../../server/protocol/telemetry/identityTree.ts";
-import type { Action, ActionStep } from "../../../action.tsx";
-import { ask } from "../../../api.tsx";
-import type { Chain } from "../../../chain.ts";
+import type { Action, ActionStep } from "../../../action/action.tsx";
+import { ask } from "../../../api/api.tsx";
+import type { Chain } from "../../../wallet/chain.ts";
 import { handOver, identitiesOf, knownNodes, lotIn, lotWith } from "../register/enrolAction.ts";
 import type { Look } from "../useLook.ts";
 import type { mendingWords, replacementWords } from "./mendingWords.ts";
@@ -22,7 +22,7 @@ const NOBODY = `0x${"0".repeat(40)}`;
 
 /** Refuses an action with a sentence. */
 async function refuse(sentence: string): Promise<never> {
-  const { FailedAction } = await import("../../../chain.ts");
+  const { FailedAction } = await import("../../../wallet/chain.ts");
   throw new FailedAction("Lot_NotChanged", {}, sentence);
 }
 

@@ -1,8 +1,8 @@
 import { Group, TextInput } from "@mantine/core";
 import { useState } from "react";
-import { ActionButton } from "../../../action.tsx";
-import type { Answers } from "../../../answers.ts";
-import { useAnswer } from "../../../api.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import type { Answers } from "../../../api/answers.ts";
+import { useAnswer } from "../../../api/api.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";

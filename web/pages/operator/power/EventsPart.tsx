@@ -1,7 +1,7 @@
 import { Button } from "@mantine/core";
 import { useState } from "react";
 import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
-import { hrefOf, useList } from "../../../api.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Opened } from "../../../components/Opened.tsx";

@@ -1,9 +1,9 @@
 import { SegmentedControl } from "@mantine/core";
-import { useAnswer } from "../../../api.tsx";
+import { useAnswer } from "../../../api/api.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
 import { useMoney } from "../money.ts";
 import { useWhose } from "../whose.ts";
 import { ConsentPart } from "./ConsentPart.tsx";

@@ -1,6 +1,6 @@
 import type { Programme } from "../../../../server/protocol/api/power.ts";
-import { ActionButton } from "../../../action.tsx";
-import { hrefOf, useList } from "../../../api.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";

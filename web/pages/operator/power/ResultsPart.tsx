@@ -1,6 +1,6 @@
 import { Stack, Text } from "@mantine/core";
 import type { Commitment } from "../../../../server/protocol/api/power.ts";
-import { hrefOf, useList } from "../../../api.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";

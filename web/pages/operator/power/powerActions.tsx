@@ -1,7 +1,7 @@
 import type { PowerEvent, Programme } from "../../../../server/protocol/api/power.ts";
 import { earnedAssets } from "../../../../server/protocol/power/amounts.ts";
-import type { Action, Plan } from "../../../action.tsx";
-import type { Chain } from "../../../chain.ts";
+import type { Action, Plan } from "../../../action/action.tsx";
+import type { Chain } from "../../../wallet/chain.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import type { Money } from "../money.ts";

@@ -1,6 +1,6 @@
 import { Select, SimpleGrid, TextInput, type InputWrapperProps } from "@mantine/core";
 import type { Model } from "../../../../server/protocol/api/registry.ts";
-import { useAnswer, type ListAnswer } from "../../../api.tsx";
+import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
 import { AmountField, type AmountInput } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";

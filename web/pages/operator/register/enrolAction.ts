@@ -3,9 +3,9 @@ import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
 import type { KnownNode, LotTerms } from "../../../../server/protocol/telemetry/enrolment.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
-import type { ActionStep, Plan } from "../../../action.tsx";
-import { ApiProblem, ask, tell } from "../../../api.tsx";
-import type { Chain } from "../../../chain.ts";
+import type { ActionStep, Plan } from "../../../action/action.tsx";
+import { ApiProblem, ask, tell } from "../../../api/api.tsx";
+import type { Chain } from "../../../wallet/chain.ts";
 import { HOSTS_PER_REQUEST } from "../useHostnames.ts";
 import type { Look } from "../useLook.ts";
 
@@ -60,7 +60,7 @@ export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise
     knownLot &&
     (BigInt(knownLot.costAssets) !== terms.costAssets || BigInt(knownLot.commissionedAt) !== terms.commissionedAt)
   ) {
-    const { FailedAction } = await import("../../../chain.ts");
+    const { FailedAction } = await import("../../../wallet/chain.ts");
     throw new FailedAction("Enrol_OtherTerms", {}, words.otherTerms(knownLot.lotId));
   }
   const knownLotId = knownLot && BigInt(knownLot.lotId);

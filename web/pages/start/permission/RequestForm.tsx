@@ -1,7 +1,7 @@
 import { Button, Group, NativeSelect, SimpleGrid, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { MAX_NOTE_LENGTH, type GateFacts } from "../../../../server/protocol/api/credentials.ts";
-import { ApiProblem, tell } from "../../../api.tsx";
+import { ApiProblem, tell } from "../../../api/api.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useWords } from "../../../language.tsx";
 import { useAttempt } from "../useAttempt.ts";

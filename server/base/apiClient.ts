@@ -1,0 +1,93 @@
+import { Failure } from "./failure.ts";
+import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
+import type { Problem } from "../protocol/api/api.ts";
+import type { Challenge } from "../protocol/api/session.ts";
+
+// The portal's REST API for a command. The person who runs the command names its address, so that may be a private one.
+
+type Method = NonNullable<Outbound["method"]>;
+
+export interface ApiClient {
+  /** Sends a request and returns the answer as it is. If the server refuses, throws a `Failure` with its code and words. */
+  answer(method: Method, path: string, body?: unknown): Promise<OutboundAnswer>;
+  /** The same for an answer in JSON. */
+  request<T>(method: Method, path: string, body?: unknown): Promise<T>;
+  /** All items of a list whose pages follow each other by `after` or `before`. */
+  list<T>(path: string, pages: "after" | "before", query?: Record<string, string>): Promise<T[]>;
+  /** Signs in with a key (ERC-4361). Later requests are the account's own. */
+  signIn(signer: { readonly address: string; signMessage(message: string): Promise<string> }): Promise<void>;
+}
+
+const LIMITS = { timeoutMs: 60_000, limitBytes: 8 << 20 };
+const PAGE_COUNT = "200";
+const MAX_PAGE_COUNT = 500;
+
+/** `what` names the flag or setting that has the address. */
+export function apiAt(address: string, limits = LIMITS, what = "--api"): ApiClient {
+  const base = outboundUrl(address.endsWith("/") ? address : `${address}/`, what);
+  let cookie: string | undefined;
+
+  const jsonIn = ({ body, status }: OutboundAnswer): object => {
+    try {
+      const json: unknown = JSON.parse(body.toString("utf8"));
+      if (typeof json === "object" && json !== null) return json;
+    } catch {
+      // refused below
+    }
+    throw new Failure("Api_NotJson", `${base.host} does not answer like a Rackbond server (${status}); check ${what}`);
+  };
+
+  const answer: ApiClient["answer"] = async (method, path, body) => {
+    const headers: Record<string, string> = {};
+    if (cookie !== undefined) headers["cookie"] = cookie;
+    if (body !== undefined) headers["content-type"] = "application/json";
+    const answered = await ask(new URL(path.replace(/^\/+/, ""), base), {
+      ...limits,
+      method,
+      headers,
+      body: body === undefined ? undefined : JSON.stringify(body),
+      isPrivateAllowed: true,
+    });
+    cookie = answered.headers["set-cookie"]?.[0]?.split(";")[0] ?? cookie;
+    if (answered.status < 300) return answered;
+    const { code = "Api_Failed", detail = `status ${answered.status}` } = jsonIn(answered) as Partial<Problem>;
+    throw new Failure(code, `${base.host}: ${printable(detail)}`);
+  };
+  const request = async <T>(method: Method, path: string, body?: unknown) =>
+    jsonIn(await answer(method, path, body)) as T;
+
+  return {
+    answer,
+    request,
+
+    async list<T>(path: string, pages: "after" | "before", query: Record<string, string> = {}) {
+      const search = new URLSearchParams({ ...query, limit: PAGE_COUNT });
+      const items: T[] = [];
+      for (let count = 0; count < MAX_PAGE_COUNT; count++) {
+        const page = await request<{ items: T[]; next: string | null }>("GET", `${path}?${search.toString()}`);
+        items.push(...page.items);
+        if (page.next === null) return items;
+        search.set(pages, page.next);
+      }
+      throw new Failure("Api_TooLong", `${base.host}: the list ${path} has more than ${items.length} items`);
+    },
+
+    async signIn(signer) {
+      const { address: account } = signer;
+      const { message } = await request<Challenge>("POST", "v1/session/challenge", { address: account });
+      // Otherwise a server could have the key sign anything, for example its way into another server.
+      const firstLines = `${base.host} wants you to sign in with your Ethereum account:\n${account}\n`;
+      if (!message.replace(/^https?:\/\//, "").startsWith(firstLines))
+        throw new Failure(
+          "Api_OtherChallenge",
+          `${base.host} asks to sign in under another name; give ${what} the portal's public address`,
+        );
+      await request("POST", "v1/session", { message, signature: await signer.signMessage(message) });
+    },
+  };
+}
+
+/** Somebody else's text for one line of a terminal or a message: without characters that control or turn it. */
+export function printable(text: string): string {
+  return text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, " ");
+}

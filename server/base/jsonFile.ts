@@ -1,0 +1,70 @@
+import { createReadStream, readFileSync, statSync } from "node:fs";
+
+import { Failure, messageOf } from "./failure.ts";
+import { jsonOf } from "../protocol/files/json.ts";
+import { FileFault, UTF8_MARK, requireUnpacked, startsWith, wideEncodingOf } from "../protocol/files/text.ts";
+
+/** The largest JSON file that is read. */
+const MAX_JSON_BYTES = 64 * 1024 * 1024;
+const CARRIAGE_RETURN = 13;
+const NEWLINE = 10;
+
+/** The content of a JSON file that a person named, in any usual encoding. An error has the line and the cause. */
+export function readJsonFile(file: string): unknown {
+  const { size } = statSync(file);
+  if (size > MAX_JSON_BYTES) throw new Error(`it has ${size} bytes; at most ${MAX_JSON_BYTES} are allowed`);
+  try {
+    return jsonOf(readFileSync(file));
+  } catch (error) {
+    if (!(error instanceof FileFault) || error.line === undefined) throw error;
+    throw new Error(`line ${error.line}: ${error.message}`, { cause: error });
+  }
+}
+
+/** A schema that was compiled. */
+interface Checking<T> {
+  Check(json: unknown): json is T;
+  Errors(json: unknown): readonly { readonly instancePath: string; readonly message: string }[];
+}
+
+/** The content of a settings file, if it fits its schema. */
+export function readSettingsFile<T>(file: string, schema: Checking<T>): T {
+  let json: unknown;
+  try {
+    json = readJsonFile(file);
+  } catch (error) {
+    throw new Failure("Config_Invalid", `${file}: ${messageOf(error)}`, { cause: error });
+  }
+  if (schema.Check(json)) return json;
+  const [first] = schema.Errors(json);
+  throw new Failure("Config_Invalid", `${file}: ${first?.instancePath ?? ""} ${first?.message ?? ""}`);
+}
+
+/**
+ * A file of JSON lines as bytes in UTF-8, without what editors and Windows add: a byte-order mark, carriage returns and
+ * empty lines. The file may be in UTF-16, as PowerShell writes it. Refuses a workbook and a packed file.
+ */
+export async function* jsonLinesIn(file: string): AsyncGenerator<Uint8Array, void, undefined> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let isFirst = true;
+  let last = NEWLINE;
+  const isKept = (byte: number) => {
+    if (byte === CARRIAGE_RETURN || (byte === NEWLINE && last === NEWLINE)) return false;
+    last = byte;
+    return true;
+  };
+  for await (const piece of createReadStream(file) as AsyncIterable<Buffer>) {
+    let plain = piece;
+    if (isFirst) {
+      requireUnpacked(piece);
+      const wide = wideEncodingOf(piece);
+      if (wide !== undefined) decoder = new TextDecoder(wide);
+      if (startsWith(piece, UTF8_MARK)) plain = piece.subarray(UTF8_MARK.length);
+      isFirst = false;
+    }
+    if (decoder !== undefined) plain = Buffer.from(decoder.decode(piece, { stream: true }));
+    const isPlain = !plain.includes(CARRIAGE_RETURN) && !plain.includes("\n\n") && plain[0] !== NEWLINE;
+    if (isPlain) last = plain.at(-1) ?? last;
+    yield isPlain ? plain : plain.filter(isKept);
+  }
+}

@@ -1,0 +1,338 @@
+import { readFileSync } from "node:fs";
+import { hostname as systemHostname } from "node:os";
+import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
+
+import { Command, Option } from "commander";
+import { isAddress } from "ethers";
+
+import { checkOracle, checkRegistry, checkSources, runChecks, type Check } from "../../agent/check.ts";
+import { followWindows } from "../../agent/commitments.ts";
+import { deviceRows, findNodeId } from "../../agent/enrol.ts";
+import { collectEvidence } from "../../agent/evidence.ts";
+import { runAgent, type AgentSettings } from "../../agent/run.ts";
+import type { NodeSettings } from "../../agent/node.ts";
+import { isNvidiaSmi, openSource, type ExporterAccess, type Source } from "../../agent/source.ts";
+import type { WallMeter } from "../../agent/wall.ts";
+import { toldToEnd } from "../../base/closing.ts";
+import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { jsonLinesIn } from "../../base/jsonFile.ts";
+import { makeNodeKey, openNodeSigner, type NodeSigner } from "../../keys/nodeSigner.ts";
+import { readSecret, type KeyRules } from "../../keys/secrets.ts";
+import { outboundUrl } from "../../base/outbound.ts";
+import { AGENT_SETTINGS, type AgentSetting } from "../../protocol/agentSettings.ts";
+import { ZERO_BYTES32 } from "../../protocol/bytes.ts";
+import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
+import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
+import { readingDomain } from "../../protocol/telemetry/reading.ts";
+
+type Given = Record<keyof typeof AGENT_SETTINGS, string>;
+
+/** `rackbond agent`: sends one signed reading per epoch from a GPU host to every oracle. */
+export function agentCommand(): Command {
+  const command = new Command("agent").description(
+    "run on a GPU host: collect the GPUs' metrics, sign one reading per hour and send it to every oracle",
+  );
+  for (const [name, setting] of Object.entries(AGENT_SETTINGS) as [string, AgentSetting][]) {
+    const option = new Option(setting.flag, setting.what).env(setting.env);
+    option.attributeName = () => name;
+    if (setting.default !== undefined) option.default(setting.default);
+    command.addOption(option);
+  }
+  command
+    .command("check")
+    .description("try the agent's settings, exporters, key, registry entry and oracles, and say how to mend what fails")
+    .action(async () => {
+      const checks = checksOf(command.opts<Partial<Given>>());
+      if (!(await runChecks(checks, (line) => process.stdout.write(`${line}\n`)))) process.exitCode = 1;
+    });
+  command
+    .command("enrol")
+    .description("make the host's node key if there is none, and print the host's rows for the list of devices")
+    .action(async () => {
+      const given = command.opts<Given>();
+      if ((given.key as string | undefined) === undefined)
+        throw new Failure("Config_Missing", `set --key (${AGENT_SETTINGS.key.env})`);
+      const sources = sourcesOf(given);
+      makeNodeKey(given.key, keyRulesOf(given));
+      const signer = await openKey(given);
+      await signer.close();
+      process.stdout.write(await deviceRows(sources, hostnameOf(given), signer.point));
+    });
+  return command.exitOverride().action(async (given: Given) => {
+    const [missing] = missingIn(given);
+    if (missing !== undefined) command.error(`error: required option '${missing.flag}' not specified`);
+    const log = (line: string) => process.stderr.write(`rackbond agent: ${line}\n`);
+    const settings = await settingsOf(given, log);
+    const signer = await openKey(given);
+    const running = await runAgent({ ...settings, sign: (hash) => signer.sign(hash) });
+    log(`metrics are served at ${running.metricsUrl}/metrics`);
+    await toldToEnd();
+    await running.stop();
+    await signer.close();
+  });
+}
+
+function missingIn(given: Partial<Given>): AgentSetting[] {
+  return Object.entries(AGENT_SETTINGS).flatMap(([name, setting]) =>
+    given[name as keyof Given] === undefined ? [setting] : [],
+  );
+}
+
+/** What `rackbond agent check` tries, in this order. The last two need the settings and the key. */
+function checksOf(options: Partial<Given>): Check[] {
+  const given = options as Given; // what is missing is reported before anything uses it
+  const settings = once(async () => {
+    const missing = missingIn({ key: "", ...options }).map(({ flag, env }) => `${flag.split(" ")[0]} (${env})`);
+    if (missing.length > 0) throw new Failure("Config_Missing", `set ${missing.join(", ")}`);
+    return await settingsOf(given, () => undefined);
+  });
+  const key = once(async () => {
+    if (options.key === undefined) throw new Failure("Config_Missing", `set --key (${AGENT_SETTINGS.key.env})`);
+    const signer = await openKey(given);
+    await signer.sign(ZERO_BYTES32); // shows that a token allows it; no reading has this hash
+    await signer.close();
+    return signer.point;
+  });
+  const needed = <T>(work: () => Promise<T>, what: string) =>
+    work().catch(() => {
+      throw new Failure("Check_Skipped", `not tried; mend the ${what} first`);
+    });
+  const oracleOf = ({ isPrivateAllowed, timeoutMs }: PlainSettings, oracle: string) => ({
+    oracle,
+    isPrivateAllowed,
+    timeoutMs,
+  });
+  return [
+    {
+      what: "configuration",
+      run: async () => {
+        const { node } = await settings();
+        return `${node.deviceIndex.size} boards of node ${node.nodeId} in lot ${node.lotId}`;
+      },
+    },
+    {
+      what: "exporter",
+      run: async () => {
+        const { exporters, timeoutMs, access, node } = await needed(settings, "configuration");
+        return await checkSources(
+          exporters.map((place) => openSource(place, timeoutMs, access)),
+          node,
+        );
+      },
+    },
+    {
+      what: "key",
+      run: async () => `the key with the hash ${await key().then(({ x, y }) => nodeKeyHash(x, y))} signs`,
+    },
+    {
+      what: "registry entry",
+      run: async () => {
+        const own = await needed(settings, "configuration");
+        return await checkRegistry(oracleOf(own, own.oracles[0]!), own.node, await needed(key, "key"));
+      },
+    },
+    ...((options.evidenceCommand ?? "") === ""
+      ? []
+      : [
+          {
+            what: "evidence",
+            run: async () => {
+              const own = await needed(settings, "configuration");
+              await collectEvidence(own, own.evidence!);
+              return "the GPUs sign their evidence, and their certificates lead to NVIDIA's root";
+            },
+          },
+        ]),
+    ...(options.oracle ?? "").split(",").map((oracle) => ({
+      what: `oracle ${oracle.trim()}`,
+      run: async () => {
+        const own = await needed(settings, "configuration");
+        const { chainId, telemetry } = given;
+        return await checkOracle(oracleOf(own, oracle.trim()), { chainId: Number(chainId), telemetry }, Date.now);
+      },
+    })),
+  ];
+}
+
+/** Does the work at the first call, and returns the same result at every call. */
+function once<T>(work: () => Promise<T>): () => Promise<T> {
+  let result: Promise<T> | undefined;
+  return () => (result ??= work());
+}
+
+async function openKey(given: Given): Promise<NodeSigner> {
+  return await openNodeSigner(given.key, keyRulesOf(given));
+}
+
+function keyRulesOf({ keyPasswordFile }: Given): KeyRules {
+  // A node key must always be in a file or a token.
+  return { isProduction: true, ...(keyPasswordFile === "" ? {} : { passwordFile: keyPasswordFile }) };
+}
+
+function hostnameOf({ hostname }: Given): string {
+  return hostname === "" ? systemHostname() : hostname;
+}
+
+function sourcesOf(given: Given): Source[] {
+  const timeoutMs = whole(given, "timeoutMs", 100, 60_000);
+  const access = accessOf(given);
+  return addresses(given, "exporter").map((place) => openSource(place, timeoutMs, access));
+}
+
+type PlainSettings = Omit<AgentSettings, "sign">;
+
+async function settingsOf(given: Given, log: (line: string) => void): Promise<PlainSettings> {
+  const lotId = whole(given, "lotId", 0, Number.MAX_SAFE_INTEGER);
+  if (!isAddress(given.telemetry)) throw invalid("telemetry", "the address of a contract");
+  const nodeId = await nodeIdOf(given);
+  return {
+    hostname: hostnameOf(given),
+    domain: readingDomain(BigInt(whole(given, "chainId", 1, Number.MAX_SAFE_INTEGER)), given.telemetry),
+    node: {
+      nodeId,
+      lotId: BigInt(lotId),
+      ...(await devicesOf(given.devices, nodeId)),
+      allocation: choice(given, "allocation", ["pod", "dedicated"]),
+      maxGapSec: whole(given, "maxGapSec", 1, 1800),
+      ...(given.windows === "" ? {} : { isCommitted: followWindows(given.windows, log) }),
+    },
+    exporters: addresses(given, "exporter"),
+    access: accessOf(given),
+    wall: wallOf(given),
+    evidence: evidenceOf(given),
+    intervalSec: whole(given, "intervalSec", 1, 600),
+    timeoutMs: whole(given, "timeoutMs", 100, 60_000),
+    closeDelaySec: whole(given, "closeDelaySec", 1, 1800),
+    oracles: addresses(given, "oracle"),
+    isPrivateAllowed: choice(given, "allowPrivate", ["yes", "no"]) === "yes",
+    folder: given.data,
+    maxJournalBytes: whole(given, "journalMiB", 1, 1_048_576) * 1024 * 1024,
+    backoffMs: [1_000, 300_000],
+    metrics: { host: given.metricsHost, port: whole(given, "metricsPort", 0, 65_535) },
+    log,
+  };
+}
+
+async function nodeIdOf(given: Given): Promise<bigint> {
+  if (given.nodeId === "auto") return await findNodeId(sourcesOf(given), await boardsIn(given.devices));
+  if (!isWhole(given.nodeId, 0, Number.MAX_SAFE_INTEGER)) throw invalid("nodeId", "the number of a node, or auto");
+  return BigInt(given.nodeId);
+}
+
+async function boardsIn(file: string): Promise<Board[]> {
+  try {
+    return await parseBoards(createInterface({ input: Readable.from(jsonLinesIn(file)) }));
+  } catch (error) {
+    throw new Failure("Config_Devices", `${file}: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+/** The boards of a node, each with its index in the lot, and with its other names if the file has them. */
+export async function devicesOf(
+  file: string,
+  nodeId: bigint,
+): Promise<Pick<NodeSettings, "deviceIndex" | "registeredNames">> {
+  const boards = await boardsIn(file);
+  const own = boards.flatMap((board, index) => (board.nodeId === nodeId ? [{ board, index }] : []));
+  if (own.length === 0)
+    throw new Failure(
+      "Config_Devices",
+      `${file}: it has no device of node ${nodeId}; check the node id, or get the lot's newest identities`,
+    );
+  return {
+    deviceIndex: new Map(own.map(({ board, index }) => [board.name, index])),
+    registeredNames: new Map(own.flatMap(({ board }) => namesOf(board).map((name) => [name, board.name]))),
+  };
+}
+
+function wallOf({ wallUrl: url, wallMetric: metric, wallCommand: command }: Given): WallMeter | undefined {
+  if (command !== "" && url !== "") throw invalid("wallCommand", "used without the address of another wall meter");
+  if (command !== "") return { command };
+  if ((url === "") !== (metric === ""))
+    throw invalid("wallMetric", "given together with the address of the wall meter");
+  if (url === "") return undefined;
+  outboundUrl(url, "the wall meter's address");
+  return { url, metric };
+}
+
+function evidenceOf(given: Given): AgentSettings["evidence"] {
+  const everySec = 3600 * whole(given, "evidenceHours", 1, 720);
+  return given.evidenceCommand === "" ? undefined : { command: given.evidenceCommand, everySec };
+}
+
+function accessOf(given: Given): ExporterAccess {
+  const { exporterUser: user, exporterPasswordFile: passwordFile, exporterTokenFile: tokenFile, exporterCa } = given;
+  if ((user === "") !== (passwordFile === ""))
+    throw invalid("exporterPasswordFile", "given together with the exporter's user");
+  if (user !== "" && tokenFile !== "") throw invalid("exporterTokenFile", "used without a user and password");
+  if (user.includes(":")) throw invalid("exporterUser", "a name without a colon");
+  const authorizationOf = () => {
+    if (tokenFile !== "") return `Bearer ${readSecret(tokenFile, "the exporter's token")}`;
+    const password = readSecret(passwordFile, "the exporter's password");
+    return `Basic ${Buffer.from(`${user}:${password}`, "utf8").toString("base64")}`;
+  };
+  const isHttpAllowed = isPrivateHttpAllowed(given);
+  if (isHttpAllowed && (user !== "" || tokenFile !== ""))
+    throw invalid(
+      "exporterHttp",
+      "no for exporters that ask for a password or token, because http shows these to others",
+    );
+  const access: ExporterAccess = {
+    isPrivateHttpAllowed: isHttpAllowed,
+    ...(user === "" && tokenFile === "" ? {} : { authorization: authorizationOf }),
+    ...(exporterCa === "" ? {} : { authorities: () => readCertificates(exporterCa) }),
+  };
+  access.authorization?.(); // a file that cannot be read is a fault of the settings, and is reported at the start
+  access.authorities?.();
+  return access;
+}
+
+function isPrivateHttpAllowed(given: Given): boolean {
+  return choice(given, "exporterHttp", ["yes", "no"]) === "yes";
+}
+
+function readCertificates(file: string): Buffer {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw new Failure("Config_Invalid", `cannot read the exporter's authorities ${file}: ${messageOf(error)}`);
+  }
+}
+
+function addresses(given: Given, name: "exporter" | "oracle"): string[] {
+  const urls = given[name].split(",").map((url) => url.trim());
+  for (const url of urls) {
+    if (name === "exporter" && isNvidiaSmi(url)) continue;
+    const isHttpAllowed = name === "exporter" && isPrivateHttpAllowed(given);
+    try {
+      outboundUrl(url, AGENT_SETTINGS[name].env, isHttpAllowed);
+    } catch (error) {
+      const isRefusedHttp = name === "exporter" && codeOf(error) === "Url_NotSecure";
+      const remedy = isRefusedHttp ? "; for an exporter in a private network, set --exporter-http yes" : "";
+      throw new Failure("Config_Invalid", `${messageOf(error)}${remedy}`, { cause: error });
+    }
+  }
+  if (new Set(urls).size !== urls.length) throw invalid(name, "a list without repeated addresses");
+  return urls;
+}
+
+function choice<T extends string>(given: Given, name: keyof Given, of: readonly T[]): T {
+  const found = of.find((one) => one === given[name]);
+  if (found === undefined) throw invalid(name, of.join(" or "));
+  return found;
+}
+
+function whole(given: Given, name: keyof Given, min: number, max: number): number {
+  if (!isWhole(given[name], min, max)) throw invalid(name, `an integer from ${min} to ${max}`);
+  return Number(given[name]);
+}
+
+function isWhole(text: string, min: number, max: number): boolean {
+  return /^(0|[1-9][0-9]{0,15})$/.test(text) && Number(text) >= min && Number(text) <= max;
+}
+
+function invalid(name: keyof Given, form: string): Failure {
+  const { flag, env } = AGENT_SETTINGS[name];
+  return new Failure("Config_Invalid", `${flag.split(" ")[0]} (${env}) must be ${form}`);
+}

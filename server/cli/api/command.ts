@@ -1,0 +1,109 @@
+import { Command } from "commander";
+
+import { buildApp, listen } from "../../api/app.ts";
+import { startBar } from "../../base/bar.ts";
+import type { Closing } from "../../base/closing.ts";
+import { loadConfig, type Config } from "../../base/config.ts";
+import { openFollowed, type Followed } from "../../oracle/oracleHost.ts";
+import { openCapital } from "../../readmodel/capital.ts";
+import { readModel } from "../../readmodel/readmodel.ts";
+import { contractsAfter } from "../../chain/contractsAt.ts";
+import { openProofs } from "../../readmodel/telemetry/proofIndexes.ts";
+import { paceOf } from "../../chain/pace.ts";
+import { rebuild } from "../../chain/rebuild.ts";
+import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import { deploymentOf, filesFolderOf, required, running, storeOf } from "../service.ts";
+
+/** How long one statement of a rebuild may take: it replaces all events. */
+const REBUILD_MS = 86_400_000;
+
+/** `rackbond api`: serves only the API and the portal. It follows the chain and accepts no readings. */
+export function apiCommand(): Command {
+  const command = new Command("api")
+    .description("serve the API and the portal without running an oracle")
+    .action(() => running("api", startServing));
+  command
+    .command("rebuild")
+    .description("read all events from the chain again and replace the stored ones if they differ")
+    .option("--dry-run", "only compare; change nothing")
+    .option("--json", "print the result as one line of JSON")
+    .action(rebuildCommand);
+  return command;
+}
+
+async function startServing(config: Config, closing: Closing): Promise<string> {
+  const deployment = deploymentOf(config);
+  const followed = await openWith(config);
+  closing.add(() => followed.close());
+  const { store, provider, follower, files } = followed;
+  const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
+  const sources = readModel({
+    store,
+    follower,
+    deployment,
+    files,
+    provider,
+    proofs: openProofs({ files, domain }),
+    contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
+  });
+  const capital = openCapital({
+    store,
+    provider,
+    deployment,
+    files,
+    follower,
+    takesSignature: (...asked) => sources.takesSignature(...asked),
+  });
+  const app = await buildApp({ config, sources: { ...sources, capital } });
+  closing.add(() => app.close());
+  const warn = (error: unknown) => app.log.warn({ err: error }, "cannot read new blocks from the chain; trying again");
+  await follower.catchUp().catch(warn);
+  const url = await listen(app, config.host, config.port);
+  const { followMs } = await paceOf(provider, deployment.chainId, config.pollSec);
+  follower.start(followMs, warn);
+  return url;
+}
+
+function openWith(config: Config, statementTimeoutMs = config.statementTimeoutMs): Promise<Followed> {
+  return openFollowed({
+    deployment: deploymentOf(config),
+    rpcUrl: required(config, "rpcUrls"),
+    store: { ...storeOf(config), statementTimeoutMs },
+    filesFolder: filesFolderOf(config),
+  });
+}
+
+interface RebuildFlags {
+  readonly dryRun?: boolean;
+  readonly json?: boolean;
+}
+
+async function rebuildCommand({ dryRun = false, json = false }: RebuildFlags): Promise<void> {
+  const config = loadConfig(process.env);
+  const followed = await openWith(config, REBUILD_MS);
+  const bar = startBar();
+  try {
+    const { store, provider } = followed;
+    const total = await provider.getBlockNumber();
+    const onProgress = (block: bigint) => bar.show(Number(block), total, "blocks");
+    const deployment = deploymentOf(config);
+    const done = await rebuild({ store, provider, deployment, isDry: dryRun, onProgress });
+    bar.end();
+    const { headBlock, eventCount, missingCount, strayCount, wrongSumCount, isReplaced } = done;
+    const isSame = missingCount + strayCount + wrongSumCount === 0;
+    const text = [
+      `read ${eventCount} events from the chain, up to block ${headBlock}`,
+      isSame
+        ? "the stored events are the same"
+        : `${missingCount} of them were not stored; ${strayCount} stored events are not on the chain`,
+      ...(wrongSumCount === 0 ? [] : [`${wrongSumCount} stored sums of shares or income were wrong`]),
+      isReplaced ? "the stored events were replaced" : "nothing was changed",
+    ].join("\n");
+    const result = { ...done, headBlock: String(headBlock), isSame };
+    process.stdout.write(`${json ? JSON.stringify(result) : text}\n`);
+    if (!isSame) process.exitCode = 1;
+  } finally {
+    bar.end();
+    await followed.close();
+  }
+}

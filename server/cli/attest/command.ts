@@ -1,0 +1,155 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
+import type { Command } from "commander";
+
+import { Failure, messageOf } from "../../base/failure.ts";
+import { NVIDIA_ROOT } from "../../attestation/gpuEvidence.ts";
+import { evidenceMadeAt, expiryOf } from "../../protocol/audit/attestation.ts";
+import { keccakText } from "../../protocol/keccak.ts";
+import { boardLine, namesOf } from "../../protocol/telemetry/boardNames.ts";
+import { canonicalDeviceName } from "../../protocol/telemetry/identity.ts";
+import { keepEvidence } from "./evidenceFile.ts";
+import { fromNodes } from "./fromNodes.ts";
+import {
+  VENDOR_LEVEL,
+  attestedUntil,
+  callOf,
+  openLotChain,
+  sendAttestation,
+  tryAttestation,
+  type LotChain,
+} from "./lotChain.ts";
+import { attestOptions, everyHoursOf, lotIdOf, validDaysOf, type AttestOptions } from "./options.ts";
+import { requireRegistered } from "./registered.ts";
+import { fromFiles, type Gathered } from "./vendorFiles.ts";
+import { readBoards } from "../operator/boardFiles.ts";
+
+const HOUR_MS = 3_600_000;
+const DAY_SEC = 86_400n;
+
+/**
+ * `rackbond attest`: checks the vendor's attestation of a lot's devices, stores it as evidence, and attests the lot in
+ * the registry. `rootFingerprint` is that of the vendor's root certificate.
+ */
+export function attestCommand(rootFingerprint = NVIDIA_ROOT): Command {
+  return attestOptions().action(async (_, command: Command) => {
+    const options = command.opts<AttestOptions>();
+    lotIdOf(options);
+    validDaysOf(options);
+    const everyHours = everyHoursOf(options);
+    const once = async () => {
+      const chain = await openLotChain(options);
+      try {
+        await attest(options, chain, rootFingerprint);
+      } finally {
+        await chain?.close();
+      }
+    };
+    await (everyHours === undefined ? once() : again(once, everyHours * HOUR_MS));
+  });
+}
+
+/** Does the work at an interval until the process is stopped. After a failure, it is tried again within the hour. */
+async function again(work: () => Promise<void>, everyMs: number): Promise<void> {
+  const stopping = new AbortController();
+  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => stopping.abort());
+  while (!stopping.signal.aborted) {
+    let waitMs = everyMs;
+    try {
+      await work();
+    } catch (error) {
+      if (error instanceof Failure && error.code.startsWith("Config_")) throw error;
+      waitMs = Math.min(everyMs, HOUR_MS);
+      process.stderr.write(`rackbond attest: trying again in an hour: ${messageOf(error)}\n`);
+    }
+    await sleep(waitMs, undefined, { signal: stopping.signal }).catch(() => undefined);
+  }
+}
+
+async function attest(options: AttestOptions, chain: LotChain | undefined, rootFingerprint: string): Promise<void> {
+  const { out, withInventory, tokens } = options;
+  const lotId = lotIdOf(options);
+  const boards = await readBoards(options.identities);
+  let nowAt = BigInt(Math.floor(Date.now() / 1000));
+  let gathered: Gathered;
+  if (tokens !== undefined) gathered = await fromFiles({ ...options, tokens }, boards, nowAt, rootFingerprint);
+  else if (chain === undefined || options.files.length === 0)
+    throw new Failure(
+      "Config_Tokens",
+      "name the hosts' files with --tokens, or let their agents' evidence be used with --deployment, --rpc-url and --files",
+    );
+  else {
+    nowAt = chain.nowAt; // this evidence is as old as a block, so the chain's clock counts
+    gathered = await fromNodes(options, boards, chain, rootFingerprint);
+  }
+  const { devices, attested, notChecked } = gathered;
+  const others = (await Promise.all(options.others.map(readBoards))).flat();
+  const madeAt = evidenceMadeAt(devices, attested, others);
+  const validDays = validDaysOf(options);
+  const expiresAt = expiryOf(madeAt, validDays, nowAt);
+  const seen = chain === undefined ? undefined : await requireRegistered(options, chain, devices, attested);
+
+  if (options.every !== undefined && chain !== undefined) {
+    const untilAt = await attestedUntil(chain, withInventory, lotId);
+    const renewAt = untilAt - (validDays * DAY_SEC) / 2n;
+    if (nowAt < renewAt || expiresAt <= untilAt) {
+      process.stderr.write(
+        `lot ${lotId}: the evidence of all ${devices.length} devices is in order; attested until ${untilAt}, to be renewed from ${renewAt} on\n`,
+      );
+      return;
+    }
+  }
+
+  const text = evidenceText(gathered, {
+    version: "1",
+    lotId: String(lotId),
+    checkedAt: String(nowAt),
+    madeAt: String(madeAt),
+    validDays: String(validDays),
+    expiresAt: String(expiresAt),
+  });
+  const evidenceHash = keccakText(text);
+  const file = await keepEvidence(out, evidenceHash, text);
+  const attestation = [lotId, VENDOR_LEVEL, expiresAt, evidenceHash] as const;
+  const { verb, data } = callOf(withInventory, attestation, seen);
+  let txHash: string | null = null;
+  if (chain?.hasKey === true && options.dryRun) await tryAttestation(chain, data);
+  else if (chain?.hasKey === true) txHash = await sendAttestation(chain, withInventory, attestation, seen);
+  const result = {
+    lotId: String(lotId),
+    deviceCount: devices.length,
+    madeAt: String(madeAt),
+    expiresAt: String(expiresAt),
+    evidenceHash,
+    file,
+    verb,
+    data,
+    notChecked: notChecked ?? null,
+    txHash,
+  };
+  const sent = txHash === null ? "nothing was sent" : `sent in ${txHash}`;
+  const said = `lot ${lotId}: ${devices.length} devices attested until ${expiresAt}, evidence ${evidenceHash}; ${verb}: ${sent}`;
+  if (notChecked !== undefined) process.stderr.write(`${notChecked}\n`);
+  process.stdout.write(`${options.json ? JSON.stringify(result) : said}\n`);
+}
+
+/** The evidence file. Its first line says what it is, and has what its expiry is computed from. */
+function evidenceText(
+  { devices, attested, about, lines }: Gathered,
+  { version, ...times }: Readonly<Record<string, string>>,
+): string {
+  const byUeid = new Map(attested.map((device) => [canonicalDeviceName(device.ueid), device]));
+  const boardKeys = devices.flatMap(
+    (device) => namesOf(device).flatMap((name) => byUeid.get(name)?.boardKey ?? [])[0] ?? [],
+  );
+  // With its names, the evidence says which board each token is about. Its hash is on-chain, so this cannot change.
+  const isNamed = boardKeys.length > 0 || devices.some((device) => namesOf(device).length > 1);
+  const header = {
+    version: Number(version),
+    ...about,
+    ...times,
+    ...(isNamed ? { boards: devices.map((device) => JSON.parse(boardLine(device)) as unknown) } : {}),
+    ...(boardKeys.length === 0 ? {} : { boardKeys }),
+  };
+  return `${[JSON.stringify(header), ...lines].join("\n")}\n`;
+}

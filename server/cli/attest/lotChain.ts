@@ -1,0 +1,151 @@
+import type { Block } from "ethers";
+
+import { feeRulesOf } from "../../chain/fees.ts";
+import { connectChain } from "../../chain/provider.ts";
+import { Failure } from "../../base/failure.ts";
+import { GasSigner } from "../../keys/gasSigner.ts";
+import { openSigner } from "../../keys/signer.ts";
+import type { Seen } from "../../protocol/audit/inventory.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
+import { parseDeployment } from "../../protocol/deployment.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import type { NodePoint } from "../../protocol/telemetry/nodePoint.ts";
+import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import { settings } from "../gasKey.ts";
+import { readJson } from "./boundedFiles.ts";
+import { lotIdOf, type AttestOptions } from "./options.ts";
+
+/** The level that vendors attest. */
+export const VENDOR_LEVEL = 2;
+
+const DEPLOYMENT_LIMIT_BYTES = 8 << 20;
+
+/** The chain with the lot that is attested. */
+export interface LotChain {
+  readonly contracts: Contracts;
+  /** Whether there is a key that can send the attestation. */
+  readonly hasKey: boolean;
+  /** How often the lot has changed; undefined if the registry does not count it. */
+  readonly changeCount: bigint | undefined;
+  /** The domain that nodes sign in. */
+  readonly domain: Hex;
+  /** The time of the newest block. */
+  readonly nowAt: bigint;
+  /** The public key of a node. */
+  pointOf(nodeId: bigint): NodePoint;
+  /** A block of the chain; null if there is none with this number. */
+  blockAt(blockNumber: bigint): Promise<Block | null>;
+  /** The hash of the evidence by which the lot has level 2 now; zero if there is none. */
+  evidenceHash(): Promise<Hex>;
+  close(): Promise<void>;
+}
+
+/** What is recorded in the registry: the lot, the level, the expiry and the hash of the evidence. */
+export type Attestation = readonly [lotId: bigint, level: number, expiresAt: bigint, evidenceHash: Hex];
+
+/** Connects to the chain that the auditor named; undefined if none was named. */
+export async function openLotChain(options: AttestOptions): Promise<LotChain | undefined> {
+  const { deployment: file, rpcUrl, key } = options;
+  if (file === undefined || rpcUrl === undefined) {
+    if (key !== undefined)
+      throw new Failure(
+        "Config_Chain",
+        "--key (or RACKBOND_AUDITOR_KEY) needs --deployment and --rpc-url; without a key, only the evidence is checked",
+      );
+    return undefined;
+  }
+  const config = settings();
+  const { mode, passwordFile } = config;
+  const deployment = parseDeployment(await readJson(file, DEPLOYMENT_LIMIT_BYTES));
+  const provider = await connectChain(rpcUrl, deployment.chainId, { startBlock: deployment.startBlock });
+  const signer =
+    key === undefined
+      ? undefined
+      : await openSigner(key, { isProduction: mode === "production", passwordFile }, "--key");
+  const close = async () => {
+    await signer?.close();
+    provider.destroy();
+  };
+  try {
+    const contracts = contractsAt(
+      deployment.addresses,
+      signer === undefined ? provider : new GasSigner(signer, provider, feeRulesOf(config).maxFeePerGasWei),
+    );
+    // Read before anything is checked: if something changes after this, the registry refuses the attestation.
+    const changeCount = await answerOr(contracts.registry.changeCount(lotIdOf(options)), undefined);
+    // The registry stores only the hashes of its nodes' keys. The keys themselves are in its events.
+    const events = await contracts.registry.queryFilter(contracts.registry.filters.NodeRegistered());
+    const points = new Map(events.map(({ args }) => [args.nodeId, { x: args.publicX as Hex, y: args.publicY as Hex }]));
+    const newest = await provider.getBlock("latest");
+    return {
+      contracts,
+      hasKey: signer !== undefined,
+      changeCount,
+      domain: readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry),
+      nowAt: BigInt(newest?.timestamp ?? 0),
+      blockAt: (blockNumber) => provider.getBlock(blockNumber),
+      evidenceHash: async () =>
+        (await contracts.registry.attestations(lotIdOf(options), VENDOR_LEVEL)).evidenceHash as Hex,
+      pointOf(nodeId) {
+        const point = points.get(nodeId);
+        if (point === undefined) throw new Refusal("Directory_UnknownNode", { lotId: options.lot, nodeId });
+        return point;
+      },
+      close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/**
+ * The call, for those who send it by other means. Without a chain, or if the registry counts no changes, it is the
+ * variant without `Seen`.
+ */
+export function callOf(
+  withInventory: boolean,
+  attestation: Attestation,
+  seen: Seen | undefined,
+): { verb: string; data: string } {
+  const { registry } = INTERFACES;
+  if (seen === undefined) {
+    return withInventory
+      ? { verb: "attest", data: registry.encodeFunctionData("attest", [...attestation]) }
+      : { verb: "renew", data: registry.encodeFunctionData("renew", [...attestation]) };
+  }
+  return withInventory
+    ? { verb: "attestSeen", data: registry.encodeFunctionData("attestSeen", [...attestation, seen]) }
+    : { verb: "renewSeen", data: registry.encodeFunctionData("renewSeen", [...attestation, seen]) };
+}
+
+/** How long the levels that this command attests are in force. */
+export async function attestedUntil(
+  { contracts: { registry } }: LotChain,
+  withInventory: boolean,
+  lotId: bigint,
+): Promise<bigint> {
+  const { expiresAt } = await registry.attestations(lotId, VENDOR_LEVEL);
+  if (!withInventory) return expiresAt;
+  const { expiresAt: inventoriedUntil } = await registry.attestations(lotId, 1);
+  return inventoriedUntil < expiresAt ? inventoriedUntil : expiresAt;
+}
+
+/** Asks the registry whether it would accept the attestation from the key. Throws its refusal if not. */
+export async function tryAttestation({ contracts: { registry } }: LotChain, data: string): Promise<void> {
+  const answer = await answerOrRefusal(registry.runner!.call!({ to: await registry.getAddress(), data }));
+  if (answer instanceof Refusal) throw answer;
+}
+
+/** Sends the attestation, and returns the transaction's hash. */
+export async function sendAttestation(
+  { contracts: { registry } }: LotChain,
+  withInventory: boolean,
+  attestation: Attestation,
+  seen: Seen | undefined,
+): Promise<string> {
+  const { attest, renew, attestSeen, renewSeen } = registry;
+  if (seen === undefined) return (await send(withInventory ? attest(...attestation) : renew(...attestation))).hash;
+  return (await send(withInventory ? attestSeen(...attestation, seen) : renewSeen(...attestation, seen))).hash;
+}

@@ -1,0 +1,266 @@
+import { Command, Option } from "commander";
+
+import { Telemetry__factory } from "../../../types/factories/telemetry/Telemetry__factory.ts";
+import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
+import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
+import { chainReader } from "../../chain/chainReader.ts";
+import { auditIncome, type Income, type IncomeTotals } from "../../model/income/audit.ts";
+import { CATEGORIES, INCOME_CONTRACTS, type IncomeEvent } from "../../model/income/facts.ts";
+import { fileSources } from "../../store/fileSources.ts";
+import { startAudit, type AuditTotals } from "../../protocol/audit/audit.ts";
+import { telemetryHistory, type Difference } from "../../protocol/audit/auditHistory.ts";
+import { parseDeployment, type Deployment } from "../../protocol/deployment.ts";
+import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import type { RegisteredNode } from "../../protocol/audit/registryHistory.ts";
+import { structOf } from "../../protocol/typed.ts";
+import { formatAssets, parseU64 } from "../../protocol/units.ts";
+
+/** The parameters of an audit. */
+export interface AuditRequest {
+  readonly deployment: Deployment;
+  readonly rpcUrl: string;
+  /** Without a source, the reports are taken as they were signed, and only the income is recomputed. */
+  readonly sources: readonly string[];
+  readonly isPrivateAllowed: boolean;
+  readonly fromEpoch?: bigint;
+  readonly toEpoch?: bigint;
+  /** The audit ends after this many differences. */
+  readonly maxDifferences: number;
+  readonly onProgress: (text: string) => void;
+}
+
+/** The result of an audit. */
+export interface AuditResult extends AuditTotals {
+  readonly differences: readonly Difference[];
+  readonly firstEpoch: bigint | undefined;
+  readonly lastEpoch: bigint | undefined;
+  readonly rolledBackCount: number;
+  readonly recordedCount: number;
+  /** Undefined if the audit ended before it, with enough differences. */
+  readonly income: (IncomeTotals & { readonly decimalCount: number }) | undefined;
+  readonly byteCount: number;
+  readonly seconds: number;
+}
+
+/** Thrown to end an audit that has found enough differences. */
+class Enough extends Error {}
+
+/** Audits a deployment from the chain's events and the published files alone. */
+export async function audit(request: AuditRequest): Promise<AuditResult> {
+  const { deployment, fromEpoch = 0n, toEpoch, maxDifferences, onProgress } = request;
+  const startedMs = Date.now();
+  const differences: Difference[] = [];
+  const onDifference = (difference: Difference) => {
+    differences.push(difference);
+    if (differences.length >= maxDifferences) throw new Enough();
+  };
+  const { telemetry } = deployment.addresses;
+  const chainId = BigInt(deployment.chainId);
+  const chain = chainReader({ rpcUrl: request.rpcUrl, deployment, contracts: ["telemetry", ...INCOME_CONTRACTS] });
+  const files = request.sources.length === 0 ? undefined : await fileSources(request);
+  const names = {
+    chainId,
+    telemetry,
+    domain: { name: "Rackbond Telemetry", version: "1", chainId, verifyingContract: telemetry },
+    reportStruct: structOf(Telemetry__factory.abi, "submit", "report"),
+    skipStruct: structOf(Telemetry__factory.abi, "skip", "notice"),
+  };
+  const keys = new WeakMap<RegisteredNode, ReturnType<typeof keyOf>>();
+  const events = await chain.events((block, head) => onProgress(`reading events: block ${block} of ${head}`));
+  const auditor = startAudit({
+    names,
+    onDifference,
+    domain: readingDomain(chainId, telemetry),
+    registryEvents: events.filter(({ contract }) => contract === "registry"),
+    file: (kind, hash, check) => files!.file(kind, hash, check),
+    call: (one) => chain.callOf(one),
+    isSigned: (node, hash, signature) => {
+      const key = keys.get(node) ?? keyOf(node);
+      keys.set(node, key);
+      return isSignedBy(key, hash, signature);
+    },
+  });
+  let counts = { rolledBackCount: 0, recordedCount: 0 };
+  let audited: readonly { epoch: bigint }[] = [];
+  let income: AuditResult["income"];
+  try {
+    const ofTelemetry = events.filter(({ contract }) => contract === "telemetry");
+    const { filed, rolledBackCount, recordedCount } = telemetryHistory(ofTelemetry, names, onDifference);
+    counts = { rolledBackCount, recordedCount };
+    const published = files === undefined ? [] : filed;
+    await auditor.startAfter(published.filter(({ epoch }) => epoch < fromEpoch));
+    const chosen = published.filter(({ epoch }) => epoch >= fromEpoch && (toEpoch === undefined || epoch <= toEpoch));
+    for (const [place, one] of chosen.entries()) {
+      onProgress(
+        `checking epoch ${one.epoch} (${place + 1} of ${chosen.length}); ${auditor.totals.readingCount} readings so far`,
+      );
+      audited = chosen.slice(0, place + 1);
+      await auditor.audit(one);
+    }
+    const { asset, computeIndex } = deployment.addresses;
+    const decimalCount = await chain.decimalCountOf(asset);
+    const totals = auditIncome({
+      events: events.filter(({ contract }) => contract !== "telemetry") as unknown as IncomeEvent[],
+      filed,
+      money: { asset, computeIndex, oneAssets: 10n ** BigInt(decimalCount) },
+      facilities: deployment.facilities.map(({ address }) => address),
+      onDifference,
+    });
+    income = { ...totals, decimalCount };
+  } catch (error) {
+    if (!(error instanceof Enough)) throw error;
+  }
+  return {
+    differences,
+    ...counts,
+    ...auditor.totals,
+    income,
+    firstEpoch: audited[0]?.epoch,
+    lastEpoch: audited.at(-1)?.epoch,
+    byteCount: chain.byteCount() + (files?.byteCount() ?? 0),
+    seconds: Math.round((Date.now() - startedMs) / 100) / 10,
+  };
+}
+
+interface Given {
+  deployment: string;
+  rpc: string;
+  files?: string[];
+  incomeOnly?: boolean;
+  from?: string;
+  to?: string;
+  continue?: string | true;
+  allowPrivate?: boolean;
+  json?: boolean;
+}
+
+const LISTED_COUNT = 100;
+const PROGRESS_MS = 1_000;
+
+/** `rackbond audit`. */
+export function auditCommand(): Command {
+  return new Command("audit")
+    .description(
+      "recompute every report, meter and income from the chain's events and the published files, and show what differs",
+    )
+    .requiredOption("--deployment <file>", "deployment file")
+    .requiredOption("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")
+    .option("--files <source...>", "source of the published files: addresses of oracles, or a folder")
+    .addOption(
+      new Option("--income-only", "take the reports as they were signed, which needs no files").conflicts([
+        "files",
+        "from",
+        "to",
+      ]),
+    )
+    .option("--from <epoch>", "first epoch to check; the state before it is trusted as published")
+    .option("--to <epoch>", "last epoch to check")
+    .option(
+      "--continue [count]",
+      `go on after the first difference, and list up to ${LISTED_COUNT} or the given number`,
+    )
+    .option("--allow-private", "allow files from this machine and from private networks")
+    .option("--json", "print the result as JSON")
+    .action(async (given: Given) => {
+      if (given.files === undefined && given.incomeOnly !== true)
+        throw new Failure("Config_NoFiles", "name a source of the published files with --files, or use --income-only");
+      const result = await audit({
+        deployment: deploymentIn(given.deployment),
+        rpcUrl: given.rpc,
+        sources: given.files ?? [],
+        isPrivateAllowed: given.allowPrivate === true,
+        ...(given.from === undefined ? {} : { fromEpoch: epochIn(given.from) }),
+        ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
+        maxDifferences: countIn(given.continue),
+        onProgress: progress(),
+      });
+      process.stdout.write(`${given.json === true ? jsonOf(result) : textOf(result)}\n`);
+      if (result.differences.length > 0) process.exitCode = 1;
+    });
+}
+
+/** The deployment in a file. */
+export function deploymentIn(file: string): Deployment {
+  try {
+    const json = readJsonFile(file) as { deployment?: unknown };
+    return parseDeployment(json.deployment ?? json);
+  } catch (error) {
+    const message = `${file} is not a deployment file: ${codeOf(error) ?? ""} ${messageOf(error)}`;
+    throw new Failure("Config_NoDeployment", message, { cause: error });
+  }
+}
+
+/** The epoch that an option names. */
+export function epochIn(text: string): bigint {
+  try {
+    return parseU64(text, "epoch");
+  } catch (error) {
+    throw new Failure("Config_NoEpoch", messageOf(error), { cause: error });
+  }
+}
+
+function countIn(given: string | true | undefined): number {
+  if (given === undefined) return 1;
+  if (given === true) return LISTED_COUNT;
+  if (!/^[1-9][0-9]{0,5}$/.test(given)) throw new Failure("Config_NoCount", `--continue ${given.slice(0, 40)}`);
+  return Number(given);
+}
+
+/** Reports the progress on standard error, about once a second. */
+function progress(): (text: string) => void {
+  let lastMs = Date.now();
+  return (text) => {
+    if (Date.now() < lastMs + PROGRESS_MS) return;
+    lastMs = Date.now();
+    process.stderr.write(`audit: ${text}\n`);
+  };
+}
+
+function jsonOf(result: AuditResult): string {
+  return JSON.stringify(result, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+}
+
+function incomeLines(income: AuditResult["income"]): string[] {
+  if (income === undefined) return [];
+  const { lots, payees, invoiceCount, dayCount, refundCount, commitmentCount, decimalCount } = income;
+  const sums = (one: Income) =>
+    CATEGORIES.filter((category) => one[`${category}Assets`] > 0n)
+      .map((category) => {
+        const words = category.replace(/[A-Z]/, (letter) => ` ${letter.toLowerCase()}`);
+        return `${words} ${formatAssets(one[`${category}Assets`], decimalCount)}`;
+      })
+      .join(", ") || "none";
+  return [
+    ...lots.map((one) => `income of lot ${one.lotId}: ${sums(one)}`),
+    ...payees.map((one) => `income for ${one.payee}: ${sums(one)}`),
+    `income: ${invoiceCount} invoices, ${dayCount} days of series, ${refundCount} refunds, ${commitmentCount} power commitments`,
+  ];
+}
+
+function textOf(result: AuditResult): string {
+  const { differences, firstEpoch, lastEpoch, reportCount, skipCount, byteCount, seconds } = result;
+  const lines = differences.map(
+    ({ epoch, subject, expected, found, where }) =>
+      `${epoch === undefined ? "" : `epoch ${epoch}: `}${subject}\n  expected ${expected}\n  found    ${found}\n  in       ${where}`,
+  );
+  const range = firstEpoch === undefined ? "no epochs" : `epochs ${firstEpoch} to ${lastEpoch}`;
+  const took = `${(byteCount / 1e6).toFixed(1)} MB, ${seconds} s`;
+  const outcome = differences.length === 0 ? "no differences" : `${differences.length} differences, the earliest first`;
+  if (result.unseenCount > 0)
+    lines.push(
+      `${result.unseenCount} reports or skips were sent through another contract; only the telemetry contract checked their signatures`,
+    );
+  if (result.engineBusyCount > 0)
+    lines.push(
+      `${result.engineBusyCount} device hours have engine-busy time in place of SM-active time, which their exporters do not measure`,
+    );
+  lines.push(
+    ...incomeLines(result.income),
+    `${range}: ${reportCount} reports, ${skipCount} skips, ${result.rolledBackCount} rolled back, ` +
+      `${result.readingCount} readings, ${result.deviceHourCount} device hours, ` +
+      `${result.recordedCount} recorded meters; ${took}: ${outcome}`,
+    "payments of facilities are not part of this audit",
+  );
+  return lines.join("\n");
+}

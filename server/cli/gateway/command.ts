@@ -1,0 +1,134 @@
+import { dirname, resolve } from "node:path";
+
+import { Command } from "commander";
+import { isAddress } from "ethers";
+import { Type } from "typebox";
+import { Compile } from "typebox/compile";
+
+import { followWindows } from "../../agent/commitments.ts";
+import type { GatewaySettings } from "../../agent/gateway.ts";
+import type { HostedNode } from "../../agent/host.ts";
+import { toldToEnd } from "../../base/closing.ts";
+import { Failure } from "../../base/failure.ts";
+import { readSettingsFile } from "../../base/jsonFile.ts";
+import { openNodeSigner, type NodeSigner } from "../../keys/nodeSigner.ts";
+import { readSecret } from "../../keys/secrets.ts";
+import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import { devicesOf } from "../agent/command.ts";
+
+const strict = { additionalProperties: false };
+const Id = Type.Integer({ minimum: 0 });
+
+/** The gateway's settings file. Its paths are relative to its folder. docs/ingest.md has an example. */
+const GatewayFile = Type.Object(
+  {
+    chainId: Type.Integer({ minimum: 1 }),
+    telemetry: Type.String(),
+    oracles: Type.Array(Type.String(), { minItems: 1 }),
+    allowPrivate: Type.Optional(Type.Boolean()),
+    listen: Type.Object({ host: Type.String(), port: Type.Integer({ minimum: 0, maximum: 65_535 }) }, strict),
+    tokenFile: Type.Optional(Type.String()),
+    windowsFile: Type.Optional(Type.String()),
+    hostLabels: Type.Optional(Type.Array(Type.String(), { minItems: 1 })),
+    podIsExporters: Type.Optional(Type.Boolean()),
+    closeDelaySec: Type.Optional(Type.Integer({ minimum: 1, maximum: 1800 })),
+    maxDelaySec: Type.Optional(Type.Integer({ minimum: 3600, maximum: 31_536_000 })),
+    journalMiB: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_048_576 })),
+    hosts: Type.Array(
+      Type.Object(
+        {
+          hostname: Type.String({ minLength: 1, maxLength: 253 }),
+          nodeId: Id,
+          lotId: Id,
+          key: Type.String(),
+          keyPasswordFile: Type.Optional(Type.String()),
+          devices: Type.String(),
+          allocation: Type.Union([Type.Literal("pod"), Type.Literal("dedicated")]),
+          maxGapSec: Type.Optional(Type.Integer({ minimum: 1, maximum: 1800 })),
+        },
+        strict,
+      ),
+      { minItems: 1, maxItems: 1024 },
+    ),
+  },
+  strict,
+);
+const validator = Compile(GatewayFile);
+
+/** `rackbond gateway`: signs the readings of several hosts from the metrics that a Prometheus server writes. */
+export function gatewayCommand(): Command {
+  return new Command("gateway")
+    .description(
+      "receive the metrics of several hosts from Prometheus, sign one reading per host and hour, and send it to every oracle",
+    )
+    .requiredOption(
+      "--config <file>",
+      "settings file (JSON) with the hosts, their keys and devices, and the oracles; docs/ingest.md has an example",
+    )
+    .option("--data <folder>", "folder for the gateway's data; only one gateway can use it at a time", ".gateway")
+    .action(async ({ config, data }: { config: string; data: string }) => {
+      const log = (line: string) => process.stderr.write(`rackbond gateway: ${line}\n`);
+      const { settings, signers } = await settingsOf(config, data, log);
+      const { runGateway } = await import("../../agent/gateway.ts"); // an agent does without its web server
+      try {
+        const running = await runGateway(settings);
+        log(`ready for Prometheus remote write at ${running.url}/api/v1/write`);
+        await toldToEnd();
+        await running.stop();
+      } finally {
+        for (const signer of signers) await signer.close();
+      }
+    });
+}
+
+async function settingsOf(
+  file: string,
+  folder: string,
+  log: (line: string) => void,
+): Promise<{ settings: GatewaySettings; signers: NodeSigner[] }> {
+  const given = readSettingsFile(file, validator);
+  const at = (path: string) => resolve(dirname(file), path);
+  if (!isAddress(given.telemetry))
+    throw new Failure("Config_Invalid", `${file}: telemetry must be the address of a contract`);
+  const hostnames = new Set(given.hosts.map(({ hostname }) => hostname));
+  if (hostnames.size !== given.hosts.length)
+    throw new Failure("Config_Invalid", `${file}: the same host is listed twice`);
+  const committed = given.windowsFile === undefined ? {} : { isCommitted: followWindows(at(given.windowsFile), log) };
+  const signers: NodeSigner[] = [];
+  const nodes: HostedNode[] = [];
+  for (const { hostname, nodeId, lotId, key, keyPasswordFile, devices, allocation, maxGapSec = 120 } of given.hosts) {
+    const password = keyPasswordFile === undefined ? {} : { passwordFile: at(keyPasswordFile) };
+    const signer = await openNodeSigner(key, { isProduction: true, ...password }, `the key of ${hostname}`);
+    signers.push(signer);
+    nodes.push({
+      hostname,
+      nodeId: BigInt(nodeId),
+      lotId: BigInt(lotId),
+      allocation,
+      maxGapSec,
+      ...committed,
+      ...(await devicesOf(at(devices), BigInt(nodeId))),
+      sign: (readingHash) => signer.sign(readingHash),
+    });
+  }
+  const settings: GatewaySettings = {
+    nodes,
+    folder,
+    log,
+    listen: given.listen,
+    oracles: given.oracles,
+    domain: readingDomain(BigInt(given.chainId), given.telemetry),
+    token: given.tokenFile === undefined ? undefined : readSecret(at(given.tokenFile), "the token file"),
+    labels: {
+      host: given.hostLabels ?? ["Hostname", "hostname", "instance"],
+      isPodOfExporter: given.podIsExporters ?? false,
+    },
+    isPrivateAllowed: given.allowPrivate ?? false,
+    maxJournalBytes: (given.journalMiB ?? 2048) * 1024 * 1024,
+    closeDelaySec: given.closeDelaySec ?? 60,
+    ...(given.maxDelaySec === undefined ? {} : { maxDelaySec: given.maxDelaySec }),
+    timeoutMs: 10_000,
+    backoffMs: [1_000, 300_000],
+  };
+  return { settings, signers };
+}

@@ -1,0 +1,99 @@
+import { Command } from "commander";
+
+import { openClosing } from "../../base/closing.ts";
+import { loadConfig } from "../../base/config.ts";
+import { SETTINGS } from "../../base/settings.ts";
+import { messageOf } from "../../base/failure.ts";
+import { DAY_ERRAND_COUNT } from "../../keeper/compute/errands.ts";
+import { startKeeper } from "../../keeper/keeper.ts";
+import { GasSigner } from "../../keys/gasSigner.ts";
+import { openSigner } from "../../keys/signer.ts";
+import { feeRulesOf } from "../../chain/fees.ts";
+import { connectChain } from "../../chain/provider.ts";
+import { turnRunner } from "../../chain/turnRunner.ts";
+import { contractsAt } from "../../protocol/contracts.ts";
+import { waitText } from "../../protocol/waits.ts";
+import { wholeOption } from "../commandContext.ts";
+import { deploymentOf, repeating, required } from "../service.ts";
+
+interface Options {
+  readonly every: bigint;
+  readonly errands: bigint;
+  readonly once?: boolean;
+  readonly dryRun?: boolean;
+  readonly json?: boolean;
+}
+
+/** `rackbond keeper`: does what is due and anyone may do, until the process is stopped. */
+export function keeperCommand(): Command {
+  return new Command("keeper")
+    .description(
+      "run everything that is due: record hours, invoice and collect rent, settle the compute market, pay investors, update values, serve the vault, liquidate bad loans",
+    )
+    .addOption(wholeOption("--every <seconds>", "seconds between two checks of what is due", 30n))
+    .addOption(
+      wholeOption(
+        "--errands <count>",
+        "most orders to fill in a day; and as many to close, allocations to assign and refunds to pay",
+        BigInt(DAY_ERRAND_COUNT),
+      ),
+    )
+    .option("--once", "do what is due now, say what is still waiting, and exit")
+    .option("--dry-run", "show once what would be done and what is waiting, but send nothing")
+    .option("--json", "print what was done and what is waiting as lines of JSON")
+    .action(run);
+}
+
+async function run(options: Options): Promise<void> {
+  const config = loadConfig(process.env);
+  const closing = openClosing();
+  try {
+    const deployment = deploymentOf(config);
+    const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
+    const key = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
+    closing.add(() => key.close());
+    const provider = await connectChain(required(config, "rpcUrls"), deployment.chainId, {
+      startBlock: deployment.startBlock,
+    });
+    closing.add(() => provider.destroy());
+    const signer = new GasSigner(key, provider, feeRulesOf(config).maxFeePerGasWei);
+    const runner = turnRunner(signer, provider);
+    const contracts = contractsAt(deployment.addresses, runner);
+    const isDryRun = options.dryRun === true;
+    let failureCount = 0;
+    const onFailure = (subject: string, error: unknown) => {
+      failureCount += 1;
+      process.stderr.write(`rackbond: keeper: ${subject}: ${messageOf(error)}\n`);
+    };
+    const dayErrandCount = Number(options.errands);
+    const keeper = startKeeper(contracts, deployment, { isDryRun, capital: key.address, dayErrandCount, onFailure });
+    const print = (text: string, line: object) => {
+      const json = () =>
+        JSON.stringify(line, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+      process.stdout.write(`${options.json === true ? json() : text}\n`);
+    };
+    let saidBefore = new Set<string>();
+    const turn = async () => {
+      const block = await provider.getBlock("latest");
+      const nowAt = BigInt(block?.timestamp ?? 0);
+      if (typeof block?.hash === "string") await runner.begin(block.hash);
+      const { actions, waiting } = await keeper.run(nowAt);
+      const head = { dryRun: isDryRun, at: nowAt };
+      for (const { verb, subject } of actions)
+        print(`${isDryRun ? "would " : ""}${verb} ${subject}`, { ...head, verb, subject });
+      // A wait that continues unchanged is printed only once.
+      const waits = waiting.map((wait) => ({ waits: waitText(wait), ...wait }));
+      for (const wait of waits) if (!saidBefore.has(wait.waits)) print(`waits: ${wait.waits}`, { ...head, ...wait });
+      saidBefore = new Set(waits.map(({ waits: text }) => text));
+    };
+    if (options.once === true || isDryRun) {
+      await turn();
+      if (failureCount > 0) process.exitCode = 1;
+    } else {
+      process.stderr.write(`rackbond: keeper ${key.address}, every ${options.every} s\n`);
+      await repeating("keeper", turn, Number(options.every) * 1_000);
+    }
+  } finally {
+    await closing.close();
+  }
+}

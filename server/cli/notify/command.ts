@@ -1,0 +1,97 @@
+import { resolve } from "node:path";
+
+import { Command, InvalidArgumentError, Option } from "commander";
+
+import { Failure, messageOf } from "../../base/failure.ts";
+import { takeLock } from "../../base/lock.ts";
+import { messageWith, openOutbox } from "../../notify/outbox.ts";
+import { readNotifySettings, type NotifySettings } from "../../notify/settings.ts";
+import { startWatch } from "../../notify/watch.ts";
+import { wholeNumber } from "../commandContext.ts";
+import { repeating } from "../service.ts";
+
+interface Options {
+  readonly config: string;
+  readonly state: string;
+  readonly every: number;
+  readonly once?: boolean;
+  readonly dryRun?: boolean;
+  readonly test?: boolean;
+}
+
+/** A source may fail in two checks in a row without a message, so that a restart wakes nobody. */
+const PATIENCE_COUNT = 3;
+const log = (line: string) => void process.stderr.write(`rackbond: notify: ${line}\n`);
+
+/** `rackbond notify`: watches an account, facilities and agents, and tells people by webhook and e-mail. */
+export function notifyCommand(): Command {
+  return new Command("notify")
+    .description("watch nodes, bonds, payment dates, covenants, leases and redemptions, and tell by webhook or e-mail")
+    .requiredOption(
+      "--config <file>",
+      "settings file (JSON): what to watch and whom to tell; docs/notify.md has an example",
+    )
+    .option("--state <file>", "file that keeps what was told and what is still to be delivered", "rackbond-notify.json")
+    .addOption(new Option("--every <seconds>", "seconds between two checks").argParser(intervalOf).default(60))
+    .option("--once", "check and tell once, then exit; the exit code is 1 if a message could not be delivered")
+    .option("--dry-run", "print what needs attention now, but tell nobody")
+    .option("--test", "send a test message to every recipient, then exit")
+    .action(run);
+}
+
+async function run(options: Options): Promise<void> {
+  const settings = readNotifySettings(options.config);
+  if (options.test === true && options.dryRun !== true) return sendTests(settings);
+  const check = startWatch(settings.watched, options.once === true || options.dryRun === true ? 1 : PATIENCE_COUNT);
+  if (options.dryRun === true) {
+    const notices = [...(await check()).bySource.values()].flat();
+    const lines = notices.map(({ severity, subject, text }) => `${severity} ${subject}: ${text}`);
+    process.stdout.write(`${lines.join("\n") || "nothing needs attention"}\n`);
+    return;
+  }
+  const file = resolve(options.state);
+  const release = takeLock(`${file}.lock`, {
+    code: "Notify_InUse",
+    what: file,
+    remedy: "stop it, or name another file with --state",
+  });
+  try {
+    const outbox = openOutbox({ ...settings, file, portal: settings.watched.api, log });
+    const turn = async () => {
+      await outbox.take(await check(), Date.now());
+      return await outbox.deliver(Date.now());
+    };
+    if (options.once !== true) {
+      log(`watching ${settings.watched.api.host}, every ${options.every} s`);
+      await repeating("notify", turn, options.every * 1000);
+    } else if ((await turn()) > 0) process.exitCode = 1;
+  } finally {
+    release();
+  }
+}
+
+async function sendTests({ recipients, watched }: NotifySettings): Promise<void> {
+  const text = "This is a test. Notices will reach you in this way.";
+  const test = {
+    id: "test",
+    subject: "Unwatched",
+    severity: "notice",
+    change: "began",
+    text,
+    url: watched.api.href,
+  } as const;
+  const failures: string[] = [];
+  for (const recipient of recipients) {
+    await recipient.send(messageWith([test], Date.now())).then(
+      () => process.stdout.write(`sent to ${recipient.name}\n`),
+      (error: unknown) => failures.push(`cannot reach ${recipient.name}: ${messageOf(error)}`),
+    );
+  }
+  if (failures.length > 0) throw new Failure("Notify_NotDelivered", failures.join("; "));
+}
+
+function intervalOf(text: string): number {
+  const sec = Number(wholeNumber(text));
+  if (sec < 1 || sec > 3600) throw new InvalidArgumentError("give 1 to 3600 seconds");
+  return sec;
+}

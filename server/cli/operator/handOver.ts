@@ -1,0 +1,121 @@
+import { isIP } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { Failure, messageOf } from "../../base/failure.ts";
+import { ask, isOwnHost, isPrivate, outboundUrl } from "../../base/outbound.ts";
+import type { Files } from "../../store/files.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+
+// Sends a lot's published files to the oracles. They store identities that hash to the identity root in the registry, and
+// names that the lot's operator signed.
+
+export interface HandOver {
+  readonly oracles: readonly URL[];
+  readonly files: Pick<Files, "open">;
+  readonly lotId: bigint;
+  readonly identityRoot: Hex;
+  readonly isPrivateAllowed: boolean;
+  readonly onProgress: (line: string) => void;
+  /** How long an oracle is asked again if it does not know the lot yet, is busy, or does not answer. */
+  readonly patienceMs?: number;
+}
+
+const PATIENCE_MS = 90_000;
+const FIRST_WAIT_MS = 500;
+const LONGEST_WAIT_MS = 10_000;
+const TIMEOUT_MS = 300_000;
+const ANSWER_BYTES = 65_536;
+
+/** Parses the addresses of oracles, separated by commas. */
+export function oracleUrls(text = ""): URL[] {
+  const each = text.split(",").map((one) => one.trim());
+  return each
+    .filter((one) => one !== "")
+    .map((one) => outboundUrl(one.endsWith("/") ? one : `${one}/`, "an oracle's address"));
+}
+
+/** Refuses an oracle that will not be asked because its address is private, before anything is sent to the chain. */
+export function requireReachable(oracles: readonly URL[], isPrivateAllowed: boolean): void {
+  const shut = oracles.find(({ hostname }) => {
+    const host = hostname.replace(/^\[|\]$/g, "");
+    return isOwnHost(host) || (isIP(host) !== 0 && isPrivate(host));
+  });
+  if (shut !== undefined && !isPrivateAllowed)
+    throw new Failure("Url_Private", `the oracle ${shut.host} is in a private network; add --allow-private to use it`);
+}
+
+/** Sends the identities to every oracle and returns their answers. Throws at the end if one did not accept them. */
+export async function handOver(handing: HandOver): Promise<("kept" | "known")[]> {
+  const { oracles, files, identityRoot } = handing;
+  if (oracles.length === 0) return [];
+  const pieces: string[] = [];
+  for await (const line of files.open("identities", identityRoot)) pieces.push(`${line}\n`);
+  return await handFile("identities", Buffer.from(pieces.join("")), handing);
+}
+
+type Handed = "identities" | "boards";
+
+const WORDS: Readonly<Record<Handed, string>> = { identities: "identities", boards: "names of the boards" };
+
+/** Sends a file to every oracle and returns their answers. Throws at the end if one of them did not accept it. */
+export async function handFile(
+  kind: Handed,
+  body: Buffer,
+  handing: Omit<HandOver, "files">,
+): Promise<("kept" | "known")[]> {
+  const { oracles, lotId, identityRoot, onProgress } = handing;
+  const answers = await Promise.all(
+    oracles.map(async (oracle) => {
+      try {
+        const outcome = await hand(oracle, kind, body, handing);
+        onProgress(kind === "identities" ? `${oracle.host}: ${outcome}` : `${oracle.host}: ${WORDS[kind]} ${outcome}`);
+        return outcome;
+      } catch (error) {
+        onProgress(`${oracle.host} did not take the ${WORDS[kind]}: ${messageOf(error)}`);
+        return undefined;
+      }
+    }),
+  );
+  const taken = answers.filter((answer) => answer !== undefined);
+  const missingCount = answers.length - taken.length;
+  if (missingCount > 0) throw new Refusal("Operator_NotHandedOver", { lotId, identityRoot, missingCount });
+  return taken;
+}
+
+async function hand(
+  oracle: URL,
+  kind: Handed,
+  body: Buffer,
+  handing: Omit<HandOver, "files">,
+): Promise<"kept" | "known"> {
+  const { identityRoot, isPrivateAllowed, patienceMs = PATIENCE_MS } = handing;
+  const url = new URL(`v1/files/${kind}/${identityRoot}`, oracle);
+  const untilMs = Date.now() + patienceMs;
+  const headers = { "content-type": "application/x-ndjson" };
+  for (let waitMs = FIRST_WAIT_MS; ; waitMs = Math.min(2 * waitMs, LONGEST_WAIT_MS)) {
+    const isLast = Date.now() + waitMs > untilMs;
+    try {
+      const outbound = { method: "PUT" as const, headers, body, timeoutMs: TIMEOUT_MS, limitBytes: ANSWER_BYTES };
+      const answer = await ask(url, { ...outbound, isPrivateAllowed });
+      const { outcome, code, detail } = answered(answer.body);
+      if (answer.status === 200 && (outcome === "kept" || outcome === "known")) return outcome;
+      const isForLater = code === "Lot_Unknown" || answer.status === 429 || answer.status >= 500;
+      if (isLast || !isForLater) throw new Refusal("Operator_NotTaken", { status: answer.status, code, detail });
+    } catch (error) {
+      const isAway = error instanceof Failure && error.code === "Url_NoAnswer";
+      if (isLast || !isAway) throw error;
+    }
+    await sleep(waitMs);
+  }
+}
+
+function answered(body: Buffer): { outcome?: unknown; code: string; detail: string } {
+  try {
+    const { outcome, code, detail } = JSON.parse(body.toString("utf8")) as Record<string, unknown>;
+    const text = (value: unknown) => (typeof value === "string" ? value.slice(0, 300) : "");
+    return { outcome, code: text(code), detail: text(detail) };
+  } catch {
+    return { code: "", detail: "the answer is not JSON" };
+  }
+}

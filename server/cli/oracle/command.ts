@@ -1,0 +1,167 @@
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+import { Command } from "commander";
+
+import { buildApp, listen } from "../../api/app.ts";
+import { chainClock, systemClock } from "../../base/clock.ts";
+import type { Closing } from "../../base/closing.ts";
+import type { Config } from "../../base/config.ts";
+import { SETTINGS } from "../../base/settings.ts";
+import { Failure } from "../../base/failure.ts";
+import { openEvidenceIntake } from "../../ingest/evidenceIntake.ts";
+import { openIntake } from "../../ingest/intake.ts";
+import { openOracleHost } from "../../oracle/oracleHost.ts";
+import { epochOfCall } from "../../oracle/filing.ts";
+import { feeRulesOf } from "../../chain/fees.ts";
+import { finalityOf } from "../../chain/finality.ts";
+import { paceOf } from "../../chain/pace.ts";
+import { startTransmitter } from "../../chain/transmit.ts";
+import { GasSigner } from "../../keys/gasSigner.ts";
+import { markedSigner } from "../../keys/marks.ts";
+import { openSigner } from "../../keys/signer.ts";
+import { openIdentityIntake } from "../../ingest/identityIntake.ts";
+import { openNameIntake } from "../../ingest/nameIntake.ts";
+import { namesDomain } from "../../protocol/audit/signedNames.ts";
+import { peerClient } from "../../oracle/peerClient.ts";
+import { contractsAfter } from "../../chain/contractsAt.ts";
+import { openProofs } from "../../readmodel/telemetry/proofIndexes.ts";
+import { readModel } from "../../readmodel/readmodel.ts";
+import { parseMethodology, type Methodology } from "../../protocol/telemetry/methodology.ts";
+import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import { domainOf, domainSeparator } from "../../protocol/typed.ts";
+import { MARK_FILE, deploymentOf, filesFolderOf, readText, required, running, storeOf } from "../service.ts";
+
+const STEP_EVERY_MS = 500;
+/** How often an outbox without open calls looks whether a re-org took an old one back. */
+const IDLE_MS = 600_000;
+/** Rows in the database name their oracle by number. This process runs only one. */
+const ORACLE_ID = 0;
+
+/** `rackbond oracle`: runs one of the n oracles until the process is stopped. */
+export function oracleCommand(): Command {
+  return new Command("oracle")
+    .description(
+      "run one oracle: it accepts readings, agrees on reports with the other oracles and sends them to the chain",
+    )
+    .action(run);
+}
+
+async function run(): Promise<void> {
+  await running("oracle", startServing);
+}
+
+async function startServing(config: Config, closing: Closing): Promise<string> {
+  const deployment = deploymentOf(config);
+  const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
+  const report = await openSigner(required(config, "reportKey"), rules, SETTINGS.reportKey.env);
+  closing.add(() => report.close());
+  const gas = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
+  closing.add(() => gas.close());
+  if (gas.address === report.address)
+    throw new Failure("Config_SameKey", `the report key and the gas key are both ${gas.address}; use two keys`);
+  const peers = required(config, "peerUrls")
+    .split(",")
+    .map((url) => peerClient({ url, timeoutMs: config.roundMs }));
+  const { dataDir } = config;
+  const oracleHost = await openOracleHost({
+    deployment,
+    rpcUrl: required(config, "rpcUrls"),
+    store: storeOf(config),
+    filesFolder: filesFolderOf(config),
+    methodology: readMethodology(config),
+    peers: () => peers,
+  });
+  closing.add(() => oracleHost.close());
+  const { store, provider, contracts, follower, files } = oracleHost;
+
+  const separator = domainSeparator(domainOf(await contracts.telemetry.eip712Domain()));
+  const marked = markedSigner(report, join(dataDir, MARK_FILE), separator);
+  closing.add(() => marked.close());
+  const offsetSec = Number(config.clockOffsetSec);
+  const clock =
+    config.clock === "chain" ? chainClock(() => oracleHost.followedAt(), offsetSec) : systemClock(offsetSec);
+  const pace = await paceOf(provider, deployment.chainId, config.pollSec);
+  const transmitter = startTransmitter(store, new GasSigner(gas, provider), provider, {
+    ...feeRulesOf(config),
+    ...finalityOf(pace.blockMs, config),
+    blockMs: pace.blockMs,
+    idleMs: pace.isLocal ? 0 : IDLE_MS,
+    isEffective: async ({ key }, blockTag) => (await contracts.telemetry.lastEpoch({ blockTag })) >= epochOfCall(key),
+    log: (line) => app.log.warn(line),
+  });
+  const warn = (what: string) => (error: unknown) => app.log.warn({ err: error }, what);
+  const oracle = oracleHost.startOracle({
+    oracleId: ORACLE_ID,
+    signer: marked,
+    clock,
+    transmitter,
+    graceSec: BigInt(config.graceSec),
+    skewSec: BigInt(config.skewSec),
+    roundMs: config.roundMs,
+    turnSec: config.turnSec,
+    onRefusal: (refusal) => app.log.warn({ code: refusal.code, facts: shown(refusal.facts) }, refusal.message),
+    onError: (error) => warn("a step of the oracle failed; trying again")(error),
+  });
+  const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
+  const sources = readModel({
+    store,
+    follower,
+    deployment,
+    files,
+    provider,
+    proofs: openProofs({ files, domain }),
+    contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
+  });
+  const identities = openIdentityIntake({ db: store.db, files });
+  const names = openNameIntake({
+    db: store.db,
+    files,
+    domain: namesDomain(deployment.chainId, deployment.addresses.registry),
+  });
+  const evidence = await openEvidenceIntake({ db: store.db, folder: join(dataDir, "evidence"), domain });
+  const intake = openIntake({
+    store,
+    registry: oracleHost.registry,
+    oracleIds: [ORACLE_ID],
+    domain,
+    now: () => clock.now(),
+    window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: BigInt(config.skewSec) },
+    threadCount: config.ingestThreads,
+    readingsPerMinute: config.readingsPerMinute,
+    nodeBurstCount: config.nodeBurstCount,
+    waitingBytes: config.ingestBytes,
+    log: (line) => app.log.warn(line),
+  });
+  closing.add(() => intake.stop());
+  const app = await buildApp({
+    config,
+    sources: { ...sources, readings: intake, identities, names, evidence },
+    peers: { peer: oracle.peer, files },
+  });
+  closing.add(() => app.close());
+  closing.add(() => transmitter.stop());
+  closing.add(() => oracle.stop());
+  const url = await listen(app, config.host, config.port);
+  const follow = () => follower.catchUp().catch(warn("cannot read new blocks from the chain; trying again"));
+  await follow();
+  follower.afterEach(() => {
+    oracle.wake();
+    return Promise.resolve();
+  });
+  follower.start(pace.followMs, warn("cannot read new blocks from the chain; trying again"));
+  transmitter.start(pace.outboxMs);
+  oracle.start(STEP_EVERY_MS);
+  return url;
+}
+
+function readMethodology(config: Config): Methodology {
+  const file = config.methodologyFile ?? join(dirname(required(config, "deploymentFile")), "methodology.json");
+  if (!existsSync(file))
+    throw new Failure("Config_Missing", `set ${SETTINGS.methodologyFile.env}, or add the missing file ${file}`);
+  return parseMethodology(readText(file, SETTINGS.methodologyFile.env).trim());
+}
+
+function shown(facts: Readonly<Record<string, unknown>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, String(value)]));
+}

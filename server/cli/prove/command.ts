@@ -1,0 +1,254 @@
+import { readFile } from "node:fs/promises";
+import { resolve } from "node:path";
+
+import { Command, Option } from "commander";
+import { getAddress } from "ethers";
+
+import { openClosing } from "../../base/closing.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { GasSigner } from "../../keys/gasSigner.ts";
+import { connectChain } from "../../chain/provider.ts";
+import { chainReader } from "../../chain/chainReader.ts";
+import { fileSources } from "../../store/fileSources.ts";
+import { contractsAt } from "../../protocol/contracts.ts";
+import type { Deployment } from "../../protocol/deployment.ts";
+import { textOf as textOfFile } from "../../protocol/files/text.ts";
+import { registryClock } from "../../protocol/audit/registryHistory.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import { moneyTextOf } from "../auditor/money.ts";
+import { deploymentIn, epochIn } from "../audit/command.ts";
+import { feeRules, openGasKey } from "../gasKey.ts";
+import { claimedBoards, claimText, type BoardClaims } from "./claims.ts";
+import { duplicates, owedSlashes, rootedLots } from "./duplicates.ts";
+import { reportFaults, type Found } from "./search.ts";
+import { openSender, type Sender } from "../sender.ts";
+
+// `rackbond prove`: finds the faults that the chain decides (docs/telemetry.md §7) in its events and transactions and
+// in published files, and sends the proofs.
+
+/** What is searched, and who sends the proofs. */
+export interface ProveRequest {
+  readonly deployment: Deployment;
+  readonly rpcUrl: string;
+  readonly sources: readonly string[];
+  readonly isPrivateAllowed: boolean;
+  readonly fromEpoch?: bigint;
+  readonly toEpoch?: bigint;
+  /** Inputs of `submit` that are not on-chain. */
+  readonly inputs: readonly string[];
+  /** Sends the proofs. Without it, the chain is only asked whether it would accept them. */
+  readonly sender?: Sender;
+  /** Gets the bounties; by default the treasury. */
+  readonly bountyTo?: string;
+  /** Called before each proof is sent, with what it shows and whom it punishes. */
+  readonly onSending?: (line: string) => void;
+}
+
+/**
+ * `open`: the chain would accept the proof · `sent` · `proven`: before this run · `refused`: the chain rejects the
+ * proof.
+ */
+export type FaultStatus = "open" | "sent" | "proven" | "refused";
+
+/** A fault, and the result of its proof. */
+export interface ProvenFault extends Omit<Found, "trial"> {
+  readonly status: FaultStatus;
+  /** Whom the proof punishes and by how much, if the chain accepts it. */
+  readonly punishes?: string;
+  /** The chain's reason for rejecting the proof. */
+  readonly refusal?: string;
+}
+
+export interface ProveResult extends BoardClaims {
+  readonly faults: readonly ProvenFault[];
+  /** Reports that could not be searched for faults, and why. */
+  readonly unseen: readonly string[];
+  readonly reportCount: number;
+}
+
+const BEFORE = new Set(["Faults_AlreadyProven", "Registry_Frozen"]);
+
+/** Searches for faults and tries each proof on the chain. If there is a sender, it sends the proofs. */
+export async function prove(request: ProveRequest): Promise<ProveResult> {
+  const { deployment, rpcUrl } = request;
+  const events = await chainReader({ rpcUrl, deployment }).events(() => undefined);
+  const files = await fileSources(request);
+  const provider = await connectChain(rpcUrl, deployment.chainId, { startBlock: deployment.startBlock });
+  const unseen: string[] = [];
+  const faults: ProvenFault[] = [];
+  let claimed: BoardClaims;
+  try {
+    const registry = registryClock(events.filter(({ contract }) => contract === "registry"));
+    registry.moveTo(events.at(-1)?.blockAt ?? 0n);
+    const contracts = contractsAt(deployment.addresses, provider);
+    const treasury = await contracts.bonds.treasury();
+    const search = {
+      ...request,
+      events,
+      files,
+      provider,
+      registry,
+      unseen,
+      bountyTo: request.bountyTo ?? treasury,
+      moneyText: await moneyTextOf(contracts, deployment.addresses.asset),
+      nameOf: (account: string) => (account === treasury ? "the treasury" : account),
+    };
+    const lots = await rootedLots(search);
+    const found = [
+      ...(await reportFaults(search)),
+      ...(await owedSlashes(search)),
+      ...(await duplicates(search, lots)),
+    ];
+    for (const one of found) faults.push(await settle(one, request));
+    claimed = await claimedBoards(search, lots);
+  } finally {
+    provider.destroy();
+  }
+  const reportCount = events.filter(({ name }) => name === "Submitted").length;
+  return { faults, unseen, reportCount, ...claimed };
+}
+
+/** Says what a proof does and sends it, or without a sender only reports it as open. */
+async function settle({ trial, ...fault }: Found, { sender, onSending }: ProveRequest): Promise<ProvenFault> {
+  const tried = await trial();
+  if (tried instanceof Refusal)
+    return BEFORE.has(tried.code)
+      ? { ...fault, status: "proven" }
+      : { ...fault, status: "refused", refusal: tried.message };
+  const { punishes, calls } = tried;
+  if (sender === undefined) return { ...fault, status: "open", punishes };
+  onSending?.(`sending a proof: ${fault.says}; it ${punishes}`);
+  for (const call of calls) await sender.send(call);
+  return { ...fault, status: "sent", punishes };
+}
+
+interface Given {
+  deployment: string;
+  rpc: string;
+  files: string[];
+  from?: string;
+  to?: string;
+  inputs?: string[];
+  gasKey?: string;
+  bountyTo?: string;
+  state: string;
+  allowPrivate?: boolean;
+  dryRun?: boolean;
+  json?: boolean;
+}
+
+/** `rackbond prove`. */
+export function proveCommand(): Command {
+  return new Command("prove")
+    .description("find faults that the chain can punish; with a gas key, send the proofs")
+    .addOption(new Option("--deployment <file>", "deployment file").env("RACKBOND_DEPLOYMENT").makeOptionMandatory())
+    .addOption(
+      new Option("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")
+        .env("RACKBOND_RPC_URL")
+        .makeOptionMandatory(),
+    )
+    .requiredOption("--files <source...>", "source of the published files: addresses of oracles, or a folder")
+    .option("--from <epoch>", "first epoch to search")
+    .option("--to <epoch>", "last epoch to search")
+    .option(
+      "--inputs <file...>",
+      "files with the input data (hex) of signed reports that were not sent to the chain, to find oracles that signed twice",
+    )
+    .addOption(
+      new Option("--gas-key <uri>", "URI of the key that sends the proofs; without it, they are only tested").env(
+        "RACKBOND_GAS_KEY",
+      ),
+    )
+    .option("--bounty-to <address>", "address that receives the bounties; default: the treasury")
+    .option(
+      "--state <file>",
+      "file that keeps unfinished transactions, so that an interrupted command can be run again",
+      "rackbond-prove.json",
+    )
+    .option("--allow-private", "allow files from this machine and from private networks")
+    .option("--dry-run", "test the proofs, but send nothing")
+    .option("--json", "print the result as JSON")
+    .action(run);
+}
+
+async function run(given: Given, command: Command): Promise<void> {
+  const deployment = deploymentIn(given.deployment);
+  const request: ProveRequest = {
+    deployment,
+    rpcUrl: given.rpc,
+    sources: given.files,
+    isPrivateAllowed: given.allowPrivate === true,
+    ...(given.from === undefined ? {} : { fromEpoch: epochIn(given.from) }),
+    ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
+    ...(given.bountyTo === undefined ? {} : { bountyTo: addressIn(given.bountyTo) }),
+    inputs: await Promise.all((given.inputs ?? []).map(inputIn)),
+    ...(given.json === true ? {} : { onSending: (line: string) => process.stderr.write(`${line}\n`) }),
+  };
+  const closing = openClosing();
+  try {
+    let result: ProveResult;
+    const key = given.gasKey === undefined ? undefined : await openGasKey(given.gasKey, command);
+    closing.add(() => key?.close());
+    if (key === undefined || given.dryRun === true) result = await prove(request);
+    else {
+      const { chainId } = deployment;
+      const provider = await connectChain(given.rpc, chainId, { startBlock: deployment.startBlock });
+      closing.add(() => provider.destroy());
+      const stateFile = resolve(given.state);
+      const sender = openSender({
+        provider,
+        signer: new GasSigner(key),
+        chainId,
+        stateFile,
+        confirmationCount: 1,
+        ...feeRules(),
+      });
+      closing.add(() => sender.close());
+      await sender.resume();
+      result = await prove({ ...request, sender });
+    }
+    process.stdout.write(`${given.json === true ? jsonOf(result) : textOf(result)}\n`);
+    const { withoutNames } = result;
+    if (withoutNames.length > 0 && given.json !== true)
+      process.stderr.write(
+        `lots ${withoutNames.join(", ")} were compared only by the names under which their boards are registered, ` +
+          "because no source has the other names of these boards\n",
+      );
+    const isLeft = result.faults.some(({ status }) => status === "open") || result.unseen.length > 0;
+    if (isLeft) process.exitCode = 1;
+  } finally {
+    await closing.close();
+  }
+}
+
+async function inputIn(file: string): Promise<string> {
+  try {
+    return textOfFile(await readFile(file))
+      .trim()
+      .toLowerCase();
+  } catch (error) {
+    throw new Failure("Config_NoInput", `cannot read ${file}: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+function addressIn(text: string): string {
+  try {
+    return getAddress(text);
+  } catch (error) {
+    throw new Failure("Config_NoAddress", `--bounty-to ${text.slice(0, 50)} is not an address`, { cause: error });
+  }
+}
+
+function jsonOf(result: ProveResult): string {
+  return JSON.stringify(result, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+}
+
+function textOf({ faults, unseen, reportCount, claims }: ProveResult): string {
+  const lines = faults.map(({ status, epoch, says, refusal, punishes }) => {
+    const where = epoch === undefined ? "" : `epoch ${epoch}: `;
+    const whom = punishes === undefined ? "" : `: ${punishes}`;
+    return `${status}: ${where}${says}${whom}${refusal === undefined ? "" : ` (${refusal})`}`;
+  });
+  lines.push(...unseen.map((text) => `not checked: ${text}`), ...claims.map(claimText));
+  return [...lines, `${reportCount} reports, ${faults.length} faults, ${unseen.length} not checked`].join("\n");
+}

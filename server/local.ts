@@ -1,0 +1,367 @@
+import type { KeyObject } from "node:crypto";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { SigningKey, Wallet, type JsonRpcProvider, type TransactionReceipt } from "ethers";
+
+import { buildApp, listen } from "./api/app.ts";
+import { demoBar } from "./api/routes/demo.ts";
+import { startAgentHost, type AgentHost } from "./agent/host.ts";
+import type { Allocation } from "./agent/node.ts";
+import { chainClock } from "./base/clock.ts";
+import { openClosing } from "./base/closing.ts";
+import { loadConfig } from "./base/config.ts";
+import { signReading } from "./attestation/nodekey.ts";
+import { openEvidenceIntake } from "./ingest/evidenceIntake.ts";
+import { openIntake } from "./ingest/intake.ts";
+import type { KeeperAction } from "./keeper/action.ts";
+import { startKeeper } from "./keeper/keeper.ts";
+import type { Oracle } from "./oracle/oracle.ts";
+import { openOracleHost, type OracleHost } from "./oracle/oracleHost.ts";
+import { feeRulesOf } from "./chain/fees.ts";
+import { startTransmitter } from "./chain/transmit.ts";
+import { markedSigner } from "./keys/marks.ts";
+import { memorySigner } from "./keys/signer.ts";
+import { contractsAfter } from "./chain/contractsAt.ts";
+import { headBlock } from "./chain/events.ts";
+import { isLocalChain } from "./chain/pace.ts";
+import { placeOf } from "./chain/registry.ts";
+import type { FiledReport } from "./chain/telemetryHead.ts";
+import { openIdentityIntake } from "./ingest/identityIntake.ts";
+import { openNameIntake } from "./ingest/nameIntake.ts";
+import { namesDomain } from "./protocol/audit/signedNames.ts";
+import type { Peer } from "./oracle/peers.ts";
+import { openCapital } from "./readmodel/capital.ts";
+import { readModel } from "./readmodel/readmodel.ts";
+import { openProofs } from "./readmodel/telemetry/proofIndexes.ts";
+import type { StoreOptions } from "./store/store.ts";
+import type { DemoDesk } from "./protocol/api/demo.ts";
+import type { Hex } from "./protocol/bytes.ts";
+import { contractsAt, type Contracts } from "./protocol/contracts.ts";
+import type { Deployment } from "./protocol/deployment.ts";
+import type { SiteFactors } from "./protocol/telemetry/lot.ts";
+import { readingDomain, type SignedReadingJson } from "./protocol/telemetry/reading.ts";
+import { Refusal } from "./protocol/refusal.ts";
+import { MILLI, epochEndAt } from "./protocol/units.ts";
+import { openQueue } from "./base/queue.ts";
+
+export { connectChain } from "./chain/provider.ts";
+
+/** A GPU host whose agent runs in this program. */
+export interface LocalHost {
+  readonly hostname: string;
+  readonly nodeId: bigint;
+  readonly key: KeyObject;
+  readonly allocation: Allocation;
+  readonly maxGapSec: number;
+}
+
+export interface ProgramOptions {
+  readonly deployment: Deployment;
+  readonly rpcUrl: string;
+  readonly store: StoreOptions;
+  /**
+   * Private keys on secp256k1: those that sign reports, the one that pays for reports, the one that pays for the
+   * keeper.
+   */
+  readonly oracleKeys: readonly string[];
+  readonly transmitterKey: string;
+  readonly keeperKey: string;
+  readonly factors: SiteFactors;
+  readonly agents: readonly LocalHost[];
+  /** The API's address. It overrides the settings. Port 0 takes any free port. */
+  readonly api: { readonly host?: string; readonly port?: number };
+  /** Called if a contract refuses the keeper something of one subject. Without it, the error ends the turn. */
+  readonly onKeeperFailure?: ((subject: string, error: unknown) => void) | undefined;
+  /** The demo of the main job. The API serves it only where settings and chain allow one. */
+  readonly demo?: DemoDesk | undefined;
+}
+
+/** An epoch whose report is on-chain, and what the oracles refused before that. */
+export interface ClosedEpoch extends FiledReport {
+  readonly refusals: readonly Refusal[];
+  readonly receipt: TransactionReceipt;
+  /** The number of readings of this program's agents. */
+  readonly readings: number;
+}
+
+/** The agents, the oracles (four of them), the keeper and the API in one process. The caller drives the clock. */
+export interface Program {
+  readonly apiUrl: string;
+  readonly provider: JsonRpcProvider;
+  readonly contracts: Contracts;
+  /** Why the API does not serve the demo that it was given. */
+  readonly demoBar: string | undefined;
+  /** Starts the agent of one more host. Returns false if it runs already, or if the oracles do not know its devices. */
+  addAgent(host: LocalHost): Promise<boolean>;
+  /**
+   * Passes a scrape, and the wall meter if there is one, to a host's agent. Ignores hosts whose agent is not in this
+   * program.
+   */
+  observe(hostname: string, text: string, atSec: number, wallEnergyMJ?: bigint): Promise<void>;
+  /**
+   * Closes the epoch after the newest on-chain: agents sign, every oracle takes the readings, a quorum signs the
+   * report.
+   */
+  closeEpoch(receivedAt: bigint): Promise<ClosedEpoch>;
+  /** Lets the keeper do what is due at a chain time. */
+  keep(nowAt: bigint): Promise<readonly KeeperAction[]>;
+  /** The epoch that is closed next. */
+  nextEpoch(): bigint;
+  /**
+   * Reads the chain up to its head, so that the API serves the newest data. That also happens by itself, a little
+   * later.
+   */
+  follow(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+const FOLLOW_EVERY_MS = 1_000;
+const STEP_EVERY_MS = 250;
+/** All oracles are in this process. One that does not answer within a second will not answer at all. */
+const ROUND_MS = 1_000;
+const TURN_SEC = 2;
+const CLOSE_MS = 60_000;
+
+export async function startProgram(options: ProgramOptions): Promise<Program> {
+  const { deployment, onKeeperFailure } = options;
+  const { addresses } = deployment;
+  const { dataDir } = options.store;
+  const { host, port } = options.api;
+  const config = loadConfig(process.env, {
+    dataDir,
+    rpcUrls: options.rpcUrl,
+    ...(host === undefined ? {} : { host }),
+    ...(port === undefined ? {} : { port: String(port) }),
+  });
+  const { databaseUrl, postgresDir, statementTimeoutMs } = config;
+  const closing = openClosing();
+  try {
+    let peers: readonly Peer[] = [];
+    const oracleHost = await openOracleHost({
+      deployment,
+      rpcUrl: options.rpcUrl,
+      filesFolder: join(dataDir, "files"),
+      store: { databaseUrl, postgresDir, statementTimeoutMs, ...options.store },
+      methodology: { factors: options.factors, exceptions: new Map() },
+      peers: () => peers,
+    });
+    closing.add(() => oracleHost.close());
+    const { store, provider, follower, files } = oracleHost;
+    await follower.catchUp();
+    const contracts = contractsAt(addresses, new Wallet(options.keeperKey, provider));
+    const domain = readingDomain(BigInt(deployment.chainId), addresses.telemetry);
+    const transmitter = startTransmitter(
+      store,
+      new Wallet(options.transmitterKey, provider),
+      provider,
+      feeRulesOf(config),
+    );
+    await transmitter.resume();
+    await follower.catchUp();
+
+    let { lastEpoch } = await oracleHost.head();
+    // Oracles may report an hour only when the agents' readings of it have arrived, not as soon as its last block
+    // exists.
+    let openUntilAt = epochEndAt(lastEpoch);
+    const openedAt = () => (oracleHost.followedAt() < openUntilAt ? oracleHost.followedAt() : openUntilAt);
+
+    const refusals: Refusal[] = [];
+    let failed: unknown;
+    const oracles = options.oracleKeys
+      .map((key) => memorySigner(new SigningKey(key)))
+      .sort((a, b) => (a.address.toLowerCase() < b.address.toLowerCase() ? -1 : 1))
+      .map((signer, oracleId) => {
+        const marked = markedSigner(signer, join(dataDir, `oracle-${oracleId}.mark`));
+        closing.add(() => marked.close());
+        return oracleHost.startOracle({
+          oracleId,
+          signer: marked,
+          transmitter,
+          clock: chainClock(openedAt),
+          graceSec: 0n,
+          skewSec: 0n,
+          roundMs: ROUND_MS,
+          turnSec: TURN_SEC,
+          onRefusal: (refusal) => refusals.push(refusal),
+          onError: (error) => (failed = error),
+        });
+      });
+    peers = oracles.map(({ peer }) => peer);
+    for (const oracle of oracles) {
+      closing.add(() => oracle.stop());
+      oracle.start(STEP_EVERY_MS);
+    }
+    const keeper = startKeeper(contracts, deployment, onKeeperFailure && { onFailure: onKeeperFailure });
+    const agentOf = new Map<string, AgentHost>();
+    const addAgents = async (hosts: readonly LocalHost[], folder: string) => {
+      const agents = await startAgents(hosts, oracleHost, domain, join(dataDir, folder));
+      closing.add(() => agents.close());
+      for (const { hostname } of hosts) agentOf.set(hostname, agents);
+    };
+    await addAgents(options.agents, "agents");
+    const queue = openQueue(); // one epoch is closed at a time
+
+    const sources = readModel({
+      store,
+      follower,
+      deployment,
+      files,
+      provider,
+      proofs: openProofs({ files, domain }),
+      contractsAfter: (block) => contractsAfter(provider, addresses, block),
+    });
+    const nowAt = async () => (await headBlock(store.db))?.time ?? 0n;
+    const identities = openIdentityIntake({ db: store.db, files });
+    const names = openNameIntake({
+      db: store.db,
+      files,
+      domain: namesDomain(deployment.chainId, deployment.addresses.registry),
+    });
+    const evidence = await openEvidenceIntake({ db: store.db, folder: join(dataDir, "evidence"), domain });
+    const intake = openIntake({
+      store,
+      registry: oracleHost.registry,
+      oracleIds: oracles.map(({ oracleId }) => oracleId),
+      domain,
+      window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: 0n },
+      threadCount: 0,
+      readingsPerMinute: config.readingsPerMinute,
+      nodeBurstCount: config.nodeBurstCount,
+      waitingBytes: config.ingestBytes,
+      now: nowAt,
+      log: (line) => app.log.warn(line),
+    });
+    closing.add(() => intake.stop());
+    const capital = openCapital({
+      store,
+      provider,
+      deployment,
+      files,
+      follower,
+      registry: oracleHost.registry,
+      takesSignature: (...asked) => sources.takesSignature(...asked),
+    });
+    const bar = options.demo && demoBar(config, isLocalChain(deployment.chainId));
+    const app = await buildApp({
+      config,
+      demo: bar === undefined ? options.demo : undefined,
+      sources: { ...sources, readings: intake, identities, names, evidence, capital },
+    });
+    closing.add(() => app.close());
+    const apiUrl = await listen(app, config.host, config.port);
+    follower.start(FOLLOW_EVERY_MS, (error) =>
+      app.log.warn({ err: error }, "cannot read new blocks from the chain; trying again"),
+    );
+
+    /** Waits until the report of an epoch is on-chain, and returns it. */
+    const reported = async (epoch: bigint): Promise<FiledReport> => {
+      await follower.catchUp();
+      const deadlineMs = Date.now() + CLOSE_MS;
+      for (;;) {
+        const { newest, lastEpoch: last } = await oracleHost.head();
+        if (newest !== undefined && last >= epoch) return newest;
+        if (Date.now() > deadlineMs) {
+          if (failed instanceof Error) throw failed;
+          throw new Refusal("Epoch_NotReported", { epoch, waitedMs: CLOSE_MS });
+        }
+        for (const oracle of oracles) oracle.wake();
+        await sleep(2);
+      }
+    };
+
+    return {
+      apiUrl,
+      provider,
+      contracts,
+      demoBar: bar,
+      async addAgent(local) {
+        if (agentOf.has(local.hostname)) return false;
+        await follower.catchUp();
+        try {
+          await addAgents([local], `agent-${local.nodeId}`);
+          return true;
+        } catch (error) {
+          if (error instanceof Refusal && error.code === "Directory_UnknownNode") return false;
+          throw error;
+        }
+      },
+      async observe(hostname, text, atSec, wallEnergyMJ) {
+        await agentOf.get(hostname)?.take(hostname, BigInt(atSec) * MILLI, text, wallEnergyMJ);
+      },
+      closeEpoch: (receivedAt) =>
+        queue.run(async () => {
+          const epoch = lastEpoch + 1n;
+          failed = undefined;
+          const allAgents = new Set(agentOf.values());
+          const batch: SignedReadingJson[] = [];
+          for (const agents of allAgents) {
+            await agents.closeEpoch(epoch);
+            batch.push(...(await readingsOf(agents, epoch)));
+          }
+          await Promise.all(oracles.map((oracle) => oracle.catchUp()));
+          refusals.push(...(await ingestEverywhere(oracles, batch, receivedAt)));
+          openUntilAt = epochEndAt(epoch);
+          const filed = await reported(epoch);
+          lastEpoch = epoch;
+          for (const { spool } of allAgents) for (const closeIndex of spool.closes()) spool.remove(closeIndex);
+          const receipt = await provider.getTransactionReceipt(filed.transactionHash);
+          if (receipt === null) throw new Refusal("Epoch_NoReceipt", { epoch, txHash: filed.transactionHash });
+          return { ...filed, receipt, refusals: refusals.splice(0), readings: batch.length };
+        }),
+      keep: async (nowAt) => (await keeper.run(nowAt)).actions,
+      nextEpoch: () => lastEpoch + 1n,
+      follow: () => follower.catchUp(),
+      stop: () => closing.close(),
+    };
+  } catch (error) {
+    await closing.close();
+    throw error;
+  }
+}
+
+/** The agents of this program's hosts, each with the indexes of its boards in the lot. */
+async function startAgents(
+  hosts: readonly LocalHost[],
+  oracleHost: OracleHost,
+  domain: Hex,
+  folder: string,
+): Promise<AgentHost> {
+  const directory = await oracleHost.registry.at((await oracleHost.head()).block.time);
+  const nodes = hosts.map(({ key, ...host }) => ({
+    ...host,
+    ...placeOf(directory, host.nodeId),
+    sign: (hash: Hex) => Promise.resolve(signReading(key, hash)),
+  }));
+  return startAgentHost({ folder, domain, nodes });
+}
+
+/** The local agents' readings of an epoch that is not reported yet, also those signed before a restart. */
+async function readingsOf({ spool }: AgentHost, epoch: bigint): Promise<SignedReadingJson[]> {
+  const readings: SignedReadingJson[] = [];
+  for (const closeIndex of spool.closes()) {
+    for await (const signed of spool.read(closeIndex)) {
+      if (BigInt(signed.reading.epoch) === epoch) readings.push(signed);
+    }
+  }
+  return readings;
+}
+
+/**
+ * Passes the readings to every oracle, which verifies and stores them itself. Returns what the first oracle refused
+ * instead of throwing it: somebody with a node's key can make our agent's reading the second of its epoch, and that
+ * must not stop the other nodes' readings.
+ */
+async function ingestEverywhere(
+  oracles: readonly Oracle[],
+  batch: SignedReadingJson[],
+  receivedAt: bigint,
+): Promise<Refusal[]> {
+  const [results = []] = await Promise.all(oracles.map((oracle) => oracle.ingest(batch, receivedAt)));
+  return results.flatMap((ingested, place) => {
+    if (ingested.outcome === "refused") return [ingested.refusal];
+    if (ingested.outcome !== "equivocation") return [];
+    const { nodeId = "", epoch = "" } = batch[place]?.reading ?? {};
+    return [new Refusal("Reading_Equivocation", { nodeId, epoch })];
+  });
+}

@@ -1,0 +1,220 @@
+import { MaxUint256 } from "ethers";
+
+import { FACILITY_STATES } from "../server/protocol/deal.ts";
+import { DAY_SEC, YEAR_SEC } from "../server/protocol/seconds.ts";
+import { BPS } from "../server/protocol/units.ts";
+import type { Standing } from "./books.ts";
+import { fund, type Stage } from "./stage.ts";
+import { assetsOf } from "../server/model/dealFigures.ts";
+import type { Reporter } from "./reporter.ts";
+import { conductOf, type Scenario } from "./scenario.ts";
+import { calendarOf, later } from "../server/model/dealTerms.ts";
+
+/** The numbers of the triggers in the contract's enumeration. */
+const [LTV, COVERAGE] = [1, 2] as const;
+/** How many midnights a test of coverage reads, and after how many days the last of them is certainly Final. */
+const COVERAGE_DAYS = 7;
+const FINAL_DAYS = 4;
+/** For so long after it was first put up, a lot is not sold below its value, except in enforcement. */
+const RESERVED_SEC = 180 * DAY_SEC;
+
+/** Watches a facility and does what anyone may do: declares breaches, cures and defaults, buys lots, and closes it. */
+export interface Wardens {
+  /** Runs between payment dates, after reports. Lots are bought before `untilAt`, when the next reports come. */
+  watch(month: number, untilAt: number): Promise<void>;
+  /** Runs after a payment date: tests the loan to value and notes whether interest was missed. */
+  afterPayment(standing: Standing): Promise<void>;
+  /** Releases lots or hands them to their purchasers, and closes the facility, if that is possible. */
+  finish(): Promise<void>;
+}
+
+export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter): Wardens {
+  const { deal, chain, parties, as, terms } = stage;
+  const { startAt } = calendarOf(deal);
+  const { leases } = as(parties.keeper);
+  const facility = as(parties.keeper).facility(stage.facility);
+  const { covenants } = terms;
+  const lots = deal.lots.map((_, index) => BigInt(index + 1));
+  const stateOf = async () => FACILITY_STATES[Number(await facility.state())]!;
+  const pledged = async () => {
+    const flags = await Promise.all(lots.map((lotId) => facility.isPledged(lotId)));
+    return lots.filter((_, index) => flags[index]);
+  };
+  const durationSec = Number(terms.auction.durationSec);
+  let isStrained = false;
+  let isFunded = false;
+  const auctions = new Map<bigint, { firstAt: number; startedAt: number; startAssets: bigint }>();
+  const openBreaches = new Set<string>();
+
+  const coverage = async (month: number) => {
+    const dayAt = Math.floor(chain.nowAt() / DAY_SEC) * DAY_SEC - FINAL_DAYS * DAY_SEC;
+    // All seven midnights must be in one month, since the lots run the same way for a whole month.
+    if (covenants.minCoverageBps === 0n || dayAt - COVERAGE_DAYS * DAY_SEC < later(startAt, month)) return;
+    for (const lotId of lots) {
+      const key = `${COVERAGE}/${lotId}`;
+      const isLow = conductOf(deal, scenario, Number(lotId) - 1, month).reportingBps < Number(covenants.minCoverageBps);
+      if (isLow === openBreaches.has(key) || !(await facility.isPledged(lotId))) continue;
+      for (let day = 0; day < COVERAGE_DAYS; day++) await reporter.record(dayAt - day * DAY_SEC);
+      if (isLow) {
+        await chain.send(() => facility.declareCoverage(lotId, dayAt));
+        openBreaches.add(key);
+      } else {
+        await chain.send(() => facility.cureCoverage(lotId, dayAt));
+        openBreaches.delete(key);
+      }
+    }
+  };
+
+  const ripeBreaches = async () => {
+    for (const key of openBreaches) {
+      const [trigger, subjectId] = key.split("/").map(Number) as [number, number];
+      const openedAt = Number(await facility.breachedAt(trigger, subjectId));
+      const isRipe = openedAt > 0 && chain.nowAt() > openedAt + Number(covenants.covenantCureSec);
+      if (!isRipe) continue;
+      await chain.send(() => facility.declareAmortisation(trigger, subjectId));
+      openBreaches.clear();
+      return;
+    }
+  };
+
+  // Whether a call would succeed now. The contract knows the conditions: cash that covers the missed interest, rent
+  // that is still to come.
+  const allows = (attempt: () => Promise<unknown>) =>
+    attempt().then(
+      () => true,
+      () => false,
+    );
+
+  /** Declares the defaults of the most senior class that is still owed something; only that class counts. */
+  const defaults = async () => {
+    for (const [index, { kind, termMonthCount }] of terms.classes.entries()) {
+      if (kind === "Residual") return;
+      const { outstandingAssets, interestDueAssets, missedAt } = await facility.classAt(index);
+      const ripeAt = (fromAt: number) => fromAt > 0 && chain.nowAt() > fromAt + Number(covenants.interestCureSec) + 1;
+      const lastAt = later(Number(terms.firstPaymentAt), termMonthCount - 1);
+      const isRun = Number(await facility.paymentCount()) >= termMonthCount;
+      if (outstandingAssets > 0n && isRun && ripeAt(lastAt)) {
+        if (await allows(() => facility.declareMaturityDefault.staticCall(index)))
+          await chain.send(() => facility.declareMaturityDefault(index));
+        return;
+      }
+      if (outstandingAssets + interestDueAssets === 0n) continue;
+      if (ripeAt(Number(missedAt)) && (await allows(() => facility.declareInterestDefault.staticCall(index))))
+        await chain.send(() => facility.declareInterestDefault(index));
+      return;
+    }
+  };
+
+  const sellLots = async (lotIds: readonly bigint[], untilAt: number) => {
+    const buyer = as(parties.buyer);
+    if (!isFunded) await fund(stage, parties.buyer, stage.facility, 10n ** 20n, MaxUint256);
+    isFunded = true;
+    for (const lotId of lotIds) {
+      const running = auctions.get(lotId);
+      // A lot that is put up again starts at its floor price. So nobody does that while a buyer waits for the price to
+      // fall.
+      const isUp = running !== undefined && chain.nowAt() < running.startedAt + durationSec;
+      if (isUp || (running !== undefined && (await offerAt(lotId)) < Infinity)) continue;
+      if (!(await isShort())) return;
+      await chain.send(() => facility.startAuction(lotId));
+      const startAssets = await facility.auctionPriceAssets(lotId);
+      const startedAt = chain.nowAt();
+      auctions.set(lotId, { firstAt: running?.firstAt ?? startedAt, startedAt, startAssets });
+    }
+    // Each buyer buys in the second in which the price falls to its bid. The earliest sale comes first.
+    const offers = await Promise.all(lotIds.map(async (lotId) => ({ lotId, at: await offerAt(lotId) })));
+    offers.sort((one, other) => one.at - other.at);
+    for (const { lotId, at } of offers) {
+      if (at >= untilAt || !(await isShort())) return;
+      chain.moveTo(at);
+      await chain.send(() => buyer.facility(stage.facility).buy(lotId, bidOf(Number(lotId) - 1)));
+    }
+  };
+
+  /** When the price of a lot that is up falls to its bid; `Infinity` if the bid is below the floor. */
+  const offerAt = async (lotId: bigint): Promise<number> => {
+    const { firstAt, startedAt, startAssets } = auctions.get(lotId)!;
+    const floor = (startAssets * terms.auction.floorBps) / BPS;
+    const bid = bidOf(Number(lotId) - 1);
+    if (bid < floor) return Infinity;
+    const fall = startAssets > bid ? startAssets - bid : 0n;
+    const fallenAt = startedAt + 1 + Math.ceil(Number(fall) / (Number(startAssets - floor) / durationSec));
+    if ((await stateOf()) === "Enforcement") return fallenAt;
+    const { entryAssets } = await as(parties.keeper).valuation.lotAssets(lotId);
+    return bid < entryAssets ? Math.max(fallenAt, firstAt + RESERVED_SEC) : fallenAt;
+  };
+
+  /** Whether no senior class is owed anything since the last payment date. */
+  const isWhole = async () => {
+    const seniors = await Promise.all(terms.classes.slice(0, -1).map((_, index) => facility.classAt(index)));
+    return seniors.every(({ outstandingAssets, interestDueAssets }) => outstandingAssets + interestDueAssets === 0n);
+  };
+
+  const residualOwed = () => facility.outstandingAssets(terms.classes.length - 1);
+
+  /** Whether the cash does not cover what the classes are owed. Only then are lots for sale. */
+  const isShort = async () => {
+    const seniors = terms.classes.slice(0, -1);
+    const owed = await Promise.all(seniors.map((_, index) => facility.owedAssets(index)));
+    return owed.reduce((sum, assets) => sum + assets, await residualOwed()) > (await facility.cashAssets());
+  };
+
+  /** The buyers' bid for a lot: a part of its value by its model's curve at its age. */
+  const bidOf = (lotIndex: number): bigint => {
+    const { cost, residualBps } = deal.lots[lotIndex]!;
+    const year = Math.min(Math.floor((chain.nowAt() - startAt) / YEAR_SEC) + 1, residualBps.length - 1);
+    return (assetsOf(cost) * BigInt(residualBps[year]!) * BigInt(scenario.bidBps)) / (BPS * BPS);
+  };
+
+  return {
+    async watch(month, untilAt) {
+      const state = await stateOf();
+      if (state === "Performing" || state === "CashTrap") {
+        await coverage(month);
+        await ripeBreaches();
+      }
+      const isRunOut = month >= Math.min(...deal.classes.map(({ months }) => months));
+      if (state !== "Enforcement" && state !== "Closed" && (isStrained || isRunOut)) await defaults();
+      if ((await stateOf()) === "Enforcement") {
+        await sellLots(await pledged(), untilAt);
+        await this.finish();
+      } else if (await isWhole()) {
+        // The proceeds of the remaining lots belong to the residual class.
+        const leaseIds = await Promise.all(lots.map((lotId) => leases.leaseOf(lotId)));
+        const free = (await pledged()).filter((lotId) => leaseIds[Number(lotId) - 1] === 0n);
+        await sellLots(free, untilAt);
+        if (free.length > 0) await this.finish();
+      }
+    },
+    async afterPayment({ seniorAssets, valueAssets, isShortOfInterest }) {
+      isStrained = isShortOfInterest;
+      const state = await stateOf();
+      if (covenants.maxLtvBps === 0n || (state !== "Performing" && state !== "CashTrap")) return;
+      const isOver = seniorAssets * BPS > covenants.maxLtvBps * valueAssets;
+      const key = `${LTV}/0`;
+      if (isOver && !openBreaches.has(key)) {
+        await chain.send(() => facility.declareLtv());
+        openBreaches.add(key);
+      } else if (!isOver && openBreaches.delete(key)) {
+        await chain.send(() => facility.cureLtv());
+      }
+    },
+    async finish() {
+      const state = await stateOf();
+      if (state === "Closed") return;
+      const areWhole = await isWhole();
+      const isRepaid = areWhole && (await residualOwed()) === 0n;
+      for (const lotId of await pledged()) {
+        const leaseId = await leases.leaseOf(lotId);
+        const purchaser = leaseId === 0n ? 0n : BigInt(await leases.purchaserOf(leaseId));
+        const isSettled = (await leases.unsettledUntilAt(leaseId)) === 0n;
+        if (purchaser !== 0n && isSettled) await chain.send(() => facility.completePurchase(lotId));
+        else if (isRepaid && leaseId === 0n) await chain.send(() => facility.release(lotId));
+      }
+      if ((await facility.lotCount()) > 0n || (!areWhole && state !== "Enforcement")) return;
+      await chain.send(() => facility.collect());
+      if (!areWhole && Number(await facility.nextPaymentAt()) <= chain.nowAt() + 2) return;
+      if (await allows(() => facility.close.staticCall())) await chain.send(() => facility.close());
+    },
+  };
+}

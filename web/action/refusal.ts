@@ -1,0 +1,33 @@
+import type { RefusalFacts } from "../../server/protocol/refusal.ts";
+import { COMPUTE_REFUSALS } from "../../server/protocol/refusals/compute.ts";
+import { OPERATOR_REFUSALS } from "../../server/protocol/refusals/operator.ts";
+import { POWER_REFUSALS } from "../../server/protocol/refusals/power.ts";
+import { ENGLISH_REFUSALS } from "../../server/protocol/refusals/sentences.ts";
+import { sentenceOf, type Unit } from "../../server/protocol/refusals/telling.ts";
+import { useCoins } from "../api/coins.ts";
+import { useLanguage } from "../language.tsx";
+import { JAPANESE_COMPUTE_REFUSALS } from "../words/computeRefusals.ts";
+import { JAPANESE_OPERATOR_REFUSALS } from "../words/operatorRefusals.ts";
+import { JAPANESE_POWER_REFUSALS } from "../words/powerRefusals.ts";
+import { JAPANESE_REFUSALS } from "../words/refusals.ts";
+
+const SENTENCES = {
+  en: { ...OPERATOR_REFUSALS, ...COMPUTE_REFUSALS, ...POWER_REFUSALS, ...ENGLISH_REFUSALS },
+  ja: { ...JAPANESE_OPERATOR_REFUSALS, ...JAPANESE_COMPUTE_REFUSALS, ...JAPANESE_POWER_REFUSALS, ...JAPANESE_REFUSALS },
+};
+
+/**
+ * A refusal as a sentence in the visitor's language; undefined if there is none for it. Its amounts are in the token
+ * that its facts `symbol` and `decimalCount` name, or else in the settlement token.
+ */
+export function useRefusalSentence(refusal: { code: string; facts: RefusalFacts }): string | undefined {
+  const { language } = useLanguage();
+  const { unit, decimalCount } = useCoins().coinOf(undefined);
+  const { facts } = refusal;
+  const token: Unit | undefined =
+    facts["symbol"] === undefined
+      ? undefined
+      : { symbol: String(facts["symbol"]), decimalCount: Number(facts["decimalCount"] ?? decimalCount) };
+  const asset = { symbol: unit, decimalCount };
+  return sentenceOf(SENTENCES[language], refusal, { asset, token });
+}

@@ -1,0 +1,199 @@
+import { useInfiniteQuery, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import type { Problem } from "../../server/protocol/api/api.ts";
+import type { Answers, Page } from "./answers.ts";
+
+// Requests to the API. Each answer names the block that it belongs to. If a later request fails, the last answer is
+// shown as stale.
+
+export type Path = keyof Answers;
+type Named<P extends string> = P extends `${string}:${infer Name}/${infer Rest}`
+  ? Name | Named<`/${Rest}`>
+  : P extends `${string}:${infer Name}`
+    ? Name
+    : never;
+type Query = Record<string, string | number | undefined>;
+
+/** The arguments of a path: its parameters, if it has any, and a query. */
+export type Asked<P extends Path> = [Named<P>] extends [never]
+  ? { params?: undefined; query?: Query }
+  : { params: Record<Named<P>, string>; query?: Query };
+type AskedArgs<P extends Path> = [Named<P>] extends [never] ? [asked?: Asked<P>] : [asked: Asked<P>];
+
+/** Paths whose answer is a list in pages. */
+export type ListPath = { [P in Path]: Answers[P] extends Page<unknown> ? P : never }[Path];
+export type ItemOf<P extends ListPath> = Answers[P] extends Page<infer T> ? T : never;
+
+/** The API's description of what went wrong (RFC 9457), or the fact that it cannot be reached. */
+export class ApiProblem extends Error {
+  readonly status: number;
+  readonly code: string;
+  readonly facts: Readonly<Record<string, string>>;
+
+  constructor(status: number, code: string, detail: string, facts: Readonly<Record<string, string>> = {}) {
+    super(detail);
+    this.name = "ApiProblem";
+    this.status = status;
+    this.code = code;
+    this.facts = facts;
+  }
+}
+
+/** A route's answer and the state of its request. */
+export interface Answer<T> {
+  data: T | undefined;
+  problem: ApiProblem | undefined;
+  isLoading: boolean;
+  /** There is an answer, but a later request failed. */
+  isStale: boolean;
+  /** The block that the answer belongs to. */
+  blockNumber: string | undefined;
+  retry: () => void;
+}
+
+/** A list with the pages that were read so far. */
+export interface ListAnswer<T> extends Answer<T[]> {
+  hasMore: boolean;
+  isLoadingMore: boolean;
+  more: () => void;
+}
+
+interface Received<T> {
+  data: T;
+  blockNumber: string | undefined;
+}
+
+/** A route's address with its parameters and query, for links such as the one to its download. */
+export function hrefOf<P extends Path>(path: P, ...[asked]: AskedArgs<P>): string {
+  return addressed(path, asked?.params, asked?.query);
+}
+
+function addressed(path: string, params: Record<string, string> | undefined, query: Query | undefined): string {
+  const filled = path.replace(/:(\w+)/g, (_all, name: string) => encodeURIComponent(params?.[name] ?? ""));
+  const given = Object.entries(query ?? {}).flatMap(([name, value]): [string, string][] =>
+    value === undefined ? [] : [[name, String(value)]],
+  );
+  return given.length === 0 ? filled : `${filled}?${new URLSearchParams(given).toString()}`;
+}
+
+/** Requests a route once. */
+export async function ask<P extends Path>(path: P, ...asked: AskedArgs<P>): Promise<Answers[P]> {
+  return (await receive<Answers[P]>(hrefOf(path, ...asked))).data;
+}
+
+/** Sends a request that changes something. Returns undefined if the answer is empty. */
+export async function tell(method: "POST" | "DELETE" | "PUT", path: string, body?: unknown): Promise<unknown> {
+  const said =
+    body === undefined ? {} : { body: JSON.stringify(body), headers: { "content-type": "application/json" } };
+  return (await receive(path, { method, ...said })).data;
+}
+
+type Asking = Omit<RequestInit, "headers"> & { headers?: Record<string, string> };
+
+async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>> {
+  const response = await responseOf(href, { ...init, headers: { accept: "application/json", ...init.headers } });
+  const blockNumber = response.headers.get("x-block-number") ?? undefined;
+  if (response.status === 204) return { data: undefined as T, blockNumber };
+  const body: unknown = await response.json().catch(() => undefined);
+  if (response.ok && body !== undefined) return { data: body as T, blockNumber };
+  throw problemIn(response, body);
+}
+
+async function responseOf(href: string, init: Asking): Promise<Response> {
+  try {
+    return await fetch(href, init);
+  } catch (error) {
+    if (error instanceof DOMException && error.name === "AbortError") throw error;
+    throw new ApiProblem(0, "Api_Unreachable", "the server cannot be reached; try again");
+  }
+}
+
+function problemIn({ status }: Response, body: unknown): ApiProblem {
+  const { code, detail, facts } = (body ?? {}) as Partial<Problem>;
+  return new ApiProblem(status, code ?? "Api_Failed", detail ?? `status ${status}`, facts);
+}
+
+/** A file that a route sends, with the name that the server gives it. */
+export async function askFile(href: string): Promise<File> {
+  const response = await responseOf(href, {});
+  if (!response.ok) throw problemIn(response, await response.json().catch(() => undefined));
+  const disposition = response.headers.get("content-disposition") ?? "";
+  const encoded = /filename\*=UTF-8''([^;]+)/.exec(disposition)?.[1];
+  const name = encoded === undefined ? /filename="([^"]*)"/.exec(disposition)?.[1] : decodeURIComponent(encoded);
+  return new File([await response.blob()], name ?? "download");
+}
+
+const isWorthAnother = (count: number, error: Error) =>
+  count < 1 && error instanceof ApiProblem && (error.status === 0 || error.status >= 500);
+
+/** When and how often queries are repeated. A new block repeats them sooner (web/api/freshness.tsx). */
+const ASKING = { staleTime: 2000, refetchInterval: 30_000, retry: isWorthAnother, retryDelay: 800 } as const;
+
+/** The first part of every query's key. */
+export const API_KEY = "api";
+
+/**
+ * A route's answer, requested again when a block arrives. With `null` nothing is requested, for arguments that are not
+ * known yet.
+ */
+export function useAnswer<P extends Path>(path: P, ...[asked]: AskedArgs<P> | [null]): Answer<Answers[P]> {
+  const href = asked === null ? "" : addressed(path, asked?.params, asked?.query);
+  const query = useQuery({
+    queryKey: [API_KEY, href],
+    queryFn: ({ signal }) => receive<Answers[P]>(href, { signal }),
+    enabled: asked !== null,
+    ...ASKING,
+  });
+  return { ...standing(query, query.data?.data), blockNumber: query.data?.blockNumber };
+}
+
+/** A list from a route. The next page is requested by `after`, or by `before` if the newest items come first. */
+export function useList<P extends ListPath>(
+  path: P,
+  pages: "after" | "before",
+  ...[asked]: AskedArgs<P> | [null]
+): ListAnswer<ItemOf<P>> {
+  const href = asked === null ? "" : addressed(path, asked?.params, asked?.query);
+  const query = useInfiniteQuery({
+    queryKey: [API_KEY, "list", href],
+    queryFn: ({ pageParam, signal }) => {
+      const parameters = { ...asked?.query, ...(pageParam === "" ? {} : { [pages]: pageParam }) };
+      return receive<Page<ItemOf<P>>>(addressed(path, asked?.params, parameters), { signal });
+    },
+    initialPageParam: "",
+    getNextPageParam: ({ data }) => data.next ?? undefined,
+    enabled: asked !== null,
+    ...ASKING,
+  });
+  return {
+    ...standing(
+      query,
+      query.data?.pages.flatMap(({ data }) => data.items),
+    ),
+    blockNumber: query.data?.pages[0]?.blockNumber,
+    hasMore: query.hasNextPage,
+    isLoadingMore: query.isFetchingNextPage,
+    more: () => void query.fetchNextPage(),
+  };
+}
+
+type Standing = Pick<UseQueryResult, "error" | "isPending" | "fetchStatus" | "refetch">;
+
+function standing<T>({ error, isPending, fetchStatus, refetch }: Standing, known: T | undefined) {
+  const problem =
+    error === null
+      ? undefined
+      : error instanceof ApiProblem
+        ? error
+        : new ApiProblem(0, "Portal_Failed", error.message);
+  // After a refusal (4xx) the old answer is no longer shown. If no answer came, or the API is busy, it is still shown,
+  // as stale.
+  const isRefused = problem !== undefined && problem.status >= 400 && problem.status < 500 && problem.status !== 429;
+  const data = isRefused ? undefined : known;
+  return {
+    data,
+    problem,
+    isLoading: isPending && fetchStatus !== "idle",
+    isStale: data !== undefined && problem !== undefined,
+    retry: () => void refetch(),
+  };
+}

@@ -1,0 +1,88 @@
+import { BrowserProvider } from "ethers";
+import { contractsAt, explainRevert, type Contracts } from "../../server/protocol/contracts.ts";
+import type { Addresses } from "../../server/protocol/deployment.ts";
+import { Refusal } from "../../server/protocol/refusal.ts";
+import type { Eip1193Provider } from "./eip1193.ts";
+import { walletFaultOf, WalletProblem } from "./walletFault.ts";
+import { WalletSigner } from "./walletSigner.ts";
+
+// Access to the chain through the wallet. This module is loaded only when something is sent, signed or read from a
+// contract.
+
+/** The chain as a connected account sees it: it signs for these contracts, and they answer at the newest block. */
+export interface Chain {
+  contracts: Contracts;
+  addresses: Addresses;
+  provider: BrowserProvider;
+  signer: WalletSigner;
+  account: string;
+  chainId: number;
+}
+
+/** Opens the chain through a wallet's provider. */
+export async function openChain(
+  wallet: Eip1193Provider,
+  account: string,
+  deployment: { chainId: number; addresses: Addresses },
+): Promise<Chain> {
+  const provider = new BrowserProvider(wallet, deployment.chainId, { cacheTimeout: -1 });
+  if (!(await provider.hasSigner(account))) {
+    await provider.send("eth_requestAccounts", []); // opens a wallet that is locked
+    if (!(await provider.hasSigner(account))) throw new WalletProblem("Wallet_Locked");
+  }
+  const signer = new WalletSigner(provider, account);
+  const { addresses, chainId } = deployment;
+  return { contracts: contractsAt(addresses, signer), addresses, provider, signer, account, chainId };
+}
+
+/**
+ * Throws if the account is not the one that the action was planned for. Otherwise one account could pay while another
+ * one receives.
+ */
+export function demandAccount({ account }: Pick<Chain, "account">, planned: string): void {
+  if (account.toLowerCase() !== planned.toLowerCase())
+    throw new FailedAction("Account_Changed", { planned, connected: account });
+}
+
+/** Why an action failed: the contract's own error with its numbers, or the wallet's message. */
+export class FailedAction extends Error {
+  readonly code: string;
+  readonly facts: Readonly<Record<string, string>>;
+
+  constructor(code: string, facts: Readonly<Record<string, string>>, message = code) {
+    super(message);
+    this.name = "FailedAction";
+    this.code = code;
+    this.facts = facts;
+  }
+}
+
+/** The reason for a failure, from whatever was thrown. */
+export function failureOf(error: unknown): FailedAction {
+  if (error instanceof FailedAction) return error;
+  const refusal = error instanceof Refusal ? error : explainRevert(error);
+  if (refusal !== undefined) return new FailedAction(refusal.code, textsOf(refusal.facts), refusal.message);
+  const fault = walletFaultOf(error);
+  if (fault !== undefined) return new FailedAction(fault, {});
+  const {
+    code,
+    shortMessage,
+    message,
+    facts,
+    error: reported,
+  } = error as {
+    code?: unknown;
+    shortMessage?: string;
+    message?: string;
+    facts?: Record<string, unknown>;
+    error?: { message?: string };
+  };
+  // ethers has no words for it, but the wallet or its node does.
+  if (code === "UNKNOWN_ERROR") return new FailedAction("Wallet_Failed", {}, reported?.message ?? message);
+  const name = typeof code === "string" && /^[A-Z]\w*_\w+$/.test(code) ? code : "Wallet_Failed";
+  return new FailedAction(name, textsOf(facts ?? {}), shortMessage ?? message ?? String(error));
+}
+
+function textsOf(facts: Readonly<Record<string, unknown>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, String(value)]));
+}

@@ -1,0 +1,165 @@
+import { useQueryClient } from "@tanstack/react-query";
+import { createContext, use, useCallback, useEffect, useMemo, useState, type ReactNode } from "react";
+import type { DemoRole } from "../../server/protocol/api/demo.ts";
+import type { Session } from "../api/answers.ts";
+import { API_KEY, ask, tell, useAnswer } from "../api/api.tsx";
+import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
+import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
+import { switchWallet } from "./walletChain.ts";
+import { discoverWallets } from "./walletDiscovery.ts";
+import { walletFaultOf, WalletProblem } from "./walletFault.ts";
+
+// The visitor's wallet. It is found by EIP-6963 or in window.ethereum, called by EIP-1193, and signed in by ERC-4361.
+// Reading needs no wallet. The demo has one of its own.
+
+export interface Wallet {
+  /** Wallets in this browser. */
+  wallets: AnnouncedWallet[];
+  /** The wallet in use. */
+  wallet: AnnouncedWallet | undefined;
+  /** The account in use, in the wallet's spelling. */
+  account: string | undefined;
+  /** Whether the wallet is on the contracts' chain; undefined while that is not known. */
+  isOnChain: boolean | undefined;
+  /** The account and roles that the API knows the visitor by, after signing in. */
+  viewer: Session["viewer"] | undefined;
+  /** Connects a wallet, then signs in. Visitors who decline to sign in stay connected. */
+  connect: (wallet: AnnouncedWallet) => Promise<void>;
+  /** The role of the demo wallet, if that is the one in use. */
+  demoRole: DemoRole | undefined;
+  /** Has the faucet equip the demo wallet of a role, and connects it. */
+  tryDemo: (role: DemoRole) => Promise<void>;
+  disconnect: () => void;
+  /** Switches the wallet to the contracts' chain. Offers it to a wallet that does not know it. */
+  switchChain: () => Promise<void>;
+  signIn: () => Promise<void>;
+  signOut: () => Promise<void>;
+}
+
+const WalletContext = createContext<Wallet | undefined>(undefined);
+const KEPT = "rackbond.wallet";
+
+/** Finds the wallets of this browser and remembers the one in use. */
+export function WalletProvider({ children }: { children: ReactNode }) {
+  const client = useQueryClient();
+  const [wallets, setWallets] = useState<AnnouncedWallet[]>([]);
+  const [wallet, setWallet] = useState<AnnouncedWallet | DemoWallet>();
+  const [account, setAccount] = useState<string>();
+  const [chainId, setChainId] = useState<number>();
+  const deployment = useAnswer("/v1/deployment").data;
+  const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
+  const viewer = useAnswer("/v1/session").data?.viewer;
+
+  const take = useCallback(async (found: AnnouncedWallet, method: "eth_accounts" | "eth_requestAccounts") => {
+    const [first] = (await found.provider.request({ method })) as string[];
+    if (first === undefined) return undefined;
+    setChainId(Number(await found.provider.request({ method: "eth_chainId" })));
+    setWallet(found);
+    setAccount(first);
+    localStorage.setItem(KEPT, found.info.rdns);
+    return first;
+  }, []);
+
+  useEffect(() => {
+    const seen = new Set<string>();
+    return discoverWallets(window, (found) => {
+      setWallets(found);
+      // Reconnects only the wallet that this visitor used before, and only if it still allows that. The visitor is not
+      // asked.
+      const kept = found.find(({ info }) => !seen.has(info.uuid) && localStorage.getItem(KEPT) === info.rdns);
+      for (const { info } of found) seen.add(info.uuid);
+      if (kept !== undefined) void take(kept, "eth_accounts").catch(() => undefined);
+    });
+  }, [take]);
+
+  const { id: deploymentId, chainId: deployedChainId } = deployment ?? {};
+  useEffect(() => {
+    if (!hasDemo || deploymentId === undefined || deployedChainId === undefined) return;
+    if (localStorage.getItem(KEPT) !== DEMO_WALLET) return;
+    const role = keptWallet(deploymentId)?.role;
+    if (role === undefined) return; // the wallet was one of an earlier world
+    const place = { id: deploymentId, chainId: deployedChainId };
+    void import("../demo/demoWallet.ts")
+      .then(({ openDemoWallet }) => take(openDemoWallet(place, role), "eth_accounts"))
+      .catch(() => undefined);
+  }, [hasDemo, deploymentId, deployedChainId, take]);
+
+  useEffect(() => {
+    const provider = wallet?.provider;
+    if (provider?.on === undefined) return;
+    const onAccounts = (accounts: string[]) => {
+      setAccount(accounts[0]);
+      if (accounts.length === 0) setWallet(undefined);
+    };
+    const onChain = (id: string) => setChainId(Number(id));
+    provider.on("accountsChanged", onAccounts);
+    provider.on("chainChanged", onChain);
+    return () => {
+      provider.removeListener?.("accountsChanged", onAccounts);
+      provider.removeListener?.("chainChanged", onChain);
+    };
+  }, [wallet]);
+
+  const value = useMemo<Wallet>(() => {
+    const askAgain = () => client.invalidateQueries({ queryKey: [API_KEY] });
+    const connect = async (found: AnnouncedWallet) => {
+      const taken = await take(found, "eth_requestAccounts");
+      if (taken === undefined) throw new WalletProblem("Wallet_Locked");
+      if (viewer?.address.toLowerCase() === taken.toLowerCase()) return;
+      await signIn(found.provider, taken).then(askAgain, (error: unknown) => {
+        if (walletFaultOf(error) !== "Wallet_Declined") throw error;
+      });
+    };
+    return {
+      wallets,
+      wallet,
+      account,
+      viewer,
+      isOnChain: deployment === undefined || chainId === undefined ? undefined : chainId === deployment.chainId,
+      connect,
+      demoRole: wallet !== undefined && "role" in wallet ? wallet.role : undefined,
+      tryDemo: async (role) => {
+        const { openDemoWallet } = await import("../demo/demoWallet.ts");
+        const found = openDemoWallet(deployment ?? (await ask("/v1/deployment")), role);
+        await tell("POST", "/v1/demo/faucet", { address: found.address, role });
+        await connect(found);
+      },
+      disconnect: () => {
+        localStorage.removeItem(KEPT);
+        setWallet(undefined);
+        setAccount(undefined);
+      },
+      switchChain: async () => {
+        if (wallet === undefined || deployment === undefined) return;
+        await switchWallet(wallet.provider, deployment.chainId, () => ask("/v1/chain"));
+        setChainId(deployment.chainId);
+      },
+      signIn: async () => {
+        if (wallet === undefined || account === undefined) return;
+        await signIn(wallet.provider, account);
+        await askAgain();
+      },
+      signOut: async () => {
+        await tell("DELETE", "/v1/session");
+        await askAgain();
+      },
+    };
+  }, [wallets, wallet, account, viewer, deployment, chainId, client, take]);
+
+  return <WalletContext value={value}>{children}</WalletContext>;
+}
+
+async function signIn(provider: Eip1193Provider, account: string): Promise<void> {
+  const { message } = (await tell("POST", "/v1/session/challenge", { address: account })) as { message: string };
+  const bytes = new TextEncoder().encode(message);
+  const hex = `0x${[...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+  const signature = await provider.request({ method: "personal_sign", params: [hex, account] });
+  await tell("POST", "/v1/session", { message, signature });
+}
+
+/** The visitor's wallet. */
+export function useWallet(): Wallet {
+  const wallet = use(WalletContext);
+  if (wallet === undefined) throw new Error("useWallet outside of WalletProvider");
+  return wallet;
+}

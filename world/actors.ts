@@ -1,0 +1,237 @@
+import { ZeroHash, type Block, type JsonRpcProvider, type Wallet } from "ethers";
+
+import {
+  answerOrRefusal,
+  contractsAt,
+  explainRevert,
+  send,
+  sendAppraisal,
+  type Contracts,
+} from "../server/protocol/contracts.ts";
+import type { Deployment } from "../server/protocol/deployment.ts";
+import { signOrder, type Order } from "../server/protocol/order.ts";
+import { Refusal } from "../server/protocol/refusal.ts";
+import { DAY_SEC } from "../server/protocol/seconds.ts";
+import { domainOf } from "../server/protocol/typed.ts";
+import { BPS } from "../server/protocol/units.ts";
+import type { FleetLot } from "./fleet.ts";
+import { fixDay } from "./quotes.ts";
+import type { World } from "./world.ts";
+import { fund } from "./seed.ts";
+import { dollars } from "./statement.ts";
+
+/** The actions that lessees, investors and the lender take on their own as the months pass. */
+export interface Actors {
+  /**
+   * Lessees pay their invoices; those with a fixed rent also prepay the next month. Returns whether an invoice was
+   * paid.
+   */
+  payRent(): Promise<boolean>;
+  /**
+   * At the end of a day publishers sign its price of compute. On the day before a payment date the saver asks for money
+   * back.
+   */
+  endDay(at: number): Promise<void>;
+  /**
+   * After a payment date holders claim, and the vault pays waiting redemptions. After the first date the first investor
+   * borrows and the second sells shares to the vault. After later ones the first investor repays, from income and from
+   * its own money.
+   */
+  afterPayment(paymentIndex: number): Promise<string[]>;
+}
+
+// The loan as a part of the collateral's value: well below the liquidation loan-to-value of 77 %.
+const BORROW_BPS = 5_000n;
+const REPAY_PARTS = 10n;
+/**
+ * The part of its vault shares that the saver asks back each month; the part of its shares that the second investor
+ * sells once, their price, and the most accrued interest in that sale.
+ */
+const [REDEEM_BPS, SALE_BPS, PRICE_BPS, ACCRUED_BPS] = [500n, 500n, 9_950n, 100n];
+const PRICE_SCALE = 10n ** 36n;
+
+/** The vault pays the redemptions that wait, as far as it can now. */
+export async function fillRedemptions(vault: Contracts["vault"]): Promise<void> {
+  for (;;) {
+    const filled = await answerOrRefusal(vault.fulfil.staticCall());
+    if (filled instanceof Refusal || filled.shares === 0n) return;
+    await send(vault.fulfil());
+  }
+}
+
+/**
+ * Visitors can change what the actors count on: they can revoke an attestation, or take all of the vault's cash. With
+ * `onRefusal`, an actor that a contract refuses leaves that step out.
+ */
+export function actorsOf(
+  world: World,
+  fleet: readonly FleetLot[],
+  provider: JsonRpcProvider,
+  onRefusal?: (subject: string, refusal: Refusal) => void,
+): Actors {
+  const { deployment, cast } = world;
+  const { addresses } = deployment;
+  const place = deployment.facilities[0] as Deployment["facilities"][number];
+  const market = place.markets[0] as (typeof place.markets)[number];
+  const params = { ...market, lltv: BigInt(market.lltv) };
+  const as = (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider));
+  const context = { provider, addresses };
+
+  const claim = async (holder: Wallet, token: string): Promise<bigint> => {
+    const own = as(holder).classToken(token);
+    const assets = await own.claimableAssets(holder.address);
+    if (assets > 0n) await send(own.claim(holder.address));
+    return assets;
+  };
+
+  /** Appraises all lots, as anyone may. The inputs were set and dated at the start. */
+  const appraise = async () => {
+    const lotIds = deployment.identities.map(({ lotId }) => BigInt(lotId));
+    await sendAppraisal(as(cast.keeper).valuation, place.address, lotIds);
+  };
+
+  const borrow = async (): Promise<string> => {
+    const [borrower] = cast.investors as [Wallet];
+    const own = as(borrower);
+    const [token] = place.classTokens as [string];
+    const shares = (await own.classToken(token).balanceOf(borrower.address)) / 2n;
+    await send(own.classToken(token).approve(addresses.markets, shares));
+    await send(own.markets.supplyCollateral(params, shares, borrower.address, "0x"));
+    const price = await own.classPrice(params.oracle).price();
+    const assets = (((shares * price) / PRICE_SCALE) * BORROW_BPS) / 10_000n;
+    await send(own.markets.borrow(params, assets, 0n, borrower.address, borrower.address));
+    return `investor posts senior shares of ${dollars(shares)} and borrows ${dollars(assets)}`;
+  };
+
+  const repay = async (): Promise<string> => {
+    const [borrower] = cast.investors as [Wallet];
+    const own = as(borrower);
+    const income = await own.markets.claimableIncome(params, borrower.address);
+    const debt = await own.markets.position(params.id, borrower.address);
+    if (debt.borrowShares === 0n) return "investor owes nothing";
+    if (income > 0n) await send(own.markets.repayFromIncome(params, borrower.address));
+    const { borrowShares } = await own.markets.position(params.id, borrower.address);
+    const part = borrowShares / REPAY_PARTS;
+    if (part > 0n) {
+      const { totalBorrowAssets, totalBorrowShares } = await own.markets.market(params.id);
+      await fund(context, borrower, addresses.markets, (part * totalBorrowAssets) / totalBorrowShares + 1_000_000n);
+      await send(own.markets.repay(params, 0n, part, borrower.address, "0x"));
+    }
+    return `investor repays ${dollars(income)} from the income of the collateral, and a tenth of the rest`;
+  };
+
+  /** The second investor signs a sell order, and the vault's allocator fills it. */
+  const trade = async (): Promise<string> => {
+    const seller = cast.investors[1] as Wallet;
+    const [shareToken] = place.classTokens as [string];
+    const own = as(seller);
+    const { timestamp } = (await provider.getBlock("latest")) as Block;
+    const shares = ((await own.classToken(shareToken).balanceOf(seller.address)) * SALE_BPS) / BPS;
+    const order: Order = {
+      maker: seller.address,
+      taker: addresses.vault,
+      shareToken,
+      asset: addresses.asset,
+      isSell: true,
+      shares,
+      assets: (shares * PRICE_BPS) / BPS,
+      maxAccruedAssets: (shares * ACCRUED_BPS) / BPS,
+      maxFeeBps: 0n,
+      expiresAt: BigInt(timestamp + DAY_SEC),
+      nonce: await own.exchange.minNonce(seller.address),
+      salt: ZeroHash,
+    };
+    await send(own.classToken(shareToken).approve(addresses.exchange, shares));
+    const signature = await signOrder(seller, domainOf(await own.exchange.eip712Domain()), order);
+    const { priceAssets, accruedAssets } = await own.exchange.quote(order, shares);
+    const paidAssets = priceAssets + accruedAssets;
+    // Interest accrues every second until the trade is done, so the limit is above the quote.
+    const limitAssets = priceAssets + order.maxAccruedAssets;
+    await send(as(cast.offices.ALLOCATOR).vault.buy(order, signature, shares, limitAssets));
+    return `investor sells senior shares of ${dollars(shares)} to the vault for ${dollars(paidAssets)}`;
+  };
+
+  /** The vault pays the redemptions that wait, and the saver takes its money. */
+  const redeem = async (): Promise<string> => {
+    const { vault } = as(cast.saver);
+    await fillRedemptions(as(cast.keeper).vault);
+    const shares = await vault.maxRedeem(cast.saver.address);
+    if (shares === 0n) return "vault has no cash for its saver";
+    const coin = as(cast.saver).classToken(addresses.asset);
+    const before = await coin.balanceOf(cast.saver.address);
+    await send(vault.redeem(shares, cast.saver.address, cast.saver.address));
+    const assets = (await coin.balanceOf(cast.saver.address)) - before;
+    return `vault pays its saver ${dollars(assets)} for shares asked back`;
+  };
+
+  /** Returns whether an invoice was paid. */
+  const payLease = async (leaseId: bigint): Promise<boolean> => {
+    const { terms, status } = await as(cast.keeper).leases.lease(leaseId);
+    const lessee = cast.lessees.find(({ address }) => address === terms.lessee);
+    if (lessee === undefined) return false; // the lessee is not in the cast
+    let isPaid = false;
+    const { leases } = as(lessee);
+    const { settledCount, prepaidAssets, owedAssets } = status;
+    for (let period = 0n; owedAssets > 0n && period < settledCount; period++) {
+      const { assets: leftAssets, lateFeeAssets } = await leases.receivable(leaseId, period);
+      if (leftAssets === 0n) continue;
+      const assets = leftAssets + lateFeeAssets;
+      await fund(context, lessee, addresses.leases, assets);
+      await send(leases.pay(leaseId, period, assets));
+      isPaid = true;
+    }
+    const isOver = settledCount === status.endCount;
+    if (terms.baseRentAssets > prepaidAssets && !isOver) {
+      const missing = terms.baseRentAssets - prepaidAssets;
+      await fund(context, lessee, addresses.leases, missing);
+      await send(leases.prepay(leaseId, missing));
+    }
+    return isPaid;
+  };
+
+  const apart = async <T>(subject: string, work: Promise<T>): Promise<T | undefined> => {
+    try {
+      return await work;
+    } catch (error) {
+      const refusal = error instanceof Refusal ? error : explainRevert(error);
+      if (onRefusal === undefined || refusal === undefined) throw error;
+      onRefusal(subject, refusal);
+      return undefined;
+    }
+  };
+
+  return {
+    async endDay(at) {
+      const keeper = as(cast.keeper);
+      await fixDay(keeper.computeIndex, cast.publishers, fleet, at - (at % DAY_SEC) - DAY_SEC);
+      const leftSec = Number(await keeper.facility(place.address).nextPaymentAt()) - at;
+      if (leftSec < 0 || leftSec >= DAY_SEC) return;
+      const { vault } = as(cast.saver);
+      const shares = ((await vault.balanceOf(cast.saver.address)) * REDEEM_BPS) / BPS;
+      await apart("the saver's redemption", send(vault.requestRedeem(shares, cast.saver.address, cast.saver.address)));
+    },
+    async payRent() {
+      let isPaid = false;
+      const leaseCount = await as(cast.keeper).leases.leaseCount();
+      for (let leaseId = 1n; leaseId <= leaseCount; leaseId++) {
+        if (await apart(`rent of lease ${leaseId}`, payLease(leaseId))) isPaid = true;
+      }
+      return isPaid;
+    },
+    async afterPayment(paymentIndex) {
+      const [senior, residual] = place.classTokens as [string, string];
+      const claimed = [];
+      for (const investor of cast.investors) claimed.push(await claim(investor, senior));
+      claimed.push(await claim(cast.equity, residual));
+      const income = await as(cast.keeper).classToken(senior).claimableAssets(addresses.vault);
+      await apart("the vault's income", send(as(cast.keeper).vault.claimIncome(senior)));
+      const story = [`holders claim ${claimed.map(dollars).join(" + ")}, the vault ${dollars(income)}`];
+      await apart("the appraisal", appraise());
+      for (const step of paymentIndex === 0 ? [trade, redeem, borrow] : [redeem, repay]) {
+        const told = await apart(`a holder's ${step.name}`, step());
+        if (told !== undefined) story.push(told);
+      }
+      return story;
+    },
+  };
+}

@@ -1,0 +1,190 @@
+import type { JsonRpcProvider } from "ethers";
+
+import type { Program } from "../../server/local.ts";
+import type { DemoDesk, DemoNote, DemoSkip, RelayAnswer } from "../../server/protocol/api/demo.ts";
+import { contractsAt } from "../../server/protocol/contracts.ts";
+import { Refusal } from "../../server/protocol/refusal.ts";
+import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
+import type { Queue } from "../../server/base/queue.ts";
+import { fillRedemptions } from "../actors.ts";
+import { headAt } from "../blockTime.ts";
+import type { GpuModel } from "../catalogue.ts";
+import type { WorldClock } from "../clock.ts";
+import type { Exporter } from "../exporter.ts";
+import type { World } from "../world.ts";
+import { openPartiesApi } from "./api.ts";
+import { offerHours, watchBuyers } from "./compute.ts";
+import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
+import { equip } from "./faucet.ts";
+import * as lots from "./lots.ts";
+import { publishProspectus, signCredentials } from "./papers.ts";
+import { offerPower } from "./power.ts";
+import type { Scene } from "./scene.ts";
+
+/** The demo: a world in which one visitor alone can do the job of each role. */
+export interface RunningDemo extends DemoDesk {
+  /** Lets the simulated parties do what is open. If one fails, the others still act, and then its error is thrown. */
+  answer(): Promise<void>;
+  /** Whether a visitor has used GPU-hours or placed a standing order. Both need the keeper every hour. */
+  hasBuyers(): Promise<boolean>;
+  /** The simulated hosts beyond the fleet whose readings count in the hour that ends at a time. */
+  hostsUntil(endAt: number): ReportingHost[];
+}
+
+export interface ReportingHost {
+  readonly exporter: Exporter;
+  readonly nodeId: bigint;
+  /** When its lot was first seen attested. */
+  readonly sinceAt: number;
+}
+
+export interface DemoOptions {
+  readonly seed: string;
+  readonly startAt: number;
+  readonly world: World;
+  readonly model: GpuModel;
+  readonly provider: JsonRpcProvider;
+  readonly chainUrl: string;
+  /** The program serves this demo, so it starts later. */
+  readonly program: () => Program;
+  /** Undefined if the caller drives the hours. */
+  readonly clock: WorldClock | undefined;
+  /** All that sends with the cast's keys takes its turn here. */
+  readonly turns: Queue;
+}
+
+const NOTE_COUNT = 20;
+
+export function openDemo(options: DemoOptions): RunningDemo {
+  const { world, provider, program, clock, turns } = options;
+  const { cast, deployment } = world;
+  const [performing, raising, funding] = deployment.facilities.map(({ address }) => address) as [
+    string,
+    string,
+    string,
+  ];
+  let notes: DemoNote[] = [];
+  let ownLotIds: bigint[] = [];
+  let reporting = new Map<string, ReportingHost>();
+
+  const scene: Scene = {
+    seed: options.seed,
+    startAt: options.startAt,
+    model: options.model,
+    cast,
+    provider,
+    addresses: deployment.addresses,
+    facilities: { performing, raising, funding },
+    api: openPartiesApi(() => program().apiUrl),
+    as: (wallet) => contractsAt(deployment.addresses, wallet.connect(provider)),
+    follow: () => program().follow(),
+    async note({ kind, lotId, assets, code }) {
+      const said = { kind, lotId: String(lotId), assets: assets?.toString() ?? null, code: code ?? null };
+      const isSame = (one: DemoNote) => one.kind === kind && one.lotId === said.lotId && one.code === said.code;
+      // A refusal is found again in every turn.
+      if (kind !== "Attested" && kind !== "Signed" && notes.some(isSame)) return;
+      notes = [{ ...said, at: String(await headAt(provider)) }, ...notes.slice(0, NOTE_COUNT - 1)];
+    },
+  };
+
+  /** Lets the simulated operator have so many lots of the demo. */
+  const keepOwnLots = async (count: number) => {
+    if (ownLotIds.length >= count) return;
+    const registeredCount = (await lots.ownLotIds(scene)).length;
+    for (let place = registeredCount; place < count; place++) await lots.registerOwn(scene, place);
+    const lotIds = await lots.ownLotIds(scene);
+    for (const [place, lotId] of lotIds.entries()) await lots.completeOwn(scene, place, lotId);
+    ownLotIds = lotIds;
+  };
+
+  const answerLot = async (lot: lots.SeenLot) => {
+    const { lotId } = lot;
+    if (lotId === ownLotIds[0]) {
+      await attest(scene, lot);
+      await offerHours(scene, lot);
+      await offerPower(scene, lot);
+    } else if (lot.operator !== cast.operator.address) {
+      if (await attest(scene, lot)) await scene.note({ kind: "Attested", lotId });
+      await draw(scene, lot);
+      await agreeMaintenance(scene, lot);
+    }
+  };
+
+  const findReporting = async () => {
+    const { registry } = program().contracts;
+    const found = new Map<string, ReportingHost>();
+    const sinceAt = await headAt(provider);
+    for (const { lotId, operator, identityRoot, evidenceClass } of await lots.liveLots(scene)) {
+      const place = ownLotIds.indexOf(lotId);
+      const host = place < 0 ? lots.visitorHost(scene, operator) : lots.ownHost(scene, place);
+      if (evidenceClass === 0n || host.identityRoot !== identityRoot) continue;
+      const { nodeId, revoked } = await registry.nodes(operator, host.keyHash);
+      if (nodeId === 0n || revoked) continue;
+      found.set(identityRoot, reporting.get(identityRoot) ?? { exporter: host.exporter, nodeId, sinceAt });
+    }
+    reporting = found;
+  };
+
+  const answer = async () => {
+    const errors: unknown[] = [];
+    const apart = (work: Promise<void>) => work.catch((error: unknown) => void errors.push(error));
+    await apart(keepOwnLots(2));
+    for (const lot of await lots.liveLots(scene)) await apart(answerLot(lot));
+    for (const act of [signDrafts, signCredentials, publishProspectus]) await apart(act(scene));
+    await apart(fillRedemptions(scene.as(cast.usher).vault));
+    await findReporting();
+    await scene.follow();
+    if (errors.length > 0) throw errors[0];
+  };
+
+  const openHourEndAt = () => (Number(program().nextEpoch()) + 1) * HOUR_SEC;
+
+  /** The end of the last hour of a skip. */
+  const endOf = async (until: DemoSkip): Promise<number> => {
+    if (until === "payment") return Number(await program().contracts.facility(performing).nextPaymentAt());
+    return openHourEndAt() + (until === "day" ? DAY_SEC - HOUR_SEC : 0);
+  };
+
+  return {
+    answer: () => turns.run(answer),
+    hasBuyers: watchBuyers(scene),
+    hostsUntil: (endAt) => [...reporting.values()].filter(({ sinceAt }) => sinceAt <= endAt),
+    async state() {
+      const nowAt = await headAt(provider);
+      const driven = { pace: "Driven", nowAt: String(nowAt), untilAt: String(nowAt), aheadSec: 0 } as const;
+      const waitingLotId = ownLotIds.slice(1).at(-1);
+      return {
+        ...scene.facilities,
+        time: clock?.describe(nowAt, openHourEndAt()) ?? driven,
+        lessee: cast.lessees[0]!.address,
+        waitingLotId: waitingLotId?.toString() ?? null,
+        notes,
+      };
+    },
+    admit: (address, role) =>
+      turns.run(async () => {
+        await equip(scene, address, role);
+        if (role === "auditor") {
+          await keepOwnLots(2);
+          const isTaken = (await program().contracts.registry.evidenceClass(ownLotIds.at(-1)!)) > 0n;
+          if (isTaken) await keepOwnLots(ownLotIds.length + 1);
+        }
+        await scene.follow();
+      }),
+    async skip(until) {
+      if (clock === undefined)
+        throw new Refusal("Demo_NoSkipping", { remedy: "start the main job without --once and --factor" });
+      clock.skipTo(await endOf(until));
+    },
+    deviceList: (operator) => lots.deviceListOf(lots.visitorHost(scene, operator)),
+    inventory(lotId) {
+      const place = ownLotIds.indexOf(lotId);
+      return place < 1 ? undefined : lots.inventoryOf(lots.ownHost(scene, place));
+    },
+    async relay({ method, params }) {
+      const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+      const headers = { "content-type": "application/json" };
+      return (await (await fetch(options.chainUrl, { method: "POST", headers, body })).json()) as RelayAnswer;
+    },
+  };
+}

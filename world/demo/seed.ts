@@ -1,0 +1,96 @@
+import type { Wallet } from "ethers";
+
+import { ROLES } from "../../server/deploy/governance.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import type { Deployment } from "../../server/protocol/deployment.ts";
+import { DAY_SEC } from "../../server/protocol/seconds.ts";
+import type { Cast } from "../cast.ts";
+import { createdIn, facilitySettings, type Offering } from "../facility.ts";
+import { openPrice } from "../feeds.ts";
+import { fund, presentCredential, type Seeded, type SeedOptions } from "../seed.ts";
+
+// What the demo adds to a world before the hand-over, because afterwards it would take days: two more facilities,
+// names, holdings for visiting investors, and the two powers with which visitors are let in at once.
+
+type Place = Deployment["facilities"][number];
+
+const DOLLAR = 1_000_000n;
+const RAISING = {
+  name: "Rackbond Two",
+  symbol: "RB2",
+  seniorAssets: 3_125_000n * DOLLAR,
+  costAssets: 5_000_000n * DOLLAR,
+};
+const FUNDING = {
+  name: "Rackbond Three",
+  symbol: "RB3",
+  seniorAssets: 6_250_000n * DOLLAR,
+  costAssets: 10_000_000n * DOLLAR,
+};
+export const FUNDING_ADVANCE_BPS = 7_000;
+/** Both facilities stay open for as long as anybody will keep a demo. */
+const [RAISE_SEC, FIRST_PAYMENT_SEC] = [300 * DAY_SEC, 390 * DAY_SEC];
+const HOLDING_ASSETS = 10_000n * DOLLAR;
+
+/** Returns the facility that raises and the one that funds. */
+export async function seedDemo(options: SeedOptions, seeded: Seeded): Promise<Place[]> {
+  const { cast, addresses, provider, genesisAt, startAt } = options;
+  const as = (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider));
+  const admin = as(cast.admin);
+  const dates = { raiseUntilAt: startAt + RAISE_SEC, firstPaymentAt: startAt + FIRST_PAYMENT_SEC };
+
+  const create = async (offering: Offering, advanceBps: number): Promise<Place> => {
+    const settings = { ...facilitySettings(addresses, cast, offering), advanceBps };
+    const { facility, classTokens } = createdIn(await send(admin.facilities.create(settings)));
+    const prices = [];
+    for (const index of classTokens.keys())
+      prices.push(await openPrice(cast.admin.connect(provider), addresses, facility, index));
+    return { address: facility, classTokens, prices, markets: [] };
+  };
+  const subscribe = async ({ address }: Place, wallet: Wallet, classIndex: number, assets: bigint) => {
+    await fund(options, wallet, address, assets);
+    await send(as(wallet).facility(address).subscribe(classIndex, assets));
+  };
+
+  const raising = await create({ ...RAISING, ...dates }, 10_000);
+  await subscribe(raising, cast.lender, 0, (RAISING.seniorAssets * 2n) / 5n);
+  await subscribe(raising, cast.equity, 1, RAISING.costAssets - RAISING.seniorAssets);
+
+  const funding = await create({ ...FUNDING, ...dates }, FUNDING_ADVANCE_BPS);
+  await subscribe(funding, cast.lender, 0, FUNDING.seniorAssets);
+  await subscribe(funding, cast.equity, 1, FUNDING.costAssets - FUNDING.seniorAssets);
+  await send(as(cast.keeper).facility(funding.address).startFunding());
+
+  // A recorded fleet can be small: all holdings together are an eighth of the class at most.
+  const partAssets = seeded.seniorAssets / BigInt(8 * cast.nominees.length);
+  const senior = as(cast.investors[1]!).classToken(seeded.facilities[0]!.classTokens[0]!);
+  for (const { address } of cast.nominees) {
+    await presentCredential(options, admin, address, genesisAt - DAY_SEC);
+    await send(senior.transfer(address, partAssets < HOLDING_ASSETS ? partAssets : HOLDING_ASSETS));
+  }
+
+  for (const [name, wallet] of namesOf(cast)) {
+    const { profiles } = as(wallet);
+    if (profiles !== undefined) await send(profiles.setProfile(`Demo ${name}`, ""));
+  }
+
+  await send(admin.authority.setRoleAdmin(ROLES.AUDITOR.roleId, ROLES.AUDITOR.roleId));
+  await send(admin.authority.grantRole(ROLES.COMPLIANCE.roleId, cast.usher.address, 0));
+  return [raising, funding];
+}
+
+function namesOf(cast: Cast): [name: string, wallet: Wallet][] {
+  return [
+    ["Operator", cast.operator],
+    ["Sponsor", cast.sponsor],
+    ["Auditor", cast.auditor],
+    ["Trustee", cast.trustee],
+    ["Servicer", cast.servicer],
+    ["KYC Provider", cast.kycProvider],
+    ["Grid Operator", cast.gridOperator],
+    ["Usher", cast.usher],
+    ["Allocator", cast.offices.ALLOCATOR],
+    ["Curator", cast.offices.CURATOR],
+    ...cast.lessees.map((lessee, index): [string, Wallet] => [`Lessee ${index + 1}`, lessee]),
+  ];
+}

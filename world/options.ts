@@ -1,0 +1,178 @@
+import { Command, InvalidArgumentError, Option } from "commander";
+
+import { FileFault } from "../server/protocol/files/text.ts";
+import { DEAL, GPU_MODELS, KALOS, type Quantile } from "./catalogue.ts";
+import type { ChainEngine } from "./chain.ts";
+import type { Quantiles } from "./exporter.ts";
+import { readRecords } from "./replay.ts";
+
+/** The options of the main job. */
+export interface RunOptions {
+  once: boolean;
+  months: number;
+  seed: string;
+  /** Simulated seconds in a real second; 0 is as fast as possible. */
+  factor: number;
+  /** Whether a new world begins a month before today, and time follows the wall clock once it has caught up. */
+  followsWallClock?: boolean;
+  /** Whether a new world is seeded for visitors, and the portal offers the demo. */
+  hasDemo?: boolean;
+  data: string | undefined;
+  /** The API's port; by default the one in the settings. */
+  port: number | undefined;
+  rpcPort: number;
+  /** The local chain's program; by default the one that is installed for the platform. */
+  chain: ChainEngine | undefined;
+  scrapeFiles: string[];
+  powerFiles: string[];
+  quantiles: Quantiles | undefined;
+  /** US cents per GPU-hour by price-panel name; they replace the built-in rates. */
+  rateCents: ReadonlyMap<string, number>;
+}
+
+const DEFAULT_FACTOR = 36_000; // ten simulated hours a second, if the machine is that fast
+
+/** Reads the command line; a wrong one ends the program with an error message. */
+export function readOptions(args: string[], usage?: string): RunOptions {
+  const command = new Command(usage)
+    .description("Runs the main job: GPU telemetry becomes an investor's payout on a local EVM.")
+    .option("--once", "run a fixed number of months as fast as it goes, print a JSON summary last, and exit", false)
+    .option("--months <n>", "how many payment dates --once runs", whole(1, Number(DEAL.termMonths)), 3)
+    .option("--seed <text>", "what the generated telemetry and the keys are a function of", "1")
+    .option(
+      "--factor <n>",
+      "simulated seconds a second, instead of the wall clock; 0 is as fast as it goes",
+      whole(0, 1e9),
+    )
+    .option("--demo", "offer the demo in the portal; this is the default without --once")
+    .option("--no-demo", "offer no demo, and seed only the facility that performs")
+    .option("--data <dir>", "keep chain, database and spools here, and go on from there the next time")
+    .option("--port <n>", "of the API on 127.0.0.1 (3000); 0 takes any", whole(0, 65_535))
+    .option("--rpc-port <n>", "of the chain's JSON-RPC on 127.0.0.1; 0 takes any", whole(0, 65_535), 8545)
+    .addOption(new Option("--chain <engine>", "the local chain's program").choices(["anvil", "hardhat"]))
+    .option("--scrape <files...>", "replay recorded dcgm-exporter text instead of generating telemetry", [])
+    .option("--power <file...>", "replay wall-power traces (CSV, .gz too) of hosts of eight GPUs", [])
+    .option("--quantiles <file>", "sample these quantiles of real telemetry (AcmeTrace's CSV) in the generator")
+    .option("--cluster <name>", "which cluster's columns of --quantiles", "kalos")
+    .option("--prices <file>", "rents are the newest daily medians of this CSV (date,gpu,…,median,…)")
+    .showHelpAfterError()
+    .parse(args, { from: "user" });
+  const given = command.opts<Record<string, never> & Given>();
+  return {
+    once: given.once,
+    months: given.months,
+    seed: given.seed,
+    data: given.data,
+    factor: given.factor ?? (given.once ? 0 : DEFAULT_FACTOR),
+    followsWallClock: !given.once && given.factor === undefined,
+    hasDemo: given.demo ?? !given.once,
+    port: given.port,
+    rpcPort: given.rpcPort,
+    chain: given.chain,
+    scrapeFiles: given.scrape,
+    powerFiles: given.power,
+    quantiles: given.quantiles === undefined ? undefined : readQuantiles(given.quantiles, given.cluster),
+    rateCents: given.prices === undefined ? new Map() : readPrices(given.prices),
+  };
+}
+
+interface Given {
+  once: boolean;
+  months: number;
+  seed: string;
+  factor?: number;
+  demo?: boolean;
+  data?: string;
+  port?: number;
+  rpcPort: number;
+  chain?: ChainEngine;
+  scrape: string[];
+  power: string[];
+  quantiles?: string;
+  cluster: string;
+  prices?: string;
+}
+
+/** A parser for an option that is a whole number. */
+export function whole(min: number, max: number): (text: string) => number {
+  return (text) => {
+    const value = Number(text);
+    if (!/^\d+$/.test(text) || value < min || value > max) {
+      throw new InvalidArgumentError(`a whole number from ${min} to ${max} is expected.`);
+    }
+    return value;
+  };
+}
+
+/** The option for the seed of random histories: by default another one each second. */
+export function historySeed(): Option {
+  return new Option("--seed <n>", "seed of the first history; each further one uses the next number")
+    .argParser(whole(0, 2 ** 31))
+    .default(Math.floor(Date.now() / 1000), "the time");
+}
+
+/** The most power that the telemetry contract accepts of a board, as a multiple of its design power. */
+const POWER_BOUND = 1.6;
+
+/**
+ * Reads the columns `<cluster>_sm_active_pct` and `<cluster>_a100_power_w` by `percentile`: inverse distribution
+ * functions.
+ */
+function readQuantiles(file: string, cluster: string): Quantiles {
+  const [active, power] = [`${cluster}_sm_active_pct`, `${cluster}_a100_power_w`];
+  return readRecords(file, { percentile: [], [active]: [], [power]: [] }, (records) => {
+    const points = (column: string, max: number): Quantile[] => {
+      const values = records.numbers(column, /\s*[%W]$/i);
+      const percentiles = records.numbers("percentile", /\s*%$/);
+      let above: Quantile = [-1, 0];
+      return records.lines.map((line, index) => {
+        const point: Quantile = [percentiles[index]!, values[index]!];
+        const isNext = point[0] > above[0] && point[0] <= 100 && point[1] >= above[1] && point[1] <= max;
+        if (!isNext) {
+          const shown = `${records.texts("percentile")[index]},${records.texts(column)[index]}`.slice(0, 100);
+          throw new FileFault(`${column} is no quantile up to ${max}: ${shown}`, line);
+        }
+        above = point;
+        return point;
+      });
+    };
+    return { smActivePct: points(active, 100), powerW: points(power, POWER_BOUND * KALOS.tdpW), tdpW: KALOS.tdpW };
+  });
+}
+
+/** Dollars for a GPU-hour. No recorded offer is near this. */
+const MAX_PRICE = 1000;
+const PRICE_COLUMNS = {
+  date: ["day"],
+  gpu: ["gpu name", "gpu model", "model"],
+  median: ["median price", "median usd", "p50"],
+} as const;
+
+/** The newest median of each GPU, in whole cents. */
+function readPrices(file: string): Map<string, number> {
+  return readRecords(file, PRICE_COLUMNS, (records) => {
+    const [days, names] = [records.moments("date"), records.texts("gpu")];
+    const medians = records.numbers("median", /^(?:US)?\$\s*|\s*(?:\$|USD)$/gi);
+    const newest = new Map<string, { ms: number; cents: number }>();
+    records.lines.forEach((line, index) => {
+      const [day, gpu, median] = [days[index], priceNameOf(names[index]!), medians[index]!];
+      if (day === undefined || gpu === "" || !(median >= 0.01 && median <= MAX_PRICE)) {
+        const shown = [records.texts("date")[index], names[index], records.texts("median")[index]].join(",");
+        throw new FileFault(`not a date, a GPU and a price: ${shown.slice(0, 100)}`, line);
+      }
+      const before = newest.get(gpu);
+      if (before === undefined || before.ms <= day.ms) newest.set(gpu, { ms: day.ms, cents: Math.round(median * 100) });
+    });
+    const known = GPU_MODELS.map(({ priceName }) => priceName);
+    if (!known.some((name) => newest.has(name)))
+      throw new FileFault(`no price is of a GPU that this program knows; call them ${known.join(", ")}`);
+    return new Map([...newest].map(([gpu, { cents }]) => [gpu, cents]));
+  });
+}
+
+/** A GPU's name as price panels write it, if it is a known one in other letters: `H100 SXM` is `h100-sxm`. */
+function priceNameOf(text: string): string {
+  const plain = (name: string) => name.toLowerCase().replace(/^(?:nvidia|tesla)\b|(?<=\d)gb\b|[^a-z0-9]/g, "");
+  const found = GPU_MODELS.find(({ name, priceName }) => [priceName, name].map(plain).includes(plain(text)));
+  return found?.priceName ?? text;
+}
