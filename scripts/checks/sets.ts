@@ -9,13 +9,13 @@ export const LONG = [
   "{job,exit}/**",
   // Random histories and inputs.
   "{differential,coalition}/**",
-  "contracts/{adaptiveRate,calendar-periods,waterfall-lists}.ts",
+  "contracts/{credit/adaptive-rate,facility/calendar-periods,facility/waterfall-lists}.ts",
   "server/{api/fuzz,compute/matching,protocol/consensus,protocol/consensusStorm}.ts",
   "scripts/{simulateOutputs,telemetry}.ts",
   // Long stories on all contracts, thousands of holders or lots, and every verb under every role, pause or token.
-  "contracts/capital-{chaos,midway,recompute,shown,trips}.ts",
-  "contracts/{facility-holders,facility-pause,governance,hostile-facility,telemetry-gas,threats,valuation-signed}.ts",
-  "findings/{capital-12-appraisal-gas,churn,entry-rent,facility-07-framed-oracles,late-donation,liens,offers}.ts",
+  "contracts/capital/{chaos,midway,recompute,shown,trips}.ts",
+  "contracts/{facility/{holders,pause,hostile-facility},governance/*,telemetry/gas,valuation/signed}.ts",
+  "findings/{appraisal-gas,churn,entry-rent,framed-oracles,late-donation,liens,offers}.ts",
   "findings/{own-liquidation,past-event,payment-dates,two-prices}.ts",
   // The program or a part of it, running against a chain node.
   "findings/{chain,equivocation,jobs,oracles,program}.ts",

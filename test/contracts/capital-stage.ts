@@ -14,7 +14,7 @@ import {
   TRAP,
   US,
 } from "./facility-world.ts";
-import { deployLeases, domainOf, TERMS_TYPES, type Terms } from "./leasesStage.ts";
+import { deployLeases, domainOf, TERMS_TYPES, type Terms } from "./leases-stage.ts";
 import { deployRegistry, MODEL } from "./reports.ts";
 import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } from "./capital-values.ts";
 

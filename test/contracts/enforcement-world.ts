@@ -4,8 +4,8 @@ import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import { MODEL, deployRegistry } from "./reports.ts";
 import { FEE, INTEREST, PRINCIPAL, RESIDUAL, type Settings, at, createWorld, trapping } from "./facility-world.ts";
-import { TERMS_TYPES, type Terms, deployLeases, domainOf } from "./leasesStage.ts";
-import { quick } from "./quickDeploy.ts";
+import { TERMS_TYPES, type Terms, deployLeases, domainOf } from "./leases-stage.ts";
+import { quick } from "./quick-deploy.ts";
 
 // A facility of two senior classes over the real registry and the real leases, two lots, and the way into enforcement.
 

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { network } from "hardhat";
 import type { MockCoin } from "../../types/mocks/MockCoin.ts";
-import { deployCode, quick } from "./quickDeploy.ts";
+import { deployCode, quick } from "./quick-deploy.ts";
 
 // One facility of two classes over test doubles of the registry and the leases, and the verbs that tests repeat.
 

@@ -1,7 +1,7 @@
 import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { RENT, meterPeriod, openLease, settle, signTerms, type EnforcementWorld } from "./enforcement-world.ts";
-import { describeOverHostileTokens } from "./hostile-habits.ts";
+import { describeOverHostileTokens } from "./facility/hostile-habits.ts";
 import type { Ready, Tx, Verb } from "./hostile-stage.ts";
 
 const CLAUSES = {

@@ -1,4 +1,4 @@
-import { deployAuthority, ethers, networkHelpers, usd } from "./marketsWorld.ts";
+import { deployAuthority, ethers, networkHelpers, usd } from "./markets-world.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 
 export { ethers, networkHelpers, usd };

@@ -14,7 +14,7 @@ import {
   type EnforcementWorld,
 } from "../contracts/enforcement-world.ts";
 import { at, DAY, FOREVER, USD } from "../contracts/facility-world.ts";
-import { setUpOnce } from "../contracts/setUpOnce.ts";
+import { setUpOnce } from "../contracts/set-up-once.ts";
 
 // An account with EIP-7702 code counted as a contract. Nobody could claim for it, what its key had signed became void,
 // and it got the trust that is meant for code which cannot change.

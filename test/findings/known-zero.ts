@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Params } from "../contracts/marketsWorld.ts";
-import { deployWorld, ethers, idOf, networkHelpers, PAR, usd } from "../contracts/marketsWorld.ts";
+import type { Params } from "../contracts/markets-world.ts";
+import { deployWorld, ethers, idOf, networkHelpers, PAR, usd } from "../contracts/markets-world.ts";
 
 // What must hold: that a collateral is worth nothing is a price to liquidate by, where the price source says so and not
 // merely has none. Income pays before the lenders lose, and what they lose they lose together, at once.

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { createToken } from "../contracts/facility-world.ts";
-import { WAD } from "../contracts/marketsWorld.ts";
-import { setUpOnce } from "../contracts/setUpOnce.ts";
+import { WAD } from "../contracts/markets-world.ts";
+import { setUpOnce } from "../contracts/set-up-once.ts";
 
 // What must hold: a lost wallet's shares of the vault, its requests and what it posted of them are its owner's, at the
 // wallet that took its place. The thief has none of them after a freeze, and none after the recovery.

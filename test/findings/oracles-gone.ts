@@ -13,7 +13,7 @@ import {
   registerLots,
   START_EPOCH,
 } from "../contracts/reports.ts";
-import { setUpOnce } from "../contracts/setUpOnce.ts";
+import { setUpOnce } from "../contracts/set-up-once.ts";
 
 // Without oracles no period of a lease could be settled. So deposits and prepaid rent stayed in the leases for ever, and
 // the lots stayed let.

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { US, USD } from "../contracts/facility-world.ts";
 import { createPosted, PAR } from "../contracts/posted-world.ts";
-import { setUpOnce } from "../contracts/setUpOnce.ts";
+import { setUpOnce } from "../contracts/set-up-once.ts";
 
 // What must hold: shares that are posted in a market are their owner's, and stand as they would in its wallet: whoever may
 // not give them away does not by a loan, a lost wallet's are its owner's at its new one, and no case of one account's is

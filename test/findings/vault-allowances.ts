@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { USD } from "../contracts/facility-world.ts";
-import { deployWorldOn, networkHelpers } from "../contracts/vaultWorld.ts";
+import { deployWorldOn, networkHelpers } from "../contracts/vault-world.ts";
 
 // What must hold: the vault buys in any settlement token, also in one that refuses an allowance of 0 or wants it first.
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { deployWorld, networkHelpers, usd } from "../contracts/marketsWorld.ts";
+import { deployWorld, networkHelpers, usd } from "../contracts/markets-world.ts";
 
 // Shares of debt that cost nothing doubled with each loan of them, until no loan of assets fitted into its bits.
 

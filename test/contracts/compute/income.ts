@@ -3,7 +3,7 @@ import { id } from "ethers";
 import type { Signer } from "../capital-values.ts";
 import { LOT_1, LOT_2, R } from "../enforcement-world.ts";
 import { DAY, FIRST_PAYMENT_AT, USD } from "../facility-world.ts";
-import { deployLeases } from "../leasesStage.ts";
+import { deployLeases } from "../leases-stage.ts";
 import { MODEL } from "../reports.ts";
 import { AUCTIONED, computeStage, floorOf, FORWARD, hour, PRICE, PRICING, SPOT, type Stage } from "./stage.ts";
 

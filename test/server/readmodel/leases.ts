@@ -9,7 +9,7 @@ import { openStore, type Store } from "../../../server/store/store.ts";
 import type { Lease } from "../../../server/protocol/api/leases.ts";
 import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
-import type { Terms, World } from "../../contracts/leasesStage.ts";
+import type { Terms, World } from "../../contracts/leases-stage.ts";
 import {
   BASE,
   DUE_SEC,
@@ -20,7 +20,7 @@ import {
   networkHelpers,
   settled,
   whole,
-} from "../../contracts/leasesStage.ts";
+} from "../../contracts/leases-stage.ts";
 import { silentContracts } from "./silent.ts";
 
 // Leases as the events of the real contract tell them, beside what the contract itself says.
