@@ -17,7 +17,7 @@ const DEVICES: IdentifiedDevice[] = ["S-000001", "S-000002"].map((serial) => ({
 }));
 
 describe("Findings: an auditor and its accomplice beside an honest lot", () => {
-  it("E07: do not have the honest lot found at fault for their copy of it", async () => {
+  it("do not have the honest lot found at fault for their copy of it", async () => {
     const w = await networkHelpers.loadFixture(deployBonds);
     const { registry, bonds, operator, stranger, injured, insurer, prover } = w;
     const root = identityRootOf(DEVICES);

@@ -10,7 +10,7 @@ describe("Findings: the allocator trades with itself", () => {
     ["a senior class, whose exit is its entry", A],
     ["the residual class", R],
   ] as const) {
-    it(`M24: forty round trips of ${what} within a minute cost the vault at most 2 % of what it has`, async () => {
+    it(`forty round trips of ${what} within a minute cost the vault at most 2 % of what it has`, async () => {
       const { vault, allocator, order, dave, deal1, valuation, buy, bob } = await capitalFixture();
       const token = deal1.tokens[classIndex]!;
       const shares = 50_000n * UNIT;

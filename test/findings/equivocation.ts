@@ -26,7 +26,7 @@ import {
 
 // Found in review: whoever holds a node's key could end the program by sending another reading ahead of its agent's.
 
-describe("S06: two agents with one key", () => {
+describe("two agents with one key", () => {
   let world: RunningWorld;
   let program: Program;
 

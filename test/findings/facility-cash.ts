@@ -29,7 +29,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
   const sell = async (assets: bigint) =>
     w.rent.connect(w.mallory).payPrice(await w.asset.getAddress(), w.target, assets);
 
-  it("M13: whoever ran a payment date before rent was collected could trip early amortisation for good", async () => {
+  it("whoever ran a payment date before rent was collected could trip early amortisation for good", async () => {
     await start({ trapDscrBps: 13_500, amortiseDscrBps: 12_500, dscrPeriodCount: 1 });
     await w.toDate(0);
     await wait(100_000n * w.unit);
@@ -41,7 +41,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     expect(await w.facility.state()).to.equal(EARLY_AMORTISATION);
   });
 
-  it("M10: the price of a lot that its lessee bought went to the residual class while the seniors were owed", async () => {
+  it("the price of a lot that its lessee bought went to the residual class while the seniors were owed", async () => {
     await start();
     await w.toDate(0);
     await wait(100_000n * w.unit);
@@ -57,7 +57,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     );
   });
 
-  it("M10: more than the seniors have outstanding is the residual's", async () => {
+  it("more than the seniors have outstanding is the residual's", async () => {
     await start();
     await w.toDate(0);
     await sell(900_000n * w.unit);
@@ -66,7 +66,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     expect(await w.facility.outstandingAssets(RESIDUAL_CLASS)).to.be.lessThan(300_000n * w.unit);
   });
 
-  it("M13: missed interest was a default though the cash to pay it was there, to the unit", async () => {
+  it("missed interest was a default though the cash to pay it was there, to the unit", async () => {
     await start();
     await w.pay(0n);
     const { missedAt, interestDueAssets } = await w.facility.classAt(SENIOR_CLASS);
@@ -99,7 +99,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     await expect(w.facility.distribute()).to.emit(w.facility, "InterestMissed").withArgs(SENIOR_CLASS, 0, 0);
   });
 
-  it("M14: lots went back to the sponsor for nothing while the residual class was not repaid", async () => {
+  it("lots went back to the sponsor for nothing while the residual class was not repaid", async () => {
     await start({}, 1);
     await w.pay(800_000n * w.unit);
     const owed = await w.facility.outstandingAssets(RESIDUAL_CLASS);
@@ -121,7 +121,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     expect(await w.residual.lossPerShareRay()).to.equal(0);
   });
 
-  it("M13: an old good week cured a coverage that had been bad ever since", async () => {
+  it("an old good week cured a coverage that had been bad ever since", async () => {
     await start({ minCoverageBps: 9_000 });
     const dayAt = (await w.networkHelpers.time.latest()) - ((await w.networkHelpers.time.latest()) % DAY);
     await w.appraisal.setCoverage(LOT, dayAt, 0);
@@ -139,14 +139,14 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     expect(await w.facility.state()).to.equal(PERFORMING);
   });
 
-  it("M13: covenants that trap cash were agreed without a step that does", async () => {
+  it("covenants that trap cash were agreed without a step that does", async () => {
     const world = await createWorld();
     const covenants = { ...world.settings.covenants, countries: ["0x5553"] };
     await expect(world.create({ covenants })).to.be.revertedWithCustomError(world.facilities, "Facilities_NoTrap");
     await world.create({ covenants, performingSteps: trapping(world.settings.performingSteps) });
   });
 
-  it("M13: a coverage breach could be past its cure before a later day can show it cured", async () => {
+  it("a coverage breach could be past its cure before a later day can show it cured", async () => {
     const world = await createWorld();
     const performingSteps = trapping(world.settings.performingSteps);
     const settings = (covenantCureSec: number) => ({
@@ -160,7 +160,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     await world.create(settings(8 * DAY));
   });
 
-  it("M23: more lots were pledged than one transaction hands on", async () => {
+  it("more lots were pledged than one transaction hands on", async () => {
     const world = await createWorld();
     await world.fund();
     for (let lotId = 1n; lotId <= 101n; ++lotId) {

@@ -27,7 +27,7 @@ async function createPosted() {
 }
 
 describe("A market with the collateral of a frozen account", () => {
-  it("M07: pays neither shares nor income out to anybody, by whoever acts for it, until it is free", async () => {
+  it("pays neither shares nor income out to anybody, by whoever acts for it, until it is free", async () => {
     const { markets, params, alice, bob, gate, asset, ethers } = await createPosted();
     await markets.connect(alice).setAuthorization(bob, true);
     await gate.freeze(alice.address, true);
@@ -52,7 +52,7 @@ describe("A market with the collateral of a frozen account", () => {
     );
   });
 
-  it("M06: goes on repaying its debt from its income", async () => {
+  it("goes on repaying its debt from its income", async () => {
     const { markets, params, alice, bob, gate, asset, ethers } = await createPosted();
     await asset.connect(bob).approve(markets, ethers.MaxUint256);
     await markets.connect(bob).supply(params, 1000n * USD, 0, bob, "0x");
@@ -61,7 +61,7 @@ describe("A market with the collateral of a frozen account", () => {
     await expect(markets.connect(alice).repayFromIncome(params, alice)).to.emit(markets, "Repay");
   });
 
-  it("M07: an amount that was frozen in the wallet does not leave through the market: it comes back first", async () => {
+  it("an amount that was frozen in the wallet does not leave through the market: it comes back first", async () => {
     const { markets, params, alice, bob, token } = await createPosted();
     await token.setFrozenTokens(alice.address, USD);
     await expect(markets.connect(alice).withdrawCollateral(params, USD, alice, bob)).to.be.revertedWithCustomError(
@@ -72,7 +72,7 @@ describe("A market with the collateral of a frozen account", () => {
     await token.connect(alice).transfer(bob, 2n * USD);
   });
 
-  it("M07: while its owner is locked up it comes back to the owner alone, and pays its income", async () => {
+  it("while its owner is locked up it comes back to the owner alone, and pays its income", async () => {
     const { markets, params, alice, bob, gate, token } = await createPosted();
     await gate.ruleClass(token, {
       homeCountry: US,

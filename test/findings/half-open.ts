@@ -12,7 +12,7 @@ import { openStore } from "../../server/store/store.ts";
 // until the chaos run gave up.
 
 describe("finding: half-open connections", () => {
-  it("S02: a query to a silent database fails in time, and the next one takes another connection", async () => {
+  it("a query to a silent database fails in time, and the next one takes another connection", async () => {
     const folder = mkdtempSync(join(tmpdir(), "rackbond-test-"));
     const server = await startPostgres({ dataDir: folder });
     const wire = await openWire({ port: server.port });

@@ -18,7 +18,7 @@ describe("Findings: halts", () => {
     await at.prove(findFaults(at.config, statement, nodesOf(at.world))[0]!);
   const another = { methodologyHash: hashOf("another") };
 
-  describe("E05: keys of the past halted the chain at any epoch, for ever", () => {
+  describe("keys of the past halted the chain at any epoch, for ever", () => {
     it("of a configuration that was replaced", async () => {
       const signed = await at.liars.sign(await impossible());
       await rotate();
@@ -67,7 +67,7 @@ describe("Findings: halts", () => {
     });
   });
 
-  describe("E04: a halt was burned beforehand", () => {
+  describe("a halt was burned beforehand", () => {
     it("by the same two reports with one signer's signatures", async () => {
       const second = await at.liars.report([at.reading()], another);
       const filed = await at.liars.file([at.reading()]);
@@ -117,7 +117,7 @@ describe("Findings: halts", () => {
     });
   });
 
-  describe("E03: what money had moved on was taken back", () => {
+  describe("what money had moved on was taken back", () => {
     const recorded = async () => {
       const filed = await at.liars.file([at.reading({ curtailedSec: 1n })]);
       const { epoch } = filed.report;

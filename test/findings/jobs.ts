@@ -58,7 +58,7 @@ describe("Findings: jobs", function () {
       }
     });
 
-    it("S14: an oracle with other readings stopped the epoch when it was its turn to propose", async () => {
+    it("an oracle with other readings stopped the epoch when it was its turn to propose", async () => {
       const proposer = oracles[Number(E % 4n)]!;
       await report(
         oracles.filter((oracle) => oracle !== proposer),
@@ -100,7 +100,7 @@ describe("Findings: jobs", function () {
       data: STABLE.encodeFunctionData("mint", [to, assets]),
     });
 
-    it("S05: a call whose nonce another transaction took was waited for in vain, and then for ever", async () => {
+    it("a call whose nonce another transaction took was waited for in vain, and then for ever", async () => {
       const { db } = stage.store;
       const wallet = stage.world.cast.transmitter.connect(stage.provider);
       const holder = (await payer(stage, "holder")).address;

@@ -38,7 +38,7 @@ describe("Findings: a loan on collateral that is known to be worth nothing", () 
     ["a single share", 1n, 0n],
     ["a part of the debt", 0n, 1n],
   ] as const) {
-    it(`M19: is written off whole by who asks for ${ask}: all lenders lose alike, who leaves first too`, async () => {
+    it(`is written off whole by who asks for ${ask}: all lenders lose alike, who leaves first too`, async () => {
       const w = await networkHelpers.loadFixture(indebted);
       const { markets, params, id, share, loan, oracle, borrower, liquidator, lender, stranger } = w;
       await oracle.set(0, true);
@@ -53,7 +53,7 @@ describe("Findings: a loan on collateral that is known to be worth nothing", () 
     });
   }
 
-  it("M18: is not touched while the source only has no answer, nor is any collateral let go", async () => {
+  it("is not touched while the source only has no answer, nor is any collateral let go", async () => {
     const { markets, params, oracle, borrower, liquidator } = await networkHelpers.loadFixture(indebted);
     await oracle.set(0, false);
     for (const call of [
@@ -75,7 +75,7 @@ describe("Findings: a loan on collateral that is known to be worth nothing", () 
     }
   });
 
-  it("M08: is not written off by who may not hold what it gets", async () => {
+  it("is not written off by who may not hold what it gets", async () => {
     const { markets, params, share, oracle, borrower, liquidator } = await networkHelpers.loadFixture(indebted);
     await oracle.set(0, true);
     await share.setBarred(liquidator, true);
@@ -89,7 +89,7 @@ describe("Findings: a loan on collateral that is known to be worth nothing", () 
 describe("Findings: income beside a debt", () => {
   for (const price of [0n, PAR / 10n]) {
     const at = price === 0n ? "nothing" : "a tenth";
-    it(`M19: that is all of it repays it, and the collateral stays the borrower's: at ${at}`, async () => {
+    it(`that is all of it repays it, and the collateral stays the borrower's: at ${at}`, async () => {
       const w = await networkHelpers.loadFixture(indebted);
       const { markets, params, id, loan, oracle, borrower, liquidator, lender, stranger } = w;
       await w.earn(usd(900));
@@ -104,7 +104,7 @@ describe("Findings: income beside a debt", () => {
       for (const account of [lender, stranger]) expect(await w.leave(account)).to.be.at.least(usd(1000) - 1n);
     });
 
-    it(`M19: that is a part of it is taken before the lenders lose anything: at ${at}`, async () => {
+    it(`that is a part of it is taken before the lenders lose anything: at ${at}`, async () => {
       const w = await networkHelpers.loadFixture(indebted);
       const { markets, params, id, oracle, borrower, liquidator } = w;
       await w.earn(usd(300));
@@ -123,7 +123,7 @@ describe("Findings: income beside a debt", () => {
     });
   }
 
-  it("M06: that the payer cannot pay now stops no liquidation, and so much of the debt waits for it", async () => {
+  it("that the payer cannot pay now stops no liquidation, and so much of the debt waits for it", async () => {
     const w = await networkHelpers.loadFixture(indebted);
     const { markets, params, id, loan, share, oracle, borrower, liquidator, lender, stranger, keeper } = w;
     await w.earn(usd(900));
@@ -142,7 +142,7 @@ describe("Findings: income beside a debt", () => {
 });
 
 describe("Findings: a repayment in full", () => {
-  it("M19: is not stopped by who repays a share of the debt just before it", async () => {
+  it("is not stopped by who repays a share of the debt just before it", async () => {
     const { markets, params, id, borrower, stranger } = await networkHelpers.loadFixture(indebted);
     const { borrowShares } = await markets.position(id, borrower);
     await markets.connect(stranger).repay(params, 0, 1, borrower, "0x");

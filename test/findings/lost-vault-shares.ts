@@ -50,7 +50,7 @@ describe("Findings: a lost wallet with shares of the vault", () => {
     w = await renewed();
   });
 
-  it("M07: a frozen one takes nothing out of a market, to nobody", async () => {
+  it("a frozen one takes nothing out of a market, to nobody", async () => {
     const { markets, params, gate, alice, bob, shares } = w;
     await gate.freeze(alice.address, true);
     for (const to of [alice, bob]) {
@@ -62,7 +62,7 @@ describe("Findings: a lost wallet with shares of the vault", () => {
     );
   });
 
-  it("M07: all of it follows to the wallet that took its place, by anyone's call and past a freeze", async () => {
+  it("all of it follows to the wallet that took its place, by anyone's call and past a freeze", async () => {
     const { vault, token, gate, asset, alice, bob, carol, mallory, shares, unit, networkHelpers } = w;
     await expect(vault.recover(token, alice)).to.be.revertedWithCustomError(vault, "Vault_NotLost");
     await expect(vault.recover(asset, alice)).to.be.revertedWithCustomError(vault, "Vault_NotListed");
@@ -87,7 +87,7 @@ describe("Findings: a lost wallet with shares of the vault", () => {
     expect((await asset.balanceOf(carol)) - had).to.be.within(400n * unit - 1n, 400n * unit);
   });
 
-  it("M07: what it posted in a market follows as well", async () => {
+  it("what it posted in a market follows as well", async () => {
     const { vault, token, markets, params, alice, bob, carol, shares } = w;
     await token.recover(alice.address, carol.address);
     await vault.recover(token, alice);
@@ -99,7 +99,7 @@ describe("Findings: a lost wallet with shares of the vault", () => {
     expect(await vault.balanceOf(carol)).to.equal(6n * shares);
   });
 
-  it("M07: a wallet that was readmitted has its own again", async () => {
+  it("a wallet that was readmitted has its own again", async () => {
     const { vault, token, alice, carol, shares } = w;
     await token.recover(alice.address, carol.address);
     await vault.recover(token, alice);
@@ -109,7 +109,7 @@ describe("Findings: a lost wallet with shares of the vault", () => {
     await vault.connect(alice).cancelRedeemRequest(1, alice);
   });
 
-  it("M07: what it asked back is its owner's, not the next thief's, where the wallet after it is lost too", async () => {
+  it("what it asked back is its owner's, not the next thief's, where the wallet after it is lost too", async () => {
     const { vault, token, gate, asset, admit, alice, carol, mallory, shares, networkHelpers } = w;
     await admit(mallory.address); // the owner's third wallet
     await token.recover(alice.address, carol.address);

@@ -6,7 +6,7 @@ import { UNIT } from "../contracts/capital-stage.ts";
 // and left at.
 
 describe("Findings: a value from before the newest day of the index", () => {
-  it("M18: is void until the lots are appraised again", async () => {
+  it("is void until the lots are appraised again", async () => {
     const w = await capitalFixture();
     const { valuation, deal1, vault, alice } = w;
     await w.appraise();

@@ -36,7 +36,7 @@ describe("Findings: oracles", function () {
     return { head, config: head.config! };
   };
 
-  it("E14: after a skip was signed and a halt moved the deadline, every oracle refused the report that was due then", async () => {
+  it("after a skip was signed and a halt moved the deadline, every oracle refused the report that was due then", async () => {
     const { head, config } = await headAndConfig();
     const domain = domainOf(await stage.contracts.telemetry.eip712Domain());
     const preimage = structPreimage(SKIP_STRUCT, domain, skipOf(head, config.configDigest));
@@ -51,7 +51,7 @@ describe("Findings: oracles", function () {
     expect(await stage.contracts.telemetry.skipped(E)).to.equal(true);
   });
 
-  it("S06: readings were refused for good by an oracle that was behind, or had no identities of their lot yet", async () => {
+  it("readings were refused for good by an oracle that was behind, or had no identities of their lot yet", async () => {
     const { identities } = stage.world.deployment;
     const end = (E + 1n) * 3600n;
     let nowAt = end + 60n;
@@ -101,7 +101,7 @@ describe("Findings: oracles", function () {
     }
   });
 
-  describe("S08: a stranger's bundle", () => {
+  describe("a stranger's bundle", () => {
     it("cost a recovery for each of its signatures", async () => {
       const { head, config } = await headAndConfig();
       const { configDigest, signers } = config;

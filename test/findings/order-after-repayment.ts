@@ -9,7 +9,7 @@ import { A, DAY, UNIT } from "../contracts/capital-stage.ts";
 const SHARES = 100_000n * UNIT;
 
 describe("Findings: an order to buy that was signed before its class was repaid", () => {
-  it("M31: does not pay the seller a second time", async () => {
+  it("does not pay the seller a second time", async () => {
     const w = await capitalFixture();
     const { leases, valuation, exchange, deal1, asset, bob, carol, mallory, networkHelpers } = w;
     const token = deal1.tokens[A]!;

@@ -34,7 +34,7 @@ describe("Findings: a value from before a payment date or a default", () => {
     await w.appraise();
   };
 
-  it("M18, M31: is void from each payment date to the next appraisal, of that facility alone", async () => {
+  it("is void from each payment date to the next appraisal, of that facility alone", async () => {
     const w = await capitalFixture();
     const { valuation, deal1, deal2 } = w;
     await keepAt(w, at("2027-01-31") + HOUR);
@@ -44,7 +44,7 @@ describe("Findings: a value from before a payment date or a default", () => {
     });
   });
 
-  it("M18, M31: is void once a lease that pays the facility is in default, until the next appraisal", async () => {
+  it("is void once a lease that pays the facility is in default, until the next appraisal", async () => {
     const w = await capitalFixture();
     const { valuation, leases, deal1, deal2, mallory, networkHelpers } = w;
     await w.rate(mallory.address);

@@ -16,7 +16,7 @@ describe("Findings: shares that are posted in a market", () => {
     w = await renewed();
   });
 
-  describe("M07: of an account that may not send them", () => {
+  describe("of an account that may not send them", () => {
     const causes: Record<string, () => Promise<unknown>> = {
       "it is frozen": () => w.gate.freeze(w.alice.address, true),
       "an amount of its shares is frozen": () => w.token.setFrozenTokens(w.alice.address, 1),
@@ -39,7 +39,7 @@ describe("Findings: shares that are posted in a market", () => {
     }
   });
 
-  describe("M07: of a lost wallet", () => {
+  describe("of a lost wallet", () => {
     /** Alice owes 300 when her key is stolen; Carol is her new wallet. */
     beforeEach(async () => {
       await w.markets.connect(w.alice).borrow(w.params, 300n * USD, 0, w.alice, w.alice);
@@ -117,7 +117,7 @@ describe("Findings: shares that are posted in a market", () => {
     });
   });
 
-  describe("M07: where the class's register is full", () => {
+  describe("where the class's register is full", () => {
     it("nobody new comes into it by shares that another posted for it, or by a liquidation", async () => {
       const { markets, params, gate, token, oracle, alice, bob, carol } = w;
       await gate.ruleClass(token, { ...NO_LIMITS, maxHolderCount: 3 }); // Alice, Bob, the market
@@ -147,7 +147,7 @@ describe("Findings: shares that are posted in a market", () => {
     });
   });
 
-  it("M06 M24: are not forced out, frozen or recovered in the market's own name: that would be all borrowers' loss", async () => {
+  it("are not forced out, frozen or recovered in the market's own name: that would be all borrowers' loss", async () => {
     const { markets, params, token, alice, bob, carol } = w;
     await markets.connect(bob).supplyCollateral(params, 400n, bob, "0x");
     await token.connect(alice).transfer(markets, 100n); // posted by nobody
@@ -163,7 +163,7 @@ describe("Findings: shares that are posted in a market", () => {
     await markets.connect(bob).withdrawCollateral(params, 400n, bob, bob);
   });
 
-  it("M07: shares of a vault, which a gate decides on too, are not lent either", async () => {
+  it("shares of a vault, which a gate decides on too, are not lent either", async () => {
     const { markets, params, ethers, gate, asset, manager } = w;
     const Holdings = await (await ethers.deployContract("Holdings")).getAddress();
     const valuation = await ethers.deployContract("MockValuation");

@@ -40,7 +40,7 @@ describe("a running program", () => {
     return epoch;
   };
 
-  it("S07: refuses a reading of an hour to come, and the honest one of this hour is taken", async () => {
+  it("refuses a reading of an hour to come, and the honest one of this hour is taken", async () => {
     const epoch = await endHour();
     const idle = outsideReading(world, epoch).reading.devices.map((device) => ({ ...device, energyEndMJ: "0" }));
     const future = await postReading(program, outsideReading(world, epoch + 1n, { devices: idle }));
@@ -49,7 +49,7 @@ describe("a running program", () => {
     expect((await postReading(program, outsideReading(world, epoch))).status).to.equal(202);
   });
 
-  it("S07: refuses a reading of an hour long past", async () => {
+  it("refuses a reading of an hour long past", async () => {
     const old = await postReading(program, outsideReading(world, (await endHour()) - 73n));
     expect(old.body["code"]).to.equal("Reading_TooLate");
   });
@@ -66,7 +66,7 @@ describe("a running program", () => {
     expect(await runHour(world, program)).to.equal(epoch);
   });
 
-  it("S21: refuses a place in the chain that the store cannot hold", async () => {
+  it("refuses a place in the chain that the store cannot hold", async () => {
     const signed = outsideReading(world, program.nextEpoch());
     const reading = { ...signed.reading, sequenceIndex: "18446744073709551615" };
     const answer = await postReading(program, { ...signed, reading });

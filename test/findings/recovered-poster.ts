@@ -29,7 +29,7 @@ async function createStage() {
 }
 
 describe("Findings: a lost wallet that had posted nothing", () => {
-  it("M07: its successor's new deposit takes nothing of what others earned before", async () => {
+  it("its successor's new deposit takes nothing of what others earned before", async () => {
     const { asset, token, issuer, markets, params, alice, carol } = await createStage();
     await issuer.accrue(100n * USD, 0);
     const earned = await markets.claimableIncome(params, alice);
@@ -42,7 +42,7 @@ describe("Findings: a lost wallet that had posted nothing", () => {
     await markets.connect(alice).claimIncome(params, alice, alice);
   });
 
-  it("M07: everybody gets all posted shares back", async () => {
+  it("everybody gets all posted shares back", async () => {
     const { token, markets, params, alice, carol } = await createStage();
     await markets.connect(carol).supplyCollateral(params, 1000n * USD - 1n, carol, "0x");
     expect(await markets.postedShares(token)).to.equal(2000n * USD);

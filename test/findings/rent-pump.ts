@@ -6,7 +6,7 @@ import { DAY, R, UNIT } from "../contracts/capital-stage.ts";
 // its accomplice borrows on the residual class what no lot would ever fetch, before the first rent is even due.
 
 describe("Findings: a rent that nobody pays", () => {
-  it("M29: a lease lifts a lot's exit value at most to what its hardware cost until rent is paid", async () => {
+  it("a lease lifts a lot's exit value at most to what its hardware cost until rent is paid", async () => {
     const w = await capitalFixture();
     const { valuation, deal1, mallory, networkHelpers } = w;
     await w.rate(mallory.address, 2);

@@ -7,7 +7,7 @@ import { UNIT } from "../contracts/capital-stage.ts";
 // income, loses no shares to whoever runs the date, appraises and liquidates at once.
 
 describe("Findings: collateral sold on a payment date that paid it", () => {
-  it("M19: stays the borrower's where what it was paid makes the position healthy", async () => {
+  it("stays the borrower's where what it was paid makes the position healthy", async () => {
     const w = await capitalFixture();
     const { markets, senior, deal1, asset, alice, bob, sponsor, networkHelpers } = w;
     const most = await w.mostOf(senior, alice.address);

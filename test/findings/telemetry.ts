@@ -32,7 +32,7 @@ describe("Findings: telemetry", () => {
     pen = new Pen(world.telemetry, world.oracles, networkHelpers.time);
   });
 
-  it("E10: a skipped epoch kept the coverage of the report before it", async () => {
+  it("a skipped epoch kept the coverage of the report before it", async () => {
     const first = later(idle(1n));
     const reported = await pen.file([first]);
     const silent = await pen.fileSkip();
@@ -48,7 +48,7 @@ describe("Findings: telemetry", () => {
     expect((await world.telemetry.ratios(1n, reported.epoch - 1n, silent.epoch)).coverageBps).to.equal(0n);
   });
 
-  it("E03: a dropped lot was refused in the name of the lot after it", async () => {
+  it("a dropped lot was refused in the name of the lot after it", async () => {
     const readings = [1n, 2n, 3n].map((lotId) => later(idle(lotId)));
     await pen.file(readings);
     await pen.reach();

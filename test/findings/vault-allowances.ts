@@ -8,7 +8,7 @@ const picky = async () => deployWorldOn("MockPicky");
 
 describe("Findings: a vault in a token that is particular about allowances", () => {
   for (const refusesZero of [true, false]) {
-    it(`M05: ${refusesZero ? "that refuses one of 0" : "that wants 0 before another"}: it subscribes, buys, sells, again`, async () => {
+    it(`${refusesZero ? "that refuses one of 0" : "that wants 0 before another"}: it subscribes, buys, sells, again`, async () => {
       const w = await networkHelpers.loadFixture(picky);
       const { vault, asset, exchange, funds, classes, alice, admin } = w;
       const particular = asset as unknown as Awaited<ReturnType<typeof picky>>["asset"] & {
@@ -31,7 +31,7 @@ describe("Findings: a vault in a token that is particular about allowances", () 
     });
   }
 
-  it("M05: that refuses one of 0: shares that cost nothing need none", async () => {
+  it("that refuses one of 0: shares that cost nothing need none", async () => {
     const { vault, asset, classes, deposit, buy, alice } = await networkHelpers.loadFixture(picky);
     await asset.getFunction("setRefusesZero")(true);
     await deposit(alice, 1000n * USD);

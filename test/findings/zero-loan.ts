@@ -4,7 +4,7 @@ import { deployWorld, networkHelpers, usd } from "../contracts/markets-world.ts"
 // Shares of debt that cost nothing doubled with each loan of them, until no loan of assets fitted into its bits.
 
 describe("Findings: a loan of nothing", () => {
-  it("M29: shares of debt that are worth no unit are not lent", async () => {
+  it("shares of debt that are worth no unit are not lent", async () => {
     const { markets, params, lender, borrower } = await networkHelpers.loadFixture(deployWorld);
     await markets.connect(lender).supply(params, usd(10_000), 0, lender, "0x");
     await markets.connect(borrower).supplyCollateral(params, usd(1), borrower, "0x");

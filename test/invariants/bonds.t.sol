@@ -215,7 +215,7 @@ contract BondsTest {
         targets[0] = address(_player);
     }
 
-    function invariant_M32_everyUnitIsSomebodysOnce() external view {
+    function invariant_everyUnitIsSomebodysOnce() external view {
         Bonds bonds = _player.bonds();
         require(bytes(_player.broken()).length == 0, _player.broken());
         require(bonds.ledgerAssets() == _player.owedAssets(), "the ledger is not the sum of its parts");

@@ -171,7 +171,7 @@ contract ClassTokenInvariants {
         assert(shares == player.token().totalSupply());
     }
 
-    function invariant_M03_partsAreAtMostTheWholeAndWithinAUnitAHolder() external view {
+    function invariant_partsAreAtMostTheWholeAndWithinAUnitAHolder() external view {
         ClassToken token = player.token();
         uint256 count = player.holderCount();
         (uint256 claimable, uint256 repaid, uint256 writtenOff) = (0, 0, 0);
@@ -186,7 +186,7 @@ contract ClassTokenInvariants {
         _isPart(writtenOff, player.lossAssets(), count + 1);
     }
 
-    function invariant_M07_theHoldersAreCountedExactly() external view {
+    function invariant_theHoldersAreCountedExactly() external view {
         uint256 holding;
         for (uint256 i = 0; i < player.holderCount(); ++i) {
             if (player.token().balanceOf(player.holders(i)) != 0) ++holding;
@@ -206,8 +206,8 @@ contract ClassTokenInvariants {
             player.claim(i);
             player.limit(i);
             this.invariant_sharesAreTheSupply();
-            this.invariant_M03_partsAreAtMostTheWholeAndWithinAUnitAHolder();
-            this.invariant_M07_theHoldersAreCountedExactly();
+            this.invariant_partsAreAtMostTheWholeAndWithinAUnitAHolder();
+            this.invariant_theHoldersAreCountedExactly();
         }
         assert(player.doneCount("transfer") > 20 && player.doneCount("forcedTransfer") > 20);
         assert(player.doneCount("recover") > 5 && player.doneCount("claim") > 20);
@@ -225,7 +225,7 @@ contract ForkTest {
     );
     uint256 private constant KEY = 0xA11CE;
 
-    function test_M22_aPermitOfOneChainIsNoneOnTheOther() external {
+    function test_aPermitOfOneChainIsNoneOnTheOther() external {
         ClassToken token = new ClassPlayer().token();
         uint256 chainId = block.chainid;
         assert(token.DOMAIN_SEPARATOR() == domainOf(token.name(), chainId, address(token)));
@@ -235,7 +235,7 @@ contract ForkTest {
         assert(_permits(token, chainId + 1) && token.allowance(vm.addr(KEY), address(this)) == 5);
     }
 
-    function test_M22_aCredentialOfOneChainIsNoneOnTheOther() external {
+    function test_aCredentialOfOneChainIsNoneOnTheOther() external {
         vm.warp(1_800_000_000);
         Gate gate = new Gate(address(new Authority(address(this))), Gate.Category.Retail);
         gate.listProvider(vm.addr(KEY), true);

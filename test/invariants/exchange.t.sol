@@ -228,7 +228,7 @@ contract ExchangePlayer {
         }
     }
 
-    /// @dev M28: in many pieces a taker pays no less, and gets no more, than by one fill.
+    /// @dev In many pieces a taker pays no less, and gets no more, than by one fill.
     function dust(uint256 which, uint8 who, uint8 pieces) external {
         Made storage made = _at(which);
         Order memory order = made.order;

@@ -40,7 +40,7 @@ contract ExchangeMatches {
     }
 
     /// @dev The caller may send any number of matches. Each costs no more gas among a thousand than among ten.
-    function test_M23_aThousandMatchesCostTheSameEach() external {
+    function test_aThousandMatchesCostTheSameEach() external {
         uint256 tenGas = _settle(10, 0) / 10;
         uint256 thousandGas = _settle(1000, 10) / 1000;
         require(thousandGas < tenGas, "a thousand cost more each");
@@ -48,7 +48,7 @@ contract ExchangeMatches {
     }
 
     /// @dev A match that uses up all its gas leaves the others their part.
-    function test_M23_aMatchThatBurnsItsGasStopsNoOther() external {
+    function test_aMatchThatBurnsItsGasStopsNoOther() external {
         ShareExchange.Match[] memory matches = _matches(8, 0);
         GasBurner burner = new GasBurner();
         (matches[0].sell.shareToken, matches[0].buy.shareToken) = (address(burner), address(burner));
@@ -58,9 +58,9 @@ contract ExchangeMatches {
         require(settledCount == 7, "the others were not settled");
     }
 
-    /// @dev M28, M03: a taker fills an order a thousand times, by a few units each, and sells everything back in
+    /// @dev A taker fills an order a thousand times, by a few units each, and sells everything back in
     /// pieces. It gains nothing, and does not avoid the accrued interest. No maker gets less than it signed for.
-    function test_M28_aThousandDustFillsGainNothing() external {
+    function test_aThousandDustFillsGainNothing() external {
         _exchange.setFee(0);
         address taker = address(this);
         _coin.mint(taker, 1e12);

@@ -226,7 +226,7 @@ contract FacilityInvariants {
         targets[0] = address(player);
     }
 
-    function invariant_M02_theBalanceIsTheLedger() external view {
+    function invariant_theBalanceIsTheLedger() external view {
         assert(player.asset().balanceOf(address(player.facility())) == player.facility().ledgerAssets());
     }
 
@@ -237,7 +237,7 @@ contract FacilityInvariants {
         assert(player.facility().ledgerAssets() + went == came);
     }
 
-    function invariant_M03_claimsAreWithinAUnitAHolderOfTheIncomeSetAside() external view {
+    function invariant_claimsAreWithinAUnitAHolderOfTheIncomeSetAside() external view {
         for (uint256 i = 0; i < 3; ++i) {
             uint256 claimable;
             for (uint256 k = 0; k < 3; ++k) claimable += player.tokens(i).claimableAssets(player.holders(k));
@@ -250,7 +250,7 @@ contract FacilityInvariants {
 
     /// @dev The payments of an enforcement: with more cash no class gets less, no senior class gets more than its
     /// claim, and all classes together get no more than there is.
-    function invariant_M31_enforcementGivesWhatThereIsSeniorFirst() external view {
+    function invariant_enforcementGivesWhatThereIsSeniorFirst() external view {
         uint256 cashAssets = player.facility().cashAssets();
         uint256[] memory less = player.facility().enforcementAssets(cashAssets);
         uint256[] memory more = player.facility().enforcementAssets(cashAssets + 111_111e6);
@@ -295,9 +295,9 @@ contract FacilityInvariants {
         assert(player.distributedCount() == 26 && player.transferCount() == 26 && player.claimCount() > 20);
         assert(player.facility().outstandingAssets(0) == 0 && player.facility().outstandingAssets(1) == 0);
         assert(player.facility().state() == State.Performing);
-        this.invariant_M02_theBalanceIsTheLedger();
+        this.invariant_theBalanceIsTheLedger();
         this.invariant_conservesWhatCameIn();
-        this.invariant_M03_claimsAreWithinAUnitAHolderOfTheIncomeSetAside();
+        this.invariant_claimsAreWithinAUnitAHolderOfTheIncomeSetAside();
     }
 
     function test_thePlayerGetsThroughEveryState() external {
@@ -307,7 +307,7 @@ contract FacilityInvariants {
         player.payRent(79_999e6);
         player.distribute();
         assert(player.facility().trappedAssets() != 0);
-        this.invariant_M02_theBalanceIsTheLedger();
+        this.invariant_theBalanceIsTheLedger();
         player.appraise(19e11);
         assert(player.facility().state() == State.Performing);
         player.appraise(1e11);
@@ -322,7 +322,7 @@ contract FacilityInvariants {
         assert(player.facility().state() == State.Enforcement);
         player.payRent(79_999e6);
         player.distribute();
-        this.invariant_M02_theBalanceIsTheLedger();
+        this.invariant_theBalanceIsTheLedger();
         this.invariant_conservesWhatCameIn();
         this.invariant_earlyAmortisationAndEnforcementAreForGood();
     }

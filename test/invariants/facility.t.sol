@@ -18,7 +18,7 @@ contract WaterfallTest {
         assert(paid + remainder == cash);
     }
 
-    function testFuzz_M10_noStepIsPaidBeforeThoseAboveAreWhole(uint128[] memory dues128, uint160 cash) external pure {
+    function testFuzz_noStepIsPaidBeforeThoseAboveAreWhole(uint128[] memory dues128, uint160 cash) external pure {
         uint256[] memory dues = _widened(dues128);
         (uint256[] memory payments, uint256 remainder) = _paid(dues, cash);
         bool short;
@@ -87,7 +87,7 @@ contract CalendarTest {
         assert(timeOf(dateOf(anchorAt)) == anchorAt - (anchorAt % 86_400));
     }
 
-    function testFuzz_M09_addMonthsKeepsTheAnchorDayOrTheMonthsEnd(uint40 timeAt, uint8 months) external pure {
+    function testFuzz_addMonthsKeepsTheAnchorDayOrTheMonthsEnd(uint40 timeAt, uint8 months) external pure {
         uint256 anchorAt = timeAt % LATEST_AT;
         uint256 anchorDay = dateOf(anchorAt).day;
         uint256 laterAt = addMonths(anchorAt, months);

@@ -36,7 +36,7 @@ contract InvoiceTest {
         uint64 facilityEnergyWh;
     }
 
-    function testFuzz_M03_everyRoundingIsAgainstThePayee(Sample memory sample) external pure {
+    function testFuzz_everyRoundingIsAgainstThePayee(Sample memory sample) external pure {
         (ILeases.Terms memory terms, ITelemetry.Meter memory from, ITelemetry.Meter memory to) = _inputs(sample);
         ILeases.Statement memory s = Invoice.compute(terms, from, to, _span(sample));
         uint256 rentAssets = s.baseAssets + s.meteredAssets;
@@ -89,7 +89,7 @@ contract InvoiceTest {
         assert(Invoice.compute(terms, from, to, _span(sample)).rateAssets >= rateAssets);
     }
 
-    function testFuzz_M03_theEfficiencyClauseIsRoundedAgainstThePayeeAndLimited(Sample memory sample) external pure {
+    function testFuzz_theEfficiencyClauseIsRoundedAgainstThePayeeAndLimited(Sample memory sample) external pure {
         sample.metric = 1 + (sample.metric % 2);
         (ILeases.Terms memory terms, ITelemetry.Meter memory from, ITelemetry.Meter memory to) = _inputs(sample);
         ILeases.Statement memory s = Invoice.compute(terms, from, to, _span(sample));
@@ -120,7 +120,7 @@ contract InvoiceTest {
         assert(Invoice.compute(terms, from, to, _span(sample)).dueAssets >= lessAssets);
     }
 
-    function testFuzz_M03_partsAreNeverMoreThanTheWhole(Sample memory sample, uint64 split) external pure {
+    function testFuzz_partsAreNeverMoreThanTheWhole(Sample memory sample, uint64 split) external pure {
         sample.pricing = 1;
         (ILeases.Terms memory terms, ITelemetry.Meter memory from, ITelemetry.Meter memory to) = _inputs(sample);
         ITelemetry.Meter memory middle;
@@ -135,7 +135,7 @@ contract InvoiceTest {
         assert(parts <= whole && whole <= parts + 1);
     }
 
-    function testFuzz_M33_aPeriodOfWhichAllWasLetIsWholeAndTwoPartsAreNeverMore(Sample memory sample) external pure {
+    function testFuzz_aPeriodOfWhichAllWasLetIsWholeAndTwoPartsAreNeverMore(Sample memory sample) external pure {
         sample.pricing = 0;
         (ILeases.Terms memory terms, ITelemetry.Meter memory from, ITelemetry.Meter memory to) = _inputs(sample);
         Invoice.Span memory span = _span(sample);
@@ -148,7 +148,7 @@ contract InvoiceTest {
         assert(partAssets + restAssets <= wholeAssets && wholeAssets <= partAssets + restAssets + 1);
     }
 
-    function testFuzz_M33_periodsBegunAreThoseThatStartBefore(uint32 startDay, uint32 lengthSec) external pure {
+    function testFuzz_periodsBegunAreThoseThatStartBefore(uint32 startDay, uint32 lengthSec) external pure {
         uint256 startAt = uint256(startDay % 40_000) * DAY_SEC;
         uint256 endAt = startAt + lengthSec;
         uint256 count = Invoice.begunCount(startAt, endAt);
@@ -157,12 +157,12 @@ contract InvoiceTest {
         assert(Invoice.begunCount(startAt + lengthSec, startAt) == 0);
     }
 
-    function testFuzz_M33_anHourEndsAfterEveryTimeInIt(uint64 timeAt) external pure {
+    function testFuzz_anHourEndsAfterEveryTimeInIt(uint64 timeAt) external pure {
         uint256 endAt = Invoice.hourEndAt(timeAt);
         assert(endAt % 3600 == 0 && endAt > timeAt && endAt <= uint256(timeAt) + 3600);
     }
 
-    function testFuzz_M03_lateFeesInPartsAreNeverMoreThanAtOnce(
+    function testFuzz_lateFeesInPartsAreNeverMoreThanAtOnce(
         uint128 leftAssets,
         uint16 feeBps,
         uint32 firstSec,

@@ -305,7 +305,7 @@ contract LeasesInvariants {
 
     /// @dev Prepaid + deposits + prices held + collectable = paid in − collected; the tokens held are that and the
     /// donations.
-    function invariant_M02_ledgerIsWhatWasPaidInAndNotCollected() external view {
+    function invariant_ledgerIsWhatWasPaidInAndNotCollected() external view {
         Sums memory s = _sums();
         uint256 ledgerAssets = s.heldAssets + s.priceAssets + s.collectableAssets;
         assert(ledgerAssets == _player.paidInAssets() - _player.collectedAssets());
@@ -314,7 +314,7 @@ contract LeasesInvariants {
 
     /// @dev Every invoice, fee and price is receivable, held, collectable or collected, once; revenue is all of it that
     /// was paid, without prices.
-    function invariant_M17_whatIsDueIsReceivableCollectableOrCollected() external view {
+    function invariant_whatIsDueIsReceivableCollectableOrCollected() external view {
         Sums memory s = _sums();
         assert(s.receivableAssets == s.owedAssets);
         uint256 rentAssets = _player.dueAssets() + _player.lateFeeAssets();
@@ -383,8 +383,8 @@ contract LeasesInvariants {
         assert(_player.doneCount(LeasesPlayer.payFromEscrow.selector) > 0);
         assert(_player.doneCount(LeasesPlayer.refund.selector) > 0);
         assert(_player.lateFeeAssets() > 0 && _player.refundedAssets() > 0 && _player.collectedAssets() > 0);
-        this.invariant_M02_ledgerIsWhatWasPaidInAndNotCollected();
-        this.invariant_M17_whatIsDueIsReceivableCollectableOrCollected();
+        this.invariant_ledgerIsWhatWasPaidInAndNotCollected();
+        this.invariant_whatIsDueIsReceivableCollectableOrCollected();
         this.invariant_agesAddUpToTheReceivables();
         this.invariant_theLotIsTakenWhileItsLeaseLivesOrWasBought();
     }

@@ -42,7 +42,7 @@ contract MarketEdgesTest {
 
     /// @dev At the lowest price at which the collateral allows the debt, the position is healthy. At a price that is
     /// one unit lower, it can be flagged and liquidated.
-    function testFuzz_M19_atTheThresholdAPositionIsHealthyAndOneUnitBelowItIsNot(uint32 owed) external {
+    function testFuzz_atTheThresholdAPositionIsHealthyAndOneUnitBelowItIsNot(uint32 owed) external {
         uint256 owedAssets = 1e6 + (owed % 799e6);
         _markets.borrow(_params, owedAssets, 0, address(this), address(this));
         // The lowest price at which 1e9 shares, at 80 %, allow the debt.
@@ -56,8 +56,8 @@ contract MarketEdgesTest {
         _markets.liquidate(_params, address(this), 1, 0, "");
     }
 
-    /// @dev M28: a thousand round trips of each kind in one transaction.
-    function test_M28_aThousandDustRoundTripsInOneTransactionPayNothing() external {
+    /// @dev A thousand round trips of each kind in one transaction.
+    function test_aThousandDustRoundTripsInOneTransactionPayNothing() external {
         Id id = Id.wrap(keccak256(abi.encode(_params)));
         _markets.borrow(_params, 333333333, 0, address(this), address(this));
         (uint256 suppliedShares, uint256 owedShares, uint256 postedShares) = _markets.position(id, address(this));
@@ -74,8 +74,8 @@ contract MarketEdgesTest {
         assert(suppliedAfter == suppliedShares && owedAfter == owedShares && postedAfter == postedShares);
     }
 
-    /// @dev M29: prices from 2^96 to 2^192 are large, but valid. They allow no larger loan than what was supplied.
-    function test_M29_aLargePriceLendsNoMoreThanThereIs() external {
+    /// @dev Prices from 2^96 to 2^192 are large, but valid. They allow no larger loan than what was supplied.
+    function test_aLargePriceLendsNoMoreThanThereIs() external {
         for (uint256 bits = 96; bits <= 192; bits += 32) {
             _seams.setPrice(2 ** bits);
             _expectRefused(abi.encodeCall(_markets.borrow, (_params, SUPPLIED + 1, 0, address(this), address(this))));

@@ -18,7 +18,7 @@ import {mulDivDown, WAD} from "../../contracts/units.sol";
 contract MarketMathTest {
     Position private _position;
 
-    function testFuzz_M03_payingInRoundsSharesDownAndAssetsUp(
+    function testFuzz_payingInRoundsSharesDownAndAssetsUp(
         uint96 total,
         uint112 totalShares,
         uint96 amount
@@ -40,7 +40,7 @@ contract MarketMathTest {
         assert(shares == given && assets * s >= given * a && (assets - 1) * s < given * a);
     }
 
-    function testFuzz_M03_takingOutRoundsSharesUpAndAssetsDown(
+    function testFuzz_takingOutRoundsSharesUpAndAssetsDown(
         uint96 total,
         uint112 totalShares,
         uint96 amount
@@ -62,7 +62,7 @@ contract MarketMathTest {
         assert(shares == given && assets * s <= given * a && (assets + 1) * s > given * a);
     }
 
-    function testFuzz_M03_debtRoundsUpAndItsLimitDown(
+    function testFuzz_debtRoundsUpAndItsLimitDown(
         uint96 total,
         uint112 totalShares,
         uint112 owedShares,
@@ -84,7 +84,7 @@ contract MarketMathTest {
         assert(mulDivDown(postedShares, priceUp, PRICE_SCALE) * PRICE_SCALE <= uint256(postedShares) * priceUp);
     }
 
-    function testFuzz_M03_M19_aLiquidatorPaysAtLeastThePriceAndTakesNoMoreThanThereIs(
+    function testFuzz_aLiquidatorPaysAtLeastThePriceAndTakesNoMoreThanThereIs(
         uint96 total,
         uint32 shareRatio,
         uint112 owed,
@@ -123,7 +123,7 @@ contract MarketMathTest {
         assert(ledger.totalBorrowAssets <= ledger.totalSupplyAssets);
     }
 
-    function testFuzz_M20_interestKeepsEveryTotalInItsBits(
+    function testFuzz_interestKeepsEveryTotalInItsBits(
         uint104 supplied,
         uint104 borrowed,
         uint120 shares,
@@ -203,8 +203,8 @@ contract MarketMathTest {
         assert(_position.supplyShares == supplied);
     }
 
-    /// @dev M29: no price up to the largest overflows with as much collateral and debt as a loan can hold.
-    function testFuzz_M29_healthAtTheLimitsOfEveryNumber(uint120 owed, uint96 posted, uint192 price) external pure {
+    /// @dev No price up to the largest overflows with as much collateral and debt as a loan can hold.
+    function testFuzz_healthAtTheLimitsOfEveryNumber(uint120 owed, uint96 posted, uint192 price) external pure {
         Ledger memory ledger;
         ledger.totalBorrowAssets = type(uint104).max;
         ledger.totalBorrowShares = owed;

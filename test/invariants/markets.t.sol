@@ -193,7 +193,7 @@ contract MarketsPlayer {
         found.bonusWad = markets.liquidationBonusWad(params[which % 2], borrower);
     }
 
-    /// @dev M08: an account that may not hold the shares does not get them by a liquidation.
+    /// @dev An account that may not hold the shares does not get them by a liquidation.
     function liquidateIneligible(uint8 which, uint8 who, uint8 victim, uint64 amount) external step(which) {
         share.setBarred(_account(who), true);
         vm.prank(_account(who));
@@ -205,7 +205,7 @@ contract MarketsPlayer {
         share.setBarred(_account(who), false);
     }
 
-    /// @dev M05: if the token takes a fee, is paused or returns false, the call reverts and changes nothing.
+    /// @dev If the token takes a fee, is paused or returns false, the call reverts and changes nothing.
     function misbehave(uint8 which, uint8 who, uint64 amount, uint8 habit) external step(which) {
         (address account, MarketParams memory market) = (_account(who), params[which % 2]);
         bytes32 before = keccak256(abi.encode(marketAt(which % 2), borrowSharesOf(which, account)));
@@ -305,7 +305,7 @@ contract MarketsPlayer {
         if (assets > 0) ++doneCount[this.repayFromIncome.selector];
     }
 
-    /// @dev M28: many round trips, of supply and withdrawal and of loan and repayment, gain nothing.
+    /// @dev Many round trips, of supply and withdrawal and of loan and repayment, gain nothing.
     function dust(uint8 which, uint8 who, uint16 amount, uint8 rounds) external step(which) {
         address account = _account(who);
         uint256 hadAssets = loan.balanceOf(account);
@@ -469,7 +469,7 @@ contract MarketsInvariants {
         require(bytes(_player.broken()).length == 0, _player.broken());
     }
 
-    function invariant_M20_theAdaptiveRateStaysBetweenItsCaps() external view {
+    function invariant_theAdaptiveRateStaysBetweenItsCaps() external view {
         AdaptiveRate model = _player.adaptive();
         uint256 rateRay = model.rateAtTargetPerSecondRay(_player.idAt(1));
         assert(rateRay >= model.MIN_RATE_PER_SECOND_RAY() && rateRay <= model.MAX_RATE_PER_SECOND_RAY());

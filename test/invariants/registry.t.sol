@@ -27,7 +27,7 @@ contract RegistryTest {
         }
     }
 
-    function testFuzz_E08_aLienMovesOnlyByOfferTakeAndRelease(uint256 seed) external {
+    function testFuzz_aLienMovesOnlyByOfferTakeAndRelease(uint256 seed) external {
         for (uint256 i; i < 48; ++i) {
             seed = uint256(keccak256(abi.encode(seed)));
             uint256 place = (seed >> 8) % LOTS;
@@ -45,7 +45,7 @@ contract RegistryTest {
         }
     }
 
-    function testFuzz_E09_evidenceHoldsUntilItExpires(uint8 class, uint64 expiresAt, uint64 laterAt) external {
+    function testFuzz_evidenceHoldsUntilItExpires(uint8 class, uint64 expiresAt, uint64 laterAt) external {
         uint64 nowAt = uint64(block.timestamp);
         bool isValid = class >= 1 && class <= 4 && expiresAt > nowAt; // otherwise the attestation must be refused
         try _registry.attest(LotId.wrap(1), class, expiresAt, "evidence") {

@@ -76,7 +76,7 @@ contract TelemetryTest {
     }
 
     /// Steps are drawn from the edges of the bounds, so that both answers are common.
-    function testFuzz_E03_aReportIsTakenExactlyWhenThePlainBoundsHold(uint256 seed) external {
+    function testFuzz_aReportIsTakenExactlyWhenThePlainBoundsHold(uint256 seed) external {
         ITelemetry.Meter memory meter;
         meter.gpuCount = GPUS;
         uint256 taken;
@@ -98,7 +98,7 @@ contract TelemetryTest {
         assert(_telemetry.lastEpoch() == START_EPOCH + taken);
     }
 
-    function testFuzz_E03_aFallenCounterIsRefused(uint256 seed, uint8 counter, uint64 by) external {
+    function testFuzz_aFallenCounterIsRefused(uint256 seed, uint8 counter, uint64 by) external {
         ITelemetry.Meter memory meter = ITelemetry.Meter({
             gpuCount: GPUS,
             reportingCount: GPUS,

@@ -244,7 +244,7 @@ contract ValuationInvariants {
         targets[0] = address(player);
     }
 
-    function invariant_M18_M31_exitIsWithinEntryAndNobodyActsOnABadValue() external view {
+    function invariant_exitIsWithinEntryAndNobodyActsOnABadValue() external view {
         require(bytes(player.broken()).length == 0, player.broken());
     }
 
@@ -283,7 +283,7 @@ contract ValuationInvariants {
         ];
         for (uint256 i; i < verbs.length; ++i) assert(player.doneCount(verbs[i]) > 3);
         assert(player.pricedCount() > 50 && player.refusedCount() > 50 && player.heldCount() > 5);
-        this.invariant_M18_M31_exitIsWithinEntryAndNobodyActsOnABadValue();
+        this.invariant_exitIsWithinEntryAndNobodyActsOnABadValue();
     }
 
     function testFuzz_aLotLosesByAgeHaircutAndRateAndNeverGains(

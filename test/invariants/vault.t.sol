@@ -212,7 +212,7 @@ contract VaultPlayer {
         }
     }
 
-    /// @dev M28: many deposits, each followed by a request to redeem its shares, gain nothing.
+    /// @dev Many deposits, each followed by a request to redeem its shares, gain nothing.
     function roundTrip(uint8 who, uint16 amount, uint8 rounds) external step(4 * WAD) {
         address holder = _holder(who);
         for (uint256 i; i < rounds % 8; ++i) {

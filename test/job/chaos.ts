@@ -32,7 +32,7 @@ describe("npm run chaos -- --seed 5 --epochs 3", function () {
     result = JSON.parse(stdout) as ResultJson;
   });
 
-  it("S01 S02 S03 S14: kills, cuts, resets, re-orgs and a liar leave every rule held", () => {
+  it("kills, cuts, resets, re-orgs and a liar leave every rule held", () => {
     expect(result.checks.filter(({ violations }) => violations.length > 0)).to.deep.equal([]);
     expect(code, stderr).to.equal(0);
     expect(result.checks.length).to.be.greaterThan(8);

@@ -45,7 +45,7 @@ describe("npm start -- --once", function () {
     return parseDeployment(world.deployment);
   };
 
-  it("S01: goes on where it was killed with -9, and exits 0", () => {
+  it("goes on where it was killed with -9, and exits 0", () => {
     expect(killed.signal).to.equal("SIGKILL");
     expect(outcome.code, outcome.stderr).to.equal(0);
     expect(outcome.stderr).to.equal("");

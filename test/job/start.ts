@@ -34,7 +34,7 @@ describe("npm start", function () {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it("S01: goes on where it was killed, and ends with 0 and a summary when it is interrupted", () => {
+  it("goes on where it was killed, and ends with 0 and a summary when it is interrupted", () => {
     expect(killed.signal).to.equal("SIGKILL");
     expect(stopped.code, stopped.stderr).to.equal(0);
     expect(stopped.stderr).to.equal("");

@@ -120,7 +120,7 @@ describe("prove", () => {
     }
 
     for (const fault of FAULTS.slice(0, 2)) {
-      it(`M10: ends with 1 and names what is not proven: ${fault.name}`, async () => {
+      it(`ends with 1 and names what is not proven: ${fault.name}`, async () => {
         const { code, output } = await plant(fault, (overlay) => run(fault.contract, "--with", overlay));
         expect(code, output).to.equal(1);
         expect(output).to.match(/^NOT PROVEN .* s {2}OneStep: /m);

@@ -46,7 +46,7 @@ describe("telemetry of a run", () => {
       expect(host({ hostIndex: 1 }).gpus[0]!.uuid).to.not.equal(host().gpus[0]!.uuid);
     });
 
-    it("S10: prints what a dcgm-exporter prints: of 8,000 values some blanks and NaNs, and nothing else, are dropped", () => {
+    it("prints what a dcgm-exporter prints: of 8,000 values some blanks and NaNs, and nothing else, are dropped", () => {
       const own = host({ gpuCount: 8 });
       const dropped = { blankCount: 0, notANumberCount: 0, others: 0 };
       for (let hour = 1; hour <= 500; hour++) {
@@ -175,7 +175,7 @@ describe("telemetry of a run", () => {
       expect(samplesAt((at) => own!.scrape(at), AT + 1.5 * HOUR)[0]!.powerMilliW).to.equal(300_000n);
     });
 
-    it("S10: a blank counter stays blank", () => {
+    it("a blank counter stays blank", () => {
       const [own] = replayScrapes([file("b.prom", recording("140737488355328", "100"))], AT);
       expect(samplesAt((at) => own!.scrape(at), AT + HOUR)[0]!.energyMJ).to.equal(null);
     });

@@ -19,7 +19,7 @@ describe("config", () => {
     expect(config).to.include({ port: 8080, logLevel: "debug", databaseUrl: "postgres://u:p@h/d" });
   });
 
-  it("S21: refuses what has another form", () => {
+  it("refuses what has another form", () => {
     for (const port of ["", " 1", "01", "1.0", "1e3", "-1", "65536", "NaN", "0x10"])
       expect(refusal({ RACKBOND_PORT: port }), port)
         .to.include("RACKBOND_PORT")
@@ -36,7 +36,7 @@ describe("config", () => {
       .and.include("RACKBOND_PORT");
   });
 
-  it("S13: never prints a secret", () => {
+  it("never prints a secret", () => {
     expect(refusal({ DATABASE_URL: "mysql://u:pass-word@h/d" }))
       .to.include("DATABASE_URL")
       .and.not.include("pass-word");

@@ -51,7 +51,7 @@ describe("outbound requests", () => {
     expect((await failureOf(() => ask(elsewhere, allowed))).code).to.equal("Url_NotSecure");
   });
 
-  describe("S11", () => {
+  describe("to an address of a stranger", () => {
     it("go to no private address: by number, by name, in any spelling", async () => {
       const hosts = ["127.0.0.1", "localhost", "2130706433", "0x7f.1", "127.1", "[::1]"];
       for (const host of hosts)
@@ -121,7 +121,7 @@ describe("outbound requests", () => {
     });
   });
 
-  describe("S08", () => {
+  describe("with an answer that is too long or too slow", () => {
     it("end where an answer is too long, with and without saying so", async () => {
       answer = (_, response) => response.end("x".repeat(1_001));
       expect((await failureOf(() => get(own()))).code).to.equal("Url_TooLong");

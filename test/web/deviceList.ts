@@ -23,7 +23,7 @@ describe("portal: a dropped list of devices", () => {
     ["that is empty", ""],
   ]; // prettier-ignore
   for (const [what, text] of texts) {
-    it(`S08: is read as the command line reads it: a list ${what}`, async () => {
+    it(`is read as the command line reads it: a list ${what}`, async () => {
       const fromStream = await readDeviceList(Readable.from([text]), { folder: "." });
       const dropped = readListFile(bytesOf(text), none);
       expect({ ...dropped, faults: dropped.faults.map(({ line, code }) => ({ line, code })) }).to.deep.equal({
@@ -46,7 +46,7 @@ describe("portal: a dropped list of devices", () => {
     expect(whole.hosts).to.deep.include({ hostname: "a", point: { x, y }, keyHash: whole.hosts[0]!.keyHash });
   });
 
-  it("E13: tells how far it is, and keeps a page's worth of faults", () => {
+  it("tells how far it is, and keeps a page's worth of faults", () => {
     const rows = Array.from({ length: 20_000 }, (_, index) => `SN-${100_000 + index},host-${index >> 3},`);
     const told: number[] = [];
     const list = readListFile(bytesOf(["serial,hostname,node_point", ...rows].join("\n")), none, (count) =>

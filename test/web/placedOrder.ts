@@ -40,7 +40,7 @@ describe("an order placed in the portal", () => {
     rmSync(outDir, { recursive: true, force: true });
   });
 
-  it("M31: to buy is signed for the principal repaid until its preview, to sell for any", async () => {
+  it("to buy is signed for the principal repaid until its preview, to sell for any", async () => {
     const s = await networkHelpers.loadFixture(stage);
     await s.pay(100_000n * USD);
     const repaidRay = await s.senior.principalPerShareRay();

@@ -81,7 +81,7 @@ describe("AuditStatements", () => {
       await refused(record(), "WrongState", hash, RECORDED);
     });
 
-    it("M21: not with another's signature, of another statement, chain or contract", async () => {
+    it("not with another's signature, of another statement, chain or contract", async () => {
       const { statement, hash, auditor, other, sign, domain } = s;
       const wrong = [
         await sign(statement, other),

@@ -52,7 +52,7 @@ describe("Bonds: an operator and its accomplices", () => {
     const before = boards("S-000001", "S-000002");
     const after = boards("S-000001", "S-000009");
 
-    it("E08: are the lien's as long as it stands: the lot that they are pledged in again is at fault, however much later", async () => {
+    it("are the lien's as long as it stands: the lot that they are pledged in again is at fault, however much later", async () => {
       const first = await lotOf(w.operator, before, 2);
       await pledge(w.operator, first, w.injured);
       await w.registry.connect(w.operator).swapDevices(first, identityRootOf(after));
@@ -69,7 +69,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect(await left(bondId)).to.equal(0n);
     });
 
-    it("E08: are bound for 30 days after the lien's end where they were taken in before it, and free where later", async () => {
+    it("are bound for 30 days after the lien's end where they were taken in before it, and free where later", async () => {
       const first = await lotOf(w.operator, before, 2);
       await pledge(w.operator, first, w.injured);
       await w.registry.connect(w.operator).swapDevices(first, identityRootOf(after));
@@ -92,7 +92,7 @@ describe("Bonds: an operator and its accomplices", () => {
       await expect(prove(during)).to.be.revertedWithCustomError(w.registry, "Registry_BadProof");
     });
 
-    it("E08: leave their lot innocent, whatever is attested of them elsewhere: broken boards are replaced every day", async () => {
+    it("leave their lot innocent, whatever is attested of them elsewhere: broken boards are replaced every day", async () => {
       const first = await lotOf(w.operator, before, 1);
       const bondId = await postTo(w.operator, first);
       await pledge(w.operator, first, w.injured);
@@ -106,7 +106,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect(await left(bondId)).to.equal(LOT_BOND);
     });
 
-    it("E08: come back to their lot, repaired", async () => {
+    it("come back to their lot, repaired", async () => {
       const first = await lotOf(w.operator, before, 2);
       await pledge(w.operator, first, w.injured);
       const own = w.registry.connect(w.operator);
@@ -161,7 +161,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect([await left(sellers), await left(buyers)]).to.deep.equal([LOT_BOND, 0n]);
     });
 
-    it("M32: lets anyone prove that copy and slash for it in one call, and pays the caller", async () => {
+    it("lets anyone prove that copy and slash for it in one call, and pays the caller", async () => {
       const other = await lotOf(w.insurer, others, 2);
       const lotId = await lotOf(w.operator, sold, 2);
       await sell(lotId);

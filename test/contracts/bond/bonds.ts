@@ -241,7 +241,7 @@ describe("Bonds", () => {
       expect(await w.bonds.claimableAssets(w.treasury)).to.equal(1000n);
     });
 
-    it("M32: takes once a fault, of each bond", async () => {
+    it("takes once a fault, of each bond", async () => {
       await w.slash(100n);
       await refused(w.slash(100n), "Bonds_AlreadySlashed", w.lotBond, FAULT);
       await w.slash(100n, { faultId: id("another") });
@@ -250,7 +250,7 @@ describe("Bonds", () => {
       expect(await w.bonds.slashableAssets(w.lotBond)).to.equal(800n);
     });
 
-    it("M32: takes from what is unbonding too, in equal parts, though its time has come", async () => {
+    it("takes from what is unbonding too, in equal parts, though its time has come", async () => {
       await w.bonds.connect(w.stranger).post(w.lotBond, 1000n);
       await operator().startUnbonding(w.lotBond, 1000n);
       await networkHelpers.time.increase(UNBONDING_SEC * 2n);
@@ -261,7 +261,7 @@ describe("Bonds", () => {
       expect(await w.bonds.slashableAssets(w.lotBond)).to.equal(750n);
     });
 
-    it("M32: takes at most what is there; who posts afterwards owes nothing for what went before", async () => {
+    it("takes at most what is there; who posts afterwards owes nothing for what went before", async () => {
       await operator().startUnbonding(w.lotBond, 400n);
       expect(await w.bonds.connect(w.court).slash.staticCall(w.lotBond, FAULT, 5000n, ...zeros(), 0, 0)).to.equal(
         1000n,
@@ -284,7 +284,7 @@ describe("Bonds", () => {
       expect(await w.bonds.ledgerAssets()).to.equal(await w.coin.balanceOf(w.bonds));
     });
 
-    it("M03: rounding is never to the advantage of who comes or goes after a slash", async () => {
+    it("rounding is never to the advantage of who comes or goes after a slash", async () => {
       await w.slash(1n);
       for (let i = 0; i < 20; i++) await w.bonds.connect(w.stranger).post(w.lotBond, 1n);
       const [worth] = await stakeOf(w.stranger);
@@ -296,7 +296,7 @@ describe("Bonds", () => {
       expect((await stakeOf())[0]).to.be.greaterThanOrEqual(999n);
     });
 
-    it("M24: refuses a stranger, the operator and the admin, and shares above the whole", async () => {
+    it("refuses a stranger, the operator and the admin, and shares above the whole", async () => {
       for (const caller of [w.stranger, w.operator, w.admin]) {
         const call = w.bonds.connect(caller).slash(w.lotBond, FAULT, 1n, ...zeros(), 0, 0);
         await refused(call, "AccessManagedUnauthorized", caller.address);

@@ -43,7 +43,7 @@ describe("Bonds: cover", () => {
     expect(await w.bonds.ledgerAssets()).to.equal(await w.coin.balanceOf(w.bonds));
   });
 
-  it("M23: is walked in steps that the caller bounds", async () => {
+  it("is walked in steps that the caller bounds", async () => {
     for (let i = 0; i < 5; i++) await give(10n);
     await w.slash(300n);
     for (const paid of [20n, 40n, 50n, 50n]) {

@@ -41,7 +41,7 @@ describe("Disputes: rounding", () => {
     world = await networkHelpers.loadFixture(deployed);
   });
 
-  it("E06: the winner's half and the burned part of an odd bond round down; the injured gets the rest", async () => {
+  it("the winner's half and the burned part of an odd bond round down; the injured gets the rest", async () => {
     const { disputes, dispute, operator, stranger, treasury } = world;
     await dispute();
     await disputes.connect(operator).answer(1, hashOf("answer"));
@@ -54,7 +54,7 @@ describe("Disputes: rounding", () => {
     expect(await disputes.burnedAssets()).to.equal(2002n);
   });
 
-  it("E06: without a ruling, the burned part of the disputer's bond is rounded down", async () => {
+  it("without a ruling, the burned part of the disputer's bond is rounded down", async () => {
     const { disputes, dispute, operator, stranger } = world;
     await dispute();
     await disputes.connect(operator).answer(1, hashOf("answer"));
@@ -64,7 +64,7 @@ describe("Disputes: rounding", () => {
     expect(await disputes.claimableAssets(stranger)).to.equal(9513n);
   });
 
-  it("E06: tells as burned what the bonds burn of an operator's odd bond", async () => {
+  it("tells as burned what the bonds burn of an operator's odd bond", async () => {
     const { disputes, dispute, bonds, stranger, treasury } = world;
     await dispute();
     await networkHelpers.time.increase(HOUR_SEC);
@@ -74,7 +74,7 @@ describe("Disputes: rounding", () => {
     expect(await bonds.burnedAssets()).to.equal(2002n);
   });
 
-  it("E06: a filing's last line counts only if it is whole", async () => {
+  it("a filing's last line counts only if it is whole", async () => {
     const { disputes, dispute, filing } = world;
     const words = meterWordsOf(filing.meters);
     await expect(dispute([...words, words[0]!], 1n))

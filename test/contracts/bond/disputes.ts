@@ -85,7 +85,7 @@ describe("Disputes", () => {
     return { here, there };
   };
 
-  it("E06: takes the disputer's bond, and says whom it is with, over what and until when", async () => {
+  it("takes the disputer's bond, and says whom it is with, over what and until when", async () => {
     const at = BigInt(await networkHelpers.time.latest()) + 1n;
     await expect(dispute())
       .to.emit(world.disputes, "Disputed")
@@ -95,7 +95,7 @@ describe("Disputes", () => {
     expect(await claims()).to.deep.equal({ here: [0n, 0n, 0n, 0n], there: [0n, 0n, 0n, 0n] });
   });
 
-  it("E06: refuses what is no filing of the chain, and an epoch from the second on that it is Final", async () => {
+  it("refuses what is no filing of the chain, and an epoch from the second on that it is Final", async () => {
     for (const change of [{ epoch: world.epoch + 1n }, { submittedAt: world.filing.submittedAt - 1n }]) {
       await expect(dispute(world.stranger, change)).to.be.revertedWithCustomError(world.disputes, "Disputes_NotFiled");
     }
@@ -109,7 +109,7 @@ describe("Disputes", () => {
       .withArgs(world.epoch, finalAt, finalAt);
   });
 
-  it("E06: no answer: the operator has lost at the deadline, not a second before", async () => {
+  it("no answer: the operator has lost at the deadline, not a second before", async () => {
     await dispute();
     const { deadlineAt } = await world.disputes.disputes(1);
     await networkHelpers.time.setNextBlockTimestamp(deadlineAt - 1n);
@@ -143,7 +143,7 @@ describe("Disputes", () => {
     expect([await bondLeft(), await bonds.slashableAssets(buyersBond)]).to.deep.equal([LOT_BOND - STAKE, LOT_BOND]);
   });
 
-  it("E06: a late answer, or another's, is none", async () => {
+  it("a late answer, or another's, is none", async () => {
     await dispute();
     await expect(answer(world.stranger)).to.be.revertedWithCustomError(world.disputes, "Disputes_NotOperator");
     const { deadlineAt } = await world.disputes.disputes(1);
@@ -153,7 +153,7 @@ describe("Disputes", () => {
       .withArgs(1, deadlineAt, deadlineAt);
   });
 
-  it("E06: the right answer: the disputer's bond is the loser's, and the lot's is whole", async () => {
+  it("the right answer: the disputer's bond is the loser's, and the lot's is whole", async () => {
     await dispute();
     await expect(rule(false)).to.be.revertedWithCustomError(world.disputes, "Disputes_WrongState");
     const at = BigInt(await networkHelpers.time.latest()) + 10n;
@@ -178,7 +178,7 @@ describe("Disputes", () => {
     await claims();
   });
 
-  it("E06: a ruling against the operator takes its bond, once", async () => {
+  it("a ruling against the operator takes its bond, once", async () => {
     await dispute();
     await answer();
     await rule(true);
@@ -189,7 +189,7 @@ describe("Disputes", () => {
     expect(await bondLeft()).to.equal(LOT_BOND - STAKE);
   });
 
-  it("E06: without a ruling in time nobody has lost, and the arbiter comes too late", async () => {
+  it("without a ruling in time nobody has lost, and the arbiter comes too late", async () => {
     await dispute();
     await answer();
     const { deadlineAt } = await world.disputes.disputes(1);
@@ -204,7 +204,7 @@ describe("Disputes", () => {
     expect(await world.disputes.burnedAssets()).to.equal(500n);
   });
 
-  it("E06: what an epoch says of a lot is lost once, however many dispute it and however silent the operator is", async () => {
+  it("what an epoch says of a lot is lost once, however many dispute it and however silent the operator is", async () => {
     for (let disputeId = 1; disputeId <= 6; disputeId++) await dispute();
     await networkHelpers.time.increase(ANSWER_SEC);
     for (let disputeId = 1; disputeId <= 6; disputeId++) await world.disputes.close(disputeId);
@@ -214,7 +214,7 @@ describe("Disputes", () => {
     expect(await world.bonds.claimableAssets(world.stranger)).to.equal(STAKE / 2n);
   });
 
-  it("E06: refuses a lot that the filing says nothing of, and a place that is another's or none", async () => {
+  it("refuses a lot that the filing says nothing of, and a place that is another's or none", async () => {
     for (const change of [{ lotId: 2n }, { meterIndex: 1n }, { meterIndex: 2n ** 256n - 1n }]) {
       const { lotId, meterIndex } = { lotId: 1n, meterIndex: 0n, ...change };
       await expect(dispute(world.stranger, change))
@@ -223,7 +223,7 @@ describe("Disputes", () => {
     }
   });
 
-  it("M32: who is injured is paid without asking, by anyone: a facility asks nobody", async () => {
+  it("who is injured is paid without asking, by anyone: a facility asks nobody", async () => {
     const { disputes, coin, injured, admin } = world;
     await dispute();
     await answer();
@@ -234,7 +234,7 @@ describe("Disputes", () => {
       .withArgs(injured.address);
   });
 
-  it("M32: covers owe nothing for a dispute, though the bond is empty", async () => {
+  it("covers owe nothing for a dispute, though the bond is empty", async () => {
     const { bonds, coin, stranger } = world;
     await slashOutside(LOT_BOND);
     await coin.connect(stranger).approve(bonds, 50_000n);
@@ -250,7 +250,7 @@ describe("Disputes", () => {
     ["silent", true],
     ["ruled for", false],
   ] as const) {
-    it(`E06: who disputes itself ends with less (${how})`, async () => {
+    it(`who disputes itself ends with less (${how})`, async () => {
       const wealth = async () => {
         const { coin, operator, bonds, disputes } = world;
         const claimable = (await bonds.claimableAssets(operator)) + (await disputes.claimableAssets(operator));
@@ -269,7 +269,7 @@ describe("Disputes", () => {
     });
   }
 
-  it("E06: spam costs: each of twenty lost disputes costs its bond, and the operator none of its own", async () => {
+  it("spam costs: each of twenty lost disputes costs its bond, and the operator none of its own", async () => {
     await world.coin.mint(world.stranger, 200_000n);
     await world.coin.connect(world.stranger).approve(world.disputes, 300_000n);
     for (let disputeId = 1; disputeId <= 20; disputeId++) {
@@ -281,7 +281,7 @@ describe("Disputes", () => {
     expect(await bondLeft()).to.equal(LOT_BOND);
   });
 
-  it("M24: only an arbiter rules", async () => {
+  it("only an arbiter rules", async () => {
     await dispute();
     await answer();
     for (const by of [world.stranger, world.operator, world.admin]) {
@@ -292,7 +292,7 @@ describe("Disputes", () => {
     }
   });
 
-  it("M32: a bond that holds less than is at stake gives what it has, and not what is not there", async () => {
+  it("a bond that holds less than is at stake gives what it has, and not what is not there", async () => {
     await slashOutside(LOT_BOND - 4_000n);
     await dispute();
     await networkHelpers.time.increase(ANSWER_SEC);
@@ -301,7 +301,7 @@ describe("Disputes", () => {
     expect(await world.bonds.claimableAssets(world.stranger)).to.equal(2_000n);
   });
 
-  it("M32: refuses windows that a withdrawal asked for in time would outlast", async () => {
+  it("refuses windows that a withdrawal asked for in time would outlast", async () => {
     const { admin, manager, settings, bonds, telemetry, disputes } = world;
     const unbondingSec = await bonds.unbondingSec();
     const windowsSec = (await telemetry.maxDelaySec()) + CHALLENGE_SEC + ANSWER_SEC;

@@ -110,7 +110,7 @@ describe("Bonds: a doubled pledge", () => {
   });
   const deployed = () => doublePledge(files);
 
-  it("E07: is found and slashed by an outsider with the events and the published files alone", async () => {
+  it("is found and slashed by an outsider with the events and the published files alone", async () => {
     const bountyAssets = (LOT_BOND * world.BOUNTY_BPS) / 10_000n;
     expect(await w.bonds.slashableAssets(w.bondId)).to.equal(LOT_BOND);
 
@@ -124,7 +124,7 @@ describe("Bonds: a doubled pledge", () => {
     await expect(w.bonds.claim(w.prover)).to.changeTokenBalance(ethers, w.coin, w.prover, bountyAssets);
   });
 
-  it("E07: finds nothing where the second lot has been retired or its device swapped out", async () => {
+  it("finds nothing where the second lot has been retired or its device swapped out", async () => {
     const devices = WEST.map((name) => ({ name: name.replace("ABC", "DEF"), nodeId: 3n }));
     const root = namedIdentityRoot(devices, w.keyHashOf);
     await files.put("identities", root, identityLines(devices));
@@ -140,7 +140,7 @@ describe("Bonds: a doubled pledge", () => {
       return [a!, b!] as const;
     };
 
-    it("M32: slashes once what was proven at the registry, for whom the proof named", async () => {
+    it("slashes once what was proven at the registry, for whom the proof named", async () => {
       await w.registry.connect(w.insurer).proveDuplicate(...(await leaves()), w.prover);
       await w.bonds.connect(w.signer).slashDuplicate(4);
       expect(await w.bonds.claimableAssets(w.prover)).to.be.greaterThan(0n);
@@ -166,7 +166,7 @@ describe("Bonds: a doubled pledge", () => {
       expect(await w.bonds.claimableAssets(w.treasury)).to.equal((LOT_BOND * 9n) / 10n);
     });
 
-    it("M32: takes what is unbonding; the lot's covers owe the lien holder the rest of the lot's cost", async () => {
+    it("takes what is unbonding; the lot's covers owe the lien holder the rest of the lot's cost", async () => {
       await w.registry.connect(w.injured).releaseLien(4);
       await w.bonds.connect(w.rival).startUnbonding(w.bondId, LOT_BOND);
       await w.registry.connect(w.rival).offerLien(4, w.injured);

@@ -29,7 +29,7 @@ describe("Bonds and tokens", () => {
     return { payIn, payOut };
   };
 
-  it("M05: a token that returns nothing works through every verb", async () => {
+  it("a token that returns nothing works through every verb", async () => {
     const tether = await ethers.deployContract("MockTether");
     const bonds = await new Bonds__factory(w.admin).deploy(w.manager, { ...w.settings, asset: tether });
     const authority = await ethers.getContractAt("Authority", w.manager);
@@ -44,7 +44,7 @@ describe("Bonds and tokens", () => {
     expect(await tether.balanceOf(w.injured)).to.equal(180n);
   });
 
-  it("M05: a token that delivers less, returns false or is paused is refused, state unchanged", async () => {
+  it("a token that delivers less, returns false or is paused is refused, state unchanged", async () => {
     const { payIn, payOut } = await ways();
     const state = async () => [
       await w.bonds.ledgerAssets(),
@@ -72,14 +72,14 @@ describe("Bonds and tokens", () => {
     for (const way of payOut) await way();
   });
 
-  it("M02: a donation is nobody's: no stake, claim or cover is worth more", async () => {
+  it("a donation is nobody's: no stake, claim or cover is worth more", async () => {
     await ways();
     const before = [await w.bonds.stakeOf(w.lotBond, w.operator), await w.bonds.ledgerAssets()];
     await w.coin.mint(w.bonds, 12_345n);
     expect([await w.bonds.stakeOf(w.lotBond, w.operator), await w.bonds.ledgerAssets()]).to.deep.equal(before);
   });
 
-  it("M06: a receiver that the token refuses blocks nobody, and keeps its claim", async () => {
+  it("a receiver that the token refuses blocks nobody, and keeps its claim", async () => {
     await w.bonds.connect(w.operator).post(w.lotBond, 1000n);
     for (const account of [w.injured, w.prover, w.operator]) await w.coin.setBlacklisted(account, true);
     await w.slash(200n);
@@ -101,7 +101,7 @@ describe("Bonds and tokens", () => {
     }
   });
 
-  it("M04: a token that calls back in the middle of a transfer changes nothing a second time", async () => {
+  it("a token that calls back in the middle of a transfer changes nothing a second time", async () => {
     const { payIn, payOut } = await ways();
     expiresAt += 2n ** 20n;
     const { interface: verbs } = w.bonds;
@@ -123,7 +123,7 @@ describe("Bonds and tokens", () => {
     }
   });
 
-  it("M30: what is read in the middle of a transfer is what is true after it", async () => {
+  it("what is read in the middle of a transfer is what is true after it", async () => {
     const { payOut } = await ways();
     const read = w.bonds.interface.encodeFunctionData("ledgerAssets");
     await w.coin.setHook(w.bonds, read);

@@ -38,7 +38,7 @@ describe("Capital, attacked", () => {
       await w.reprice(190);
     });
 
-    it("M06: a borrower that the stablecoin blacklisted is liquidated like any other", async () => {
+    it("a borrower that the stablecoin blacklisted is liquidated like any other", async () => {
       const { asset, markets, residual, dave, erin, deal1 } = w;
       await asset.setBlacklisted(dave, true);
       const had = await deal1.tokens[R]!.balanceOf(erin);
@@ -46,7 +46,7 @@ describe("Capital, attacked", () => {
       expect((await deal1.tokens[R]!.balanceOf(erin)) - had).to.equal(1_000n * UNIT);
     });
 
-    it("M06 M07: a borrower that the gate froze is liquidated, and takes neither shares nor income out", async () => {
+    it("a borrower that the gate froze is liquidated, and takes neither shares nor income out", async () => {
       const { gate, markets, residual, senior, alice, bob, dave, erin } = w;
       await gate.freeze(dave, true);
       await gate.freeze(alice, true);
@@ -59,7 +59,7 @@ describe("Capital, attacked", () => {
       await markets.connect(bob).repay(residual.params, UNIT, 0, dave, "0x");
     });
 
-    it("M08: who may not hold the class cannot seize it", async () => {
+    it("who may not hold the class cannot seize it", async () => {
       const { gate, provider, markets, residual, dave, mallory, erin, deal1 } = w;
       await gate.connect(provider).revoke(erin);
       for (const by of [mallory, erin]) {
@@ -69,7 +69,7 @@ describe("Capital, attacked", () => {
       }
     });
 
-    it("M08: a borrower whose credential expired repays, adds, is liquidated, and gets its shares out never again", async () => {
+    it("a borrower whose credential expired repays, adds, is liquidated, and gets its shares out never again", async () => {
       const { gate, provider, markets, residual, dave, erin, alice, deal1 } = w;
       await gate.connect(provider).revoke(dave);
       const own = markets.connect(dave);
@@ -87,7 +87,7 @@ describe("Capital, attacked", () => {
   });
 
   describe("transfer limits", () => {
-    it("M07: no path brings shares of a class to who may not hold them", async () => {
+    it("no path brings shares of a class to who may not hold them", async () => {
       const { markets, senior, exchange, order, alice, mallory, deal1, vault, bob } = w;
       const token = deal1.tokens[A]!;
       const cannot = "ERC7943CannotReceive";
@@ -118,7 +118,7 @@ describe("Capital, attacked", () => {
       await expect(vault.connect(bob).transfer(mallory, 1)).to.be.revertedWithCustomError(vault, cannot);
     });
 
-    it("M08: a vault holder whose credential expired is filled and paid; it cannot buy more or take shares back", async () => {
+    it("a vault holder whose credential expired is filled and paid; it cannot buy more or take shares back", async () => {
       const { vault, vaultGate, provider, carol } = w;
       await vault.connect(carol).requestRedeem((await vault.balanceOf(carol)) / 2n, carol, carol);
       await vaultGate.connect(provider).revoke(carol);
@@ -130,7 +130,7 @@ describe("Capital, attacked", () => {
       expect(await leave(carol)).to.be.above(99_000n * UNIT);
     });
 
-    it("M07: a vault holder that was frozen in the queue takes nothing out, to nobody; once it is free it does", async () => {
+    it("a vault holder that was frozen in the queue takes nothing out, to nobody; once it is free it does", async () => {
       const { vault, vaultGate, carol, bob } = w;
       await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
       await w.refresh(2);
@@ -157,7 +157,7 @@ describe("Capital, attacked", () => {
       await buy(dave, deal1.tokens[R]!, shares, (shares * entryAssets * 99n) / (20_000_000n * UNIT));
     });
 
-    it("M31: who enters the second before a payment date and leaves after it gains nothing", async () => {
+    it("who enters the second before a payment date and leaves after it gains nothing", async () => {
       const { asset, vault, erin, deal1, mallory } = w;
       await asset.connect(mallory).transfer(deal1.facility, 60_000n * UNIT);
       await deal1.facility.sync();
@@ -174,7 +174,7 @@ describe("Capital, attacked", () => {
       ["rent that a lessee who was never rated prepaid", 0n, 1n],
       ["rent that a lessee who was never rated still owes", 0n, 0n],
     ] as const) {
-      it(`M31: who enters the second before ${what}, and leaves after it, gains nothing`, async () => {
+      it(`who enters the second before ${what}, and leaves after it, gains nothing`, async () => {
         const { vault, erin, mallory, leases, deal1, networkHelpers } = w;
         if (firm > 0n) await w.rate(mallory.address);
         const exit = { minPeriodCount: firm, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
@@ -213,7 +213,7 @@ describe("Capital, attacked", () => {
       });
     }
 
-    it("M31: a lot that its lessee bought leaves the value in the same second", async () => {
+    it("a lot that its lessee bought leaves the value in the same second", async () => {
       const { mallory, leases, deal1, valuation, networkHelpers } = w;
       const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
       const leaseId = await w.openLease(1n, mallory, {
@@ -237,7 +237,7 @@ describe("Capital, attacked", () => {
   });
 
   describe("bad news", () => {
-    it("M31: a run is filled pro rata, and nobody at the price before the news", async () => {
+    it("a run is filled pro rata, and nobody at the price before the news", async () => {
       const { vault, bob, carol, erin, dave, buy, deal1, valuation } = w;
       const { entryAssets } = await valuation.classValue(deal1.facility, R);
       await buy(dave, deal1.tokens[R]!, 40_000n * UNIT, (40_000n * UNIT * entryAssets * 99n) / (20_000_000n * UNIT));

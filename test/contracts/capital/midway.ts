@@ -112,7 +112,7 @@ describe("Capital, read midway", () => {
   afterEach(() => snapshot.restore());
 
   for (const [name, run] of VERBS) {
-    it(`M30: ${name}: every value midway is the one before or the one after, or refused`, async () => {
+    it(`${name}: every value midway is the one before or the one after, or refused`, async () => {
       const { asset, networkHelpers, signers } = w;
       const nobody = signers[18]!.address;
       // The chain's clock goes on by itself: far enough ahead for a slow machine.

@@ -20,7 +20,7 @@ describe("Capital, when values move or fail", () => {
   });
   afterEach(() => snapshot.restore());
 
-  it("M18: a price that moves slowly is followed, and a loan that it leaves short is liquidated", async () => {
+  it("a price that moves slowly is followed, and a loan that it leaves short is liquidated", async () => {
     const { markets, residual, dave, erin, valuation, deal1, vault, carol } = w;
     const before = await valuation.classValue(deal1.facility, R);
     await w.reprice(190);
@@ -50,7 +50,7 @@ describe("Capital, when values move or fail", () => {
     },
   };
   for (const [what, jump] of Object.entries(jumps)) {
-    it(`M18: after ${what} beyond the limit the value is held: nobody acts on it, all exits are open`, async () => {
+    it(`after ${what} beyond the limit the value is held: nobody acts on it, all exits are open`, async () => {
       const { valuation, deal1 } = w;
       await jump(w);
       const { heldUntilAt, computedAt } = await valuation.facilityValue(deal1.facility);
@@ -59,7 +59,7 @@ describe("Capital, when values move or fail", () => {
     });
   }
 
-  it("M18: an appraisal within the hold does not shorten it; after it the new value counts", async () => {
+  it("an appraisal within the hold does not shorten it; after it the new value counts", async () => {
     const { valuation, deal1, networkHelpers, markets, residual, dave, erin } = w;
     await w.reprice(175);
     const { heldUntilAt } = await valuation.facilityValue(deal1.facility);
@@ -107,13 +107,13 @@ describe("Capital, when values move or fail", () => {
     },
   };
   for (const [what, make] of Object.entries(stale)) {
-    it(`M18: ${what}: no debt, no liquidation, no deposit, no fill; all exits are open`, async () => {
+    it(`${what}: no debt, no liquidation, no deposit, no fill; all exits are open`, async () => {
       await make(w);
       await expectClosed(w, "Valuation_Stale");
     });
   }
 
-  it("M18: a rating that expires takes the value with it; the next appraisal counts the lessee as unrated", async () => {
+  it("a rating that expires takes the value with it; the next appraisal counts the lessee as unrated", async () => {
     const { valuation, networkHelpers, mallory, deal1 } = w;
     await w.rate(mallory.address, 1, 3 * DAY);
     await w.openLease(1n, mallory);
@@ -132,7 +132,7 @@ describe("Capital, when values move or fail", () => {
     expect((await valuation.facilityValue(deal1.facility)).computedAt).to.be.above(last.computedAt);
   });
 
-  it("M02: money and shares sent to any contract change no value, price or claim", async () => {
+  it("money and shares sent to any contract change no value, price or claim", async () => {
     const { asset, mallory, alice, deal1, valuation, vault, exchange, markets, leases, residual, senior } = w;
     const token = deal1.tokens[A]!;
     const figures = async () => ({

@@ -51,7 +51,7 @@ describe("Capital, there and back", () => {
   });
   afterEach(() => snapshot.restore());
 
-  it("M28: 1,000 dust round trips through markets, vault and exchange in a transaction win nothing", async () => {
+  it("1,000 dust round trips through markets, vault and exchange in a transaction win nothing", async () => {
     const { markets, vault, exchange, senior, order, alice, ethers } = w;
     const { trips, self, token, leg, has } = t;
     // Prices per share that are no whole number, so that everything rounds.
@@ -122,7 +122,7 @@ describe("Capital, there and back", () => {
     return params;
   };
 
-  it("M29: a vault share as collateral: gifts to the vault, to its classes and to itself lend nobody more", async () => {
+  it("a vault share as collateral: gifts to the vault, to its classes and to itself lend nobody more", async () => {
     const { markets, vault, asset, bob, mallory, deal1, alice } = w;
     const params = await pledgeShares();
     const shares = await vault.balanceOf(bob);
@@ -138,7 +138,7 @@ describe("Capital, there and back", () => {
     await markets.connect(bob).borrow(params, most - UNIT, 0, bob, bob);
   });
 
-  it("M29: whoever is alone in a vault cannot lift its share by giving: it loses what it gives", async () => {
+  it("whoever is alone in a vault cannot lift its share by giving: it loses what it gives", async () => {
     const { vault, bob, carol, erin, asset, deal1, networkHelpers } = w;
     for (const who of [bob, carol]) await vault.connect(who).requestRedeem(await vault.balanceOf(who), who, who);
     // All cash goes to them; what is left is classes and a batch that waits.
@@ -154,7 +154,7 @@ describe("Capital, there and back", () => {
     expect(await vault.convertToAssets(10n ** 12n)).to.be.within(before, before + before / 10_000n);
   });
 
-  it("M29: a market whose suppliers have a unit left, and a class of which nearly nothing is left, lend nothing", async () => {
+  it("a market whose suppliers have a unit left, and a class of which nearly nothing is left, lend nothing", async () => {
     const { markets, erin, kinked, asset, deal2, valuation, dave, senior } = w;
     const { supplyShares } = await markets.position(senior.id, erin);
     const { totalBorrowAssets, totalSupplyAssets } = await markets.market(senior.id);

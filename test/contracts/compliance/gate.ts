@@ -33,7 +33,7 @@ describe("Gate", () => {
       ]);
     });
 
-    it("M08: an expired holder may send, to the second", async () => {
+    it("an expired holder may send, to the second", async () => {
       await w.present();
       await w.networkHelpers.time.increaseTo(w.now + YEAR - 1);
       expect(await w.rights()).to.deep.equal([true, true, true]);
@@ -49,7 +49,7 @@ describe("Gate", () => {
       expect(await w.rights()).to.deep.equal([true, true, true]);
     });
 
-    it("M24: a listed contract is never frozen: it is refused, and listing ends a freeze", async () => {
+    it("a listed contract is never frozen: it is refused, and listing ends a freeze", async () => {
       const market = await w.gate.getAddress();
       await w.gate.freeze(market, true);
       await expect(w.gate.listHolder(market, true)).to.emit(w.gate, "AccountFrozen").withArgs(market, false);
@@ -199,7 +199,7 @@ describe("Gate", () => {
   });
 
   describe("administration", () => {
-    it("M24: refuses a stranger on each verb", async () => {
+    it("refuses a stranger on each verb", async () => {
       const gate = w.gate.connect(w.mallory);
       const calls = [
         () => gate.listProvider(w.mallory.address, true),

@@ -151,7 +151,7 @@ describe("AdaptiveRate", () => {
     expectNear(once, paid, 1000n, "what is charged");
   });
 
-  it("M20: is held between 0.1 % and 200 %, over a century and at the largest totals", async () => {
+  it("is held between 0.1 % and 200 %, over a century and at the largest totals", async () => {
     const { accrue } = await networkHelpers.loadFixture(deployModel);
     const most = 2n ** 128n - 1n;
     expect((await accrue(most, most, 100n * YEAR_SEC)).end).to.equal(MAX);
@@ -169,7 +169,7 @@ describe("AdaptiveRate", () => {
     expect((await accrue(TARGET + 1n, WAD, 1n)).end).to.be.at.least(START);
   });
 
-  it("M24: moves for the markets contract alone; anyone may look", async () => {
+  it("moves for the markets contract alone; anyone may look", async () => {
     const { model, params, totals, accrue, stranger } = await networkHelpers.loadFixture(deployModel);
     await expect(model.connect(stranger).borrowRate(params, totals(1n, 1n)))
       .to.be.revertedWithCustomError(model, "AdaptiveRate_NotMarkets")
@@ -224,7 +224,7 @@ describe("AdaptiveRate", () => {
       expect(await model.rateAtTargetPerSecondRay(idOf({ ...market, lltv: 1n }))).to.equal(START);
     });
 
-    it("M20: years at 100 % utilization bring it to 800 % a year and lock nothing", async () => {
+    it("years at 100 % utilization bring it to 800 % a year and lock nothing", async () => {
       const { markets, model, market, marketId, borrower, lender, loan } =
         await networkHelpers.loadFixture(deployAdaptive);
       await markets.connect(borrower).borrow(market, usd(1000), 0, borrower, borrower);

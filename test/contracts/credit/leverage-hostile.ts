@@ -27,24 +27,24 @@ describe("Leverage among the hostile", () => {
   }
 
   describe("who may hold", () => {
-    it("M07: an account that may not hold the class has none posted for it", async () => {
+    it("an account that may not hold the class has none posted for it", async () => {
       const { markets, mallory } = s;
       await refused(() => s.up({ by: mallory }), markets, "Market_MayNotHold", s.id, mallory.address);
     });
 
-    it("M07: the helper itself has to be a listed holder", async () => {
+    it("the helper itself has to be a listed holder", async () => {
       await s.gate.listHolder(s.leverage, false);
       await refused(() => s.up(), s.senior, "ERC7943CannotReceive", await s.leverage.getAddress());
     });
 
-    it("M06: a frozen account builds nothing up, and takes nothing out by way of the helper", async () => {
+    it("a frozen account builds nothing up, and takes nothing out by way of the helper", async () => {
       await s.up();
       await s.gate.freeze(s.carol, true);
       await refused(() => s.up(), s.markets, "Market_MayNotHold", s.id, s.carol.address);
       await refused(() => s.down(), s.markets, "Market_MayNotSend", s.id, s.carol.address);
     });
 
-    it("M08: with an expired credential the account can take its position down, and not add to it", async () => {
+    it("with an expired credential the account can take its position down, and not add to it", async () => {
       await s.up();
       await s.gate.connect(s.provider).revoke(s.carol);
       await refused(() => s.up(), s.markets, "Market_MayNotHold", s.id, s.carol.address);
@@ -53,26 +53,26 @@ describe("Leverage among the hostile", () => {
   });
 
   describe("refused in the middle: nothing has happened", () => {
-    it("M18: without a price no loan is taken; a purchase by own money alone goes on", async () => {
+    it("without a price no loan is taken; a purchase by own money alone goes on", async () => {
       await s.oracle.setStale(true);
       await refused(() => s.up(), s.oracle, "MockSeams_Stale");
       await s.up({ steps: STEPS.slice(0, 1) });
     });
 
-    it("M18: without a price nothing is taken out of an indebted position", async () => {
+    it("without a price nothing is taken out of an indebted position", async () => {
       await s.up();
       await s.oracle.setStale(true);
       await refused(() => s.down(), s.oracle, "MockSeams_Stale");
     });
 
-    it("M25: while borrowing is paused nothing is built up on credit, and the way back is open", async () => {
+    it("while borrowing is paused nothing is built up on credit, and the way back is open", async () => {
       await s.up();
       await s.markets.pauseBorrowing(s.params);
       await refused(() => s.up(), s.markets, "Market_BorrowingPaused", s.id);
       await s.down();
     });
 
-    it("M21: an order that another filled in part, all, or that was cancelled meanwhile", async () => {
+    it("an order that another filled in part, all, or that was cancelled meanwhile", async () => {
       const { exchange, selling, dave, alice } = s;
       const hash = s.hash(selling);
       const taken = async (shares: bigint) => {
@@ -95,7 +95,7 @@ describe("Leverage among the hostile", () => {
       );
     });
 
-    it("M21: an order for somebody else, expired, or that its maker did not sign", async () => {
+    it("an order for somebody else, expired, or that its maker did not sign", async () => {
       const { exchange, selling, dave } = s;
       for (const [change, status] of [
         [{ taker: dave.address }, STATUS.OtherTaker],
@@ -127,14 +127,14 @@ describe("Leverage among the hostile", () => {
       }
     });
 
-    it("M20: a market without the money to lend", async () => {
+    it("a market without the money to lend", async () => {
       await s.markets.connect(s.bob).withdraw(s.params, 98_001n * USD, 0, s.bob, s.bob);
       await refused(() => s.up(), s.markets, "Market_NotEnoughLiquidity");
     });
   });
 
   describe("money that is not the caller's", () => {
-    it("M02: what somebody sent to the helper stays there, up and down, and pays for nobody", async () => {
+    it("what somebody sent to the helper stays there, up and down, and pays for nobody", async () => {
       const { alice, asset, senior, leverage } = s;
       await asset.connect(alice).transfer(leverage, 5000n * USD);
       await senior.connect(alice).transfer(leverage, 5000n * USD);
@@ -147,7 +147,7 @@ describe("Leverage among the hostile", () => {
       await refused(() => s.up({ own: bounds, steps: [OWN] }), s.markets, "Market_Unhealthy");
     });
 
-    it("M28: of many round trips the account has no more than before, and the helper nothing", async () => {
+    it("of many round trips the account has no more than before, and the helper nothing", async () => {
       const wealth = async () => {
         const { postedShares, owedAssets } = await s.positionOf();
         return (await s.asset.balanceOf(s.carol)) + (await s.senior.balanceOf(s.carol)) + postedShares - owedAssets;
@@ -179,7 +179,7 @@ describe("Leverage among the hostile", () => {
   });
 
   describe("tokens and wallets", () => {
-    it("M04: a token that calls back in the middle cannot enter", async () => {
+    it("a token that calls back in the middle cannot enter", async () => {
       const { leverage, asset, carol } = s;
       const none = { ...s.build, ownAssets: 0n };
       for (const data of [
@@ -195,7 +195,7 @@ describe("Leverage among the hostile", () => {
       }
     });
 
-    it("M21: a maker that is a contract: taken while it stands by its order, refused once it does not", async () => {
+    it("a maker that is a contract: taken while it stands by its order, refused once it does not", async () => {
       const { senior, alice, exchange } = s;
       const wallet = await ethers.deployContract("MockWallet");
       await s.gate.listHolder(wallet, true);
@@ -210,7 +210,7 @@ describe("Leverage among the hostile", () => {
       await refused(() => s.up({ order }), exchange, "ShareExchange_NotFillable", s.hash(order), STATUS.BadSignature);
     });
 
-    it("M05: a token that takes a fee is refused at each place where it comes in", async () => {
+    it("a token that takes a fee is refused at each place where it comes in", async () => {
       const { asset, senior, alice, carol } = s;
       await senior.connect(alice).transfer(carol.address, OWN);
       await asset.setFee(100);
@@ -226,7 +226,7 @@ describe("Leverage among the hostile", () => {
       await refused(() => s.down({ steps }), s.leverage, error, token, 100n * USD, 99n * USD);
     });
 
-    it("M05: a token without return values works; one that is paused or returns false changes nothing", async () => {
+    it("a token without return values works; one that is paused or returns false changes nothing", async () => {
       const { asset } = s;
       await asset.setReturns(true, false);
       await s.up();
@@ -238,7 +238,7 @@ describe("Leverage among the hostile", () => {
       await refused(() => s.up(), asset, "Coin_Paused");
     });
 
-    it("M06: an account that the stablecoin blocks takes its debt down all the same", async () => {
+    it("an account that the stablecoin blocks takes its debt down all the same", async () => {
       await s.up();
       await s.asset.setBlacklisted(s.carol, true);
       await s.down({ steps: STEPS_BACK.slice(0, 2) });
@@ -246,7 +246,7 @@ describe("Leverage among the hostile", () => {
     });
   });
 
-  it("M26, M24: there is nothing to own, set or initialise; only two verbs change anything", async () => {
+  it("there is nothing to own, set or initialise; only two verbs change anything", async () => {
     const verbs = s.leverage.interface.fragments.filter(
       (fragment) => ethers.FunctionFragment.isFragment(fragment) && !fragment.constant,
     );

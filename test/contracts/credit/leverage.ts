@@ -158,7 +158,7 @@ describe("Leverage", () => {
       expect((await s.positionOf()).postedShares).to.equal(0n);
     });
 
-    it("M19: a stranger that repays some of the debt first leaves more over, and stops nothing", async () => {
+    it("a stranger that repays some of the debt first leaves more over, and stops nothing", async () => {
       const { markets, bob, carol } = s;
       await markets.connect(bob).repay(s.params, 1900n * USD, 0, carol, "0x");
       await s.down({ steps: [490n * USD] });
@@ -189,7 +189,7 @@ describe("Leverage", () => {
       await s.leverage.connect(s.carol).deleverage(s.unwind, await s.fillsOf(s.buying, STEPS_BACK), [again]);
     });
 
-    it("M22: an authorization that somebody brought first stands, and the call completes", async () => {
+    it("an authorization that somebody brought first stands, and the call completes", async () => {
       const consent = await s.consent();
       await s.markets.connect(s.mallory).setAuthorizationWithSig(consent.authorization, consent.signature);
       await withConsents([consent]);
@@ -211,7 +211,7 @@ describe("Leverage", () => {
       expect(await s.positionOf()).to.deep.equal({ postedShares: 0n, borrowShares: 0n, owedAssets: 0n });
     });
 
-    it("M22: own shares by a permit in the call; one that somebody brought first changes nothing", async () => {
+    it("own shares by a permit in the call; one that somebody brought first changes nothing", async () => {
       const { carol, alice, senior, leverage, markets } = s;
       await markets.connect(carol).setAuthorization(leverage, true);
       await senior.connect(alice).transfer(carol.address, OWN);

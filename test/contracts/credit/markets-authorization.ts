@@ -91,7 +91,7 @@ describe("Markets authorizations", () => {
       expect(await markets.AUTHORIZATION_TYPEHASH()).to.equal(ethers.id(text));
     });
 
-    it("M22: works whoever brings it, and stands when it is brought again", async () => {
+    it("works whoever brings it, and stands when it is brought again", async () => {
       const { markets, params, borrower, stranger, keeper, message, sign } = await networkHelpers.loadFixture(signed);
       const signature = parts(await sign());
       const brought = await markets.connect(keeper).setAuthorizationWithSig(message, signature);
@@ -104,7 +104,7 @@ describe("Markets authorizations", () => {
       expect(await markets.nonce(borrower)).to.equal(1n);
     });
 
-    it("M21: is refused expired, on another chain or contract, malleable, altered, or by another signer", async () => {
+    it("is refused expired, on another chain or contract, malleable, altered, or by another signer", async () => {
       const { markets, message, sign, keeper, domain, types } = await networkHelpers.loadFixture(signed);
       const good = await sign();
       const refuse = async (error: string, signature: Signature, change: Partial<typeof message> = {}) =>
@@ -128,7 +128,7 @@ describe("Markets authorizations", () => {
       await markets.setAuthorizationWithSig(message, parts(good));
     });
 
-    it("M21: holds to its deadline's second, and takes back as it gives", async () => {
+    it("holds to its deadline's second, and takes back as it gives", async () => {
       const { markets, message, sign, borrower, stranger } = await networkHelpers.loadFixture(signed);
       await networkHelpers.time.setNextBlockTimestamp(message.deadline);
       await markets.setAuthorizationWithSig(message, parts(await sign()));

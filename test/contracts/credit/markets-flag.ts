@@ -148,7 +148,7 @@ describe("Markets: the flag, and the bonus that rises from it", () => {
       },
     };
     for (const [title, way] of Object.entries(ways)) {
-      it(`M19: ${title}`, async () => {
+      it(`${title}`, async () => {
         const world = await networkHelpers.loadFixture(deployFlagged);
         const { markets, id, borrower, flaggedAt } = world;
         await expect(way(world)).to.emit(markets, "Unflag");
@@ -169,7 +169,7 @@ describe("Markets: the flag, and the bonus that rises from it", () => {
     });
   });
 
-  describe("M19: its clock is not started anew by a borrower's dust", () => {
+  describe("its clock is not started anew by a borrower's dust", () => {
     const dust: Record<string, (world: World) => Promise<unknown>> = {
       "a unit repaid": ({ markets, params, borrower }) => markets.connect(borrower).repay(params, 1, 0, borrower, "0x"),
       "a share of debt repaid": ({ markets, params, borrower }) =>
@@ -244,7 +244,7 @@ describe("Markets: the flag, and the bonus that rises from it", () => {
     }
   });
 
-  it("M20: more collateral than its bits hold is refused, naming how much more would go in", async () => {
+  it("more collateral than its bits hold is refused, naming how much more would go in", async () => {
     const { markets, params, borrower } = await networkHelpers.loadFixture(deployWorld);
     const plain = await ethers.deployContract("TestStable");
     const market = { ...params, collateralToken: await plain.getAddress() };

@@ -109,7 +109,7 @@ describe("Income of posted collateral", () => {
     expect((await markets.incomeBook(params.collateralToken)).postedShares).to.equal(usd(600));
   });
 
-  it("M03: many holders of odd amounts take no more than was paid, and lose less than one unit each", async () => {
+  it("many holders of odd amounts take no more than was paid, and lose less than one unit each", async () => {
     const world = await networkHelpers.loadFixture(deployWorld);
     const { markets, params, lender, borrower, liquidator, stranger, loan } = world;
     const posted = [1n, 7n, 333_333n, 1_000_003n];
@@ -217,7 +217,7 @@ describe("Income of posted collateral", () => {
     });
   });
 
-  it("M07: is posted for oneself, or for who may receive the shares now; for nobody else", async () => {
+  it("is posted for oneself, or for who may receive the shares now; for nobody else", async () => {
     const { markets, params, id, share, borrower, stranger } = await networkHelpers.loadFixture(deployIndebted);
     const post = (from: typeof borrower, onBehalf: typeof borrower) =>
       markets.connect(from).supplyCollateral(params, 1, onBehalf, "0x");
@@ -230,7 +230,7 @@ describe("Income of posted collateral", () => {
     expect((await markets.position(id, stranger)).collateralShares).to.equal(2n);
   });
 
-  it("M07: at the limit of holders, is posted for one who has a single share posted, and for no newcomer", async () => {
+  it("at the limit of holders, is posted for one who has a single share posted, and for no newcomer", async () => {
     const { markets, params, gate, token, admit, alice, carol, mallory } = await overClassToken();
     await admit(mallory.address);
     await token.connect(alice).approve(markets, 3);
@@ -243,7 +243,7 @@ describe("Income of posted collateral", () => {
     expect(await token.balanceOf(markets)).to.equal(2n);
   });
 
-  it("M07: a lost wallet's loan is announced as closed for it and opened for its successor", async () => {
+  it("a lost wallet's loan is announced as closed for it and opened for its successor", async () => {
     const { markets, params, id, asset, token, alice, carol } = await overClassToken();
     await asset.connect(alice).approve(markets, 30);
     await token.connect(alice).approve(markets, 100);
@@ -258,7 +258,7 @@ describe("Income of posted collateral", () => {
     await expect(recovery).to.emit(markets, "Borrow").withArgs(id, carol, carol, carol, 30, 30_000_000);
   });
 
-  it("M07: collateral that pays no income is posted for anyone", async () => {
+  it("collateral that pays no income is posted for anyone", async () => {
     const { markets, params, borrower, stranger } = await networkHelpers.loadFixture(deployIndebted);
     const plain = await ethers.deployContract("TestStable");
     const market = { ...params, collateralToken: await plain.getAddress() };
@@ -288,7 +288,7 @@ describe("Income of posted collateral", () => {
     expect(await markets.claimableIncome(market, borrower)).to.equal(0n);
   });
 
-  it("M06: a payer that cannot pay blocks no deposit, exit or liquidation, and the claim stays", async () => {
+  it("a payer that cannot pay blocks no deposit, exit or liquidation, and the claim stays", async () => {
     const world = await networkHelpers.loadFixture(deployIndebted);
     const { markets, params, borrower, stranger, liquidator, loan, share, seams } = world;
     await pay(world, SUPPLY / 10n);
@@ -315,7 +315,7 @@ describe("Income of posted collateral", () => {
     );
   });
 
-  it("M21: a payer that cannot pay delays the loss of lenders by no more than what it owes", async () => {
+  it("a payer that cannot pay delays the loss of lenders by no more than what it owes", async () => {
     const world = await networkHelpers.loadFixture(deployIndebted);
     const { markets, params, id, borrower, liquidator, loan, share, seams } = world;
     await pay(world, SUPPLY / 10n);

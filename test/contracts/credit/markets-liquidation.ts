@@ -74,7 +74,7 @@ describe("Markets.liquidate", () => {
     expect((await markets.position(id, borrower)).collateralShares).to.equal(usd(1000) - seized);
   });
 
-  it("M19: a repayment that comes first makes a liquidation smaller, not impossible", async () => {
+  it("a repayment that comes first makes a liquidation smaller, not impossible", async () => {
     const { markets, params, id, liquidator, borrower } = await networkHelpers.loadFixture(fallen);
     const { borrowShares } = await markets.position(id, borrower);
     await markets.connect(borrower).repay(params, 1, 0, borrower, "0x");
@@ -83,7 +83,7 @@ describe("Markets.liquidate", () => {
     expect((await markets.position(id, borrower)).collateralShares).to.be.above(0n);
   });
 
-  it("M19: asking for all collateral of a solvent borrower takes no more than the debt is worth", async () => {
+  it("asking for all collateral of a solvent borrower takes no more than the debt is worth", async () => {
     const { markets, params, id, liquidator, borrower, loan, share } = await networkHelpers.loadFixture(fallen);
     const had = await loan.balanceOf(liquidator);
     await markets.connect(liquidator).liquidate(params, borrower, usd(5000), 0, "0x");
@@ -94,7 +94,7 @@ describe("Markets.liquidate", () => {
     expect((await markets.position(id, borrower)).borrowShares).to.equal(0n);
   });
 
-  it("M19: bad debt is taken from the suppliers at once, whichever way all collateral is asked for", async () => {
+  it("bad debt is taken from the suppliers at once, whichever way all collateral is asked for", async () => {
     for (const [seize, repay] of [
       [usd(1000), 0n],
       [0n, usd(800) * SHARES],
@@ -120,7 +120,7 @@ describe("Markets.liquidate", () => {
     }
   });
 
-  it("M19: a dust position left behind can be finished by anyone", async () => {
+  it("a dust position left behind can be finished by anyone", async () => {
     const { markets, params, id, liquidator, borrower } = await networkHelpers.loadFixture(insolvent);
     await markets.connect(liquidator).liquidate(params, borrower, usd(1000) - 1n, 0, "0x");
     expect((await markets.position(id, borrower)).borrowShares).to.be.above(0n);
@@ -128,7 +128,7 @@ describe("Markets.liquidate", () => {
     expect(await markets.position(id, borrower)).to.deep.equal([0n, 0n, 0n]);
   });
 
-  it("M29: collateral is never free, however low its price", async () => {
+  it("collateral is never free, however low its price", async () => {
     const { markets, params, liquidator, borrower, seams, loan } = await networkHelpers.loadFixture(fallen);
     await seams.setPrice(1);
     const had = await loan.balanceOf(liquidator);
@@ -136,7 +136,7 @@ describe("Markets.liquidate", () => {
     expect(had - (await loan.balanceOf(liquidator))).to.be.within(1n, 2n); // up to a whole share of debt, and up again
   });
 
-  it("M08: a liquidator that may not receive the collateral is refused, an eligible one is not", async () => {
+  it("a liquidator that may not receive the collateral is refused, an eligible one is not", async () => {
     const { markets, params, liquidator, stranger, borrower, share } = await networkHelpers.loadFixture(fallen);
     await share.setBarred(stranger, true);
     await share.setBarred(borrower, true);
@@ -175,10 +175,10 @@ describe("Markets.liquidate", () => {
 
 describe("Markets without a valid price", () => {
   const spoil: Record<string, (world: Awaited<ReturnType<typeof deployIndebted>>) => Promise<unknown>> = {
-    "M18: stale": ({ seams }) => seams.setStale(true),
-    "M18: zero": ({ seams }) => seams.setPrice(0),
-    "M29: beyond 2^192": ({ seams }) => seams.setPrice(2n ** 192n + 1n),
-    "M29: the largest number": ({ seams }) => seams.setPrice(ethers.MaxUint256),
+    "stale": ({ seams }) => seams.setStale(true),
+    "zero": ({ seams }) => seams.setPrice(0),
+    "beyond 2^192": ({ seams }) => seams.setPrice(2n ** 192n + 1n),
+    "the largest number": ({ seams }) => seams.setPrice(ethers.MaxUint256),
   };
   for (const [title, change] of Object.entries(spoil)) {
     it(`${title}: no new debt, no collateral out, no liquidation; all exits work`, async () => {
@@ -197,7 +197,7 @@ describe("Markets without a valid price", () => {
         () => markets.connect(stranger).repayFromIncome(params, borrower),
       ];
       for (const call of refused) {
-        await (title === "M18: stale"
+        await (title === "stale"
           ? expect(call()).to.be.revertedWithCustomError(seams, "MockSeams_Stale")
           : expect(call()).to.be.revertedWithCustomError(markets, "Market_BadPrice"));
       }
@@ -212,7 +212,7 @@ describe("Markets without a valid price", () => {
     });
   }
 
-  it("M18: a price that jumps to the largest allowed breaks nothing", async () => {
+  it("a price that jumps to the largest allowed breaks nothing", async () => {
     const { markets, params, borrower, seams } = await networkHelpers.loadFixture(deployIndebted);
     await seams.setPrice(2n ** 192n);
     await markets.connect(borrower).borrow(params, usd(9000), 0, borrower, borrower);

@@ -96,7 +96,7 @@ function outcome(work: () => ReturnType<typeof effectOf>) {
 }
 
 describe("model of a market", () => {
-  it("M18, M20: follows the contract to the unit through a random history, refusals included", async () => {
+  it("follows the contract to the unit through a random history, refusals included", async () => {
     const s = await networkHelpers.loadFixture(stage);
     // What is left to lend is about what is posted: both limit.
     await s.markets.connect(s.lender).withdraw(s.params, usd(9_300), 0, s.lender, s.lender);

@@ -97,7 +97,7 @@ describe("Markets: what works when", () => {
     describe(`while the market is ${state}`, () => {
       for (const [title, { call, needsPrice = false, isDebt = false }] of Object.entries(VERBS)) {
         const isRefused = (isPaused && isDebt) || (isStale && needsPrice);
-        it(`M18, M25: ${title} ${isRefused ? "is refused" : "works"}`, async () => {
+        it(`${title} ${isRefused ? "is refused" : "works"}`, async () => {
           const world = await networkHelpers.loadFixture(deployPair);
           const { markets, params, id, seams } = world;
           if (isPaused) await markets.pauseBorrowing(params);
@@ -127,7 +127,7 @@ describe("Markets: what works when", () => {
     await markets.connect(borrower).borrow(params, 1, 0, borrower, borrower);
   });
 
-  it("M24: pausing and resuming are their roles' alone, on a market that is there", async () => {
+  it("pausing and resuming are their roles' alone, on a market that is there", async () => {
     const { markets, params, stranger } = await networkHelpers.loadFixture(deployPair);
     for (const verb of ["pauseBorrowing", "resumeBorrowing"] as const) {
       await expect(markets.connect(stranger)[verb](params)).to.be.revertedWithCustomError(

@@ -83,12 +83,12 @@ describe("Markets: every amount is rounded against the caller", () => {
     ],
   };
   for (const [title, [call, assets, expectedShares]] of Object.entries(verbs)) {
-    it(`M03: ${title}`, async () => {
+    it(`${title}`, async () => {
       expect(await call(await networkHelpers.loadFixture(deployOdd))).to.deep.equal([assets, expectedShares]);
     });
   }
 
-  it("M19: debt is rounded up; the worth of collateral and what may be owed on it are rounded down", async () => {
+  it("debt is rounded up; the worth of collateral and what may be owed on it are rounded down", async () => {
     const { markets, params, id, borrower, seams } = await networkHelpers.loadFixture(deployOdd);
     await seams.setPrice(PAR / 3n);
     const owed = up(401n * MILLION * BORROWED, BORROW_SHARES);
@@ -98,7 +98,7 @@ describe("Markets: every amount is rounded against the caller", () => {
       .withArgs(id, borrower.address, owed, most);
   });
 
-  it("M03: income of collateral is rounded down per share, and again for a position", async () => {
+  it("income of collateral is rounded down per share, and again for a position", async () => {
     const { markets, params, borrower, admin, loan, share } = await networkHelpers.loadFixture(deployWorld);
     await markets.connect(borrower).supplyCollateral(params, 7, borrower, "0x");
     // 1.43 for each of 4,000,000,000,000 shares: 10 for the seven, and 9.99… once it was divided by them.
@@ -160,27 +160,27 @@ describe("Markets: a liquidation repays up and seizes down", () => {
   // 1009 shares of collateral cost 119 and a trace: the price itself is rounded up.
   const price = up(119n * PAR, 1009n);
 
-  it("M19: by collateral, its price, its worth, the debt's shares and their assets are rounded up", async () => {
+  it("by collateral, its price, its worth, the debt's shares and their assets are rounded up", async () => {
     const odd = await networkHelpers.loadFixture(deployOdd);
     await odd.setCost(119n, 1009n);
     await expectLiquidation(odd, [1009n, 0n], assetsFor(sharesFor(120n)), sharesFor(120n), 1009n, 0n, 0n);
   });
 
-  it("M19: by debt, its assets and the collateral for them are rounded down", async () => {
+  it("by debt, its assets and the collateral for them are rounded down", async () => {
     const odd = await networkHelpers.loadFixture(deployOdd);
     await odd.setCost(119n, 1009n);
     const shares = 100_000_007n;
     await expectLiquidation(odd, [0n, shares], assetsFor(shares), shares, seizedFor(shares, price), 0n, 0n);
   });
 
-  it("M19: so too where more collateral was asked for than the debt is worth", async () => {
+  it("so too where more collateral was asked for than the debt is worth", async () => {
     const odd = await networkHelpers.loadFixture(deployOdd);
     await odd.setCost(119n, 1009n);
     const shares = 401n * MILLION;
     await expectLiquidation(odd, [10_009n, 0n], assetsFor(shares), shares, seizedFor(shares, price), 0n, 0n);
   });
 
-  it("M19: all collateral for a part of the debt costs what is rounded up; so is the loss of the rest", async () => {
+  it("all collateral for a part of the debt costs what is rounded up; so is the loss of the rest", async () => {
     const odd = await networkHelpers.loadFixture(deployOdd);
     await odd.setCost(494n, 10_009n);
     const shares = sharesFor(495n);
@@ -189,7 +189,7 @@ describe("Markets: a liquidation repays up and seizes down", () => {
     await expectLiquidation(odd, [0n, 401n * MILLION], assetsFor(shares), shares, 10_009n, lost, lostShares);
   });
 
-  it("M19: debt that buys exactly all collateral is repaid as asked", async () => {
+  it("debt that buys exactly all collateral is repaid as asked", async () => {
     const odd = await networkHelpers.loadFixture(deployOdd);
     await odd.setCost(4940n, 100_095n); // 494 buy 10,009.5 shares
     const shares = sharesFor(494n) + 1000n;

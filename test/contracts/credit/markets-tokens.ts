@@ -7,7 +7,7 @@ describe("Markets and tokens", () => {
     [8, 10n ** 8n],
     [18, WAD],
   ] as const) {
-    it(`M05: a loan token of ${decimals} decimals, priced in its own units`, async () => {
+    it(`a loan token of ${decimals} decimals, priced in its own units`, async () => {
       const { markets, params, share, seams, lender, borrower } = await networkHelpers.loadFixture(deployIndebted);
       const loan = await ethers.deployContract("MockToken", [decimals]);
       const market = { ...params, loanToken: await loan.getAddress() };
@@ -27,7 +27,7 @@ describe("Markets and tokens", () => {
     });
   }
 
-  it("M05: a token that returns nothing works through every verb", async () => {
+  it("a token that returns nothing works through every verb", async () => {
     const { markets, params, id, seams, lender, borrower, liquidator } =
       await networkHelpers.loadFixture(deployIndebted);
     const tether = await ethers.deployContract("MockTether");
@@ -48,7 +48,7 @@ describe("Markets and tokens", () => {
     expect((await markets.market(id)).totalBorrowAssets).to.equal(usd(500));
   });
 
-  it("M05: a token that delivers less, returns false, or is paused is refused, state unchanged", async () => {
+  it("a token that delivers less, returns false, or is paused is refused, state unchanged", async () => {
     const { markets, params, id, loan, lender, borrower } = await networkHelpers.loadFixture(deployIndebted);
     const before = [await markets.market(id), await markets.position(id, lender), await markets.position(id, borrower)];
     const payIn = [
@@ -83,7 +83,7 @@ describe("Markets and tokens", () => {
     ]).to.deep.equal(before);
   });
 
-  it("M05, M06: a blacklisted lender or borrower blocks nobody else, and may name another receiver", async () => {
+  it("a blacklisted lender or borrower blocks nobody else, and may name another receiver", async () => {
     const { markets, params, loan, lender, borrower, liquidator, stranger, seams } =
       await networkHelpers.loadFixture(deployIndebted);
     await markets.connect(stranger).supply(params, usd(100), 0, stranger, "0x");
@@ -100,7 +100,7 @@ describe("Markets and tokens", () => {
   });
 
   describe("with a hook before balances change", () => {
-    it("M04: no verb can be entered from inside another", async () => {
+    it("no verb can be entered from inside another", async () => {
       const world = await networkHelpers.loadFixture(deployIndebted);
       const { markets, params, id, loan, lender, borrower, stranger } = world;
       const data = (name: string, args: unknown[]) =>
@@ -134,7 +134,7 @@ describe("Markets and tokens", () => {
       expect((await markets.position(id, stranger)).supplyShares).to.equal(0n);
     });
 
-    it("M30: a position, its flag and its bonus read in the middle of a verb are those after it", async () => {
+    it("a position, its flag and its bonus read in the middle of a verb are those after it", async () => {
       const { markets, params, id, loan, seams, borrower, liquidator } =
         await networkHelpers.loadFixture(deployIndebted);
       await seams.setPrice((PAR * 60n) / 100n);
@@ -154,7 +154,7 @@ describe("Markets and tokens", () => {
       }
     });
 
-    it("M30: totals read in the middle of a verb are those after it", async () => {
+    it("totals read in the middle of a verb are those after it", async () => {
       const { markets, params, id, loan, lender } = await networkHelpers.loadFixture(deployIndebted);
       await loan.setHook(markets, markets.interface.encodeFunctionData("market", [id]));
       for (const verb of [

@@ -61,7 +61,7 @@ describe("Markets", () => {
   });
 
   describe("administration", () => {
-    it("M24: refuses a stranger on each of its verbs", async () => {
+    it("refuses a stranger on each of its verbs", async () => {
       const { markets, params, stranger, irm } = await networkHelpers.loadFixture(deployWorld);
       const outsider = markets.connect(stranger);
       for (const call of [
@@ -275,7 +275,7 @@ describe("Markets", () => {
       expect((await markets.position(id, keeper)).supplyShares).to.equal(1n);
     });
 
-    it("M20: a century at 100 % utilization and at the highest rate locks nothing", async () => {
+    it("a century at 100 % utilization and at the highest rate locks nothing", async () => {
       const { markets, params, id, lender, borrower } = await networkHelpers.loadFixture(deployWorld);
       const steep = await ethers.deployContract("KinkedRate", [100n * WAD, 100n * WAD, 100n * WAD, WAD / 2n]);
       await markets.enableIrm(steep);
@@ -300,7 +300,7 @@ describe("Markets", () => {
       expect((await markets.market(id)).totalSupplyAssets).to.equal(0n);
     });
 
-    it("M20: a rate model gone mad is held to 10,000 % a year, and locks nothing", async () => {
+    it("a rate model gone mad is held to 10,000 % a year, and locks nothing", async () => {
       const { markets, params, lender, borrower } = await networkHelpers.loadFixture(deployWorld);
       const mad = await ethers.deployContract("MockRate");
       await markets.enableIrm(mad);
@@ -315,7 +315,7 @@ describe("Markets", () => {
       await markets.connect(lender).withdraw(market, usd(900), 0, lender, lender);
     });
 
-    it("M20: an empty market accrues for a century and then works", async () => {
+    it("an empty market accrues for a century and then works", async () => {
       const { markets, params, id, lender } = await networkHelpers.loadFixture(deployWorld);
       await pass(100n * YEAR_SEC);
       await markets.connect(lender).supply(params, usd(1), 0, lender, "0x");
@@ -325,7 +325,7 @@ describe("Markets", () => {
   });
 
   describe("first depositor and donations", () => {
-    it("M01: inflating the share price costs the attacker more than the victim", async () => {
+    it("inflating the share price costs the attacker more than the victim", async () => {
       const { markets, params, id, loan, stranger, lender } = await networkHelpers.loadFixture(deployWorld);
       const balance = async (who: { address: string }) => loan.balanceOf(who.address);
       const [attackerHad, victimHad] = [await balance(stranger), await balance(lender)];
@@ -341,7 +341,7 @@ describe("Markets", () => {
       expect(attackerLost).to.be.at.least(usd(10_000));
     });
 
-    it("M02: tokens sent to the contract change no total, position or claim", async () => {
+    it("tokens sent to the contract change no total, position or claim", async () => {
       const { markets, params, id, loan, share, borrower, stranger } = await networkHelpers.loadFixture(deployIndebted);
       const [totals, held] = [await markets.market(id), await markets.position(id, borrower)];
       await loan.connect(stranger).transfer(markets, usd(5000));

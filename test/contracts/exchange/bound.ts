@@ -60,7 +60,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
     });
   });
 
-  describe("M31: after a repayment", () => {
+  describe("after a repayment", () => {
     it("is refused by a fill and by a match, whole or in part; the buyer pays nothing", async () => {
       const { exchange, asset, carol } = s;
       const signature = await s.bind(buying, 0n);
@@ -113,7 +113,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
     });
   });
 
-  describe("M21: the number is signed", () => {
+  describe("the number is signed", () => {
     it("stripped, changed, cut or put to a plain signature: not its maker's", async () => {
       const signature = await s.bind(buying, 0n);
       const plain = await s.sign(buying);

@@ -78,7 +78,7 @@ describe("ShareExchange", () => {
   });
 
   describe("in parts", () => {
-    it("M03: each part is rounded in favour of the maker", async () => {
+    it("each part is rounded in favour of the maker", async () => {
       const { exchange } = s;
       const odd = { shares: 1000n, assets: 997n, maxAccruedAssets: 7n };
       await s.accrue(SHARES); // a unit for each unit of shares: the cap is what counts
@@ -142,7 +142,7 @@ describe("ShareExchange", () => {
       ],
     ];
     for (const [when, status, prepare] of cases) {
-      it(`M21: ${when}`, async () => {
+      it(`${when}`, async () => {
         const order = await prepare(s);
         await networkHelpers.time.increase(100);
         await refused(s.fill(order), "ShareExchange_NotFillable", s.hash(order), status);
@@ -150,7 +150,7 @@ describe("ShareExchange", () => {
       });
     }
 
-    it("M21: in its last second it is filled, by its taker, at the fee of its limit, with the least nonce", async () => {
+    it("in its last second it is filled, by its taker, at the fee of its limit, with the least nonce", async () => {
       const { exchange, carol, alice } = s;
       await exchange.setFee(50);
       await exchange.connect(alice).cancelBelow(7);

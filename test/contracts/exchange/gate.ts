@@ -13,7 +13,7 @@ describe("ShareExchange: who may hold and send", () => {
   const status = async (order: Stage["selling"], taker: string) =>
     s.exchange.statusOf(order, await s.sign(order), taker);
 
-  describe("M07: shares go to nobody whom the gate does not let receive", () => {
+  describe("shares go to nobody whom the gate does not let receive", () => {
     it("as taker, as receiver of another's fill, as maker, by a match", async () => {
       const { selling, buying, mallory, carol } = s;
       const bid = { ...buying, maker: mallory.address };
@@ -63,7 +63,7 @@ describe("ShareExchange: who may hold and send", () => {
     });
   });
 
-  describe("M06: an account that is frozen", () => {
+  describe("an account that is frozen", () => {
     it("neither sells nor buys; others' orders go on; its own is good again after", async () => {
       const { gate, selling, alice, bob, mallory, carol } = s;
       await gate.freeze(alice.address, true);
@@ -103,7 +103,7 @@ describe("ShareExchange: who may hold and send", () => {
     });
   });
 
-  describe("M08: an account whose credential expired", () => {
+  describe("an account whose credential expired", () => {
     it("sells, by its order or to another's, and buys no more", async () => {
       const { selling, buying, alice, carol, mallory } = s; // Mallory's was revoked while it had shares
       const exit = { ...selling, maker: mallory.address };
@@ -119,7 +119,7 @@ describe("ShareExchange: who may hold and send", () => {
     });
   });
 
-  describe("M25: the gate and the facility as they may", () => {
+  describe("the gate and the facility as they may", () => {
     it("no fee, no recipient and no role stops a fill that its maker allows, nor any cancellation", async () => {
       const { exchange, selling, alice, mallory, manager } = s;
       const stranger = exchange.connect(mallory);

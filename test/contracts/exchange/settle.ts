@@ -93,7 +93,7 @@ describe("ShareExchange: orders that match", () => {
       }
     });
 
-    it("M21: each order's taker is the other's maker, whoever sends it; each must stand", async () => {
+    it("each order's taker is the other's maker, whoever sends it; each must stand", async () => {
       const { exchange, selling, buying, alice, carol, bob, mallory } = s;
       const toMallory = { ...selling, taker: mallory.address };
       const toBob = { ...buying, taker: bob.address };
@@ -194,7 +194,7 @@ describe("ShareExchange: orders that match", () => {
       expect(await exchange.settleMany.staticCall([part, part, part], 1)).to.equal(2n);
     });
 
-    it("M04: of a revert of any length, 256 bytes are kept", async () => {
+    it("of a revert of any length, 256 bytes are kept", async () => {
       const { exchange } = s;
       const bomb = await ethers.deployContract("MockBomb");
       const shareToken = await bomb.getAddress();

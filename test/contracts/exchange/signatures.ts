@@ -96,7 +96,7 @@ describe("ShareExchange: signatures", () => {
     }
   });
 
-  describe("M21: by a key", () => {
+  describe("by a key", () => {
     it("a fill that was made is not made again by the same signature", async () => {
       const { exchange, selling } = s;
       const signature = await s.sign(selling);
@@ -159,7 +159,7 @@ describe("ShareExchange: signatures", () => {
     });
   });
 
-  describe("M21: by a wallet (ERC-1271)", () => {
+  describe("by a wallet (ERC-1271)", () => {
     /// A wallet with a credential, shares and money, whose orders it accepts by hash.
     const walletOrder = async () => {
       const { exchange, alice, senior, asset, admit } = s;
@@ -194,7 +194,7 @@ describe("ShareExchange: signatures", () => {
       await expect(s.fill(buy, {}, "0x")).to.changeTokenBalance(ethers, s.senior, wallet, SHARES);
     });
 
-    it("M04, M30: while it is asked, nothing is counted that was not moved, and nothing can be moved", async () => {
+    it("while it is asked, nothing is counted that was not moved, and nothing can be moved", async () => {
       const { exchange } = s;
       const { wallet, order } = await walletOrder();
       await wallet.accept(s.hash(order));
@@ -208,7 +208,7 @@ describe("ShareExchange: signatures", () => {
     });
   });
 
-  describe("M22", () => {
+  describe("with a permit", () => {
     it("a permit with the fill: nothing approved before, for money and for shares", async () => {
       const { exchange, alice, carol, senior, asset } = s;
       await senior.connect(alice).approve(exchange, 0);

@@ -33,7 +33,7 @@ describe("ShareExchange: hostile tokens", () => {
     expect(await s.exchange.statusOf(order, await s.sign(order), s.mallory)).to.deep.equal([STATUS.Open, SHARES]);
   });
 
-  describe("M05: money", () => {
+  describe("money", () => {
     it("that returns nothing (USDT) is supported: filled, matched, with a fee", async () => {
       const { token, sell, buy } = await inToken("MockTether");
       await s.exchange.setFee(100);
@@ -130,7 +130,7 @@ describe("ShareExchange: hostile tokens", () => {
     });
   });
 
-  describe("M02: a donation", () => {
+  describe("a donation", () => {
     it("moves nothing: shares and money in the exchange stay there", async () => {
       const { exchange, asset, carol, selling } = s;
       await asset.connect(carol).transfer(exchange, 5n * USD);
@@ -140,7 +140,7 @@ describe("ShareExchange: hostile tokens", () => {
     });
   });
 
-  describe("M05: shares", () => {
+  describe("shares", () => {
     const cases: [string, string, (coin: MockCoin) => Promise<unknown>, string][] = [
       ["come short", "MockCoin", (coin) => coin.setFee(100), "Settlement_WrongAmount"],
       ["are told, and do not come", "MockCoin", (coin) => coin.setReturns(false, true), "SafeERC20FailedOperation"],
@@ -161,7 +161,7 @@ describe("ShareExchange: hostile tokens", () => {
     }
   });
 
-  describe("M04: a token that calls back in the middle of a fill", () => {
+  describe("a token that calls back in the middle of a fill", () => {
     /// The hook's call, and what it came to, in the middle of a fill of `sell`.
     const during = async (call: string, token: MockCoin, order: Order) => {
       await token.setHook(s.exchange, call);
@@ -206,7 +206,7 @@ describe("ShareExchange: hostile tokens", () => {
       expect(await exchange.filledShares(s.hash(buy))).to.equal(0n);
     });
 
-    it("M30: sees what is being filled as filled", async () => {
+    it("sees what is being filled as filled", async () => {
       const { exchange } = s;
       const { token, sell } = await inToken("MockCoin", [6]);
       const call = exchange.interface.encodeFunctionData("filledShares", [s.hash(sell)]);

@@ -82,7 +82,7 @@ describe("annuity", () => {
       expect(await math.interest(360_000_000n, 1000, 1, from, from + 43_200)).to.equal(50_000n);
     });
 
-    it("M03: rounds down", async () => {
+    it("rounds down", async () => {
       expect(await math.interest(35n, 1000, 0, at("2024-01-01"), at("2025-01-01"))).to.equal(3n);
       expect(await math.interest(39n, 1000, 1, at("2024-01-01"), at("2024-12-26"))).to.equal(3n);
     });

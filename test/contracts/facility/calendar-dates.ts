@@ -61,13 +61,13 @@ describe("calendar", () => {
   });
 
   describe("addMonths", () => {
-    it("M09: agrees with the vectors on anchors of the 29th, 30th, 31st and a leap day", async () => {
+    it("agrees with the vectors on anchors of the 29th, 30th, 31st and a leap day", async () => {
       for (const { anchorAt, datesAt } of vectors.addMonths) {
         expect(await math.plusMonthsList(anchorAt, datesAt.length)).to.deep.equal(datesAt.map(BigInt));
       }
     });
 
-    it("M09: counts from the anchor, so 31 January gives 29 February and then 31 March", async () => {
+    it("counts from the anchor, so 31 January gives 29 February and then 31 March", async () => {
       const dates = await math.plusMonthsList(at("2024-01-31"), 4);
       expect(dates.map(iso)).to.deep.equal(["2024-01-31", "2024-02-29", "2024-03-31", "2024-04-30"]);
     });

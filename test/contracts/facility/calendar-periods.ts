@@ -49,7 +49,7 @@ describe("calendar of the periods", () => {
   });
 
   describe("dates", () => {
-    it("M09: both sides of every month's end are JavaScript's, 2000 to 2101 and around the centuries", async () => {
+    it("both sides of every month's end are JavaScript's, 2000 to 2101 and around the centuries", async () => {
       for (const [year, month] of MONTHS) {
         const last = lastDay(year, month);
         expect(await math.monthDays(year, month), `${year}-${month}`).to.equal(last);
@@ -64,7 +64,7 @@ describe("calendar of the periods", () => {
       }
     });
 
-    it("M09: a century of dates on each anchor from the 28th to the 31st, leap days too, in both languages", async () => {
+    it("a century of dates on each anchor from the 28th to the 31st, leap days too, in both languages", async () => {
       const anchors = [28, 29, 30, 31].map((day) => ({ year: 2000, month: 1, day }));
       anchors.push(
         { year: 2000, month: 2, day: 29 },
@@ -93,19 +93,19 @@ describe("calendar of the periods", () => {
       ["a day past the end, the date run late", "2026-01-15", "2026-02-15", "2026-02-16", 31],
     ];
     for (const [name, from, next, to, days] of cases) {
-      it(`M09: ${name}: ${days}`, async () => {
+      it(`${name}: ${days}`, async () => {
         expect(await math.periodThirty360(at(from), at(next), at(to))).to.equal(days);
         expect(periodDays30360(at(from), at(next), at(to))).to.equal(BigInt(days));
       });
     }
 
-    it("M09: the second before the next date has at most 30 days, the date itself 30", async () => {
+    it("the second before the next date has at most 30 days, the date itself 30", async () => {
       const [from, next] = [at("2026-02-28"), at("2026-03-28")];
       expect(await math.periodThirty360(from, next, next - 1n)).to.equal(29);
       expect(await math.periodThirty360(from, next, next)).to.equal(30);
     });
 
-    it("M09: any day of any period of a century: the bond basis, at most 30; in both languages", async () => {
+    it("any day of any period of a century: the bond basis, at most 30; in both languages", async () => {
       for (const day of [1, 15, 29, 30, 31]) {
         const dates = Array.from({ length: 1213 }, (_, n) => oracleDate({ year: 2000, month: 1, day }, n));
         for (const [n, fromAt] of dates.slice(0, -1).entries()) {
@@ -123,7 +123,7 @@ describe("calendar of the periods", () => {
       }
     });
 
-    it("M09: the stub from the start of funding is the bond basis, from each month's end and each leap day", async () => {
+    it("the stub from the start of funding is the bond basis, from each month's end and each leap day", async () => {
       for (const [year, month] of MONTHS) {
         const fromAt = midnight(year, month, lastDay(year, month));
         for (const later of [0n, 1n, 28n, 29n, 30n, 31n, 59n, 61n, 365n, 366n]) {
@@ -147,7 +147,7 @@ describe("calendar of the periods", () => {
       return assets;
     }
 
-    it("M09: twelve periods are a year of coupon by 30/360, and the year's days by actual/360", async () => {
+    it("twelve periods are a year of coupon by 30/360, and the year's days by actual/360", async () => {
       for (const year of [2023, 2024, 2027, 2028, 2099, 2100, 2399, 2400]) {
         for (const day of [1, 15, 28, 29, 30, 31]) {
           const dates = Array.from({ length: 13 }, (_, n) => oracleDate({ year, month: 1, day }, n));
@@ -163,7 +163,7 @@ describe("calendar of the periods", () => {
       }
     });
 
-    it("M09: never falls from one second to a later one, across the date", async () => {
+    it("never falls from one second to a later one, across the date", async () => {
       const [fromAt, nextAt] = [at("2027-02-28"), at("2027-03-31")];
       for (const dayCount of [0, 1] as const) {
         let before = 0n;
@@ -177,7 +177,7 @@ describe("calendar of the periods", () => {
   });
 
   describe("tabledAssets", () => {
-    it("M03: a table's part of a principal, rounded down", async () => {
+    it("a table's part of a principal, rounded down", async () => {
       expect(await math.tabled(1_000_001n, 5n * 10n ** 17n)).to.equal(500_000n);
       expect(await math.tabled(3n, 333_333_333_333_333_333n)).to.equal(0n);
       expect(await math.tabled(2n ** 127n, 10n ** 18n)).to.equal(2n ** 127n);

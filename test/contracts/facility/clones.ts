@@ -44,7 +44,7 @@ describe("Facilities", () => {
       expect(await w.facility.poolFactorWad(SENIOR_CLASS), "nothing is raised").to.equal(0);
     });
 
-    it("M26: refuses a second initialisation, of the clone and of the implementation", async () => {
+    it("refuses a second initialisation, of the clone and of the implementation", async () => {
       const implementation = await w.ethers.getContractAt("Facility", await w.facilities.facilityImplementation());
       for (const target of [w.facility, implementation]) {
         await expect(
@@ -53,7 +53,7 @@ describe("Facilities", () => {
       }
     });
 
-    it("M24: refuses a stranger", async () => {
+    it("refuses a stranger", async () => {
       await expect(w.facilities.connect(w.mallory).create(w.settings))
         .to.be.revertedWithCustomError(w.facilities, "AccessManagedUnauthorized")
         .withArgs(w.mallory.address);
@@ -141,7 +141,7 @@ describe("Facilities", () => {
       }
     });
 
-    it("M20: takes a coupon of 100 % over fifty years on the largest class, and can schedule it", async () => {
+    it("takes a coupon of 100 % over fifty years on the largest class, and can schedule it", async () => {
       const [senior, residual] = w.settings.classes;
       if (!senior || !residual) throw new Error("a world has two classes");
       const most = { targetAssets: 2n ** 96n - 1n, minimumAssets: w.unit, couponBps: 10_000, termMonthCount: 600 };
@@ -266,7 +266,7 @@ describe("Facilities", () => {
   });
 
   describe("eight classes", () => {
-    it("M23: raise, fund and pay in strict order", async () => {
+    it("raise, fund and pay in strict order", async () => {
       const [senior, residual] = w.settings.classes;
       if (!senior || !residual) throw new Error("a world has two classes");
       const tiny = { targetAssets: 10n * w.unit, minimumAssets: w.unit };

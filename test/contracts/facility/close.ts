@@ -32,7 +32,7 @@ describe("Facility: collecting and winding up", () => {
       expect(await w.facility.periodRentAssets()).to.equal(20);
     });
 
-    it("M05: refuses a report of more than came", async () => {
+    it("refuses a report of more than came", async () => {
       await w.rent.connect(w.mallory).pay(await w.asset.getAddress(), w.target, 123n);
       await w.rent.overstate(1);
       const library = await w.ethers.getContractAt("Payments", w.target);
@@ -49,7 +49,7 @@ describe("Facility: collecting and winding up", () => {
   });
 
   describe("sync", () => {
-    it("M02: a donation changes nothing until it is booked, in its own event, as collections", async () => {
+    it("a donation changes nothing until it is booked, in its own event, as collections", async () => {
       const before = [await w.facility.cashAssets(), await w.facility.outstandingAssets(SENIOR_CLASS)];
       await w.asset.connect(w.mallory).transfer(w.target, 55n);
       expect([await w.facility.cashAssets(), await w.facility.outstandingAssets(SENIOR_CLASS)]).to.deep.equal(before);
@@ -62,7 +62,7 @@ describe("Facility: collecting and winding up", () => {
         .withArgs(balance, balance);
     });
 
-    it("M02: counts claims and class income as booked", async () => {
+    it("counts claims and class income as booked", async () => {
       await pay(500_000n * w.unit);
       const balance = await w.asset.balanceOf(w.target);
       expect(await w.facility.ledgerAssets()).to.equal(balance);
@@ -138,7 +138,7 @@ describe("Facility: collecting and winding up", () => {
       expect(await w.senior.claimableAssets(w.alice.address)).to.be.greaterThan(700_000n * w.unit);
     });
 
-    it("M10: a fee that went unpaid is paid by the next rent before the residual", async () => {
+    it("a fee that went unpaid is paid by the next rent before the residual", async () => {
       await pay(0n);
       await pay(600n * w.unit);
       expect(await w.facility.claimableAssets(w.servicer.address)).to.equal(1_600n * w.unit);

@@ -59,7 +59,7 @@ describe("Facility: covenants", () => {
 
     beforeEach(() => start({}, undefined, { couponBps: 0 }));
 
-    it("M13: at the maximum exactly holds, with a unit of value less it is breached; anyone shows it", async () => {
+    it("at the maximum exactly holds, with a unit of value less it is breached; anyone shows it", async () => {
       expect(await owedAt(DAY_AT)).to.equal(700_000n * w.unit);
       await appraise(NEEDED);
       await refuses(w.facility.declareLtv(), "Facility_CovenantHolds", LTV, 0);
@@ -74,7 +74,7 @@ describe("Facility: covenants", () => {
       expect(await w.facility.breachCount()).to.equal(1);
     });
 
-    it("M13: is cured at the maximum exactly, not a unit below; declared again after", async () => {
+    it("is cured at the maximum exactly, not a unit below; declared again after", async () => {
       await owedAt(DAY_AT);
       await appraise(NEEDED - 1n);
       await w.facility.declareLtv();
@@ -90,7 +90,7 @@ describe("Facility: covenants", () => {
       expect(await state()).to.equal(CASH_TRAP);
     });
 
-    it("M13: is not cured by rent that lessees owe, which the next date pays out", async () => {
+    it("is not cured by rent that lessees owe, which the next date pays out", async () => {
       const owed = 40_000n * w.unit;
       await owedAt(DAY_AT);
       await appraise(NEEDED - 1n);
@@ -103,7 +103,7 @@ describe("Facility: covenants", () => {
       expect(await state()).to.equal(PERFORMING);
     });
 
-    it("M13: refuses a second time, and an appraisal that is stale by a second, for breach and cure", async () => {
+    it("refuses a second time, and an appraisal that is stale by a second, for breach and cure", async () => {
       const valueAt = (await now()) + 100;
       await w.networkHelpers.time.increaseTo(valueAt);
       const stale = { hardwareAssets: 0n, computedAt: valueAt, maxAgeSec: DAY };
@@ -130,7 +130,7 @@ describe("Facility: covenants", () => {
     const show = (coverageBps: number, dayAt = DAY_AT) => w.appraisal.setCoverage(LOT, dayAt, coverageBps);
     beforeEach(() => w.networkHelpers.time.increaseTo(DAY_AT + DAY));
 
-    it("M13: at the minimum exactly holds, a basis point below is breached", async () => {
+    it("at the minimum exactly holds, a basis point below is breached", async () => {
       await show(9_000);
       await refuses(w.facility.declareCoverage(LOT, DAY_AT), "Facility_CovenantHolds", COVERAGE, LOT);
       await show(8_999);
@@ -140,7 +140,7 @@ describe("Facility: covenants", () => {
       expect(await state()).to.equal(CASH_TRAP);
     });
 
-    it("M13: refuses twice, the same day after a cure, and a lot that is not pledged", async () => {
+    it("refuses twice, the same day after a cure, and a lot that is not pledged", async () => {
       await show(8_999);
       await w.facility.declareCoverage(LOT, DAY_AT);
       const openedAt = await now();
@@ -151,7 +151,7 @@ describe("Facility: covenants", () => {
       await refuses(w.facility.declareCoverage(8n, DAY_AT), "Facility_NotPledged", 8);
     });
 
-    it("M13: is cured by a later day at the minimum exactly; an earlier good one proves nothing", async () => {
+    it("is cured by a later day at the minimum exactly; an earlier good one proves nothing", async () => {
       await show(8_999);
       await w.facility.declareCoverage(LOT, DAY_AT);
       await show(10_000, DAY_AT - DAY);
@@ -165,7 +165,7 @@ describe("Facility: covenants", () => {
       await refuses(w.facility.cureCoverage(LOT, DAY_AT + 2 * DAY), "Facility_NoBreach", COVERAGE, LOT);
     });
 
-    it("M13: refuses a day more than fourteen days past, by a second", async () => {
+    it("refuses a day more than fourteen days past, by a second", async () => {
       await show(0);
       const lastAt = DAY_AT + 14 * DAY;
       await w.networkHelpers.time.setNextBlockTimestamp(lastAt + 1);
@@ -185,7 +185,7 @@ describe("Facility: covenants", () => {
   });
 
   describe("country", () => {
-    it("M13: holds in a country of the facility's, is breached in another; cured once it is back", async () => {
+    it("holds in a country of the facility's, is breached in another; cured once it is back", async () => {
       await refuses(w.facility.declareCountry(LOT), "Facility_CovenantHolds", COUNTRY, LOT);
       await w.pledges.setCountry(LOT, DE);
       await expect(w.facility.connect(w.mallory).declareCountry(LOT))
@@ -200,7 +200,7 @@ describe("Facility: covenants", () => {
       await refuses(w.facility.cureCountry(LOT), "Facility_NoBreach", COUNTRY, LOT);
     });
 
-    it("M13: is breached where the live lease does not allow it, also without a list of the facility's", async () => {
+    it("is breached where the live lease does not allow it, also without a list of the facility's", async () => {
       await start({ countries: [] });
       await refuses(w.facility.declareCountry(LOT), "Facility_CovenantHolds", COUNTRY, LOT);
       await w.rent.setLease(LOT, LEASE, w.target);
@@ -260,7 +260,7 @@ describe("Facility: covenants", () => {
   describe("declareAmortisation", () => {
     const CURE = 30 * DAY;
 
-    it("M13: refuses a second before the cure time is over, and takes the second at which it is", async () => {
+    it("refuses a second before the cure time is over, and takes the second at which it is", async () => {
       await w.pledges.setCountry(LOT, DE);
       await w.facility.declareCountry(LOT);
       const untilAt = (await now()) + CURE;
@@ -276,7 +276,7 @@ describe("Facility: covenants", () => {
       await refuses(declare(), "Facility_WrongState", EARLY_AMORTISATION);
     });
 
-    it("M13: counts anew after a cure, and refuses what is not breached", async () => {
+    it("counts anew after a cure, and refuses what is not breached", async () => {
       await refuses(w.facility.declareAmortisation(LTV, 0), "Facility_NoBreach", LTV, 0);
       await w.pledges.setCountry(LOT, DE);
       await w.facility.declareCountry(LOT);

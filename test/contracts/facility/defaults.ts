@@ -40,7 +40,7 @@ describe("Facility: defaults and margin", () => {
   describe("declareInterestDefault", () => {
     const declare = () => w.facility.connect(w.mallory).declareInterestDefault(SENIOR_CLASS);
 
-    it("M13: refuses to the second that the cure ends at, and takes the next; for good", async () => {
+    it("refuses to the second that the cure ends at, and takes the next; for good", async () => {
       await w.pay(INTEREST_SHORT);
       expect(await missedAt()).to.equal(FIRST_PAYMENT_AT);
       const untilAt = FIRST_PAYMENT_AT + CURE;
@@ -58,7 +58,7 @@ describe("Facility: defaults and margin", () => {
       expect(await w.facility.owedAssets(SENIOR_CLASS)).to.equal(0);
     });
 
-    it("M13: refuses where nothing was missed, and after the next date made it good", async () => {
+    it("refuses where nothing was missed, and after the next date made it good", async () => {
       await w.pay(INTEREST_SHORT + 1n);
       await refuses(declare(), "Facility_NothingMissed", SENIOR_CLASS);
       await start();
@@ -130,7 +130,7 @@ describe("Facility: defaults and margin", () => {
       await w.facility.startPerforming();
     });
 
-    it("M13: a junior's missed interest is no default while the senior is owed anything", async () => {
+    it("a junior's missed interest is no default while the senior is owed anything", async () => {
       const interest = await (async () => {
         await w.toDate(0);
         return w.facility.accruedAssets(0);
@@ -141,7 +141,7 @@ describe("Facility: defaults and margin", () => {
       await refuses(w.facility.declareInterestDefault(0), "Facility_NothingMissed", 0);
     });
 
-    it("M13: it is one once the senior is whole; enforcement pays all of a class before any of the next", async () => {
+    it("it is one once the senior is whole; enforcement pays all of a class before any of the next", async () => {
       await w.pay(0n);
       await w.networkHelpers.time.increase(CURE + 1);
       await w.facility.declareInterestDefault(0);
@@ -155,7 +155,7 @@ describe("Facility: defaults and margin", () => {
   describe("declareMaturityDefault", () => {
     const declare = () => w.facility.connect(w.mallory).declareMaturityDefault(SENIOR_CLASS);
 
-    it("M13: refuses before the last date is run, to the second after it, and once repaid", async () => {
+    it("refuses before the last date is run, to the second after it, and once repaid", async () => {
       await w.pay(100_000n * w.unit);
       const lastAt = Number(await w.facility.paymentAt(1));
       const owed = await w.facility.outstandingAssets(SENIOR_CLASS);
@@ -172,7 +172,7 @@ describe("Facility: defaults and margin", () => {
       await refuses(declare(), "Facility_WrongState", ENFORCEMENT);
     });
 
-    it("M13: refuses a class that was repaid", async () => {
+    it("refuses a class that was repaid", async () => {
       for (let n = 0; n < 2; n++) await w.pay(800_000n * w.unit);
       await w.networkHelpers.time.increase(CURE + 1);
       await refuses(declare(), "Facility_NotMatured", SENIOR_CLASS, 0, 2, 2);

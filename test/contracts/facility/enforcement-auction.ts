@@ -39,7 +39,7 @@ describe("Facility: the sale of lots in enforcement", () => {
   };
 
   describe("startAuction", () => {
-    it("M14: is open to anyone, not while a senior class is owed outside enforcement, for a lot that is pledged", async () => {
+    it("is open to anyone, not while a senior class is owed outside enforcement, for a lot that is pledged", async () => {
       await w.perform();
       await expect(w.facility.startAuction(LOT_1))
         .to.be.revertedWithCustomError(w.facility, "Facility_SeniorsOwed")
@@ -59,7 +59,7 @@ describe("Facility: the sale of lots in enforcement", () => {
         .withArgs(LOT_1, start, floor);
     });
 
-    it("M14: with no bid the lot is put up again from the last floor, not a second before the duration is over", async () => {
+    it("with no bid the lot is put up again from the last floor, not a second before the duration is over", async () => {
       await w.enforce();
       const startedAt = await up();
       await nextAt(startedAt + duration - 1n);
@@ -72,7 +72,7 @@ describe("Facility: the sale of lots in enforcement", () => {
         .withArgs(LOT_1, floor, floor / 2n);
     });
 
-    it("M14: never falls below one unit, however often nobody bids, and is sold for it in the end", async () => {
+    it("never falls below one unit, however often nobody bids, and is sold for it in the end", async () => {
       await w.enforce();
       for (let startedAt = await up(), times = 0; times < 42; times++) {
         await w.networkHelpers.time.increaseTo(startedAt + duration);
@@ -116,7 +116,7 @@ describe("Facility: the sale of lots in enforcement", () => {
   });
 
   describe("the price", () => {
-    it("M14: falls in a straight line from start to floor, rounded up, and stays there", async () => {
+    it("falls in a straight line from start to floor, rounded up, and stays there", async () => {
       await w.enforce();
       const startedAt = await up();
       expect(await w.facility.auctionPriceAssets(LOT_1)).to.equal(start);
@@ -149,7 +149,7 @@ describe("Facility: the sale of lots in enforcement", () => {
   });
 
   describe("buy", () => {
-    it("M14: one bid gets the lot, free of the lien, for the price of its second; the proceeds are no rent", async () => {
+    it("one bid gets the lot, free of the lien, for the price of its second; the proceeds are no rent", async () => {
       await w.enforce();
       const startedAt = await up();
       await nextAt(startedAt + duration / 4n);
@@ -167,7 +167,7 @@ describe("Facility: the sale of lots in enforcement", () => {
       expect(await w.facility.feesPaidAssets()).to.equal(1000n * w.unit);
     });
 
-    it("M14: refuses a bid below the price, be it by one unit or dust; at the price it stands", async () => {
+    it("refuses a bid below the price, be it by one unit or dust; at the price it stands", async () => {
       await w.enforce();
       const startedAt = await up();
       const priceAt = (elapsed: bigint) => start - ((start - floor) * elapsed) / duration;
@@ -186,7 +186,7 @@ describe("Facility: the sale of lots in enforcement", () => {
       expect(await w.facility.collectionsAssets()).to.equal(priceAt(103n));
     });
 
-    it("M14: refuses a bidder without a credential or with an expired one; the next bidder is not held up", async () => {
+    it("refuses a bidder without a credential or with an expired one; the next bidder is not held up", async () => {
       await w.enforce();
       await up();
       await expect(w.facility.connect(w.mallory).buy(LOT_1, start))
@@ -203,7 +203,7 @@ describe("Facility: the sale of lots in enforcement", () => {
       expect((await w.registry.lot(LOT_1)).operator).to.equal(w.mallory.address);
     });
 
-    it("M14: a bidder who cannot pay gets nothing", async () => {
+    it("a bidder who cannot pay gets nothing", async () => {
       await w.enforce();
       await up();
       await w.asset.connect(w.alice).approve(w.facility, 0n);

@@ -61,7 +61,7 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
       }
     });
 
-    it("M14: gives a surplus to the residual class: its principal first, then income", async () => {
+    it("gives a surplus to the residual class: its principal first, then income", async () => {
       const { fee, senior } = dues();
       const owed = senior.reduce((sum, due) => sum + due, fee);
       await w.enforce();
@@ -75,8 +75,8 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
     });
   });
 
-  describe("E08: the liens in enforcement", () => {
-    it("E08: are not released while a class is owed a unit, and not by anybody else at all", async () => {
+  describe("the liens in enforcement", () => {
+    it("are not released while a class is owed a unit, and not by anybody else at all", async () => {
       await w.enforce();
       const { fee, senior } = dues();
       await untilNextDate();
@@ -113,7 +113,7 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
       expect((await w.registry.lot(LOT_1)).operator).to.equal(w.sponsor.address);
     });
 
-    it("E08: a lot that was sold is not released, and one that is let not before its lease is over", async () => {
+    it("a lot that was sold is not released, and one that is let not before its lease is over", async () => {
       await w.perform();
       const leaseId = await openLease(w, w.lessee, { lotId: LOT_2 });
       await w.enforceNow();

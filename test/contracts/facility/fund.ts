@@ -46,7 +46,7 @@ describe("Facility: funding", () => {
         .withArgs(w.sponsor.address);
     });
 
-    it("E07: gives nothing, not even more of what is pledged, on a frozen lot, however little evidence it asks for", async () => {
+    it("gives nothing, not even more of what is pledged, on a frozen lot, however little evidence it asks for", async () => {
       await draw(1n);
       await w.pledges.setFrozen(LOT, true);
       await expect(draw(1n)).to.be.revertedWithCustomError(w.facility, "Facility_LotFrozen").withArgs(LOT);

@@ -127,14 +127,14 @@ async function gasOfDates(holderCount: number): Promise<bigint[]> {
 }
 
 describe("Facility: the gas of a payment date", () => {
-  it(`M23: is the same with ${FEW} and with ${MANY} holders of each of four classes, on each of sixty dates`, async () => {
+  it(`is the same with ${FEW} and with ${MANY} holders of each of four classes, on each of sixty dates`, async () => {
     const few = await gasOfDates(FEW);
     const many = await gasOfDates(MANY);
     expect(many).to.deep.equal(few);
     process.stdout.write(`      gas of each date: ${few.join(", ")}\n`);
   }).timeout(600_000);
 
-  it("M23: is bounded where a deal has the most of everything: 8 classes, 8 fees, 40 steps", async () => {
+  it("is bounded where a deal has the most of everything: 8 classes, 8 fees, 40 steps", async () => {
     const w = await createWorld({ change: most });
     await w.admit(w.sponsor.address);
     const { facility, target } = w;

@@ -6,7 +6,7 @@ import { FACILITY_VERBS } from "../hostile-stage.ts";
 describeOverHostileTokens("Facility", FACILITY_VERBS, moneyVerbs);
 
 describe("Facility: one party that the token froze", () => {
-  it("M06: holds up nobody: dates are run, the others are paid, and what is its own waits", async () => {
+  it("holds up nobody: dates are run, the others are paid, and what is its own waits", async () => {
     const w = await enforcementWorld();
     const { asset, facility, tokens, alice, bob, carol, lessee, sponsor, unit } = w;
     await w.perform();
@@ -31,7 +31,7 @@ describe("Facility: one party that the token froze", () => {
 describe("Facility: the decimals of its token", () => {
   for (const decimals of [8, 18]) {
     for (const verb of FACILITY_VERBS) {
-      it(`M05: ${verb.name} in a token of ${decimals} decimals`, async () => {
+      it(`${verb.name} in a token of ${decimals} decimals`, async () => {
         const w = await enforcementWorld({}, decimals);
         const { place, books, run } = await verb.ready(w);
         await run();

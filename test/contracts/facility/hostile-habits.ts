@@ -15,18 +15,18 @@ interface Stop {
 
 const STOPS: readonly Stop[] = [
   {
-    what: "M05: a token that returns false",
+    what: "a token that returns false",
     error: "SafeERC20FailedOperation",
     set: ({ asset }, _, isOn) => asset.setReturns(false, isOn),
   },
-  { what: "M05: a token that is paused", error: "Coin_Paused", set: ({ asset }, _, isOn) => asset.setPaused(isOn) },
+  { what: "a token that is paused", error: "Coin_Paused", set: ({ asset }, _, isOn) => asset.setPaused(isOn) },
   {
-    what: "M06: a payer that is blacklisted",
+    what: "a payer that is blacklisted",
     error: "Coin_Blacklisted",
     set: async ({ asset, mallory }, { from }, isOn) => asset.setBlacklisted(from ?? mallory, isOn),
   },
   {
-    what: "M06: a payee that is blacklisted",
+    what: "a payee that is blacklisted",
     error: "Coin_Blacklisted",
     set: async ({ asset, mallory }, { to }, isOn) => asset.setBlacklisted(to ?? mallory, isOn),
   },
@@ -95,14 +95,14 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
     });
   }
 
-  it("M05: a token that returns nothing changes nothing", async () => {
+  it("a token that returns nothing changes nothing", async () => {
     const plain = await plainly();
     await w.asset.setReturns(true, false);
     await run();
     expect(await ready.books()).to.deep.equal(plain);
   });
 
-  it("M05: a fee on transfer is refused on the way in; on the way out it is the receiver's affair", async () => {
+  it("a fee on transfer is refused on the way in; on the way out it is the receiver's affair", async () => {
     const before = await ready.books();
     const plain = await plainly();
     await w.asset.setFee(100);
@@ -116,7 +116,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
     await isBacked();
   });
 
-  it("M02, M05: a rebase up is nobody's until it is booked", async () => {
+  it("a rebase up is nobody's until it is booked", async () => {
     if (verb.name === "sync") return;
     const plain = await plainly();
     await w.asset.mint(ready.place, 1_000n);
@@ -126,7 +126,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
     expect(await w.asset.balanceOf(ready.place)).to.be.at.least(after.ledger + 1_000n);
   });
 
-  it("M05: a rebase down is short for who is paid last, and stops nobody else", async () => {
+  it("a rebase down is short for who is paid last, and stops nobody else", async () => {
     const { ledger } = await ready.books();
     const paid = ledger - (await plainly()).ledger;
     const held = await w.asset.balanceOf(ready.place);
@@ -142,7 +142,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
 
   if (isNothing) return;
 
-  it("M04: a token that calls back finds every money verb closed, and the verb does what it does once", async () => {
+  it("a token that calls back finds every money verb closed, and the verb does what it does once", async () => {
     const plain = await plainly();
     for (const data of doors(w)) {
       await w.asset.setHook(ready.place, data);

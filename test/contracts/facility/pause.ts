@@ -127,7 +127,7 @@ describe("Facility: while the factory is paused", () => {
   });
 
   for (const [stage, { reach, open }] of Object.entries(STAGES)) {
-    it(`M25: ${stage}: ${open.filter((name) => !STOPPED.includes(name)).join(", ")} stay open, and nothing else changes`, async () => {
+    it(`${stage}: ${open.filter((name) => !STOPPED.includes(name)).join(", ")} stay open, and nothing else changes`, async () => {
       const w = await enforcementWorld();
       await reach(w);
       const calls = callsOf(w);
@@ -144,7 +144,7 @@ describe("Facility: while the factory is paused", () => {
     });
   }
 
-  it("M25: holders claim, and send their shares on", async () => {
+  it("holders claim, and send their shares on", async () => {
     const w = await enforcementWorld();
     await w.perform();
     await w.deposit(100_000n * w.unit);
@@ -160,7 +160,7 @@ describe("Facility: while the factory is paused", () => {
     await senior!.connect(w.alice).transfer(w.bob, 1n);
   });
 
-  it("M24: pauses and resumes by the access manager alone, and says so", async () => {
+  it("pauses and resumes by the access manager alone, and says so", async () => {
     const w = await enforcementWorld();
     for (const verb of ["pause", "resume"] as const)
       await expect(w.facilities.connect(w.mallory)[verb]())

@@ -78,14 +78,14 @@ describe("Facility: paying", () => {
         .withArgs(1, at("2027-02-28"), FIRST_PAYMENT_AT + 1);
     });
 
-    it("M09: runs on the last day of short months and the anchor day of long ones", async () => {
+    it("runs on the last day of short months and the anchor day of long ones", async () => {
       const dates = [];
       for (let n = 0; n < 14; n++) dates.push(iso(await w.facility.paymentAt(n)));
       expect(dates.slice(0, 4)).to.deep.equal(["2027-01-31", "2027-02-28", "2027-03-31", "2027-04-30"]);
       expect(dates[13]).to.equal("2028-02-29");
     });
 
-    it("M09: two missed dates then run one by one pay what they would have paid on their days", async () => {
+    it("two missed dates then run one by one pay what they would have paid on their days", async () => {
       await pay(100_000n * w.unit);
       await w.networkHelpers.time.increaseTo(at("2027-04-15"));
       await w.payRent(200_000n * w.unit);
@@ -102,7 +102,7 @@ describe("Facility: paying", () => {
       await expect(w.facility.distribute()).to.be.revertedWithCustomError(w.facility, "Facility_PaymentNotDue");
     });
 
-    it("M10: one unit short at each step: strict order, and the next date makes it up", async () => {
+    it("one unit short at each step: strict order, and the next date makes it up", async () => {
       const snapshot = await w.networkHelpers.takeSnapshot();
       const principal = LEVEL - INTEREST_1;
       const dues = [FEE, INTEREST_1, TARGET, principal];
@@ -131,7 +131,7 @@ describe("Facility: paying", () => {
       }
     });
 
-    it("M11: the reserve pays fees and interest by itself, and fills again before principal", async () => {
+    it("the reserve pays fees and interest by itself, and fills again before principal", async () => {
       await pay(100_000n * w.unit);
       const drawn = await pay(0n);
       const [[fee], [interest], reserve, principal, residual] = drawn as [
@@ -155,7 +155,7 @@ describe("Facility: paying", () => {
       expect(await w.facility.reserveAssets()).to.equal(TARGET);
     });
 
-    it("M06: fee payees pull; one that is frozen delays nobody", async () => {
+    it("fee payees pull; one that is frozen delays nobody", async () => {
       await w.asset.setBlacklisted(w.servicer.address, true);
       await pay(100_000n * w.unit);
       await expect(w.facility.connect(w.servicer).withdraw(w.servicer.address)).to.be.revertedWithCustomError(

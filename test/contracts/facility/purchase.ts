@@ -66,7 +66,7 @@ describe("Facility: a lot that its lessee buys", () => {
     expect(await w.facility.receivableAssets()).to.be.within(1n, RENT);
   });
 
-  it("M15: is not sold below what the other does not carry of all that is owed; in no token that is not the facility's", async () => {
+  it("is not sold below what the other does not carry of all that is owed; in no token that is not the facility's", async () => {
     const { facility, leases, networkHelpers } = w;
     // 600,000 of a million were drawn on the first lot, and nobody knows what the other is worth.
     expect(await facility.releaseAssets(LOT_1, w.asset)).to.equal(600_000n * w.unit);
@@ -149,7 +149,7 @@ describe("Facility: a lot that its lessee buys", () => {
     expect((await w.registry.lot(LOT_1)).operator).to.equal(w.alice.address);
   });
 
-  it("M15: holds a redemption up until it is completed: the new facility gets no lot that is sold", async () => {
+  it("holds a redemption up until it is completed: the new facility gets no lot that is sold", async () => {
     const { facility, networkHelpers } = w;
     await w.deposit(100_000n * w.unit);
     await facility.distribute();

@@ -39,7 +39,7 @@ describe("Facility: raising", () => {
       expect(await w.facility.owedAssets(SENIOR_CLASS)).to.equal(5n * w.unit);
     });
 
-    it("M16: refuses what is over the target, with the room that is left", async () => {
+    it("refuses what is over the target, with the room that is left", async () => {
       await w.facility.connect(w.alice).subscribe(SENIOR_CLASS, 699_999n * w.unit);
       await expect(w.facility.connect(w.bob).subscribe(SENIOR_CLASS, w.unit + 1n))
         .to.be.revertedWithCustomError(w.facility, "Facility_OverTarget")
@@ -106,7 +106,7 @@ describe("Facility: raising", () => {
       expect(await w.facility.escrowAssets()).to.equal(700_000n * w.unit);
     });
 
-    it("M16: after the deadline refuses a minimum short by a unit", async () => {
+    it("after the deadline refuses a minimum short by a unit", async () => {
       await w.raise(500_000n * w.unit - 1n, 200_000n * w.unit);
       await w.networkHelpers.time.increaseTo(RAISE_UNTIL_AT + 1);
       await expect(w.facility.startFunding())
@@ -133,7 +133,7 @@ describe("Facility: raising", () => {
       await w.facility.connect(w.mallory).declareFailed();
     };
 
-    it("M16: is declared by anyone once a minimum is unmet after the deadline, not before", async () => {
+    it("is declared by anyone once a minimum is unmet after the deadline, not before", async () => {
       const tooEarly = w.facility.connect(w.mallory).declareFailed();
       await expect(tooEarly).to.be.revertedWithCustomError(w.facility, "Facility_RaiseNotFailed");
       await failed();
@@ -153,7 +153,7 @@ describe("Facility: raising", () => {
       await expect(w.facility.declareFailed()).to.be.revertedWithCustomError(w.facility, "Facility_RaiseNotFailed");
     });
 
-    it("M16: gives each holder exactly what it paid, to the last unit", async () => {
+    it("gives each holder exactly what it paid, to the last unit", async () => {
       await failed();
       for (const [account, assets] of [
         [w.alice, 100n],
@@ -183,7 +183,7 @@ describe("Facility: raising", () => {
       }
     });
 
-    it("M16: a frozen subscriber's refund waits; the others do not", async () => {
+    it("a frozen subscriber's refund waits; the others do not", async () => {
       await failed();
       await w.gate.freeze(w.alice.address, true);
       await expect(w.facility.connect(w.alice).refund(w.alice.address))
@@ -219,7 +219,7 @@ describe("Facility: raising", () => {
   });
 
   describe("cancel", () => {
-    it("M16: by the sponsor or the access manager, and the money goes back", async () => {
+    it("by the sponsor or the access manager, and the money goes back", async () => {
       await w.raise();
       await w.facility.connect(w.sponsor).cancel();
       await w.facility.connect(w.alice).refund(w.alice.address);
@@ -229,7 +229,7 @@ describe("Facility: raising", () => {
       expect(await other.facility.state()).to.equal(REFUNDING);
     });
 
-    it("M24: refuses a stranger", async () => {
+    it("refuses a stranger", async () => {
       await expect(w.facility.connect(w.mallory).cancel())
         .to.be.revertedWithCustomError(w.facility, "AccessManagedUnauthorized")
         .withArgs(w.mallory.address);

@@ -3,7 +3,7 @@ import { at } from "../facility-world.ts";
 import { A, B, LOT_1, LOT_2, enforcementWorld } from "../enforcement-world.ts";
 
 describe("Facility: redemption after a missed date", () => {
-  it("M13: makes good what was missed: there is no interest default to declare any more", async () => {
+  it("makes good what was missed: there is no interest default to declare any more", async () => {
     const w = await enforcementWorld();
     const { unit, facility } = w;
     await w.perform();

@@ -132,8 +132,8 @@ describe("Facility: redemption by a new facility", () => {
     return w.facility.connect(signer).redeem(lotIds, priceAssets);
   }
 
-  describe("M15: mid-period", () => {
-    it("M15: pays each class outstanding, premium, interest due and accrued to the day, exactly", async () => {
+  describe("mid-period", () => {
+    it("pays each class outstanding, premium, interest due and accrued to the day, exactly", async () => {
       await w.nextAt(MID_PERIOD_AT);
       const call = w.refinance(w.claims);
       expect(await w.incomes(call)).to.deep.equal([
@@ -154,7 +154,7 @@ describe("Facility: redemption by a new facility", () => {
       expect(await w.next.ledgerAssets()).to.equal(await w.asset.balanceOf(w.next));
     });
 
-    it("M15: moves liens and leases in the same transaction; rent invoiced before stays the old facility's", async () => {
+    it("moves liens and leases in the same transaction; rent invoiced before stays the old facility's", async () => {
       const leaseId = await openLease(w, w.lessee, { startAt: at("2027-02-16") });
       const other = await openLease(w, w.lessee, { lotId: LOT_2, startAt: at("2027-02-16"), periodCount: 1 });
       await settle(w, other, 0n);
@@ -249,7 +249,7 @@ describe("Facility: redemption by a new facility", () => {
     });
   });
 
-  describe("M15: what is refused", () => {
+  describe("what is refused", () => {
     beforeEach(() => w.nextAt(MID_PERIOD_AT));
 
     /** In the middle of the period to the second: the price grows by the second. */
@@ -260,7 +260,7 @@ describe("Facility: redemption by a new facility", () => {
       await snapshot.restore();
     };
 
-    it("M15: a price that is a unit short, or a unit over where the new facility calls", async () => {
+    it("a price that is a unit short, or a unit over where the new facility calls", async () => {
       await atMidPeriod(() => refused(w.refinance(w.claims - 1n), "Facility_WrongPrice", w.claims - 1n, w.claims));
       for (const price of [w.claims - 1n, w.claims + 1n]) {
         await atMidPeriod(() =>
@@ -269,7 +269,7 @@ describe("Facility: redemption by a new facility", () => {
       }
     });
 
-    it("M15: a facility in another token", async () => {
+    it("a facility in another token", async () => {
       const asset = await w.ethers.deployContract("MockCoin", [6]);
       for (const account of [w.alice, w.bob, w.carol]) await asset.mint(account, 10n ** 15n);
       const settings = {
@@ -292,7 +292,7 @@ describe("Facility: redemption by a new facility", () => {
       );
     });
 
-    it("M15: a facility of another sponsor", async () => {
+    it("a facility of another sponsor", async () => {
       const other = await w.raiseNext({ sponsor: w.mallory.address });
       await refused(
         w.refinance(w.claims + w.unit, other, w.mallory),
@@ -302,7 +302,7 @@ describe("Facility: redemption by a new facility", () => {
       );
     });
 
-    it("M15: a facility of another factory, from either side, and a caller that is none", async () => {
+    it("a facility of another factory, from either side, and a caller that is none", async () => {
       const foreign = await w.foreignFacility();
       await refused(redeemAs(foreign, [LOT_1, LOT_2], w.claims), "Facility_Foreign", await foreign.getAddress());
       await refused(
@@ -317,7 +317,7 @@ describe("Facility: redemption by a new facility", () => {
       );
     });
 
-    it("M15: a lot left out, one twice, and one that is not pledged", async () => {
+    it("a lot left out, one twice, and one that is not pledged", async () => {
       for (const [lots, error, ...args] of [
         [[LOT_1], "Facility_WrongLotCount", 1n, 2n],
         [[LOT_1, LOT_1], "Facility_NotPledged", LOT_1],
@@ -327,7 +327,7 @@ describe("Facility: redemption by a new facility", () => {
       }
     });
 
-    it("M15: a new facility on another registry: the lien is missing", async () => {
+    it("a new facility on another registry: the lien is missing", async () => {
       const other = await w.otherRegistry();
       const next = await w.raiseNext({ registry: await other.getAddress() });
       await w.nextAt(MID_PERIOD_AT + 43_200);
@@ -336,7 +336,7 @@ describe("Facility: redemption by a new facility", () => {
         .withArgs(LOT_2, await next.getAddress(), "0x0000000000000000000000000000000000000000");
     });
 
-    it("M15: with a payment date due, until it is run", async () => {
+    it("with a payment date due, until it is run", async () => {
       const dueAt = await w.facility.nextPaymentAt();
       await w.nextAt(dueAt);
       await refused(w.refinance(900_000n * w.unit), "Facility_PaymentDue", 1n, dueAt, dueAt);
@@ -363,7 +363,7 @@ describe("Facility: redemption by a new facility", () => {
       expect(await w.facility.callPremiumAssets(A), "no call, so no premium").to.equal(0n);
     });
 
-    it("M18: on an appraisal that is too old", async () => {
+    it("on an appraisal that is too old", async () => {
       const computedAt = MID_PERIOD_AT - 101;
       await w.appraisal.setValue(w.facility, { valueAssets: 0n, hardwareAssets: 0n, computedAt, maxAgeSec: 100 });
       await w.nextAt(MID_PERIOD_AT + 5);

@@ -30,7 +30,7 @@ describe("Facility: related parties", () => {
     await w.leases.connect(w.mallory).pay(leaseId, periodIndex, assets);
   };
 
-  it("M27: a lessee that holds residual shares is disclosed by anyone, its rent past and future", async () => {
+  it("a lessee that holds residual shares is disclosed by anyone, its rent past and future", async () => {
     expect(await w.facility.relatedPartyBps()).to.equal(0n);
     await payPeriod(own, 0n, RENT);
     await payPeriod(other, 0n, 3n * RENT);
@@ -46,7 +46,7 @@ describe("Facility: related parties", () => {
     expect(await w.facility.relatedPartyBps(), "collected, and shown twice").to.equal(4_000n);
   });
 
-  it("M27: stays disclosed when the shares are gone", async () => {
+  it("stays disclosed when the shares are gone", async () => {
     await payPeriod(own, 0n, RENT);
     await w.facility.declareRelated(own);
     await w.tokens[R]!.connect(w.carol).transfer(w.bob, 200_000n * w.unit);
@@ -54,7 +54,7 @@ describe("Facility: related parties", () => {
     await expect(w.facility.declareRelated(own)).to.be.revertedWithCustomError(w.facility, "Facility_NotRelated");
   });
 
-  it("M27: refuses a lessee without residual shares, whatever its other addresses hold: the stated limit", async () => {
+  it("refuses a lessee without residual shares, whatever its other addresses hold: the stated limit", async () => {
     await expect(w.facility.declareRelated(other))
       .to.be.revertedWithCustomError(w.facility, "Facility_NotRelated")
       .withArgs(other, w.lessee.address);
@@ -65,7 +65,7 @@ describe("Facility: related parties", () => {
     await w.facility.declareRelated(other);
   });
 
-  it("M27: a lease of another payee is not this facility's to disclose", async () => {
+  it("a lease of another payee is not this facility's to disclose", async () => {
     await w.enforceNow();
     await w.facility.startAuction(LOT_1);
     await w.facility.connect(w.alice).buy(LOT_1, 2n ** 128n);

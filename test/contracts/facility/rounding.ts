@@ -67,7 +67,7 @@ describe("Facility: rounding", () => {
       await w.facility.connect(w.sponsor).draw(9n, 10n);
     });
 
-    it("M11: what was not drawn goes back in proportion, rounded down; the last class gets the rest", async () => {
+    it("what was not drawn goes back in proportion, rounded down; the last class gets the rest", async () => {
       await w.facility.connect(w.sponsor).startPerforming();
       // 100,000,000,000.6 went back.
       expect(await w.facility.outstandingAssets(SENIOR_CLASS)).to.equal(600_000_000_000n);
@@ -89,7 +89,7 @@ describe("Facility: rounding", () => {
       expect(await w.facility.callPremiumAssets(SENIOR_CLASS)).to.equal(4_356_164_384n);
     });
 
-    it("M10: a fee of the rent is rounded down", async () => {
+    it("a fee of the rent is rounded down", async () => {
       await w.facility.connect(w.sponsor).startPerforming();
       const paid = await w.pay(1_000_007n); // 13 bps are 1,300.0091
       expect(paid.get(`${FEE}.0`)?.due).to.equal(500_001_300n);
@@ -105,7 +105,7 @@ describe("Facility: rounding", () => {
       expect(await w.facility.releaseAssets(LOT, w.asset)).to.equal(DRAWN + interestDueAssets - 1_005_833n);
     });
 
-    it("M14: start and floor of an auction are rounded down, but not to nothing", async () => {
+    it("start and floor of an auction are rounded down, but not to nothing", async () => {
       await w.facility.connect(w.sponsor).startPerforming();
       await w.pay(0n);
       await w.networkHelpers.time.increase(5 * DAY + 1);
@@ -136,7 +136,7 @@ describe("Facility: rounding", () => {
       .withArgs(LOT, 6, 7);
   });
 
-  it("M10: the part of a sequential class that stays, as of the class above, is rounded up; none stays on its last date", async () => {
+  it("the part of a sequential class that stays, as of the class above, is rounded up; none stays on its last date", async () => {
     const steps = [
       [FEE, 0],
       [INTEREST, 0],
@@ -206,7 +206,7 @@ describe("Facility: rounding", () => {
       ["the same day does not trap", DUE_AT + 2 * HOUR, false],
       ["the next morning traps", FIRST_PAYMENT_AT + DAY + 9 * HOUR, true],
     ] as const) {
-      it(`M12: a trap that was on at a date and was cured on ${what} its cash`, async () => {
+      it(`a trap that was on at a date and was cured on ${what} its cash`, async () => {
         await w.payRent(100_000n * w.unit);
         await w.pledges.setCountry(LOT, "0x4445");
         await w.facility.declareCountry(LOT);
@@ -223,7 +223,7 @@ describe("Facility: rounding", () => {
       ["in the second of a date traps", DUE_AT, LEFT],
       ["a second after a date does not trap", DUE_AT + 1, 0n],
     ] as const) {
-      it(`M12: a breach that was shown ${what} its cash, if it is run after the cure`, async () => {
+      it(`a breach that was shown ${what} its cash, if it is run after the cure`, async () => {
         await w.payRent(100_000n * w.unit);
         await w.pledges.setCountry(LOT, "0x4445");
         await w.networkHelpers.time.setNextBlockTimestamp(breachedAt);
@@ -244,7 +244,7 @@ describe("Facility: rounding", () => {
         [[0n, 0n, 0n, CAME, CAME, 0n]],
       ],
     ] as const) {
-      it(`M09: money that came ${what}`, async () => {
+      it(`money that came ${what}`, async () => {
         await w.networkHelpers.time.increaseTo(cameAt);
         await w.asset.mint(w.target, CAME);
         await w.facility.sync();

@@ -57,7 +57,7 @@ describe("Facility: schedules", () => {
       }
     });
 
-    it("M10: makes a shortfall due again on the next date, with interest on what is outstanding", async () => {
+    it("makes a shortfall due again on the next date, with interest on what is outstanding", async () => {
       await w.pay(0n);
       expect(await outstanding()).to.equal(B);
       const second = await w.pay(600_000n * w.unit);
@@ -228,7 +228,7 @@ describe("Facility: schedules", () => {
       expect(await w.facility.feesPaidAssets()).to.equal(1_500n * w.unit);
     });
 
-    it("M10: stay due when cash ends above them, capped again on the next date", async () => {
+    it("stay due when cash ends above them, capped again on the next date", async () => {
       const first = await w.pay(60_000n * w.unit); // due: 500 + 600
       expect(first.get(`${FEE_EXCESS}.0`)).to.deep.equal({ due: 500n * w.unit, paid: 0n });
       const second = await w.pay(0n); // due: 500 + 500 carried
@@ -250,7 +250,7 @@ describe("Facility: schedules", () => {
       await w.perform(1_000_000n * w.unit - escrowAssets);
     };
 
-    it("M11: starts with escrow that was not drawn; the rest goes back in proportion", async () => {
+    it("starts with escrow that was not drawn; the rest goes back in proportion", async () => {
       await startWith(100_000n * 10n ** 6n);
       expect(await w.facility.reserveAssets()).to.equal(TARGET);
       expect(await outstanding()).to.equal(700_000n * w.unit - 63_000n * w.unit);
@@ -259,13 +259,13 @@ describe("Facility: schedules", () => {
       expect(await w.facility.ledgerAssets()).to.equal(await w.asset.balanceOf(w.target));
     });
 
-    it("M11: starts with less where there is less, and nothing goes back", async () => {
+    it("starts with less where there is less, and nothing goes back", async () => {
       await startWith(TARGET - 1n);
       expect(await w.facility.reserveAssets()).to.equal(TARGET - 1n);
       expect(await outstanding()).to.equal(B);
     });
 
-    it("M11: is never filled above what the seniors have outstanding", async () => {
+    it("is never filled above what the seniors have outstanding", async () => {
       w = await withTerms({ principalKind: SCHEDULED, termMonthCount: 3, scheduledWad: [WAD / 100n, 1n, 0n] });
       await w.perform();
       expect((await w.pay(800_000n * w.unit)).get(`${RESERVE}.0`)?.due).to.equal(TARGET);

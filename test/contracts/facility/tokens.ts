@@ -3,7 +3,7 @@ import { createWorld, LOT, SENIOR_CLASS } from "../facility-world.ts";
 
 describe("Facility: settlement tokens", () => {
   for (const decimals of [6, 8, 18]) {
-    it(`M05: runs a deal in a token of ${decimals} decimals, exact to a unit for each holder`, async () => {
+    it(`runs a deal in a token of ${decimals} decimals, exact to a unit for each holder`, async () => {
       const w = await createWorld({ decimals, termMonthCount: 1 });
       await w.perform();
       await w.toDate(0);
@@ -21,7 +21,7 @@ describe("Facility: settlement tokens", () => {
     });
   }
 
-  it("M05: refuses a token that keeps a fee of a subscription", async () => {
+  it("refuses a token that keeps a fee of a subscription", async () => {
     const w = await createWorld();
     await w.asset.setFee(100);
     const library = await w.ethers.getContractAt("Raise", w.target);
@@ -31,7 +31,7 @@ describe("Facility: settlement tokens", () => {
     expect(await w.senior.totalSupply()).to.equal(0);
   });
 
-  it("M05: refuses a token that answers false, in and out", async () => {
+  it("refuses a token that answers false, in and out", async () => {
     const w = await createWorld();
     await w.perform();
     await w.asset.setReturns(false, true);
@@ -48,7 +48,7 @@ describe("Facility: settlement tokens", () => {
     );
   });
 
-  describe("M04: a token that calls back in the middle of a transfer", () => {
+  describe("a token that calls back in the middle of a transfer", () => {
     /// Every verb that moves money, tried from inside one that does.
     async function inside() {
       const w = await createWorld();

@@ -60,7 +60,7 @@ describe("Facility: debt service cover", () => {
       await w.perform();
     });
 
-    it("M12: at 1.35 exactly passes, a unit below traps all that is left below principal", async () => {
+    it("at 1.35 exactly passes, a unit below traps all that is left below principal", async () => {
       const snapshot = await w.networkHelpers.takeSnapshot();
       const good = await w.pay(AT_TRAP);
       expect(await state()).to.equal(PERFORMING);
@@ -79,7 +79,7 @@ describe("Facility: debt service cover", () => {
       expect(await w.facility.ledgerAssets()).to.equal(await w.asset.balanceOf(w.target));
     });
 
-    it("M12: at 1.25 exactly traps, a unit below amortises early: all principal is due, the reserve is released", async () => {
+    it("at 1.25 exactly traps, a unit below amortises early: all principal is due, the reserve is released", async () => {
       const snapshot = await w.networkHelpers.takeSnapshot();
       await w.pay(AT_AMORTISATION);
       expect(await state()).to.equal(CASH_TRAP);
@@ -93,7 +93,7 @@ describe("Facility: debt service cover", () => {
       expect(await w.facility.reserveAssets()).to.equal(0);
     });
 
-    it("M12: early amortisation repays principal from the rent alone and keeps the reserve until the last repayment", async () => {
+    it("early amortisation repays principal from the rent alone and keeps the reserve until the last repayment", async () => {
       const reserve = 10_000n * w.unit;
       await w.pay(AT_TRAP);
       expect(await w.facility.reserveAssets()).to.equal(reserve);
@@ -117,7 +117,7 @@ describe("Facility: debt service cover", () => {
       expect(await w.facility.reserveAssets()).to.equal(0);
     });
 
-    it("M12: cured by a date that passes, whose cash is what was trapped too; trips again", async () => {
+    it("cured by a date that passes, whose cash is what was trapped too; trips again", async () => {
       await w.pay(AT_TRAP - 1n);
       const trapped = await w.facility.trappedAssets();
       const service = 76_300n * w.unit;
@@ -130,7 +130,7 @@ describe("Facility: debt service cover", () => {
       expect(await state()).to.equal(CASH_TRAP);
     });
 
-    it("M12: what is trapped pays the seniors of the next dates", async () => {
+    it("what is trapped pays the seniors of the next dates", async () => {
       await w.pay(AT_TRAP - 1n);
       const trapped = await w.facility.trappedAssets();
       const next = await w.pay(((76_300n * w.unit) / 100n) * 126n + FEE_ASSETS);
@@ -192,7 +192,7 @@ describe("Facility: debt service cover", () => {
     const services = [77_000n, 76_300n, 75_600n].map((service) => service * 1_000_000n);
     const sum = services.reduce((total, service) => total + service);
 
-    it("M12: is not tested before the third, then on the sums, to the unit", async () => {
+    it("is not tested before the third, then on the sums, to the unit", async () => {
       const [first = 0n, second = 0n] = services;
       await w.pay(first + 10_000n * w.unit + FEE_ASSETS);
       expect(await state()).to.equal(PERFORMING);

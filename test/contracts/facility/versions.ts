@@ -61,7 +61,7 @@ describe("a new version of the facilities", () => {
       .withArgs(2, ...codes);
   });
 
-  it("M24: is not added by a stranger", async () => {
+  it("is not added by a stranger", async () => {
     const { facilities, codes, mallory } = await fresh();
     await expect(facilities.connect(mallory).addVersion(...codes))
       .to.be.revertedWithCustomError(facilities, "AccessManagedUnauthorized")

@@ -131,7 +131,7 @@ describe("Waterfall, its three lists", () => {
     await math.check(GOOD.Enforcement.map(step), 2, 2, 2, false);
   });
 
-  it("M10: takes of all orders of a list those of the rules and no other", async () => {
+  it("takes of all orders of a list those of the rules and no other", async () => {
     const middle: Record<List, Line[]> = {
       Performing: ["Interest 0", "Interest 1", "Reserve 0", "Principal 0", "Principal 1", "Trap 0"],
       Amortisation: ["Interest 0", "Interest 1", "Principal 0", "Principal 1", "FeeExcess 0"],
@@ -153,7 +153,7 @@ describe("Waterfall, its three lists", () => {
     }
   });
 
-  it("M10: takes of lists with steps moved, changed, doubled and left out those of the rules and no other", async () => {
+  it("takes of lists with steps moved, changed, doubled and left out those of the rules and no other", async () => {
     const seen = { taken: 0, refused: 0 };
     const change = fc.record({
       verb: fc.constantFrom("move", "drop", "double", "change", "none"),

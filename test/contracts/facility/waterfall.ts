@@ -21,7 +21,7 @@ describe("Waterfall", () => {
 
   describe("allocate", () => {
     for (const { name, dues, cash, payments, remainder } of rows) {
-      it(`M10: agrees with the vector: ${name}`, async () => {
+      it(`agrees with the vector: ${name}`, async () => {
         const [paid, left] = await math.allocate(dues, cash);
         expect(paid).to.deep.equal(payments.map(BigInt));
         expect(left).to.equal(BigInt(remainder));

@@ -26,7 +26,7 @@ describe("Governance", function () {
   after(() => d.stop());
 
   describe("the table", () => {
-    it("M24: has every restricted function of every contract that answers to the access manager, and no other", async () => {
+    it("has every restricted function of every contract that answers to the access manager, and no other", async () => {
       for (const { contract, target } of d.targets) {
         const restricted = [];
         for (const { name, selector, data } of verbsOf(contract)) {
@@ -40,7 +40,7 @@ describe("Governance", function () {
       }
     });
 
-    it("M24: has every deployed contract that has an authority, under this one", async () => {
+    it("has every deployed contract that has an authority, under this one", async () => {
       const governed = new Map(d.targets.map(({ target, contract }) => [target, contract]));
       const { addresses, facilities } = d.deployment;
       const all = [...Object.values(addresses), ...facilities.flatMap((one) => [one.address, ...one.classTokens])];
@@ -74,7 +74,7 @@ describe("Governance", function () {
       for (const { args } of set) expect(listed).to.include(`${args.target} ${args.selector}`);
     });
 
-    it("M24: gives each role to its seats with its delay, and to nobody else; the deployer keeps none", async () => {
+    it("gives each role to its seats with its delay, and to nobody else; the deployer keeps none", async () => {
       const { authority } = d.contracts;
       const granted = await authority.queryFilter(authority.filters.RoleGranted());
       const members = new Map<RoleName, Map<string, bigint>>();
@@ -117,7 +117,7 @@ describe("Governance", function () {
       const { contract, name, role } = restriction;
       const { delaySec } = ROLES[role];
       describe(`${contract}.${name} (${role})`, () => {
-        it("M24: refuses a stranger, the deployer and every other role", async () => {
+        it("refuses a stranger, the deployer and every other role", async () => {
           const target = d.targetOf(restriction);
           const { data } = callOf(restriction, samples);
           const others = OFFICES.filter((office) => office !== role).map((office) => d.cast.offices[office].address);
@@ -143,7 +143,7 @@ describe("Governance", function () {
           return;
         }
 
-        it("M24: is its role's after its delay, and neither before, nor cancelled, nor a week later", async () => {
+        it("is its role's after its delay, and neither before, nor cancelled, nor a week later", async () => {
           await d.aside(async () => {
             const { authority } = d.deployment.addresses;
             const target = d.targetOf(restriction);
@@ -194,7 +194,7 @@ describe("Governance", function () {
     for (const role of OFFICES) {
       const own = RESTRICTIONS.filter((one) => one.role === role);
       if (own.length === 0) continue;
-      it(`M24: ${role}: taken away, it does nothing any more, not even what it announced`, async () => {
+      it(`${role}: taken away, it does nothing any more, not even what it announced`, async () => {
         await d.aside(async () => {
           const wallet = d.cast.offices[role];
           const { authority } = d.deployment.addresses;
@@ -217,7 +217,7 @@ describe("Governance", function () {
       });
     }
 
-    it("M24: is given and taken by the administrator alone, after five days", async () => {
+    it("is given and taken by the administrator alone, after five days", async () => {
       const { authority } = d.deployment.addresses;
       const code = INTERFACES.authority;
       const grant = code.encodeFunctionData("grantRole", [ROLES.GUARDIAN.roleId, STRANGER, 0]);
@@ -235,7 +235,7 @@ describe("Governance", function () {
       });
     });
 
-    it("M24: whose key was stolen is given up by its owner at once", async () => {
+    it("whose key was stolen is given up by its owner at once", async () => {
       await d.aside(async () => {
         const wallet = d.cast.offices.FREEZER;
         await send(d.as(wallet).authority.renounceRole(ROLES.FREEZER.roleId, wallet.address));
@@ -253,7 +253,7 @@ describe("Governance", function () {
   });
 
   describe("a facility created after the hand-over", () => {
-    it("M24: is under the administrator until its functions get their roles, after five days", async () => {
+    it("is under the administrator until its functions get their roles, after five days", async () => {
       await d.aside(async () => {
         const { authority, facilities } = d.deployment.addresses;
         const { ISSUER, ADMIN, FREEZER, COMPLIANCE } = d.cast.offices;
@@ -292,7 +292,7 @@ describe("Governance", function () {
   });
 
   describe("the guardian", () => {
-    it("M24: pauses, and can neither take money, nor hand out a role, nor undo what others announced", async () => {
+    it("pauses, and can neither take money, nor hand out a role, nor undo what others announced", async () => {
       const guardian = d.cast.offices.GUARDIAN.address;
       const { authority } = d.deployment.addresses;
       const may = RESTRICTIONS.filter(({ role }) => role === "GUARDIAN").map(({ name }) => name);

@@ -39,7 +39,7 @@ async function defaulted(changed: Partial<Terms> = {}) {
 
 describe("Leases: default", () => {
   describe("declareDefault", () => {
-    it("M13: ends the lease with the hour, takes the deposit for what is owed, and invoices the fee", async () => {
+    it("ends the lease with the hour, takes the deposit for what is owed, and invoices the fee", async () => {
       const world = await defaulted();
       const { leases, coin, payee, tx, endAt, curedUntilAt } = world;
       await expect(tx).to.emit(leases, "Defaulted").withArgs(1, 0, endAt, 2, DEPOSIT, DEPOSIT);
@@ -65,7 +65,7 @@ describe("Leases: default", () => {
       expect(await leases.leaseOf(LOT_ID)).to.equal(1);
     });
 
-    it("M33: the last period is the hours up to that end, and frees the lot", async () => {
+    it("the last period is the hours up to that end, and frees the lot", async () => {
       const { leases, lessee, endAt, record } = await defaulted();
       await record(endAt, whole(endAt));
       expect(await leases.periodAt(1, 1)).to.deep.equal([ENDS[1], endAt]);
@@ -83,7 +83,7 @@ describe("Leases: default", () => {
       expect((await leases.receivable(1, 2)).assets).to.equal(0);
     });
 
-    it("M13: refuses a second before the cure is over, though the rent is late", async () => {
+    it("refuses a second before the cure is over, though the rent is late", async () => {
       const { leases, curedUntilAt } = await owingStage();
       await time.setNextBlockTimestamp(curedUntilAt - 1);
       await expect(leases.declareDefault(1, 0))
@@ -91,7 +91,7 @@ describe("Leases: default", () => {
         .withArgs(1, 0, curedUntilAt);
     });
 
-    it("M13: refuses false facts: a period that is not invoiced, one the lease does not have, no lease", async () => {
+    it("refuses false facts: a period that is not invoiced, one the lease does not have, no lease", async () => {
       const { leases, curedUntilAt } = await owingStage();
       await time.increaseTo(curedUntilAt);
       await expect(leases.declareDefault(1, 1)).to.be.revertedWithCustomError(leases, "Lease_NotOwed").withArgs(1, 1);
@@ -99,14 +99,14 @@ describe("Leases: default", () => {
       await expect(leases.declareDefault(2, 0)).to.be.revertedWithCustomError(leases, "Lease_Unknown").withArgs(2);
     });
 
-    it("M13: refuses after the cure: paid late, with its late fee", async () => {
+    it("refuses after the cure: paid late, with its late fee", async () => {
       const { leases, lessee, curedUntilAt } = await owingStage();
       await time.setNextBlockTimestamp(curedUntilAt);
       await leases.connect(lessee).pay(1, 0, BASE + LATE);
       await expect(leases.declareDefault(1, 0)).to.be.revertedWithCustomError(leases, "Lease_NotOwed").withArgs(1, 0);
     });
 
-    it("M13: refuses while the escrow holds what it takes, and not a unit less", async () => {
+    it("refuses while the escrow holds what it takes, and not a unit less", async () => {
       const { leases, lessee, curedUntilAt } = await owingStage();
       await leases.connect(lessee).prepay(1, BASE + LATE);
       await time.setNextBlockTimestamp(curedUntilAt);
@@ -128,7 +128,7 @@ describe("Leases: default", () => {
       expect(await leases.leaseOf(LOT_ID)).to.equal(2);
     });
 
-    it("M13: refuses a second time, by another period too", async () => {
+    it("refuses a second time, by another period too", async () => {
       const { leases, endAt, record } = await defaulted();
       await record(endAt, whole(endAt));
       await time.increaseTo(endAt);
@@ -141,7 +141,7 @@ describe("Leases: default", () => {
       }
     });
 
-    it("M13: takes the deposit of a lease that is over and owes rent, without a fee, and changes no end", async () => {
+    it("takes the deposit of a lease that is over and owes rent, without a fee, and changes no end", async () => {
       const world = await settled(3, clauses);
       const { leases, coin, lessee } = world;
       await time.increaseTo((await leases.receivable(1, 2)).dueAt + BigInt(CURE_SEC));
@@ -157,7 +157,7 @@ describe("Leases: default", () => {
       expect(paid).to.equal((await ledger(world)).collectable);
     });
 
-    it("M13: late: refuses once the lease is over and paid", async () => {
+    it("late: refuses once the lease is over and paid", async () => {
       const { leases, lessee } = await settled(3, clauses);
       for (const periodIndex of [0, 1, 2]) await leases.connect(lessee).pay(1, periodIndex, 2n * BASE);
       await leases.refund(1);
@@ -200,7 +200,7 @@ describe("Leases: default", () => {
         .withArgs(1, lessee, 2n * BASE - LATE - rent);
     });
 
-    it("M06: needs neither the lessee nor the payee: both frozen, the token paused", async () => {
+    it("needs neither the lessee nor the payee: both frozen, the token paused", async () => {
       const { leases, coin, lessee, payee, curedUntilAt } = await owingStage();
       await coin.setBlacklisted(lessee, true);
       await coin.setBlacklisted(payee, true);
@@ -213,7 +213,7 @@ describe("Leases: default", () => {
       await expect(leases.connect(payee).collect(coin)).to.changeTokenBalance(ethers, coin, payee, DEPOSIT);
     });
 
-    it("M04: cannot be entered from a token's transfer", async () => {
+    it("cannot be entered from a token's transfer", async () => {
       const { leases, coin, lessee, curedUntilAt } = await owingStage();
       await time.increaseTo(curedUntilAt);
       await coin.setHook(leases, leases.interface.encodeFunctionData("declareDefault", [1, 0]));

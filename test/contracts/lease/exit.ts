@@ -47,7 +47,7 @@ describe("Leases: early end, purchase, renewal", () => {
       [march + 5 * DAY_SEC + 3599, march + 8 * DAY_SEC + 3600],
       [march + 5 * DAY_SEC + 3600, march + 8 * DAY_SEC + 7200],
     ] as const) {
-      it(`M33: notice at second ${noticeAt % DAY_SEC} of a day ends at hour ${(endAt % DAY_SEC) / 3600}, rent by the hour`, async () => {
+      it(`notice at second ${noticeAt % DAY_SEC} of a day ends at hour ${(endAt % DAY_SEC) / 3600}, rent by the hour`, async () => {
         const world = await settled(1, clauses);
         const { leases, lessee, payee, record } = world;
         await time.setNextBlockTimestamp(noticeAt);
@@ -69,7 +69,7 @@ describe("Leases: early end, purchase, renewal", () => {
       });
     }
 
-    it("M33: at the edge of a period: the next one has begun a second later, and costs no fee", async () => {
+    it("at the edge of a period: the next one has begun a second later, and costs no fee", async () => {
       const edge = await settled(1, clauses);
       await time.setNextBlockTimestamp(ENDS[2] - 3 * DAY_SEC - 1);
       await edge.leases.connect(edge.lessee).terminate(1);
@@ -81,7 +81,7 @@ describe("Leases: early end, purchase, renewal", () => {
       expect(await endOf(later)).to.deep.equal([ENDS[2] + 3600, 3, 3]);
     });
 
-    it("M33: before the start, where the terms allow it: no period, the fee for all, the lot free at once", async () => {
+    it("before the start, where the terms allow it: no period, the fee for all, the lot free at once", async () => {
       const world = await leasedStage({ exit: { ...exit, minPeriodCount: 0n, noticeSec: 0n } });
       const { leases, lessee } = world;
       await leases.connect(lessee).prepay(1, FEE);
@@ -223,7 +223,7 @@ describe("Leases: early end, purchase, renewal", () => {
         .withArgs(1, april, april);
     });
 
-    it("M05: refuses a price that does not arrive whole, and sells nothing", async () => {
+    it("refuses a price that does not arrive whole, and sells nothing", async () => {
       const world = await leasedStage({ exit: { ...exit, minPeriodCount: 0n } });
       const { leases, coin, lessee } = world;
       await coin.setFee(100n);
@@ -276,7 +276,7 @@ describe("Leases: early end, purchase, renewal", () => {
     });
   });
 
-  it("M17: the deposit goes back with the escrow once the lease is over and owes nothing", async () => {
+  it("the deposit goes back with the escrow once the lease is over and owes nothing", async () => {
     const payment = { ...NO_CLAUSES.payment, depositAssets: 7n, prepaidMonthCount: 3n };
     const { leases, coin, lessee } = await settled(3, { payment });
     await expect(leases.refund(1)).to.emit(leases, "Refunded").withArgs(1, lessee, 7n);

@@ -12,7 +12,7 @@ async function busyStage(prepaid = 0n) {
 }
 
 describe("Leases: hostile tokens and parties", () => {
-  it("M02: a donation changes no claim and is nobody's", async () => {
+  it("a donation changes no claim and is nobody's", async () => {
     const world = await busyStage(3n);
     const { leases, coin, payee } = world;
     const before = await ledger(world);
@@ -22,7 +22,7 @@ describe("Leases: hostile tokens and parties", () => {
     expect(await coin.balanceOf(payee)).to.equal(BASE);
   });
 
-  describe("M04: a token that calls back in the middle of a transfer", () => {
+  describe("a token that calls back in the middle of a transfer", () => {
     const verbs = ["open", "prepay", "settle", "pay", "payFromEscrow", "refund", "collect"] as const;
 
     for (const verb of verbs) {
@@ -64,7 +64,7 @@ describe("Leases: hostile tokens and parties", () => {
     });
   });
 
-  describe("M05: the settlement token", () => {
+  describe("the settlement token", () => {
     it("may return nothing", async () => {
       const world = await leasedStage();
       const { leases, coin, lessee, payee } = world;
@@ -162,7 +162,7 @@ describe("Leases: hostile tokens and parties", () => {
     });
   });
 
-  describe("M06: a frozen party", () => {
+  describe("a frozen party", () => {
     it("payee: keeps its claim; settling, paying and the other payees go on", async () => {
       const world = await busyStage();
       const { leases, operator, coin, lessee, payee, addLot, open, record } = world;

@@ -17,7 +17,7 @@ async function lateStage() {
 
 describe("Leases: late rent", () => {
   describe("the late fee", () => {
-    it("M17: is nothing up to the due time, and counted by the second after it, rounded down", async () => {
+    it("is nothing up to the due time, and counted by the second after it, rounded down", async () => {
       const { leases, dueAt } = await lateStage();
       for (const [lateSec, feeAssets] of [
         [0, 0n],
@@ -31,7 +31,7 @@ describe("Leases: late rent", () => {
       }
     });
 
-    it("M17: is paid before the rent, and the rent before the escrow", async () => {
+    it("is paid before the rent, and the rent before the escrow", async () => {
       const world = await lateStage();
       const { leases, lessee, payee, dueAt } = world;
       await time.setNextBlockTimestamp(dueAt + 2 * DAY_SEC);
@@ -47,7 +47,7 @@ describe("Leases: late rent", () => {
       });
     });
 
-    it("M17: what is not paid of it is carried, and bears no fee itself", async () => {
+    it("what is not paid of it is carried, and bears no fee itself", async () => {
       const { leases, lessee, payee, dueAt } = await lateStage();
       await time.setNextBlockTimestamp(dueAt + 2 * DAY_SEC);
       await expect(leases.connect(lessee).pay(1, 0, DAILY))
@@ -57,7 +57,7 @@ describe("Leases: late rent", () => {
       expect(await leases.receivable(1, 0)).to.deep.equal([BASE, dueAt, 2n * DAILY]);
     });
 
-    it("M17: is counted on what was left of the rent since the payment before", async () => {
+    it("is counted on what was left of the rent since the payment before", async () => {
       const { leases, lessee, dueAt } = await lateStage();
       await time.setNextBlockTimestamp(dueAt + DAY_SEC);
       await leases.connect(lessee).pay(1, 0, DAILY + BASE / 2n);
@@ -65,7 +65,7 @@ describe("Leases: late rent", () => {
       expect(await leases.receivable(1, 0)).to.deep.equal([BASE / 2n, dueAt, DAILY]);
     });
 
-    it("M17: a payment before the due time moves the count nowhere", async () => {
+    it("a payment before the due time moves the count nowhere", async () => {
       const { leases, lessee, dueAt } = await lateStage();
       await time.setNextBlockTimestamp(dueAt - 5);
       await leases.connect(lessee).pay(1, 0, BASE / 2n);

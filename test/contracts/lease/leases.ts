@@ -91,7 +91,7 @@ describe("Leases: opening", () => {
         expect(await ledger(world)).to.deep.equal({ ...EMPTY, prepaid: 2n * BASE, deposit: 7n, held: 2n * BASE + 7n });
       });
 
-      it("M05: opens nothing when the deposit does not arrive whole, or the lessee is frozen", async () => {
+      it("opens nothing when the deposit does not arrive whole, or the lessee is frozen", async () => {
         const { leases, coin, lessee, terms, open } = await stage();
         const payment = { ...terms.payment, depositAssets: 1000n };
         await coin.setFee(100n);
@@ -179,7 +179,7 @@ describe("Leases: opening", () => {
       }
     });
 
-    it("M21: refuses a signature by another, for another chain or for another contract", async () => {
+    it("refuses a signature by another, for another chain or for another contract", async () => {
       const { leases, operator, lessee, stranger, terms, sign } = await stage();
       for (const signature of [
         await sign(terms, stranger),
@@ -193,7 +193,7 @@ describe("Leases: opening", () => {
       }
     });
 
-    it("M21: refuses terms changed in any field after they were signed", async () => {
+    it("refuses terms changed in any field after they were signed", async () => {
       const { leases, operator, payee, stranger, lots, terms, addLot, sign } = await stage();
       await addLot(OTHER_LOT_ID);
       await lots.connect(payee).takeLien(OTHER_LOT_ID);
@@ -232,7 +232,7 @@ describe("Leases: opening", () => {
       ).to.be.revertedWithCustomError(leases, "Lease_BadSignature");
     });
 
-    it("M21: refuses terms changed in any field of a clause", async () => {
+    it("refuses terms changed in any field of a clause", async () => {
       const { leases, coin, operator, terms, sign } = await stage();
       for (const clauses of [FULL_CLAUSES, LINKED_CLAUSES]) {
         const full = { ...terms, ...clauses };
@@ -252,7 +252,7 @@ describe("Leases: opening", () => {
       }
     });
 
-    it("M21: refuses the malleable twin of a signature (high s)", async () => {
+    it("refuses the malleable twin of a signature (high s)", async () => {
       const { leases, operator, lessee, terms, sign } = await stage();
       const { r, s, v } = ethers.Signature.from(await sign(terms));
       const order = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
@@ -262,7 +262,7 @@ describe("Leases: opening", () => {
         .withArgs(lessee);
     });
 
-    it("M21: refuses terms that were used, while their lease lives and after it ended", async () => {
+    it("refuses terms that were used, while their lease lives and after it ended", async () => {
       const { leases, open } = await leasedStage();
       const refused = async () => {
         await expect(open()).to.be.revertedWithCustomError(leases, "Lease_TermsUsed").withArgs(1);
@@ -275,7 +275,7 @@ describe("Leases: opening", () => {
       expect(await leases.leaseCount()).to.equal(1);
     });
 
-    it("M21: signed terms that nobody opened die with the day they start on", async () => {
+    it("signed terms that nobody opened die with the day they start on", async () => {
       const { leases, open } = await stage();
       await time.setNextBlockTimestamp(ENDS[0] + 86_400);
       await expect(open())
@@ -298,7 +298,7 @@ describe("Leases: opening", () => {
         expect((await leases.lease(1)).terms.lessee).to.equal(terms.lessee);
       });
 
-      it("M21: refuses once the contract has turned to false, whoever else signed", async () => {
+      it("refuses once the contract has turned to false, whoever else signed", async () => {
         const { leases, operator, wallet, terms, sign } = await walletStage();
         await wallet.accept(ethers.ZeroHash);
         for (const signature of ["0x", await sign(terms)]) {
@@ -308,7 +308,7 @@ describe("Leases: opening", () => {
         }
       });
 
-      it("M04: cannot enter another verb while it is asked", async () => {
+      it("cannot enter another verb while it is asked", async () => {
         const { leases, operator, wallet, terms } = await walletStage();
         await wallet.callWhenAsked(leases, leases.interface.encodeFunctionData("collect", [terms.asset]));
         await expect(leases.connect(operator).open(terms, "0x")).to.be.revertedWithCustomError(

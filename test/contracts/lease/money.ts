@@ -38,7 +38,7 @@ describe("Leases: money", () => {
   });
 
   describe("pay", () => {
-    it("M17: early is prepaid, and pays the invoice when it comes", async () => {
+    it("early is prepaid, and pays the invoice when it comes", async () => {
       const world = await leasedStage();
       const { leases, lessee } = world;
       await expect(leases.connect(lessee).pay(1, 0, BASE))
@@ -49,7 +49,7 @@ describe("Leases: money", () => {
       expect(await ledger(world)).to.deep.equal({ ...EMPTY, settledCount: 1, collectable: BASE, held: BASE });
     });
 
-    it("M17: late, in part and by another reduces that period's receivable alone", async () => {
+    it("late, in part and by another reduces that period's receivable alone", async () => {
       const world = await settled(2);
       const { leases, payee, stranger } = world;
       await time.increase(400 * DAY_SEC);
@@ -68,7 +68,7 @@ describe("Leases: money", () => {
       });
     });
 
-    it("M17: too much and twice is credit for the periods to come", async () => {
+    it("too much and twice is credit for the periods to come", async () => {
       const world = await settled(1);
       const { leases, lessee, payee } = world;
       await expect(leases.connect(lessee).pay(1, 0, BASE + 3n))
@@ -88,7 +88,7 @@ describe("Leases: money", () => {
       });
     });
 
-    it("M17: a lessee that stops paying keeps owing every period, and the payee what was paid", async () => {
+    it("a lessee that stops paying keeps owing every period, and the payee what was paid", async () => {
       const world = await leasedStage();
       const { leases, lessee } = world;
       await leases.connect(lessee).prepay(1, BASE + 1n);

@@ -25,7 +25,7 @@ describe("Leases: rounding", () => {
       ["on time belongs to the midnight at which its period ended", END_AT + 5 * DAY + 13 * HOUR, END_AT],
       ["late belongs to the day on which it was paid", END_AT + 12 * DAY + 13 * HOUR, END_AT + 12 * DAY],
     ] as const) {
-      it(`M09: rent that is paid ${what}`, async () => {
+      it(`rent that is paid ${what}`, async () => {
         const takingsAfter = await paidAt(timeAt);
         // Asked for what came after the day before, and after that day.
         for (const [afterAt, assets] of [

@@ -104,7 +104,7 @@ describe("Leases: settlement", () => {
       expect((await ledger(world)).owed).to.equal(11n * 2_350_000n);
     });
 
-    it("E10: waits for the meters at both ends, then settles late on the cumulative counters, exactly", async () => {
+    it("waits for the meters at both ends, then settles late on the cumulative counters, exactly", async () => {
       const world = await stage();
       const { leases, meters, record, open } = world;
       await open();
@@ -164,7 +164,7 @@ describe("Leases: settlement", () => {
       "2032-02-29",
       "2099-12-31",
     ]) {
-      it(`M09: periods from ${start} are whole months, without gap or overlap`, async () => {
+      it(`periods from ${start} are whole months, without gap or overlap`, async () => {
         const { leases, open } = await stage();
         const days = 30 * 86_400; // accepted a month ahead
         if (at(start) - days > (await time.latest())) {
@@ -183,7 +183,7 @@ describe("Leases: settlement", () => {
       });
     }
 
-    it("M09: three months missed and then run are the three invoices they would have been", async () => {
+    it("three months missed and then run are the three invoices they would have been", async () => {
       const world = await settled(3);
       const events = await world.leases.queryFilter(world.leases.filters.Invoiced());
       expect(events.map(({ args }) => [args.fromAt, args.untilAt, args.statement.dueAssets])).to.deep.equal(

@@ -67,7 +67,7 @@ describe("Registry: duplicates", () => {
     registry.connect(owner).swapDevices(lotId, identityRootOf(lot));
   const frozen = async () => await Promise.all([1, 2, 3].map((lotId) => registry.isFrozen(lotId)));
 
-  describe("E07: who is at fault", () => {
+  describe("who is at fault", () => {
     const cases: [string, number[], number[], number][] = [
       ["the one without level 2, though it is older", [1], [1, 2], 1],
       ["the one without level 2, though it has level 1 and the other has not", [1], [2], 1],
@@ -77,7 +77,7 @@ describe("Registry: duplicates", () => {
       ["the younger, whatever stands above level 2", [1, 2], [1, 2, 3, 4], 2],
     ];
     for (const [rule, levels, otherLevels, faultLotId] of cases) {
-      it(`E07: ${rule}; in either order of the proofs`, async () => {
+      it(`${rule}; in either order of the proofs`, async () => {
         for (const level of levels) await registry.renew(1, level, FAR_AT, ZeroHash);
         for (const level of otherLevels) await registry.renew(2, level, FAR_AT, ZeroHash);
         expect(await registry.proveDuplicate.staticCall(second(), first(), world.prover)).to.equal(faultLotId);
@@ -89,7 +89,7 @@ describe("Registry: duplicates", () => {
       });
     }
 
-    it("E07: the one whose level has expired, or was voided a week ago, as if it never had it", async () => {
+    it("the one whose level has expired, or was voided a week ago, as if it never had it", async () => {
       const at = BigInt(await networkHelpers.time.latest()) + 1000n;
       await registry.attest(1, 2, at, ZeroHash);
       await registry.attest(2, 2, FAR_AT, ZeroHash);
@@ -105,7 +105,7 @@ describe("Registry: duplicates", () => {
       expect(await registry.proveDuplicate.staticCall(first(), second(), world.prover)).to.equal(1);
     });
 
-    it("E07: the copy, though the original's lot was swapped since, once it is shown that the board stayed", async () => {
+    it("the copy, though the original's lot was swapped since, once it is shown that the board stayed", async () => {
       for (const lotId of [1, 2]) await registry.attest(lotId, 1, FAR_AT, ZeroHash);
       const kept = devices("S-000001", "S-000009", "S-000003");
       await registry.connect(world.operator).swapDevices(1, identityRootOf(kept));
@@ -118,14 +118,14 @@ describe("Registry: duplicates", () => {
         .withArgs(2, 1, BOARD, world.prover.address, ZeroAddress);
     });
 
-    it("E07: one lot that names a board at two indices", async () => {
+    it("one lot that names a board at two indices", async () => {
       await registry.attest(3, 1, FAR_AT, ZeroHash);
       await expect(prove(identifiedLeaf(3n, LOTS[2]!, 2), identifiedLeaf(3n, LOTS[2]!, 0)))
         .to.emit(registry, "DuplicateProven")
         .withArgs(3, 3, identityAnchor("S-000006"), world.prover.address, ZeroAddress);
     });
 
-    it("E07: nobody, while no lot was even inventoried: anyone can copy serials into a lot of his own", async () => {
+    it("nobody, while no lot was even inventoried: anyone can copy serials into a lot of his own", async () => {
       await refused(first(), second(), "Registry_Unattested", 1, 2);
       await registry.renew(1, 2, FAR_AT, ZeroHash);
       await refused(first(), second(), "Registry_Unattested", 1, 2);
@@ -185,14 +185,14 @@ describe("Registry: duplicates", () => {
       for (const lotId of [1, 2, 3]) await registry.attest(lotId, 4, FAR_AT, ZeroHash);
     });
 
-    it("E12: another board, one place twice, and a lot that is not there", async () => {
+    it("another board, one place twice, and a lot that is not there", async () => {
       const other = identifiedLeaf(2n, LOTS[1]!, 0);
       await refused(first(), other, "Registry_OtherDevice", BOARD, other.anchor);
       await refused(first(), first(), "Registry_OneDevice", 1, 2);
       await refused({ ...first(), lotId: 9n }, second(), "Registry_UnknownLot", 9);
     });
 
-    it("E12: a proof that is short, long, of another index or key, or of another lot", async () => {
+    it("a proof that is short, long, of another index or key, or of another lot", async () => {
       const { proof } = second();
       const bad: Partial<IdentifiedLeaf>[] = [
         { proof: proof.slice(1) },
@@ -210,7 +210,7 @@ describe("Registry: duplicates", () => {
       await refused({ ...second(), lotId: 1n }, second(), "Registry_BadProof", 1, 1, LOTS[0]!.length);
     });
 
-    it("E12: an index beyond the count, though it is in the tree", async () => {
+    it("an index beyond the count, though it is in the tree", async () => {
       const padded = [...LOTS[0]!, ...devices("S-000003")];
       await registry.connect(world.operator).registerLot(1, id(MODEL), 3, 1, 1, identityRootOf(padded));
       await registry.attest(4, 4, FAR_AT, ZeroHash);
@@ -218,7 +218,7 @@ describe("Registry: duplicates", () => {
       await expect(prove(identifiedLeaf(4n, padded, 2), second())).to.emit(registry, "DuplicateProven");
     });
 
-    it("E12: an inner node passed off as a leaf, and a leaf hashed once or of another kind", async () => {
+    it("an inner node passed off as a leaf, and a leaf hashed once or of another kind", async () => {
       // A "tree" whose leaf is the untyped or once-hashed preimage of what the proof names.
       const words = (kind: bigint) =>
         ethers.AbiCoder.defaultAbiCoder().encode(["uint256", "uint256", "bytes32", "bytes32"], [kind, 0, BOARD, NODE]);
@@ -233,7 +233,7 @@ describe("Registry: duplicates", () => {
       await prove({ lotId: 4n, deviceIndex: 0, anchor: BOARD, nodeKeyHash: NODE, proof: [] }, second());
     });
 
-    it("E07: what stood in a tree longer ago than a lot answers for it, and what never stood in both at one time", async () => {
+    it("what stood in a tree longer ago than a lot answers for it, and what never stood in both at one time", async () => {
       await swap(1, world.operator, devices("S-000001", "S-000002", "S-000012"));
       const endedAt = BigInt(await networkHelpers.time.latest());
       await registry.connect(world.rival).retireLot(2);
@@ -246,7 +246,7 @@ describe("Registry: duplicates", () => {
       await refused(first(), second(), "Registry_BadProof", 1, 2, 3);
     });
 
-    it("E07: a board that moved within its lot", async () => {
+    it("a board that moved within its lot", async () => {
       const moved = devices("S-000003", "S-000001", "S-000002");
       await swap(1, world.operator, moved);
       await attestNow(registry, 1, 1, FAR_AT, ZeroHash);
@@ -257,7 +257,7 @@ describe("Registry: duplicates", () => {
   describe("after a swap", () => {
     const clean = devices("S-000004", "S-000020", "S-000005", "S-000010", "S-000011");
 
-    it("E07: a liar that swaps, twice, or retires its lot while the proof is on its way is at fault all the same", async () => {
+    it("a liar that swaps, twice, or retires its lot while the proof is on its way is at fault all the same", async () => {
       const snapshot = await networkHelpers.takeSnapshot();
       const dodges: (() => Promise<unknown>)[] = [
         () => swap(2, world.rival, clean),
@@ -275,7 +275,7 @@ describe("Registry: duplicates", () => {
       }
     });
 
-    it("E07: what was proven of a root that is gone lets the lot be unfrozen, and is proven once", async () => {
+    it("what was proven of a root that is gone lets the lot be unfrozen, and is proven once", async () => {
       for (const lotId of [1, 2]) await registry.attest(lotId, 2, FAR_AT, ZeroHash);
       await swap(2, world.rival, clean);
       await prove(first(), second());
@@ -283,7 +283,7 @@ describe("Registry: duplicates", () => {
       await refused(first(), second(), "Registry_BadProof", 2, 1, 5);
     });
 
-    it("E07: an honest lot that swapped another board is not at fault for the copy of one that it kept", async () => {
+    it("an honest lot that swapped another board is not at fault for the copy of one that it kept", async () => {
       const kept = devices("S-000001", "S-000030", "S-000003");
       for (const lotId of [1, 2]) await registry.attest(lotId, 1, FAR_AT, ZeroHash);
       await swap(1, world.operator, kept);
@@ -298,7 +298,7 @@ describe("Registry: duplicates", () => {
         .withArgs(2, 1, BOARD, world.prover.address, ZeroAddress);
     });
 
-    it("E07: who swaps another's board in is at fault at once where it would have been before, else once that is shown", async () => {
+    it("who swaps another's board in is at fault at once where it would have been before, else once that is shown", async () => {
       const taken = devices("S-000003", "S-000006", "S-000007");
       await registry.attest(2, 2, FAR_AT, ZeroHash);
       await swap(3, world.operator, taken);
@@ -317,8 +317,8 @@ describe("Registry: duplicates", () => {
     });
   });
 
-  describe("E13: one board, one anchor", () => {
-    it("E13: however the serial is written; a look-alike is no name", () => {
+  describe("one board, one anchor", () => {
+    it("however the serial is written; a look-alike is no name", () => {
       for (const name of ["s-000003", " S-000003 ", "\uff33-000003", "S-00000\uff13"]) {
         expect(identityAnchor(name), name).to.equal(BOARD);
       }
@@ -327,7 +327,7 @@ describe("Registry: duplicates", () => {
       }
     });
 
-    it("E13: written in another case in another lot, the board is found", async () => {
+    it("written in another case in another lot, the board is found", async () => {
       const disguised = devices("s-000003 ");
       await registry.connect(world.rival).registerLot(2, id(MODEL), 1, 1, 1, identityRootOf(disguised));
       await registry.attest(1, 1, FAR_AT, ZeroHash);

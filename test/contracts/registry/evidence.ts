@@ -31,7 +31,7 @@ describe("Registry: evidence", () => {
     await Promise.all([1, 2, 3, 4].map(async (level) => (await registry.levelExpiresAt(lotId, level)) !== 0n));
 
   describe("attest and renew", () => {
-    it("E09: a class holds to the second before it expires, and only for its lot", async () => {
+    it("a class holds to the second before it expires, and only for its lot", async () => {
       const expiresAt = (await now()) + 1000n;
       const sent = registry.attest(1, 4, expiresAt, id("report"));
       for (const level of [1, 2, 3, 4]) {
@@ -47,7 +47,7 @@ describe("Registry: evidence", () => {
       expect(await classOf(2)).to.equal(2);
     });
 
-    it("E09: a class is the highest level below which nothing is missing", async () => {
+    it("a class is the highest level below which nothing is missing", async () => {
       await registry.renew(1, 2, FAR_AT, ROOT);
       expect(await classOf(1)).to.equal(0);
       await registry.renew(1, 4, FAR_AT, ROOT);
@@ -57,7 +57,7 @@ describe("Registry: evidence", () => {
       expect(await classOf(1)).to.equal(4);
     });
 
-    it("E09: one level expires alone, and is renewed alone", async () => {
+    it("one level expires alone, and is renewed alone", async () => {
       const expiresAt = (await now()) + 1000n;
       await registry.attest(1, 4, FAR_AT, ROOT);
       await registry.renew(1, 2, expiresAt, id("tokens"));
@@ -75,7 +75,7 @@ describe("Registry: evidence", () => {
       expect([...(await registry.attestations(1, 1))]).to.deep.equal([world.admin.address, FAR_AT, ROOT]);
     });
 
-    it("E09: attesting a lower class leaves the levels above as they are", async () => {
+    it("attesting a lower class leaves the levels above as they are", async () => {
       await registry.attest(1, 4, FAR_AT, ROOT);
       await registry.attest(1, 1, FAR_AT + 5n, id("new"));
       expect(await classOf(1)).to.equal(4);
@@ -83,7 +83,7 @@ describe("Registry: evidence", () => {
       expect(await registry.levelExpiresAt(1, 2)).to.equal(FAR_AT);
     });
 
-    it("E09: refuses a level that is none, an expiry that is now, and a lot that is not there", async () => {
+    it("refuses a level that is none, an expiry that is now, and a lot that is not there", async () => {
       const at = (await now()) + 100n;
       for (const level of [0, 5, 255]) {
         const badLevel = async (call: Promise<unknown>, named: number) =>
@@ -124,7 +124,7 @@ describe("Registry: evidence", () => {
       ["the end of a node's key", () => asOperator().revokeNode(ethers.keccak256(ethers.concat([KEY.x, KEY.y])))],
     ];
     for (const [what, change] of changes) {
-      it(`E09: refuse a lot after ${what} that the auditor did not see; attest and renew refuse it from then on`, async () => {
+      it(`refuse a lot after ${what} that the auditor did not see; attest and renew refuse it from then on`, async () => {
         await asOperator().registerNodes(1, [KEY]);
         await asOperator().registerSite("0x5345", id("SE1"));
         const seen = await seenNow(registry, 1);
@@ -152,7 +152,7 @@ describe("Registry: evidence", () => {
       });
     }
 
-    it("M24: refuse whoever is no auditor", async () => {
+    it("refuse whoever is no auditor", async () => {
       const seen = await seenNow(registry, 1);
       for (const sent of [
         asOperator().attestSeen(1, 3, FAR_AT, ROOT, seen),
@@ -171,7 +171,7 @@ describe("Registry: evidence", () => {
     });
 
     for (const level of [1, 2, 3, 4]) {
-      it(`E09: a revocation of level ${level} voids it alone`, async () => {
+      it(`a revocation of level ${level} voids it alone`, async () => {
         await expect(registry.revokeAttestation(1, level))
           .to.emit(registry, "AttestationVoided")
           .withArgs(1, level, world.admin.address);
@@ -182,7 +182,7 @@ describe("Registry: evidence", () => {
       });
     }
 
-    it("E09: a swap of devices voids levels 1 and 2, and says the new root; a move levels 3 and 4", async () => {
+    it("a swap of devices voids levels 1 and 2, and says the new root; a move levels 3 and 4", async () => {
       const swapped = asOperator().swapDevices(1, id("new root"));
       await expect(swapped).to.emit(registry, "DevicesSwapped").withArgs(1, id("new root"));
       for (const level of [1, 2]) {
@@ -248,7 +248,7 @@ describe("Registry: evidence", () => {
         .withArgs(1, world.admin.address, ZeroAddress);
     });
 
-    it("E08: refuses while a lien is offered or held, and anyone but the operator", async () => {
+    it("refuses while a lien is offered or held, and anyone but the operator", async () => {
       await expect(registry.retireLot(1))
         .to.be.revertedWithCustomError(registry, "Registry_NotOperator")
         .withArgs(world.admin.address, world.operator.address);

@@ -71,7 +71,7 @@ describe("Registry: what moves and is sold", () => {
       expect(await registry.lienHolder(1)).to.equal(ZeroAddress);
     });
 
-    it("E08: is taken by nobody else: not by the holder before, and until then the offer is the operator's again", async () => {
+    it("is taken by nobody else: not by the holder before, and until then the offer is the operator's again", async () => {
       const { operator, stranger, creditor } = world;
       await asCreditor().passLien(1, stranger);
       await expect(asCreditor().takeLien(1))
@@ -83,7 +83,7 @@ describe("Registry: what moves and is sold", () => {
         .withArgs(1, stranger.address, ZeroAddress);
     });
 
-    it("E08: refuses anyone but the holder, a lot nobody holds a lien on, and passing it to nobody", async () => {
+    it("refuses anyone but the holder, a lot nobody holds a lien on, and passing it to nobody", async () => {
       await refusesAllButTheHolder("passLien");
       for (const lotId of [2, 9]) {
         await expect(asCreditor().passLien(lotId, world.creditor))
@@ -111,7 +111,7 @@ describe("Registry: what moves and is sold", () => {
       expect(await registry.lienOfferedTo(1)).to.equal(ZeroAddress);
     });
 
-    it("E08: ends the power of sale: the holder sells once, and the one before can do nothing more", async () => {
+    it("ends the power of sale: the holder sells once, and the one before can do nothing more", async () => {
       const { creditor, buyer, operator } = world;
       await asCreditor().passLot(1, buyer);
       await expect(asCreditor().passLot(1, creditor))
@@ -125,7 +125,7 @@ describe("Registry: what moves and is sold", () => {
       expect(await registry.lienHolder(1)).to.equal(creditor.address);
     });
 
-    it("E08: refuses anyone but the holder, and selling to nobody", () => refusesAllButTheHolder("passLot"));
+    it("refuses anyone but the holder, and selling to nobody", () => refusesAllButTheHolder("passLot"));
 
     it("is the operator's of a lot without a lien, held or offered; of no other lot", async () => {
       const { operator, creditor, buyer, admin } = world;
@@ -151,7 +151,7 @@ describe("Registry: what moves and is sold", () => {
   });
 
   describe("moveLot", () => {
-    it("E09: puts the lot at another site of its operator, under a lien too, and voids only levels 3 and 4", async () => {
+    it("puts the lot at another site of its operator, under a lien too, and voids only levels 3 and 4", async () => {
       const { operator, creditor } = world;
       await registry.attest(2, 3, EXPIRES_AT, id("other"));
       expect(await registry.country(1)).to.equal("0x5553");
@@ -177,7 +177,7 @@ describe("Registry: what moves and is sold", () => {
       expect(await registry.country(1)).to.equal("0x4e4f");
     });
 
-    it("M24: refuses anyone but the lot's operator, a site of somebody else's, and one that is not there", async () => {
+    it("refuses anyone but the lot's operator, a site of somebody else's, and one that is not there", async () => {
       const { operator, creditor, buyer } = world;
       for (const other of [creditor, buyer]) {
         await expect(registry.connect(other).moveLot(1, 3))

@@ -89,7 +89,7 @@ describe("Registry", () => {
         .withArgs(world.operator.address, BASE_HASH);
     });
 
-    it("E13: registers an operator's key once, at any of its sites, revoked or not; another's takes nothing from it", async () => {
+    it("registers an operator's key once, at any of its sites, revoked or not; another's takes nothing from it", async () => {
       await asStranger().registerSite("0x5a41", id("zone"));
       await asOperator().registerSite("0x5553", id("zone"));
       await asStranger().registerNodes(2, [NEGATED]);
@@ -140,7 +140,7 @@ describe("Registry", () => {
       expect(Number(gasUsed) / 100).to.be.lessThan(27_500);
     });
 
-    it("M24: refuses anyone but the site's operator, and a site or node that is not there", async () => {
+    it("refuses anyone but the site's operator, and a site or node that is not there", async () => {
       await asOperator().registerNodes(1, [BASE]);
       const refused = "Registry_NotOperator";
       await expect(asStranger().registerNodes(1, [BASE]))
@@ -190,7 +190,7 @@ describe("Registry", () => {
         .withArgs(id("A100"));
     });
 
-    it("M24: refuses anyone but the site's operator", async () => {
+    it("refuses anyone but the site's operator", async () => {
       await expect(asStranger().registerLot(1, id(MODEL), GPUS, COST, 1, ROOT))
         .to.be.revertedWithCustomError(registry, "Registry_NotOperator")
         .withArgs(world.stranger.address, world.operator.address);
@@ -222,7 +222,7 @@ describe("Registry", () => {
       expect(await registry.lienHolder(1)).to.equal(ZeroAddress);
     });
 
-    it("E08: refuses a lien taken twice, by its holder or by another", async () => {
+    it("refuses a lien taken twice, by its holder or by another", async () => {
       await asOperator().offerLien(1, world.stranger);
       await asStranger().takeLien(1);
       for (const taker of [world.stranger, world.admin]) {
@@ -232,7 +232,7 @@ describe("Registry", () => {
       }
     });
 
-    it("E08: refuses a new offer while somebody holds it; after the release only a new offer gives it", async () => {
+    it("refuses a new offer while somebody holds it; after the release only a new offer gives it", async () => {
       await asOperator().offerLien(1, world.stranger);
       await asStranger().takeLien(1);
       await expect(asOperator().offerLien(1, world.admin))
@@ -247,7 +247,7 @@ describe("Registry", () => {
       expect(await registry.lienHolder(1)).to.equal(world.admin.address);
     });
 
-    it("E08: refuses to take what was offered to another, to nobody, or no longer", async () => {
+    it("refuses to take what was offered to another, to nobody, or no longer", async () => {
       await expect(asStranger().takeLien(1)).to.be.revertedWithCustomError(registry, "Registry_LienNotOffered");
       await asOperator().offerLien(1, world.stranger);
       await expect(registry.takeLien(1))
@@ -258,7 +258,7 @@ describe("Registry", () => {
       await expect(asStranger().takeLien(1)).to.be.revertedWithCustomError(registry, "Registry_LienNotOffered");
     });
 
-    it("E08: refuses a release by a stranger, the operator, the admin, or of a lien nobody holds", async () => {
+    it("refuses a release by a stranger, the operator, the admin, or of a lien nobody holds", async () => {
       await expect(asStranger().releaseLien(1))
         .to.be.revertedWithCustomError(registry, "Registry_NotLienHolder")
         .withArgs(1, world.stranger.address, ZeroAddress);
@@ -271,7 +271,7 @@ describe("Registry", () => {
       }
     });
 
-    it("E08: refuses an offer by anyone but the lot's operator, the admin included", async () => {
+    it("refuses an offer by anyone but the lot's operator, the admin included", async () => {
       for (const other of [world.stranger, world.admin]) {
         await expect(registry.connect(other).offerLien(1, other))
           .to.be.revertedWithCustomError(registry, "Registry_NotOperator")
@@ -284,7 +284,7 @@ describe("Registry", () => {
     });
   });
 
-  describe("M24: what only the AccessManager's roles may do", () => {
+  describe("what only the AccessManager's roles may do", () => {
     for (const [name, args] of [
       ["addModel", ["B200", 1000]],
       ["attest", [1, 1, 2n ** 40n, ROOT]],
@@ -293,7 +293,7 @@ describe("Registry", () => {
       ["unfreeze", [1]],
       ["setAuthority", [new Wallet(id("thief")).address]],
     ] as const) {
-      it(`M24: refuses ${name} by a stranger and by an operator`, async () => {
+      it(`refuses ${name} by a stranger and by an operator`, async () => {
         for (const caller of [world.stranger, world.operator]) {
           const call = registry.connect(caller).getFunction(name)(...args);
           await expect(call)

@@ -25,8 +25,8 @@ describe("Telemetry: configurations", () => {
   });
 
   describe("setConfig", () => {
-    context("E14: when the signers rotate", () => {
-      it("E01, E14: refuses a report for the old config, signed by its signers", async () => {
+    context("when the signers rotate", () => {
+      it("refuses a report for the old config, signed by its signers", async () => {
         const oldDigest = await world.telemetry.configDigest();
         const report = await pen.report(readings);
         const [bitmap, signatures] = await pen.sign(report);
@@ -36,7 +36,7 @@ describe("Telemetry: configurations", () => {
           .withArgs(oldDigest, await world.telemetry.configDigest());
       });
 
-      it("E14: refuses the old signers over the new digest, then takes the new ones", async () => {
+      it("refuses the old signers over the new digest, then takes the new ones", async () => {
         await world.telemetry.setConfig(oracleWallets(1, "next"), 1, NEVER_AT);
         const report = await pen.report(readings);
         await expect(pen.send(report)).to.be.revertedWithCustomError(world.telemetry, "Telemetry_BadSignature");
@@ -44,7 +44,7 @@ describe("Telemetry: configurations", () => {
         await expect(pen.send(report)).to.emit(world.telemetry, "Submitted");
       });
 
-      it("E14: gives the same signers another digest when they are set again", async () => {
+      it("gives the same signers another digest when they are set again", async () => {
         const before = await world.telemetry.configDigest();
         const [bitmap, signatures] = await pen.sign(await pen.report(readings));
         const report = await pen.report(readings);
@@ -107,14 +107,14 @@ describe("Telemetry: configurations", () => {
         }
       });
 
-      it("M24: refuses a stranger", async () => {
+      it("refuses a stranger", async () => {
         await expect(world.telemetry.connect(world.stranger).setConfig(world.oracles, 1, NEVER_AT))
           .to.be.revertedWithCustomError(world.telemetry, "AccessManagedUnauthorized")
           .withArgs(world.stranger.address);
       });
     });
 
-    context("E14: when a configuration expires", () => {
+    context("when a configuration expires", () => {
       const set = async (expiresAt: bigint) => {
         await world.telemetry.setConfig(world.oracles, 1, expiresAt);
         expect(await world.telemetry.configExpiresAt()).to.equal(expiresAt);

@@ -15,7 +15,7 @@ import { hashOf } from "../reports.ts";
 describe("Faults: leaves", () => {
   const at = new Stage();
 
-  describe("E05: doubled", () => {
+  describe("doubled", () => {
     const two = (devices: Parameters<typeof signed>[2], more: Partial<VerifiedReading["reading"]> = {}) => [
       at.reading(),
       signed(at.world, at.liars.pen.epoch, devices, { nodeId: 2n, lotId: 2n, ...more }),
@@ -56,7 +56,7 @@ describe("Faults: leaves", () => {
       }
     });
 
-    it("E07: is none: a leaf shown twice, a device in two lots, any two of an honest report, in either order", async () => {
+    it("is none: a leaf shown twice, a device in two lots, any two of an honest report, in either order", async () => {
       const filed = await at.liars.file(two([hourOf(1, { deviceId: hourOf(0).deviceId })]));
       expect(at.found(filed)).to.deep.equal([]);
       const leaves = deviceLeavesOf(filed.report.epoch, filed.readings);
@@ -192,7 +192,7 @@ describe("Faults: leaves", () => {
     });
   });
 
-  describe("E05: a false signature", () => {
+  describe("a false signature", () => {
     const provable = async (more: Parameters<typeof signed>[3]) => {
       const filed = await at.liars.file([at.reading({}, more)]);
       return at.found(filed).find(({ verb }) => verb === "proveFalseSignature");

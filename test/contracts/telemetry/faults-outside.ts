@@ -120,33 +120,33 @@ describe("outside, with public data only", () => {
     expect(await world.telemetry.haltedFromEpoch()).to.equal(epoch);
   }
 
-  it("E05: a forged reading is slashed", async () => {
+  it("a forged reading is slashed", async () => {
     await file(hour(0n));
     const { epoch } = liars.pen;
     await file(hour(500_000n, { key: world.keys[1]! }));
     await slashes("proveFalseSignature", epoch);
   });
 
-  it("E03: a falling counter is slashed", async () => {
+  it("a falling counter is slashed", async () => {
     await file(hour(1_000_000n));
     const { epoch } = liars.pen;
     await file(hour(1_400_000n));
     await slashes("proveFallenCounter", epoch);
   });
 
-  it("E05: an impossible hour is slashed", async () => {
+  it("an impossible hour is slashed", async () => {
     const { epoch } = liars.pen;
     await file(signed(world, epoch, [hourOf(0, { curtailedSec: 3600n })]));
     await slashes("proveFalseLeaf", epoch);
   });
 
-  it("E05: a device counted twice is slashed", async () => {
+  it("a device counted twice is slashed", async () => {
     const { epoch } = liars.pen;
     await file(hour(0n), signed(world, epoch, [hourOf(1, { deviceId: hourOf(0).deviceId })], { nodeId: 2n }));
     await slashes("proveDoubled", epoch);
   });
 
-  it("E04: equivocating oracles are slashed, by the report on-chain and the one that a peer was sent", async () => {
+  it("equivocating oracles are slashed, by the report on-chain and the one that a peer was sent", async () => {
     const { epoch } = liars.pen;
     const sentToPeer = await liars.sign(
       await liars.report([hour(0n)], { methodologyHash: hashOf("another") }),

@@ -20,7 +20,7 @@ describe("Faults: reports and hours", () => {
   const WHOLE = 5n * ORACLE_BOND;
   const TWO_REPORTS = 1;
 
-  describe("E04: two reports", () => {
+  describe("two reports", () => {
     const pair = async (byA?: number[], byB?: number[], change = { dataHash: hashOf("another") }) => {
       const [a, b] = [await at.liars.report([at.reading()]), await at.liars.report([at.reading()], change)];
       return [await at.liars.sign(a, byA), await at.liars.sign(b, byB)] as const;
@@ -51,7 +51,7 @@ describe("Faults: reports and hours", () => {
       expect(await at.world.telemetry.haltedFromEpoch()).to.equal(0);
     });
 
-    it("M32: cost a signer once, and the others when they are shown to have signed too", async () => {
+    it("cost a signer once, and the others when they are shown to have signed too", async () => {
       const [a, b] = await pair([1], [1]);
       await at.prove(twoReports(at.config, a, b)!);
       const [c, d] = await pair([0, 1, 2], [1, 2, 3]);
@@ -140,7 +140,7 @@ describe("Faults: reports and hours", () => {
     });
   });
 
-  describe("E05: a false leaf", () => {
+  describe("a false leaf", () => {
     const MAX_U64 = 2n ** 64n - 1n;
     for (const [what, change] of Object.entries({
       "available and curtailed beyond the hour": { curtailedSec: 1n },
@@ -229,7 +229,7 @@ describe("Faults: reports and hours", () => {
       }
     });
 
-    it("E12: is none: what is no leaf of the tree, an inner node among it", async () => {
+    it("is none: what is no leaf of the tree, an inner node among it", async () => {
       const filed = await at.liars.file([at.reading()]);
       const [leaf] = deviceLeavesOf(filed.report.epoch, filed.readings) as [DeviceLeaf];
       const wrong = leafCall({ ...leaf, lotId: 3n });
@@ -258,7 +258,7 @@ describe("Faults: reports and hours", () => {
     expect(await at.world.telemetry.haltedFromEpoch()).to.equal(0);
   });
 
-  it("M32: takes what an oracle's bond still has, unbonding or not", async () => {
+  it("takes what an oracle's bond still has, unbonding or not", async () => {
     const bondId = await at.world.bonds.oracleBondId(at.world.oracles[0]!.address);
     await at.world.bonds.startUnbonding(bondId, 4n * ORACLE_BOND);
     for (let round = 0; round < 6; round++) {

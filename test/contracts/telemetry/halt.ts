@@ -57,7 +57,7 @@ describe("Telemetry: halt and resolution", () => {
     pen.prior = filings.at(-1) ?? { reportHash: ZERO_HASH, submittedAt: 0n, meters: [] };
   };
 
-  it("E04: a halt refuses reports, skips, and records and meters from its epoch on; earlier ones go on", async () => {
+  it("a halt refuses reports, skips, and records and meters from its epoch on; earlier ones go on", async () => {
     const { telemetry } = world;
     await hours(1, 1, 1);
     await final();
@@ -119,7 +119,7 @@ describe("Telemetry: halt and resolution", () => {
     await expect(pen.send(await pen.report([later(idle(1n), 2n)]))).to.emit(world.telemetry, "Submitted");
   });
 
-  it("E10: a resolution that came before an hour ended gives that hour no more time", async () => {
+  it("a resolution that came before an hour ended gives that hour no more time", async () => {
     await hours(1);
     await world.telemetry.halt(START_EPOCH);
     await world.telemetry.resolve(false);
@@ -130,7 +130,7 @@ describe("Telemetry: halt and resolution", () => {
       .withArgs(pen.epoch, deadlineAt, deadlineAt + 1n);
   });
 
-  it("E14: rolled back: the epochs are gone, the configuration is void, and a new one goes on from before", async () => {
+  it("rolled back: the epochs are gone, the configuration is void, and a new one goes on from before", async () => {
     const { telemetry } = world;
     await hours(1, 1, 1);
     const old = await pen.report([later(idle(1n), 2n)]);
@@ -149,7 +149,7 @@ describe("Telemetry: halt and resolution", () => {
     await expect(pen.send(report)).to.emit(telemetry, "Submitted");
   });
 
-  it("E14: between a rollback and the next configuration nothing is taken, not even under the zero digest", async () => {
+  it("between a rollback and the next configuration nothing is taken, not even under the zero digest", async () => {
     await hours(1);
     await world.telemetry.halt(START_EPOCH);
     await world.telemetry.resolve(true);
@@ -160,7 +160,7 @@ describe("Telemetry: halt and resolution", () => {
       .withArgs(ZERO_HASH, ZERO_HASH);
   });
 
-  it("E03: recorded meters stay, whichever epoch is at fault; of a later one, the next report's are read", async () => {
+  it("recorded meters stay, whichever epoch is at fault; of a later one, the next report's are read", async () => {
     const { telemetry } = world;
     await hours(1, 1, 1);
     await final();
@@ -185,7 +185,7 @@ describe("Telemetry: halt and resolution", () => {
     expect((await telemetry.meterAt(1, START_EPOCH + 2n)).availableGpuSec).to.equal(57_600n);
   });
 
-  it("E10: a skipped epoch that was rolled back is one no more, nor does it keep the report's meters silent", async () => {
+  it("a skipped epoch that was rolled back is one no more, nor does it keep the report's meters silent", async () => {
     const { telemetry } = world;
     await hours(1);
     await pen.fileSkip();
@@ -231,7 +231,7 @@ describe("Telemetry: halt and resolution", () => {
     expect((await telemetry.meterAt(2, START_EPOCH + 2n)).gpuCount).to.equal(0n);
   });
 
-  it("M24: only their roles halt and resolve, and only what is halted is resolved", async () => {
+  it("only their roles halt and resolve, and only what is halted is resolved", async () => {
     const { telemetry, stranger } = world;
     for (const sent of [telemetry.connect(stranger).halt(START_EPOCH), telemetry.connect(stranger).resolve(true)]) {
       await expect(sent)

@@ -51,7 +51,7 @@ describe("Telemetry: what a meter may say", () => {
     expect(await world.telemetry.lastEpoch()).to.equal(epoch);
   }
 
-  describe("E03: counters never fall", () => {
+  describe("counters never fall", () => {
     const counters = [
       "availableGpuSec",
       "allocatedGpuSec",
@@ -68,7 +68,7 @@ describe("Telemetry: what a meter may say", () => {
     const curtailed = { ...base, availableGpuSec: HOUR_GPU_SEC - 1n, curtailedGpuSec: 1n };
 
     for (const counter of counters) {
-      it(`E03: refuses ${counter} one lower, takes it equal`, async () => {
+      it(`refuses ${counter} one lower, takes it equal`, async () => {
         await pen.file([curtailed]);
         const before = curtailed[counter];
         await refuses([{ ...curtailed, [counter]: before - 1n }], "Telemetry_CounterFell", [1, before, before - 1n]);
@@ -77,7 +77,7 @@ describe("Telemetry: what a meter may say", () => {
     }
   });
 
-  describe("E03: time", () => {
+  describe("time", () => {
     for (const [what, change, given, bound] of [
       ["available beyond the hour", { availableGpuSec: HOUR_GPU_SEC + 1n }, HOUR_GPU_SEC + 1n, HOUR_GPU_SEC],
       [
@@ -90,7 +90,7 @@ describe("Telemetry: what a meter may say", () => {
       ["allocated beyond available", { availableGpuSec: 10n, allocatedGpuSec: 11n }, 11n, 10n],
       ["SM-active beyond available", { availableGpuSec: 10n, smActiveGpuSec: 11n }, 11n, 10n],
     ] as const) {
-      it(`E03: refuses ${what} by a second, in the first hour and in a later one`, async () => {
+      it(`refuses ${what} by a second, in the first hour and in a later one`, async () => {
         await refuses([{ ...zero, ...change }], "Telemetry_TimeBound", [1, given, bound]);
         await pen.file([base]);
         const grown = Object.entries(change).map(([name, by]) => [name, base[name as keyof Reading] + by]);
@@ -98,26 +98,26 @@ describe("Telemetry: what a meter may say", () => {
       });
     }
 
-    it("E03: takes every second of the hour, all of it allocated and active", async () => {
+    it("takes every second of the hour, all of it allocated and active", async () => {
       const full = { availableGpuSec: HOUR_GPU_SEC, allocatedGpuSec: HOUR_GPU_SEC, smActiveGpuSec: HOUR_GPU_SEC };
       await takes([{ ...zero, ...full }]);
     });
 
-    it("E03: takes an hour curtailed whole, and one shared between both", async () => {
+    it("takes an hour curtailed whole, and one shared between both", async () => {
       await takes([{ ...zero, curtailedGpuSec: HOUR_GPU_SEC }]);
       await takes([{ ...zero, curtailedGpuSec: HOUR_GPU_SEC + 1n, availableGpuSec: HOUR_GPU_SEC - 1n }]);
     });
 
-    it("E03: refuses sums that a 64-bit word would wrap", async () => {
+    it("refuses sums that a 64-bit word would wrap", async () => {
       const wrap = { availableGpuSec: MAX_U64, curtailedGpuSec: 1n };
       await refuses([{ ...zero, ...wrap }], "Telemetry_TimeBound", [1, MAX_U64 + 1n, HOUR_GPU_SEC]);
     });
   });
 
-  describe("E03: energy", () => {
+  describe("energy", () => {
     const even = { ...base, gpuEnergyWh: 5000n, itEnergyWh: 5000n, facilityEnergyWh: 5000n, cfeMatchedWh: 5000n };
 
-    it("E03: takes GPU = IT = facility = carbon-free energy", async () => {
+    it("takes GPU = IT = facility = carbon-free energy", async () => {
       await takes([even]);
     });
 
@@ -126,7 +126,7 @@ describe("Telemetry: what a meter may say", () => {
       ["IT over facility", { itEnergyWh: 5001n }, 5001n, 5000n],
       ["carbon-free over facility", { cfeMatchedWh: 5001n }, 5001n, 5000n],
     ] as const) {
-      it(`E03: refuses totals of ${what} by a Wh`, async () => {
+      it(`refuses totals of ${what} by a Wh`, async () => {
         await refuses([{ ...even, ...change }], "Telemetry_EnergyBound", [1, part, whole]);
       });
     }
@@ -138,7 +138,7 @@ describe("Telemetry: what a meter may say", () => {
       ["IT over facility", "itEnergyWh"],
       ["carbon-free over facility", "cfeMatchedWh"],
     ] as const) {
-      it(`E03: refuses an hour of ${what} by two Wh, takes one (the carried remainder)`, async () => {
+      it(`refuses an hour of ${what} by two Wh, takes one (the carried remainder)`, async () => {
         await pen.file([roomy]);
         const grown = { ...roomy, facilityEnergyWh: roomy.facilityEnergyWh + 100n };
         if (part === "gpuEnergyWh") grown.itEnergyWh += 100n;
@@ -147,7 +147,7 @@ describe("Telemetry: what a meter may say", () => {
       });
     }
 
-    it("E03: refuses IT energy over 1.6 × design power (and the carried Wh), takes it at the bound", async () => {
+    it("refuses IT energy over 1.6 × design power (and the carried Wh), takes it at the bound", async () => {
       const high = { ...zero, facilityEnergyWh: 2n * POWER_BOUND_WH };
       const over = POWER_BOUND_WH + 1n;
       await refuses([{ ...high, itEnergyWh: over }], "Telemetry_EnergyBound", [1, over, POWER_BOUND_WH]);
@@ -155,7 +155,7 @@ describe("Telemetry: what a meter may say", () => {
     });
   });
 
-  describe("E03: the end of a counter", () => {
+  describe("the end of a counter", () => {
     it("takes 2^64 − 1 where nothing bounds it, then the same again, and nothing lower", async () => {
       const last = {
         ...base,
@@ -174,7 +174,7 @@ describe("Telemetry: what a meter may say", () => {
     const four = [1n, 2n, 3n, 4n].map((lotId) => later(idle(lotId)));
     const [one, two, three] = four as [Reading, Reading, Reading, Reading];
 
-    it("E12: takes no lot at all", async () => {
+    it("takes no lot at all", async () => {
       await takes([]);
       await takes([]);
     });
@@ -199,7 +199,7 @@ describe("Telemetry: what a meter may say", () => {
       ["the last", [0, 1], 3],
       ["all", [], 1],
     ] as const) {
-      it(`E03: refuses to drop ${what} of three`, async () => {
+      it(`refuses to drop ${what} of three`, async () => {
         const readings = four.slice(0, 3);
         await pen.file(readings);
         await refuses(
@@ -210,13 +210,13 @@ describe("Telemetry: what a meter may say", () => {
       });
     }
 
-    it("E03: refuses to drop a lot and let another join in its place", async () => {
+    it("refuses to drop a lot and let another join in its place", async () => {
       await pen.file([one, two]);
       await refuses([one, three], "Telemetry_LotMissing", [2, pen.epoch]);
       await refuses([two, three], "Telemetry_LotMissing", [1, pen.epoch]);
     });
 
-    it("E03: refuses lots twice, unsorted, or numbered zero", async () => {
+    it("refuses lots twice, unsorted, or numbered zero", async () => {
       await refuses([one, one], "Telemetry_LotsUnsorted", [1, 1]);
       await refuses([two, one], "Telemetry_LotsUnsorted", [1, 2]);
       await refuses([idle(0n)], "Telemetry_LotsUnsorted", [0, 0]);
@@ -225,7 +225,7 @@ describe("Telemetry: what a meter may say", () => {
       await refuses([two, one], "Telemetry_LotMissing", [1, pen.epoch]);
     });
 
-    it("E03: refuses a lot that nobody registered, in the registry's words", async () => {
+    it("refuses a lot that nobody registered, in the registry's words", async () => {
       await pen.reach();
       await expect(pen.send(await pen.report([later(idle(5n))])))
         .to.be.revertedWithCustomError(world.registry, "Registry_UnknownLot")
@@ -237,7 +237,7 @@ describe("Telemetry: what a meter may say", () => {
       ["one GPU less", { gpuCount: GPUS - 1n, reportingCount: GPUS - 1n, availableGpuSec: 0n, allocatedGpuSec: 0n }],
       ["another design power", { tdpW: TDP_W + 1n }],
     ] as const) {
-      it(`E03: refuses ${what} than the registry says, and than the hour before`, async () => {
+      it(`refuses ${what} than the registry says, and than the hour before`, async () => {
         const changed = { ...one, smActiveGpuSec: 0n, ...change };
         const args = [1, changed.gpuCount, changed.tdpW];
         await refuses([changed], "Telemetry_LotChanged", args);
@@ -256,7 +256,7 @@ describe("Telemetry: what a meter may say", () => {
       ["reporting, one more", { devicesReportingCount: 14n }],
       ["reporting, one less", { devicesReportingCount: 12n }],
     ] as const) {
-      it(`E03: refuses a wrong sum of ${what}`, async () => {
+      it(`refuses a wrong sum of ${what}`, async () => {
         await pen.reach();
         await expect(pen.send(await pen.report(lots, change)))
           .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongDeviceCount")
@@ -264,7 +264,7 @@ describe("Telemetry: what a meter may say", () => {
       });
     }
 
-    it("E03: refuses more GPUs reporting than a lot has, even when the sum fits", async () => {
+    it("refuses more GPUs reporting than a lot has, even when the sum fits", async () => {
       const shifted = [
         { ...lots[0]!, reportingCount: GPUS + 1n },
         { ...lots[1]!, reportingCount: 4n },
@@ -277,7 +277,7 @@ describe("Telemetry: what a meter may say", () => {
     });
   });
 
-  it("E12: refuses a lot's first word with anything above the id, and words that are no whole lots", async () => {
+  it("refuses a lot's first word with anything above the id, and words that are no whole lots", async () => {
     const call = reportCall(await pen.report([base]));
     await pen.reach();
     const send = (meterWords: string[]) =>

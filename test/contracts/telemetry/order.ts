@@ -57,8 +57,8 @@ describe("Telemetry: one epoch after the other, in time", () => {
       });
     });
 
-    context("E02: given another epoch", () => {
-      it("E02: refuses a gap", async () => {
+    context("given another epoch", () => {
+      it("refuses a gap", async () => {
         const epoch = START_EPOCH + 1n;
         const report = await pen.report(first, {
           epoch,
@@ -71,7 +71,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
           .withArgs(epoch, START_EPOCH);
       });
 
-      it("E02: refuses the same report again", async () => {
+      it("refuses the same report again", async () => {
         const before = { ...pen.prior };
         const { report } = await pen.file(first);
         const [bitmap, signatures] = await pen.sign(report);
@@ -82,7 +82,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
         }
       });
 
-      it("E02: refuses an epoch that was passed, even with new words", async () => {
+      it("refuses an epoch that was passed, even with new words", async () => {
         await pen.file(first);
         await pen.file(second);
         const old = await pen.report(first, { epoch: START_EPOCH });
@@ -92,7 +92,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
       });
     });
 
-    context("E02: given a period that is not the epoch's hour", () => {
+    context("given a period that is not the epoch's hour", () => {
       for (const [what, start, end] of [
         ["overlaps the one before", -1n, 0n],
         ["leaves a second out", 1n, 0n],
@@ -100,7 +100,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
         ["ends early", 0n, -1n],
         ["is shifted", 1n, 1n],
       ] as const) {
-        it(`E02: refuses one that ${what}`, async () => {
+        it(`refuses one that ${what}`, async () => {
           const periodStartAt = START_EPOCH * HOUR_SEC + start;
           const periodEndAt = (START_EPOCH + 1n) * HOUR_SEC + end;
           await pen.reach();
@@ -111,10 +111,10 @@ describe("Telemetry: one epoch after the other, in time", () => {
       }
     });
 
-    context("E02: at the edges of the time it may come in", () => {
+    context("at the edges of the time it may come in", () => {
       const endAt = (START_EPOCH + 1n) * HOUR_SEC;
 
-      it("E02: refuses it one second before its hour has ended", async () => {
+      it("refuses it one second before its hour has ended", async () => {
         await pen.reach(-1n);
         await expect(pen.send(await pen.report(first)))
           .to.be.revertedWithCustomError(world.telemetry, "Telemetry_Future")
@@ -122,7 +122,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
       });
 
       for (const afterSec of [0n, MAX_DELAY_SEC]) {
-        it(`E02: takes it ${afterSec} s after its hour`, async () => {
+        it(`takes it ${afterSec} s after its hour`, async () => {
           await pen.reach(afterSec);
           await pen.send(await pen.report(first));
           expect(await networkHelpers.time.latest()).to.equal(endAt + afterSec);
@@ -130,7 +130,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
         });
       }
 
-      it("E02: refuses it one second after the longest delay", async () => {
+      it("refuses it one second after the longest delay", async () => {
         await pen.reach(MAX_DELAY_SEC + 1n);
         await expect(pen.send(await pen.report(first)))
           .to.be.revertedWithCustomError(world.telemetry, "Telemetry_TooOld")
@@ -138,8 +138,8 @@ describe("Telemetry: one epoch after the other, in time", () => {
       });
     });
 
-    context("E02: given a wrong link to the report before", () => {
-      it("E02: refuses another previous hash than the filing's", async () => {
+    context("given a wrong link to the report before", () => {
+      it("refuses another previous hash than the filing's", async () => {
         await pen.file(first);
         await pen.reach();
         await expect(pen.send(await pen.report(second, { prevReportHash: ZERO_HASH })))
@@ -147,7 +147,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
           .withArgs(pen.epoch, ZERO_HASH, pen.prior.reportHash);
       });
 
-      it("E02: refuses a filing changed anywhere", async () => {
+      it("refuses a filing changed anywhere", async () => {
         await pen.file([...first, later(idle(2n))]);
         const report = await pen.report([...second, later(idle(2n), 2n)]);
         await pen.reach();
@@ -197,7 +197,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
       expect(await world.telemetry.firstEpoch(1n)).to.equal(START_EPOCH + 1n);
     });
 
-    it("E02: refuses one before the hour has ended, and takes it at the end exactly", async () => {
+    it("refuses one before the hour has ended, and takes it at the end exactly", async () => {
       const endAt = (START_EPOCH + 1n) * HOUR_SEC;
       await pen.reach(-1n);
       await expect(pen.send(await pen.notice()))
@@ -207,7 +207,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
       await expect(pen.send(await pen.notice())).to.emit(world.telemetry, "Skipped");
     });
 
-    it("E02: refuses another epoch, previous hash or filing, and the same skip again", async () => {
+    it("refuses another epoch, previous hash or filing, and the same skip again", async () => {
       await pen.reach(HOUR_SEC);
       await expect(pen.send(await pen.notice("why", { epoch: START_EPOCH + 1n })))
         .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongEpoch")
@@ -223,7 +223,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
       await expect(pen.send(await pen.notice())).to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongPrior");
     });
 
-    it("E01: refuses one for an old config", async () => {
+    it("refuses one for an old config", async () => {
       const notice = await pen.notice();
       await world.telemetry.setConfig(world.oracles, 1, NEVER_AT);
       await pen.reach();
@@ -231,8 +231,8 @@ describe("Telemetry: one epoch after the other, in time", () => {
     });
   });
 
-  describe("E10: after a silence", () => {
-    it("E10: a day late, reports are refused; skips catch up; then one hour counts as one hour", async () => {
+  describe("after a silence", () => {
+    it("a day late, reports are refused; skips catch up; then one hour counts as one hour", async () => {
       await pen.file(first);
       const fresh = await world.telemetry.reportedUntilAt();
       await networkHelpers.time.increaseTo((START_EPOCH + 26n) * HOUR_SEC);

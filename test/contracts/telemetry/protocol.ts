@@ -32,7 +32,7 @@ import type { IReports, Telemetry } from "../../../types/telemetry/Telemetry.ts"
 import { NEVER_AT, CHALLENGE_SEC, START_EPOCH, TDP_W, deployTelemetry, registerLots } from "../reports.ts";
 
 const load = (name: string): unknown =>
-  JSON.parse(readFileSync(new URL(`../vectors/${name}.json`, import.meta.url), "utf8"));
+  JSON.parse(readFileSync(new URL(`../../vectors/${name}.json`, import.meta.url), "utf8"));
 type Place = { leafIndex: number; epoch: string; lotId: string; nodeId: string; hash: Hex };
 const leaves = load("leaf") as {
   devices: (Place & { name: string; sequenceIndex: string; device: DeviceHourJson })[];
@@ -93,7 +93,7 @@ const reading = (epoch: bigint, lotId: bigint, energyMJ: bigint, itMJ: bigint | 
 describe("Protocol", () => {
   const deployed = ethers.deployContract("MockProtocol");
 
-  describe("E12: leaves", () => {
+  describe("leaves", () => {
     for (const { name, leafIndex, epoch, lotId, nodeId, sequenceIndex, device, hash } of leaves.devices) {
       it(`of a device's hour: ${name}`, async () => {
         const mock = await deployed;
@@ -112,7 +112,7 @@ describe("Protocol", () => {
     });
   });
 
-  describe("E12: trees", () => {
+  describe("trees", () => {
     for (const { leaves: hashes, root, proofs } of roots) {
       it(`of ${hashes.length} leaves: OpenZeppelin's MerkleProof takes each proof for its own leaf only`, async () => {
         const mock = await deployed;
@@ -184,7 +184,7 @@ describe("Protocol", () => {
       }
     });
 
-    it("E03: takes the reports of readings at their bounds, hour after hour, and gives the same ratios", async () => {
+    it("takes the reports of readings at their bounds, hour after hour, and gives the same ratios", async () => {
       const { telemetry, registry, operator, oracles } = await deployTelemetry(ethers, 1);
       await registerLots(registry, operator, 2, 2n);
       const site = { overheadE4: 12_345n, pueE4: 10_901n, cfeBps: 10_000n, gCO2ePerKWh: 41n, waterMlPerKWh: 333n };

@@ -78,26 +78,26 @@ describe("Telemetry: who may write", () => {
       });
     });
 
-    context("E01: given a signature too few or too many", () => {
-      it("E01: refuses 2f signatures", async () => {
+    context("given a signature too few or too many", () => {
+      it("refuses 2f signatures", async () => {
         await expect(pen.send(await pen.report(readings), [0, 2]))
           .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongSignatureCount")
           .withArgs(2, 3);
       });
 
-      it("E01: refuses none", async () => {
+      it("refuses none", async () => {
         await expect(pen.send(await pen.report(readings), []))
           .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongSignatureCount")
           .withArgs(0, 3);
       });
 
-      it("E01: refuses 2f+2 signatures", async () => {
+      it("refuses 2f+2 signatures", async () => {
         await expect(pen.send(await pen.report(readings), [0, 1, 2, 3]))
           .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongSignatureCount")
           .withArgs(4, 3);
       });
 
-      it("E01: refuses 2f+1 names with 2f signatures, or with a cut one", async () => {
+      it("refuses 2f+1 names with 2f signatures, or with a cut one", async () => {
         const report = await pen.report(readings);
         const [bitmap, signatures] = await pen.sign(report);
         for (const short of [`0x${bytes(signatures, 0, 2)}`, signatures.slice(0, -2)]) {
@@ -107,7 +107,7 @@ describe("Telemetry: who may write", () => {
         }
       });
 
-      it("E01: refuses bytes after the last signature", async () => {
+      it("refuses bytes after the last signature", async () => {
         const report = await pen.report(readings);
         const [bitmap, signatures] = await pen.sign(report);
         await expect(
@@ -116,8 +116,8 @@ describe("Telemetry: who may write", () => {
       });
     });
 
-    context("E01: given the wrong signers", () => {
-      it("E01: cannot name one signer twice; a doubled signature answers for nobody else", async () => {
+    context("given the wrong signers", () => {
+      it("cannot name one signer twice; a doubled signature answers for nobody else", async () => {
         const report = await pen.report(readings);
         const [, signatures] = await pen.sign(report, [0, 1, 1]);
         await expect(world.telemetry.submit(reportCall(report), filingCall(pen.prior), 0b111, signatures))
@@ -129,7 +129,7 @@ describe("Telemetry: who may write", () => {
       });
 
       for (const bit of [4n, 255n]) {
-        it(`E01: refuses the bit ${bit} of no signer`, async () => {
+        it(`refuses the bit ${bit} of no signer`, async () => {
           const report = await pen.report(readings);
           const [, signatures] = await pen.sign(report);
           await expect(
@@ -140,7 +140,7 @@ describe("Telemetry: who may write", () => {
         });
       }
 
-      it("E01: refuses a stranger's signature under an oracle's bit", async () => {
+      it("refuses a stranger's signature under an oracle's bit", async () => {
         const report = await pen.report(readings);
         const stranger = new Wallet(hashOf("stranger"));
         pen.oracles = [world.oracles[0]!, world.oracles[1]!, stranger, world.oracles[3]!];
@@ -149,7 +149,7 @@ describe("Telemetry: who may write", () => {
           .withArgs(2, stranger.address, world.oracles[2]!.address);
       });
 
-      it("E01: refuses signatures out of order", async () => {
+      it("refuses signatures out of order", async () => {
         const report = await pen.report(readings);
         const [bitmap] = await pen.sign(report);
         const [, signatures] = await pen.sign(report, [1, 0, 2]);
@@ -159,8 +159,8 @@ describe("Telemetry: who may write", () => {
       });
     });
 
-    context("E01: given a signature that is not one", () => {
-      it("E01: refuses a signature of zeros", async () => {
+    context("given a signature that is not one", () => {
+      it("refuses a signature of zeros", async () => {
         const report = await pen.report(readings);
         const [bitmap, signatures] = await pen.sign(report);
         const zero = `0x${bytes(signatures, 0, 2)}${"00".repeat(64)}`;
@@ -169,7 +169,7 @@ describe("Telemetry: who may write", () => {
           .withArgs(2, ZeroAddress, world.oracles[2]!.address);
       });
 
-      it("E01: refuses the other s of a good signature", async () => {
+      it("refuses the other s of a good signature", async () => {
         const report = await pen.report(readings);
         const [bitmap, signatures] = await pen.sign(report);
         const high = otherS(`0x${bytes(signatures, 2, 3)}`);
@@ -183,7 +183,7 @@ describe("Telemetry: who may write", () => {
         ).to.be.revertedWithCustomError(world.telemetry, "Telemetry_BadSignature");
       });
 
-      it("E01: refuses an s above half the order before recovering anybody", async () => {
+      it("refuses an s above half the order before recovering anybody", async () => {
         const report = await pen.report(readings);
         const [bitmap, signatures] = await pen.sign(report);
         const high = bytes(signatures, 2, 3).slice(0, 64) + toBeHex((1n << 255n) - 1n, 32).slice(2);
@@ -200,13 +200,13 @@ describe("Telemetry: who may write", () => {
       });
     });
 
-    context("E01: given signatures over something else", () => {
+    context("given signatures over something else", () => {
       for (const [what, change] of [
         ["another chain", { chainId: 1n }],
         ["another contract", { verifyingContract: "0x000000000000000000000000000000000000dEaD" }],
         ["another version", { version: "2" }],
       ] as const) {
-        it(`E01: refuses signatures for ${what}`, async () => {
+        it(`refuses signatures for ${what}`, async () => {
           const report = await pen.report(readings);
           const [bitmap, signatures] = await pen.sign(report, undefined, change);
           await expect(
@@ -215,7 +215,7 @@ describe("Telemetry: who may write", () => {
         });
       }
 
-      it("E01: refuses a report changed in any signed field that no other check holds", async () => {
+      it("refuses a report changed in any signed field that no other check holds", async () => {
         const signed = await pen.report(readings);
         const [bitmap, signatures] = await pen.sign(signed);
         const meter = signed.meters[0]!;
@@ -232,7 +232,7 @@ describe("Telemetry: who may write", () => {
         }
       });
 
-      it("E01: refuses a skip signed by 2f, or signatures of a report for a skip", async () => {
+      it("refuses a skip signed by 2f, or signatures of a report for a skip", async () => {
         const notice = await pen.notice();
         await expect(pen.send(notice, [1, 3]))
           .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongSignatureCount")
@@ -253,7 +253,7 @@ describe("Telemetry: who may write", () => {
   });
 
   describe("submit with no config", () => {
-    it("E01: refuses the zero digest before any config is set", async () => {
+    it("refuses the zero digest before any config is set", async () => {
       const bare = await new Telemetry__factory(world.admin).deploy(world.manager, world.registry, pen.epoch, 0, 3600);
       const report = await new Pen(bare, world.oracles, networkHelpers.time).report([]);
       await expect(bare.submit(reportCall(report), filingCall(pen.prior), 0, "0x"))

@@ -86,8 +86,8 @@ describe("Telemetry: what contracts may read", () => {
       });
     });
 
-    context("E12: given positions that are not there", () => {
-      it("E12: refuses a position at and beyond the count, and any in an empty list", async () => {
+    context("given positions that are not there", () => {
+      it("refuses a position at and beyond the count, and any in an empty list", async () => {
         const empty = await pen.file([]);
         const { filing, epoch } = await pen.file([first]);
         await finalAt(filing);
@@ -103,7 +103,7 @@ describe("Telemetry: what contracts may read", () => {
     });
 
     context("given something else than what was filed", () => {
-      it("E03: refuses other meters, another time, another hash, another epoch, and one never filed", async () => {
+      it("refuses other meters, another time, another hash, another epoch, and one never filed", async () => {
         const before = await pen.file([first]);
         const { filing, epoch } = await pen.file([second]);
         await finalAt(filing);
@@ -132,8 +132,8 @@ describe("Telemetry: what contracts may read", () => {
       });
     });
 
-    context("E10: given a skipped epoch", () => {
-      it("E10: has the counters of before, nobody reporting, and its own window", async () => {
+    context("given a skipped epoch", () => {
+      it("has the counters of before, nobody reporting, and its own window", async () => {
         const reported = await pen.file([first]);
         await pen.fileSkip();
         const silent = await pen.fileSkip();

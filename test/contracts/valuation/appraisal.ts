@@ -130,7 +130,7 @@ describe("Valuation: what a facility asks", () => {
       expect(await valuation.coverageBps(1, todayAt)).to.equal(0n);
     });
 
-    it("M13: refuses a time that is no midnight, a midnight nobody recorded, and an unknown lot", async () => {
+    it("refuses a time that is no midnight, a midnight nobody recorded, and an unknown lot", async () => {
       const { valuation, lots, meters } = world;
       await week([7n, 7n, 7n, 7n, 7n, 7n, 7n]);
       await expect(valuation.coverageBps(1, LAST_DAY_AT + HOUR_SEC))
@@ -162,7 +162,7 @@ describe("Valuation: what a facility asks", () => {
       expect(await valuation.pueE4([1, 2], fromAt, untilAt)).to.equal(11_004n); // 3300 ÷ 2999 = 1.10036…
     });
 
-    it("E10, M13: refuses a span without IT energy, no lots, and an hour nobody recorded", async () => {
+    it("refuses a span without IT energy, no lots, and an hour nobody recorded", async () => {
       const { valuation, meters } = world;
       await span(1, 0n, 10n);
       for (const lots of [[1], []]) {

@@ -139,7 +139,7 @@ describe("Facility: what enforcement would give the classes", () => {
   describe("before a draw", () => {
     const paidIn = () => [600_000n * w.unit, 200_000n * w.unit, 200_000n * w.unit];
 
-    it("M16: is what a refund pays: raising, funding, refunding", async () => {
+    it("is what a refund pays: raising, funding, refunding", async () => {
       const facility = await fundedLater();
       const show = async (assets = 1_000_000n * w.unit) => [...(await facility.enforcementAssets(assets))];
       expect(await show()).to.deep.equal(paidIn());
@@ -212,7 +212,7 @@ describe("Facility: what enforcement would give the classes", () => {
       }
     });
 
-    it("M17: a lease as it really goes: contracted rent, an invoice, its payment, an end, each counted once", async () => {
+    it("a lease as it really goes: contracted rent, an invoice, its payment, an end, each counted once", async () => {
       await w.perform();
       const { valuation, appraise, now } = await valued();
       const lessee = w.lessee;
@@ -236,7 +236,7 @@ describe("Facility: what enforcement would give the classes", () => {
       expect(after.owedAssets).to.equal(0n);
     });
 
-    it("M27: rent of a lessee that holds residual shares counts no more once that is shown", async () => {
+    it("rent of a lessee that holds residual shares counts no more once that is shown", async () => {
       await w.perform();
       const { valuation, appraise, now } = await valued();
       await valuation.rate(w.carol, { asOfAt: now, maxAgeSec: 400n * DAY_SEC, lesseeBucket: 0 });
@@ -265,7 +265,7 @@ describe("Facility: what enforcement would give the classes", () => {
       expect(value.computedAt).not.to.equal(0n);
     });
 
-    it("M30: has no price in the middle of a verb", async () => {
+    it("has no price in the middle of a verb", async () => {
       await w.perform();
       const { valuation, appraise } = await valued();
       await w.deposit(50_000n * w.unit);

@@ -201,7 +201,7 @@ describe("ComputeIndex", () => {
       expect(await index.digestOf(quote!)).to.equal(ethers.TypedDataEncoder.hash(domain, QUOTE.types, quote!));
     });
 
-    it("M21: by another, for another chain or contract, changed, malleable or missing: refused", async () => {
+    it("by another, for another chain or contract, changed, malleable or missing: refused", async () => {
       const { index, admin, listed, quotesOf, sign, signAll } = await stage();
       const quotes = quotesOf([200, 201, 202]);
       const good = await signAll(quotes);
@@ -226,7 +226,7 @@ describe("ComputeIndex", () => {
         .withArgs(2, 3);
     });
 
-    it("M21: may be a contract's (ERC-1271), until that turns to false", async () => {
+    it("may be a contract's (ERC-1271), until that turns to false", async () => {
       const { index, quotesOf, signAll } = await stage();
       const wallet = await ethers.deployContract("MockWallet");
       await index.listPublisher(wallet, true);

@@ -30,7 +30,7 @@ async function deployClass(decimals = 6, sequencer: string = ethers.ZeroAddress)
 
 describe("ClassPrice", () => {
   for (const decimals of [6, 8, 18]) {
-    it(`M02, M05: scales for ${decimals} decimals, and ignores donations`, async () => {
+    it(`scales for ${decimals} decimals, and ignores donations`, async () => {
       const { price, loan, seams, unit, appraise, valuation } = await deployClass(decimals);
       await appraise();
       expect(await price.loanAsset()).to.equal(await loan.getAddress());
@@ -70,7 +70,7 @@ describe("ClassPrice", () => {
       .withArgs(seams, 0, 2n ** 96n);
   });
 
-  it("M19: does not call a class worthless whose lot has no curve, and names the model", async () => {
+  it("does not call a class worthless whose lot has no curve, and names the model", async () => {
     const { price, valuation, seams } = await deployClass();
     const startAt = BigInt(await time.latest());
     await seams.setLedger(0, 0);
@@ -91,7 +91,7 @@ describe("ClassPrice", () => {
     }
   });
 
-  it("M18: answers a stale price with its own age, where `price` reverts", async () => {
+  it("answers a stale price with its own age, where `price` reverts", async () => {
     const { price, appraise, valuation } = await deployClass();
     const computedAt = await appraise();
     await time.increaseTo(computedAt + DAY_SEC);
@@ -101,7 +101,7 @@ describe("ClassPrice", () => {
     expect((await price.latestRoundData()).updatedAt).to.equal(computedAt);
   });
 
-  it("M19: tells a class that is known to be worth nothing, and no class of which that is not known", async () => {
+  it("tells a class that is known to be worth nothing, and no class of which that is not known", async () => {
     const { price, valuation, seams, appraise } = await deployClass();
     await expect(price.isWorthless()).to.be.revertedWithCustomError(valuation, "Valuation_Stale");
     await appraise();
@@ -113,7 +113,7 @@ describe("ClassPrice", () => {
     await expect(price.isWorthless()).to.be.revertedWithCustomError(valuation, "Valuation_Stale");
   });
 
-  it("M18, M29: reverts where there is no price, a void one, a held one, or a bad one", async () => {
+  it("reverts where there is no price, a void one, a held one, or a bad one", async () => {
     const { price, appraise, valuation, seams, unit } = await deployClass();
     const refuse = (error: string) =>
       Promise.all(
@@ -148,7 +148,7 @@ describe("ClassPrice", () => {
       return { ...world, sequencer, now: BigInt(await time.latest()) };
     };
 
-    it("M18: has no price while it is down, not for an hour after, and not where its feed knows nothing", async () => {
+    it("has no price while it is down, not for an hour after, and not where its feed knows nothing", async () => {
       const { price, sequencer, now } = await sequenced();
       const upAt = now + 100n;
       for (const [answer, startedAt, at, upSinceAt] of [
@@ -197,7 +197,7 @@ describe("IndexFeed", () => {
     expect(await feed.getRoundData(DAY - 2n)).to.deep.equal(roundOf(DAY - 2n, 2n * WAD));
   });
 
-  it("M18: reverts by the feeds' own word for a day nobody fixed, a number that is no day, and before the first", async () => {
+  it("reverts by the feeds' own word for a day nobody fixed, a number that is no day, and before the first", async () => {
     const { feed, index } = await deployFeed();
     await expect(feed.latestRoundData()).to.be.revertedWith(NO_DATA);
     await index.setRate(MODEL, DAY * DAY_SEC, 3n * WAD);

@@ -55,7 +55,7 @@ describe("Valuation: inputs", () => {
       .withArgs(500, SPREADS, count + 2n);
   });
 
-  describe("M24", () => {
+  describe("its offices", () => {
     it("refuses a stranger", async () => {
       const { valuation, stranger, startAt } = await networkHelpers.loadFixture(deployValuation);
       const own = valuation.connect(stranger);
@@ -240,7 +240,7 @@ describe("Valuation: inputs", () => {
       expect((await appraise(MOST)).hardwareAssets).to.equal(usd(1_000_000));
     });
 
-    it("M18: above, counts as its top; below, the hardware is worth nothing on exit, and no class is called worthless", async () => {
+    it("above, counts as its top; below, the hardware is worth nothing on exit, and no class is called worthless", async () => {
       const { appraise, valuation, seams } = await indexed();
       const most = await appraise(MOST);
       expect((await appraise(10n * MOST)).hardwareAssets).to.equal(most.hardwareAssets);
@@ -254,7 +254,7 @@ describe("Valuation: inputs", () => {
         .withArgs(MODEL, LEAST - 1n, 3n * 10n ** 18n);
     });
 
-    it("M18: ages a value by its newest day, which counts for five days after it ended", async () => {
+    it("ages a value by its newest day, which counts for five days after it ended", async () => {
       const { appraise, seams, startAt, dayAt } = await indexed();
       await seams.setReportedUntil(startAt + 30n * DAY_SEC);
       const endAt = dayAt + DAY_SEC;
@@ -277,7 +277,7 @@ describe("Valuation: inputs", () => {
   });
 
   describe("telemetry", () => {
-    it("E10, M18: makes a value stale once its newest report is older than the value may be", async () => {
+    it("makes a value stale once its newest report is older than the value may be", async () => {
       const world = await networkHelpers.loadFixture(deployFacility);
       const { valuation, seams, startAt } = world;
       await time.increaseTo(startAt + DAY_SEC - 1000n);

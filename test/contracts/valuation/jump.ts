@@ -22,7 +22,7 @@ describe("Valuation: held values", () => {
       return { ...world, appraise };
     }
 
-    it("M18: by exactly the limit is none; by more it holds the value, up or down", async () => {
+    it("by exactly the limit is none; by more it holds the value, up or down", async () => {
       for (const [from, to] of [
         [5000, 5500],
         [5000, 4500],

@@ -132,7 +132,7 @@ describe("Valuation: let lots", () => {
       }
     });
 
-    it("M33: count to an end that was set, its last month in part", async () => {
+    it("count to an end that was set, its last month in part", async () => {
       await rate();
       const { terms } = await let_();
       const endAt = terms.startAt + 100n * DAY_SEC + 3600n;
@@ -255,7 +255,7 @@ describe("Valuation: let lots", () => {
       await expectWorth(factsOf("metered", { ...month, hourAssets: 0n, moreCount: 0, renewalBps: 1n }));
     });
 
-    it("M29: linked to an index: at the newest day's rate of the valuation's own, at the floor of any other", async () => {
+    it("linked to an index: at the newest day's rate of the valuation's own, at the floor of any other", async () => {
       const { index, seams, startAt } = world;
       await index.setRate(MODEL, startAt - (startAt % DAY_SEC), 60n * 10n ** 18n);
       const clause = { participationBps: 5_000n, floorAssets: usd(1), capAssets: usd(40) };
@@ -313,7 +313,7 @@ describe("Valuation: let lots", () => {
       }
     });
 
-    it("M31: that its lessee bought: nothing from that second on, but what it earned before, on entry", async () => {
+    it("that its lessee bought: nothing from that second on, but what it earned before, on entry", async () => {
       await let_();
       await appraise();
       await world.valuation.classPriceWad(world.seams, 0);
@@ -369,7 +369,7 @@ describe("Valuation: let lots", () => {
       expect(value.entryAssets - usd(500) - entryAssets).to.be.at.most(usd(1_000_000) / 12n);
     });
 
-    it("M31: a rent that comes in raises no exit value before the next appraisal", async () => {
+    it("a rent that comes in raises no exit value before the next appraisal", async () => {
       await rate();
       await owe(ages(10_000, 0, 0, 0, 0));
       await appraise();
@@ -403,7 +403,7 @@ describe("Valuation: let lots", () => {
       );
     });
 
-    it("M18: a rating that turns a value voids it, and holds the next one", async () => {
+    it("a rating that turns a value voids it, and holds the next one", async () => {
       await let_({ baseRentAssets: usd(40_000) });
       await appraise();
       await rate();

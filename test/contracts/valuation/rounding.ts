@@ -47,12 +47,12 @@ describe("Valuation: rounding", () => {
     await letting.setLease(1, { ...terms, ...clauses }, { ...status, assetDecimalCount });
   };
 
-  it("M18: rounds the monthly rate up, against the lessee's rent", async () => {
+  it("rounds the monthly rate up, against the lessee's rent", async () => {
     // 5 % a year: 0.41666… % a month
     expect(await (await lotValue()).monthRateRay(400, 100)).to.equal(4_166_666_666_666_666_666_666_667n);
   });
 
-  it("M18: rounds the part of the cost that hardware is worth down", async () => {
+  it("rounds the part of the cost that hardware is worth down", async () => {
     const hardware = {
       costAssets: WAD,
       commissionedAt: 0,
@@ -64,7 +64,7 @@ describe("Valuation: rounding", () => {
     expect(await (await lotValue()).hardwareAssets(hardware, 0)).to.equal(233_333_333_333_333_333n);
   });
 
-  it("M18: rounds every step of a discount down, of rent and of hardware, also after a renewal", async () => {
+  it("rounds every step of a discount down, of rent and of hardware, also after a renewal", async () => {
     const month = { monthAssets: 7, renewedAssets: 7, lastAssets: 7, feeAssets: 0 };
     const counts = { fromIndex: 0, termCount: 2, firmCount: 2, endCount: 2, optionCount: 2, moreCount: 1 };
     const rents = { ...month, ...counts, priceAssets: ethers.MaxUint256 };
@@ -78,7 +78,7 @@ describe("Valuation: rounding", () => {
     expect(prolonged).to.deep.equal([6n + 5n + 5n, three]);
   });
 
-  it("M18: rounds the index factor down", async () => {
+  it("rounds the index factor down", async () => {
     const { valuation, index, startAt } = world;
     await index.setRate(MODEL, todayAt - 2n * DAY_SEC, 3n * WAD);
     await index.setRate(MODEL, todayAt - DAY_SEC, 2n * WAD);
@@ -87,19 +87,19 @@ describe("Valuation: rounding", () => {
     expect(await valuation.lotAssets(1)).to.deep.equal([666_666_666_666_666_666n, 666_666_666_666_666_666n]);
   });
 
-  it("M18: rounds the value per cost down, which tells a jump", async () => {
+  it("rounds the value per cost down, which tells a jump", async () => {
     await world.valuation.setCurve(MODEL, world.startAt, 90n * DAY_SEC, 0, [7000]);
     await pledge(world, 1, 4, 0n, 3n); // worth 2.1, so 2
     expect((await appraise()).exitPerCostWad).to.equal(666_666_666_666_666_666n);
   });
 
-  it("M18: rounds a month's rent down after the largest credit is taken off", async () => {
+  it("rounds a month's rent down after the largest credit is taken off", async () => {
     // 1,001 less 15 % is 850.85.
     await letMonth({ baseRentAssets: 1001n }, { sla: [{ availabilityBps: 9900n, creditBps: 1500n }] });
     expect((await appraise()).contractedAssets).to.equal(850n);
   });
 
-  it("M29: rounds an hour's rent by the index down to a unit of the token", async () => {
+  it("rounds an hour's rent by the index down to a unit of the token", async () => {
     const { index } = world;
     await index.setRate(MODEL, todayAt - DAY_SEC, 2_345_678_900_000_000_000n);
     const clause = { source: await index.getAddress(), participationBps: 7000n, floorAssets: 1n, capAssets: usd(40) };
@@ -108,7 +108,7 @@ describe("Valuation: rounding", () => {
     expect((await appraise()).exitAssets).to.equal(1_641_975n * 8n * 672n + 1n);
   });
 
-  it("M18: rounds the entry price of a class down", async () => {
+  it("rounds the entry price of a class down", async () => {
     const { seams, loan, admin } = world;
     const values = await ethers.deployContract("MockValuation");
     const share = await ethers.deployContract("MockShare", [loan, 6]);

@@ -31,7 +31,7 @@ describe("Valuation: what operator and lessee sign", () => {
       w = await capitalFixture();
     });
 
-    it("M31: also by a lessee whose lot was let to another since", async () => {
+    it("also by a lessee whose lot was let to another since", async () => {
       const { leases, mallory, dave, networkHelpers } = w;
       const now = await networkHelpers.time.latest();
       const fee = 50_000n * UNIT;
@@ -54,7 +54,7 @@ describe("Valuation: what operator and lessee sign", () => {
       expect(await entryAssets()).to.be.within(relet - 100n * UNIT, relet + 100n * UNIT);
     });
 
-    it("M31: also for the last days of a lot that its lessee bought", async () => {
+    it("also for the last days of a lot that its lessee bought", async () => {
       const { leases, mallory, networkHelpers } = w;
       const now = await networkHelpers.time.latest();
       const rent = 30_000n * UNIT;
@@ -121,7 +121,7 @@ describe("Valuation: what operator and lessee sign", () => {
       return { ...world, flicker };
     }
 
-    it("M18: hold a price for a quarter of the time at most", async () => {
+    it("hold a price for a quarter of the time at most", async () => {
       const { flicker } = await flickering();
       const hours = 96;
       let heldCount = 0;
@@ -129,7 +129,7 @@ describe("Valuation: what operator and lessee sign", () => {
       expect(heldCount).to.be.within(1, hours / 4);
     });
 
-    it("M18: keep no jump of the hardware's own price from being held", async () => {
+    it("keep no jump of the hardware's own price from being held", async () => {
       const { flicker, valuation, seams } = await flickering();
       await flicker();
       await networkHelpers.time.increase(LIMITS.holdSec + 3600n);

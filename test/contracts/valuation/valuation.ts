@@ -144,7 +144,7 @@ describe("Valuation", () => {
       expect(await world.valuation.lotAssets(1)).to.deep.equal([0n, 0n]);
     });
 
-    it("E10, M18: a class has a price until the last second of its age and none after", async () => {
+    it("a class has a price until the last second of its age and none after", async () => {
       const { seams, valuation } = await networkHelpers.loadFixture(deployAppraised);
       const { computedAt } = await valuation.appraisal(seams);
       await networkHelpers.time.increaseTo(computedAt + DAY_SEC);
@@ -216,7 +216,7 @@ describe("Valuation", () => {
         .withArgs(await seams.getAddress(), 3n, 3n);
     });
 
-    it("M29: have no price when it is zero, beyond 2^96, or carried by less than one whole share", async () => {
+    it("have no price when it is zero, beyond 2^96, or carried by less than one whole share", async () => {
       const { seams, valuation, loan, admin } = await networkHelpers.loadFixture(deployAppraised);
       const bad = (index: number) =>
         expect(valuation.classPriceWad(seams, index)).to.be.revertedWithCustomError(valuation, "Valuation_BadPrice");

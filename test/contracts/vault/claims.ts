@@ -89,7 +89,7 @@ describe("IncomeVault's claims", () => {
       await expect(vault.previewWithdraw(1n)).to.be.revertedWithCustomError(vault, "Vault_NoPreview");
     });
 
-    it("M25: go on while the vault is paused and its values are stale, and so do requests and cancellations", async () => {
+    it("go on while the vault is paused and its values are stale, and so do requests and cancellations", async () => {
       const { vault, alice, carol, hold, request, redeemAll } = await networkHelpers.loadFixture(filled);
       await vault.pause();
       await hold(0);
@@ -99,13 +99,13 @@ describe("IncomeVault's claims", () => {
       await vault.connect(carol).claimCancelRedeemRequest(requestId, carol.address, carol.address);
     });
 
-    it("M25: fills go on while the vault is paused", async () => {
+    it("fills go on while the vault is paused", async () => {
       const { vault } = await networkHelpers.loadFixture(queued);
       await vault.pause();
       await vault.fulfil();
     });
 
-    it("M06: who is frozen by the gate waits alone, and its claim stays recorded", async () => {
+    it("who is frozen by the gate waits alone, and its claim stays recorded", async () => {
       const { vault, gate, alice, bob, redeemAll } = await networkHelpers.loadFixture(filled);
       const assets = await vault.maxWithdraw(alice.address);
       await gate.freeze(alice.address, true);
@@ -121,7 +121,7 @@ describe("IncomeVault's claims", () => {
       await redeemAll(alice);
     });
 
-    it("M06: who is frozen in the queue holds no fill up, and cannot ask either", async () => {
+    it("who is frozen in the queue holds no fill up, and cannot ask either", async () => {
       const { vault, gate, alice, carol } = await networkHelpers.loadFixture(queued);
       await gate.freeze(alice.address, true);
       await gate.freeze(carol.address, true);
@@ -131,7 +131,7 @@ describe("IncomeVault's claims", () => {
         .withArgs(carol.address);
     });
 
-    it("M05: a receiver that the asset has blacklisted blocks only itself, and may be paid elsewhere", async () => {
+    it("a receiver that the asset has blacklisted blocks only itself, and may be paid elsewhere", async () => {
       const { vault, asset, alice, bob, mallory, redeemAll } = await networkHelpers.loadFixture(filled);
       await asset.setBlacklisted(alice.address, true);
       await expect(redeemAll(alice)).to.be.revertedWithCustomError(asset, "MockToken_Blacklisted");
@@ -145,7 +145,7 @@ describe("IncomeVault's claims", () => {
       );
     });
 
-    it("M08: who holds an expired credential leaves all the same, and only shares are not sent to it", async () => {
+    it("who holds an expired credential leaves all the same, and only shares are not sent to it", async () => {
       const { vault, alice, admit, deposit, request, pass, redeemAll } = await networkHelpers.loadFixture(deployBare);
       await deposit(alice, 100n * USD);
       await admit(alice.address, (await networkHelpers.time.latest()) + 100);
@@ -170,7 +170,7 @@ describe("IncomeVault's claims", () => {
       [19n, 23n, 29n],
       [101n, 202n, 303n],
     ])
-      it(`M03: all of a batch, filled in part, less ${odds.join(", ")}: nobody is short of a share, none is left`, async () => {
+      it(`all of a batch, filled in part, less ${odds.join(", ")}: nobody is short of a share, none is left`, async () => {
         const { vault, alice, bob, carol, target, request, pass, buy } = await networkHelpers.loadFixture(deposited);
         await buy(0, 901n * USD);
         const holders = [alice, bob, carol];

@@ -105,7 +105,7 @@ describe("IncomeVault over a facility", () => {
     return stage;
   }
 
-  it("subscribes in the raise, within its cap and where the gate lists it (M07)", async () => {
+  it("subscribes in the raise, within its cap and where the gate lists it", async () => {
     const { facility, senior, vault, gate, unit, alice, valuation, target } = await createStage();
     await facility.connect(alice).subscribe(SENIOR_CLASS, 300_000n * unit);
     await valuation.setAssets(facility, SENIOR_CLASS, 660_000n * unit, 660_000n * unit);
@@ -124,7 +124,7 @@ describe("IncomeVault over a facility", () => {
     expect(await vault.totalAssets()).to.equal(400_000n * unit);
   });
 
-  it("M16: gets its money back from a raise that failed, by anyone's call", async () => {
+  it("gets its money back from a raise that failed, by anyone's call", async () => {
     const { facility, senior, vault, unit, valuation, mallory, networkHelpers } = await createStage();
     await valuation.setAssets(facility, SENIOR_CLASS, 300_000n * unit, 300_000n * unit);
     await vault.subscribe(senior, 300_000n * unit);
@@ -175,7 +175,7 @@ describe("IncomeVault over a facility", () => {
     expect(await senior.balanceOf(vault)).to.equal(300_000n * unit);
   });
 
-  it("M06 M24: delisted and frozen by the class's gate it keeps its claim, and its own holders leave", async () => {
+  it("delisted and frozen by the class's gate it keeps its claim, and its own holders leave", async () => {
     const { vault, senior, gate, unit, carol, pay, networkHelpers } = await performing();
     await pay(100_000n * unit);
     const income = await senior.claimableAssets(vault);

@@ -63,7 +63,7 @@ describe("IncomeVault's holdings", () => {
       );
     });
 
-    it("M23: refuses a seventeenth class", async () => {
+    it("refuses a seventeenth class", async () => {
       const { vault, asset, valuation } = await fixture(deployWorld);
       const fund = await ethers.deployContract("MockFund", [asset, 14, 6], { gasLimit: 30_000_000 });
       for (let classIndex = 0; classIndex < 13; ++classIndex) {
@@ -180,7 +180,7 @@ describe("IncomeVault's holdings", () => {
       expect((await vault.holdingOf(classes[1]!)).shares).to.equal(0n);
     });
 
-    it("M02: is refused for a facility that is not listed: nobody books a donation by it", async () => {
+    it("is refused for a facility that is not listed: nobody books a donation by it", async () => {
       const { vault, asset, mallory } = await fixture(deposited);
       const fund = await ethers.deployContract("MockFund", [asset, 1, 6]);
       await asset.connect(mallory).transfer(fund, USD);
@@ -210,7 +210,7 @@ describe("IncomeVault's holdings", () => {
       expect(await vault.cashAssets()).to.equal(502n * USD);
     });
 
-    it("changes nobody's place: who enters before it and leaves after it gains nothing (M31)", async () => {
+    it("changes nobody's place: who enters before it and leaves after it gains nothing", async () => {
       const { vault, asset, bob, classes, deposit, request, redeemAll, pass, sell } = await fixture(invested);
       await classes[0]!.pay(100_000n * USD);
       const before = await asset.balanceOf(bob.address);
@@ -329,7 +329,7 @@ describe("IncomeVault's holdings", () => {
       await expect(sell(0, 100n * USD, 100n * USD)).to.be.revertedWithCustomError(vault, "Vault_StaleValue");
     });
 
-    it("M24: brings in a day at most three per cent of all less than entry, however often it is done", async () => {
+    it("brings in a day at most three per cent of all less than entry, however often it is done", async () => {
       const { vault, buy, sell, setPrice, pass } = await fixture(invested);
       await setPrice(0, 9_000n, 10_000n);
       const most = (950n * USD * MAX_DAILY_LOSS_BPS) / 10_000n;

@@ -14,7 +14,7 @@ describe("IncomeVault against the world", () => {
     return world;
   }
 
-  describe("M24: who may do what", () => {
+  describe("who may do what", () => {
     it("is a role of its own for each, and nobody else", async () => {
       const { vault, manager, funds, classes, admin, order, alice, bob, carol, mallory, provider } =
         await fixture(deployWorld);
@@ -64,7 +64,7 @@ describe("IncomeVault against the world", () => {
     });
   });
 
-  describe("M30: read in the middle of a call", () => {
+  describe("read in the middle of a call", () => {
     const VIEWS = ["totalAssets", "entryAssets", "freeAssets"] as const;
 
     for (const verb of ["buy", "sell", "claimIncome", "deposit", "redeem"] as const)
@@ -125,7 +125,7 @@ describe("IncomeVault against the world", () => {
     });
   });
 
-  describe("M04: called back by its tokens", () => {
+  describe("called back by its tokens", () => {
     it("refuses every verb", async () => {
       const { vault, asset, alice, carol, funds, classes, target } = await fixture(busy);
       const { interface: face } = vault;
@@ -151,7 +151,7 @@ describe("IncomeVault against the world", () => {
     });
   });
 
-  describe("M05: settlement tokens", () => {
+  describe("settlement tokens", () => {
     it("that deliver less than asked, or return false, are refused", async () => {
       const { vault, asset, alice } = await fixture(busy);
       await asset.setFee(1n);
@@ -223,7 +223,7 @@ describe("IncomeVault against the world", () => {
         .withArgs(token, USD, USD - 1n);
     });
 
-    it("are refused to the vault by their own gate: the purchase is refused with them (M07)", async () => {
+    it("are refused to the vault by their own gate: the purchase is refused with them", async () => {
       const { vault, classes, target, deposit, alice, buy } = await fixture(deployWorld);
       await deposit(alice, 100n * USD);
       await classes[0]!.setBarred(target, true);

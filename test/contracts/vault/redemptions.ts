@@ -114,7 +114,7 @@ describe("IncomeVault's redemptions", () => {
       expect(await vault.totalSupply()).to.equal(600n * USD * SHARES);
     });
 
-    it("M31: in a run all in a batch get equal parts, and who comes later waits for them", async () => {
+    it("in a run all in a batch get equal parts, and who comes later waits for them", async () => {
       const { vault, asset, admin, alice, bob, carol, request, pass, sell } = await networkHelpers.loadFixture(queued);
       await vault.fulfil(); // a tenth of the assets for nine tenths of the shares
       for (const [holder, part] of [
@@ -147,7 +147,7 @@ describe("IncomeVault's redemptions", () => {
       expect(await asset.balanceOf(admin.address)).to.be.gt(0n);
     });
 
-    it("M31: who asks before a loss is known bears it like those who stay", async () => {
+    it("who asks before a loss is known bears it like those who stay", async () => {
       const { vault, alice, carol, setPrice } = await networkHelpers.loadFixture(queued);
       await setPrice(0, 5_000n);
       await vault.fulfil();
@@ -160,7 +160,7 @@ describe("IncomeVault's redemptions", () => {
       expect((claimed * 10n ** 12n) / (await vault.maxRedeem(alice.address))).to.be.closeTo(550_000n, 1n);
     });
 
-    it("M18: waits while the value of a class held is stale or held after a jump", async () => {
+    it("waits while the value of a class held is stale or held after a jump", async () => {
       const { vault, classes, hold, pass } = await networkHelpers.loadFixture(queued);
       await hold(0);
       await expect(vault.fulfil())
@@ -170,7 +170,7 @@ describe("IncomeVault's redemptions", () => {
       await vault.fulfil();
     });
 
-    it("M29: is refused while all is worth nothing: nobody leaves for nothing", async () => {
+    it("is refused while all is worth nothing: nobody leaves for nothing", async () => {
       const { vault, alice, deposit, buy, request, pass, setPrice } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 100n * USD);
       await buy(0, 100n * USD);

@@ -25,7 +25,7 @@ async function deployOdd() {
 }
 
 describe("IncomeVault: rounding", () => {
-  it("M03: shares and assets are worth what is rounded down; only a mint costs what is rounded up", async () => {
+  it("shares and assets are worth what is rounded down; only a mint costs what is rounded up", async () => {
     const { vault } = await networkHelpers.loadFixture(deployOdd);
     expect([await vault.totalAssets(), await vault.entryAssets()]).to.deep.equal([exitAssets, entryAssets]);
     expect(await vault.convertToAssets(7_777_777n)).to.equal(down(7_777_777n * EXIT_PRICE, SHARES));
@@ -34,7 +34,7 @@ describe("IncomeVault: rounding", () => {
     expect(await vault.previewMint(7_777_777n)).to.equal(up(7_777_777n * ENTRY_PRICE, SHARES));
   });
 
-  it("M31: depositors pay for the premium of a call, rounded up", async () => {
+  it("depositors pay for the premium of a call, rounded up", async () => {
     const { vault, funds } = await networkHelpers.loadFixture(deployOdd);
     const premium = 30_000_000_001n;
     // From now on the facility returns this number whatever it is asked.
@@ -91,7 +91,7 @@ describe("IncomeVault: rounding", () => {
     await sell(0, 150n, 129n);
   });
 
-  it("M03: a whole batch is filled with its value, rounded down, and so are claims of it", async () => {
+  it("a whole batch is filled with its value, rounded down, and so are claims of it", async () => {
     const { vault, alice, request, pass } = await networkHelpers.loadFixture(deployOdd);
     const shares = 100_000_007n;
     const assets = down(shares * EXIT_PRICE, SHARES);
@@ -107,7 +107,7 @@ describe("IncomeVault: rounding", () => {
     expect(await own.withdraw.staticCall(13n, alice, alice)).to.equal(up(shares * 13n, claimable));
   });
 
-  it("M03: a batch that the cash does not cover is filled in part, every figure rounded down", async () => {
+  it("a batch that the cash does not cover is filled in part, every figure rounded down", async () => {
     const { vault, alice, bob, request, pass } = await networkHelpers.loadFixture(deployOdd);
     const RAY = 10n ** 27n;
     const [own, others] = [601n * MILLION, 200_000_007n];

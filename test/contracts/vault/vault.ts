@@ -82,7 +82,7 @@ describe("IncomeVault", () => {
       expect([await vault.canSend(alice), await vault.canReceive(alice)]).to.deep.equal([false, false]);
     });
 
-    it("M07: is recovered only to a wallet that may receive it now", async () => {
+    it("is recovered only to a wallet that may receive it now", async () => {
       const { ethers, manager, gate, asset, token, alice, carol } = await createToken();
       const valuation = await ethers.deployContract("MockValuation");
       const fund = await ethers.deployContract("MockClassFund", [asset, token]);
@@ -104,7 +104,7 @@ describe("IncomeVault", () => {
       await vault.recover(token, alice);
     });
 
-    it("M07: keeps the gate by approval, permit and transferFrom", async () => {
+    it("keeps the gate by approval, permit and transferFrom", async () => {
       const { vault, alice, bob, mallory, target, deposit } = await networkHelpers.loadFixture(deployBare);
       await deposit(alice, 100n * USD);
       const { chainId } = await ethers.provider.getNetwork();
@@ -146,7 +146,7 @@ describe("IncomeVault", () => {
       expect(await vault.totalAssets()).to.equal(150n * USD);
     });
 
-    it("M31: price who comes at entry: income that is claimable is paid for before it comes", async () => {
+    it("price who comes at entry: income that is claimable is paid for before it comes", async () => {
       const { vault, alice, bob, classes, buy, deposit, setPrice } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);
       await buy(0, 500n * USD);
@@ -172,7 +172,7 @@ describe("IncomeVault", () => {
         .withArgs(alice.address);
     });
 
-    it("M25: are refused, and their limits zero, while the vault is paused", async () => {
+    it("are refused, and their limits zero, while the vault is paused", async () => {
       const { vault, alice } = await networkHelpers.loadFixture(deployBare);
       await expect(vault.resume()).to.be.revertedWithCustomError(vault, "Vault_NotPaused");
       await expect(vault.pause()).to.emit(vault, "PauseSet").withArgs(true);
@@ -192,7 +192,7 @@ describe("IncomeVault", () => {
       await vault.connect(alice).deposit(USD, alice.address);
     });
 
-    it("M18: are refused, and their limits zero, while a class held has a stale or held value; views answer", async () => {
+    it("are refused, and their limits zero, while a class held has a stale or held value; views answer", async () => {
       const { vault, alice, classes, buy, deposit, hold, pass } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);
       await hold(1); // not held by the vault: no matter
@@ -214,7 +214,7 @@ describe("IncomeVault", () => {
       await deposit(alice, USD);
     });
 
-    it("M18: are open from the second in which a hold ends to the last second of the value's max age", async () => {
+    it("are open from the second in which a hold ends to the last second of the value's max age", async () => {
       const { vault, alice, funds, buy, deposit, valuation } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);
       await buy(0, 500n * USD);
@@ -232,7 +232,7 @@ describe("IncomeVault", () => {
       }
     });
 
-    it("M18: are refused too where a single share of that class is held", async () => {
+    it("are refused too where a single share of that class is held", async () => {
       const { vault, alice, classes, buy, deposit, hold } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);
       await buy(0, 1n);
@@ -303,7 +303,7 @@ describe("IncomeVault", () => {
       );
     });
 
-    it("M01: an attacker who inflates the price of an empty vault loses more than the next depositor", async () => {
+    it("an attacker who inflates the price of an empty vault loses more than the next depositor", async () => {
       const { vault, asset, alice, mallory, admit, target, deposit, request, redeemAll, pass } =
         await networkHelpers.loadFixture(deployBare);
       await admit(mallory.address);
@@ -320,7 +320,7 @@ describe("IncomeVault", () => {
       expect(await vault.convertToAssets(shares)).to.be.gte(10_000n * USD - 1n);
     });
 
-    it("M01: nor does it pay to inflate it by income, which the ledger does see", async () => {
+    it("nor does it pay to inflate it by income, which the ledger does see", async () => {
       const { vault, asset, alice, mallory, admit, classes, buy, deposit, request, redeemAll, pass, setPrice } =
         await networkHelpers.loadFixture(deployWorld);
       await admit(mallory.address);
@@ -343,7 +343,7 @@ describe("IncomeVault", () => {
       expect(before - (await asset.balanceOf(mallory.address))).to.be.gt(loss);
     });
 
-    it("M02: donations of the asset, of class shares and of its own shares change no price and no claim", async () => {
+    it("donations of the asset, of class shares and of its own shares change no price and no claim", async () => {
       const { vault, asset, alice, admin, classes, buy, deposit, target, pass, request } =
         await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);
@@ -365,7 +365,7 @@ describe("IncomeVault", () => {
       expect(await figures()).to.deep.equal(before);
     });
 
-    it("M03, M28: dust round trips end with no more than they began", async () => {
+    it("dust round trips end with no more than they began", async () => {
       const { vault, asset, alice, bob, buy, deposit, setPrice, request, pass } =
         await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);

@@ -71,7 +71,7 @@ describe("agent", () => {
       expect(own.read(EPOCH).reading.devices[0]!.allocatedSec).to.equal(3600n);
     });
 
-    it("S10: keeps the counter over a blank, and says what was dropped", () => {
+    it("keeps the counter over a blank, and says what was dropped", () => {
       const own = bench();
       own.agent.observe(scrapeOf({ energyMJ: 1000n, smActive: 1 }), AT + 3000);
       own.agent.observe(scrapeOf({ energyMJ: "9223372036854775794", smActive: "NaN" }), AT + 3300);
@@ -82,7 +82,7 @@ describe("agent", () => {
       expect(drops).to.deep.include({ blankCount: 1, notANumberCount: 1 });
     });
 
-    it("S10: goes on over a counter that restarted, and flags it in that hour only", () => {
+    it("goes on over a counter that restarted, and flags it in that hour only", () => {
       const own = bench();
       for (const [at, energyMJ] of [
         [3000, 9000n],
@@ -103,7 +103,7 @@ describe("agent", () => {
       expect(second.drops.counterResetCount).to.equal(0);
     });
 
-    it("S10: a counter that jumps by more than a board can take, and back, is no energy and is counted", () => {
+    it("a counter that jumps by more than a board can take, and back, is no energy and is counted", () => {
       const own = bench();
       const counters = [9000n, 9500n, 70_000_000n, 70_000_300n, 10_000n, 10_200n].map((mJ) => mJ + 9_000_000_000_000n);
       counters[2]! += 10n ** 15n;
@@ -115,7 +115,7 @@ describe("agent", () => {
       expect(drops).to.deep.include({ outOfRangeCount: 2, counterResetCount: 1 });
     });
 
-    it("S10: a 32-bit counter that wraps counts from zero, as a restart: nothing is made up", () => {
+    it("a 32-bit counter that wraps counts from zero, as a restart: nothing is made up", () => {
       const own = bench();
       for (const [at, energyMJ] of [
         [3000, 4_294_967_000n],
@@ -251,7 +251,7 @@ describe("agent", () => {
   });
 
   describe("observe", () => {
-    it("S10: refuses a malformed scrape as a whole, names the line, and counts nothing of it", async () => {
+    it("refuses a malformed scrape as a whole, names the line, and counts nothing of it", async () => {
       const [own, other] = [bench(), bench()];
       for (const { agent } of [own, other]) agent.observe(scrapeOf({ energyMJ: 100n }), AT + 3300);
       const broken = `${scrapeOf({ energyMJ: 900n })}DCGM_FI_DEV_POWER_USAGE{UUID="x" 12\n`;
@@ -264,7 +264,7 @@ describe("agent", () => {
       expect(own.agent.close(EPOCH)!.reading).to.deep.equal(other.agent.close(EPOCH)!.reading);
     });
 
-    it("S21: refuses a time or a wall meter that is none, and counts nothing of it", async () => {
+    it("refuses a time or a wall meter that is none, and counts nothing of it", async () => {
       const own = bench();
       for (const at of [-1, 0]) {
         const refusal = await refusalOf(() => own.agent.observe(scrapeOf({ energyMJ: 1n }), at));
@@ -277,7 +277,7 @@ describe("agent", () => {
   });
 
   describe("its state", () => {
-    it("S01: continues the node's chain and counters after a restart", () => {
+    it("continues the node's chain and counters after a restart", () => {
       const own = bench();
       for (const at of [3000, 3600]) own.agent.observe(scrapeOf({ energyMJ: BigInt(at) }), AT + at);
       const { reading, hash } = own.read(EPOCH);
@@ -292,7 +292,7 @@ describe("agent", () => {
       checkFollows(next, reading, hash as Hex);
     });
 
-    it("S01: a restart between the scrape after the hour and the next loses and doubles nothing", () => {
+    it("a restart between the scrape after the hour and the next loses and doubles nothing", () => {
       const own = bench();
       for (const at of [3300, 3700]) own.agent.observe(scrapeOf({ energyMJ: BigInt(at) }), AT + at);
       own.read(EPOCH);
@@ -307,7 +307,7 @@ describe("agent", () => {
 describe("node key", () => {
   const HASH = `0x${"ab".repeat(32)}` as const;
 
-  it("E01: takes only the lower of the two signatures, of this key and this hash", async () => {
+  it("takes only the lower of the two signatures, of this key and this hash", async () => {
     for (let i = 0; i < 8; i++) {
       const signature = signReading(KEY, HASH);
       expect(isSignedBy(keyOf(POINT), HASH, signature)).to.equal(true);

@@ -38,7 +38,7 @@ function hourOf(name: string, textAt: (sec: number) => string) {
 }
 
 describe("agent with AMD's exporter", () => {
-  it("S10: in a virtual machine, computes energy from power, and goes by the UUID without a serial number", () => {
+  it("in a virtual machine, computes energy from power, and goes by the UUID without a serial number", () => {
     const guest = { serial: "", uuid: GPU_UUID, partition: "4294967295", energyMicroJ: "0", pod: "train-0" };
     const hour = hourOf(GPU_UUID, () => scrapeOf(guest));
     expect(hour).to.deep.include({

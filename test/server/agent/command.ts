@@ -59,7 +59,7 @@ describe("rackbond agent", () => {
     for (const close of closing.splice(0).reverse()) await close();
   });
 
-  it("S13 S19: runs by its environment, refuses a second one on its folder, ends on SIGTERM, and shows no key", async function () {
+  it("runs by its environment, refuses a second one on its folder, ends on SIGTERM, and shows no key", async function () {
     const { env, pem, folder, oracle, key } = await place();
     const { child, output } = start(env, "--allow-private", "yes");
     await until(() => output().includes("metrics are served"), "its start");
@@ -82,7 +82,7 @@ describe("rackbond agent", () => {
       expect(output() + metrics).to.not.contain(secret);
   });
 
-  it("S11 S21: refuses wrong settings before it does anything, by their names", async function () {
+  it("refuses wrong settings before it does anything, by their names", async function () {
     const { env } = await place();
     const wrong: [Record<string, string>, string][] = [
       [{ RACKBOND_AGENT_INTERVAL_SEC: "0" }, "RACKBOND_AGENT_INTERVAL_SEC"],

@@ -124,7 +124,7 @@ describe("agent over a day with faults", () => {
   });
 
   for (const [gpu, fault] of FAULTS.entries())
-    it(`S10: counts the truth of ${fault.name}`, () => {
+    it(`counts the truth of ${fault.name}`, () => {
       const own = hours[gpu]!;
       const total = (pick: (hour: DeviceHour) => bigint) => Number(own.reduce((sum, hour) => sum + pick(hour), 0n));
       const sum = {

@@ -30,7 +30,7 @@ const PROGRAM = `
 `;
 
 describe("agent on a full disk", () => {
-  it("S02: refuses what the disk has no room for, keeps all it took and half of nothing, and goes on", async function () {
+  it("refuses what the disk has no room for, keeps all it took and half of nothing, and goes on", async function () {
     if (process.platform === "win32") this.skip();
     const folder = newFolder();
     const startMs = (AT + 1000) * 1000;

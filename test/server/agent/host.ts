@@ -77,7 +77,7 @@ describe("agent host", () => {
         expect(statSync(join(folder, file)).mode & 0o777).to.equal(0o600);
     });
 
-    it("S06: closes the hours of days off in order, one reading for each that was seen, chained", async () => {
+    it("closes the hours of days off in order, one reading for each that was seen, chained", async () => {
       const own = place();
       for (const hour of [0, 1, 30]) for (const at of [100, 300, 500]) await take(own.host, hour * 3600 + at);
       const signed = await own.restart().closeEpoch(EPOCH + 40n);
@@ -88,7 +88,7 @@ describe("agent host", () => {
       expect(await own.host.closeEpoch(EPOCH + 40n)).to.deep.equal([]);
     });
 
-    it("S06: what comes after its hour's reading is counted in the next, on every board it names, and as nothing else", async () => {
+    it("what comes after its hour's reading is counted in the next, on every board it names, and as nothing else", async () => {
       const own = place();
       for (const at of [3000, 3300, 3700]) await take(own.host, at);
       await own.host.closeEpoch(EPOCH);
@@ -126,7 +126,7 @@ describe("agent host", () => {
       expect(host.status()).to.include({ orphanCount: 2, byteCount: 0 });
     });
 
-    it("S10: of two values that one series has at one time the same one counts, whichever came first", async () => {
+    it("of two values that one series has at one time the same one counts, whichever came first", async () => {
       const values = await Promise.all(
         [
           [0, 1],
@@ -185,7 +185,7 @@ describe("agent host", () => {
       expect(journalOf(own.folder)).to.deep.equal([]);
     });
 
-    it("S01: when the readings cannot be written nothing is given out, and nothing is lost", async () => {
+    it("when the readings cannot be written nothing is given out, and nothing is lost", async () => {
       const own = place();
       for (const at of [3000, 3300, 3600]) await take(own.host, at);
       const spool = join(own.folder, "spool");
@@ -199,7 +199,7 @@ describe("agent host", () => {
   });
 
   describe("take", () => {
-    it("S10: refuses malformed text as a whole, a host that is not its, and a time that is none", async () => {
+    it("refuses malformed text as a whole, a host that is not its, and a time that is none", async () => {
       const { host } = place();
       const broken = await refusalOf(() => host.take("a", MS(1), `${scrapeOf({ energyMJ: 1n })}<html>\n`));
       expect(broken).to.deep.include({ code: "Exposition_Malformed" });
@@ -210,7 +210,7 @@ describe("agent host", () => {
       expect(await host.closeEpoch(EPOCH)).to.deep.equal([]);
     });
 
-    it("S02: refuses when the journal is full, keeps what it took, and takes again after the close", async () => {
+    it("refuses when the journal is full, keeps what it took, and takes again after the close", async () => {
       const own = place({ maxJournalBytes: 1000 });
       await take(own.host, 3300);
       await take(own.host, 3600);
@@ -220,7 +220,7 @@ describe("agent host", () => {
       await take(own.host, 4100);
     });
 
-    it("S02: a disk that is full refuses whole batches and leaves no half of one", async function () {
+    it("a disk that is full refuses whole batches and leaves no half of one", async function () {
       if (!existsSync("/dev/full")) this.skip();
       const own = place();
       await take(own.host, 3000);
@@ -237,7 +237,7 @@ describe("agent host", () => {
   });
 
   describe("after a crash", () => {
-    it("S01: a record that is half written is cut off, whole ones stay, and later ones go on", async () => {
+    it("a record that is half written is cut off, whole ones stay, and later ones go on", async () => {
       const own = place();
       for (const at of [3000, 3300]) await take(own.host, at);
       const [file] = journalOf(own.folder);
@@ -260,7 +260,7 @@ describe("agent host", () => {
       expect(readingOf(signed!).devices[0]!.energyEndMJ).to.equal(600_000n);
     });
 
-    it("S01: a close that died before its commit is done again; one that died after it is not", async () => {
+    it("a close that died before its commit is done again; one that died after it is not", async () => {
       const own = place();
       for (const at of [3000, 3300, 3600]) await take(own.host, at);
       const files = journalOf(own.folder).map((file) => [file, readFileSync(file)] as const);
@@ -298,7 +298,7 @@ describe("agent host", () => {
     }
   });
 
-  it("S01 S06 S10: any order, repetition and splitting of an hour's messages, over restarts, gives the same reading", async () => {
+  it("any order, repetition and splitting of an hour's messages, over restarts, gives the same reading", async () => {
     const scrape = fc.record({
       atSec: fc.integer({ min: 1, max: 4200 }),
       usedMJ: fc.bigInt(0n, 300_000n),

@@ -180,7 +180,7 @@ describe("a stock Prometheus server", function () {
     return readings.flatMap(({ devices }) => devices).find((device) => device.deviceId === deviceId)!;
   };
 
-  it("S10: is summed up board by board as its own samples say, traps and all", () => {
+  it("is summed up board by board as its own samples say, traps and all", () => {
     expect(readings).to.have.length(6);
     const all = lots.flat().flatMap(({ uuids }) => uuids);
     expect(sums.size).to.equal(all.length);
@@ -194,7 +194,7 @@ describe("a stock Prometheus server", function () {
     }
   });
 
-  it("S10: had the traps in it, and says what was dropped", () => {
+  it("had the traps in it, and says what was dropped", () => {
     const [h100, l40s, , t4] = lots[0]!;
     const [risen, restarted] = lots[1]!;
     const sumOf = (target: Target) => sums.get(target.uuids[0]!)!;

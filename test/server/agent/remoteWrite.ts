@@ -40,7 +40,7 @@ describe("remote write", () => {
       expect(uncompress(compressed(long), 200_000).equals(long)).to.equal(true);
     });
 
-    it("S08: refuses a bomb before anything is made, and one that lies about its length", async () => {
+    it("refuses a bomb before anything is made, and one that lies about its length", async () => {
       const bomb = compressed(Buffer.alloc(1_000_000));
       expect((await refusalOf(() => uncompress(bomb, 999_999))).code).to.equal("Snappy_TooLarge");
       const huge = Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0x0f, 0, 1]);
@@ -61,11 +61,11 @@ describe("remote write", () => {
       ["a copy longer than was said", [2, 0, 65, 1, 1]],
     ];
     for (const [what, bytes] of bad)
-      it(`S08: refuses ${what}`, async () => {
+      it(`refuses ${what}`, async () => {
         expect((await refusalOf(() => uncompress(Uint8Array.from(bytes), 1e6))).code).to.equal("Snappy_Malformed");
       });
 
-    it("S08: ends on any bytes, with bytes or a refusal", () => {
+    it("ends on any bytes, with bytes or a refusal", () => {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
           try {
@@ -108,7 +108,7 @@ describe("remote write", () => {
       expect(samples[0]).to.include({ uuid: "GPU-1", energyMJ: 5551899580n, powerMilliW: 68_244n });
     });
 
-    it("S10: counts what is not known, has ended or has no time, and hands on nothing of it", () => {
+    it("counts what is not known, has ended or has no time, and hands on nothing of it", () => {
       const written = read(
         series("DCGM_FI_DEV_GPU_UTIL", [
           [4294967295, AT],
@@ -163,7 +163,7 @@ describe("remote write", () => {
       expect(workload(unknown, true)).to.equal("");
     });
 
-    it("S08: is refused as a whole where it is no WriteRequest", async () => {
+    it("is refused as a whole where it is no WriteRequest", async () => {
       const good = writeRequest([series(ENERGY, [[1, AT]])]);
       const bad: Uint8Array[] = [
         good.subarray(0, 40),
@@ -233,7 +233,7 @@ describe("remote write", () => {
       expect([asFirst.code, asSecond.code]).to.deep.equal(Array(2).fill("RemoteWrite_OtherMessage"));
     });
 
-    it("S08: is no larger as text than it says: what does not count is left out, and the rest has a bound", () => {
+    it("is no larger as text than it says: what does not count is left out, and the rest has a bound", () => {
       const samples = Array.from({ length: 10_000 }, (_, n): [number, number] => [n, AT + n]);
       const idle = Array.from({ length: 60 }, (_, n): [string, string] => [`l${n}`, "x".repeat(4000)]);
       const { scrapes, counts } = read(series(ENERGY, samples, Object.fromEntries(idle)));
@@ -244,7 +244,7 @@ describe("remote write", () => {
       expect(long.counts.invalid).to.be.greaterThan(1000);
     });
 
-    it("S10: samples of hours that are closed count for nothing", () => {
+    it("samples of hours that are closed count for nothing", () => {
       const bytes = writeRequest([
         series(ENERGY, [
           [1, AT - 1],
@@ -256,7 +256,7 @@ describe("remote write", () => {
       expect(scrapes.map(({ atMilliSec }) => atMilliSec)).to.deep.equal([BigInt(AT)]);
     });
 
-    it("S08: ends on any bytes, and a message of empty series takes no room", () => {
+    it("ends on any bytes, and a message of empty series takes no room", () => {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
           for (const message of ["prometheus.WriteRequest", "io.prometheus.write.v2.Request"] as const) {
@@ -390,7 +390,7 @@ describe("remote write", () => {
       expect([receiver.unknownHostCount(), receiver.counts().unknownHost]).to.deep.equal([2, 3]);
     });
 
-    it("S08: answers 4xx to what can never be taken, so that Prometheus lets it go", async () => {
+    it("answers 4xx to what can never be taken, so that Prometheus lets it go", async () => {
       const receiver = await start();
       const { "content-encoding": _, ...plain } = headers;
       const rows: [number, Uint8Array, Record<string, string>][] = [
@@ -408,7 +408,7 @@ describe("remote write", () => {
       expect(receiver.counts()).to.include({ refusedRequests: rows.length, taken: 0 });
     });
 
-    it("S02: answers 503 with Retry-After while nothing can be kept, and counts nothing as taken", async () => {
+    it("answers 503 with Retry-After while nothing can be kept, and counts nothing as taken", async () => {
       const receiver = await start();
       fault = new Failure("Journal_Full", "the journal is full");
       const answer = await write(receiver, good());

@@ -81,7 +81,7 @@ describe("running agent", () => {
     for (const close of closing.splice(0).reverse()) await close();
   });
 
-  it("S01: killed at any moment, every epoch arrives once, signed once, and the energies are the counters'", async function () {
+  it("killed at any moment, every epoch arrives once, signed once, and the energies are the counters'", async function () {
     const folder = newFolder();
     const [startMs, originMs, rate] = [Date.now(), AT * 1000 + 1_000_000, 5_000];
     const clock = { nowMs: () => Math.floor(originMs + (Date.now() - startMs) * rate) };
@@ -162,7 +162,7 @@ describe("running agent", () => {
     expect((await fetch(`${running.metricsUrl}/metrics`, { method: "POST" })).status).to.equal(405);
   });
 
-  it("S07: a clock that goes back is waited out and counted: no energy twice; one far ahead of the oracles closes nothing", async () => {
+  it("a clock that goes back is waited out and counted: no energy twice; one far ahead of the oracles closes nothing", async () => {
     const clock = clockAt(AT * 1000 + 1, 5_000);
     const exporter = await exporterAt(clockAt(AT * 1000 + 1, 5_000)); // whose counters go on
     const oracle = await oracleAt(clock);
@@ -187,7 +187,7 @@ describe("running agent", () => {
     expect(readdirSync(join(other.folder, "journal"))).to.not.deep.equal([]);
   });
 
-  it("S08 S11: takes nothing from an exporter that redirects, is endless or is not one, and goes on", async () => {
+  it("takes nothing from an exporter that redirects, is endless or is not one, and goes on", async () => {
     const clock = clockAt(AT * 1000 + 1, 1000);
     let mode = "redirect";
     const target = await serve((_, response) => response.end(exporterText(clock.nowMs())));

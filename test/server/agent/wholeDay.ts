@@ -210,7 +210,7 @@ describe("a day with every fault", function () {
   });
 
   for (const [gpu, { name, flag = 0 }] of BOARDS.entries())
-    it(`S10: has the true energy and times of ${name}`, () => {
+    it(`has the true energy and times of ${name}`, () => {
       const hours = readings.flatMap(({ devices }) => devices.filter(({ deviceIndex }) => deviceIndex === gpu));
       const total = (valueOf: (hour: Reading["devices"][number]) => bigint) =>
         Number(hours.reduce((sum, hour) => sum + valueOf(hour), 0n));

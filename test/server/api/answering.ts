@@ -59,7 +59,7 @@ describe("answers", () => {
       expect(at.askedCount).to.equal(3);
     });
 
-    it("S15: change with a re-organisation, though the block's number is the same", async () => {
+    it("change with a re-organisation, though the block's number is the same", async () => {
       const { app, at } = await build();
       const first = await app.inject("/v1/lots");
       at.block = block(1n, "1");
@@ -153,7 +153,7 @@ describe("answers", () => {
   });
 
   describe("that are streams", () => {
-    it("S08: reach who reads them, however slowly another reads the same", async () => {
+    it("reach who reads them, however slowly another reads the same", async () => {
       const piece = Buffer.alloc(1 << 20, "a line\n");
       const pieces = Array.from({ length: 32 }, () => piece); // more than sockets hold
       const plain = () => Readable.from(pieces);
@@ -210,7 +210,7 @@ describe("answers", () => {
       expect((await app.inject("/v1/lots?limit=2")).json()).to.have.property("next", "2");
     });
 
-    it("S12: quote what a spreadsheet would run", () => {
+    it("quote what a spreadsheet would run", () => {
       const schema = Type.Object({ text: Type.String(), part: orNull(Type.Object({ n: Type.Integer() })) });
       const csv = (text: string) => csvOf(schema, [{ text, part: null }]);
       expect(csv("a")).to.equal("text,part.n\r\na,\r\n");

@@ -187,7 +187,7 @@ describe("api", () => {
       expect((await down.inject("/health")).statusCode).to.equal(200);
     });
 
-    it("S21: refuses every parameter that has another form, coercing none", async () => {
+    it("refuses every parameter that has another form, coercing none", async () => {
       const lists = [
         "/v1/lots?",
         "/v1/leases?",
@@ -240,7 +240,7 @@ describe("api", () => {
       expect(await refusal(`/v1/epochs/1/devices/${HASH.toUpperCase()}/proof`)).to.equal("400 Request_Invalid");
     });
 
-    it("S12: takes hostile text for what it is", async () => {
+    it("takes hostile text for what it is", async () => {
       for (const text of ["' or 1=1 --", "../../etc/passwd", "<script>", "%00", "\r\nx: y", "%2e%2e%2f", "${7*7}"]) {
         const answer = await app.inject(`/v1/lots/${encodeURIComponent(text)}`);
         expect(answer.statusCode, text).to.equal(400);
@@ -279,7 +279,7 @@ describe("api", () => {
       }
     });
 
-    it("S08: refuses what is too large, encoded or of another type, and all where no readings are kept", async () => {
+    it("refuses what is too large, encoded or of another type, and all where no readings are kept", async () => {
       const on = await build({ readings: intakeOf("inserted") });
       const text = JSON.stringify(signedReading);
       const bad: [string, InjectOptions, string][] = [

@@ -41,7 +41,7 @@ const sixes: unknown = new Proxy(() => undefined, {
 
 const problem = Compile(ProblemSchema);
 
-describe("S12: whatever is asked of the API", () => {
+describe("whatever is asked of the API", () => {
   const apps: Api[] = [];
   let folder: string;
   let store: Store;
@@ -135,7 +135,7 @@ describe("S12: whatever is asked of the API", () => {
     await fuzz(await build({ ...sources, readings, vaultOutlook, rolesOf: () => Promise.resolve(["auditor"]) }));
   });
 
-  it("S08: is refused as bytes that are no HTTP, or half of it, and the next one is served", async () => {
+  it("is refused as bytes that are no HTTP, or half of it, and the next one is served", async () => {
     const app = await build(sampleSources());
     await app.listen({ host: "127.0.0.1", port: 0 });
     const { port } = app.server.address() as AddressInfo;

@@ -24,7 +24,7 @@ describe("api limits", () => {
 
   after(() => Promise.all(apps.map((app) => app.close())));
 
-  it("S08: counts requests by address; /health is always answered", async () => {
+  it("counts requests by address; /health is always answered", async () => {
     const few = await build({}, { requestsPerMinute: "3" });
     for (let count = 0; count < 3; count++) expect((await few.inject("/v1/lots")).statusCode).to.equal(200);
     expect(await refusalOf(few, "/v1/lots")).to.equal("429 Request_TooMany");
@@ -33,7 +33,7 @@ describe("api limits", () => {
     expect((await few.inject("/health")).statusCode).to.equal(200);
   });
 
-  it("S08: refuses work while the event loop is behind; /health is still answered", async () => {
+  it("refuses work while the event loop is behind; /health is still answered", async () => {
     const busy = await build({}, { maxEventLoopDelayMs: "10" });
     const until = performance.now() + 1200; // delays are sampled once a second
     while (performance.now() < until) {
@@ -46,7 +46,7 @@ describe("api limits", () => {
     expect((await busy.inject("/health")).statusCode).to.equal(200);
   });
 
-  it("S08: believes X-Forwarded-For only behind the proxies it was told of", async () => {
+  it("believes X-Forwarded-For only behind the proxies it was told of", async () => {
     for (const [proxyCount, status] of [
       ["0", 429],
       ["1", 200],
@@ -58,7 +58,7 @@ describe("api limits", () => {
     }
   });
 
-  it("S08: stops within seconds although a connection asks for nothing and another reads nothing", async () => {
+  it("stops within seconds although a connection asks for nothing and another reads nothing", async () => {
     const plain = () => Readable.from(Array.from({ length: 32 }, () => Buffer.alloc(1 << 20))); // more than sockets hold
     const on = await build({ file: () => Promise.resolve({ storedByteCount: 1, stored: plain, plain }) });
     await on.listen({ host: "127.0.0.1", port: 0 });
@@ -76,7 +76,7 @@ describe("api limits", () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it("S08: answers addresses and bytes that no route sees with problems too", async () => {
+  it("answers addresses and bytes that no route sees with problems too", async () => {
     const on = await build();
     expect(await refusalOf(on, "/v1/lots/%zz")).to.equal("400 Request_Malformed");
     expect(await refusalOf(on, `/v1/lots/${"1".repeat(200)}`)).to.equal("414 Request_TooLong");
@@ -94,7 +94,7 @@ describe("api limits", () => {
     );
   });
 
-  it("S13: tells the client nothing of a failure, and the log no secret", async () => {
+  it("tells the client nothing of a failure, and the log no secret", async () => {
     log.length = 0;
     const broken = await build({
       summary: () => Promise.reject(new Error("connect postgres://rackbond:pass-word@db:5432/x failed")),

@@ -97,7 +97,7 @@ describe("session", () => {
     expect(await refusalOf(contract, bad)).to.equal("401 Session_BadSignature");
   });
 
-  it("S12: refuses a challenge of another account, place, chain or program, an old one, and one twice", async () => {
+  it("refuses a challenge of another account, place, chain or program, an old one, and one twice", async () => {
     const open = async (on: Api, message: string, signer = wallet, headers: Headers = {}) =>
       await refusalOf(on, post("/v1/session", { message, signature: await signer.signMessage(message) }, headers));
     const { message } = await challenge(app);
@@ -120,7 +120,7 @@ describe("session", () => {
     expect(await open(app, fresh.message)).to.equal("422 Session_ChallengeUsed");
   });
 
-  it("S12: after a restart with the same secret takes its sessions, and no challenge that may have been used before", async () => {
+  it("after a restart with the same secret takes its sessions, and no challenge that may have been used before", async () => {
     const folder = mkdtempSync(join(tmpdir(), "rackbond-session-"));
     try {
       const sessionKeyFile = join(folder, "key");
@@ -137,7 +137,7 @@ describe("session", () => {
     }
   });
 
-  it("S12: refuses a session that was signed out, after a restart and in another process too, and no other", async () => {
+  it("refuses a session that was signed out, after a restart and in another process too, and no other", async () => {
     const folder = mkdtempSync(join(tmpdir(), "rackbond-session-"));
     try {
       const sessionKeyFile = join(folder, "key");
@@ -164,7 +164,7 @@ describe("session", () => {
     }
   });
 
-  it("S12: gives no challenge to a site that passes requests on, unless it is told to be there", async () => {
+  it("gives no challenge to a site that passes requests on, unless it is told to be there", async () => {
     const foreign = post("/v1/session/challenge", { address: wallet.address }, { host: "rackb0nd.example" });
     expect(await refusalOf(app, foreign)).to.equal("422 Session_OtherHost");
     const named = await build({}, { publicUrl: "https://rackbond.example" });
@@ -176,7 +176,7 @@ describe("session", () => {
     expect(answer.headers["set-cookie"]).to.match(/; Secure/);
   });
 
-  it("S12: takes no cookie that is changed, of another program, or past its end", async () => {
+  it("takes no cookie that is changed, of another program, or past its end", async () => {
     const { cookie } = await signIn(app);
     expect((await viewerOf(app, cookie))?.address).to.equal(wallet.address);
     expect(await viewerOf(app, cookie.replace(wallet.address, other.address))).to.equal(null);

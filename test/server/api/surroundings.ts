@@ -65,7 +65,7 @@ describe("around the API's routes", () => {
       expect(gunzipSync(file.rawPayload).toString()).to.match(/^export const text/);
     });
 
-    it("S12: gives no file that is outside of its folder, and problems where the API was meant", async () => {
+    it("gives no file that is outside of its folder, and problems where the API was meant", async () => {
       writeFileSync(join(folder, "..", "outside.txt"), "outside");
       const app = await build();
       for (const url of [
@@ -96,7 +96,7 @@ describe("around the API's routes", () => {
   });
 
   describe("other sites", () => {
-    it("S12: may read what is public where that is set, and nothing otherwise", async () => {
+    it("may read what is public where that is set, and nothing otherwise", async () => {
       const origin = "https://other.example";
       const from = async (app: Api, method: "GET" | "OPTIONS" = "GET") =>
         (
@@ -254,7 +254,7 @@ describe("around the API's routes", () => {
       await app.close();
     });
 
-    it("S15: tells who saw a block that the chain has left to read all again", async () => {
+    it("tells who saw a block that the chain has left to read all again", async () => {
       const { chain, open, app } = await stream();
       const client = await open();
       await until(client, "event: head");
@@ -317,7 +317,7 @@ describe("around the API's routes", () => {
       await app.close();
     });
 
-    it("S08: takes no more clients than are set, and forgets those that went", async () => {
+    it("takes no more clients than are set, and forgets those that went", async () => {
       const { open } = await stream({ maxStreams: "10" });
       const one = await open(); // a tenth of ten
       expect((await open()).status).to.equal(503);
@@ -330,7 +330,7 @@ describe("around the API's routes", () => {
       expect(status).to.equal(200);
     });
 
-    it("S08: counts clients from when they ask, and forgets those that left before they were answered", async () => {
+    it("counts clients from when they ask, and forgets those that left before they were answered", async () => {
       const { promise: answered, resolve: answer } = Promise.withResolvers<undefined>();
       let askedCount = 0;
       const head = async () => {

@@ -165,7 +165,7 @@ describe("tables for people", () => {
     expect(detail).to.include(`more than ${MAX_ROW_COUNT} rows`).and.include("operator, siteId").and.include("csv");
   });
 
-  it("S12: keep texts as texts, whatever is in them", async () => {
+  it("keep texts as texts, whatever is in them", async () => {
     const names = [
       '=HYPERLINK("http://x","y")',
       "+1",

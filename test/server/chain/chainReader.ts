@@ -111,7 +111,7 @@ describe("a stranger's reading of the chain", () => {
     expect(asked.filter((method) => method === "eth_getLogs")).to.have.length(6);
   });
 
-  it("S04: asks for less when the node finds a range too large", async () => {
+  it("asks for less when the node finds a range too large", async () => {
     answer = (method, params, truth) => {
       const { fromBlock, toBlock } = (params[0] ?? {}) as { fromBlock?: string; toBlock?: string };
       const isLarge = method === "eth_getLogs" && fromBlock !== undefined && Number(toBlock) > Number(fromBlock);
@@ -120,7 +120,7 @@ describe("a stranger's reading of the chain", () => {
     expect(await read()).to.have.length(2);
   });
 
-  it("S04: tells a node that lies about its chain, its logs or its blocks", async () => {
+  it("tells a node that lies about its chain, its logs or its blocks", async () => {
     const onLogs =
       (change: (log: ReturnType<typeof halted>) => object) => (method: string, _: unknown[], truth: () => unknown) =>
         method === "eth_getLogs" ? (truth() as ReturnType<typeof halted>[]).map(change) : truth();
@@ -150,7 +150,7 @@ describe("a stranger's reading of the chain", () => {
     }
   });
 
-  it("S03: begins anew when the chain moved while it read, and gives up when it never stands still", async () => {
+  it("begins anew when the chain moved while it read, and gives up when it never stands still", async () => {
     let moves = 1;
     let seen = 0;
     answer = (method, params, truth) => {

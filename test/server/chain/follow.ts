@@ -118,7 +118,7 @@ describe("follower", () => {
       );
     });
 
-    it("S16: reads the same in ranges of any size", async () => {
+    it("reads the same in ranges of any size", async () => {
       const whole = await rebuilt();
       expect(await rebuilt(7)).to.deep.equal(whole);
       expect(await rebuilt(1)).to.deep.equal(whole);
@@ -161,7 +161,7 @@ describe("follower", () => {
       for (const grown of [-1, 0, 2]) {
         const length = depth + grown;
         if (length < 0) continue;
-        it(`S03: ${depth} blocks replaced by ${length}`, async () => {
+        it(`${depth} blocks replaced by ${length}`, async () => {
           await follower().catchUp();
           const common = await sites();
           const snapshot = (await world.provider.send("evm_snapshot", [])) as string;
@@ -180,7 +180,7 @@ describe("follower", () => {
       }
     }
 
-    it("S03: a branch that is left while its range is read leaves nothing behind", async () => {
+    it("a branch that is left while its range is read leaves nothing behind", async () => {
       await follower().catchUp();
       const common = await sites();
       const snapshot = (await world.provider.send("evm_snapshot", [])) as string;
@@ -287,11 +287,11 @@ describe("follower", () => {
       await registerSite("true");
     });
 
-    it("S04: is refused for another chain id", async () => {
+    it("is refused for another chain id", async () => {
       expect(await refusal(lying({ eth_chainId: () => Promise.resolve("0x1") }))).to.equal("Chain_WrongId");
     });
 
-    it("S04: is refused for a log of a contract or a block that was not asked for", async () => {
+    it("is refused for a log of a contract or a block that was not asked for", async () => {
       const changed = (change: object) =>
         lying({ eth_getLogs: async (_, truth) => ((await truth()) as object[]).map((log) => ({ ...log, ...change })) });
       expect(await refusal(changed({ address: world.deployment.addresses.asset }))).to.equal("Follow_StrayLog");
@@ -301,14 +301,14 @@ describe("follower", () => {
       expect(await refusal(changed({ blockHash: `0x${"22".repeat(32)}` }))).to.equal("Follow_ChainMoves");
     });
 
-    it("S04: is refused when it has none of the blocks kept, and nothing is forgotten", async () => {
+    it("is refused when it has none of the blocks kept, and nothing is forgotten", async () => {
       const provider = lying({
         eth_getBlockByNumber: async (_, truth) => ({ ...((await truth()) as object), hash: `0x${"33".repeat(32)}` }),
       });
       expect(await refusal(provider)).to.equal("Follow_OtherChain");
     });
 
-    it("S04: is asked again after an error, and nothing was lost", async () => {
+    it("is asked again after an error, and nothing was lost", async () => {
       let failCount = 1;
       const provider = lying({
         eth_getLogs: (_, truth) => (failCount-- > 0 ? Promise.reject(new Error("timeout")) : truth()),

@@ -20,7 +20,7 @@ const addresses = Object.fromEntries(
   SYSTEM_CONTRACTS.map((name, place) => [name, `0x${(place + 1).toString(16).padStart(2, "0").repeat(20)}`]),
 ) as Deployment["addresses"];
 
-describe("S22: the follower behind a public service", () => {
+describe("the follower behind a public service", () => {
   let folder: string;
   let store: Store;
   let chain: SimulatedChain;

@@ -28,7 +28,7 @@ const LIMITS: Record<string, Reply> = {
   },
 };
 
-describe("S22: a service's limit of requests", () => {
+describe("a service's limit of requests", () => {
   let chain: SimulatedChain;
   let service: RpcService;
   let provider: SwitchingProvider;
@@ -126,7 +126,7 @@ describe("S22: a service's limit of requests", () => {
   });
 });
 
-describe("S22: how often the chain is asked", () => {
+describe("how often the chain is asked", () => {
   const providerOf = (blockSec: number | undefined) => ({
     getBlock: (tag: number | "latest") => {
       if (blockSec === undefined) return Promise.reject(new Error("no answer"));

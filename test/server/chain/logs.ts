@@ -13,7 +13,7 @@ const REGISTRY = `0x${"11".repeat(20)}`;
 const OTHER = `0x${"22".repeat(20)}`;
 const OLD_COUNT = 3_000;
 
-describe("S22: events from a service as they are", () => {
+describe("events from a service as they are", () => {
   let chain: SimulatedChain;
   let service: RpcService;
   let provider: JsonRpcProvider;

@@ -135,7 +135,7 @@ describe("rebuild", () => {
     expect(await rebuilt()).to.include({ missingCount: 0, strayCount: 0, wrongSumCount: 0 });
   });
 
-  it("S03: after a branch was left the live read model is the one that the other branch alone makes", async () => {
+  it("after a branch was left the live read model is the one that the other branch alone makes", async () => {
     const { investors, saver, operator, admin } = world.cast;
     const [borrower] = investors;
     const { markets } = world.deployment.addresses;

@@ -29,7 +29,7 @@ interface Fake {
   askedCount: number;
 }
 
-describe("S04: several JSON-RPC services", () => {
+describe("several JSON-RPC services", () => {
   const servers: Server[] = [];
   let fakes: Fake[];
   let provider: JsonRpcProvider | undefined;
@@ -214,7 +214,7 @@ describe("S04: several JSON-RPC services", () => {
     expect(`${failure.message} ${failure.stack}`).not.to.contain(KEY);
   });
 
-  it("S13: no failure of a single service holds the address's key", async () => {
+  it("no failure of a single service holds the address's key", async () => {
     await connect(1);
     for (const fault of Object.values(faults)) {
       fakes[0]!.fault = fault;

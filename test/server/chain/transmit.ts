@@ -103,7 +103,7 @@ describe("transmitter", function () {
     });
   });
 
-  describe("S01: killed", () => {
+  describe("killed", () => {
     it("after it was queued: it is sent once", async () => {
       await queue(mint("k", 11n));
       await stage.startTransmitter().resume();
@@ -145,7 +145,7 @@ describe("transmitter", function () {
     });
   });
 
-  describe("S03: the block is gone", () => {
+  describe("the block is gone", () => {
     it("of one that was mined: it is sent again, once, by who asks for it", async () => {
       const transmitter = stage.startTransmitter();
       const snapshot = (await stage.provider.send("evm_snapshot", [])) as string;
@@ -207,7 +207,7 @@ describe("transmitter", function () {
     });
   });
 
-  describe("S04: connectChain", () => {
+  describe("connectChain", () => {
     it("refuses a chain with another id", async () => {
       const refusal = await refusalOf(() => connectChain(stage.chain.url, 1));
       const { url } = stage.chain;

@@ -11,7 +11,7 @@ describe("transmitter's effect", function () {
   const bench = transmitBench();
   const { rpc, item, start, mint, minted, queue, until, wallet } = bench;
 
-  describe("S03: a re-org", () => {
+  describe("a re-org", () => {
     for (const depth of [1, 3, 12])
       it(`of ${depth} blocks across our transactions: each has its effect once, and is done when it is deep`, async () => {
         const transmitter = start({ confirmationCount: 4 });
@@ -74,7 +74,7 @@ describe("transmitter's effect", function () {
       await sent.wait();
     };
 
-    it("S03: what another brought and a re-org took is sent, once it is asked for again", async () => {
+    it("what another brought and a re-org took is sent, once it is asked for again", async () => {
       let isEffective = true;
       const transmitter = start({ isEffective: () => Promise.resolve(isEffective) });
       expect((await refusalOf(() => transmitter.transmit(gift("k")))).code).to.equal("Outbox_DoneElsewhere");
@@ -86,7 +86,7 @@ describe("transmitter's effect", function () {
       expect((await item("k")).status).to.equal("done");
     });
 
-    it("S03: what another brought is done when that is as deep as our own would have to be, and sent if it goes", async () => {
+    it("what another brought is done when that is as deep as our own would have to be, and sent if it goes", async () => {
       let shownAt = await bench.stage().provider.getBlockNumber();
       const isEffective = (_: Outgoing, blockNumber: number) => Promise.resolve(blockNumber >= shownAt);
       const transmitter = start({ confirmationCount: 3, isEffective, waitMs: 0 });
@@ -105,7 +105,7 @@ describe("transmitter's effect", function () {
       expect(await minted()).to.equal(7n);
     });
 
-    it("S05: a revert without a word is a refusal too", async () => {
+    it("a revert without a word is a refusal too", async () => {
       const silent = { ...refused("silent"), data: "0x5e9e5e9e" };
       expect((await refusalOf(() => start().transmit(silent))).code).to.equal("Outbox_Refused");
     });
@@ -132,7 +132,7 @@ describe("transmitter's effect", function () {
       expect(await minted()).to.equal(0n);
     });
 
-    it("S01: killed before or after any step, the next run brings each call once", async () => {
+    it("killed before or after any step, the next run brings each call once", async () => {
       let isWhole = false;
       let at = 0;
       for (; !isWhole; at++) {
@@ -174,7 +174,7 @@ describe("transmitter's effect", function () {
     });
   });
 
-  describe("S19: two processes with one key", () => {
+  describe("two processes with one key", () => {
     it("one leads, the other idles, gets its answers, and takes over when the first is gone", async () => {
       const [first, second] = [start(), start()];
       first.start(5);

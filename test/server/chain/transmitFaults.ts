@@ -11,7 +11,7 @@ describe("transmitter under faults", function () {
   const bench = transmitBench();
   const { rpc, item, start, mint, minted, versions, queue, until, wallet } = bench;
 
-  describe("S05: fees", () => {
+  describe("fees", () => {
     it("of a transaction that is not mined rise by a tenth or more, both, under one nonce, until it is", async () => {
       await rpc("evm_setAutomine", false);
       const transmitter = start({ bumpAfterMs: 30 });
@@ -125,7 +125,7 @@ describe("transmitter under faults", function () {
     });
   });
 
-  it("S05: what the pool forgot is sent again, the same bytes", async () => {
+  it("what the pool forgot is sent again, the same bytes", async () => {
     await rpc("evm_setAutomine", false);
     const transmitter = start();
     await queue(mint("k", 5n));
@@ -139,7 +139,7 @@ describe("transmitter under faults", function () {
     expect(await item("k")).to.deep.include({ status: "done", txHash, attemptCount: 1 });
   });
 
-  it("S05: a nonce that is nobody's is filled, so that what waits behind it goes on", async () => {
+  it("a nonce that is nobody's is filled, so that what waits behind it goes on", async () => {
     await rpc("evm_setAutomine", false);
     const nonce = await wallet().getNonce();
     await queue(mint("k", 5n));
@@ -165,7 +165,7 @@ describe("transmitter under faults", function () {
     expect(await wallet().getNonce()).to.equal(nonce + 3);
   });
 
-  it("S05: a transaction from outside that took the nonce counts once it is deep; then ours goes under the next", async () => {
+  it("a transaction from outside that took the nonce counts once it is deep; then ours goes under the next", async () => {
     await rpc("evm_setAutomine", false);
     const transmitter = start({ confirmationCount: 3 });
     await queue(mint("k", 5n));

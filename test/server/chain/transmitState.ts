@@ -6,7 +6,7 @@ import { HOLDER, STABLE, transmitBench } from "./transmitBench.ts";
 
 const MISSING = "missing trie node 5b3d (path ) state 0x5b3d is not available, not found";
 
-describe("S22: transmitter before a full node, which lacks old states", function () {
+describe("transmitter before a full node, which lacks old states", function () {
   const bench = transmitBench();
   const { rpc, item, start, mint, minted, queue, until, wallet } = bench;
 
@@ -88,7 +88,7 @@ describe("S22: transmitter before a full node, which lacks old states", function
   });
 });
 
-describe("S22: what makes a block final", () => {
+describe("what makes a block final", () => {
   const chain = (final: Record<string, unknown>) => ({
     send: (_: string, [tag]: [string]) =>
       tag in final ? Promise.resolve(final[tag]) : Promise.reject(Object.assign(new Error("no tag"), { error: {} })),

@@ -206,7 +206,7 @@ describe("rackbond attest", function () {
     expect([alone.code, alone.stderr.includes("Audit_NoFile")], alone.stderr).to.deep.equal([1, true]);
   });
 
-  it("M31: names a lot that only claims the boards, and refuses them once an auditor has attested them there", async () => {
+  it("names a lot that only claims the boards, and refuses them once an auditor has attested them there", async () => {
     const { siteId, modelId, gpuCount, costAssets, commissionedAt, identityRoot } =
       await stage.contracts.registry.lot(LOT_ID);
     const operator = stage.world.cast.operator.connect(stage.contracts.registry.runner!.provider);
@@ -224,7 +224,7 @@ describe("rackbond attest", function () {
     expect([code, stderr.includes("Attestation_OtherLot")], stderr).to.deep.equal([1, true]);
   });
 
-  it("S11: fetches the keys from no private network unless it is allowed", async () => {
+  it("fetches the keys from no private network unless it is allowed", async () => {
     const server = createServer((_, response) => response.end(JSON.stringify(service.jwks)));
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     try {

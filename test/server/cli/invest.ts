@@ -149,7 +149,7 @@ describe("rackbond invest", function () {
     expect([borrowShares, collateralShares]).to.deep.equal([0n, 0n]);
   });
 
-  it("M21: what cannot be ends with 1 and why, what is wrongly asked with 2; nothing is sent", async () => {
+  it("what cannot be ends with 1 and why, what is wrongly asked with 2; nothing is sent", async () => {
     const nonce = await stage.provider.getTransactionCount(investor.address);
     const refused = await run("npm run rackbond -- invest borrow --amount 1000000");
     expect([refused.code, refused.out], refused.said).to.deep.equal([1, ""]);
@@ -195,7 +195,7 @@ describe("rackbond invest", function () {
     expect(out).to.match(/shares: \d+\.\d+/);
   });
 
-  it("M31: an order to buy is signed for the principal repaid so far, one to sell for any", async () => {
+  it("an order to buy is signed for the principal repaid so far, one to sell for any", async () => {
     const { contracts, provider, folder } = stage;
     const { addresses, facilities } = stage.world.deployment;
     const facility = contracts.facility(facilities[0]!.address);

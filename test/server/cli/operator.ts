@@ -149,7 +149,7 @@ describe("rackbond operator", () => {
     expect(await operator.getNonce()).to.equal(nonce);
   });
 
-  it("S05: offers no more for gas than RACKBOND_MAX_FEE_GWEI, and sends nothing where the chain asks more", async () => {
+  it("offers no more for gas than RACKBOND_MAX_FEE_GWEI, and sends nothing where the chain asks more", async () => {
     const baseFee = async (wei: bigint) => {
       await provider.send("hardhat_setNextBlockBaseFeePerGas", [`0x${wei.toString(16)}`]);
       await provider.send("evm_mine", []);
@@ -184,7 +184,7 @@ describe("rackbond operator", () => {
     expect(await operator.getNonce()).to.equal(nonce);
   });
 
-  it("ends with 2 where it is used wrongly, S13: and takes no key from the command line", async () => {
+  it("ends with 2 where it is used wrongly, and takes no key from the command line", async () => {
     expect((await run("register")).code).to.equal(2);
     expect((await register(list("fleet.csv", listText(1)), "--site", "x")).code).to.equal(2);
     const { code, said } = await register("fleet.csv", "--gas-key", `plain:0x${"11".repeat(32)}`);
@@ -348,7 +348,7 @@ describe("rackbond operator", () => {
 
     for (const when of ["before", "after"] as const) {
       for (const atCount of [1, 2, 3, 4]) {
-        it(`S01: killed ${when} transaction ${atCount} of 4 left, the next run makes each host and the lot once`, async () => {
+        it(`killed ${when} transaction ${atCount} of 4 left, the next run makes each host and the lot once`, async () => {
           const nonce = await operator.getNonce();
           const first = open(dying(atCount, when));
           try {
@@ -369,7 +369,7 @@ describe("rackbond operator", () => {
       }
     }
 
-    it("S05: a transaction in no block is sent again under its nonce, at fees at least 10 % higher", async () => {
+    it("a transaction in no block is sent again under its nonce, at fees at least 10 % higher", async () => {
       await provider.send("evm_setAutomine", [false]);
       try {
         const sender = open(provider, { bumpAfterMs: 300 });
@@ -396,7 +396,7 @@ describe("rackbond operator", () => {
       }
     });
 
-    it("S19: refuses a second process at work, and takes over the lock of one that is gone", () => {
+    it("refuses a second process at work, and takes over the lock of one that is gone", () => {
       const sender = open();
       expect(() => open()).to.throw(`in use by process ${process.pid}`);
       sender.close();

@@ -117,7 +117,7 @@ describe("operator: the list of devices", () => {
     ]);
   });
 
-  it("E13: finds every fault of a list in one go, by line", async () => {
+  it("finds every fault of a list in one go, by line", async () => {
     const rows = [
       `ABC-001,one,${ONE}`,
       `abc-001,one,${ONE}`, // 3: the same board in small letters
@@ -149,7 +149,7 @@ describe("operator: the list of devices", () => {
     ]);
   });
 
-  it("S08: keeps as many faults as it is told, and counts the rest", async () => {
+  it("keeps as many faults as it is told, and counts the rest", async () => {
     const rows = Array.from({ length: 5000 }, () => `ABC-001,one,${ONE}`);
     const list = await read(["serial,hostname,node_point", ...rows].join("\n"), 10);
     expect(list.faults).to.have.length(10);
@@ -175,7 +175,7 @@ describe("operator: the list of devices", () => {
     ["an open quote", `serial,hostname,node_point\n"ABC-001,one,${ONE}\n`, "DeviceList_NotCsv"],
     ["an endless line", `serial,hostname,node_point\n${"A".repeat(70_000)},one,${ONE}\n`, "DeviceList_NotCsv"],
   ] as const) {
-    it(`S08: refuses ${what}`, async () => {
+    it(`refuses ${what}`, async () => {
       const [first] = await faultsOf(text);
       expect(first).to.contain(fault);
     });

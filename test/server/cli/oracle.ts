@@ -24,7 +24,7 @@ describe("rackbond oracle", function () {
   });
   after(() => world.stop());
 
-  it("S05: offers no more for gas than RACKBOND_MAX_FEE_GWEI, and more of it after RACKBOND_BUMP_AFTER_SEC", async () => {
+  it("offers no more for gas than RACKBOND_MAX_FEE_GWEI, and more of it after RACKBOND_BUMP_AFTER_SEC", async () => {
     const { provider, cast, deployment, folder } = world;
     const sender = cast.transmitter.address.toLowerCase() as Hex;
     const to = deployment.addresses.asset;

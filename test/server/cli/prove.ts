@@ -67,7 +67,7 @@ describe("rackbond prove", () => {
     expect([code, stdout]).to.deep.equal([0, "2 reports, 0 faults, 0 not checked\n"]);
   });
 
-  it("E04: tries the proof of two reports, sends it once, and knows it afterwards", async () => {
+  it("tries the proof of two reports, sends it once, and knows it afterwards", async () => {
     const file = join(world.folder, "input.hex");
     writeFileSync(file, `${await second()}\n`);
     const says = `two reports of epoch ${epoch}, both signed by oracles `;

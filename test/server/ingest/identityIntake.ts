@@ -108,7 +108,7 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
     expect(await parseIdentities(files.open("identities", largeRoot))).to.have.length(3_000);
   });
 
-  it("S08: takes nothing of a root that no lot has, whatever its size, and keeps nothing that is not the root's", async () => {
+  it("takes nothing of a root that no lot has, whatever its size, and keeps nothing that is not the root's", async () => {
     expect(await put(keccakText("nobody's"), textOf(devices("MANY", 50_000)))).to.equal("404 Lot_Unknown");
     const cases: [string, string][] = [
       ["", "422 Identities_None"],
@@ -131,7 +131,7 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
     expect(kept()).to.deep.equal([]);
   });
 
-  it("S09: keeps nothing of what is broken off, and takes two at once of an address", async () => {
+  it("keeps nothing of what is broken off, and takes two at once of an address", async () => {
     const sink = openIdentityIntake({ db: store.db, files, minFreeBytes: 0 });
     const breaks: (() => void)[] = [];
     const begun = [0, 1].map((place) => {

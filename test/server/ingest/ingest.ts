@@ -56,7 +56,7 @@ describe("ingest", () => {
         expect(readingJson(readingOfBody(rows[1]!.body))).to.deep.equal(bench.signed(2).reading);
       });
 
-    it("S06: known readings change nothing, and a second one of an hour is kept as evidence", async () => {
+    it("known readings change nothing, and a second one of an hour is kept as evidence", async () => {
       await takeLines(ingest, [bench.line(0), bench.line(1)]);
       const other = bench.line(1, EPOCH, undefined, { itEnergyStartMJ: "0", itEnergyEndMJ: "3800000000" });
       expect(outcomesOf(await takeLines(ingest, [bench.line(0), other]))).to.deep.equal(["duplicate", "equivocation"]);
@@ -76,7 +76,7 @@ describe("ingest", () => {
       ["more readings than a batch has", "lines", "{}\n".repeat(5_001), "Batch_TooMany"],
     ];
     for (const [what, form, text, code] of wholes)
-      it(`S08: refuses ${what} as a whole`, async () => {
+      it(`refuses ${what} as a whole`, async () => {
         expect(await codeOfFailure(() => ingest.take(Buffer.from(text), form, HOME))).to.equal(code);
       });
   });
@@ -90,51 +90,51 @@ describe("ingest", () => {
     type Reading = { epoch: unknown; nodeId: unknown; devices: Record<string, unknown>[] };
     const field = (edit: (reading: Reading) => void) => change((signed) => edit(signed["reading"]!));
     const rows: [string, string, () => string][] = [
-      ["S08: no JSON", "Reading_NotJson", () => "\u0000\u0001{["],
-      ["S08: bytes of no text", "Reading_NotJson", () => "\ud800"],
-      ["S08: a number", "Reading_Malformed", () => "17"],
-      ["S08: nested a hundred thousand deep", "Reading_Malformed", () => "[".repeat(1e5 / 2) + "]".repeat(1e5 / 2)],
-      ["S08: longer than 256 boards are", "Reading_TooLarge", () => `{"a":"${"x".repeat(131_072)}"}`],
-      ["S08: half a signature", "Signature_Malformed", change((signed) => (signed["signature"] = "0x12" as never))],
-      ["S08: no signature", "Reading_Unsigned", change((signed) => delete signed["signature"])],
-      ["S21: an unknown field beside it", "Reading_Malformed", change((signed) => (signed["note"] = 1 as never))],
-      ["S21: an unknown field in it", "Reading_Malformed", field((reading) => Object.assign(reading, { x: 1 }))],
+      ["no JSON", "Reading_NotJson", () => "\u0000\u0001{["],
+      ["bytes of no text", "Reading_NotJson", () => "\ud800"],
+      ["a number", "Reading_Malformed", () => "17"],
+      ["nested a hundred thousand deep", "Reading_Malformed", () => "[".repeat(1e5 / 2) + "]".repeat(1e5 / 2)],
+      ["longer than 256 boards are", "Reading_TooLarge", () => `{"a":"${"x".repeat(131_072)}"}`],
+      ["half a signature", "Signature_Malformed", change((signed) => (signed["signature"] = "0x12" as never))],
+      ["no signature", "Reading_Unsigned", change((signed) => delete signed["signature"])],
+      ["an unknown field beside it", "Reading_Malformed", change((signed) => (signed["note"] = 1 as never))],
+      ["an unknown field in it", "Reading_Malformed", field((reading) => Object.assign(reading, { x: 1 }))],
       [
-        "S21: a prototype's field",
+        "a prototype's field",
         "Reading_Malformed",
         () => bench.line(0).replace('{"version"', '{"__proto__":{},"version"'),
       ],
-      ["S21: a number for a decimal", "Reading_Malformed", field((reading) => (reading.epoch = Number(EPOCH)))],
-      ["S21: a decimal with a point", "Reading_Malformed", field((reading) => (reading.epoch = "490000.0"))],
-      ["S21: a decimal with a sign", "Reading_Malformed", field((reading) => (reading.epoch = "-0"))],
-      ["S21: 2^64", "Number_NotU64", field((reading) => (reading.devices[0]!["energyEndMJ"] = String(2n ** 64n)))],
+      ["a number for a decimal", "Reading_Malformed", field((reading) => (reading.epoch = Number(EPOCH)))],
+      ["a decimal with a point", "Reading_Malformed", field((reading) => (reading.epoch = "490000.0"))],
+      ["a decimal with a sign", "Reading_Malformed", field((reading) => (reading.epoch = "-0"))],
+      ["2^64", "Number_NotU64", field((reading) => (reading.devices[0]!["energyEndMJ"] = String(2n ** 64n)))],
       [
-        "S21: a string for an integer",
+        "a string for an integer",
         "Reading_Malformed",
         field((reading) => (reading.devices[0]!["deviceIndex"] = "0")),
       ],
-      ["S21: half an index", "Reading_Malformed", field((reading) => (reading.devices[0]!["deviceIndex"] = 0.5))],
-      ["S21: −0", "Reading_NegativeZero", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":-0')],
-      ["S21: NaN", "Reading_NotJson", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":NaN')],
-      ["S21: infinity", "Reading_Malformed", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":1e999')],
+      ["half an index", "Reading_Malformed", field((reading) => (reading.devices[0]!["deviceIndex"] = 0.5))],
+      ["−0", "Reading_NegativeZero", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":-0')],
+      ["NaN", "Reading_NotJson", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":NaN')],
+      ["infinity", "Reading_Malformed", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":1e999')],
       [
-        "S21: 2^53 + 1",
+        "2^53 + 1",
         "Reading_Malformed",
         () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":9007199254740993'),
       ],
       ["of a node nobody knows", "Reading_UnknownNode", () => bench.line(0, EPOCH, undefined, { nodeId: "99" })],
-      ["S20: of another's lot", "Reading_WrongDevice", () => bench.line(0, EPOCH, undefined, { lotId: "2" })],
+      ["of another's lot", "Reading_WrongDevice", () => bench.line(0, EPOCH, undefined, { lotId: "2" })],
       [
-        "S20: of another's boards",
+        "of another's boards",
         "Reading_WrongDevice",
         () => bench.line(0, EPOCH, undefined, { devices: bench.signed(1).reading.devices }),
       ],
       [
-        "E03: with a second too many",
+        "with a second too many",
         "Reading_TimeBeyondPeriod",
         field((reading) => (reading.devices[0]!["availableSec"] = "3601")),
       ],
-      ["E01: signed by another", "Reading_BadSignature", () => forged(bench, 0)],
+      ["signed by another", "Reading_BadSignature", () => forged(bench, 0)],
     ];
     for (const [what, code, make] of rows)
       it(`${what} is refused`, async () => {
@@ -143,7 +143,7 @@ describe("ingest", () => {
         expect(await kept()).to.have.length(1);
       });
 
-    it("S07: is taken from its hour's end until the longest delay after, give or take the skew", async () => {
+    it("is taken from its hour's end until the longest delay after, give or take the skew", async () => {
       const endAt = (EPOCH + 1n) * 3600n;
       const at = async (clockAt: bigint) => {
         bench.clockAt = clockAt;
@@ -161,7 +161,7 @@ describe("ingest", () => {
   });
 
   describe("a node's chain", () => {
-    it("S06: goes on in one batch, out of order, and after a restart", async () => {
+    it("goes on in one batch, out of order, and after a restart", async () => {
       bench.clockAt = NOW + 7200n;
       const second = bench.line(0, EPOCH + 1n, next(0, 1n));
       const inOrder = [bench.line(0), second, bench.line(1), bench.line(2, EPOCH + 1n, next(2, 1n)), bench.line(2)];
@@ -175,7 +175,7 @@ describe("ingest", () => {
       ]);
     });
 
-    it("S06: after readings that were missed the counters bind, and a lost one shuts nobody out", async () => {
+    it("after readings that were missed the counters bind, and a lost one shuts nobody out", async () => {
       bench.clockAt = NOW + 7200n;
       await takeLines(ingest, [bench.line(0)]);
       const fallen = { devices: bench.signed(0).reading.devices };
@@ -189,7 +189,7 @@ describe("ingest", () => {
     });
   });
 
-  describe("S09: forged signatures", () => {
+  describe("forged signatures", () => {
     const flood = (count: number, node: (n: number) => number) =>
       Array.from({ length: count }, (_, n) => forged(bench, node(n), EPOCH, n));
 
@@ -264,7 +264,7 @@ describe("ingest", () => {
       expect(outcomesOf(await takeLines(narrow, [bench.line(1)], STRANGER))).to.deep.equal(["inserted"]);
     });
 
-    it("S02: at once waits nowhere: it is told to come later, and what was taken is stored", async () => {
+    it("at once waits nowhere: it is told to come later, and what was taken is stored", async () => {
       const batch = (node: number) => takeLines(tight, [bench.line(node)]).then(outcomesOf, (error: unknown) => error);
       const waitingBytes = 3 * Buffer.byteLength(bench.line(0));
       const tight = bench.start({ queue: { waitingBytes, batchesPerAddress: 64 } });

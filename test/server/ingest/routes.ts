@@ -47,7 +47,7 @@ describe("the intake of readings", () => {
     return [answer.statusCode, code ?? outcome ?? ""];
   };
 
-  it("S21: judges a reading that is sent alone as it would in a batch", async () => {
+  it("judges a reading that is sent alone as it would in a batch", async () => {
     const app = await build();
     const signed = bench.signed(20);
     const { reading } = signed;
@@ -113,7 +113,7 @@ describe("the intake of readings", () => {
     expect(await equivocationsOf(bench.store.db, 0, EPOCH)).to.have.length(1);
   });
 
-  it("S08: refuses what is no batch, too large, encoded or of another type", async () => {
+  it("refuses what is no batch, too large, encoded or of another type", async () => {
     const app = await build({ batchLimitBytes: "65536" });
     expect(await refusalOf(app, post(""))).to.match(/^400 /);
     expect(await refusalOf(app, post("\n\n"))).to.equal("400 Batch_Empty");
@@ -127,7 +127,7 @@ describe("the intake of readings", () => {
     expect(await refusalOf(app, post("{}\n".repeat(5_001)))).to.equal("413 Batch_TooMany");
   });
 
-  it("S09: tells an address that sent false ones when to come again, before it reads more", async () => {
+  it("tells an address that sent false ones when to come again, before it reads more", async () => {
     const app = await build();
     const flood = Array.from({ length: 80 }, (_, n) => forged(bench, n % 40, EPOCH, n)).join("\n");
     const remoteAddress = "203.0.113.7";
@@ -139,7 +139,7 @@ describe("the intake of readings", () => {
     expect(Number(again.headers["retry-after"])).to.be.within(1, 60);
   });
 
-  it("S08: bounds the bytes on their way in, of one address and of all, whatever was announced", async () => {
+  it("bounds the bytes on their way in, of one address and of all, whatever was announced", async () => {
     const app = await build({ ingestBytes: "131072", batchLimitBytes: "131072", requestTimeoutMs: "1000" });
     await app.listen({ host: "127.0.0.1", port: 0 });
     const { port } = app.server.address() as AddressInfo;
@@ -170,7 +170,7 @@ describe("the intake of readings", () => {
   });
 
   // Last: the database of this bench is another process after it.
-  it("S02: the database killed in the middle: 503, then all of it, and nothing that was acknowledged is lost", async () => {
+  it("the database killed in the middle: 503, then all of it, and nothing that was acknowledged is lost", async () => {
     await bench.store.db.query("truncate readings, equivocations");
     bench.clockAt = (EPOCH + 60n) * 3600n;
     const fresh = bench.start();

@@ -122,7 +122,7 @@ describe("keeper of the vault and the markets", function () {
     expect(await stage.contracts.classToken(senior).claimableAssets(addresses.vault)).to.equal(0n);
   });
 
-  it("M21: flags a position that owes too much, and liquidates as far as its own money goes", async () => {
+  it("flags a position that owes too much, and liquidates as far as its own money goes", async () => {
     const { cast, deployment } = world;
     const { addresses } = deployment;
     const params = marketParams();
@@ -166,7 +166,7 @@ describe("keeper of the vault and the markets", function () {
     expect(await coin.balanceOf(cast.keeper.address)).to.be.below(debt / 1000n);
   });
 
-  it("M21: passes over a borrower that a contract refuses, tells of it, and liquidates the next; a node's range is small", async () => {
+  it("passes over a borrower that a contract refuses, tells of it, and liquidates the next; a node's range is small", async () => {
     const { cast, deployment } = world;
     const { id: marketId } = marketParams();
     await run();

@@ -144,7 +144,7 @@ describe("keeper", function () {
     expect((await verbs(FIRST_PAYMENT_AT + 120)).at(-1)).to.equal(`distribute ${place().address}`);
   });
 
-  it("E10: a payment date waits for the meters of its month, and is run without that rent after 15 days", async () => {
+  it("a payment date waits for the meters of its month, and is run without that rent after 15 days", async () => {
     // Two months on the clock, one of them with meters.
     const done = await verbs(Date.UTC(2026, 2, 4) / 1000);
     expect(done.filter((action) => !action.startsWith("record"))).to.deep.equal([
@@ -180,7 +180,7 @@ describe("keeper", function () {
       expect(await appraised(FEBRUARY_AT + 600)).to.equal(true);
     });
 
-    it("M18: that an input keeps stale is tried for again twice a day, no more", async () => {
+    it("that an input keeps stale is tried for again twice a day, no more", async () => {
       keeper = startKeeper(stage.contracts, stage.world.deployment);
       // The newest day of the index is a month old.
       expect(await appraised(FEBRUARY_AT + 600)).to.equal(true);
@@ -190,7 +190,7 @@ describe("keeper", function () {
       expect(await appraised(FEBRUARY_AT + HALF_LIFE_SEC / 2 + 1200)).to.equal(true);
     });
 
-    it("M18: that a lot has no rate for stops nothing else", async () => {
+    it("that a lot has no rate for stops nothing else", async () => {
       const { valuation } = stage.contracts;
       const appraise = () => Promise.reject(new Refusal("Valuation_IndexOutOfRange", {}));
       const refusing = new Proxy(valuation, {

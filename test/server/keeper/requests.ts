@@ -10,7 +10,7 @@ import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { contractsAt, type Contracts } from "../../../server/protocol/contracts.ts";
 import { startWorld, type RunningWorld } from "../running.ts";
 
-describe("S22: the keeper's requests", function () {
+describe("the keeper's requests", function () {
   let world: RunningWorld;
   before(async () => (world = await startWorld()));
   after(() => world.stop());

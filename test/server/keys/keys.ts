@@ -41,7 +41,7 @@ describe("keys", () => {
       }
     });
 
-    it("S13: is refused in production mode, without a word of the key", async () => {
+    it("is refused in production mode, without a word of the key", async () => {
       expect(await refusal(`plain:${KEY.privateKey}`, PRODUCTION)).to.contain("Config_PlainKey");
     });
 
@@ -84,7 +84,7 @@ describe("keys", () => {
       expect(await refusal(`keystore:${keystore}`)).to.contain("RACKBOND_PASSWORD_FILE");
     });
 
-    it("S13: refuses a password or a keystore that others may read", async () => {
+    it("refuses a password or a keystore that others may read", async () => {
       const open = folder.write("open", PASSWORD, 0o640);
       expect(await refusal(`keystore:${keystore}?password-file=${open}`)).to.contain("mode 0640");
       const shown = folder.write("shown.json", readFileSync(keystore, "utf8"), 0o604);

@@ -34,7 +34,7 @@ describe("marked signer", () => {
     preimage: preimageOf(byte),
   });
 
-  describe("E14: signReport", () => {
+  describe("signReport", () => {
     it("writes the mark before the signature leaves, and signs what stands at the mark again", async () => {
       const marked = open();
       expect(marked.mark()).to.equal(undefined);
@@ -96,7 +96,7 @@ describe("marked signer", () => {
       await marked.close();
     });
 
-    it("S02: signs nothing when the mark cannot be written", async () => {
+    it("signs nothing when the mark cannot be written", async () => {
       const marked = open();
       await marked.signReport(at(1n, 5n, 0));
       mkdirSync(`${file}.fresh`); // the folder stands where the new mark is to be written
@@ -169,7 +169,7 @@ describe("marked signer", () => {
       expect(statSync(file).mode & 0o777).to.equal(0o600);
     });
 
-    it("S19: belongs to one process, and is free again after a kill -9", async () => {
+    it("belongs to one process, and is free again after a kill -9", async () => {
       const child = signingChild(file);
       await child.lines.next();
       const failure = await failureOf(open);
@@ -180,7 +180,7 @@ describe("marked signer", () => {
     });
   });
 
-  it("S01: whatever was signed when a kill -9 came is at or below the mark", async function () {
+  it("whatever was signed when a kill -9 came is at or below the mark", async function () {
     for (const afterMs of [3, 11, 29]) {
       const child = signingChild(file);
       await child.lines.next();

@@ -149,7 +149,7 @@ describe("keys elsewhere", () => {
       }
     });
 
-    it("S11: follows no redirect", async () => {
+    it("follows no redirect", async () => {
       const signer = await open();
       answer = (_, __, response) =>
         response.writeHead(307, { location: `${url}/api/v1/eth1/sign/${PUBLIC_KEY}` }).end();
@@ -170,14 +170,14 @@ describe("keys elsewhere", () => {
       expect(await refusal(() => open("address=0x12"))).to.match(/^Config_Key/);
     });
 
-    it("S13: is https but on loopback, and holds no password in its URL", async () => {
+    it("is https but on loopback, and holds no password in its URL", async () => {
       for (const at of ["http://signer.example:9000", "http://10.0.0.1", "http://127.0.0.1.example"])
         expect(await refusal(() => open(undefined, at))).to.match(/^Url_NotSecure/);
       expect(await refusal(() => open(undefined, `http://u:${TOKEN}@127.0.0.1`))).to.match(/^Url_Bad/);
       expect(await refusal(() => open(undefined, "nonsense"))).to.match(/^Url_Bad/);
     });
 
-    it("S13: sends the token of its file, which only its owner may read, and tells it to nobody", async () => {
+    it("sends the token of its file, which only its owner may read, and tells it to nobody", async () => {
       const file = folder.write("token", `${TOKEN}\n`);
       const signer = await open(`address=${ADDRESS}&token-file=${file}`);
       await signer.sign(PREIMAGE);
@@ -329,7 +329,7 @@ describe("keys elsewhere", () => {
     });
   });
 
-  it("S13: production mode takes no key from the environment", async () => {
+  it("production mode takes no key from the environment", async () => {
     const failure = await failureOf(() => openSigner(`plain:${KEY.privateKey}`, PRODUCTION));
     expect(failure.code).to.equal("Config_PlainKey");
     expect((await openSigner(`plain:${KEY.privateKey}`, DEVELOPMENT)).address).to.equal(ADDRESS);

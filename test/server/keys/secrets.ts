@@ -51,7 +51,7 @@ const PROGRAM = `
   process.stdin.once("end", () => { throw Object.assign(new Error("the end"), { signer }); });
 `;
 
-describe("S13: secrets", function () {
+describe("secrets", function () {
   this.timeout(20_000);
   const folder = keyFolder();
   let remote: Server;

@@ -187,7 +187,7 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
       expect(failure.message).to.contain("is not on the curve P-256");
     });
 
-    it("S13: a wrong PIN, a PIN that others may read, one in the URI, none", async () => {
+    it("a wrong PIN, a PIN that others may read, one in the URI, none", async () => {
       expect(await refusal(uri("token=oracle;object=report", folder.write("wrong", "111111")))).to.match(
         /^Key_PinRefused/,
       );

@@ -53,7 +53,7 @@ describe("model of a deal: facility", () => {
   });
 
   describe("payment date", () => {
-    it("M10: pays every step in order", () => {
+    it("pays every step in order", () => {
       const facility = performing();
       expect(paidBy(facility, 500_000n)).to.deep.equal({
         Fee0: 2_000n,
@@ -79,7 +79,7 @@ describe("model of a deal: facility", () => {
       [462_000n, "CashTrap"],
       [461_999n, "EarlyAmortisation"],
     ] as const) {
-      it(`M12: of ${rent} rent ends in ${state}`, () => {
+      it(`of ${rent} rent ends in ${state}`, () => {
         const facility = performing();
         collect(facility, rent);
         distribute(facility);
@@ -87,7 +87,7 @@ describe("model of a deal: facility", () => {
       });
     }
 
-    it("M11 M12: traps all excess, and lets it go once cured", () => {
+    it("traps all excess, and lets it go once cured", () => {
       const facility = performing();
       expect(paidBy(facility, 498_799n)).to.include({ Trap0: 218_799n, FeeExcess0: 0n, Residual2: 0n });
       expect(facility.trappedAssets).to.equal(218_799n);
@@ -102,7 +102,7 @@ describe("model of a deal: facility", () => {
       expect(facility.reserveAssets).to.equal(40_000n);
     });
 
-    it("M10: marks the first date that interest was missed at, until it is made up", () => {
+    it("marks the first date that interest was missed at, until it is made up", () => {
       const facility = performing({ initialReserveAssets: 0n }, 0n);
       paidBy(facility, 12_000n);
       const [a, b] = facility.classes as [Facility["classes"][0], Facility["classes"][0]];
@@ -136,7 +136,7 @@ describe("model of a deal: facility", () => {
   });
 
   describe("triggers", () => {
-    it("M13: a covenant's breach traps, cures, and amortises when it stays open", () => {
+    it("a covenant's breach traps, cures, and amortises when it stays open", () => {
       const facility = performing();
       // 1,400,000 and ten days' interest of 3,225 and 2,580 against 80 %.
       expect(triggers.declareLtv(facility, DRAWN_AT, 1_757_257n)).to.equal(false);
@@ -153,7 +153,7 @@ describe("model of a deal: facility", () => {
       expect(facility.state).to.equal("EarlyAmortisation");
     });
 
-    it("M13: interest missed too long by the most senior class is a default", () => {
+    it("interest missed too long by the most senior class is a default", () => {
       const facility = performing({ initialReserveAssets: 0n }, 0n);
       paidBy(facility, 0n);
       const lateAt = at("2027-01-31") + 101n;
@@ -163,7 +163,7 @@ describe("model of a deal: facility", () => {
       expect(facility.state).to.equal("Enforcement");
     });
 
-    it("M13: so is principal after the term", () => {
+    it("so is principal after the term", () => {
       const classes = dealTerms().classes.map((terms) => ({ ...terms, termMonthCount: 1, scheduledWad: [0n] }));
       const facility = performing({ classes });
       paidBy(facility, 400_000n);
@@ -173,7 +173,7 @@ describe("model of a deal: facility", () => {
   });
 
   describe("end", () => {
-    it("M14: a lot's price falls to its floor, and starts there again", () => {
+    it("a lot's price falls to its floor, and starts there again", () => {
       const facility = performing();
       facility.state = "Enforcement";
       expect(startAuction(facility, DRAWN_AT, "7")).to.equal(true);
@@ -189,7 +189,7 @@ describe("model of a deal: facility", () => {
       expect(facility.classes.map((book) => book.lossAssets)).to.deep.equal([294_677n, 400_000n, 500_000n]);
     });
 
-    it("M15: a redemption pays the premium, interest due and accrued, and leaves the rest", () => {
+    it("a redemption pays the premium, interest due and accrued, and leaves the rest", () => {
       const facility = performing();
       paidBy(facility, 500_000n);
       const nowAt = at("2027-02-15");

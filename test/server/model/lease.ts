@@ -23,12 +23,12 @@ const dueOf = (terms: LeaseTerms, to: LeaseMeter, changes: Partial<InvoicePeriod
 
 describe("model of a deal: leases", () => {
   describe("invoice", () => {
-    it("M33: takes the part of the rent that a period was cut to, rounded down", () => {
+    it("takes the part of the rent that a period was cut to, rounded down", () => {
       expect(dueOf(leaseTerms(), meter())).to.equal(1_000_000n);
       expect(dueOf(leaseTerms(), meter(), { endAt: 10n * DAY })).to.equal(333_333n);
     });
 
-    it("M33: meters GPU-hours, rounded down; a renewal's rate is cut first", () => {
+    it("meters GPU-hours, rounded down; a renewal's rate is cut first", () => {
       const terms = leaseTerms({ pricing: "Metered", gpuHourRateAssets: 2_350_001n });
       expect(dueOf(terms, meter({ allocatedGpuSec: 5_400n }))).to.equal(3_525_001n);
       expect(dueOf(terms, meter({ allocatedGpuSec: 5_400n }), { isRenewed: true })).to.equal(2_643_750n);
@@ -164,7 +164,7 @@ describe("model of a deal: leases", () => {
       return { lease, settle };
     }
 
-    it("M17: counts the late fee between payments, which pay it before the rent", () => {
+    it("counts the late fee between payments, which pay it before the rent", () => {
       const { lease } = owing();
       // Due on 1 March; 36 % a year is 0.1 % a day: 10 days of 500,000.
       expect(leases.owedOn(lease, 0, at("2027-03-01"))).to.equal(500_000n);
@@ -179,7 +179,7 @@ describe("model of a deal: leases", () => {
       expect(lease.receivables[1]!.leftAssets).to.equal(908_000n);
     });
 
-    it("M17 M33: a default ends the hour, takes the deposit, and owes the fee for the months left", () => {
+    it("a default ends the hour, takes the deposit, and owes the fee for the months left", () => {
       const { lease } = owing({}, 1);
       const cureAt = at("2027-03-11");
       expect(leases.declareDefault(lease, cureAt - 1n, 0)).to.equal(false);
@@ -193,7 +193,7 @@ describe("model of a deal: leases", () => {
       expect(leases.refund(lease, cureAt)).to.equal(undefined);
     });
 
-    it("M33: the lessee ends it with notice, not before the least number of periods", () => {
+    it("the lessee ends it with notice, not before the least number of periods", () => {
       const { lease } = owing();
       expect(leases.terminate(lease, at("2027-04-28"))).to.equal(false);
       expect(leases.terminate(lease, at("2027-04-29"))).to.equal(true);

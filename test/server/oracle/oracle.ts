@@ -51,7 +51,7 @@ describe("oracle", function () {
       expect(readingJson(readingOfBody(row!.body))).to.deep.equal(signed.reading);
     });
 
-    it("S06: keeps the first of two readings of an hour, and the second as evidence", async () => {
+    it("keeps the first of two readings of an hour, and the second as evidence", async () => {
       const [oracle] = oracles as [Oracle];
       const first = readingOf(stage, 0, E);
       const second = readingOf(stage, 0, E, { energyMJ: 1n });
@@ -63,7 +63,7 @@ describe("oracle", function () {
       expect((await equivocationsOf(stage.store.db, 0, E))[0]!.readingHash).to.equal(second.hash);
     });
 
-    it("S06: takes the hours of a node that was offline in one batch, and in any order", async () => {
+    it("takes the hours of a node that was offline in one batch, and in any order", async () => {
       const first = readingOf(stage, 0, E);
       const second = readingOf(stage, 0, E + 1n, { before: first });
       const third = readingOf(stage, 0, E + 2n, { before: second });
@@ -73,7 +73,7 @@ describe("oracle", function () {
       expect(outcomes(reordered)).to.deep.equal(["inserted", "inserted", "inserted"]);
     });
 
-    it("S07: takes a reading from the end of its hour on, for as long as it can be reported", async () => {
+    it("takes a reading from the end of its hour on, for as long as it can be reported", async () => {
       const [oracle] = oracles as [Oracle];
       const at = async (receivedAt: bigint) => {
         const [result] = await oracle.ingest([wire(readingOf(stage, 0, E))], receivedAt);
@@ -104,18 +104,18 @@ describe("oracle", function () {
     };
     const rows: [string, string, () => SignedReadingJson][] = [
       [
-        "E01: without a signature",
+        "without a signature",
         "Reading_Unsigned",
         () => ({ reading: readingOf(stage, 0, E).reading }) as SignedReadingJson,
       ],
-      ["E01: signed by another node", "Reading_BadSignature", () => wire(readingOf(stage, 0, E, { signedBy: 1 }))],
+      ["signed by another node", "Reading_BadSignature", () => wire(readingOf(stage, 0, E, { signedBy: 1 }))],
       [
-        "E01: changed after it was signed",
+        "changed after it was signed",
         "Reading_BadSignature",
         () => ({ ...wire(readingOf(stage, 0, E)), reading: readingOf(stage, 0, E, { energyMJ: 5n }).reading }),
       ],
       [
-        "E01: with the high-s twin of its signature",
+        "with the high-s twin of its signature",
         "Signature_HighS",
         () => {
           const { reading, signature } = readingOf(stage, 0, E);
@@ -123,22 +123,22 @@ describe("oracle", function () {
         },
       ],
       [
-        "E01: with a signature of zeros",
+        "with a signature of zeros",
         "Signature_OutOfRange",
         () => ({ ...wire(readingOf(stage, 0, E)), signature: `0x${"0".repeat(128)}` }),
       ],
       [
-        "E01: with half a signature",
+        "with half a signature",
         "Signature_Malformed",
         () => ({ ...wire(readingOf(stage, 0, E)), signature: "0x12" }),
       ],
       [
-        "E01: signed for another chain",
+        "signed for another chain",
         "Reading_BadSignature",
         () => wire(readingOf(stage, 0, E, { domain: readingDomain(1n, stage.world.deployment.addresses.telemetry) })),
       ],
       [
-        "E01: signed for another contract",
+        "signed for another contract",
         "Reading_BadSignature",
         () => wire(readingOf(stage, 0, E, { domain: readingDomain(31_337n, `0x${"22".repeat(20)}`) })),
       ],
@@ -158,7 +158,7 @@ describe("oracle", function () {
         () => wire(readingOf(stage, 0, E, { reading: { lotId: 2n } })),
       ],
       [
-        "S20: of another node's board",
+        "of another node's board",
         "Reading_WrongDevice",
         () => wire(readingOf(stage, 0, E, { device: readingOf(stage, 1, E).value.devices[0]! })),
       ],
@@ -173,27 +173,27 @@ describe("oracle", function () {
         () => wire(readingOf(stage, 0, E, { device: { deviceIndex: 2 } })),
       ],
       [
-        "E02: of another period than its epoch",
+        "of another period than its epoch",
         "Reading_WrongPeriod",
         () => wire(readingOf(stage, 0, E, { reading: { periodEndAt: (E + 2n) * 3600n } })),
       ],
       [
-        "E03: with a counter that falls",
+        "with a counter that falls",
         "Reading_CounterFell",
         () => wire(readingOf(stage, 0, E, { energyMJ: -1n, device: { energyStartMJ: 5n, energyEndMJ: 4n } })),
       ],
       [
-        "E03: with more than an hour in its hour",
+        "with more than an hour in its hour",
         "Reading_TimeBeyondPeriod",
         () => wire(readingOf(stage, 0, E, { device: { availableSec: 3601n } })),
       ],
       [
-        "E03: with more power than a board can draw",
+        "with more power than a board can draw",
         "Reading_EnergyImplausible",
         () => wire(readingOf(stage, 0, E, { energyMJ: 4_032_000_001n })),
       ],
       [
-        "S21: with a number for a decimal",
+        "with a number for a decimal",
         "Reading_Malformed",
         () => {
           const { reading, signature } = readingOf(stage, 0, E);
@@ -214,7 +214,7 @@ describe("oracle", function () {
       });
     }
 
-    it("E03: refuses a counter below what the reported reading before ended at, next hour or later", async () => {
+    it("refuses a counter below what the reported reading before ended at, next hour or later", async () => {
       const first = readingOf(stage, 0, E);
       await everywhere(wire(first));
       await stage.close(oracles);
@@ -256,7 +256,7 @@ describe("oracle", function () {
         version: () => 1,
       });
 
-    it("S20: a lot whose published identities are not the registered ones has no devices", async () => {
+    it("a lot whose published identities are not the registered ones has no devices", async () => {
       const { identities } = stage.world.deployment;
       const swapped = identities.map((lot, index) =>
         index === 0 ? { ...lot, devices: lot.devices.toReversed() } : lot,
@@ -266,7 +266,7 @@ describe("oracle", function () {
       expect([...nodes.keys()]).to.deep.equal([3n]);
     });
 
-    it("S02: a damaged file of identities counts as none, and is replaced by a whole one", async () => {
+    it("a damaged file of identities counts as none, and is replaced by a whole one", async () => {
       const { identities } = stage.world.deployment;
       const counts = async () => {
         const { lots } = await (await registryOf(identities)).at(NOW);

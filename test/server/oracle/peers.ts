@@ -78,13 +78,13 @@ describe("oracles over HTTP", function () {
     return closed;
   };
 
-  it("S14: decide and bring a report on-chain once", async () => {
+  it("decide and bring a report on-chain once", async () => {
     await start();
     await give();
     expect((await closesWell()).refusals).to.deep.equal([]);
   });
 
-  it("S14: go on while one of them is down, also where it is the one to propose", async () => {
+  it("go on while one of them is down, also where it is the one to propose", async () => {
     const downIndex = Number(E % 4n);
     await start();
     await give();
@@ -94,7 +94,7 @@ describe("oracles over HTTP", function () {
     expect((signerBitmap >> BigInt(downIndex)) & 1n).to.equal(0n);
   });
 
-  it("S14: go on while one of them answers too late, or never", async () => {
+  it("go on while one of them answers too late, or never", async () => {
     const late = async <T>(answer: () => Promise<T>) => {
       await sleep(3 * ROUND_MS);
       return await answer();
@@ -110,14 +110,14 @@ describe("oracles over HTTP", function () {
     await closesWell();
   });
 
-  it("S14: put what each was fed into one report", async () => {
+  it("put what each was fed into one report", async () => {
     await start();
     const hours = [0, 1, 2].map((n) => wire(readingOf(stage, n, E)));
     await Promise.all(hours.map((signed, n) => oracles[n]!.ingest([signed], NOW)));
     await closesWell();
   });
 
-  it("S14: a peer that lies about what it holds costs its requests and nothing more", async () => {
+  it("a peer that lies about what it holds costs its requests and nothing more", async () => {
     const rubbish: Twist = (peer) => ({
       ...peer,
       inventory: () => Promise.resolve([1n, 2n, 3n].map((nodeId) => ({ nodeId, readingHash: `0x${"9".repeat(64)}` }))),
@@ -130,7 +130,7 @@ describe("oracles over HTTP", function () {
     expect(report.devicesReportingCount).to.equal(2n);
   });
 
-  it("S14: a signer that votes twice stops nobody", async () => {
+  it("a signer that votes twice stops nobody", async () => {
     const liarIndex = 2;
     const wallet = inOrder(stage.world.cast.oracles)[liarIndex]!;
     const signer = memorySigner(new SigningKey(wallet.privateKey));
@@ -166,7 +166,7 @@ describe("oracles over HTTP", function () {
     expect(answers).to.be.greaterThan(2);
   });
 
-  it("S07: go on with one clock hours ahead and with one hours behind", async () => {
+  it("go on with one clock hours ahead and with one hours behind", async () => {
     for (const offsetSec of [5n * 3600n, -5n * 3600n]) {
       await stage.reset();
       const clock = { now: () => stage.station.followedAt() + offsetSec };
@@ -177,7 +177,7 @@ describe("oracles over HTTP", function () {
     }
   });
 
-  it("E10: skip an hour that no report can have any more, each for itself and once", async () => {
+  it("skip an hour that no report can have any more, each for itself and once", async () => {
     await start();
     await stage.advanceTo(NOW + (await stage.contracts.telemetry.maxDelaySec()) + 1n);
     await stage.until(oracles, ({ lastEpoch }) => lastEpoch >= E);
@@ -188,7 +188,7 @@ describe("oracles over HTTP", function () {
     const post = async (path: string, body: string) =>
       (await fetch(`${urlOf(apps[0]!)}/peer/v1/${path}`, { method: "POST", headers: { "content-type": "application/json" }, body })).status; // prettier-ignore
 
-    it("S08: takes no malformed, oversized or wrongly signed message, and stays open", async () => {
+    it("takes no malformed, oversized or wrongly signed message, and stays open", async () => {
       await start();
       await give();
       await stage.advanceTo(NOW);

@@ -46,7 +46,7 @@ describe("oracle reports", function () {
     );
   });
 
-  it("E10: brings an epoch without a reading on-chain, nothing carried forward", async () => {
+  it("brings an epoch without a reading on-chain, nothing carried forward", async () => {
     await give(oracles, hours(E).map(wire));
     const first = await stage.close(oracles);
     const second = await stage.close(oracles);
@@ -56,7 +56,7 @@ describe("oracle reports", function () {
     );
   });
 
-  it("S14: have what any oracle was given, whoever proposes", async () => {
+  it("have what any oracle was given, whoever proposes", async () => {
     let before = hours(E);
     for (let epoch = E; epoch <= E + 4n; epoch++) {
       if (epoch > E) before = before.map((signed, n) => readingOf(stage, n, epoch, { before: signed }));
@@ -69,7 +69,7 @@ describe("oracle reports", function () {
     expect(await stage.contracts.telemetry.lastEpoch()).to.equal(E + 4n);
   });
 
-  it("S06: an agent that tells oracles different things costs nothing: one of the two counts", async () => {
+  it("an agent that tells oracles different things costs nothing: one of the two counts", async () => {
     const [one, other] = [readingOf(stage, 0, E), readingOf(stage, 0, E, { energyMJ: 1_000_000n })];
     await give(oracles.slice(0, 2), [wire(one)]);
     await give(oracles.slice(2), [wire(other)]);
@@ -77,7 +77,7 @@ describe("oracle reports", function () {
     expect(report.devicesReportingCount).to.equal(1n);
   });
 
-  it("E01: with 2f oracles nothing is sent and the chain is as it was, until a third one is back", async () => {
+  it("with 2f oracles nothing is sent and the chain is as it was, until a third one is back", async () => {
     await give(oracles, hours(E).map(wire));
     await Promise.all(oracles.slice(2).map((oracle) => oracle.stop()));
     const { transmitter } = stage.world.cast;
@@ -93,7 +93,7 @@ describe("oracle reports", function () {
     expect(newest!.report.devicesReportingCount).to.equal(3n);
   });
 
-  it("E14: a mark that stands higher keeps its signer out, and the others go on", async () => {
+  it("a mark that stands higher keeps its signer out, and the others go on", async () => {
     await Promise.all(oracles.map((oracle) => oracle.stop()));
     await stage.reset();
     const [wallet] = inOrder(stage.world.cast.oracles);
@@ -107,7 +107,7 @@ describe("oracle reports", function () {
     expect(new Set(closed.refusals.map(({ code }) => code))).to.deep.equal(new Set(["Signer_BelowMark"]));
   });
 
-  it("S01: are the same after restarts in the middle of an epoch", async () => {
+  it("are the same after restarts in the middle of an epoch", async () => {
     // Made once: a node's signature, which the report's data hash covers, is another each time.
     const signed = [hours(E, { energyMJ: 123_456_789n })];
     for (let n = 1n; n < 3n; n++) {

@@ -190,7 +190,7 @@ describe("protocol aggregate", () => {
         }),
       );
     });
-    it("E03: GPU ≤ IT ≤ facility, matched ≤ facility, active ≤ available after every epoch, factors changing", () => {
+    it("GPU ≤ IT ≤ facility, matched ≤ facility, active ≤ available after every epoch, factors changing", () => {
       const epochs = fc.array(fc.tuple(fc.bigInt(0n, 4_032_000_000n), factors, fc.boolean()), {
         minLength: 1,
         maxLength: 12,
@@ -213,7 +213,7 @@ describe("protocol aggregate", () => {
     });
   });
 
-  describe("E10: an epoch without readings", () => {
+  describe("an epoch without readings", () => {
     it("carries nothing forward: counters stand, nobody reports, the state alone is published", () => {
       const first = aggregate(1n, initialState(1n), [one], [hour(1n, { energyEndMJ: 3_600_000_000n })]);
       const second = aggregate(3n, first.state, [one], []);
@@ -256,7 +256,7 @@ describe("protocol aggregate", () => {
         ),
       ).to.throw(Refusal, "Aggregate_NodeTwice");
     });
-    it("E05: a device by two nodes, or beyond the lot", () => {
+    it("a device by two nodes, or beyond the lot", () => {
       expect(run(2n, [one], [other(1n, {}), other(2n, {})])).to.throw(Refusal, "Aggregate_DeviceTwice");
       expect(run(2n, [one], [other(1n, { deviceIndex: 1 })])).to.throw(Refusal, "Aggregate_IndexBeyondLot");
     });

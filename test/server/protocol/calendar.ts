@@ -9,7 +9,7 @@ const vectors = JSON.parse(readFileSync("test/vectors/calendar.json", "utf8")) a
 const at = (iso: string) => BigInt(Date.parse(`${iso}T00:00:00Z`) / 1000);
 
 describe("calendar of the protocol", () => {
-  it("M09: adds months as the vectors do, at the anchor's time of day", () => {
+  it("adds months as the vectors do, at the anchor's time of day", () => {
     for (const { anchorAt, datesAt } of vectors.addMonths) {
       datesAt.forEach((dateAt, index) => {
         expect(addMonths(BigInt(anchorAt), index), `${anchorAt} + ${index}`).to.equal(BigInt(dateAt));
@@ -17,7 +17,7 @@ describe("calendar of the protocol", () => {
     }
   });
 
-  it("M09: counts days by 30/360 as the vectors do", () => {
+  it("counts days by 30/360 as the vectors do", () => {
     for (const { from, to, days } of vectors.thirty360) {
       expect(days30360(at(from), at(to)), `${from} to ${to}`).to.equal(BigInt(days));
     }

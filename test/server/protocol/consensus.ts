@@ -33,7 +33,7 @@ function faultsOf({ decisions, undecided, proposedByHonest, doubleVotes }: Outco
 }
 
 describe("consensus", function () {
-  it("S14: agrees on one valid value, and ends once the network is in time, whatever f of 4 or 7 oracles do", () => {
+  it("agrees on one valid value, and ends once the network is in time, whatever f of 4 or 7 oracles do", () => {
     fc.assert(
       fc.property(network, (options) => {
         expect(faultsOf(runNetwork(options))).to.deep.equal([]);

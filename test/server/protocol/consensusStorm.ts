@@ -180,7 +180,7 @@ describe("consensus in a storm", function () {
   const STORMS = Number(process.env["STORMS"] ?? 200);
 
   for (const isLiarLoud of [false, true]) {
-    it(`S14: decides one true value ${isLiarLoud ? "while the liar goes on" : "once the liar is silent"}, in ${STORMS} storms`, () => {
+    it(`decides one true value ${isLiarLoud ? "while the liar goes on" : "once the liar is silent"}, in ${STORMS} storms`, () => {
       for (let storm = 0; storm < STORMS; storm++) {
         const { nowMs, honest, decisions } = playStorm(`${isLiarLoud}/${storm}`, isLiarLoud);
         const [first] = decisions;

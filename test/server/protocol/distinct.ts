@@ -13,7 +13,7 @@ describe("protocol distinct", () => {
   const nodes = (...readings: ReturnType<typeof of>[]) =>
     distinctReadings(readings).map(({ reading }) => reading.nodeId);
 
-  it("E05: leaves out who repeats a place or a device of its lot, whole, in whatever order they come", () => {
+  it("leaves out who repeats a place or a device of its lot, whole, in whatever order they come", () => {
     const low = of(1n, 1n, [0, "a"], [1, "b"]);
     for (const high of [of(2n, 1n, [1, "c"]), of(2n, 1n, [2, "b"]), of(2n, 1n, [2, "c"], [3, "a"])]) {
       expect(nodes(low, high)).to.deep.equal([1n]);
@@ -21,7 +21,7 @@ describe("protocol distinct", () => {
     }
   });
 
-  it("E07: keeps a device that stands in two lots: neither pays for the other", () => {
+  it("keeps a device that stands in two lots: neither pays for the other", () => {
     expect(nodes(of(2n, 2n, [0, "a"]), of(1n, 1n, [0, "a"]))).to.deep.equal([1n, 2n]);
   });
 

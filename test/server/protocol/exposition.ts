@@ -59,7 +59,7 @@ const refusalOf = (run: () => unknown): Refusal => {
 };
 
 describe("protocol exposition", () => {
-  describe("S10: given the shared cases", () => {
+  describe("given the shared cases", () => {
     for (const { name, text: scrape, samples, drops, error } of vectors) {
       it(name, () => {
         if (error !== undefined) {
@@ -83,7 +83,7 @@ describe("protocol exposition", () => {
     expect(workloads("", "train-0", "train-1")).to.deep.equal(["train-0"]);
   });
 
-  it("S10: takes the exporter's own workload where Prometheus renamed it, and a scheduler's job where there is no pod", () => {
+  it("takes the exporter's own workload where Prometheus renamed it, and a scheduler's job where there is no pod", () => {
     const workload = (labels: string, name = "DCGM_FI_DEV_POWER_USAGE") =>
       parseScrape(`${name}{UUID="GPU-1",serial_number="692409005408",${labels}} 1\n`).samples[0]?.workload;
     expect(workload('pod="dcgm-exporter-x",exported_pod="train-0"')).to.equal("train-0");
@@ -151,7 +151,7 @@ describe("protocol exposition", () => {
       { pod: "gpu-telemetry-x7k2p" }, // a name that says nothing: the busy board's row gives it away
     ];
     for (const isHonored of [true, false])
-      it(`S10: a busy board is allocated and an idle one is not, with honor_labels ${isHonored}`, () => {
+      it(`a busy board is allocated and an idle one is not, with honor_labels ${isHonored}`, () => {
         for (const target of targets)
           for (const other of [idle, idleBefore341]) {
             const text = scraped(other, target, isHonored) + scraped(busy, target, isHonored);
@@ -314,7 +314,7 @@ describe("protocol exposition", () => {
     });
   });
 
-  describe("S08: hostile text", () => {
+  describe("hostile text", () => {
     it("is refused above a size", () => {
       expect(() => parseExposition("\n".repeat(MAX_EXPOSITION_CHARS + 1))).to.throw(Refusal, "Exposition_TooLong");
       expect(() => parseExposition(`a{b="${"x".repeat(20_000)}"} 1`)).to.throw(Refusal, "the line is too long");
@@ -436,7 +436,7 @@ describe("protocol accumulator", () => {
     expect(accumulator.availableMilliSec).to.equal(1000n);
     expect(drops).to.deep.equal({ ...noDrops(), gapCount: 1 });
   });
-  it("S10: counts a counter that fell from zero, and says so until the epoch closes", () => {
+  it("counts a counter that fell from zero, and says so until the epoch closes", () => {
     const { accumulator, drops } = feed([
       [0n, { energyMJ: 500n }],
       [1000n, { energyMJ: 30n }],
@@ -446,7 +446,7 @@ describe("protocol accumulator", () => {
     expect(accumulator.flagsBitmap & FLAG_COUNTER_RESET).to.equal(FLAG_COUNTER_RESET);
     expect(closeEpoch(accumulator)).to.deep.equal({ ...accumulator, flagsBitmap: 0 });
   });
-  it("S10: keeps a counter over a scrape that lost it", () => {
+  it("keeps a counter over a scrape that lost it", () => {
     const { accumulator } = feed([
       [0n, { energyMJ: 500n, powerMilliW: 100n }],
       [1000n, { powerMilliW: 100n }],
@@ -472,7 +472,7 @@ describe("protocol accumulator", () => {
     expect(at(GAP).energyMJ).to.equal(60_000n);
     expect(at(GAP + 1n)).to.include({ energyMJ: 0n, availableMilliSec: 0n });
   });
-  it("S10: drops a sample of the same time or an earlier one", () => {
+  it("drops a sample of the same time or an earlier one", () => {
     const { accumulator, drops } = feed([
       [5000n, { energyMJ: 1n }],
       [5000n, { energyMJ: 9n }],

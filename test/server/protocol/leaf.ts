@@ -31,7 +31,7 @@ const place = ({ leafIndex, epoch, lotId, nodeId }: Place) => ({
 });
 
 describe("protocol leaf", () => {
-  describe("E12: leaves of the shared vectors, double-hashed and typed", () => {
+  describe("leaves of the shared vectors, double-hashed and typed", () => {
     for (const vector of vectors.devices) {
       it(`of a device's hour: ${vector.name}`, () => {
         const { device } = vector;
@@ -72,7 +72,7 @@ describe("protocol leaf", () => {
 });
 
 describe("protocol identity", () => {
-  describe("E13: one anchor for one board", () => {
+  describe("one anchor for one board", () => {
     const uuid = "GPU-C4529C8D-69C4-B61D-E0BC-7B2460096005";
     for (const text of [
       "GPU-c4529c8d-69c4-b61d-e0bc-7b2460096005",
@@ -122,7 +122,7 @@ describe("protocol bytes", () => {
   it("go to hexadecimal and back", () => {
     expect(hexOf(bytesOf("0x00ff10"))).to.equal("0x00ff10");
   });
-  it("E13: refuse other spellings of the same bytes", () => {
+  it("refuse other spellings of the same bytes", () => {
     for (const text of ["0xFF", "ff", "0xf", "0x0g", " 0xff"]) {
       expect(() => bytesOf(text), text).to.throw(Refusal, "Hex_NotCanonical");
     }

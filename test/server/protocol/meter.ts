@@ -62,7 +62,7 @@ describe("protocol meter", () => {
     expect(unpackMeter(packMeter(1n, 1n, emptyMeter(8n)))).to.deep.equal(emptyMeter(8n));
     expect(emptyMeter(8n).gpuCount).to.equal(8n);
   });
-  it("E03: refuses a counter that fell, each of them", () => {
+  it("refuses a counter that fell, each of them", () => {
     for (const counter of COUNTERS) {
       const earlier = { ...emptyMeter(1n), [counter]: 2n };
       const later = { ...emptyMeter(1n), [counter]: 1n };

@@ -49,7 +49,7 @@ const readings: fc.Arbitrary<Reading> = fc
 const sample = (): Reading => fc.sample(readings, { numRuns: 1, seed: 5 })[0]!;
 
 describe("packed readings", () => {
-  it("S21: come back as they were, to the last digit", () => {
+  it("come back as they were, to the last digit", () => {
     fc.assert(
       fc.property(readings, (reading) => {
         const bytes = packReading(reading);
@@ -62,7 +62,7 @@ describe("packed readings", () => {
     );
   });
 
-  it("S17: are read beside the JSON text of an earlier program", () => {
+  it("are read beside the JSON text of an earlier program", () => {
     const reading = sample();
     const text = Buffer.from(JSON.stringify(readingJson(reading)));
     expect(readingOfBody(text)).to.deep.equal(reading);

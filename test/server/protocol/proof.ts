@@ -133,7 +133,7 @@ describe("protocol proofs", () => {
       expect(deviceProofIn(index, placed, keccakText("no device"))).to.equal(undefined);
     });
 
-    it("E12: fails when anything in it is another", () => {
+    it("fails when anything in it is another", () => {
       const proof = deviceProofIn(index, placed, anchorOf(2n, 3))!;
       const other = deviceProofIn(index, placed, anchorOf(7n, 4))!;
       const { leaf, signed: source } = proof;
@@ -168,7 +168,7 @@ describe("protocol proofs", () => {
       ).to.equal("Proof_WrongPath");
     });
 
-    it("E12: an inner node is no leaf, a leaf no other tree's", () => {
+    it("an inner node is no leaf, a leaf no other tree's", () => {
       const { tree } = index;
       const node = tree.nodes.subarray(32, 64);
       const sibling = hexOf(tree.nodes.subarray(64, 96));
@@ -206,7 +206,7 @@ describe("protocol proofs", () => {
       expect(code(() => verifyAbsence(report, forged))).to.equal("Proof_NotNeighbours");
     });
 
-    it("E12: of a device that is there, or with leaves that are no neighbours, is refused", () => {
+    it("of a device that is there, or with leaves that are no neighbours, is refused", () => {
       const proof = absenceProofIn(index, placed, 2n, 4)!;
       const far = absenceProofIn(index, placed, 7n, 5)!;
       const cases: [string, object][] = [
@@ -272,7 +272,7 @@ describe("protocol proofs", () => {
       }
     });
 
-    it("E12: is refused when a leaf is left out, added, changed, or the range is not the whole lot", async () => {
+    it("is refused when a leaf is left out, added, changed, or the range is not the whole lot", async () => {
       const { head, leaves } = linesOf(7n);
       const cut = { ...head, firstIndex: head.firstIndex + 2, rangeCount: head.rangeCount - 2 };
       const proof = rangeProofOf(index.tree, cut.firstIndex, cut.firstIndex + cut.rangeCount - 1);
@@ -299,7 +299,7 @@ describe("protocol proofs", () => {
     });
   });
 
-  it("E05: leaves out of order under a signed root are no proof of a lot", async () => {
+  it("leaves out of order under a signed root are no proof of a lot", async () => {
     const leaves = [3, 1].map((deviceIndex, leafIndex) => {
       const { leaf } = deviceProofIn(index, placed, anchorOf(2n, 3))!;
       return { ...leaf, leafIndex, device: { ...leaf.device, deviceIndex } };
@@ -313,7 +313,7 @@ describe("protocol proofs", () => {
   });
 
   describe("ranges of a tree", () => {
-    it("E12: verify for every range of every size, even and odd, and with nothing left out or added", () => {
+    it("verify for every range of every size, even and odd, and with nothing left out or added", () => {
       for (let count = 1; count < 24; count++) {
         const hashes = new Uint8Array(32 * count);
         for (let leaf = 0; leaf < count; leaf++) hashes.set(bytesOf(keccakText(`leaf ${leaf}`)), 32 * leaf);
@@ -333,7 +333,7 @@ describe("protocol proofs", () => {
         }
       }
     });
-    it("E12: are refused beyond the count, of no leaf and of no tree", () => {
+    it("are refused beyond the count, of no leaf and of no tree", () => {
       const root = keccakText("root");
       expect(verifyRange(ZERO_BYTES32, 0, 0, new Uint8Array(0), [])).to.equal(false);
       expect(verifyRange(root, 1, 1, new Uint8Array(32), [])).to.equal(false);

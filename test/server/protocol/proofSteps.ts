@@ -102,7 +102,7 @@ describe("an hour's proof, step by step", () => {
     expect(shown.hashes).to.have.length(proof.proof.length + 1);
   });
 
-  it("E12: what was tampered with fails at its step", async () => {
+  it("what was tampered with fails at its step", async () => {
     const { leaf, signed: source } = proof;
     const { reading } = source;
     const [first, second, ...others] = reading.devices;
@@ -146,7 +146,7 @@ describe("an hour's proof, step by step", () => {
     expect((await failing({ ...proof, signed: highS })).failed[0]).to.equal("signature Signature_OutOfRange");
   });
 
-  it("E12: fails where the chain, the registry or the identities say otherwise", async () => {
+  it("fails where the chain, the registry or the identities say otherwise", async () => {
     const { report, identity } = ground;
     const cases: [string, ProofGround, string][] = [
       ["another epoch", { report: { ...report, epoch: EPOCH + 1n } }, "report Proof_OtherEpoch"],

@@ -99,7 +99,7 @@ describe("protocol publication", () => {
       expect((await check(alone, silent.dataHash)).state).to.deep.equal(silent.state);
     });
 
-    it("E12: is refused under its hash when a byte, a reading, a signature, the state or the domain is another", async () => {
+    it("is refused under its hash when a byte, a reading, a signature, the state or the domain is another", async () => {
       const flipped = (line: string) => line.replace(/"availableSec":"\d+"/, '"availableSec":"1"');
       const cases: [string, string[]][] = [
         ["a reading", [lines[0]!, flipped(lines[1]!), ...lines.slice(2)]],
@@ -115,7 +115,7 @@ describe("protocol publication", () => {
       expect(await refusal(() => checkReadingSet(other, result.dataHash, lines))).to.equal("ReadingSet_WrongHash");
     });
 
-    it("S21: has one form: other orders, spellings, fields and epochs are refused before any hash", async () => {
+    it("has one form: other orders, spellings, fields and epochs are refused before any hash", async () => {
       const [first, second, third] = lines as [string, string, string];
       const rest = lines.slice(3);
       const cases: [string, string[]][] = [
@@ -145,7 +145,7 @@ describe("protocol publication", () => {
       expect(await refusal(() => check([JSON.stringify(swapped), second]))).to.equal("ReadingSet_LotsUnsorted");
     });
 
-    it("S08: is refused as it grows beyond the devices that the chain says reported", async () => {
+    it("is refused as it grows beyond the devices that the chain says reported", async () => {
       const deviceCount = verified.reduce((sum, { reading }) => sum + reading.devices.length, 0);
       const within = (maxCount: number) => refusal(() => checkReadingSet(domain, result.dataHash, lines, maxCount));
       expect(await within(deviceCount)).to.equal("none");
@@ -172,7 +172,7 @@ describe("protocol publication", () => {
         expect(found).to.deep.equal(["é", "", "abc", "€€€", "0123456789"]);
       }
     });
-    it("S08: that are too long, too many, cut off or no UTF-8 are refused", async () => {
+    it("that are too long, too many, cut off or no UTF-8 are refused", async () => {
       for (const length of [1, 5, 100]) {
         const code = (text: string) => refusal(() => all(linesOf(pieces(text, length), limits)));
         expect(await code("01234567890\n")).to.equal("Lines_LineTooLong");
@@ -199,7 +199,7 @@ describe("protocol publication", () => {
       }));
       expect(namedIdentityRoot(parsed, keyHashOf)).to.equal(identityRootOf(anchors));
     });
-    it("E13: in another spelling, or with anything more, are refused", async () => {
+    it("in another spelling, or with anything more, are refused", async () => {
       const code = (line: string) => refusal(() => parseIdentities([line]));
       const [good] = identityLines(devices) as unknown as Iterable<string>;
       expect(await code(good!)).to.equal("none");
@@ -230,7 +230,7 @@ describe("protocol publication", () => {
       expect([factorsOf(parsed, 9n), factorsOf(parsed, 8n)]).to.deep.equal([other, site]);
       expect(methodologyText(parsed)).to.equal(text);
     });
-    it("S21: in another spelling, or with factors that cannot be, is refused", async () => {
+    it("in another spelling, or with factors that cannot be, is refused", async () => {
       const code = (changed: string) => refusal(() => parseMethodology(changed));
       expect(await code(text.replace(":", ": "))).to.equal("Methodology_NotCanonical");
       expect(await code(text.replace('"9"', '"99"'))).to.equal("Methodology_NotCanonical");

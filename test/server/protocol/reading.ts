@@ -95,7 +95,7 @@ describe("protocol reading", () => {
     });
   });
 
-  describe("S21: shapes that are refused", () => {
+  describe("shapes that are refused", () => {
     const shapes: Record<string, (json: Record<string, unknown>) => unknown> = {
       "no object": () => [],
       null: () => null,
@@ -110,7 +110,7 @@ describe("protocol reading", () => {
       "too many devices": (json) => ({ ...json, devices: Array(MAX_DEVICES + 1).fill(first().devices[0]) }),
       "a missing field": ({ drops: _, ...json }) => json,
       "an unknown reason": (json) => ({ ...json, drops: { ...first().drops, otherCount: 1 } }),
-      "E13: a device id in upper case": (json) => {
+      "a device id in upper case": (json) => {
         const [device] = first().devices;
         return { ...json, devices: [{ ...device, deviceId: device!.deviceId.toUpperCase().replace("0X", "0x") }] };
       },
@@ -148,7 +148,7 @@ describe("protocol reading", () => {
       expect(check(() => undefined)).not.to.throw();
       expect(check(second({}))).not.to.throw();
     });
-    it("E02: refuses another epoch, and a period that is not the epoch", () => {
+    it("refuses another epoch, and a period that is not the epoch", () => {
       expect(check(() => undefined, EPOCH + 1n)).to.throw(Refusal, /Reading_WrongEpoch: .*expectedEpoch 490001/);
       expect(check((json) => (json.periodStartAt = "1764000001"))).to.throw(Refusal, "Reading_WrongPeriod");
       expect(check((json) => (json.periodEndAt = "1764003599"))).to.throw(Refusal, "Reading_WrongPeriod");
@@ -156,7 +156,7 @@ describe("protocol reading", () => {
     it("refuses another lot", () => {
       expect(check(() => undefined, EPOCH, { ...lot, lotId: 4n })).to.throw(Refusal, "Reading_WrongLot");
     });
-    it("E05: refuses a device or an index twice, and indices out of order or beyond the lot", () => {
+    it("refuses a device or an index twice, and indices out of order or beyond the lot", () => {
       expect(check(second({ deviceId: first().devices[0]!.deviceId }))).to.throw(Refusal, "Reading_DuplicateDevice");
       expect(check(second({ deviceIndex: 0 }))).to.throw(Refusal, "Reading_DuplicateIndex");
       expect(
@@ -168,12 +168,12 @@ describe("protocol reading", () => {
       expect(check(device({ deviceIndex: 7 }))).not.to.throw();
       expect(check(device({ deviceIndex: 8 }))).to.throw(Refusal, "Reading_IndexBeyondLot");
     });
-    it("E03: refuses a counter that falls within the reading", () => {
+    it("refuses a counter that falls within the reading", () => {
       expect(check(device({ energyStartMJ: "2", energyEndMJ: "2" }))).not.to.throw();
       expect(check(device({ energyStartMJ: "2", energyEndMJ: "1" }))).to.throw(Refusal, "Reading_CounterFell");
       expect(check(it_("5", "4"))).to.throw(Refusal, "Reading_ItCounterFell");
     });
-    it("E03: refuses times beyond the period, to the second", () => {
+    it("refuses times beyond the period, to the second", () => {
       expect(check(device({ availableSec: "3600", curtailedSec: "1" }))).to.throw(Refusal, "Reading_TimeBeyondPeriod");
       const most = { availableSec: "3599", curtailedSec: "1", allocatedSec: "3599", smActiveMilliSec: "3599000" };
       expect(check(device(most))).not.to.throw();
@@ -183,7 +183,7 @@ describe("protocol reading", () => {
         "Reading_ActiveBeyondAvailable",
       );
     });
-    it("E03: refuses more energy than 1.6 × design power, to the millijoule", () => {
+    it("refuses more energy than 1.6 × design power, to the millijoule", () => {
       const metered = (endMJ: bigint) => (json: ReadingJson) => {
         device({ energyEndMJ: String(endMJ) })(json);
         it_("0", String(endMJ))(json);
@@ -193,12 +193,12 @@ describe("protocol reading", () => {
       expect(check(it_("0", String(BOUND_MJ)))).not.to.throw();
       expect(check(it_("0", String(BOUND_MJ + 1n)))).to.throw(Refusal, "Reading_ItEnergyImplausible");
     });
-    it("E03: holds the estimated IT energy of an unmetered node to the same bound", () => {
+    it("holds the estimated IT energy of an unmetered node to the same bound", () => {
       const most = (BOUND_MJ * 10_000n) / 12_000n;
       expect(check(device({ energyEndMJ: String(most) }))).not.to.throw();
       expect(check(device({ energyEndMJ: String(most + 1n) }))).to.throw(Refusal, "Reading_ItEnergyImplausible");
     });
-    it("E03: refuses a power meter that shows less than the boards", () => {
+    it("refuses a power meter that shows less than the boards", () => {
       expect(check(it_("0", "2520000000"))).not.to.throw();
       expect(check(it_("0", "2519999999"))).to.throw(Refusal, "Reading_ItBelowGpu");
     });
@@ -220,14 +220,14 @@ describe("protocol reading", () => {
       expect(follow({})).not.to.throw();
       expect(follow({ epoch: before.epoch + 5n })).not.to.throw();
     });
-    it("S06: refuses a replay, a gap in the sequence, another chain of hashes, another node, an older epoch", () => {
+    it("refuses a replay, a gap in the sequence, another chain of hashes, another node, an older epoch", () => {
       expect(follow({ sequenceIndex: before.sequenceIndex })).to.throw(Refusal, "Reading_WrongSequence");
       expect(follow({ sequenceIndex: before.sequenceIndex + 2n })).to.throw(Refusal, "Reading_WrongSequence");
       expect(follow({ prevReadingHash: ZERO_BYTES32 })).to.throw(Refusal, "Reading_WrongPrevHash");
       expect(follow({ nodeId: 1n })).to.throw(Refusal, "Reading_OtherNode");
       expect(follow({ epoch: before.epoch })).to.throw(Refusal, "Reading_NotLater");
     });
-    it("E03: refuses counters that start below where they ended", () => {
+    it("refuses counters that start below where they ended", () => {
       const devices = next.devices.map((each) => ({ ...each, energyStartMJ: each.energyStartMJ - 1n }));
       expect(follow({ devices })).to.throw(Refusal, "Reading_CounterFell");
       expect(follow({ itEnergy: { startMJ: 2_519_999_999n, endMJ: 2_519_999_999n } })).to.throw(
@@ -237,7 +237,7 @@ describe("protocol reading", () => {
     });
   });
 
-  describe("E01: node signatures", () => {
+  describe("node signatures", () => {
     const { signature } = vectors.readings[0]!;
     const of = (r: bigint, s: bigint): Hex =>
       `0x${r.toString(16).padStart(64, "0")}${s.toString(16).padStart(64, "0")}`;

@@ -25,7 +25,7 @@ describe("protocol registry history", () => {
     });
   };
 
-  it("E09: a lot is reported from the first end of an hour at which it is attested, for good", () => {
+  it("a lot is reported from the first end of an hour at which it is attested, for good", () => {
     const cases: [string, ContractEvent[], number[]][] = [
       ["never attested", [], []],
       ["at the end itself", [attested(2n * HOUR, 9n * HOUR)], [2, 3, 4, 5, 6]],

@@ -101,7 +101,7 @@ describe("protocol quorum", () => {
   const digest = keccakText("report");
   const sign = (i: number, what = digest) => keys[i]!.sign(what);
 
-  it("E01: packs exactly 2f+1, by ascending signer, whatever order and form they come in", () => {
+  it("packs exactly 2f+1, by ascending signer, whatever order and form they come in", () => {
     const given = [sign(6).serialized, sign(2).compactSerialized, sign(0).serialized, sign(5).serialized];
     const { signerBitmap, signatures } = packSignatures(digest, signers.slice(0, 7), 2, [...given, sign(3).serialized]);
     expect(quorumCount(2)).to.equal(5);
@@ -113,11 +113,11 @@ describe("protocol quorum", () => {
       expect(signerIndexOf(digest, signers, part)).to.equal(signer);
     });
   });
-  it("E01: leaves out those beyond the quorum, the highest first", () => {
+  it("leaves out those beyond the quorum, the highest first", () => {
     const given = [3, 2, 1, 0].map((i) => sign(i).serialized);
     expect(packSignatures(digest, signers.slice(0, 4), 1, given).signerBitmap).to.equal(0b111n);
   });
-  it("E01: refuses 2f, a signer twice, a stranger, another digest", () => {
+  it("refuses 2f, a signer twice, a stranger, another digest", () => {
     const four = signers.slice(0, 4);
     const run = (given: string[]) => () => packSignatures(digest, four, 1, given);
     const good = [0, 1, 2].map((i) => sign(i).serialized);
@@ -130,7 +130,7 @@ describe("protocol quorum", () => {
       "Quorum_UnknownSigner",
     );
   });
-  it("E01: refuses s in the upper half, in either form", () => {
+  it("refuses s in the upper half, in either form", () => {
     const { r, s, v } = sign(0);
     const high = toBeHex(ORDER - BigInt(s), 32).slice(2);
     const flipped = v === 27 ? "1c" : "1b";
@@ -138,7 +138,7 @@ describe("protocol quorum", () => {
     const justAbove = toBeHex((ORDER >> 1n) + 1n, 32).slice(2);
     expect(() => packSignatures(digest, signers, 2, [`${r}${justAbove}`])).to.throw(Refusal, "Signature_HighS");
   });
-  it("E01: refuses what is no signature", () => {
+  it("refuses what is no signature", () => {
     for (const text of ["0x", sign(0).serialized.slice(0, -2), "11".repeat(64), `0x${"00".repeat(65)}`]) {
       expect(() => packSignatures(digest, signers, 2, [text]), text).to.throw(Refusal);
     }

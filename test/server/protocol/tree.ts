@@ -49,7 +49,7 @@ describe("protocol tree", () => {
     });
   });
 
-  describe("E12: proofs", () => {
+  describe("proofs", () => {
     it("of every leaf verify at its index, and nothing else does", () => {
       const shape = fc
         .integer({ min: 1, max: 40 })
@@ -93,7 +93,7 @@ describe("protocol tree", () => {
     });
   });
 
-  describe("E12: edges", () => {
+  describe("edges", () => {
     it("an empty tree has the root zero, and nothing is in it", () => {
       const empty = buildTree(new Uint8Array(0));
       expect(rootOf(empty)).to.equal(ZERO_BYTES32);

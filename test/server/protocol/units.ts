@@ -34,7 +34,7 @@ describe("protocol units", () => {
     });
   });
 
-  describe("S21: numbers from text", () => {
+  describe("numbers from text", () => {
     for (const text of ["", " 1", "1 ", "+1", "-0", "-1", "01", "1.0", "1e3", "0x1", "NaN", "Infinity", "1_0", "１"]) {
       it(`refuse ${JSON.stringify(text)} as a 64-bit integer`, () => {
         expect(() => parseU64(text, "x")).to.throw(Refusal, "Number_NotDecimal");

@@ -69,7 +69,7 @@ export function canBeAudited(given: () => { world: RunningWorld; program: Progra
     expect([first, next]).to.deep.equal([items.slice(0, 2), items[1]!.address]);
   });
 
-  it("S08: pages its reserves after a contract of the list, and after nothing else", async () => {
+  it("pages its reserves after a contract of the list, and after nothing else", async () => {
     const { world, program } = given();
     const stranger = world.cast.keeper.address;
     const answer = await fetch(`${program.apiUrl}/v1/reserves?after=${stranger}`);

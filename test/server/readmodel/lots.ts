@@ -69,7 +69,7 @@ describe("read model of a lot's evidence and liens", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it("E09: the class is the highest level below which all stand; each expires and is void alone", async () => {
+  it("the class is the highest level below which all stand; each expires and is void alone", async () => {
     expect(await attested("2")).to.include({ evidenceClass: 0, identityRoot: word(9) });
     expect(await attested("1")).to.include({ evidenceClass: 2 });
     expect(await attested("4")).to.include({ evidenceClass: 2 });
@@ -82,7 +82,7 @@ describe("read model of a lot's evidence and liens", () => {
     expect(await attested("2", String((block + 1n) * 3600n + 1n))).to.include({ evidenceClass: 2 });
   });
 
-  it("E07: a frozen lot has none until it is unfrozen; a swap is told by its root", async () => {
+  it("a frozen lot has none until it is unfrozen; a swap is told by its root", async () => {
     const proven = { injuredLotId: "2", anchor: word(3), bountyTo: lessee, lienHolder: facility };
     expect(await told("DuplicateProven", proven)).to.include({ evidenceClass: 0, isFrozen: true });
     expect(await told("DevicesSwapped", { identityRoot: word(10) })).to.include({ identityRoot: word(10) });

@@ -322,7 +322,7 @@ describe("read model of money", () => {
       expect(row![titles!.indexOf("Reserve (tUSD)")]).to.equal(Number(payment!.reserveAssets) / 1e6);
     });
 
-    it("S21: is shown to itself and to auditors, and to nobody else", async () => {
+    it("is shown to itself and to auditors, and to nobody else", async () => {
       for (const path of ["portfolio", "flows", "tax/2026", "tax/2026.xlsx", "tax/2026.csv"]) {
         const url = `/v1/accounts/${seller.address}/${path}`;
         expect((await fetch(program.apiUrl + url)).status, path).to.equal(401);

@@ -114,7 +114,7 @@ describe("proofs out of published readings", () => {
     expect(lotHourIn(index, 2n)).to.include({ reportingCount: 0, engineBusyGpuSec: "0" });
   });
 
-  it("S08: indexes are built one at a time, once for all who wait, and few are kept", async () => {
+  it("indexes are built one at a time, once for all who wait, and few are kept", async () => {
     const epochs = [await publish(1n, 4), await publish(2n, 4), await publish(3n, 4)];
     let openCount = 0;
     const counted = { ...files, open: (...given: Parameters<Files["open"]>) => (openCount++, files.open(...given)) };
@@ -128,7 +128,7 @@ describe("proofs out of published readings", () => {
     expect(openCount, "the first was let go").to.equal(4);
   });
 
-  it("S08: whoever asks for too many epochs at once is told to come again", async () => {
+  it("whoever asks for too many epochs at once is told to come again", async () => {
     const epochs: Aggregation[] = [];
     for (let epoch = 1n; epoch <= 20n; epoch++) epochs.push(await publish(epoch, 1));
     const proofs = openProofs({ files, domain });

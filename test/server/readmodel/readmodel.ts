@@ -258,7 +258,7 @@ describe("read model", () => {
   });
 
   describe("a deleted database", () => {
-    it("S16: is rebuilt from the chain alone, and answers the same", async () => {
+    it("is rebuilt from the chain alone, and answers the same", async () => {
       const paths = [
         "/v1/summary",
         "/v1/facilities",

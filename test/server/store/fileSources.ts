@@ -54,7 +54,7 @@ describe("files from strangers", () => {
     expect(await read()).to.deep.equal(["c"]);
   });
 
-  it("S08: that are too long, cut, bombs, or in another coding are refused with the reason", async () => {
+  it("that are too long, cut, bombs, or in another coding are refused with the reason", async () => {
     const packed = (bytes: Buffer) => (response: ServerResponse) =>
       response.setHeader("content-encoding", "zstd").end(bytes);
     const cases: [RegExp, typeof give][] = [
@@ -81,7 +81,7 @@ describe("files from strangers", () => {
     expect(await found(200), "one that never ends").to.match(/within 200 ms/);
   });
 
-  it("S11: are not asked of private addresses unless that is allowed", async () => {
+  it("are not asked of private addresses unless that is allowed", async () => {
     give = (response) => response.end("a\n");
     const files = await fileSources({ sources: [url], isPrivateAllowed: false });
     const failed = await files.file("identities", hash, all).catch((error: unknown) => error);

@@ -66,7 +66,7 @@ describe("published files", () => {
     expect(await linesIn("identities", hash)).to.deep.equal(["two"]);
   });
 
-  it("S12: no name leaves the folder", async () => {
+  it("no name leaves the folder", async () => {
     for (const name of [
       "../../etc/passwd",
       `0x${"../".repeat(21)}a`,
@@ -83,7 +83,7 @@ describe("published files", () => {
     }
   });
 
-  it("S02: nothing half-written is left when the lines fail, and the file before stands", async () => {
+  it("nothing half-written is left when the lines fail, and the file before stands", async () => {
     await files.put("readings", hash, ["whole"]);
     const broken = (function* () {
       yield "x".repeat(300_000);
@@ -95,7 +95,7 @@ describe("published files", () => {
     expect(await linesIn("readings", hash)).to.deep.equal(["whole"]);
   });
 
-  it("S02: a disk that takes no more bytes leaves nothing half-written", async () => {
+  it("a disk that takes no more bytes leaves nothing half-written", async () => {
     // The shell's limit on a file's size stands for the disk's.
     const script = `
       const { openFiles } = await import(${JSON.stringify(MODULE)});
@@ -110,7 +110,7 @@ describe("published files", () => {
     expect(await files.has("readings", hash)).to.equal(false);
   });
 
-  it("S01: what a killed writer left is no file, and goes once it is old", async () => {
+  it("what a killed writer left is no file, and goes once it is old", async () => {
     const left = join(folder, "unfinished", "1-killed");
     writeFileSync(left, "half");
     await openFiles(folder);
@@ -120,7 +120,7 @@ describe("published files", () => {
     expect(readdirSync(join(folder, "unfinished"))).to.deep.equal([]);
   });
 
-  it("S08: damage, a cut and an endless line are told, not served", async () => {
+  it("damage, a cut and an endless line are told, not served", async () => {
     await files.put("readings", hash, ["x".repeat(100_000), "y"]);
     const whole = readFileSync(stored());
     writeFileSync(stored(), whole.subarray(0, -5));

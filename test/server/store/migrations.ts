@@ -57,37 +57,37 @@ describe("store migrations", () => {
   const one = { "001_one.sql": "create table one (n int8); insert into one values (1);" };
   const two = { ...one, "002_two.sql": "create table two (n int8);" };
 
-  it("S17: are applied in order, each once", async () => {
+  it("are applied in order, each once", async () => {
     expect(await open(one)).to.equal("one schema_migrations: 1");
     expect(await open(two)).to.equal("one schema_migrations two: 1 2");
     expect(await open(two)).to.equal("one schema_migrations two: 1 2");
   });
 
-  it("S17: are applied once by many programs that start together", async () => {
+  it("are applied once by many programs that start together", async () => {
     const states = await Promise.all(Array.from({ length: 5 }, () => open(two)));
     expect(new Set(states)).to.deep.equal(new Set(["one schema_migrations two: 1 2"]));
   });
 
-  it("S17: refuse a database newer than the program", async () => {
+  it("refuse a database newer than the program", async () => {
     await open(two);
     expect(await open(one)).to.equal("Migration_Newer");
     expect(await open(two)).to.equal("one schema_migrations two: 1 2");
   });
 
-  it("S17: refuse a history that was edited", async () => {
+  it("refuse a history that was edited", async () => {
     await open(one);
     expect(await open({ ...two, "001_one.sql": "create table one (n int4);" })).to.equal("Migration_Changed");
     expect(await open(one)).to.equal("one schema_migrations: 1");
   });
 
-  it("S17: take a file with other line ends for the same", async () => {
+  it("take a file with other line ends for the same", async () => {
     await open({ "001_one.sql": "create table one (n int8);\n-- end\n" });
     expect(await open({ "001_one.sql": "create table one (n int8);\r\n-- end\r\n" })).to.equal(
       "one schema_migrations: 1",
     );
   });
 
-  it("S17: leave nothing of one that fails half-way, and go on when it is mended", async () => {
+  it("leave nothing of one that fails half-way, and go on when it is mended", async () => {
     const broken = { ...one, "002_two.sql": "create table two (n int8); insert into two values ('x');" };
     expect(await open(broken)).to.equal("Migration_Failed");
     expect(await open(one)).to.equal("one schema_migrations: 1");

@@ -40,7 +40,7 @@ describe("store queries", () => {
       (error: unknown) => String((error as { code?: unknown }).code),
     );
 
-  it("S12: knows a session that was signed out until it would be over, and bears that twice", async () => {
+  it("knows a session that was signed out until it would be over, and bears that twice", async () => {
     for (const nowAt of [10n, 11n]) await sessions.keepEnded(store.db, "one", 100n, nowAt);
     expect(await sessions.isEnded(store.db, "one")).to.equal(true);
     expect(await sessions.isEnded(store.db, HOSTILE)).to.equal(false);
@@ -52,14 +52,14 @@ describe("store queries", () => {
   });
 
   describe("insertReadings", () => {
-    it("S06: keeps a reading once, and says duplicate to the same again", async () => {
+    it("keeps a reading once, and says duplicate to the same again", async () => {
       const row = reading(1n, 1n);
       expect(await queries.insertReadings(store.db, 0, [row])).to.deep.equal(["inserted"]);
       expect(await queries.insertReadings(store.db, 0, [row])).to.deep.equal(["duplicate"]);
       expect(await queries.readingsOf(store.db, 0, 1n)).to.deep.equal([row]);
     });
 
-    it("S06: says equivocation to another reading of the epoch, keeps the first and the evidence", async () => {
+    it("says equivocation to another reading of the epoch, keeps the first and the evidence", async () => {
       const [first, second, third] = [reading(2n, 1n, hash(1)), reading(2n, 1n, hash(2)), reading(2n, 1n, hash(3))];
       expect(await queries.insertReadings(store.db, 0, [first])).to.deep.equal(["inserted"]);
       expect(await queries.insertReadings(store.db, 0, [second, third])).to.deep.equal([
@@ -72,7 +72,7 @@ describe("store queries", () => {
       expect(evidence.map((row) => [row.readingHash, row.body])).to.deep.equal([[second.readingHash, second.body]]);
     });
 
-    it("S06: judges each row of a batch that repeats and contradicts itself", async () => {
+    it("judges each row of a batch that repeats and contradicts itself", async () => {
       const batch = [reading(3n, 2n), reading(3n, 1n), reading(3n, 2n), reading(3n, 2n, hash(9)), reading(3n, 3n)];
       expect(await queries.insertReadings(store.db, 0, batch)).to.deep.equal([
         "inserted",
@@ -84,7 +84,7 @@ describe("store queries", () => {
       expect((await queries.readingsOf(store.db, 0, 3n)).map((row) => row.nodeId)).to.deep.equal([1n, 2n, 3n]);
     });
 
-    it("S01: of concurrent batches in opposite orders, keeps every row once, with no deadlock", async () => {
+    it("of concurrent batches in opposite orders, keeps every row once, with no deadlock", async () => {
       const batch = [1n, 2n, 3n].map((nodeId) => reading(4n, nodeId));
       let batches: Promise<queries.Outcome[]>[] = [];
       const undone = store.transaction(async (tx) => {
@@ -113,7 +113,7 @@ describe("store queries", () => {
       expect(await queries.readingsOf(store.db, 3, 5n)).to.deep.equal([]);
     });
 
-    it("S21: keeps integers to the last digit, and refuses what an int8 cannot hold", async () => {
+    it("keeps integers to the last digit, and refuses what an int8 cannot hold", async () => {
       const large = reading(2n ** 53n + 1n, 2n ** 63n - 1n);
       await queries.insertReadings(store.db, 0, [large]);
       expect(await queries.readingsOf(store.db, 0, 2n ** 53n + 1n)).to.deep.equal([large]);
@@ -124,7 +124,7 @@ describe("store queries", () => {
     });
   });
 
-  it("S12: values are inert, whatever they spell", async () => {
+  it("values are inert, whatever they spell", async () => {
     await queries.setMark(store.db, HOSTILE, HOSTILE);
     expect(await queries.markOf(store.db, HOSTILE)).to.equal(HOSTILE);
     await queries.insertReadings(store.db, 0, [reading(7n, 1n)]);
@@ -170,7 +170,7 @@ describe("store queries", () => {
       return row.id;
     };
 
-    it("S05: queues a key once and hands items out in order", async () => {
+    it("queues a key once and hands items out in order", async () => {
       expect(await outbox.enqueue(store.db, item("a"))).to.equal(true);
       expect(await outbox.enqueue(store.db, { ...item("a"), request: {} })).to.equal(false);
       await outbox.enqueue(store.db, item("b"));
@@ -180,7 +180,7 @@ describe("store queries", () => {
       expect(open[0]?.request).to.deep.equal(item("a").request);
     });
 
-    it("S05: gives a nonce to one transaction, whose bytes may be replaced under it", async () => {
+    it("gives a nonce to one transaction, whose bytes may be replaced under it", async () => {
       const [first, second] = [await queued("d"), await queued("e")];
       await outbox.markSent(store.db, first, signed(4n, 1));
       expect(await refusal(outbox.markSent(store.db, second, signed(4n, 2)))).to.equal("23505");
@@ -190,7 +190,7 @@ describe("store queries", () => {
       expect([row?.status, row?.nonce, row?.txHash, row?.attemptCount]).to.deep.equal(["sent", 4n, hash(3), 2]);
     });
 
-    it("S05: remembers every version, the newest first", async () => {
+    it("remembers every version, the newest first", async () => {
       const id = await queued("v");
       await outbox.markSent(store.db, id, signed(14n, 21));
       await outbox.markSent(store.db, id, signed(14n, 22));
@@ -204,7 +204,7 @@ describe("store queries", () => {
       expect(await outbox.versionsOf(store.db, id)).to.have.length(2);
     });
 
-    it("S03: what is done is sent again from a nonce on, and keeps its nonce", async () => {
+    it("what is done is sent again from a nonce on, and keeps its nonce", async () => {
       const [first, second] = [await queued("g"), await queued("h")];
       await outbox.markSent(store.db, first, signed(30n, 31));
       await outbox.markSent(store.db, second, signed(31n, 32));
@@ -217,7 +217,7 @@ describe("store queries", () => {
       expect(await outbox.itemByKey(store.db, "h")).to.deep.include({ status: "done", nonce: null, txHash: null });
     });
 
-    it("S03: goes to mined and back, and never sends what is mined or failed", async () => {
+    it("goes to mined and back, and never sends what is mined or failed", async () => {
       const id = await queued("f");
       expect(await refusal(outbox.markMined(store.db, id, hash(1)))).to.equal("Outbox_WrongState");
       await outbox.markSent(store.db, id, signed(6n, 1));

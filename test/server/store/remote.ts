@@ -156,7 +156,7 @@ describe("a PostgreSQL elsewhere", () => {
     });
 
     for (const order of [0, 1])
-      it(`S19: a pool of transactions is refused at the start, ${order === 0 ? "last session first" : "in turn"}`, async () => {
+      it(`a pool of transactions is refused at the start, ${order === 0 ? "last session first" : "in turn"}`, async () => {
         await start(`pool_mode = transaction\nserver_round_robin = ${order}\nmin_pool_size = ${3 * order}`);
         const failure = await failureOf(() => open(urlTo(port)));
         expect(failure).to.have.property("code", "Store_TransactionPooling");

@@ -164,7 +164,7 @@ describe("store", () => {
   });
 
   describe("after a kill -9", () => {
-    it("S01: of the program: ends the server left behind; every acknowledged reading is there, once", async () => {
+    it("of the program: ends the server left behind; every acknowledged reading is there, once", async () => {
       const { acknowledged, orphan } = await runAndKill(dataDir, 0);
       const folder = join(dataDir, "postgres");
       expect(isPostgresOf(orphan, folder)).to.equal(true);
@@ -177,7 +177,7 @@ describe("store", () => {
       expect(new Set(again)).to.deep.equal(new Set(["duplicate"]));
     });
 
-    it("S01: of both: starts although a pid file names another living process", async () => {
+    it("of both: starts although a pid file names another living process", async () => {
       const { acknowledged, orphan } = await runAndKill(dataDir, 1);
       process.kill(orphan, "SIGKILL");
       await gone(orphan, join(dataDir, "postgres"));
@@ -192,7 +192,7 @@ describe("store", () => {
       expect((await readingsOf(store.db, 1, 490_000n)).map((row) => row.nodeId)).to.include.members(acknowledged);
     });
 
-    it("S02: of the server: the transaction is undone as a whole, and the next call works", async () => {
+    it("of the server: the transaction is undone as a whole, and the next call works", async () => {
       const store = await open();
       const before = store.embedded?.pid() ?? 0;
       const work = store.transaction(async (tx) => {
@@ -211,7 +211,7 @@ describe("store", () => {
   });
 
   describe("transaction", () => {
-    it("S02: a connection that drops in the middle leaves nothing, and the next call works", async () => {
+    it("a connection that drops in the middle leaves nothing, and the next call works", async () => {
       const store = await open();
       for (const idle of [false, true]) {
         const work = store.transaction(async (tx) => {

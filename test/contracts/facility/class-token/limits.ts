@@ -20,7 +20,7 @@ describe("ClassToken: limits", () => {
   });
 
   describe("transfer limits", () => {
-    it("M07: a receiver without credential gets nothing by transfer, allowance or permit", async () => {
+    it("a receiver without credential gets nothing by transfer, allowance or permit", async () => {
       const refused = (call: Promise<unknown>) =>
         expect(call).to.be.revertedWithCustomError(w.token, "ERC7943CannotReceive").withArgs(w.mallory.address);
       await refused(w.token.connect(w.alice).transfer(w.mallory.address, 1));
@@ -38,7 +38,7 @@ describe("ClassToken: limits", () => {
       await w.token.connect(w.mallory).transferFrom(w.bob.address, w.carol.address, 400);
     });
 
-    it("M07: a frozen sender sends nothing, by an allowance given before either", async () => {
+    it("a frozen sender sends nothing, by an allowance given before either", async () => {
       await w.token.connect(w.alice).approve(w.bob.address, 600);
       await w.gate.freeze(w.alice.address, true);
       await expect(w.token.connect(w.bob).transferFrom(w.alice.address, w.bob.address, 1))
@@ -61,7 +61,7 @@ describe("ClassToken: limits", () => {
   });
 
   describe("setFrozenTokens", () => {
-    it("M07: holds back what is frozen, on every path, and lets the rest go", async () => {
+    it("holds back what is frozen, on every path, and lets the rest go", async () => {
       await expect(w.token.setFrozenTokens(w.alice.address, 500))
         .to.emit(w.token, "Frozen")
         .withArgs(w.alice.address, 500);
@@ -141,7 +141,7 @@ describe("ClassToken: limits", () => {
       expect(await w.token.getFrozenTokens(w.alice.address)).to.equal(100);
     });
 
-    it("M07: refuses a receiver that may not receive, no address, and more than there is", async () => {
+    it("refuses a receiver that may not receive, no address, and more than there is", async () => {
       const { alice, mallory, token } = w;
       await expect(token.forcedTransfer(alice.address, mallory.address, 1))
         .to.be.revertedWithCustomError(token, "ERC7943CannotReceive")
@@ -160,7 +160,7 @@ describe("ClassToken: limits", () => {
       );
     });
 
-    it("M24: refuses a stranger, as does setFrozenTokens", async () => {
+    it("refuses a stranger, as does setFrozenTokens", async () => {
       const token = w.token.connect(w.mallory);
       for (const call of [
         () => token.forcedTransfer(w.alice.address, w.carol.address, 1),

@@ -42,7 +42,7 @@ describe("ClassToken: a market in between", () => {
     w = await renewed();
   });
 
-  it("M06: the borrower is frozen: it is liquidated, takes nothing out, and later income waits", async () => {
+  it("the borrower is frozen: it is liquidated, takes nothing out, and later income waits", async () => {
     const { markets, params, id, alice, gate, token } = w;
     await w.issuer.accrue(50n * USD, 0); // repays a part before shares are sold
     await gate.freeze(alice.address, true);
@@ -59,7 +59,7 @@ describe("ClassToken: a market in between", () => {
     expect(await markets.connect(alice).claimIncome.staticCall(params, alice, alice)).to.be.above(20n * USD);
   });
 
-  it("M06: shares are frozen in the wallet: those that are posted are liquidated all the same", async () => {
+  it("shares are frozen in the wallet: those that are posted are liquidated all the same", async () => {
     const { token, alice } = w;
     await token.setFrozenTokens(alice.address, w.ethers.MaxUint256);
     await w.fall();
@@ -70,7 +70,7 @@ describe("ClassToken: a market in between", () => {
     );
   });
 
-  it("M08: the borrower's credential expires: it repays, takes its income, leaves to a holder, is liquidated", async () => {
+  it("the borrower's credential expires: it repays, takes its income, leaves to a holder, is liquidated", async () => {
     const { markets, params, alice, token } = w;
     const expiresAt = (await w.networkHelpers.time.latest()) + DAY;
     await w.admit(alice.address, expiresAt);
@@ -87,7 +87,7 @@ describe("ClassToken: a market in between", () => {
     await w.liquidate();
   });
 
-  it("M07: who may not hold takes no shares out, by a position of its own or by a liquidation", async () => {
+  it("who may not hold takes no shares out, by a position of its own or by a liquidation", async () => {
     const { markets, params, alice, mallory, token } = w;
     await markets.connect(alice).repay(params, 500n * USD, 0, alice, "0x");
     await w.issuer.mint(alice.address, 10n * USD);
@@ -106,7 +106,7 @@ describe("ClassToken: a market in between", () => {
     await w.liquidate();
   });
 
-  it("M07: nobody comes above the limit of holders through a market, which counts as one", async () => {
+  it("nobody comes above the limit of holders through a market, which counts as one", async () => {
     const { markets, params, alice, bob, carol, token } = w;
     const rules = { homeCountry: US, homeLockUpSec: 0, abroadLockUpSec: 0, freeCategory: 0 };
     expect(await token.holderCount()).to.equal(3); // Alice, Bob, the market
@@ -120,7 +120,7 @@ describe("ClassToken: a market in between", () => {
     await w.liquidate();
   });
 
-  it("M07: who is locked up posts nothing; a liquidation and a withdrawal go on", async () => {
+  it("who is locked up posts nothing; a liquidation and a withdrawal go on", async () => {
     const { markets, params, alice, token } = w;
     const rules = { homeCountry: US, homeLockUpSec: 365 * DAY, abroadLockUpSec: 40 * DAY, freeCategory: 0 };
     await w.gate.ruleClass(token, { ...rules, maxHolderCount: 0 });
@@ -133,7 +133,7 @@ describe("ClassToken: a market in between", () => {
     await w.liquidate();
   });
 
-  it("M02, M03: what the market books is what the class owes it, through losses and a holder's recovery", async () => {
+  it("what the market books is what the class owes it, through losses and a holder's recovery", async () => {
     const { markets, params, alice, bob, token, issuer } = w;
     await issuer.accrue(50n * USD, 20n * USD);
     await issuer.accrueLoss(100n * USD);

@@ -36,7 +36,7 @@ describe("ClassToken.recover", () => {
     );
   });
 
-  it("M03: adds to what the new wallet has, fractions too, and to nobody else's", async () => {
+  it("adds to what the new wallet has, fractions too, and to nobody else's", async () => {
     await w.issuer.accrue(1, 0); // 0.6 and 0.4 more
     await w.token.recover(w.alice.address, w.bob.address);
     expect(await state(w.bob.address)).to.deep.equal([1000n, 106n, 0n]); // 63.6 + 42.4
@@ -53,7 +53,7 @@ describe("ClassToken.recover", () => {
     expect(await state(w.carol.address)).to.deep.equal([600n, 63n, w.ethers.MaxUint256]);
   });
 
-  it("M07: the lost wallet receives nothing, on any path, until it is readmitted", async () => {
+  it("the lost wallet receives nothing, on any path, until it is readmitted", async () => {
     const { token, alice, bob, carol, issuer, gate } = w;
     await token.recover(alice.address, carol.address);
     expect([await token.isLost(alice.address), await token.isLost(carol.address)]).to.deep.equal([true, false]);
@@ -80,7 +80,7 @@ describe("ClassToken.recover", () => {
       .withArgs(alice.address);
   });
 
-  it("M07: refuses a new wallet without a valid credential, a listed contract, a frozen one, the same one", async () => {
+  it("refuses a new wallet without a valid credential, a listed contract, a frozen one, the same one", async () => {
     const { token, alice, carol, mallory, gate } = w;
     const market = await w.rent.getAddress();
     await gate.listHolder(market, true);
@@ -104,7 +104,7 @@ describe("ClassToken.recover", () => {
     expect(await state(alice.address)).to.deep.equal([600n, 63n, 0n]);
   });
 
-  it("M24: refuses a stranger, as does readmit", async () => {
+  it("refuses a stranger, as does readmit", async () => {
     const token = w.token.connect(w.mallory);
     for (const call of [() => token.recover(w.alice.address, w.carol.address), () => token.readmit(w.alice.address)]) {
       await expect(call())

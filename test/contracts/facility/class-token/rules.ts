@@ -87,7 +87,7 @@ describe("ClassToken: rules", () => {
       }
     });
     for (const [title, obstacle, error, stopped] of rows) {
-      it(`${stopped.includes("transfer") ? "M07: " : ""}${title}: ${error} for ${stopped.join(", ")}`, async () => {
+      it(`${stopped.includes("transfer") ? "" : ""}${title}: ${error} for ${stopped.join(", ")}`, async () => {
         await obstacle();
         for (const [name, verb] of Object.entries(verbs)) {
           const before = await w.networkHelpers.takeSnapshot();
@@ -100,7 +100,7 @@ describe("ClassToken: rules", () => {
         }
       });
     }
-    it("M07: canTransfer says of each row what a transfer does", async () => {
+    it("canTransfer says of each row what a transfer does", async () => {
       const can = () => w.token.canTransfer(w.alice.address, w.carol.address, 600);
       expect(await can()).to.equal(true);
       for (const [title, obstacle] of rows) {

@@ -162,7 +162,7 @@ describe("ClassToken: standards", () => {
       return [message.owner, message.spender, value, deadline, v, r, s] as const;
     }
 
-    it("M22: whoever brings the permit first, the spender gets its allowance and its flow completes", async () => {
+    it("whoever brings the permit first, the spender gets its allowance and its flow completes", async () => {
       const permit = await signed();
       await w.token.connect(w.mallory).permit(...permit);
       await expect(w.token.connect(w.carol).permit(...permit)).to.be.revertedWithCustomError(
@@ -174,7 +174,7 @@ describe("ClassToken: standards", () => {
       expect(await w.token.balanceOf(w.carol.address)).to.equal(400);
     });
 
-    it("M21: refuses another chain, another class, another value, one that expired", async () => {
+    it("refuses another chain, another class, another value, one that expired", async () => {
       const late = BigInt(await w.networkHelpers.time.latest()) - 1n;
       const [owner, spender, , deadline, ...signature] = await signed();
       const refused = [

@@ -20,7 +20,7 @@ describe("ClassToken", () => {
       expect(await w.token.gate()).to.equal(await w.gate.getAddress());
     });
 
-    it("M26: refuses a second initialisation, of the clone and of the implementation", async () => {
+    it("refuses a second initialisation, of the clone and of the implementation", async () => {
       const asset = await w.asset.getAddress();
       for (const target of [w.token, w.implementation]) {
         await expect(target.initialize("x", "x", asset, w.mallory.address)).to.be.revertedWithCustomError(
@@ -30,7 +30,7 @@ describe("ClassToken", () => {
       }
     });
 
-    it("M26: leaves no moment for a front-runner: a facility's tokens are set up in the transaction that makes them", async () => {
+    it("leaves no moment for a front-runner: a facility's tokens are set up in the transaction that makes them", async () => {
       const created = await w.facilities.queryFilter(w.facilities.filters.FacilityCreated());
       const { classTokens } = created[0]!.args;
       expect(classTokens).to.have.length(2);
@@ -44,13 +44,13 @@ describe("ClassToken", () => {
       }
     });
 
-    it("M26: the implementation can mint for nobody", async () => {
+    it("the implementation can mint for nobody", async () => {
       await expect(w.implementation.mint(w.mallory.address, 1)).to.revert(w.ethers);
     });
   });
 
   describe("mint, burn, accrue", () => {
-    it("M24: refuse everyone but the facility", async () => {
+    it("refuse everyone but the facility", async () => {
       const token = w.token.connect(w.mallory);
       for (const call of [
         () => token.mint(w.mallory.address, 1),
@@ -116,7 +116,7 @@ describe("ClassToken", () => {
       expect(await w.token.claimableAssets(w.alice.address)).to.equal(60);
     });
 
-    it("M03: carries what the division leaves, so that nothing is lost", async () => {
+    it("carries what the division leaves, so that nothing is lost", async () => {
       await w.issuer.mint(w.carol.address, 2000); // 3000 shares: a third of a unit is no round figure
       for (let n = 0; n < 30; n++) await w.issuer.accrue(1, 1);
       // 60 units over 3000 shares: the carried remainder makes the thirtieth accrual whole.
@@ -127,7 +127,7 @@ describe("ClassToken", () => {
       expect(await w.token.claimableAssets(w.carol.address)).to.equal(40);
     });
 
-    it("M03: is no unit while the last digit is missing", async () => {
+    it("is no unit while the last digit is missing", async () => {
       await w.issuer.burn(w.bob.address, 400);
       await w.issuer.burn(w.alice.address, 597);
       await w.issuer.accrue(1, 0); // 3 shares have 0.999… of it, the rest waits
@@ -136,7 +136,7 @@ describe("ClassToken", () => {
       expect(await w.token.claimableAssets(w.alice.address)).to.equal(3);
     });
 
-    it("M03: a holder settled after each of many small accruals loses nothing", async () => {
+    it("a holder settled after each of many small accruals loses nothing", async () => {
       for (let n = 0; n < 20; n++) {
         await w.issuer.accrue(1, 0); // six tenths of a unit for Alice
         await w.token.connect(w.alice).transfer(w.alice.address, 0);
@@ -144,7 +144,7 @@ describe("ClassToken", () => {
       expect(await w.token.claimableAssets(w.alice.address)).to.equal(12);
     });
 
-    it("M03, M28: claims never exceed what was accrued, whoever trades in between", async () => {
+    it("claims never exceed what was accrued, whoever trades in between", async () => {
       let accrued = 0n;
       const holders = [w.alice, w.bob, w.carol];
       for (let n = 0n; n < 24n; n++) {
@@ -161,7 +161,7 @@ describe("ClassToken", () => {
       expect(claimable).to.be.at.least(accrued - 3n);
     });
 
-    it("M20: refuses more than a holder's slot can count, and counts all below it", async () => {
+    it("refuses more than a holder's slot can count, and counts all below it", async () => {
       const most = (2n ** 151n - 1n) / 10n ** 12n;
       await w.issuer.mint(w.alice.address, 10n ** 12n - 1000n); // few shares would have too much each
       await expect(w.issuer.accrue(most + 1n, 0))
@@ -176,7 +176,7 @@ describe("ClassToken", () => {
       expect(await w.token.claimableAssets(w.carol.address)).to.equal(0);
     });
 
-    it("M23: costs the same for two holders and for forty", async () => {
+    it("costs the same for two holders and for forty", async () => {
       const gasOf = async () => (await (await w.issuer.accrue(100, 100)).wait())?.gasUsed;
       await gasOf();
       const few = await gasOf();
@@ -206,7 +206,7 @@ describe("ClassToken", () => {
       expect(await parts(w.carol.address)).to.deep.equal([10n, 100n, 0n]);
     });
 
-    it("M03: carries what the division leaves, so that nothing is lost", async () => {
+    it("carries what the division leaves, so that nothing is lost", async () => {
       await w.issuer.mint(w.carol.address, 2000);
       for (let n = 0; n < 30; n++) await w.issuer.accrueLoss(1);
       expect(await w.token.lossPerShareRay()).to.equal((30n * RAY) / 3000n);
@@ -254,7 +254,7 @@ describe("ClassToken", () => {
       await expect(claim).to.changeTokenBalances(w.ethers, w.asset, [w.bob, w.mallory], [42, 0]);
     });
 
-    it("M06: a claim that the asset refuses to pay stays recorded and blocks nobody", async () => {
+    it("a claim that the asset refuses to pay stays recorded and blocks nobody", async () => {
       await w.asset.setBlacklisted(w.alice.address, true);
       await expect(w.token.claimFor(w.alice.address))
         .to.be.revertedWithCustomError(w.asset, "Coin_Blacklisted")
@@ -265,7 +265,7 @@ describe("ClassToken", () => {
       await w.token.connect(w.alice).claim(w.carol.address);
     });
 
-    it("M06: a frozen holder's claim stays recorded until it is unfrozen", async () => {
+    it("a frozen holder's claim stays recorded until it is unfrozen", async () => {
       await w.gate.freeze(w.alice.address, true);
       await expect(w.token.connect(w.alice).claim(w.mallory.address))
         .to.be.revertedWithCustomError(w.token, "ERC7943CannotSend")
@@ -276,7 +276,7 @@ describe("ClassToken", () => {
       await w.token.claimFor(w.alice.address);
     });
 
-    it("M08: a holder whose credential expired keeps accruing, claims and exits, and cannot buy", async () => {
+    it("a holder whose credential expired keeps accruing, claims and exits, and cannot buy", async () => {
       const expiresAt = (await w.networkHelpers.time.latest()) + 1000;
       await w.admit(w.alice.address, expiresAt);
       await w.networkHelpers.time.increaseTo(expiresAt);
