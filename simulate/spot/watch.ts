@@ -1,11 +1,7 @@
 import type { Log } from "ethers";
 
 import { demandContract } from "../../server/protocol/systemContracts.ts";
-import type {
-  DevicesAssignedEvent,
-  HoursBoughtEvent,
-  SeriesIssuedEvent,
-} from "../../types/compute/ComputeMarket.ts";
+import type { DevicesAssignedEvent, HoursBoughtEvent, SeriesIssuedEvent } from "../../types/compute/ComputeMarket.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
 import type { Chain } from "../chain.ts";
 import type { CapacityMeasures } from "./result.ts";

@@ -33,7 +33,15 @@ import type { Allowance, Commitment, PowerEvent, Programme } from "../../server/
 import type { Liquidation, Market, MarketPoint, Position } from "../../server/protocol/api/markets.ts";
 import type { Flow, Portfolio, TaxYear } from "../../server/protocol/api/money.ts";
 import type { Comparison, Financing, Hosts, Maintenance, WaitingRent } from "../../server/protocol/api/operators.ts";
-import type { Alert, Bond, Dispute, IdentitySearch, Model, NodeRecord, Site } from "../../server/protocol/api/registry.ts";
+import type {
+  Alert,
+  Bond,
+  Dispute,
+  IdentitySearch,
+  Model,
+  NodeRecord,
+  Site,
+} from "../../server/protocol/api/registry.ts";
 import type { PublishedProspectus } from "../../server/protocol/api/prospectus.ts";
 import type { Profile } from "../../server/protocol/api/profiles.ts";
 import type { MonthlyReport, ReportListItem } from "../../server/protocol/api/reports.ts";

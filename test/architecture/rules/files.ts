@@ -28,7 +28,9 @@ export function bannedNames(paths: string[]): string[] {
 
 /** Source folders that hold too much to look through. Mocks are one small file for each habit, and may be many. */
 export function fullFolders(paths: string[]): string[] {
-  const sources = paths.filter((path) => /^(?:contracts\/.*\.sol|(?:server|scripts|simulate|web|world)\/.*\.tsx?)$/.test(path));
+  const sources = paths.filter((path) =>
+    /^(?:contracts\/.*\.sol|(?:server|scripts|simulate|web|world)\/.*\.tsx?)$/.test(path),
+  );
   return [...Map.groupBy(sources, (path) => dirname(path))]
     .filter(([folder, inside]) => folder !== "contracts/mocks" && inside.length > FOLDER_CAP)
     .map(([folder, inside]) => `${folder}: ${inside.length} files, ${FOLDER_CAP} are allowed`);

@@ -187,7 +187,8 @@ function fileImport(path: string, target: string): string | undefined {
   if (to === undefined) return "it belongs to no area of the table";
   if (/^types\/(?:factories\/)?mocks\//.test(target)) {
     const isTestMoney =
-      ["scripts", "scripts/compat", "server/deploy", "simulate", "world"].includes(from) && /\/TestStable(?:__factory)?\.ts$/.test(target);
+      ["scripts", "scripts/compat", "server/deploy", "simulate", "world"].includes(from) &&
+      /\/TestStable(?:__factory)?\.ts$/.test(target);
     // The rehearsal is a test: its chain needs the feed that an L2 has.
     const isTest = from === "test" || (from === "scripts/rehearse" && target.endsWith("/MockSequencer__factory.ts"));
     if (!isTest && !isTestMoney) return "only tests use mocks, and deployments the test money";

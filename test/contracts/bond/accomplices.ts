@@ -3,7 +3,11 @@ import { ZeroAddress, id } from "ethers";
 import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
-import { identifiedLeaf, identityRootOf, type IdentifiedDevice } from "../../../server/protocol/telemetry/identityTree.ts";
+import {
+  identifiedLeaf,
+  identityRootOf,
+  type IdentifiedDevice,
+} from "../../../server/protocol/telemetry/identityTree.ts";
 import { COST, LOT_BOND, deployBonds, networkHelpers } from "../bonds-world.ts";
 import { MODEL } from "../reports.ts";
 import { attestNow } from "../seen.ts";

@@ -175,8 +175,8 @@ describe("Markets.liquidate", () => {
 
 describe("Markets without a valid price", () => {
   const spoil: Record<string, (world: Awaited<ReturnType<typeof deployIndebted>>) => Promise<unknown>> = {
-    "stale": ({ seams }) => seams.setStale(true),
-    "zero": ({ seams }) => seams.setPrice(0),
+    stale: ({ seams }) => seams.setStale(true),
+    zero: ({ seams }) => seams.setPrice(0),
     "beyond 2^192": ({ seams }) => seams.setPrice(2n ** 192n + 1n),
     "the largest number": ({ seams }) => seams.setPrice(ethers.MaxUint256),
   };

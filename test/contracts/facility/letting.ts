@@ -2,7 +2,15 @@ import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import type { Terms } from "../leases-stage.ts";
 import { at, DAY } from "../facility-world.ts";
-import { COST_1, LOT_1, LOT_2, RENT, enforcementWorld, signTerms, type EnforcementWorld } from "../enforcement-world.ts";
+import {
+  COST_1,
+  LOT_1,
+  LOT_2,
+  RENT,
+  enforcementWorld,
+  signTerms,
+  type EnforcementWorld,
+} from "../enforcement-world.ts";
 import { setUpOnce } from "../set-up-once.ts";
 
 // What the classes of a facility agreed on for its lettings binds the sponsor: it lets no pledged lot, and hands in no

@@ -1,10 +1,26 @@
 import { expect } from "chai";
 import { EFFICIENCY_METRICS, NO_CLAUSES, PRICINGS } from "../../../server/protocol/lease.ts";
-import { contractTerms, openingAssets, signTerms, termsDigest, termsFaults } from "../../../server/protocol/leaseTerms.ts";
+import {
+  contractTerms,
+  openingAssets,
+  signTerms,
+  termsDigest,
+  termsFaults,
+} from "../../../server/protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../../../server/protocol/api/drafts.ts";
 import { domainOf as signedDomainOf } from "../../../server/protocol/typed.ts";
 import type { Terms } from "../leases-stage.ts";
-import { at, BASE, ENDS, ethers, FULL_CLAUSES, LINKED_CLAUSES, LOT_ID, networkHelpers, stage } from "../leases-stage.ts";
+import {
+  at,
+  BASE,
+  ENDS,
+  ethers,
+  FULL_CLAUSES,
+  LINKED_CLAUSES,
+  LOT_ID,
+  networkHelpers,
+  stage,
+} from "../leases-stage.ts";
 
 const DAY = 86_400n;
 const DUE = 10n * DAY;

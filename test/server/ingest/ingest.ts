@@ -108,11 +108,7 @@ describe("ingest", () => {
       ["a decimal with a point", "Reading_Malformed", field((reading) => (reading.epoch = "490000.0"))],
       ["a decimal with a sign", "Reading_Malformed", field((reading) => (reading.epoch = "-0"))],
       ["2^64", "Number_NotU64", field((reading) => (reading.devices[0]!["energyEndMJ"] = String(2n ** 64n)))],
-      [
-        "a string for an integer",
-        "Reading_Malformed",
-        field((reading) => (reading.devices[0]!["deviceIndex"] = "0")),
-      ],
+      ["a string for an integer", "Reading_Malformed", field((reading) => (reading.devices[0]!["deviceIndex"] = "0"))],
       ["half an index", "Reading_Malformed", field((reading) => (reading.devices[0]!["deviceIndex"] = 0.5))],
       ["−0", "Reading_NegativeZero", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":-0')],
       ["NaN", "Reading_NotJson", () => bench.line(0).replace('"deviceIndex":0', '"deviceIndex":NaN')],

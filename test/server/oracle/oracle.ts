@@ -127,11 +127,7 @@ describe("oracle", function () {
         "Signature_OutOfRange",
         () => ({ ...wire(readingOf(stage, 0, E)), signature: `0x${"0".repeat(128)}` }),
       ],
-      [
-        "with half a signature",
-        "Signature_Malformed",
-        () => ({ ...wire(readingOf(stage, 0, E)), signature: "0x12" }),
-      ],
+      ["with half a signature", "Signature_Malformed", () => ({ ...wire(readingOf(stage, 0, E)), signature: "0x12" })],
       [
         "signed for another chain",
         "Reading_BadSignature",
