@@ -14,7 +14,8 @@ export const LONG = [
   "scripts/{simulateOutputs,telemetry}.ts",
   // Long stories on all contracts, thousands of holders or lots, and every verb under every role, pause or token.
   "contracts/capital/{chaos,midway,recompute,shown,trips}.ts",
-  "contracts/{facility/{holders,pause,hostile-facility},governance/*,telemetry/gas,valuation/signed}.ts",
+  "contracts/facility/{holders,pause,hostile-facility}.ts",
+  "contracts/{governance/roles,governance/threats,telemetry/gas,valuation/signed}.ts",
   "findings/{appraisal-gas,churn,entry-rent,framed-oracles,late-donation,liens,offers}.ts",
   "findings/{own-liquidation,past-event,payment-dates,two-prices}.ts",
   // The program or a part of it, running against a chain node.
