@@ -1,5 +1,6 @@
-import { getBytes, SigningKey, type Interface } from "ethers";
+import { getBytes, type Interface } from "ethers";
 
+import { FastSigningKey } from "../server/base/secp256k1.ts";
 import type { Hex } from "../server/protocol/bytes.ts";
 import { keccak256 } from "../server/protocol/keccak.ts";
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
@@ -72,7 +73,7 @@ export function packed(lots: readonly ReportedLot[], meters: readonly Meter[]): 
  */
 export function* reportBatches(plan: ReportPlan): Generator<ReportBatch> {
   const { lots, stretches, keys } = plan;
-  const signers = keys.map((key) => new SigningKey(key));
+  const signers = keys.map((key) => new FastSigningKey(key));
   const bitmap = (1n << BigInt(keys.length)) - 1n;
   const fixed = {
     config: getBytes(plan.configDigest),

@@ -2,6 +2,7 @@ import { createECDH, createHash, createPrivateKey, type KeyObject } from "node:c
 
 import { keccak256, toUtf8Bytes, Wallet } from "ethers";
 
+import { FastSigningKey } from "../server/base/secp256k1.ts";
 import { hexOf, type Hex } from "../server/protocol/bytes.ts";
 import { OFFICES, type Office } from "../server/deploy/governance.ts";
 
@@ -51,7 +52,7 @@ const PUBLISHERS = 3;
 const NOMINEES = 12;
 
 export function castOf(seed: string, lesseeCount: number): Cast {
-  const wallet = (name: string) => new Wallet(keccak256(toUtf8Bytes(`rackbond/${seed}/${name}`)));
+  const wallet = (name: string) => new Wallet(new FastSigningKey(keccak256(toUtf8Bytes(`rackbond/${seed}/${name}`))));
   const several = (name: string, count: number) =>
     Array.from({ length: count }, (_, index) => wallet(`${name}${index}`));
   const auditor = wallet("auditor");

@@ -40,7 +40,7 @@ export interface MarkedSigner {
    * report or a skip.
    */
   signMessage(preimage: Uint8Array): Promise<Hex>;
-  /** The mark in the file; undefined before the first signature. */
+  /** The mark that this process has read or written last; undefined before the first signature. */
   mark(): Mark | undefined;
   /** Releases the file and closes the key. */
   close(): Promise<void>;
@@ -108,8 +108,9 @@ export function markedSigner(signer: KeySigner, markFile: string, reportSeparato
   const isForChain = (preimage: Uint8Array) =>
     reportSeparator === undefined ? undefined : hexOf(preimage.subarray(2, 34)) === reportSeparator;
 
+  let first: Mark | undefined;
   try {
-    standing();
+    first = standing();
   } catch (error) {
     release();
     throw error;
@@ -126,7 +127,7 @@ export function markedSigner(signer: KeySigner, markFile: string, reportSeparato
       if (isForChain(preimage) === true) throw new Refusal("Signer_NotAMessage", { signer: signer.address });
       return await signer.sign(preimage);
     },
-    mark: standing,
+    mark: () => newest ?? first,
     async close() {
       await queue.ended();
       release();

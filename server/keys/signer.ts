@@ -1,6 +1,7 @@
 import { SigningKey, computeAddress, decryptKeystoreJson } from "ethers";
 
 import { Failure } from "../base/failure.ts";
+import { FastSigningKey } from "../base/secp256k1.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import { externalSigner, moduleSigner } from "./external.ts";
@@ -43,9 +44,10 @@ export async function openSigner(uri: string, rules: KeyRules, what = "the key's
 
 /** A signer over a private key in memory. */
 export function memorySigner(key: SigningKey): KeySigner {
+  const fast = new FastSigningKey(key.privateKey);
   return {
     address: computeAddress(key.publicKey),
-    sign: (preimage) => Promise.resolve(key.sign(keccakHex(preimage)).compactSerialized as Hex),
+    sign: (preimage) => Promise.resolve(fast.sign(keccakHex(preimage)).compactSerialized as Hex),
     close: () => Promise.resolve(),
   };
 }

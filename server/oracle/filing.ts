@@ -7,6 +7,7 @@ import type { DecisionSignature, Instance } from "../protocol/telemetry/ballot.t
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import { keccakHex, keccakText } from "../protocol/keccak.ts";
+import { recoverSigner } from "../base/secp256k1.ts";
 import { packSignatures, signerIndexOf } from "../protocol/telemetry/quorum.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { filingCall, reportCall, reportPreimageOf, type Report } from "../protocol/telemetry/report.ts";
@@ -86,7 +87,7 @@ export function startFiling({ telemetry, reportDomain, signer }: FilingOptions):
 
     isSigned(preimage, { signers }, { signerIndex, signature }) {
       try {
-        return signerIndexOf(keccakHex(preimage), signers, signature) === signerIndex;
+        return signerIndexOf(keccakHex(preimage), signers, signature, recoverSigner) === signerIndex;
       } catch (error) {
         if (error instanceof Refusal) return false;
         throw error;
@@ -99,6 +100,7 @@ export function startFiling({ telemetry, reportDomain, signer }: FilingOptions):
         signers,
         faultyCount,
         signatures.map(({ signature }) => signature),
+        recoverSigner,
       );
       const rest = [filingCall(head.prior), packed.signerBitmap, packed.signatures] as const;
       const data =

@@ -20,6 +20,7 @@ import {
 import type { Hex } from "../protocol/bytes.ts";
 import { startConsensus, type Output, type Restored, type Step } from "../protocol/telemetry/consensus.ts";
 import { keccakHex } from "../protocol/keccak.ts";
+import { recoverSigner } from "../base/secp256k1.ts";
 import { signerIndexOf } from "../protocol/telemetry/quorum.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { parseReport, reportHashOf, reportJson, type Report } from "../protocol/telemetry/report.ts";
@@ -247,7 +248,9 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     const key = `${keyOf(message)}/${signerIndex}/${message.value}/${signature}`;
     if (checked.has(key)) return true;
     const digest = keccakHex(ballotPreimage(options.ballotDomain, instance, message));
-    demand(signerIndexOf(digest, config.signers, signature) === signerIndex, "Ballot_WrongSigner", { signerIndex });
+    demand(signerIndexOf(digest, config.signers, signature, recoverSigner) === signerIndex, "Ballot_WrongSigner", {
+      signerIndex,
+    });
     if (checked.size >= KNOWN_COUNT) checked.clear();
     checked.add(key);
     return true;

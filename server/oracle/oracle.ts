@@ -14,6 +14,7 @@ import { ballotDomain, ballotPreimage, type Bundle, type Instance } from "../pro
 import type { Hex } from "../protocol/bytes.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import { readingOfBody } from "../protocol/telemetry/packed.ts";
+import { recoverSigner } from "../base/secp256k1.ts";
 import { quorumCount, signerIndexOf } from "../protocol/telemetry/quorum.ts";
 import { readingDomain, readingJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -106,12 +107,8 @@ export function startOracle(options: OracleOptions): Oracle {
    * the epoch is then still skipped, not reported.
    */
   const isSkipSigned = (epoch: bigint, { configCount }: OracleConfig): boolean => {
-    try {
-      const mark = signer.mark();
-      return mark?.kind === 1 && mark.epoch === epoch && mark.configCount === configCount;
-    } catch {
-      return false; // signing reports this error
-    }
+    const mark = signer.mark();
+    return mark?.kind === 1 && mark.epoch === epoch && mark.configCount === configCount;
   };
 
   /** The instance that is due now. */
@@ -308,7 +305,7 @@ export function startOracle(options: OracleOptions): Oracle {
     for (const message of bundle.messages.slice(0, signers.length)) {
       if (callers.size > faultyCount) break;
       const digest = keccakHex(ballotPreimage(ballots, instance, message));
-      callers.add(signerIndexOf(digest, signers, message.signature));
+      callers.add(signerIndexOf(digest, signers, message.signature, recoverSigner));
     }
     if (callers.size > faultyCount) wake();
   };

@@ -31,18 +31,20 @@ function compactOf(text: string): Signature {
   }
 }
 
-// Signers by digest and signature. The same few signatures are checked again and again, and recovering a signer takes a
-// millisecond, so the newest results are kept.
+/** Returns the address that signed a digest. A server passes one that is faster than that of ethers. */
+type Recover = (digest: Hex, signature: Signature) => string;
+
+// Signers by digest and signature. The same few signatures are checked again and again, so the newest results are kept.
 const known = new Map<string, string>();
 const KNOWN_COUNT = 2048;
 
-function recover(digest: Hex, signature: string): string {
+function signerOf(digest: Hex, signature: string, recover: Recover): string {
   const key = `${digest}/${signature}`;
   const before = known.get(key);
   if (before !== undefined) return before;
   const compact = compactOf(signature);
   try {
-    const signer = recoverAddress(digest, compact);
+    const signer = recover(digest, compact);
     for (const oldest of known.keys()) {
       if (known.size < KNOWN_COUNT) break;
       known.delete(oldest);
@@ -59,8 +61,13 @@ function malformed(text: string): Refusal {
 }
 
 /** The index in `signers` of the account that signed a digest. Refuses the signature of any other account. */
-export function signerIndexOf(digest: Hex, signers: readonly string[], signature: string): number {
-  const signer = recover(digest, signature);
+export function signerIndexOf(
+  digest: Hex,
+  signers: readonly string[],
+  signature: string,
+  recover: Recover = recoverAddress,
+): number {
+  const signer = signerOf(digest, signature, recover);
   const index = signers.findIndex((address) => address.toLowerCase() === signer.toLowerCase());
   demand(index >= 0, "Quorum_UnknownSigner", { signer });
   return index;
@@ -75,10 +82,11 @@ export function packSignatures(
   signers: readonly string[],
   faultyCount: number,
   signatures: readonly string[],
+  recover: Recover = recoverAddress,
 ): PackedSignatures {
   const byIndex = new Map<number, string>();
   for (const signature of signatures) {
-    const signerIndex = signerIndexOf(digest, signers, signature);
+    const signerIndex = signerIndexOf(digest, signers, signature, recover);
     demand(!byIndex.has(signerIndex), "Quorum_SignerTwice", { signerIndex, signer: signers[signerIndex] ?? "" });
     byIndex.set(signerIndex, compactOf(signature).compactSerialized);
   }
