@@ -1,4 +1,4 @@
-// Writes the pages of docs/reference, and the tables of docs/governance.md from the tables in governance.ts.
+// Writes the pages of docs/reference, and the tables of docs/rules/roles.md from the tables in governance.ts.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { settingsTable } from "../server/base/config.ts";
@@ -57,11 +57,11 @@ export function referencePages(): Record<string, string> {
   };
 }
 
-/** The text of docs/governance.md with its tables written anew. */
+/** The text of docs/rules/roles.md with its tables written anew. */
 export function governancePage(page: string): string {
   const placed = (text: string, name: string, lines: string) => {
     const [before, after] = [text.indexOf(`<!-- ${name} -->\n`), text.indexOf(`<!-- /${name} -->`)];
-    if (before < 0 || after < before) throw new Error(`docs/governance.md has no place for ${name}`);
+    if (before < 0 || after < before) throw new Error(`docs/rules/roles.md has no place for ${name}`);
     return `${text.slice(0, before)}<!-- ${name} -->\n\n${lines}\n${text.slice(after)}`;
   };
   return placed(placed(page, "roles", rolesTable()), "functions", functionsTable());
@@ -79,6 +79,6 @@ if (import.meta.main) {
   const folder = join(import.meta.dirname, "../docs/reference");
   mkdirSync(folder, { recursive: true });
   for (const [name, page] of Object.entries(referencePages())) writeFileSync(join(folder, name), page);
-  const governance = join(folder, "../governance.md");
+  const governance = join(folder, "../rules/roles.md");
   writeFileSync(governance, governancePage(readFileSync(governance, "utf8")));
 }

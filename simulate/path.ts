@@ -10,7 +10,7 @@ import { monthlyYield } from "../server/model/yields.ts";
 import { DAY_SEC } from "../server/protocol/units.ts";
 
 // Runs one random path of a deal with the independent model (server/model). Rents, utilization, defaults and resale
-// values are random; payments and triggers follow docs/deal.md.
+// values are random; payments and triggers follow docs/rules/deal.md.
 
 /** The result of a path for one class. */
 export interface ClassOutcome {

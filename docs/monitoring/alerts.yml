@@ -1,5 +1,5 @@
 # Alert rules for Prometheus: name this file under rule_files. The jobs that scrape Rackbond must have names that begin
-# with "rackbond". docs/notify.md says what to scrape.
+# with "rackbond". docs/guide/running/notices.md says what to scrape.
 groups:
   - name: rackbond-server
     rules:

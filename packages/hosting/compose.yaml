@@ -1,4 +1,4 @@
-# Four oracles, the keeper, the API and their PostgreSQL on one machine (docs/hosting.md).
+# Four oracles, the keeper, the API and their PostgreSQL on one machine (docs/guide/running/hosting.md).
 name: rackbond
 
 x-program: &program

@@ -23,7 +23,7 @@ function runWithOwnNode() {
   if (!existsSync(node))
     refuse(
       `Node ${process.versions.node} is too old, and npm did not run the install script that brings Node 24`,
-      "use Node 24, or allow install scripts and run `npm rebuild` where rackbond is installed (docs/packages.md)",
+      "use Node 24, or allow install scripts and run `npm rebuild` where rackbond is installed (docs/guide/running/install.md)",
     );
   const child = spawn(node, [fileURLToPath(new URL("child.js", built)), ...process.argv.slice(2)], {
     stdio: ["inherit", "inherit", "inherit", "ipc"],
@@ -43,7 +43,7 @@ function runWithOwnNode() {
 if (!existsSync(built))
   refuse(
     "this copy was not built",
-    "install it again without --ignore-scripts; in a clone, use `npm run rackbond --` (docs/packages.md)",
+    "install it again without --ignore-scripts; in a clone, use `npm run rackbond --` (docs/guide/running/install.md)",
   );
 if (Number.parseInt(process.versions.node) >= 24) await import(new URL("program.js", built).href);
 else runWithOwnNode();

@@ -122,7 +122,7 @@ export async function checkRegistry(
   const page = (await get(access, `v1/nodes?limit=1${after}`)).json as { items: NodeRecord[] } | undefined;
   const node = page?.items.find((one) => one.nodeId === String(nodeId));
   if (node === undefined)
-    throw failed(`node ${nodeId} is not registered`, "Register it, or correct --node-id (docs/operator.md)");
+    throw failed(`node ${nodeId} is not registered`, "Register it, or correct --node-id (docs/guide/fleet.md)");
   if (!isSamePoint(node, point))
     throw failed(
       `the registry has another key for node ${nodeId}`,

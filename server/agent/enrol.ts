@@ -8,7 +8,7 @@ import type { Source } from "./source.ts";
 // A host's place in the registry. Its exporters say which boards it has, so neither its rows in the list of devices nor
 // its node id has to be written by hand.
 
-/** The host's rows in the list of devices that registers a lot, below the list's header (docs/operator.md). */
+/** The host's rows in the list of devices that registers a lot, below the list's header (docs/guide/fleet.md). */
 export async function deviceRows(sources: readonly Source[], hostname: string, point: NodePoint): Promise<string> {
   const rows = (await shownNames(sources)).map((name) => {
     const [uuid, serial] = name.startsWith("GPU-") ? [name, ""] : ["", name];

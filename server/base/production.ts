@@ -20,7 +20,7 @@ export function keyMaterialIn(env: Readonly<Record<string, string | undefined>>)
       ((isOurs || KEY_NAME.test(name)) && (HEX_KEY.test(value) || PHRASE.test(value)));
     if (isKey)
       faults.push(
-        `${name} contains a key or password; in production mode, remove it and keep the key in a file, a token or a remote signer (docs/keys.md)`,
+        `${name} contains a key or password; in production mode, remove it and keep the key in a file, a token or a remote signer (docs/guide/running/keys.md)`,
       );
   }
   return faults;

@@ -53,7 +53,8 @@ export const SETTINGS = {
   },
   mode: {
     env: "RACKBOND_MODE",
-    description: "production refuses plain-text keys, and keys or passwords in the environment (docs/keys.md)",
+    description:
+      "production refuses plain-text keys, and keys or passwords in the environment (docs/guide/running/keys.md)",
     type: { kind: "choice", of: ["development", "production"] },
     default: "development",
     secret: false,
@@ -126,7 +127,7 @@ export const SETTINGS = {
   },
   reportKey: {
     env: "RACKBOND_REPORT_KEY",
-    description: "URI of the key that signs reports (docs/keys.md has the forms)",
+    description: "URI of the key that signs reports (docs/guide/running/keys.md has the forms)",
     type: { kind: "text", pattern: /^[a-z0-9]+:\S+$/, form: "URI of a key" },
     default: undefined,
     secret: true,

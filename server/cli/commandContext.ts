@@ -61,7 +61,7 @@ export function withPlace(command: Command): Command {
 export function withKey(command: Command, whose: string, stateFile = `rackbond-${whose}.json`): Command {
   return withPlace(command)
     .addOption(
-      new Option("--gas-key <uri>", `URI of the ${whose}'s key, which signs and pays (docs/keys.md)`)
+      new Option("--gas-key <uri>", `URI of the ${whose}'s key, which signs and pays (docs/guide/running/keys.md)`)
         .env("RACKBOND_GAS_KEY")
         .makeOptionMandatory(),
     )

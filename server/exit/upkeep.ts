@@ -8,7 +8,7 @@ import { attempt, attemptIfDue, timeOf, type Exit } from "./steps.ts";
 
 // The keeper's work, for one facility only: a holder pays the gas.
 
-/** How long a payment date waits for rent (docs/deal.md §4). */
+/** How long a payment date waits for rent (docs/rules/deal.md §4). */
 const RENT_WAIT_SEC = 15n * DAY_SEC;
 
 /** Brings a facility up to date: ends a raise or a funding that is over, invoices rent, and runs the payment dates. */

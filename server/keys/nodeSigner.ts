@@ -25,7 +25,7 @@ export interface NodeSigner {
 const SCHEMES = { pem: ["password-file"], pkcs11: PKCS11_OPTIONS };
 const PEM_LIMIT_BYTES = 16_384;
 
-/** Opens the node key that a URI names (docs/keys.md has their forms). */
+/** Opens the node key that a URI names (docs/guide/running/keys.md has their forms). */
 export async function openNodeSigner(uri: string, rules: KeyRules, what = "the node key's URI"): Promise<NodeSigner> {
   const parsed = parseKeyUri(uri, what, SCHEMES);
   return parsed.scheme === "pem" ? pemSigner(parsed, rules) : await tokenSigner(parsed, rules);

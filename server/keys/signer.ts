@@ -25,7 +25,7 @@ const KEYSTORE_LIMIT_BYTES = 65_536;
 const SCRYPT_LIMIT_BYTES = 1 << 30;
 const PBKDF2_LIMIT_ROUNDS = 10_000_000;
 
-/** Opens the report or gas key that a URI names (docs/keys.md has their forms). */
+/** Opens the report or gas key that a URI names (docs/guide/running/keys.md has their forms). */
 export async function openSigner(uri: string, rules: KeyRules, what = "the key's URI"): Promise<KeySigner> {
   const parsed = parseKeyUri(uri, what, SCHEMES);
   switch (parsed.scheme) {

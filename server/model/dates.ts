@@ -1,7 +1,7 @@
 import { days30360, type DayCount } from "../protocol/calendar.ts";
 import { BPS, DAY_SEC } from "../protocol/units.ts";
 
-// Interest of whole periods and of parts of a period (docs/deal.md §1).
+// Interest of whole periods and of parts of a period (docs/rules/deal.md §1).
 
 const YEAR_DAYS = 360n;
 const MONTH_DAYS = 30n;

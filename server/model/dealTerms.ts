@@ -33,7 +33,7 @@ export function later(timeAt: number, monthCount: number): number {
   return Number(addMonths(BigInt(timeAt), monthCount));
 }
 
-/** The terms of a facility, as docs/deal.md describes them. Addresses are added when it is created on-chain. */
+/** The terms of a facility, as docs/rules/deal.md describes them. Addresses are added when it is created on-chain. */
 export function facilityTermsOf(deal: Deal, payees: readonly string[]): FacilityTerms {
   const { firstPaymentAt, fundedAt } = calendarOf(deal);
   const { covenants, auction, reserve } = deal;

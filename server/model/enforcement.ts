@@ -19,7 +19,7 @@ import { ceilDiv } from "./schedule.ts";
 import { accrueLoss } from "./shares.ts";
 import { max, min, minus } from "./waterfall.ts";
 
-// Sales of lots, the close of a facility with a loss, and its redemption (docs/deal.md §6).
+// Sales of lots, the close of a facility with a loss, and its redemption (docs/rules/deal.md §6).
 
 const VACANT_SEC = 60n * DAY_SEC;
 const RESERVED_SEC = 180n * DAY_SEC;

@@ -1,6 +1,6 @@
 import { WAD } from "../protocol/units.ts";
 
-// The price that a liquidator pays for collateral (docs/capital.md), with the roundings of the contract.
+// The price that a liquidator pays for collateral (docs/rules/capital.md), with the roundings of the contract.
 
 const MAX_BONUS_WAD = (15n * WAD) / 100n;
 const SLOPE_WAD = (3n * WAD) / 10n;

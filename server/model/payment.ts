@@ -15,7 +15,7 @@ import { ceilDiv, leftAfter, type Schedule } from "./schedule.ts";
 import type { ClassTerms, Step, StepKind } from "./types.ts";
 import { allocate, max, min, minus } from "./waterfall.ts";
 
-// A payment date (docs/deal.md §4), and the changes of state that belong to it (§5).
+// A payment date (docs/rules/deal.md §4), and the changes of state that belong to it (§5).
 
 /** The most days by which a late payment date extends the time to cure what it missed. */
 const MAX_DELAY_DAYS = 15n;

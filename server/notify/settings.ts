@@ -17,7 +17,7 @@ import { webhookRecipient } from "./webhook.ts";
 const Text = Type.String({ minLength: 1, maxLength: 2048 });
 const listOf = (maxItems: number) => Type.Optional(Type.Array(Text, { maxItems }));
 
-/** The settings file. Its paths are relative to its folder. docs/notify.md describes it. */
+/** The settings file. Its paths are relative to its folder. docs/guide/running/notices.md describes it. */
 const NotifyFile = Type.Object(
   {
     api: Text,

@@ -10,7 +10,7 @@ export interface AgentSetting {
   readonly default?: string;
 }
 
-/** Every setting of `rackbond agent`; docs/agent.md has them as a table. */
+/** Every setting of `rackbond agent`; docs/guide/running/agent.md has them as a table. */
 export const AGENT_SETTINGS = {
   exporter: {
     flag: "--exporter <urls>",

@@ -5,7 +5,7 @@ import type { Order } from "./fill.ts";
 import { extendedStruct, structDigest, structOf, type Domain } from "./typed.ts";
 
 // How an order of the exchange is hashed and signed. A bound order also has a limit on the principal repaid
-// (docs/capital.md §4).
+// (docs/rules/capital.md §4).
 
 export type { Order } from "./fill.ts";
 

@@ -1,4 +1,4 @@
-/** The roles of the access manager by their ids, as the deployment hands them out (docs/governance.md). */
+/** The roles of the access manager by their ids, as the deployment hands them out (docs/rules/roles.md). */
 export const AUTHORITY_ROLES = [
   "admin",
   "auditor",

@@ -16,7 +16,7 @@ export interface HourResult {
   soldGpuCount: number;
 }
 
-/** How the price ran. The measures are defined in docs/simulate.md. */
+/** How the price ran. The measures are defined in docs/guide/simulate.md. */
 export interface PathMeasures {
   withinBounds: boolean;
   targetUtilization: number;

@@ -68,7 +68,7 @@ export const REFERENCE_CENTS = 200;
 const GROUPS_SENIOR = 60_000n * UNIT;
 const FREE_COST = 500_000n * UNIT;
 /** The first facility's classes are lent on. Without rules its sponsor lets a lot to a friend for nothing, and so says
- * what they are worth (docs/deal.md); nobody lends on the other one's, where friends let each other what they like. */
+ * what they are worth (docs/rules/deal.md); nobody lends on the other one's, where friends let each other what they like. */
 const LETTING = { minRentBps: 5_000, minPurchaseBps: 8_500, maxMonthCount: 24, maxUnpaidSec: 30 * DAY };
 
 export async function coalitionStage() {

@@ -1,7 +1,7 @@
 import type { Interface, Log, LogDescription } from "ethers";
 
 // What leases and facilities are owed and hold, folded from their events alone, in the order of the chain. Written from
-// docs/deal.md and docs/capital.md; it shares no line with the contracts or with the server's model.
+// docs/rules/deal.md and docs/rules/capital.md; it shares no line with the contracts or with the server's model.
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 

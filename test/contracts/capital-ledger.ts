@@ -3,7 +3,7 @@ import type { LogDescription } from "ethers";
 import { max, min } from "./capital-fold.ts";
 
 // The books of lending markets from their events: each event's other figure is worked out again from the totals before
-// it, by docs/capital.md §2 and the rounding against whoever calls.
+// it, by docs/rules/capital.md §2 and the rounding against whoever calls.
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 

@@ -4,7 +4,7 @@ import type { Order } from "../../server/protocol/order.ts";
 import { min } from "./capital-fold.ts";
 
 // The vault's books and the exchange's fills from their events: what the vault owns and owes, what a share of it is
-// worth, what every batch was filled with and every trade cost (docs/capital.md §3 and §4).
+// worth, what every batch was filled with and every trade cost (docs/rules/capital.md §3 and §4).
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 

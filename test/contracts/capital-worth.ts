@@ -1,7 +1,7 @@
 import type { LogDescription } from "ethers";
 import { max, min, monthsAfter, type FacilityFold, type Fold, type LeaseFold } from "./capital-fold.ts";
 
-// What lots, facilities and classes are worth, worked out again from events and public inputs by docs/capital.md §1.
+// What lots, facilities and classes are worth, worked out again from events and public inputs by docs/rules/capital.md §1.
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 

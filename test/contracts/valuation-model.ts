@@ -1,4 +1,4 @@
-// Values computed anew from docs/capital.md §1, in whole numbers: what the contracts say is compared to this.
+// Values computed anew from docs/rules/capital.md §1, in whole numbers: what the contracts say is compared to this.
 
 const WAD = 10n ** 18n;
 const RAY = 10n ** 27n;

@@ -29,8 +29,8 @@ describe("reference", () => {
     }
   });
 
-  it("docs/governance.md has the tables that `npm run reference` writes: those the deployment sets", () => {
-    const governance = read("docs", ".md").find(({ path }) => path === "docs/governance.md");
+  it("docs/rules/roles.md has the tables that `npm run reference` writes: those the deployment sets", () => {
+    const governance = read("docs", ".md").find(({ path }) => path === "docs/rules/roles.md");
     expect(governance?.text, "run npm run reference").to.equal(governancePage(governance?.text ?? ""));
   });
 });

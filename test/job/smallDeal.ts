@@ -1,7 +1,7 @@
 import type { SimulationResult, StepResult } from "../../simulate/result.ts";
 
 // A deal of ten months, small enough to be run in every scenario, and a reader of results that knows its terms and the
-// rules of docs/deal.md: it recomputes each date from the rent alone.
+// rules of docs/rules/deal.md: it recomputes each date from the rent alone.
 
 const SLA = [
   { availabilityBps: 9_900, creditBps: 1_000 },
@@ -127,7 +127,7 @@ function equalParts(assets: bigint, index: number): bigint {
   return index >= DATES - 1 ? 0n : ceilDiv(assets * BigInt(DATES - 1 - index), BigInt(DATES));
 }
 
-/** Every step of every date from the rents, the proceeds and what others declared, by docs/deal.md §4 and §5. */
+/** Every step of every date from the rents, the proceeds and what others declared, by docs/rules/deal.md §4 and §5. */
 export function recompute(result: SimulationResult): Recomputed {
   const level = levelPayment();
   const due = { a: 0n, b: 0n, trustee: 0n, servicer: 0n };

@@ -94,8 +94,8 @@ describe("prove", () => {
       }
     });
 
-    it("stand in docs/proofs.md, each and no other", () => {
-      const page = read("docs/", ".md").find(({ path }) => path === "docs/proofs.md")!.text;
+    it("stand in docs/rules/formal-proofs.md, each and no other", () => {
+      const page = read("docs/", ".md").find(({ path }) => path === "docs/rules/formal-proofs.md")!.text;
       const rows = [...page.matchAll(/^\| `([A-Z]\w+)` +\| (.+?) +\|$/gm)].map(([, contract, property]) => [
         contract,
         property,

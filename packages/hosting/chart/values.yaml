@@ -1,4 +1,4 @@
-# docs/hosting.md has the steps, and says what each Secret holds.
+# docs/guide/running/hosting.md has the steps, and says what each Secret holds.
 
 # The image of the container recipe, in your registry. Required.
 image: ""

@@ -83,7 +83,7 @@ export function attestOptions(): Command {
     .addOption(
       new Option(
         "--key <uri>",
-        "URI of the auditor's key (docs/keys.md); with it, the attestation is sent to the chain",
+        "URI of the auditor's key (docs/guide/running/keys.md); with it, the attestation is sent to the chain",
       ).env("RACKBOND_AUDITOR_KEY"),
     )
     .option("--dry-run", "check and store the evidence and, with a key, ask the registry; but send nothing", false)

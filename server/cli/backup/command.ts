@@ -71,7 +71,9 @@ async function restore(folder: string, { json = false }: Flags): Promise<void> {
   const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !existsSync(join(dataDir, MARK_FILE));
   printResult({ rowCount, fileCount, isMarkLost }, json);
   if (isMarkLost)
-    process.stderr.write("The oracle's high-water mark is lost, so it needs a new report key (docs/keys.md).\n");
+    process.stderr.write(
+      "The oracle's high-water mark is lost, so it needs a new report key (docs/guide/running/keys.md).\n",
+    );
 }
 
 async function withStore<T>(config: Config, work: (store: Store) => Promise<T>): Promise<T> {

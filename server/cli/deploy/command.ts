@@ -13,7 +13,7 @@ import {
 } from "./flags.ts";
 import { withNetwork } from "./network.ts";
 
-// `rackbond deploy`: deploys the contracts to a network (docs/deploy.md). Each verb loads its code only when it runs:
+// `rackbond deploy`: deploys the contracts to a network (docs/guide/running/deploy.md). Each verb loads its code only when it runs:
 // this code contains the bytecode of all contracts, and the other commands do not need it.
 
 /** `rackbond deploy` and its verbs. */
@@ -94,7 +94,7 @@ export function facilityCommand(): Command {
     .description(
       "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another office",
     )
-    .requiredOption("--deal <file>", "deal file, of the form that `npm run simulate` takes (docs/simulate.md)")
+    .requiredOption("--deal <file>", "deal file, of the form that `npm run simulate` takes (docs/guide/simulate.md)")
     .requiredOption("--sponsor <address>", "account that draws the money", accountIn)
     .option("--payees <addresses>", "accounts that get the deal's fees, comma-separated and in their order", accountsIn)
     .option(
@@ -117,7 +117,7 @@ export function facilityCommand(): Command {
 export function handOverCommand(): Command {
   return withNetwork(withKey(new Command("handover"), "deployer"))
     .description("give every office to its account, with its delay, and take all offices from the deployer")
-    .requiredOption("--seats <file>", "JSON file with the account of each office (docs/governance.md)")
+    .requiredOption("--seats <file>", "JSON file with the account of each office (docs/rules/roles.md)")
     .action(async (flags: HandOverFlags, own: Command) => {
       const { handOverOffices } = await import("./handOver.ts");
       await handOverOffices(flags, own);

@@ -202,7 +202,7 @@ function whatIsLeft(
   const file = `--deployment ${flags.deployment}`;
   const expiresAt = new Date(Number(startEpoch * BigInt(HOUR_SEC) + CONFIG_SEC) * 1000).toISOString();
   return [
-    "What is left to do (docs/deploy.md):",
+    "What is left to do (docs/guide/running/deploy.md):",
     `- compare the code: rackbond deploy verify ${file}`,
     ...(methodology === undefined
       ? []

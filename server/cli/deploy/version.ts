@@ -45,7 +45,7 @@ export async function deployVersion(flags: SendingOptions, command: Command): Pr
     const { to, data } = await facilities.addVersion.populateTransaction(facilityCode, classTokenCode);
     printResult({ facilityCode, classTokenCode, to, data }, flags.json === true);
     process.stderr.write(
-      "New facilities get this code once the administrator has made this call (docs/governance.md).\n",
+      "New facilities get this code once the administrator has made this call (docs/rules/roles.md).\n",
     );
   });
 }

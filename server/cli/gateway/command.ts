@@ -19,7 +19,7 @@ import { devicesOf } from "../agent/command.ts";
 const strict = { additionalProperties: false };
 const Id = Type.Integer({ minimum: 0 });
 
-/** The gateway's settings file. Its paths are relative to its folder. docs/ingest.md has an example. */
+/** The gateway's settings file. Its paths are relative to its folder. docs/guide/running/gateway.md has an example. */
 const GatewayFile = Type.Object(
   {
     chainId: Type.Integer({ minimum: 1 }),
@@ -63,7 +63,7 @@ export function gatewayCommand(): Command {
     )
     .requiredOption(
       "--config <file>",
-      "settings file (JSON) with the hosts, their keys and devices, and the oracles; docs/ingest.md has an example",
+      "settings file (JSON) with the hosts, their keys and devices, and the oracles; docs/guide/running/gateway.md has an example",
     )
     .option("--data <folder>", "folder for the gateway's data; only one gateway can use it at a time", ".gateway")
     .action(async ({ config, data }: { config: string; data: string }) => {

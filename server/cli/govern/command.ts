@@ -17,7 +17,7 @@ import { readSafeFile } from "./safeFile.ts";
 import { proposing } from "./transactions.ts";
 import { parametersText, timeIn, typedCall } from "./typedCall.ts";
 
-/** `rackbond govern` and its verbs (docs/govern.md). */
+/** `rackbond govern` and its verbs (docs/guide/running/govern.md). */
 export function governCommand(): Command {
   const govern = new Command("govern").description(
     "make, propose, read, execute and cancel the calls of the offices, with a key or for a multisig",

@@ -29,7 +29,7 @@ export function notifyCommand(): Command {
     .description("watch nodes, bonds, payment dates, covenants, leases and redemptions, and tell by webhook or e-mail")
     .requiredOption(
       "--config <file>",
-      "settings file (JSON): what to watch and whom to tell; docs/notify.md has an example",
+      "settings file (JSON): what to watch and whom to tell; docs/guide/running/notices.md has an example",
     )
     .option("--state <file>", "file that keeps what was told and what is still to be delivered", "rackbond-notify.json")
     .addOption(new Option("--every <seconds>", "seconds between two checks").argParser(intervalOf).default(60))

@@ -43,7 +43,7 @@ import { correct, demandCommissioned, replace, type Correcting, type Replacing }
 import { apiAt } from "../../base/apiClient.ts";
 import { apiOption, lookOf, runVerb, withLot, type Told, type VerbContext } from "./verb.ts";
 
-// `rackbond operator`: the transactions of a hardware operator (docs/operator.md).
+// `rackbond operator`: the transactions of a hardware operator (docs/guide/fleet.md).
 
 interface ListOptions extends SendingOptions {
   readonly devices: string;

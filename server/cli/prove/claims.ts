@@ -117,6 +117,6 @@ export function claimText({ name, boardCount, claimants }: BoardClaim): string {
   return [
     `claimed: lots ${lots} claim the same board, ${name}${more}`,
     ...said.map((line) => `  ${line}`),
-    "  the chain cannot prove this, and the names can be false: an auditor has to find out which lot has the board (docs/audit.md)",
+    "  the chain cannot prove this, and the names can be false: an auditor has to find out which lot has the board (docs/rules/verification.md)",
   ].join("\n");
 }

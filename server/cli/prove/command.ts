@@ -23,7 +23,7 @@ import { duplicates, owedSlashes, rootedLots } from "./duplicates.ts";
 import { reportFaults, type Found } from "./search.ts";
 import { openSender, type Sender } from "../sender.ts";
 
-// `rackbond prove`: finds the faults that the chain decides (docs/telemetry.md §7) in its events and transactions and
+// `rackbond prove`: finds the faults that the chain decides (docs/rules/telemetry.md §7) in its events and transactions and
 // in published files, and sends the proofs.
 
 /** What is searched, and who sends the proofs. */

@@ -16,7 +16,7 @@ import { identifiedLeaf, parseIdentities, type IdentifiedDevice } from "../../pr
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Found, Search, Trial } from "./search.ts";
 
-// Finds devices that are in two lots (docs/telemetry.md §1), and since when.
+// Finds devices that are in two lots (docs/rules/telemetry.md §1), and since when.
 
 /**
  * A lot with one of its roots: the current one, or one before a swap under a lien that still holds the removed devices.

@@ -8,7 +8,7 @@ import { powerAuditor } from "./power.ts";
 import { rentAuditor, type Money } from "./rent.ts";
 
 // Recomputes every lot's income from the chain's events and the reported meters, and compares it with what the contracts
-// invoiced, settled, refunded and passed on (docs/audit.md).
+// invoiced, settled, refunded and passed on (docs/rules/verification.md).
 
 /** Income by category, in the settlement token. Rent counts when it is invoiced, the rest when it is settled. */
 export type Income = Record<`${Category}Assets`, bigint>;

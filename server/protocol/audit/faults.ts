@@ -17,7 +17,7 @@ import { checkDevice } from "../telemetry/rules.ts";
 import { buildTree, proofOf, rootOf, type Tree } from "../telemetry/tree.ts";
 import { EPOCH_SEC } from "../units.ts";
 
-// Faults that the chain can decide by itself (docs/telemetry.md §7). They are found in public data and returned as the
+// Faults that the chain can decide by itself (docs/rules/telemetry.md §7). They are found in public data and returned as the
 // call of Faults.sol that proves them. One fault of a kind is enough, because signers are slashed only once per kind,
 // configuration and epoch.
 

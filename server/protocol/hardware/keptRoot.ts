@@ -2,7 +2,7 @@ import type { Hex } from "../bytes.ts";
 import { DAY_SEC } from "../units.ts";
 
 // A swap voids level 1 of a lot, because nobody has seen the new boards. The boards that stay were seen, so their readings
-// count until an auditor has had time to come (docs/telemetry.md §3). Oracles and audits both follow this file.
+// count until an auditor has had time to come (docs/rules/telemetry.md §3). Oracles and audits both follow this file.
 
 /** How long after a swap the boards that stayed still count. */
 export const KEPT_SEC = 14n * DAY_SEC;

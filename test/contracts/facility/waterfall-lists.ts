@@ -37,7 +37,7 @@ const GOOD: Record<List, Line[]> = {
   Enforcement: [...FEES, "Interest 0", "Principal 0", "Interest 1", "Principal 1", RESIDUAL],
 };
 
-/** The rules of docs/deal.md §4, by what stands where; not the counting of the contract. */
+/** The rules of docs/rules/deal.md §4, by what stands where; not the counting of the contract. */
 function accepts(list: List, lines: Line[]): boolean {
   const where = (line: Line) => lines.indexOf(line);
   const has = (line: Line) => where(line) >= 0;

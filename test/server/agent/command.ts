@@ -141,7 +141,7 @@ describe("rackbond agent", () => {
   });
 
   it("has a page that names every setting and every metric", () => {
-    const page = readFileSync(new URL("../../../docs/agent.md", import.meta.url), "utf8");
+    const page = readFileSync(new URL("../../../docs/guide/running/agent.md", import.meta.url), "utf8");
     for (const { flag, env } of Object.values(AGENT_SETTINGS)) {
       expect(page).to.contain(flag.split(" ")[0]);
       expect(page).to.contain(env);

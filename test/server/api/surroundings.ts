@@ -168,7 +168,7 @@ describe("around the API's routes", () => {
     it("has every measure that the dashboard shows", async () => {
       const { body } = await (await build()).inject("/metrics");
       const known = new Set([...body.matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name));
-      const dashboard = readFileSync("docs/grafana.json", "utf8");
+      const dashboard = readFileSync("docs/monitoring/server.json", "utf8");
       const shown = [...dashboard.matchAll(/\b((?:rackbond|nodejs|process)_\w+?)(?:_bucket|_count)?(?=[{,])/g)];
       expect(shown.length).to.be.greaterThan(20);
       for (const [, name] of shown) expect(known, name).to.include(name);

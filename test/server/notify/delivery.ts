@@ -130,7 +130,7 @@ describe("notify: delivery", () => {
   });
 
   it("reads the settings that the guide shows", () => {
-    const [, example] = /```json\n([^`]+)```/.exec(readFileSync("docs/notify.md", "utf8"))!;
+    const [, example] = /```json\n([^`]+)```/.exec(readFileSync("docs/guide/running/notices.md", "utf8"))!;
     doubles.write("webhook.secret", SECRET);
     doubles.write("smtp.password", "pass");
     const { recipients } = readNotifySettings(doubles.write("notify.json", example!));
