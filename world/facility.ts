@@ -14,6 +14,8 @@ export interface Offering {
   readonly seniorAssets: bigint;
   /** The cost of all lots. The residual class pays the part that the senior class does not. */
   readonly costAssets: bigint;
+  /** The part of the reserve that is funded at closing; none by default. The residual class pays it too. */
+  readonly initialReserveAssets?: bigint;
   readonly raiseUntilAt: number;
   readonly firstPaymentAt: number;
 }
@@ -38,13 +40,18 @@ const STEPS = [
 ];
 const PASSING_STEPS = STEPS.filter(({ kind }) => kind !== RESERVE && kind !== TRAP);
 
+/** The reserve's target: some months of interest and fees. */
+export function reserveTargetOf(seniorAssets: bigint): bigint {
+  const monthlyInterest = (seniorAssets * DEAL.couponBps) / 120_000n;
+  const monthlyFees = (seniorAssets * (DEAL.trusteeFeeBps + DEAL.servicerFeeBps)) / 10_000n;
+  return DEAL.reserveMonths * (monthlyInterest + monthlyFees);
+}
+
 /** The settings for the factory. */
 export function facilitySettings(addresses: Addresses, cast: Cast, offering: Offering) {
-  const { name, symbol, seniorAssets, costAssets, raiseUntilAt, firstPaymentAt } = offering;
+  const { name, symbol, seniorAssets, costAssets, initialReserveAssets = 0n, raiseUntilAt, firstPaymentAt } = offering;
   const feesOf = (bps: bigint) => (seniorAssets * bps) / 10_000n;
   const feeOf = (fixedAssets: bigint) => ({ fixedAssets, capAssets: fixedAssets });
-  const monthlyInterest = (seniorAssets * DEAL.couponBps) / 120_000n;
-  const monthlyFees = feesOf(DEAL.trusteeFeeBps + DEAL.servicerFeeBps);
   const classOf = (kind: 0 | 1, targetAssets: bigint) => ({
     kind,
     principalKind: 0,
@@ -70,11 +77,15 @@ export function facilitySettings(addresses: Addresses, cast: Cast, offering: Off
     firstPaymentAt,
     advanceBps: 10_000,
     minEvidenceClass: 2,
-    initialReserveAssets: 0n,
-    reserveTargetAssets: DEAL.reserveMonths * (monthlyInterest + monthlyFees),
+    initialReserveAssets,
+    reserveTargetAssets: reserveTargetOf(seniorAssets),
     classes: [
       { name: `${name} Senior A`, symbol: `${symbol}A`, terms: classOf(0, seniorAssets) },
-      { name: `${name} Residual`, symbol: `${symbol}R`, terms: classOf(1, costAssets - seniorAssets) },
+      {
+        name: `${name} Residual`,
+        symbol: `${symbol}R`,
+        terms: classOf(1, costAssets + initialReserveAssets - seniorAssets),
+      },
     ],
     fees: [
       { payee: cast.trustee.address, collectionsBps: 0, ...feeOf(feesOf(DEAL.trusteeFeeBps)) },

@@ -93,6 +93,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       provider,
       fleet,
       folder: folder.path,
+      isReserveFunded: true,
       isHandedOver: true,
       hasDemo,
     });

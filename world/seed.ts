@@ -14,7 +14,7 @@ import { TestStable__factory } from "../types/factories/mocks/TestStable__factor
 import { Leases__factory } from "../types/factories/lease/Leases__factory.ts";
 import { nodeKeyOf, type Cast } from "./cast.ts";
 import { DEAL, MONTH_HOURS } from "./catalogue.ts";
-import { COUNTRY, createdIn, facilitySettings } from "./facility.ts";
+import { COUNTRY, createdIn, facilitySettings, reserveTargetOf, type Offering } from "./facility.ts";
 import { openFeeds, openPrice } from "./feeds.ts";
 import type { FleetLot } from "./fleet.ts";
 import { fixDay, modelsOf } from "./quotes.ts";
@@ -30,6 +30,7 @@ export interface SeedOptions {
   startAt: number;
   firstPaymentAt: number;
   callableAt?: number;
+  isReserveFunded?: boolean;
 }
 
 /** The result of seeding. */
@@ -66,11 +67,14 @@ export async function seed(options: SeedOptions): Promise<Seeded> {
   const costAssets = costs.reduce((sum, cost) => sum + cost, 0n);
   const seniorAssets = (costAssets * DEAL.seniorShareBps) / 10_000n;
   await admit(options, as(cast.admin));
-  const { facility, classTokens } = await createFacility(options, as(cast.admin), seniorAssets, costAssets);
+  const initialReserveAssets = options.isReserveFunded === true ? reserveTargetOf(seniorAssets) : 0n;
+  const amounts = { seniorAssets, costAssets, initialReserveAssets };
+  const { facility, classTokens } = await createFacility(options, as(cast.admin), amounts);
   const vaultAssets = seniorAssets / VAULT_PART;
   await fillVault(options, facility, classTokens[0] as string, vaultAssets);
   const halfAssets = seniorAssets / 2n;
-  await raise(options, facility, [halfAssets, seniorAssets - halfAssets - vaultAssets], costAssets - seniorAssets);
+  const residualAssets = costAssets + initialReserveAssets - seniorAssets;
+  await raise(options, facility, [halfAssets, seniorAssets - halfAssets - vaultAssets], residualAssets);
 
   for (const [index, cost] of costs.entries()) {
     const lotId = index + 1;
@@ -78,7 +82,8 @@ export async function seed(options: SeedOptions): Promise<Seeded> {
     await send(as(cast.sponsor).facility(facility).draw(lotId, cost));
   }
   await send(as(cast.sponsor).facility(facility).withdraw(cast.sponsor.address));
-  await send(as(cast.keeper).facility(facility).startPerforming());
+  // What was raised and not drawn goes into the reserve.
+  await send(as(cast.sponsor).facility(facility).startPerforming());
   for (const index of fleet.keys()) await openLease(options, index, facility, as(cast.operator));
   const deployer = cast.admin.connect(provider);
   const prices = [];
@@ -192,14 +197,12 @@ export async function presentCredential(
 async function createFacility(
   { cast, addresses, genesisAt, firstPaymentAt, callableAt = 0 }: SeedOptions,
   admin: Contracts,
-  seniorAssets: bigint,
-  costAssets: bigint,
+  amounts: Pick<Offering, "seniorAssets" | "costAssets" | "initialReserveAssets">,
 ): Promise<{ facility: string; classTokens: string[] }> {
   const settings = facilitySettings(addresses, cast, {
     name: "Rackbond One",
     symbol: "RB1",
-    seniorAssets,
-    costAssets,
+    ...amounts,
     raiseUntilAt: genesisAt + DAY_SEC,
     firstPaymentAt,
   });

@@ -3,7 +3,7 @@ import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import type { Deployment } from "../server/protocol/deployment.ts";
 import { formatAssets } from "../server/protocol/units.ts";
 
-/** The places where the rent went, in base units: `received` is the sum of the others. */
+/** The places where a facility's income went, in base units: `received` is the sum of the others. */
 export interface Cash {
   received: bigint;
   fees: bigint;
@@ -15,6 +15,8 @@ export interface Cash {
 
 const STEP_NAMES = ["fee", "interest", "reserve", "principal", "turbo", "trap", "fee excess", "residual"];
 const [FEE, INTEREST, PRINCIPAL, TURBO, FEE_EXCESS] = [0n, 1n, 3n, 4n, 6n];
+/** What these steps do not pay stays owed. The others only take what is left. */
+const OWED_KINDS = [FEE, INTEREST, PRINCIPAL, FEE_EXCESS];
 const DECIMALS = 6;
 
 /** An amount of the settlement token (six decimals) in dollars and cents. */
@@ -81,7 +83,7 @@ async function rentPaid({ leases }: Contracts, payee: string): Promise<bigint> {
   ]);
 }
 
-/** The report of a payment date: what was due and paid for each step, the classes, and the lots' month. */
+/** The report of a payment date: its arrears, what was due and paid for each step, the classes, and the lots' month. */
 export async function paymentReport(
   contracts: Contracts,
   deployment: Deployment,
@@ -95,7 +97,8 @@ export async function paymentReport(
   if (payment === undefined) throw new Error(`payment ${paymentIndex} was not made`);
   const { dueAt, collectionsAssets, reserveAssets, trappedAssets } = payment.args;
   const title = `Payment ${paymentIndex + 1n} · ${dateText(dueAt)} · collections ${dollars(collectionsAssets)}`;
-  const lines = [title, "  step               due            paid"];
+  const rows = ["  step               due            paid"];
+  const arrears: string[] = [];
   for (const { args } of steps) {
     const { kind, subjectIndex } = args.step;
     const name = STEP_NAMES[Number(kind)] ?? "step";
@@ -103,8 +106,11 @@ export async function paymentReport(
     const isOfFee = kind === FEE || kind === FEE_EXCESS;
     const subject = isOfFee ? ` ${subjectIndex + 1n}` : isOfClass ? ` ${classLetter(place, subjectIndex)}` : "";
     const cells = [dollars(args.dueAssets), dollars(args.paidAssets)].map((cell) => cell.padStart(15));
-    lines.push(`  ${(name + subject).padEnd(12)}${cells.join(" ")}`);
+    rows.push(`  ${(name + subject).padEnd(12)}${cells.join(" ")}`);
+    const unpaidAssets = args.dueAssets - args.paidAssets;
+    if (OWED_KINDS.includes(kind) && unpaidAssets > 0n) arrears.push(`${name}${subject} ${dollars(unpaidAssets)}`);
   }
+  const lines = [title, ...(arrears.length > 0 ? [`  IN ARREARS: ${arrears.join(", ")}`] : []), ...rows];
   const factors = await Promise.all(place.classTokens.map((_, index) => facility.poolFactorWad(index)));
   const pool = factors.map((factor, index) => `${classLetter(place, BigInt(index))} ${ratio(factor, 10n ** 18n, 4)}`);
   lines.push(`  reserve ${dollars(reserveAssets)} · pool factors ${pool.join(", ")}`);

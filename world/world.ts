@@ -32,6 +32,8 @@ export interface WorldOptions {
   firstPaymentAt: number;
   /** The time from which the facility can be redeemed; by default never. */
   callableAt?: number;
+  /** Whether the reserve is funded at closing. An empty one is filled before any principal is paid. */
+  isReserveFunded?: boolean;
   /** The first reported epoch (hours since 1970); by default the leases' first hour. */
   startEpoch?: bigint;
   /** Whether every role is given to its office, with its delay, after the world is seeded. */

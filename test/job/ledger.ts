@@ -76,6 +76,7 @@ export async function readLedger(provider: JsonRpcProvider, deployment: Deployme
     total(ofOwn, "PaidFromEscrow", "reduction.paidAssets") +
     total(ofOwn, "PaidFromEscrow", "reduction.lateFeeAssets");
   const returned = total(facility, "ClassScheduled", "returnedAssets");
+  const funded = total(facility, "PerformingStarted", "reserveAssets");
   const surplus = total(facility, "SurplusBooked", "assets");
   const steps = facility
     .filter(({ name }) => name === "StepPaid")
@@ -87,11 +88,11 @@ export async function readLedger(provider: JsonRpcProvider, deployment: Deployme
   const toClasses = sum(steps.filter(({ kind }) => !kept.has(kind)).map(({ paid }) => paid));
   const trapped = paidAt(TRAP).at(-1)?.paid ?? 0n;
   return {
-    received: received + returned + surplus,
+    received: received + returned + funded + surplus,
     fees: toFees,
     claimable: toClasses + returned - claimed,
     claimed,
-    reserve: paidAt(RESERVE).at(-1)?.paid ?? 0n,
+    reserve: paidAt(RESERVE).at(-1)?.paid ?? funded,
     collections: received + surplus - total(facility, "PaymentMade", "collectionsAssets") + trapped,
   };
 }

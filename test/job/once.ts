@@ -6,6 +6,7 @@ import { expect } from "chai";
 import { JsonRpcProvider } from "ethers";
 
 import { audit } from "../../server/cli/audit/command.ts";
+import { contractsAt } from "../../server/protocol/contracts.ts";
 import { parseDeployment } from "../../server/protocol/deployment.ts";
 import { LOCAL_CHAIN_ID, startChain, type LocalChain } from "../../world/chain.ts";
 import { epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
@@ -73,9 +74,19 @@ describe("npm start -- --once", function () {
   it("holds in the facility what its books say, by the stablecoin's own transfers", async () => {
     const { rentToFacility, held } = await readTransfers(connected(), deployment());
     const { received, fees, claimable, reserve, collections } = asLedger(summary());
-    expect(rentToFacility).to.equal(received);
+    // The reserve was funded at closing, and is still full.
+    expect(rentToFacility).to.equal(received - reserve);
     // Fee payees have not drawn their claims; the sponsor has drawn its.
     expect(held).to.equal(fees + claimable + reserve + collections);
+  });
+
+  it("pays every step of the date in full, and reports no arrears", async () => {
+    const { addresses, facilities } = deployment();
+    const facility = contractsAt(addresses, connected()).facility(facilities[0]!.address);
+    const steps = (await facility.queryFilter(facility.filters.StepPaid())).map(({ args }) => args);
+    expect(steps.map(({ paidAssets }) => paidAssets)).to.deep.equal(steps.map(({ dueAssets }) => dueAssets));
+    expect(await facility.outstandingAssets(0)).to.be.below(1_787_040_000_000n);
+    expect(outcome.stdout).to.match(/Payment 1 .*\n {2}step/);
   });
 
   it("has each hour on-chain exactly once, without a gap", async () => {
