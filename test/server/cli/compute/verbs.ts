@@ -14,6 +14,7 @@ import { messageOf } from "../../../../server/base/failure.ts";
 import { rightName, seriesName } from "../../../../server/protocol/compute/book.ts";
 import { send } from "../../../../server/protocol/contracts.ts";
 import { FREE, USD, hour, startMarket, type MarketStage } from "../../keeper/marketStage.ts";
+import { fieldNames } from "../jsonFields.ts";
 import { SSH_KEY } from "./keys.ts";
 
 // What the guide does not show: refusals, dry runs and other people's input. The commands run in this process.
@@ -111,6 +112,63 @@ describe("rackbond compute", function () {
     const { rights } = await json<{ rights: object[] }>(`positions --account ${s.bob.address}`);
     expect(rights).to.have.length(1);
     expect(rights[0]).to.include({ gpuCount: "2", fromAt: String(hour(4)), priceAssets: "2000000" });
+  });
+
+  it("prints the JSON fields that programs rely on, for each verb that sends", async () => {
+    const { operator } = s.cast;
+    const key = `--key ${file("key.pub")}`;
+    const head = "model series seriesId";
+    const held = "fromAt gpuCount right rightId untilAt";
+    const namesIn = (text: string) => Object.fromEntries(text.match(/\w+/g)?.map((name) => [name, 0]) ?? []);
+    /** Runs a verb. `preview` and `result` list its own fields, and `rows` those of the list in its preview. */
+    async function check(by: Wallet, line: string, preview: string, result = "", rows: Record<string, string> = {}) {
+      const lists = Object.entries(rows).map(([name, row]): [string, object] => [name, namesIn(row)]);
+      const always = { dryRun: 0, decimalCount: 0, preview: { ...namesIn(preview), ...Object.fromEntries(lists) } };
+      const dry = await json(`${line} --dry-run`, by);
+      expect(fieldNames(dry), line).to.equal(fieldNames({ ...always, transactionCount: 0 }));
+      const sent = await json(line, by);
+      expect(fieldNames(sent), line).to.equal(fieldNames({ ...always, ...namesIn(result), transactions: 0 }));
+      return sent;
+    }
+    const offered = await check(
+      operator,
+      "offer --lot 3 --from 2026-02-01 --days 2 --price 2 --auction-gpus 2",
+      `lotId model country evidenceClass interconnect firstDevice gpuCount fromAt untilAt startPriceAssets floorAssets
+       capAssets targetBps stepBps availabilityBps flexibilityBps refundCapBps penaltyBps noticeSec maintenanceCount
+       maintenanceSec auctionGpuCount auctionClosesAt bondAssets`,
+      "series seriesId",
+    );
+    const later = `--series ${offered["series"] as string}`;
+    const priced = `${head} fromAt untilAt gpuCount priceAssets`;
+    await check(s.bob, `bid ${later} --price 2`, `${priced} paidAssets closesAt`);
+    await check(operator, `floor --series ${series} --price 1.5`, `${head} oldFloorAssets floorAssets powerPrices`);
+    await check(operator, `bond ${later} --add 5`, `${head} lockedAssets paidAssets bondAssets`);
+    await check(operator, `bond ${later} --withdraw 5`, `${head} lockedAssets gotAssets bondAssets`);
+    const cooling = `maintenance ${later} --from 2026-02-01 --hours 1 --reason cooling`;
+    await check(operator, cooling, `${head} fromAt untilAt reason leftWindowCount`);
+    await check(s.bob, `buy --series ${series} ${hours} --price 2`, "paidAssets mostPaidAssets", "rights rightIds", {
+      purchases: `${priced} freeGpuCount totalAssets`,
+    });
+    const ordering = `order --series ${series} --hours 2 --price 3 ${key}`;
+    const terms = `${head} gpuCount hourCount maxPriceAssets expiresAt isAllOrNone accessKey paidAssets`;
+    await check(s.bob, ordering, terms, "orderId");
+    await check(s.bob, "cancel --order 1", "orderId returnedAssets to");
+    await json(ordering, s.bob);
+    await check(s.alice, `resell --right ${right} --gpus 2 --price 2`, `${held} priceAssets totalAssets`, "listingId");
+    await check(s.bob, "buy --listing 1 --price 2", `${priced} firstPriceAssets paidAssets`, "rights rightIds");
+    await check(s.alice, "cancel --listing 1", "listingId right gpuCount");
+    const one = `--right ${right} --gpus 1`;
+    await check(s.alice, `transfer ${one} --to ${s.bob.address}`, `${held} to`);
+    await check(s.alice, `split ${one} --at 2026-01-01T06:00Z`, `${held} splitAt`, "rights rightIds");
+    await check(s.alice, `use ${one} ${key}`, `${held} accessKey`, "allocationId devices");
+    await s.reach(hour(3));
+    await check(s.alice, "assign --allocation 1", "allocationId", "devices");
+    const filled = "allocationId leftGpuCount returnedAssets";
+    await check(s.bob, "fill --order 2", `${head} orderId openGpuCount hourCount`, filled);
+    await restore();
+    const takingBack = `reclaim --series ${series} --from 2026-01-01`;
+    await check(operator, takingBack, `${head} endAt soldGpuHourCount refundAssets mostFromBondAssets`);
+    await check(s.alice, "refund", "totalAssets", "", { refunds: "right rightId holder gpuCount refundAssets" });
   });
 
   it("fills an order and names the devices of an allocation without a keeper", async () => {
