@@ -5,7 +5,7 @@ import { expect } from "chai";
 import type { Wallet } from "ethers";
 import { chromium, type Browser, type Page } from "playwright-core";
 
-import { openDesk } from "../../server/cli/power/desk.ts";
+import { openProgrammes } from "../../server/cli/power/context.ts";
 import { settlePlan } from "../../server/cli/power/plans.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Served } from "../server/agent/places.ts";
@@ -103,9 +103,9 @@ describe("an operator in a power programme", function () {
   it("sees both baselines, that they differ, and the income, also in Japanese; and leaves", async () => {
     await s.report(FROM + 5, outage(LEASED, { 4: 6n, 5: 6n, [FROM]: 2n, [FROM + 1]: 2n }, true));
     await s.reach(hour(FROM + 30));
-    const desk = await openDesk(s.provider, s.deployment);
+    const context = await openProgrammes(s.provider, s.deployment);
     const keeper = s.cast.keeper.connect(s.provider);
-    for (const call of (await settlePlan({ ...desk, account: keeper.address }, 1n)).calls)
+    for (const call of (await settlePlan({ ...context, account: keeper.address }, 1n)).calls)
       await send(keeper.sendTransaction(call));
     const results = page.getByRole("region", { name: "Commitments and results" });
     await results.getByText("Baselines differ").waitFor();

@@ -2,7 +2,7 @@ import type { TransactionReceipt } from "ethers";
 
 import { plainEvent, type PlainEvent } from "../../protocol/plainEvent.ts";
 import type { Call } from "../sender.ts";
-import type { Desk } from "./desk.ts";
+import type { MarketContext } from "./context.ts";
 
 /** The receiver and the data of a contract's call. */
 export async function callOf(populated: Promise<{ to: string; data: string }>): Promise<Call> {
@@ -12,7 +12,7 @@ export async function callOf(populated: Promise<{ to: string; data: string }>): 
 
 /** The arguments of the market's events of one name in a transaction. */
 export function eventsIn<Name extends PlainEvent<"compute">["name"]>(
-  { deployment }: Desk,
+  { deployment }: MarketContext,
   { logs }: TransactionReceipt,
   name: Name,
 ) {

@@ -3,7 +3,7 @@ import { Command, Option } from "commander";
 import { INTERCONNECTS, MAINTENANCE_REASONS } from "../../protocol/compute/names.ts";
 import { withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { bid, buy, cancel, fill, match, order, quote } from "./buying.ts";
-import type { Desk, OwnDesk } from "./desk.ts";
+import type { MarketContext, AccountContext } from "./context.ts";
 import { assign, collect, refund, resell, split, transfer, use } from "./holding.ts";
 import { addressIn, countFrom, hourIn, lengthIn, percentFrom, placeAmong, powerPricesIn } from "./input.ts";
 import { carryOut, read, withDesk, type Plan } from "./running.ts";
@@ -35,9 +35,14 @@ export function computeCommand(): Command {
   return command;
 }
 
-function reading(parent: Command, name: string, about: string, work: (desk: Desk, options: never) => unknown): Command {
+function reading(
+  parent: Command,
+  name: string,
+  about: string,
+  work: (context: MarketContext, options: never) => unknown,
+): Command {
   return withPlace(parent.command(name).description(about)).action((options: PlaceOptions) =>
-    read(options, async (desk) => (await work(desk, options as never)) as object | string),
+    read(options, async (context) => (await work(context, options as never)) as object | string),
   );
 }
 
@@ -45,10 +50,15 @@ function keyed(parent: Command, name: string, about: string): Command {
   return withKey(parent.command(name).description(about), "account", "rackbond-compute.json");
 }
 
-function sending(parent: Command, name: string, about: string, plan: (desk: OwnDesk, options: never) => Promise<Plan>) {
+function sending(
+  parent: Command,
+  name: string,
+  about: string,
+  plan: (context: AccountContext, options: never) => Promise<Plan>,
+) {
   return keyed(parent, name, about).action((options: SendingOptions, own: Command) =>
-    withDesk(options, own, async (desk, sender) =>
-      carryOut(desk, await plan(desk, options as never), sender, options.json === true),
+    withDesk(options, own, async (context, sender) =>
+      carryOut(context, await plan(context, options as never), sender, options.json === true),
     ),
   );
 }
@@ -101,9 +111,9 @@ function addLooking(parent: Command): void {
     .option("--account <address>", "account to show; then no key is needed", addressIn)
     .action((options: SendingOptions & { account?: string }) => {
       const { account } = options;
-      if (account !== undefined) return read(options, (desk) => positions(desk, account));
+      if (account !== undefined) return read(options, (context) => positions(context, account));
       if (!Object.hasOwn(options, "gasKey")) own.error("error: name an account with --account or --gas-key");
-      return withDesk({ ...options, dryRun: true }, own, (desk) => positions(desk, desk.account));
+      return withDesk({ ...options, dryRun: true }, own, (context) => positions(context, context.account));
     });
 }
 
@@ -226,6 +236,6 @@ function addSelling(parent: Command): void {
     .requiredOption(...SERIES)
     .action((options: SendingOptions & { series: string }, own: Command) => {
       const say = (text: string) => void (options.json === true ? process.stderr : process.stdout).write(`${text}\n`);
-      return withDesk(options, own, (desk, sender) => settle(desk, options.series, sender, say));
+      return withDesk(options, own, (context, sender) => settle(context, options.series, sender, say));
     });
 }

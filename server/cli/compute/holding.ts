@@ -8,7 +8,7 @@ import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { accessKeyIn } from "./accessKeys.ts";
 import { callOf, eventsIn } from "./calls.ts";
-import { rightNamed, seriesNamed, type Held, type OwnDesk } from "./desk.ts";
+import { rightNamed, seriesNamed, type Held, type AccountContext } from "./context.ts";
 import { priceIn, type When } from "./input.ts";
 import type { Plan } from "./running.ts";
 
@@ -23,14 +23,14 @@ function shown({ rightId, fromAt, untilAt, gpuCount }: Held) {
   return { right: rightName(rightId), rightId, fromAt, untilAt, gpuCount };
 }
 
-export async function split(desk: OwnDesk, options: RightOptions & { readonly at: When }): Promise<Plan> {
-  const held = rightNamed(desk, options.right, options.gpus);
-  const splitAt = options.at(desk.nowAt);
+export async function split(context: AccountContext, options: RightOptions & { readonly at: When }): Promise<Plan> {
+  const held = rightNamed(context, options.right, options.gpus);
+  const splitAt = options.at(context.nowAt);
   const index = (splitAt - held.series.terms.fromAt) / HOUR_SEC;
   const right = rightOf(held.rightId);
   return {
     preview: { ...shown(held), splitAt },
-    calls: [await callOf(desk.market.split.populateTransaction(held.rightId, held.gpuCount, splitAt))],
+    calls: [await callOf(context.market.split.populateTransaction(held.rightId, held.gpuCount, splitAt))],
     resultOf() {
       const rightIds = [rightIdOf({ ...right, untilIndex: index }), rightIdOf({ ...right, fromIndex: index })];
       return { rights: rightIds.map(rightName), rightIds };
@@ -38,52 +38,64 @@ export async function split(desk: OwnDesk, options: RightOptions & { readonly at
   };
 }
 
-export async function resell(desk: OwnDesk, options: RightOptions & { readonly price: string }): Promise<Plan> {
-  const held = rightNamed(desk, options.right, options.gpus);
-  const priceAssets = priceIn("--price", options.price, desk.asset);
+export async function resell(
+  context: AccountContext,
+  options: RightOptions & { readonly price: string },
+): Promise<Plan> {
+  const held = rightNamed(context, options.right, options.gpus);
+  const priceAssets = priceIn("--price", options.price, context.asset);
   return {
     preview: { ...shown(held), priceAssets, totalAssets: held.gpuCount * held.hourCount * priceAssets },
-    calls: [await callOf(desk.market.list.populateTransaction(held.rightId, held.gpuCount, priceAssets))],
-    resultOf: (receipt) => ({ listingId: eventsIn(desk, receipt, "RightListed")[0]!.listingId }),
+    calls: [await callOf(context.market.list.populateTransaction(held.rightId, held.gpuCount, priceAssets))],
+    resultOf: (receipt) => ({ listingId: eventsIn(context, receipt, "RightListed")[0]!.listingId }),
   };
 }
 
-export async function transfer(desk: OwnDesk, options: RightOptions & { readonly to: string }): Promise<Plan> {
-  const held = rightNamed(desk, options.right, options.gpus);
+export async function transfer(
+  context: AccountContext,
+  options: RightOptions & { readonly to: string },
+): Promise<Plan> {
+  const held = rightNamed(context, options.right, options.gpus);
   const units = held.gpuCount * held.hourCount;
-  const call = desk.market.safeTransferFrom.populateTransaction(desk.account, options.to, held.rightId, units, "0x");
+  const call = context.market.safeTransferFrom.populateTransaction(
+    context.account,
+    options.to,
+    held.rightId,
+    units,
+    "0x",
+  );
   return { preview: { ...shown(held), to: options.to }, calls: [await callOf(call)] };
 }
 
-export async function use(desk: OwnDesk, options: RightOptions & { readonly key: string }): Promise<Plan> {
-  const held = rightNamed(desk, options.right, options.gpus);
+export async function use(context: AccountContext, options: RightOptions & { readonly key: string }): Promise<Plan> {
+  const held = rightNamed(context, options.right, options.gpus);
   const accessKey = await accessKeyIn(options.key);
-  const hours = { fromAt: max(held.fromAt, desk.nextAt), untilAt: min(held.untilAt, held.series.endAt) };
+  const hours = { fromAt: max(held.fromAt, context.nextAt), untilAt: min(held.untilAt, held.series.endAt) };
   return {
     preview: { ...shown(held), ...hours, accessKey },
-    calls: [await callOf(desk.market.allocate.populateTransaction(held.rightId, held.gpuCount, accessKey))],
+    calls: [await callOf(context.market.allocate.populateTransaction(held.rightId, held.gpuCount, accessKey))],
     resultOf: (receipt) => ({
-      allocationId: eventsIn(desk, receipt, "Allocated")[0]!.allocationId,
-      devices: eventsIn(desk, receipt, "DevicesAssigned")[0]?.deviceIndexes ?? [],
+      allocationId: eventsIn(context, receipt, "Allocated")[0]!.allocationId,
+      devices: eventsIn(context, receipt, "DevicesAssigned")[0]?.deviceIndexes ?? [],
     }),
   };
 }
 
-export async function assign(desk: OwnDesk, options: { readonly allocation: bigint }): Promise<Plan> {
+export async function assign(context: AccountContext, options: { readonly allocation: bigint }): Promise<Plan> {
   return {
     preview: { allocationId: options.allocation },
-    calls: [await callOf(desk.market.assign.populateTransaction(options.allocation))],
-    resultOf: (receipt) => ({ devices: eventsIn(desk, receipt, "DevicesAssigned")[0]!.deviceIndexes }),
+    calls: [await callOf(context.market.assign.populateTransaction(options.allocation))],
+    resultOf: (receipt) => ({ devices: eventsIn(context, receipt, "DevicesAssigned")[0]!.deviceIndexes }),
   };
 }
 
 /** Has the refunds paid that are due: the account's own, or those of all holders of a series, which lock its bond. */
-export async function refund(desk: OwnDesk, options: { readonly series?: string }): Promise<Plan> {
-  const { book, market, provider, account } = desk;
+export async function refund(context: AccountContext, options: { readonly series?: string }): Promise<Plan> {
+  const { book, market, provider, account } = context;
   const all =
     options.series === undefined
       ? [...book.series.values()].flatMap(owedOf).filter(({ holder }) => holder === account)
-      : owedOf(seriesNamed(desk, options.series));
+      : owedOf(seriesNamed(context, options.series));
   const owed = all.filter(({ refundAssets }) => refundAssets > 0n);
   const refunds = [];
   const calls = [];
@@ -108,8 +120,11 @@ export async function refund(desk: OwnDesk, options: { readonly series?: string 
 }
 
 /** Takes what the token once refused to pay, and the income that waits in the leases. */
-export async function collect(desk: OwnDesk, { to = desk.account }: { readonly to?: string }): Promise<Plan> {
-  const { market, contracts, deployment, account } = desk;
+export async function collect(
+  context: AccountContext,
+  { to = context.account }: { readonly to?: string },
+): Promise<Plan> {
+  const { market, contracts, deployment, account } = context;
   const { asset } = deployment.addresses;
   const keptAssets = await market.keptAssets(account);
   // The leases pay only the account itself.

@@ -7,7 +7,7 @@ import { MatchSchema, type Match } from "../../protocol/api/compute/match.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import { modelNamed, seriesOf, type Desk } from "./desk.ts";
+import { modelNamed, seriesOf, type MarketContext } from "./context.ts";
 import { priceIn, spanOf, type SpanOptions } from "./input.ts";
 
 // Asks the API for the cheapest hours that meet a request. The API only chooses: what it chose is checked against the
@@ -36,14 +36,14 @@ export interface Wanted {
 
 const MAX_HOUR_COUNT = 168n;
 
-export async function matched(desk: Desk, options: MatchOptions): Promise<Wanted[]> {
+export async function matched(context: MarketContext, options: MatchOptions): Promise<Wanted[]> {
   const { api, gpus, price, interconnect, evidence, efficiency, oneSite, unbroken } = options;
   if (api === undefined)
     throw new Failure("Config_NoApi", "matching needs the address of a portal or an API; give it with --api");
-  const span = spanOf(options, desk.nowAt);
+  const span = spanOf(options, context.nowAt);
   if (span.hourCount > MAX_HOUR_COUNT)
     throw new Failure("Config_NoHours", `only the next ${MAX_HOUR_COUNT} hours are sold on the spot; bid for longer`);
-  const modelId = modelNamed(desk, options.model);
+  const modelId = modelNamed(context, options.model);
   const countries = options.countries?.toUpperCase().replaceAll(" ", "");
   const match = await asked(api, {
     model: modelId,
@@ -53,7 +53,7 @@ export async function matched(desk: Desk, options: MatchOptions): Promise<Wanted
     countries,
     minInterconnect: interconnect === undefined ? undefined : INTERCONNECTS[Number(interconnect)],
     minEvidenceClass: evidence,
-    maxPriceAssets: price === undefined ? undefined : priceIn("--price", price, desk.asset),
+    maxPriceAssets: price === undefined ? undefined : priceIn("--price", price, context.asset),
     minGpuHoursPerMWh: efficiency,
     isOneSite: oneSite,
     isUnbroken: unbroken,
@@ -69,7 +69,7 @@ export async function matched(desk: Desk, options: MatchOptions): Promise<Wanted
     untilAt: BigInt(untilAt),
     gpuCount: BigInt(gpuCount),
   }));
-  const fault = await faultOf(desk, wanted, { ...options, ...span, modelId, countries: countries?.split(",") });
+  const fault = await faultOf(context, wanted, { ...options, ...span, modelId, countries: countries?.split(",") });
   if (fault !== undefined)
     throw new Failure("Compute_BadMatch", `the API's answer ${fault}, so it is not used; check --api and --deployment`);
   return wanted;
@@ -79,19 +79,23 @@ type Request = Omit<MatchOptions, "countries"> &
   ReturnType<typeof spanOf> & { readonly modelId: string; readonly countries: string[] | undefined };
 
 /** How some purchases miss a request; undefined if they meet it. Efficiency is not checked. */
-async function faultOf(desk: Desk, wanted: readonly Wanted[], request: Request): Promise<string | undefined> {
+async function faultOf(
+  context: MarketContext,
+  wanted: readonly Wanted[],
+  request: Request,
+): Promise<string | undefined> {
   const { fromAt, untilAt, modelId, countries, interconnect = 0n, evidence = 0n } = request;
   const siteIds = new Set<bigint>();
   for (const one of wanted) {
-    if (desk.book.series.get(rightOf(one.seriesId).seriesKey)?.seriesId !== one.seriesId)
+    if (context.book.series.get(rightOf(one.seriesId).seriesKey)?.seriesId !== one.seriesId)
       return "has an unknown series";
-    const { terms } = seriesOf(desk, one.seriesId);
+    const { terms } = seriesOf(context, one.seriesId);
     if (terms.modelId !== modelId || terms.interconnect < interconnect || terms.minEvidenceClass < evidence)
       return "has GPUs of another grade";
     if (countries?.includes(toUtf8String(terms.country)) === false) return "has GPUs in another country";
     if (one.fromAt < fromAt || one.untilAt > untilAt) return "has other hours";
     if (request.unbroken === true && one.untilAt - one.fromAt !== untilAt - fromAt) return "changes GPUs on the way";
-    if (request.oneSite === true) siteIds.add((await desk.contracts.registry.lot(terms.lotId)).siteId);
+    if (request.oneSite === true) siteIds.add((await context.contracts.registry.lot(terms.lotId)).siteId);
   }
   if (siteIds.size > 1) return "has several sites";
   for (let at = fromAt; at < untilAt; at += HOUR_SEC) {

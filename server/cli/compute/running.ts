@@ -8,7 +8,7 @@ import { explainRevert } from "../../protocol/contracts.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { readDeployment, withContext, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import type { Call, Sender } from "../sender.ts";
-import { openDesk, type Desk, type OwnDesk } from "./desk.ts";
+import { openMarket, type MarketContext, type AccountContext } from "./context.ts";
 import { inWords, jsonOf, textOf } from "./words.ts";
 
 // Runs a verb of `rackbond compute`. One that sends is first tried on the chain, then shown, and only then sent.
@@ -27,11 +27,14 @@ export interface Plan {
 }
 
 /** Runs a verb that only reads. A text that it returns is printed as it is. */
-export async function read(options: PlaceOptions, work: (desk: Desk) => Promise<object | string>): Promise<void> {
+export async function read(
+  options: PlaceOptions,
+  work: (desk: MarketContext) => Promise<object | string>,
+): Promise<void> {
   const deployment = readDeployment(options.deployment);
   const provider = await connectFirst(options.rpc, deployment);
   try {
-    const desk = await openDesk(deployment, provider);
+    const desk = await openMarket(deployment, provider);
     const result = await work(desk).catch((error: unknown) => Promise.reject(inWords(error, desk.asset) as Error));
     const print = options.json === true ? jsonOf : textOf;
     process.stdout.write(typeof result === "string" ? result : print(result, desk.asset));
@@ -44,7 +47,7 @@ export async function read(options: PlaceOptions, work: (desk: Desk) => Promise<
 export async function withDesk(
   options: SendingOptions,
   command: Command,
-  work: (desk: OwnDesk, sender: Sender | undefined) => Promise<object>,
+  work: (desk: AccountContext, sender: Sender | undefined) => Promise<object>,
 ): Promise<void> {
   let text = "";
   await withContext(
@@ -59,7 +62,7 @@ export async function withDesk(
           "Compute_Resumed",
           `the transaction ${resumed.hash} of an interrupted command has now taken effect, and nothing else was sent; look at "rackbond compute positions" before you repeat the command`,
         );
-      const desk = { ...(await openDesk(context.deployment, context.provider)), account: context.signer.address };
+      const desk = { ...(await openMarket(context.deployment, context.provider)), account: context.signer.address };
       const result = await work(desk, sender).catch((error: unknown) =>
         Promise.reject(inWords(error, desk.asset) as Error),
       );
@@ -72,7 +75,7 @@ export async function withDesk(
 
 /** Tries a plan, shows it, and sends it. For people, the effect is shown before the first transaction. */
 export async function carryOut(
-  desk: OwnDesk,
+  desk: AccountContext,
   plan: Plan,
   sender: Sender | undefined,
   isJson: boolean,
@@ -101,7 +104,7 @@ export async function carryOut(
  * Throws what the chain would refuse. The market takes money last, so a call that only the token refuses has passed all
  * the market's checks.
  */
-async function attempt({ provider, account }: OwnDesk, call: Call, mayNotPay: boolean): Promise<void> {
+async function attempt({ provider, account }: AccountContext, call: Call, mayNotPay: boolean): Promise<void> {
   try {
     await provider.call({ from: account, ...call });
   } catch (error) {

@@ -8,7 +8,7 @@ import { INTERCONNECTS, MAINTENANCE_REASONS } from "../../protocol/compute/names
 import { Refusal } from "../../protocol/refusal.ts";
 import { BPS, DAY_SEC, HOUR_SEC, formatAssets } from "../../protocol/units.ts";
 import { callOf } from "./calls.ts";
-import { headOf, seriesNamed, type OwnDesk } from "./desk.ts";
+import { headOf, seriesNamed, type AccountContext } from "./context.ts";
 import { assetsIn, priceIn, spanOf, type SpanOptions, type When } from "./input.ts";
 import type { Plan } from "./running.ts";
 
@@ -44,11 +44,11 @@ interface SeriesOptions {
   readonly series: string;
 }
 
-export async function offer(desk: OwnDesk, options: OfferOptions): Promise<Plan> {
-  const terms = await termsOf(desk, options);
+export async function offer(context: AccountContext, options: OfferOptions): Promise<Plan> {
+  const terms = await termsOf(context, options);
   const { fromAt, untilAt, gpuCount, service, pricing, forward } = terms;
   const minAssets =
-    options.floor === undefined ? ceilDiv(pricing.startAssets, 2n) : priceIn("--floor", options.floor, desk.asset);
+    options.floor === undefined ? ceilDiv(pricing.startAssets, 2n) : priceIn("--floor", options.floor, context.asset);
   const floor = { minAssets, centsPerMWh: options.powerPrice ?? Array<bigint>(24).fill(0n) };
   // An open auction counts at the cap. By default the bond also covers all other hours at the start price.
   const bondFor = (hourAssets: bigint) =>
@@ -57,15 +57,15 @@ export async function offer(desk: OwnDesk, options: OfferOptions): Promise<Plan>
   const bondAssets =
     options.bond === undefined
       ? bondFor(auctionAssets + max(gpuCount - forward.gpuCount, 0n) * pricing.startAssets)
-      : assetsIn("--bond", options.bond, desk.asset);
+      : assetsIn("--bond", options.bond, context.asset);
   // The market checks this after it has taken the bond, so a trial without an allowance would not find it.
   const neededAssets = bondFor(auctionAssets);
   if (bondAssets < neededAssets) throw new Refusal("Compute_BondShort", { bondAssets, neededAssets });
-  const seriesId = await desk.market.seriesIdOf(terms);
+  const seriesId = await context.market.seriesIdOf(terms);
   return {
     preview: {
       lotId: terms.lotId,
-      model: desk.models.get(terms.modelId),
+      model: context.models.get(terms.modelId),
       country: toUtf8String(terms.country),
       evidenceClass: terms.minEvidenceClass,
       interconnect: INTERCONNECTS[Number(terms.interconnect)],
@@ -83,16 +83,16 @@ export async function offer(desk: OwnDesk, options: OfferOptions): Promise<Plan>
       auctionClosesAt: forward.gpuCount === 0n ? null : forward.closesAt,
       bondAssets,
     },
-    calls: [await callOf(desk.market.issue.populateTransaction(terms, floor, bondAssets))],
+    calls: [await callOf(context.market.issue.populateTransaction(terms, floor, bondAssets))],
     paying: { assets: bondAssets },
     resultOf: () => ({ series: seriesName(seriesId), seriesId }),
   };
 }
 
-async function termsOf(desk: OwnDesk, options: OfferOptions): Promise<SeriesTerms> {
+async function termsOf(context: AccountContext, options: OfferOptions): Promise<SeriesTerms> {
   const { lot: lotId, firstDevice: firstDeviceIndex, auctionGpus = 0n } = options;
-  const { registry } = desk.contracts;
-  const fromAt = options.from(desk.nowAt);
+  const { registry } = context.contracts;
+  const fromAt = options.from(context.nowAt);
   if (fromAt % DAY_SEC !== 0n)
     throw new Failure(
       "Config_NoDay",
@@ -101,10 +101,10 @@ async function termsOf(desk: OwnDesk, options: OfferOptions): Promise<SeriesTerm
   if (auctionGpus === 0n && options.auctionCloses !== undefined)
     throw new Failure("Config_NoAuction", "--auction-closes needs --auction-gpus");
   const lot = await registry.lot(lotId);
-  const startAssets = priceIn("--price", options.price, desk.asset);
+  const startAssets = priceIn("--price", options.price, context.asset);
   return {
     lotId,
-    seller: desk.account,
+    seller: context.account,
     firstDeviceIndex,
     gpuCount: options.gpus ?? BigInt(Math.min(Number(max(lot.gpuCount - firstDeviceIndex, 0n)), 0xffff)),
     fromAt,
@@ -113,7 +113,7 @@ async function termsOf(desk: OwnDesk, options: OfferOptions): Promise<SeriesTerm
     minEvidenceClass: options.evidence ?? max(await registry.evidenceClass(lotId), 1n),
     interconnect: options.interconnect,
     modelId: lot.modelId,
-    asset: desk.deployment.addresses.asset,
+    asset: context.deployment.addresses.asset,
     service: {
       availabilityBps: options.availability,
       flexibilityBps: options.flexibility,
@@ -125,57 +125,66 @@ async function termsOf(desk: OwnDesk, options: OfferOptions): Promise<SeriesTerm
     },
     pricing: {
       startAssets,
-      capAssets: priceIn("--cap", options.cap ?? formatAssets(2n * startAssets, desk.asset.decimalCount), desk.asset),
+      capAssets: priceIn(
+        "--cap",
+        options.cap ?? formatAssets(2n * startAssets, context.asset.decimalCount),
+        context.asset,
+      ),
       targetBps: options.target,
       stepBps: options.step,
     },
     forward: {
       gpuCount: auctionGpus,
-      closesAt: auctionGpus === 0n ? 0n : (options.auctionCloses?.(desk.nowAt) ?? fromAt - DAY_SEC),
+      closesAt: auctionGpus === 0n ? 0n : (options.auctionCloses?.(context.nowAt) ?? fromAt - DAY_SEC),
     },
   };
 }
 
 export async function floor(
-  desk: OwnDesk,
+  context: AccountContext,
   options: SeriesOptions & { readonly price?: string; readonly powerPrice?: bigint[] },
 ): Promise<Plan> {
   if (options.price === undefined && options.powerPrice === undefined)
     throw new Failure("Config_NoFloor", "say what to change with --price, --power-price or both");
-  const series = seriesNamed(desk, options.series);
+  const series = seriesNamed(context, options.series);
   const minAssets =
-    options.price === undefined ? series.floor.minAssets : priceIn("--price", options.price, desk.asset);
+    options.price === undefined ? series.floor.minAssets : priceIn("--price", options.price, context.asset);
   const centsPerMWh = options.powerPrice ?? [...series.floor.centsPerMWh];
   const powerPrices = centsPerMWh.map((cents) => formatAssets(cents, 2));
   return {
-    preview: { ...headOf(desk, series), oldFloorAssets: series.floor.minAssets, floorAssets: minAssets, powerPrices },
-    calls: [await callOf(desk.market.setFloor.populateTransaction(series.seriesId, { minAssets, centsPerMWh }))],
+    preview: {
+      ...headOf(context, series),
+      oldFloorAssets: series.floor.minAssets,
+      floorAssets: minAssets,
+      powerPrices,
+    },
+    calls: [await callOf(context.market.setFloor.populateTransaction(series.seriesId, { minAssets, centsPerMWh }))],
   };
 }
 
 export async function bond(
-  desk: OwnDesk,
+  context: AccountContext,
   options: SeriesOptions & { readonly add?: string; readonly withdraw?: string },
 ): Promise<Plan> {
   const { add, withdraw } = options;
   if ((add === undefined) === (withdraw === undefined))
     throw new Failure("Config_NoAmount", "say what to do with either --add or --withdraw");
-  const series = seriesNamed(desk, options.series);
+  const series = seriesNamed(context, options.series);
   const { seriesId } = series;
-  const { funds, lockedAssets } = await desk.market.statusOf(seriesId);
-  const head = { ...headOf(desk, series), lockedAssets };
+  const { funds, lockedAssets } = await context.market.statusOf(seriesId);
+  const head = { ...headOf(context, series), lockedAssets };
   if (add !== undefined) {
-    const paidAssets = assetsIn("--add", add, desk.asset);
+    const paidAssets = assetsIn("--add", add, context.asset);
     return {
       preview: { ...head, paidAssets, bondAssets: funds.bondAssets + paidAssets },
-      calls: [await callOf(desk.market.postBond.populateTransaction(seriesId, paidAssets))],
+      calls: [await callOf(context.market.postBond.populateTransaction(seriesId, paidAssets))],
       paying: { assets: paidAssets },
     };
   }
   const freeAssets = max(funds.bondAssets - lockedAssets, 0n);
-  const gotAssets = withdraw === "all" ? freeAssets : assetsIn("--withdraw", withdraw!, desk.asset);
+  const gotAssets = withdraw === "all" ? freeAssets : assetsIn("--withdraw", withdraw!, context.asset);
   if (gotAssets === 0n || gotAssets > freeAssets) {
-    const free = `${formatAssets(freeAssets, desk.asset.decimalCount)} ${desk.asset.symbol}`;
+    const free = `${formatAssets(freeAssets, context.asset.decimalCount)} ${context.asset.symbol}`;
     throw new Failure(
       "Compute_BondShort",
       `${free} of the bond are free; the rest stays until its hours are settled and refunded`,
@@ -183,27 +192,32 @@ export async function bond(
   }
   return {
     preview: { ...head, gotAssets, bondAssets: funds.bondAssets - gotAssets },
-    calls: [await callOf(desk.market.withdrawBond.populateTransaction(seriesId, gotAssets, desk.account))],
+    calls: [await callOf(context.market.withdrawBond.populateTransaction(seriesId, gotAssets, context.account))],
   };
 }
 
 export async function maintenance(
-  desk: OwnDesk,
+  context: AccountContext,
   options: SeriesOptions & SpanOptions & { readonly reason: bigint },
 ): Promise<Plan> {
-  const series = seriesNamed(desk, options.series);
-  const { fromAt, untilAt } = spanOf(options, desk.nowAt);
+  const series = seriesNamed(context, options.series);
+  const { fromAt, untilAt } = spanOf(options, context.nowAt);
   const reason = MAINTENANCE_REASONS[Number(options.reason)];
   const leftWindowCount = series.terms.service.maintenanceCount - BigInt(series.maintenance.length) - 1n;
   return {
-    preview: { ...headOf(desk, series), fromAt, untilAt, reason, leftWindowCount },
-    calls: [await callOf(desk.market.announce.populateTransaction(series.seriesId, fromAt, untilAt, options.reason))],
+    preview: { ...headOf(context, series), fromAt, untilAt, reason, leftWindowCount },
+    calls: [
+      await callOf(context.market.announce.populateTransaction(series.seriesId, fromAt, untilAt, options.reason)),
+    ],
   };
 }
 
-export async function reclaim(desk: OwnDesk, options: SeriesOptions & { readonly from: When }): Promise<Plan> {
-  const series = seriesNamed(desk, options.series);
-  const endAt = options.from(desk.nowAt);
+export async function reclaim(
+  context: AccountContext,
+  options: SeriesOptions & { readonly from: When },
+): Promise<Plan> {
+  const series = seriesNamed(context, options.series);
+  const endAt = options.from(context.nowAt);
   let [soldGpuHourCount, refundAssets] = [0n, 0n];
   for (const { rightId, gpuCount } of claimsOf(series)) {
     const { fromAt, untilAt, priceAssets } = hoursOf(series, rightId);
@@ -215,7 +229,7 @@ export async function reclaim(desk: OwnDesk, options: SeriesOptions & { readonly
   // The bond pays what last week's index is above the price, up to the cap.
   const mostFromBondAssets = (refundAssets * (series.terms.service.refundCapBps - BPS)) / BPS;
   return {
-    preview: { ...headOf(desk, series), endAt, soldGpuHourCount, refundAssets, mostFromBondAssets },
-    calls: [await callOf(desk.market.reclaim.populateTransaction(series.seriesId, endAt))],
+    preview: { ...headOf(context, series), endAt, soldGpuHourCount, refundAssets, mostFromBondAssets },
+    calls: [await callOf(context.market.reclaim.populateTransaction(series.seriesId, endAt))],
   };
 }

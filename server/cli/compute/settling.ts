@@ -6,17 +6,17 @@ import { openRecorder } from "../../keeper/meters.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { waitText } from "../../protocol/waits.ts";
 import type { Sender } from "../sender.ts";
-import { headOf, seriesNamed, type OwnDesk } from "./desk.ts";
+import { headOf, seriesNamed, type AccountContext } from "./context.ts";
 
 /** Does for one series what the keeper would, with the account's own gas. `say` gets each step before it is sent. */
 export async function settle(
-  desk: OwnDesk,
+  context: AccountContext,
   name: string,
   sender: Sender | undefined,
   say: (text: string) => void,
 ): Promise<object> {
-  const { provider, deployment, nowAt } = desk;
-  const series = seriesNamed(desk, name);
+  const { provider, deployment, nowAt } = context;
+  const series = seriesNamed(context, name);
   const transactions: string[] = [];
   const runner: ContractRunner = {
     provider,
@@ -46,16 +46,16 @@ export async function settle(
     defer: (wait) => void waits.push({ waits: waitText(wait) }),
   };
   await keeper.watch(series, turn);
-  const { isAuctionOpen, endAt } = await desk.market.statusOf(series.seriesId);
+  const { isAuctionOpen, endAt } = await context.market.statusOf(series.seriesId);
   // The keeper leaves an auction that was taken back to its errands.
   if (isAuctionOpen && endAt < series.terms.untilAt) await keeper.clear(series, turn);
   const wait = await keeper.settle(series, 0n, turn);
   if (wait !== undefined) turn.defer(wait);
   await keeper.count(series, turn);
-  const { settledUntilAt } = await desk.market.statusOf(series.seriesId);
+  const { settledUntilAt } = await context.market.statusOf(series.seriesId);
   return {
     dryRun: isDryRun,
-    ...headOf(desk, series),
+    ...headOf(context, series),
     stepCount: actions.length,
     settledUntilAt,
     waiting: waits,

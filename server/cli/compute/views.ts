@@ -7,13 +7,16 @@ import { min } from "../../model/waterfall.ts";
 import { hoursOf, rightName, seriesName, type Allocation, type Series } from "../../protocol/compute/book.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { authorizedLine, sshKeyOf } from "./accessKeys.ts";
-import { headOf, modelNamed, seriesNamed, seriesOf, type Desk } from "./desk.ts";
+import { headOf, modelNamed, seriesNamed, seriesOf, type MarketContext } from "./context.ts";
 
 // What the verbs show that only read.
 
-export async function list(desk: Desk, options: { readonly model?: string; readonly all?: boolean }): Promise<object> {
-  const { book, market, nextAt } = desk;
-  const modelId = options.model === undefined ? undefined : modelNamed(desk, options.model);
+export async function list(
+  context: MarketContext,
+  options: { readonly model?: string; readonly all?: boolean },
+): Promise<object> {
+  const { book, market, nextAt } = context;
+  const modelId = options.model === undefined ? undefined : modelNamed(context, options.model);
   const isOfModel = ({ terms }: Series) => modelId === undefined || terms.modelId === modelId;
   const chosen = [...book.series.values()].filter(
     (one) => isOfModel(one) && (options.all === true || one.endAt > nextAt),
@@ -24,7 +27,7 @@ export async function list(desk: Desk, options: { readonly model?: string; reado
       const { postedAssets, isBacked, isAuctionOpen } = await market.statusOf(one.seriesId);
       const onSale = isAuctionOpen ? "auction" : "spot";
       return {
-        ...headOf(desk, one),
+        ...headOf(context, one),
         lotId: terms.lotId,
         country: toUtf8String(terms.country),
         evidenceClass: terms.minEvidenceClass,
@@ -38,7 +41,7 @@ export async function list(desk: Desk, options: { readonly model?: string; reado
     }),
   );
   const auctions = chosen
-    .filter(({ isAuctionOpen, terms }) => isAuctionOpen && desk.nowAt < terms.forward.closesAt)
+    .filter(({ isAuctionOpen, terms }) => isAuctionOpen && context.nowAt < terms.forward.closesAt)
     .map(({ seriesId, terms, floor, bids }) => ({
       series: seriesName(seriesId),
       ...terms.forward,
@@ -46,26 +49,26 @@ export async function list(desk: Desk, options: { readonly model?: string; reado
       capAssets: terms.pricing.capAssets,
       bidGpuCount: bids.reduce((sum, { gpuCount }) => sum + gpuCount, 0n),
     }));
-  const listings = listingsOf(desk).filter(({ rightId }) => isOfModel(seriesOf(desk, rightId)));
+  const listings = listingsOf(context).filter(({ rightId }) => isOfModel(seriesOf(context, rightId)));
   return { series, auctions, listings };
 }
 
 /** The listings that can be bought. A listed right stays with its seller, who may have given it away since. */
-function listingsOf(desk: Desk) {
-  return [...desk.book.listings.values()].flatMap(
+function listingsOf(context: MarketContext) {
+  return [...context.book.listings.values()].flatMap(
     ({ listingId, rightId, seller, gpuCount: listedCount, priceAssets }) => {
-      const series = seriesOf(desk, rightId);
+      const series = seriesOf(context, rightId);
       const { fromAt, untilAt, hourCount } = hoursOf(series, rightId);
       const gpuCount = min(listedCount, (series.balances.get(rightId)?.get(seller) ?? 0n) / hourCount);
-      if (gpuCount === 0n || fromAt < desk.nextAt || untilAt > series.endAt) return [];
+      if (gpuCount === 0n || fromAt < context.nextAt || untilAt > series.endAt) return [];
       return [{ listingId, right: rightName(rightId), rightId, fromAt, untilAt, gpuCount, priceAssets, seller }];
     },
   );
 }
 
 /** All that an account has in the market, as a buyer and as a seller. What is over and owed nothing is left out. */
-export async function positions(desk: Desk, account: string): Promise<object> {
-  const { book, market, contracts, deployment } = desk;
+export async function positions(context: MarketContext, account: string): Promise<object> {
+  const { book, market, contracts, deployment } = context;
   const all = [...book.series.values()];
   const claims = all.flatMap((series) =>
     owedOf(series)
@@ -127,7 +130,7 @@ export async function positions(desk: Desk, account: string): Promise<object> {
           closesAt: terms.forward.closesAt,
         })),
     ),
-    listings: listingsOf(desk).filter(({ seller }) => seller === account),
+    listings: listingsOf(context).filter(({ seller }) => seller === account),
     series: sold.flat(),
     keptAssets: await market.keptAssets(account),
     incomeAssets: await contracts.leases.collectableAssets(account, deployment.addresses.asset),
@@ -142,7 +145,7 @@ export interface AllocationsOptions {
 }
 
 /** The allocations of a lot or a series that have not ended, with the keys that its operator has to let in. */
-export function allocations(desk: Desk, options: AllocationsOptions): object | string {
+export function allocations(context: MarketContext, options: AllocationsOptions): object | string {
   const { lot, device, authorizedKeys } = options;
   if ((lot === undefined) === (options.series === undefined))
     throw new Failure("Config_NoSource", "say whose allocations with either --lot or --series");
@@ -150,8 +153,8 @@ export function allocations(desk: Desk, options: AllocationsOptions): object | s
     throw new Failure("Config_NoDevice", "--authorized-keys needs --device, because each key has only its own devices");
   const chosen =
     options.series === undefined
-      ? [...desk.book.series.values()].filter(({ terms }) => terms.lotId === lot)
-      : [seriesNamed(desk, options.series)];
+      ? [...context.book.series.values()].filter(({ terms }) => terms.lotId === lot)
+      : [seriesNamed(context, options.series)];
   const isWanted = ({ deviceIndexes }: Allocation) => device === undefined || deviceIndexes?.includes(device) === true;
   const rows = chosen
     .flatMap(({ seriesId, endAt, allocations: own }) =>
@@ -169,10 +172,10 @@ export function allocations(desk: Desk, options: AllocationsOptions): object | s
           otherKey: sshKeyOf(accessKey) === undefined ? plainText(accessKey) : null,
         })),
     )
-    .filter(({ fromAt, untilAt }) => untilAt > desk.nowAt && untilAt > fromAt);
+    .filter(({ fromAt, untilAt }) => untilAt > context.nowAt && untilAt > fromAt);
   if (authorizedKeys !== true) return { allocations: rows };
   return rows
-    .filter(({ fromAt, accessKey }) => fromAt <= desk.nowAt && accessKey !== null)
+    .filter(({ fromAt, accessKey }) => fromAt <= context.nowAt && accessKey !== null)
     .map(
       ({ accessKey, untilAt, allocationId }) =>
         `${authorizedLine(accessKey!, untilAt, `allocation-${allocationId}`)}\n`,

@@ -7,7 +7,7 @@ import type { ProgrammeKind } from "../../protocol/api/power.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { amountOf, wholeNumber, withKey, withPlace, type SendingOptions } from "../commandContext.ts";
 import { compare } from "./compare.ts";
-import { commitmentIn, lotIn, openDesk, type Desk } from "./desk.ts";
+import { commitmentIn, lotIn, openProgrammes, type PowerContext } from "./context.ts";
 import { withDispatch } from "./dispatch.ts";
 import { countFrom, energyWhIn, epochIn, numberFrom } from "./numbers.ts";
 import { fetchedPlan, settledReport } from "./openAdr.ts";
@@ -91,10 +91,14 @@ export function powerCommand(): Command {
     withKey(command.command(name), whose)
       .description(about)
       .action((options: Options, own: Command) => runSending(options, own, (party) => plan(party, options)));
-  const reading = (name: string, about: string, work: (desk: Desk, options: Options) => object | Promise<object>) =>
+  const reading = (
+    name: string,
+    about: string,
+    work: (context: PowerContext, options: Options) => object | Promise<object>,
+  ) =>
     withPlace(command.command(name))
       .description(about)
-      .action((options: Options) => runReading(options, (desk) => work(desk, options)));
+      .action((options: Options) => runReading(options, (context) => work(context, options)));
 
   sending("open", "payer", "offer a programme to a site", open)
     .requiredOption("--site <id>", "id of the site", wholeNumber)
@@ -162,8 +166,8 @@ export function powerCommand(): Command {
     .option("--site <id>", "only those of this site", wholeNumber)
     .option("--limit <count>", "most rows of each list", countFrom(1, 100_000), 20);
   withDispatch(command.command("dispatch"));
-  reading("compare", "compare the record of dispatch with a lot's commitments and meters", (desk, options) =>
-    compare(desk, options.record, options.lot, options.hours!),
+  reading("compare", "compare the record of dispatch with a lot's commitments and meters", (context, options) =>
+    compare(context, options.record, options.lot, options.hours!),
   )
     .requiredOption("--record <file>", "file that rackbond power dispatch wrote")
     .requiredOption(...LOT)
@@ -273,34 +277,36 @@ async function commit(party: Party, { event, lot, kwh, windows: file }: Options)
   return {
     ...(await commitPlan(party, event, lot, kwh!)),
     finish: async (events) => {
-      writeWindows(await openDesk(party.provider, party.deployment), file, [lot]);
+      writeWindows(await openProgrammes(party.provider, party.deployment), file, [lot]);
       return { commitmentId: events.find((one) => one.name === "LotCommitted")?.args.commitmentId, windowsFile: file };
     },
   };
 }
 
-async function windows(desk: Desk, { lots, windows: file }: Options): Promise<object> {
-  for (const lotId of lots) await lotIn(desk, lotId);
+async function windows(context: PowerContext, { lots, windows: file }: Options): Promise<object> {
+  for (const lotId of lots) await lotIn(context, lotId);
   checkWindows(file);
-  return { windowsFile: file, windowCount: writeWindows(desk, file, lots).length };
+  return { windowsFile: file, windowCount: writeWindows(context, file, lots).length };
 }
 
 async function settle(party: Party, { commitment }: Options): Promise<Work> {
   return {
     ...(await settlePlan(party, commitment)),
-    finish: async () => ({ commitment: commitmentIn(await openDesk(party.provider, party.deployment), commitment) }),
+    finish: async () => ({
+      commitment: commitmentIn(await openProgrammes(party.provider, party.deployment), commitment),
+    }),
   };
 }
 
-async function report(desk: Desk, options: Options): Promise<object> {
+async function report(context: PowerContext, options: Options): Promise<object> {
   const ven = venOf(options);
-  const settled = settledReport(desk, options.event, options.clientId!);
+  const settled = settledReport(context, options.event, options.clientId!);
   const shown = { dryRun: options.dryRun === true, openAdrEvent: settled.report.eventID, lots: settled.lots };
   return shown.dryRun ? shown : { ...shown, ...(await ven.report(settled.report)) };
 }
 
 /** With `--json`, the items are those of the API. A terminal has room for only some of their fields. */
-function list({ book }: Desk, { site, limit, json }: Options): object {
+function list({ book }: PowerContext, { site, limit, json }: Options): object {
   const newest = <Item extends { siteId: string }>(items: readonly Item[], fields: readonly (keyof Item)[]) =>
     items
       .filter(({ siteId }) => site === undefined || BigInt(siteId) === site)

@@ -6,7 +6,7 @@ import { modeDone } from "../../model/power/record.ts";
 import type { ProgrammeKind } from "../../protocol/api/power.ts";
 import { emptyMeter, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { epochOf, epochStartAt } from "../../protocol/units.ts";
-import { lotIn, type Desk } from "./desk.ts";
+import { lotIn, type PowerContext } from "./context.ts";
 import { readRecord } from "./dispatch.ts";
 import { epochsOf } from "./plans.ts";
 
@@ -21,14 +21,14 @@ const FILINGS_AT_ONCE = 4;
  * The newest past hours of the dispatch helper's record beside what a lot did. Meters need not be Final. A commitment's
  * payment is shown at its first hour.
  */
-export async function compare(desk: Desk, file: string, lotId: bigint, hourCount: number) {
+export async function compare(context: PowerContext, file: string, lotId: bigint, hourCount: number) {
   const record = readRecord(file);
   if (record === undefined)
     throw new Failure("Config_Record", `there is no file ${file}; rackbond power dispatch --record makes it`);
-  const { gpuCount } = await lotIn(desk, lotId);
-  const advised = record.filter(({ epoch }) => epoch < epochOf(desk.nowAt)).slice(-hourCount);
+  const { gpuCount } = await lotIn(context, lotId);
+  const advised = record.filter(({ epoch }) => epoch < epochOf(context.nowAt)).slice(-hourCount);
 
-  const { telemetry } = desk.contracts;
+  const { telemetry } = context.contracts;
   const lastEpoch = await telemetry.lastEpoch();
   const epochs = new Set(advised.flatMap(({ epoch }) => (epoch > lastEpoch ? [] : [epoch - 1, epoch])));
   const meters = new Map(
@@ -37,7 +37,7 @@ export async function compare(desk: Desk, file: string, lotId: bigint, hourCount
       return [epoch, words === undefined ? emptyMeter(gpuCount) : unpackMeter(words)];
     }),
   );
-  const commitments = desk.book.commitments
+  const commitments = context.book.commitments
     .filter((one) => BigInt(one.lotId) === lotId)
     .map((one) => ({ ...one, ...epochsOf(one) }));
 

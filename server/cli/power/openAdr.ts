@@ -14,7 +14,7 @@ import {
 import { requestOf, type Agreed } from "../../protocol/power/request.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Plan } from "../invest/plans.ts";
-import { eventIn, type Desk } from "./desk.ts";
+import { eventIn, type PowerContext } from "./context.ts";
 import {
   announcePlan,
   announcedAs,
@@ -75,7 +75,7 @@ export async function fetchedPlan(party: Party, ven: Ven, fetching: Fetching): P
   return { calls, preview: { ...preview, skipped } };
 }
 
-function announcementOf({ asset }: Desk, event: object, program: OpenAdrProgram, agreed: Agreed): Announcement {
+function announcementOf({ asset }: PowerContext, event: object, program: OpenAdrProgram, agreed: Agreed): Announcement {
   if (!Value.Check(EventSchema, event)) {
     const [first] = Value.Errors(EventSchema, event);
     throw new UnusableEvent(`it is not an event of OpenADR 3.1: ${first?.instancePath} ${first?.message}`);
@@ -93,12 +93,12 @@ function isSame(known: PowerEvent, { startEpoch, hourCount, wantedWh, mwhPriceAs
 }
 
 /** The report on an event whose commitments are settled. The baseline is the lower one, by which the lot was paid. */
-export function settledReport(desk: Desk, eventId: bigint, clientName: string) {
-  const event = eventIn(desk, eventId);
+export function settledReport(context: PowerContext, eventId: bigint, clientName: string) {
+  const event = eventIn(context, eventId);
   const refuse = (why: string) => new Failure("Power_NoReport", `event ${eventId} cannot be reported: ${why}`);
   if (event.kind === "Mining") throw refuse("mining has no baseline");
   if (!Value.Check(ObjectIdSchema, event.name)) throw refuse("its name is not the id of an OpenADR event");
-  const all = desk.book.commitments.filter((one) => one.eventId === event.eventId);
+  const all = context.book.commitments.filter((one) => one.eventId === event.eventId);
   const waiting = all.find(({ state }) => state === "Committed");
   if (waiting !== undefined) throw refuse(`commitment ${waiting.commitmentId} is not settled; settle it first`);
   const lots = all
@@ -109,7 +109,7 @@ export function settledReport(desk: Desk, eventId: bigint, clientName: string) {
     });
   if (lots.length === 0) throw refuse("no lot was settled for it");
   const { startEpoch, endEpoch } = epochsOf(event);
-  const reportName = `rackbond-${desk.deployment.chainId}-event-${eventId}`;
+  const reportName = `rackbond-${context.deployment.chainId}-event-${eventId}`;
   const hours = { startAt: Number(event.fromAt), hourCount: Number(endEpoch - startEpoch) };
   return { lots, report: reportOf({ ...hours, eventID: event.name, reportName, clientName, lots }) };
 }

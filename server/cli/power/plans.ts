@@ -9,12 +9,12 @@ import { filingCall } from "../../protocol/telemetry/report.ts";
 import { EPOCH_SEC, DAY_SEC, epochStartAt } from "../../protocol/units.ts";
 import type { Plan } from "../invest/plans.ts";
 import type { Call } from "../sender.ts";
-import { commitmentIn, eventIn, lotIn, programmeIn, type Desk } from "./desk.ts";
+import { commitmentIn, eventIn, lotIn, programmeIn, type PowerContext } from "./context.ts";
 
 // The transactions of the verbs of `rackbond power`, and their effect. Both are computed from the chain's newest block.
 
 /** An account at the programmes. */
-export interface Party extends Desk {
+export interface Party extends PowerContext {
   readonly account: string;
 }
 
@@ -74,7 +74,7 @@ export function ownProgramme(party: Party, programmeId: bigint): Programme {
 }
 
 /** Refuses an event that the contract would refuse. */
-export function checkAnnouncement({ nowAt }: Desk, programme: Programme, one: Announcement): void {
+export function checkAnnouncement({ nowAt }: PowerContext, programme: Programme, one: Announcement): void {
   const [fromAt, latestAt] = [epochStartAt(one.startEpoch), nowAt + MAX_AHEAD_SEC];
   const isInTime = nowAt < fromAt && fromAt <= latestAt && one.hourCount > 0n && one.hourCount <= MAX_HOUR_COUNT;
   demand(isInTime, "Power_BadHours", { latestAt });
@@ -86,7 +86,7 @@ export function checkAnnouncement({ nowAt }: Desk, programme: Programme, one: An
 }
 
 /** The event of a programme that has this name. The contract takes a name twice, so this is what prevents it. */
-export function announcedAs({ book }: Desk, { programmeId }: Programme, name: string) {
+export function announcedAs({ book }: PowerContext, { programmeId }: Programme, name: string) {
   return name === "" ? undefined : book.events.find((one) => one.programmeId === programmeId && one.name === name);
 }
 

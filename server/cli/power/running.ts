@@ -7,7 +7,7 @@ import { explainRevert } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment, withContext, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import type { Plan } from "../invest/plans.ts";
-import { eventOf, openDesk, type Desk } from "./desk.ts";
+import { eventOf, openProgrammes, type PowerContext } from "./context.ts";
 import type { Party } from "./plans.ts";
 import { textOf, wordsOf } from "./words.ts";
 
@@ -20,12 +20,15 @@ export interface Work extends Plan {
 }
 
 /** Runs a verb that needs no key. */
-export async function runReading(options: PlaceOptions, work: (desk: Desk) => object | Promise<object>): Promise<void> {
+export async function runReading(
+  options: PlaceOptions,
+  work: (context: PowerContext) => object | Promise<object>,
+): Promise<void> {
   const deployment = readDeployment(options.deployment);
   const provider = await connectFirst(options.rpc, deployment);
   try {
-    const desk = await openDesk(provider, deployment);
-    await printed(desk, options, async () => await work(desk));
+    const context = await openProgrammes(provider, deployment);
+    await printed(context, options, async () => await work(context));
   } finally {
     provider.destroy();
   }
@@ -49,16 +52,18 @@ export async function runSending(
           "Power_Resumed",
           `the transaction ${resumed.hash} of an interrupted command has now taken effect, and nothing else was sent; look at rackbond power list before you repeat the command, and after a commitment run rackbond power windows`,
         );
-      const desk = await openDesk(provider, deployment);
-      await printed(desk, options, async () => {
-        const { calls, preview, finish } = await plan({ ...desk, account: signer.address });
+      const context = await openProgrammes(provider, deployment);
+      await printed(context, options, async () => {
+        const { calls, preview, finish } = await plan({ ...context, account: signer.address });
         const [first] = calls;
         if (first !== undefined) await provider.estimateGas({ from: signer.address, ...first });
         if (sender === undefined) return { dryRun: true, preview, transactionCount: calls.length };
-        if (options.json !== true) process.stderr.write(textOf({ preview }, desk.asset, false));
+        if (options.json !== true) process.stderr.write(textOf({ preview }, context.asset, false));
         const receipts = [];
         for (const call of calls) receipts.push(await sender.send(call));
-        const logs = receipts.flatMap((receipt) => receipt.logs).filter(({ address }) => address === desk.power.target);
+        const logs = receipts
+          .flatMap((receipt) => receipt.logs)
+          .filter(({ address }) => address === context.power.target);
         return {
           ...(options.json === true ? { dryRun: false, preview } : {}),
           ...(await finish?.(logs.map(eventOf))),
@@ -72,7 +77,7 @@ export async function runSending(
   );
 }
 
-async function printed({ asset }: Desk, options: PlaceOptions, work: () => Promise<object>): Promise<void> {
+async function printed({ asset }: PowerContext, options: PlaceOptions, work: () => Promise<object>): Promise<void> {
   try {
     process.stdout.write(textOf(await work(), asset, options.json === true));
   } catch (error) {

@@ -6,7 +6,7 @@ import { replaceFileSync } from "../../base/disk.ts";
 import { Failure, codeOf } from "../../base/failure.ts";
 import { windowsText, type CommittedWindow } from "../../protocol/power/windows.ts";
 import { DAY_SEC, epochOf } from "../../protocol/units.ts";
-import type { Desk } from "./desk.ts";
+import type { PowerContext } from "./context.ts";
 import { epochsOf } from "./plans.ts";
 
 /** An agent that was away still closes hours that are some days old. */
@@ -26,7 +26,11 @@ export function checkWindows(file: string): void {
  * Writes the hours in which these lots are committed to use less power, and keeps those of other lots. Mining is left
  * out, because it pays only for GPUs that stay available. Agents run as another user, so everybody may read the file.
  */
-export function writeWindows({ book, nowAt }: Desk, file: string, lotIds: readonly bigint[]): CommittedWindow[] {
+export function writeWindows(
+  { book, nowAt }: PowerContext,
+  file: string,
+  lotIds: readonly bigint[],
+): CommittedWindow[] {
   const own = book.commitments
     .filter(({ kind, lotId }) => kind !== "Mining" && lotIds.includes(BigInt(lotId)))
     .map((one) => ({ lotId: BigInt(one.lotId), ...epochsOf(one) }));

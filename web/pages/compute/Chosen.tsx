@@ -1,7 +1,7 @@
 import { Stack, Text, Title } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { Opened } from "../../components/Opened.tsx";
-import { useTalk } from "./talk.tsx";
+import { useFormatter } from "./formatter.tsx";
 
 /**
  * The row of a list that the visitor acts on. An action often takes its row off the list, so the row is remembered: its
@@ -15,7 +15,7 @@ export function useChosen<T>(rows: readonly T[] | undefined, keyOf: (row: T) => 
 
 /** The form of a chosen row, below its list. */
 export function ChosenPanel({ title, isGone, children }: { title: string; isGone: boolean; children: ReactNode }) {
-  const { words } = useTalk();
+  const { words } = useFormatter();
   return (
     <Opened>
       <Stack gap="sm" mt="md" data-testid="chosen">

@@ -10,7 +10,7 @@ import { CurvesPart, ForwardsPart, HistoryPart } from "./PriceParts.tsx";
 import { FindPart } from "./FindPart.tsx";
 import { ResalesPart } from "./ResalesPart.tsx";
 import { SeriesTable } from "./SeriesTable.tsx";
-import { InMarket } from "./talk.tsx";
+import { InMarket } from "./formatter.tsx";
 
 /** The compute market for buyers: the matching, the series on offer, and prices. */
 export default function ComputePage() {

@@ -14,7 +14,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { CountField, Fields, HourField, unitsOr, useCount, useHour } from "./fields.tsx";
 import { marketAction } from "./marketAction.ts";
 import { SeriesLink } from "./SeriesLink.tsx";
-import { useTalk, type Talk } from "./talk.tsx";
+import { useFormatter, type Formatter } from "./formatter.tsx";
 import { typedCountries } from "./typed.ts";
 
 type Query = Record<string, string | number | undefined>;
@@ -23,21 +23,21 @@ const TYPING_MS = 400;
 
 /** A request for hours, the purchases that the API matches it with, and the button that buys them. */
 export function FindPart({ model }: { model: string }) {
-  const talk = useTalk();
-  const { words, money, nextAt } = talk;
+  const formatter = useFormatter();
+  const { words, money, nextAt } = formatter;
   const gpus = useCount(1, 99_999);
   const hours = useCount(4, AHEAD_HOUR_COUNT);
   const start = useHour(nextAt, nextAt + (AHEAD_HOUR_COUNT - (hours.count ?? 1)) * HOUR_SEC);
   const limit = useAmountInput(money.decimalCount);
   const efficiency = useCount("", 1_000_000);
-  const [said, say] = useState({
+  const [values, setValues] = useState({
     countries: "",
     interconnect: "Ethernet",
     evidence: "1",
     isOneSite: false,
     isUnbroken: false,
   });
-  const countries = typedCountries(said.countries);
+  const countries = typedCountries(values.countries);
   const isComplete =
     gpus.count !== undefined &&
     hours.count !== undefined &&
@@ -51,11 +51,11 @@ export function FindPart({ model }: { model: string }) {
     fromAt: start.at === nextAt ? undefined : start.at,
     maxPriceAssets: unitsOr(limit)?.toString(),
     countries: countries === "" ? undefined : countries,
-    minInterconnect: said.interconnect,
-    minEvidenceClass: said.evidence,
+    minInterconnect: values.interconnect,
+    minEvidenceClass: values.evidence,
     minGpuHoursPerMWh: efficiency.count,
-    isOneSite: String(said.isOneSite),
-    isUnbroken: String(said.isUnbroken),
+    isOneSite: String(values.isOneSite),
+    isUnbroken: String(values.isUnbroken),
   };
   const typed = isComplete ? JSON.stringify(query) : "";
   const [asked] = useDebouncedValue(typed, TYPING_MS);
@@ -79,32 +79,32 @@ export function FindPart({ model }: { model: string }) {
             <TextInput
               label={words.countries}
               placeholder="US, CA"
-              value={said.countries}
-              onChange={(event) => say({ ...said, countries: event.currentTarget.value })}
+              value={values.countries}
+              onChange={(event) => setValues({ ...values, countries: event.currentTarget.value })}
               error={countries === undefined && words.countriesHint}
             />
             <NativeSelect
               label={words.minInterconnect}
               data={[...INTERCONNECTS]}
-              value={said.interconnect}
-              onChange={(event) => say({ ...said, interconnect: event.currentTarget.value })}
+              value={values.interconnect}
+              onChange={(event) => setValues({ ...values, interconnect: event.currentTarget.value })}
             />
             <NativeSelect
               label={words.minEvidence}
               data={["1", "2", "3", "4"]}
-              value={said.evidence}
-              onChange={(event) => say({ ...said, evidence: event.currentTarget.value })}
+              value={values.evidence}
+              onChange={(event) => setValues({ ...values, evidence: event.currentTarget.value })}
             />
             <CountField label={words.efficiency} input={efficiency} />
             <Checkbox
               label={words.oneSite}
-              checked={said.isOneSite}
-              onChange={(event) => say({ ...said, isOneSite: event.currentTarget.checked })}
+              checked={values.isOneSite}
+              onChange={(event) => setValues({ ...values, isOneSite: event.currentTarget.checked })}
             />
             <Checkbox
               label={words.unbroken}
-              checked={said.isUnbroken}
-              onChange={(event) => say({ ...said, isUnbroken: event.currentTarget.checked })}
+              checked={values.isUnbroken}
+              onChange={(event) => setValues({ ...values, isUnbroken: event.currentTarget.checked })}
             />
           </Fields>
         </details>
@@ -116,10 +116,10 @@ export function FindPart({ model }: { model: string }) {
         <Group justify="flex-end">
           {match?.isMatched === true && (
             <Text fw={600} className="figures" role="status">
-              {words.total}: {talk.cash(match.totalAssets)}
+              {words.total}: {formatter.cash(match.totalAssets)}
             </Text>
           )}
-          <ActionButton action={buying(talk, match)} disabled={match?.isMatched !== true}>
+          <ActionButton action={buying(formatter, match)} disabled={match?.isMatched !== true}>
             {words.buyHours}
           </ActionButton>
         </Group>
@@ -129,7 +129,7 @@ export function FindPart({ model }: { model: string }) {
 }
 
 function Found({ match, gpuCount }: { match: Match; gpuCount: number }) {
-  const { words, period, price, cash } = useTalk();
+  const { words, period, price, cash } = useFormatter();
   const { isMatched, seriesCount, mostGpuCount } = match;
   const columns: Column<Match["purchases"][number]>[] = [
     { key: "series", title: words.series, cell: (row) => <SeriesLink of={row} /> },
@@ -157,10 +157,10 @@ function Found({ match, gpuCount }: { match: Match; gpuCount: number }) {
   );
 }
 
-function buying(talk: Talk, match: Match | undefined) {
-  const { words, period, price, cash } = talk;
+function buying(formatter: Formatter, match: Match | undefined) {
+  const { words, period, price, cash } = formatter;
   const { purchases = [], totalAssets = "0" } = match ?? {};
-  return marketAction(talk, words.buyHours, (market) => ({
+  return marketAction(formatter, words.buyHours, (market) => ({
     transaction: market.buy.populateTransaction(purchases),
     paidAssets: BigInt(totalAssets),
     effects: [

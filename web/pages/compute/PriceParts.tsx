@@ -8,12 +8,12 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { TableLink } from "../../components/TableLink.tsx";
-import { useTalk } from "./talk.tsx";
+import { useFormatter } from "./formatter.tsx";
 
 // The prices of a GPU model: what was paid, what is offered and wanted now, and what is paid ahead.
 
 export function HistoryPart({ model }: { model: string }) {
-  const { words, money, plotted } = useTalk();
+  const { words, money, plotted } = useFormatter();
   const [step, setStep] = useState("hour");
   const asked = { query: { model, step, limit: 168 } };
   const prices = useList("/v1/compute/prices", "before", asked);
@@ -48,7 +48,7 @@ export function HistoryPart({ model }: { model: string }) {
 }
 
 export function CurvesPart({ model }: { model: string }) {
-  const { words, price } = useTalk();
+  const { words, price } = useFormatter();
   const points = useList("/v1/compute/curves", "after", { query: { model } });
   const mostCount = Math.max(1, ...(points.data ?? []).flatMap((one) => [one.supplyGpuCount, one.demandGpuCount]));
   const side = (name: "supply" | "demand", tone: "good" | "warn"): Column<CurvePoint> => ({
@@ -84,7 +84,7 @@ export function CurvesPart({ model }: { model: string }) {
 }
 
 export function ForwardsPart({ model }: { model: string }) {
-  const { words, money, period, price, plotted } = useTalk();
+  const { words, money, period, price, plotted } = useFormatter();
   const points = useList("/v1/compute/forwards", "after", { query: { model } });
   const priceOr = (assets: string | null) => (assets === null ? "—" : price(assets));
   const columns: Column<ForwardPoint>[] = [

@@ -9,11 +9,11 @@ import { ChosenPanel, useChosen } from "./Chosen.tsx";
 import { CountField, Fields, useCount } from "./fields.tsx";
 import { marketAction, unitsOf } from "./marketAction.ts";
 import { SeriesLink } from "./SeriesLink.tsx";
-import { useTalk } from "./talk.tsx";
+import { useFormatter } from "./formatter.tsx";
 
 /** The rights that are listed for resale: all, or those of one series. */
 export function ResalesPart({ seriesId }: { seriesId?: string }) {
-  const { words, period, price } = useTalk();
+  const { words, period, price } = useFormatter();
   const listings = useList("/v1/compute/listings", "before", { query: { seriesId } });
   const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
   const columns: Column<Listing>[] = [
@@ -64,11 +64,11 @@ export function ResalesPart({ seriesId }: { seriesId?: string }) {
 }
 
 function BuyListing({ listing, isGone }: { listing: Listing; isGone: boolean }) {
-  const talk = useTalk();
-  const { words, period, price, cash } = talk;
+  const formatter = useFormatter();
+  const { words, period, price, cash } = formatter;
   const gpus = useCount(listing.gpuCount, listing.gpuCount);
   const { listingId, askedAssets } = listing;
-  const action = marketAction(talk, words.buyListing, (market) => {
+  const action = marketAction(formatter, words.buyListing, (market) => {
     const paidAssets = unitsOf(listing, gpus.count!) * BigInt(askedAssets);
     return {
       transaction: market.buyListed.populateTransaction(listingId, gpus.count!, askedAssets),

@@ -2,11 +2,11 @@ import { Anchor } from "@mantine/core";
 import { Link } from "wouter";
 import type { SeriesName } from "../../../server/protocol/api/compute/series.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
-import { useTalk } from "./talk.tsx";
+import { useFormatter } from "./formatter.tsx";
 
 /** The name of a series, as the command line has it too, and where its GPUs are. */
 export function SeriesLink({ of }: { of: Omit<SeriesName, "modelName"> & { modelName?: string } }) {
-  const { words } = useTalk();
+  const { words } = useFormatter();
   return (
     <>
       <Anchor component={Link} href={`/compute/series/${of.seriesId}`} className="mono" size="sm">

@@ -6,7 +6,7 @@ import { Answered } from "../../components/States.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { SeriesLink } from "./SeriesLink.tsx";
-import { useTalk } from "./talk.tsx";
+import { useFormatter } from "./formatter.tsx";
 
 interface SeriesTableProps {
   of: ListAnswer<Series>;
@@ -17,7 +17,7 @@ interface SeriesTableProps {
 
 /** Series with their next price. */
 export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
-  const { words, price, period } = useTalk();
+  const { words, price, period } = useFormatter();
   const { language } = useLanguage();
   const grade: Column<Series>[] = [
     { key: "interconnect", title: words.interconnect, cell: (row) => row.grade.interconnect },

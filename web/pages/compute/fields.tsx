@@ -5,7 +5,7 @@ import { typedAmount } from "../../amount.ts";
 import type { AmountInput } from "../../components/AmountField.tsx";
 import { countText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
-import { useTalk } from "./talk.tsx";
+import { useFormatter } from "./formatter.tsx";
 import { typedCount, typedKey } from "./typed.ts";
 
 // The fields of the compute market's forms. Each has a hook that holds its state, as `AmountField` has.
@@ -32,7 +32,7 @@ export function useCount(first: number | "", most: number, least = 1) {
 
 export function CountField(props: { label: string; input: ReturnType<typeof useCount>; hint?: string }) {
   const { label, input, hint } = props;
-  const { words } = useTalk();
+  const { words } = useFormatter();
   const { language } = useLanguage();
   return (
     <TextInput
@@ -82,7 +82,7 @@ export function useKey() {
 }
 
 export function KeyField({ input }: { input: ReturnType<typeof useKey> }) {
-  const { words } = useTalk();
+  const { words } = useFormatter();
   return (
     <Textarea
       label={words.accessKey}

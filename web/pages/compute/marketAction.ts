@@ -4,7 +4,7 @@ import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Action, Effect } from "../../action/action.tsx";
 import { approvalOf, demandHeld, demandPossibleAfter } from "../../action/approval.ts";
 import type { Chain } from "../../wallet/chain.ts";
-import type { Talk } from "./talk.tsx";
+import type { Formatter } from "./formatter.tsx";
 
 type Market = NonNullable<Contracts["compute"]>;
 
@@ -19,7 +19,7 @@ export interface Call {
 
 /** An action of one call, with the approval that it needs. The contract is asked first whether it would take it. */
 export function marketAction(
-  { words, field, money, cash }: Talk,
+  { words, field, money, cash }: Formatter,
   title: string,
   callOf: (market: Market, chain: Chain) => Call | Promise<Call>,
 ): Action {

@@ -6,13 +6,13 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { marketAction } from "../marketAction.ts";
-import { useTalk } from "../talk.tsx";
+import { useFormatter } from "../formatter.tsx";
 import { devicesText, refundAssets, useDeliveryColumns, useRefundCall } from "./delivery.tsx";
 import { hoursWords } from "./hoursWords.ts";
 
 /** An account's allocations, with their devices, delivery and refunds. */
 export function AllocationsPart({ address }: { address: string }) {
-  const talk = useTalk();
+  const formatter = useFormatter();
   const words = useWords(hoursWords);
   const asked = { params: { address } };
   const allocations = useList("/v1/compute/accounts/:address/allocations", "before", asked);
@@ -27,14 +27,14 @@ export function AllocationsPart({ address }: { address: string }) {
     refund,
     {
       key: "action",
-      title: talk.words.action,
+      title: formatter.words.action,
       cell: (row) =>
         row.state === "Settled" &&
         !row.isRefunded &&
         refundAssets(row.refund) > 0n && (
           <ActionButton
             size="compact-sm"
-            action={marketAction(talk, words.takeRefund, (market) => ({
+            action={marketAction(formatter, words.takeRefund, (market) => ({
               ...refundCall(row.refund),
               transaction: market.refundAllocation.populateTransaction(row.allocationId),
             }))}

@@ -5,7 +5,7 @@ import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { computeWords } from "../computeWords.ts";
-import { InMarket } from "../talk.tsx";
+import { InMarket } from "../formatter.tsx";
 import { AllocationsPart } from "./AllocationsPart.tsx";
 import { hoursWords } from "./hoursWords.ts";
 import { BidsPart, KeptPart, ListingsPart, OrdersPart, RefundsPart } from "./OwnLists.tsx";

@@ -14,7 +14,7 @@ import { ChosenPanel, useChosen } from "../Chosen.tsx";
 import { marketAction } from "../marketAction.ts";
 import { seriesWords } from "../series/seriesWords.ts";
 import { SeriesLink } from "../SeriesLink.tsx";
-import { useTalk } from "../talk.tsx";
+import { useFormatter } from "../formatter.tsx";
 import { refundAssets } from "./delivery.tsx";
 import { hoursWords } from "./hoursWords.ts";
 
@@ -29,7 +29,7 @@ interface OwnListProps<Row> {
 
 function OwnList<Row extends { eventId: string; series: SeriesName }>(props: OwnListProps<Row>) {
   const { title, of: answer, columns, children } = props;
-  const { words } = useTalk();
+  const { words } = useFormatter();
   // The rights above already ask the visitor to sign in.
   const hasFailed = answer.problem !== undefined && answer.problem.status !== 401;
   if ((answer.data ?? []).length === 0 && !hasFailed && children === undefined) return null;
@@ -58,8 +58,8 @@ function OwnList<Row extends { eventId: string; series: SeriesName }>(props: Own
 }
 
 export function ListingsPart({ address }: { address: string }) {
-  const talk = useTalk();
-  const { words: market, period, price } = talk;
+  const formatter = useFormatter();
+  const { words: market, period, price } = formatter;
   const words = useWords(hoursWords);
   const listings = useList("/v1/compute/listings", "before", { query: { seller: address } });
   const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
@@ -78,7 +78,7 @@ export function ListingsPart({ address }: { address: string }) {
     { key: "price", title: market.price, isFigure: true, cell: (row) => price(row.askedAssets) },
   ];
   const withdrawing = ({ listingId, gpuCount }: Listing) =>
-    marketAction(talk, words.withdrawListing, (contract) => ({
+    marketAction(formatter, words.withdrawListing, (contract) => ({
       transaction: contract.delist.populateTransaction(listingId),
       effects: [{ label: market.gpus, before: gpuCount, after: 0 }],
     }));
@@ -98,8 +98,8 @@ export function ListingsPart({ address }: { address: string }) {
 }
 
 export function OrdersPart({ address }: { address: string }) {
-  const talk = useTalk();
-  const { words: market, price } = talk;
+  const formatter = useFormatter();
+  const { words: market, price } = formatter;
   const words = useWords(hoursWords);
   const { expires } = useWords(seriesWords);
   const orders = useList("/v1/compute/accounts/:address/orders", "before", { params: { address } });
@@ -112,7 +112,7 @@ export function OrdersPart({ address }: { address: string }) {
           <ActionButton
             size="compact-sm"
             variant="default"
-            action={marketAction(talk, words.closeOrder, (contract) => ({
+            action={marketAction(formatter, words.closeOrder, (contract) => ({
               transaction: contract.closeOrder.populateTransaction(orderId),
               paidAssets: -BigInt(heldAssets),
               effects: [],
@@ -132,7 +132,7 @@ export function OrdersPart({ address }: { address: string }) {
 }
 
 export function BidsPart({ address }: { address: string }) {
-  const { words: market, price } = useTalk();
+  const { words: market, price } = useFormatter();
   const words = useWords(hoursWords);
   const { wins, placedAt } = useWords(seriesWords);
   const bids = useList("/v1/compute/accounts/:address/bids", "before", { params: { address } });
@@ -146,7 +146,7 @@ export function BidsPart({ address }: { address: string }) {
 }
 
 export function RefundsPart({ address }: { address: string }) {
-  const { words: market, period, cash } = useTalk();
+  const { words: market, period, cash } = useFormatter();
   const words = useWords(hoursWords);
   const refunds = useList("/v1/compute/accounts/:address/refunds", "before", { params: { address } });
   const columns: Column<PaidRefund>[] = [
@@ -160,13 +160,13 @@ export function RefundsPart({ address }: { address: string }) {
 
 /** Payments that the token once refused. */
 export function KeptPart() {
-  const talk = useTalk();
+  const formatter = useFormatter();
   const words = useWords(hoursWords);
   const kept = useOwn(["keptAssets"], async ({ contracts, account }) =>
     String(await contracts.compute!.keptAssets(account)),
   );
   const keptAssets = BigInt(kept ?? 0);
-  const action = marketAction(talk, words.collect, (market, { account }) => ({
+  const action = marketAction(formatter, words.collect, (market, { account }) => ({
     transaction: market.collect.populateTransaction(account),
     paidAssets: -keptAssets,
     effects: [],
@@ -175,7 +175,7 @@ export function KeptPart() {
     <>
       {keptAssets > 0n && (
         <Alert color="yellow" mb="sm">
-          {words.kept(talk.cash(keptAssets))}
+          {words.kept(formatter.cash(keptAssets))}
         </Alert>
       )}
       {keptAssets > 0n && (

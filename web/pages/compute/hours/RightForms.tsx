@@ -11,7 +11,7 @@ import { useWords } from "../../../language.tsx";
 import { ChosenPanel } from "../Chosen.tsx";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
 import { marketAction, unitsOf } from "../marketAction.ts";
-import { useTalk } from "../talk.tsx";
+import { useFormatter } from "../formatter.tsx";
 import { useRefundCall } from "./delivery.tsx";
 import { hoursWords } from "./hoursWords.ts";
 
@@ -25,23 +25,23 @@ const FORMS = { use: UseForm, resell: ResellForm, split: SplitForm, transfer: Tr
 
 /** What a holder can do with a right. */
 export function RightForms({ right, isGone }: { right: HeldRight; isGone: boolean }) {
-  const talk = useTalk();
+  const formatter = useFormatter();
   const words = useWords(hoursWords);
   const gpus = useCount(right.gpuCount, right.gpuCount);
   const refundCall = useRefundCall();
-  const refunding = marketAction(talk, words.takeRefund, (market, { account }) => ({
+  const refunding = marketAction(formatter, words.takeRefund, (market, { account }) => ({
     ...refundCall(right.refund),
     transaction: market.refundRight.populateTransaction(account, right.rightId),
   }));
   const names = Object.keys(FORMS) as (keyof typeof FORMS)[];
   return (
-    <ChosenPanel title={`${right.series.modelName} · ${talk.period(right)}`} isGone={isGone}>
+    <ChosenPanel title={`${right.series.modelName} · ${formatter.period(right)}`} isGone={isGone}>
       {right.state === "Settled" ? (
         <Form action={refunding} isReady={!isGone} />
       ) : (
         <>
           <Fields>
-            <CountField label={talk.words.gpus} input={gpus} />
+            <CountField label={formatter.words.gpus} input={gpus} />
           </Fields>
           <Tabs defaultValue="use" keepMounted={false}>
             <Tabs.List mb="md">
@@ -77,16 +77,16 @@ function Form({ action, isReady, children }: { action: Action; isReady: boolean;
 }
 
 function UseForm({ right, gpuCount }: FormProps) {
-  const talk = useTalk();
+  const formatter = useFormatter();
   const words = useWords(hoursWords);
   const key = useKey();
-  const hours = { fromAt: Math.max(talk.nextAt, Number(right.fromAt)), untilAt: right.endAt };
-  const action = marketAction(talk, words.useHours, (market) => ({
+  const hours = { fromAt: Math.max(formatter.nextAt, Number(right.fromAt)), untilAt: right.endAt };
+  const action = marketAction(formatter, words.useHours, (market) => ({
     transaction: market.allocate.populateTransaction(right.rightId, gpuCount!, key.key!),
     effects: [
-      { label: talk.words.hours, after: talk.period(hours) },
-      { label: talk.words.gpus, after: gpuCount },
-      { label: talk.words.accessKey, after: `…${key.key!.slice(-12)}` },
+      { label: formatter.words.hours, after: formatter.period(hours) },
+      { label: formatter.words.gpus, after: gpuCount },
+      { label: formatter.words.accessKey, after: `…${key.key!.slice(-12)}` },
     ],
     warnings: [words.useWarning, ...(right.state === "Begun" ? [words.lateWarning] : [])],
   }));
@@ -98,16 +98,16 @@ function UseForm({ right, gpuCount }: FormProps) {
 }
 
 function ResellForm({ right, gpuCount }: FormProps) {
-  const talk = useTalk();
-  const { money, price, cash, period } = talk;
+  const formatter = useFormatter();
+  const { money, price, cash, period } = formatter;
   const words = useWords(hoursWords);
   const asked = useAmountInput(money.decimalCount);
   const series = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId: right.series.seriesId } }).data;
   const firstAssets = BigInt(right.priceAssets);
-  const action = marketAction(talk, words.list, (market) => ({
+  const action = marketAction(formatter, words.list, (market) => ({
     transaction: market.list.populateTransaction(right.rightId, gpuCount!, asked.units!),
     effects: [
-      { label: period(right), after: talk.words.gpusAt(String(gpuCount), price(asked.units!)) },
+      { label: period(right), after: formatter.words.gpusAt(String(gpuCount), price(asked.units!)) },
       { label: words.proceeds, after: cash(unitsOf(right, gpuCount!) * asked.units!) },
     ],
     warnings: 2n * asked.units! < firstAssets ? [words.cheapWarning(price(firstAssets))] : [],
@@ -116,7 +116,7 @@ function ResellForm({ right, gpuCount }: FormProps) {
     <Form action={action} isReady={gpuCount !== undefined && asked.units !== undefined}>
       <Fields>
         <AmountField
-          label={talk.words.price}
+          label={formatter.words.price}
           input={asked}
           unit={money.unit}
           hint={series && words.atMost(price((firstAssets * BigInt(series.service.refundCapBps)) / BPS))}
@@ -127,17 +127,17 @@ function ResellForm({ right, gpuCount }: FormProps) {
 }
 
 function SplitForm({ right, gpuCount }: FormProps) {
-  const talk = useTalk();
+  const formatter = useFormatter();
   const words = useWords(hoursWords);
   const { fromAt, untilAt } = right;
-  const hour = useHour(Math.max(talk.nextAt, Number(fromAt) + HOUR_SEC), Number(untilAt) - HOUR_SEC);
+  const hour = useHour(Math.max(formatter.nextAt, Number(fromAt) + HOUR_SEC), Number(untilAt) - HOUR_SEC);
   const parts = [
     { fromAt, untilAt: hour.at },
     { fromAt: hour.at, untilAt },
   ];
-  const action = marketAction(talk, words.splitHours, (market) => ({
+  const action = marketAction(formatter, words.splitHours, (market) => ({
     transaction: market.split.populateTransaction(right.rightId, gpuCount!, hour.at),
-    effects: parts.map((part) => ({ label: talk.period(part), after: `${talk.words.gpus}: ${gpuCount}` })),
+    effects: parts.map((part) => ({ label: formatter.period(part), after: `${formatter.words.gpus}: ${gpuCount}` })),
   }));
   return (
     <Form action={action} isReady={gpuCount !== undefined && hour.firstAt <= hour.lastAt}>
@@ -149,12 +149,12 @@ function SplitForm({ right, gpuCount }: FormProps) {
 }
 
 function TransferForm({ right, gpuCount }: FormProps) {
-  const talk = useTalk();
+  const formatter = useFormatter();
   const words = useWords(hoursWords);
   const [text, setText] = useState("");
   const to = text.trim();
   const isValid = /^0x/.test(to) && isAddress(to) && to !== ZeroAddress;
-  const action = marketAction(talk, words.transferHours, (market, { account }) => ({
+  const action = marketAction(formatter, words.transferHours, (market, { account }) => ({
     transaction: market.safeTransferFrom.populateTransaction(
       account,
       to,
@@ -163,8 +163,8 @@ function TransferForm({ right, gpuCount }: FormProps) {
       "0x",
     ),
     effects: [
-      { label: talk.words.hours, after: talk.period(right) },
-      { label: talk.words.gpus, after: gpuCount },
+      { label: formatter.words.hours, after: formatter.period(right) },
+      { label: formatter.words.gpus, after: gpuCount },
       { label: words.receiver, after: <span className="mono">{to}</span> },
     ],
     warnings: [words.transferWarning],

@@ -6,14 +6,14 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useChosen } from "../Chosen.tsx";
-import { useTalk } from "../talk.tsx";
+import { useFormatter } from "../formatter.tsx";
 import { refundAssets, useDeliveryColumns } from "./delivery.tsx";
 import { hoursWords } from "./hoursWords.ts";
 import { RightForms } from "./RightForms.tsx";
 
 /** The rights that an account holds, and what it can do with each. */
 export function RightsPart({ address }: { address: string }) {
-  const { words: market, price } = useTalk();
+  const { words: market, price } = useFormatter();
   const words = useWords(hoursWords);
   const rights = useList("/v1/compute/accounts/:address/rights", "before", { params: { address } });
   const { row: chosen, isGone, choose } = useChosen(rights.data, ({ rightId }) => rightId);

@@ -4,7 +4,7 @@ import { spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { seriesWords } from "../series/seriesWords.ts";
 import { SeriesLink } from "../SeriesLink.tsx";
-import { useTalk } from "../talk.tsx";
+import { useFormatter } from "../formatter.tsx";
 import { hoursWords } from "./hoursWords.ts";
 
 // What rights and allocations have in common: their hours, their delivery and their refund.
@@ -21,7 +21,7 @@ export function devicesText(indexes: readonly number[]): string {
 }
 
 export function useDeliveryColumns() {
-  const { words: market, period, time, cash } = useTalk();
+  const { words: market, period, time, cash } = useFormatter();
   const words = useWords(hoursWords);
   const { language } = useLanguage();
   return {
@@ -54,7 +54,7 @@ export function useDeliveryColumns() {
 
 /** What a refund pays, and its parts. */
 export function useRefundCall() {
-  const { cash } = useTalk();
+  const { cash } = useFormatter();
   const words = useWords(hoursWords);
   const { penalty } = useWords(seriesWords);
   return (refund: Refund) => ({

@@ -9,7 +9,7 @@ import { Answered } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { computeWords } from "../computeWords.ts";
 import { ResalesPart } from "../ResalesPart.tsx";
-import { InMarket, useTalk } from "../talk.tsx";
+import { InMarket, useFormatter } from "../formatter.tsx";
 import { AuctionPart, DaysPart, SalesPart, TermsPart } from "./SeriesParts.tsx";
 import { seriesWords } from "./seriesWords.ts";
 import { TradePart } from "./TradePart.tsx";
@@ -40,7 +40,7 @@ export default function SeriesPage() {
 }
 
 function OneSeries({ series }: { series: Series }) {
-  const { words: market, price, cash, time, period } = useTalk();
+  const { words: market, price, cash, time, period } = useFormatter();
   const words = useWords(seriesWords);
   const { seriesId, spot, funds, doubtedAt } = series;
   return (

@@ -12,7 +12,7 @@ import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { countText, percentText, spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useTalk } from "../talk.tsx";
+import { useFormatter } from "../formatter.tsx";
 import { seriesWords } from "./seriesWords.ts";
 
 // What the page of a series shows beside its forms.
@@ -20,7 +20,7 @@ import { seriesWords } from "./seriesWords.ts";
 const SUPPLY = ["issued", "free", "held", "used", "retired", "lapsed"] as const;
 
 export function AuctionPart({ auction }: { auction: NonNullable<Series["auction"]> }) {
-  const { words: market, price } = useTalk();
+  const { words: market, price } = useFormatter();
   const words = useWords(seriesWords);
   const { isOpen, priceAssets } = auction;
   const columns: Column<Bid>[] = [
@@ -47,7 +47,7 @@ export function AuctionPart({ auction }: { auction: NonNullable<Series["auction"
 }
 
 export function SalesPart({ series: { seriesId, supply, gpuCount } }: { series: Series }) {
-  const { words: market, money, plotted } = useTalk();
+  const { words: market, money, plotted } = useFormatter();
   const words = useWords(seriesWords);
   const { language } = useLanguage();
   const hours = useList("/v1/compute/series/:seriesId/hours", "after", { params: { seriesId } });
@@ -96,7 +96,7 @@ export function SalesPart({ series: { seriesId, supply, gpuCount } }: { series: 
 }
 
 export function TermsPart({ series }: { series: Series }) {
-  const { words: market, period, cash } = useTalk();
+  const { words: market, period, cash } = useFormatter();
   const words = useWords(seriesWords);
   const { language } = useLanguage();
   const { grade, service, pricing, firstDeviceIndex, gpuCount } = series;
@@ -142,7 +142,7 @@ export function TermsPart({ series }: { series: Series }) {
 }
 
 export function DaysPart({ seriesId }: { seriesId: string }) {
-  const { cash } = useTalk();
+  const { cash } = useFormatter();
   const words = useWords(seriesWords);
   const { language } = useLanguage();
   const asked = { params: { seriesId } };

@@ -10,7 +10,7 @@ import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
 import { marketAction, unitsOf } from "../marketAction.ts";
-import { useTalk } from "../talk.tsx";
+import { useFormatter } from "../formatter.tsx";
 import { seriesWords } from "./seriesWords.ts";
 
 const BOOK_BID_COUNT = 64;
@@ -44,13 +44,13 @@ export function TradePart({ series }: { series: Series }) {
 }
 
 function SpotForm({ series }: { series: Series }) {
-  const talk = useTalk();
-  const { words, nextAt, period, price, cash } = talk;
+  const formatter = useFormatter();
+  const { words, nextAt, period, price, cash } = formatter;
   const lastAt = Math.min(Number(series.endAt), nextAt + AHEAD_HOUR_COUNT * HOUR_SEC);
   const gpus = useCount(1, series.gpuCount);
   const start = useHour(Math.max(nextAt, Number(series.fromAt)), lastAt - HOUR_SEC);
   const end = useHour(start.at + HOUR_SEC, lastAt);
-  const action = marketAction(talk, words.buyHours, async (market) => {
+  const action = marketAction(formatter, words.buyHours, async (market) => {
     const hours = { seriesId: series.seriesId, fromAt: start.at, untilAt: end.at, gpuCount: gpus.count! };
     const { priceAssets } = await market.quote(series.seriesId, start.at, end.at);
     const paidAssets = unitsOf(hours, hours.gpuCount) * priceAssets;
@@ -81,8 +81,8 @@ function SpotForm({ series }: { series: Series }) {
 }
 
 function OrderForm({ series }: { series: Series }) {
-  const talk = useTalk();
-  const { words: market, money, nextAt, price, cash, time } = talk;
+  const formatter = useFormatter();
+  const { words: market, money, nextAt, price, cash, time } = formatter;
   const words = useWords(seriesWords);
   const gpus = useCount(1, series.gpuCount);
   const hours = useCount(1, AHEAD_HOUR_COUNT);
@@ -92,7 +92,7 @@ function OrderForm({ series }: { series: Series }) {
   const key = useKey();
   const [isAllOrNone, setAllOrNone] = useState(false);
   const { capAssets } = series.pricing;
-  const action = marketAction(talk, words.placeOrder, (contract) => {
+  const action = marketAction(formatter, words.placeOrder, (contract) => {
     const [gpuCount, hourCount, maxPriceAssets] = [gpus.count!, hours.count!, limit.units!];
     const terms = { seriesId: series.seriesId, gpuCount, hourCount, maxPriceAssets, expiresAt: expiry.at, isAllOrNone };
     const paidAssets = BigInt(gpuCount * hourCount) * maxPriceAssets;
@@ -133,13 +133,13 @@ function OrderForm({ series }: { series: Series }) {
 }
 
 function BidForm({ series, auction }: { series: Series; auction: NonNullable<Series["auction"]> }) {
-  const talk = useTalk();
-  const { words: market, money, nowAt, period, price, cash, time } = talk;
+  const formatter = useFormatter();
+  const { words: market, money, nowAt, period, price, cash, time } = formatter;
   const words = useWords(seriesWords);
   const leastCount = Math.ceil(auction.gpuCount / BOOK_BID_COUNT);
   const gpus = useCount(leastCount, auction.gpuCount, leastCount);
   const offered = useAmountInput(money.decimalCount);
-  const action = marketAction(talk, words.placeBid, (contract) => {
+  const action = marketAction(formatter, words.placeBid, (contract) => {
     const paidAssets = unitsOf(series, gpus.count!) * offered.units!;
     return {
       transaction: contract.bid.populateTransaction(series.seriesId, gpus.count!, offered.units!),

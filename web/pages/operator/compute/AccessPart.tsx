@@ -8,12 +8,12 @@ import { useWords } from "../../../language.tsx";
 import { shellWords } from "../../../words/shell.ts";
 import { devicesText, useDeliveryColumns } from "../../compute/hours/delivery.tsx";
 import { hoursWords } from "../../compute/hours/hoursWords.ts";
-import { useTalk } from "../../compute/talk.tsx";
+import { useFormatter } from "../../compute/formatter.tsx";
 import { sellingWords } from "./sellingWords.ts";
 
 /** The allocations of a series, with the keys that its operator has to let in. */
 export function AccessPart({ seriesId }: { seriesId: string }) {
-  const { words: market } = useTalk();
+  const { words: market } = useFormatter();
   const words = useWords(sellingWords);
   const { devices, unnamed, user } = useWords(hoursWords);
   const { signIn } = useWords(shellWords);

@@ -15,7 +15,7 @@ import { ChosenPanel } from "../../compute/Chosen.tsx";
 import { Fields, HourField, useHour } from "../../compute/fields.tsx";
 import { marketAction } from "../../compute/marketAction.ts";
 import { seriesWords } from "../../compute/series/seriesWords.ts";
-import { useTalk } from "../../compute/talk.tsx";
+import { useFormatter } from "../../compute/formatter.tsx";
 import { HourlyPowerFields, PowerPriceField, usePowerPrices } from "./PowerPrices.tsx";
 import { sellingWords } from "./sellingWords.ts";
 
@@ -50,12 +50,12 @@ export function ManageForms({ series }: { series: Series }) {
 }
 
 function FloorForm({ series: { seriesId, floor } }: { series: Series }) {
-  const talk = useTalk();
-  const { money, price } = talk;
+  const formatter = useFormatter();
+  const { money, price } = formatter;
   const words = useWords(sellingWords);
   const least = useAmountInput(money.decimalCount, textOfAmount(BigInt(floor.minAssets), money.decimalCount));
   const power = usePowerPrices(floor.centsPerMWh);
-  const action = marketAction(talk, words.setFloor, (market) => ({
+  const action = marketAction(formatter, words.setFloor, (market) => ({
     transaction: market.setFloor.populateTransaction(seriesId, {
       minAssets: least.units!,
       centsPerMWh: power.centsPerMWh!,
@@ -83,8 +83,8 @@ function FloorForm({ series: { seriesId, floor } }: { series: Series }) {
 }
 
 function BondForm({ series: { seriesId, funds } }: { series: Series }) {
-  const talk = useTalk();
-  const { money, cash } = talk;
+  const formatter = useFormatter();
+  const { money, cash } = formatter;
   const words = useWords(sellingWords);
   const { bond } = useWords(seriesWords);
   const amount = useAmountInput(money.decimalCount);
@@ -94,11 +94,11 @@ function BondForm({ series: { seriesId, funds } }: { series: Series }) {
     paidAssets,
     effects: [{ label: bond, before: cash(bondAssets), after: cash(bondAssets + paidAssets) }],
   });
-  const posting = marketAction(talk, words.postBond, (market) => ({
+  const posting = marketAction(formatter, words.postBond, (market) => ({
     ...moved(amount.units!),
     transaction: market.postBond.populateTransaction(seriesId, amount.units!),
   }));
-  const withdrawing = marketAction(talk, words.withdrawBond, (market, { account }) => ({
+  const withdrawing = marketAction(formatter, words.withdrawBond, (market, { account }) => ({
     ...moved(-amount.units!),
     transaction: market.withdrawBond.populateTransaction(seriesId, amount.units!, account),
   }));
@@ -120,28 +120,28 @@ function BondForm({ series: { seriesId, funds } }: { series: Series }) {
 }
 
 function MaintenanceForm({ series }: { series: Series }) {
-  const talk = useTalk();
+  const formatter = useFormatter();
   const words = useWords(sellingWords);
   const { reasons } = useWords(seriesWords);
   const { service } = series;
   const endAt = Number(series.endAt);
-  const start = useHour(Math.max(talk.nextAt + DAY_SEC, Number(series.fromAt)), endAt - HOUR_SEC);
+  const start = useHour(Math.max(formatter.nextAt + DAY_SEC, Number(series.fromAt)), endAt - HOUR_SEC);
   const lastAt = Math.min(endAt, start.at + Math.floor(service.maintenanceSec / HOUR_SEC) * HOUR_SEC);
   const end = useHour(start.at + HOUR_SEC, lastAt, lastAt);
   const [reason, setReason] = useState(0);
   const leftCount = service.maintenanceCount - series.maintenance.length;
-  const action = marketAction(talk, words.announce, (market) => ({
+  const action = marketAction(formatter, words.announce, (market) => ({
     transaction: market.announce.populateTransaction(series.seriesId, start.at, end.at, reason),
     effects: [
-      { label: talk.period({ fromAt: start.at, untilAt: end.at }), after: reasons[MAINTENANCE_REASONS[reason]!] },
+      { label: formatter.period({ fromAt: start.at, untilAt: end.at }), after: reasons[MAINTENANCE_REASONS[reason]!] },
     ],
   }));
   return (
     <Stack>
       <Text size="sm">{words.maintenanceLead(String(leftCount))}</Text>
       <Fields>
-        <HourField label={talk.words.start} input={start} />
-        <HourField label={talk.words.end} input={end} />
+        <HourField label={formatter.words.start} input={start} />
+        <HourField label={formatter.words.end} input={end} />
         <NativeSelect
           label={words.reason}
           data={MAINTENANCE_REASONS.map((name, place) => ({ value: String(place), label: reasons[name] }))}
@@ -159,19 +159,19 @@ function MaintenanceForm({ series }: { series: Series }) {
 }
 
 function TakeBackForm({ series: { seriesId, fromAt, endAt, service } }: { series: Series }) {
-  const talk = useTalk();
-  const { nextAt, time } = talk;
+  const formatter = useFormatter();
+  const { nextAt, time } = formatter;
   const words = useWords(sellingWords);
   const { language } = useLanguage();
   const noticedAt = nextAt + Math.ceil(service.noticeSec / HOUR_SEC) * HOUR_SEC;
   const start = useHour(Math.max(nextAt, Number(fromAt)), Number(endAt) - HOUR_SEC, noticedAt);
-  const action = marketAction(talk, words.takeBackHours, async (market) => {
+  const action = marketAction(formatter, words.takeBackHours, async (market) => {
     const { items } = await ask("/v1/compute/series/:seriesId/hours", { params: { seriesId } });
     const soldUnits = items.reduce((sum, hour) => sum + (Number(hour.hourAt) >= start.at ? hour.soldGpuCount : 0), 0);
     return {
       transaction: market.reclaim.populateTransaction(seriesId, start.at),
       effects: [
-        { label: talk.words.end, before: time(endAt), after: time(start.at) },
+        { label: formatter.words.end, before: time(endAt), after: time(start.at) },
         { label: words.soldUnits, before: countText(soldUnits, language), after: 0 },
       ],
       warnings: [words.takeBackWarning],

@@ -13,7 +13,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { CountField, Fields } from "../../compute/fields.tsx";
 import { marketAction } from "../../compute/marketAction.ts";
 import { seriesWords } from "../../compute/series/seriesWords.ts";
-import { useTalk } from "../../compute/talk.tsx";
+import { useFormatter } from "../../compute/formatter.tsx";
 import { PARTS, useOfferInputs, type PartName } from "./offerInputs.ts";
 import { HourlyPowerFields, PowerPriceField } from "./PowerPrices.tsx";
 import { sellingWords } from "./sellingWords.ts";
@@ -23,7 +23,7 @@ const FAR_FACTOR = 5n;
 
 /** The form that issues a series on one of the operator's lots. */
 export function OfferPart({ seller }: { seller: string }) {
-  const { money } = useTalk();
+  const { money } = useFormatter();
   const words = useWords(sellingWords);
   const lots = useList("/v1/lots", "after", { query: { operator: seller, evidenceClass: 1, limit: 200 } });
   const models = useAnswer("/v1/models", { query: { limit: 200 } });
@@ -58,8 +58,8 @@ export function OfferPart({ seller }: { seller: string }) {
 }
 
 function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint | undefined }) {
-  const talk = useTalk();
-  const { words: market, money, price, cash, period, time } = talk;
+  const formatter = useFormatter();
+  const { words: market, money, price, cash, period, time } = formatter;
   const words = useWords(sellingWords);
   const named = useWords(seriesWords);
   const { language } = useLanguage();
@@ -71,7 +71,7 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
     const hint = <span className={form.bpsOf(name) === undefined ? "bad" : ""}>{range}</span>;
     return <AmountField label={label} input={inputs[name]} unit="%" hint={hint} />;
   };
-  const action = marketAction(talk, words.issue, (contract) => {
+  const action = marketAction(formatter, words.issue, (contract) => {
     const { terms, floor, bondAssets } = offer!;
     const { service, pricing, forward } = terms;
     const { startAssets } = pricing;

@@ -10,7 +10,7 @@ import { useWallet } from "../../../wallet/wallet.tsx";
 import { useChosen } from "../../compute/Chosen.tsx";
 import { LotIncomeSection } from "../../compute/IncomeSection.tsx";
 import { SeriesTable } from "../../compute/SeriesTable.tsx";
-import { InMarket, useTalk } from "../../compute/talk.tsx";
+import { InMarket, useFormatter } from "../../compute/formatter.tsx";
 import { AccessPart } from "./AccessPart.tsx";
 import { ManageForms } from "./ManageForms.tsx";
 import { OfferPart } from "./OfferPart.tsx";
@@ -36,7 +36,7 @@ export default function SellingPage() {
 }
 
 function OwnSeries({ seller }: { seller: string }) {
-  const { words: market, cash } = useTalk();
+  const { words: market, cash } = useFormatter();
   const words = useWords(sellingWords);
   const series = useList("/v1/compute/series", "before", { query: { seller, limit: 20 } });
   const { row: chosen, choose } = useChosen(series.data, ({ seriesId }) => seriesId);

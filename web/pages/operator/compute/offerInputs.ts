@@ -6,7 +6,7 @@ import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { textOfAmount } from "../../../amount.ts";
 import { useAmountInput } from "../../../components/AmountField.tsx";
 import { unitsOr, useCount } from "../../compute/fields.tsx";
-import { useTalk } from "../../compute/talk.tsx";
+import { useFormatter } from "../../compute/formatter.tsx";
 import { usePowerPrices } from "./PowerPrices.tsx";
 
 // The state of the form that offers a lot: its fields, their defaults, and the series that they describe.
@@ -38,7 +38,7 @@ function complete<T extends object>(values: T): Complete<T> | undefined {
 
 /** `indexAssets` is the newest index of the lot's model, if there is one. */
 export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) {
-  const { money, nextAt } = useTalk();
+  const { money, nextAt } = useFormatter();
   const { decimalCount } = money;
   const todayAt = nextAt - (nextAt % DAY_SEC);
   const [firstDay, setFirstDay] = useState(new Date(todayAt * 1000).toISOString().slice(0, 10));
@@ -93,7 +93,7 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     stepBps: bpsOf("step"),
   });
   const firstAt = Date.parse(`${firstDay}T00:00:00Z`) / 1000;
-  const said = complete({
+  const values = complete({
     fromAt: firstAt > 0 ? firstAt : undefined,
     dayCount: inputs.days.count,
     gpuCount: inputs.gpus.count,
@@ -105,35 +105,35 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     floor: complete({ minAssets: unitsOr(inputs.least, defaults.least), centsPerMWh: inputs.power.centsPerMWh }),
   });
 
-  const series = said && {
-    floor: said.floor,
+  const series = values && {
+    floor: values.floor,
     terms: {
       lotId: lot.lotId,
       seller: lot.operator,
-      firstDeviceIndex: said.firstDeviceIndex,
-      gpuCount: said.gpuCount,
-      fromAt: said.fromAt,
-      untilAt: said.fromAt + said.dayCount * DAY_SEC,
+      firstDeviceIndex: values.firstDeviceIndex,
+      gpuCount: values.gpuCount,
+      fromAt: values.fromAt,
+      untilAt: values.fromAt + values.dayCount * DAY_SEC,
       country: new TextEncoder().encode(lot.country),
-      minEvidenceClass: said.minEvidenceClass,
+      minEvidenceClass: values.minEvidenceClass,
       interconnect: INTERCONNECTS.findIndex((name) => name === interconnect),
       modelId: lot.modelId,
       asset: money.asset,
-      service: said.service,
-      pricing: said.pricing,
+      service: values.service,
+      pricing: values.pricing,
       forward: {
-        gpuCount: said.auctionedCount,
-        closesAt: said.auctionedCount === 0 ? 0 : said.fromAt - AUCTION_LEAD_SEC,
+        gpuCount: values.auctionedCount,
+        closesAt: values.auctionedCount === 0 ? 0 : values.fromAt - AUCTION_LEAD_SEC,
       },
     },
   };
   // The default bond covers the auction at the cap, and at the start price all hours that the spot sale can have open.
   const coveredAssets =
-    said &&
-    BigInt(said.auctionedCount * said.dayCount * 24) * said.pricing.capAssets +
-      BigInt(Math.max(0, said.gpuCount - said.auctionedCount) * Math.min(said.dayCount * 24, AHEAD_HOUR_COUNT)) *
-        said.pricing.startAssets;
-  const bond = said && bondFor(coveredAssets!, said.service);
+    values &&
+    BigInt(values.auctionedCount * values.dayCount * 24) * values.pricing.capAssets +
+      BigInt(Math.max(0, values.gpuCount - values.auctionedCount) * Math.min(values.dayCount * 24, AHEAD_HOUR_COUNT)) *
+        values.pricing.startAssets;
+  const bond = values && bondFor(coveredAssets!, values.service);
   const bondAssets = unitsOr(inputs.bond, bond);
   return {
     inputs,

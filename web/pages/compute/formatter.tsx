@@ -10,7 +10,7 @@ import { useMoney, type Money } from "../operator/money.ts";
 import { computeWords } from "./computeWords.ts";
 
 /** The token, the chain's time, and the texts and formats that the compute market's components and actions use. */
-export interface Talk {
+export interface Formatter {
   words: (typeof computeWords)["en"];
   field: (typeof fieldWords)["en"];
   money: Money;
@@ -28,18 +28,18 @@ export interface Talk {
 
 const PRICE_DIGIT_COUNT = 4;
 
-const TalkContext = createContext<Talk | undefined>(undefined);
+const FormatterContext = createContext<Formatter | undefined>(undefined);
 
-export function useTalk(): Talk {
-  const talk = use(TalkContext);
-  if (talk === undefined) throw new Error("useTalk outside of InMarket");
-  return talk;
+export function useFormatter(): Formatter {
+  const formatter = use(FormatterContext);
+  if (formatter === undefined) throw new Error("useFormatter outside of InMarket");
+  return formatter;
 }
 
 /** Shows its content once the market is known, or says that the deployment has none. */
 export function InMarket({ children }: { children: ReactNode }) {
-  const words = useWords(computeWords) as Talk["words"];
-  const field = useWords(fieldWords) as Talk["field"];
+  const words = useWords(computeWords) as Formatter["words"];
+  const field = useWords(fieldWords) as Formatter["field"];
   const { language } = useLanguage();
   const money = useMoney();
   const deployment = useAnswer("/v1/deployment").data;
@@ -52,7 +52,7 @@ export function InMarket({ children }: { children: ReactNode }) {
         if (money === undefined) return <Loading />;
         const { decimalCount, unit } = money;
         const time = (at: bigint | number | string) => timeText(at, language);
-        const talk: Talk = {
+        const formatter: Formatter = {
           words,
           field,
           money,
@@ -65,9 +65,9 @@ export function InMarket({ children }: { children: ReactNode }) {
           plotted: (assets) => (assets === null ? null : Number(assets) / 10 ** decimalCount),
         };
         return (
-          <TalkContext value={talk}>
+          <FormatterContext value={formatter}>
             <InMoney of={money}>{children}</InMoney>
-          </TalkContext>
+          </FormatterContext>
         );
       }}
     </Answered>

@@ -15,7 +15,7 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 // The compute market as a command sees it: the book from the chain's events, and the things in it by the names that people
 // give.
 
-export interface Desk {
+export interface MarketContext {
   readonly deployment: Deployment;
   readonly provider: JsonRpcProvider;
   readonly contracts: Contracts;
@@ -29,8 +29,8 @@ export interface Desk {
   readonly nextAt: bigint;
 }
 
-/** The desk of an account that can send. */
-export type OwnDesk = Desk & { readonly account: string };
+/** The context of an account that can send. */
+export type AccountContext = MarketContext & { readonly account: string };
 
 /** A right of an account. */
 export interface Held extends ReturnType<typeof hoursOf> {
@@ -39,7 +39,7 @@ export interface Held extends ReturnType<typeof hoursOf> {
   readonly gpuCount: bigint;
 }
 
-export async function openDesk(deployment: Deployment, provider: JsonRpcProvider): Promise<Desk> {
+export async function openMarket(deployment: Deployment, provider: JsonRpcProvider): Promise<MarketContext> {
   const contracts = contractsAt(deployment.addresses, provider);
   const market = demandContract(contracts, "compute");
   const { registry } = contracts;
@@ -66,7 +66,7 @@ export async function openDesk(deployment: Deployment, provider: JsonRpcProvider
 }
 
 /** A series by its id in decimal, as the API has it, or by the first hexadecimal digits of that. */
-export function seriesNamed({ book }: Desk, text: string): Series {
+export function seriesNamed({ book }: MarketContext, text: string): Series {
   const digits = text.toLowerCase().replace(/^0x/, "");
   const isIt = ({ seriesId }: Series) =>
     String(seriesId) === text || (digits.length >= 6 && seriesId.toString(16).padStart(64, "0").startsWith(digits));
@@ -81,7 +81,7 @@ export function seriesNamed({ book }: Desk, text: string): Series {
 }
 
 /** The id of a model, from its id, its name, or a part of the name that no other model has. */
-export function modelNamed({ models }: Desk, text: string): string {
+export function modelNamed({ models }: MarketContext, text: string): string {
   const exact = isHexString(text, 32) ? text.toLowerCase() : hashOf(text);
   if (models.has(exact)) return exact;
   const found = [...models].filter(([, name]) => name.toLowerCase().includes(text.toLowerCase()));
@@ -91,7 +91,7 @@ export function modelNamed({ models }: Desk, text: string): string {
 }
 
 /** The rights that an account holds as tokens. */
-export function rightsOf({ book }: Desk, account: string): Held[] {
+export function rightsOf({ book }: MarketContext, account: string): Held[] {
   return [...book.series.values()].flatMap((series) =>
     [...series.balances].flatMap(([rightId, holders]) => {
       const hours = hoursOf(series, rightId);
@@ -102,8 +102,8 @@ export function rightsOf({ book }: Desk, account: string): Held[] {
 }
 
 /** One of the account's rights by its name or id, and as many of its GPUs as are asked for; by default all. */
-export function rightNamed(desk: OwnDesk, text: string, gpuCount?: bigint): Held {
-  const found = rightsOf(desk, desk.account).filter(({ rightId }) =>
+export function rightNamed(context: AccountContext, text: string, gpuCount?: bigint): Held {
+  const found = rightsOf(context, context.account).filter(({ rightId }) =>
     [rightName(rightId), String(rightId)].includes(text),
   );
   const [held] = found;
@@ -111,7 +111,7 @@ export function rightNamed(desk: OwnDesk, text: string, gpuCount?: bigint): Held
   if (held === undefined || found.length > 1) {
     const why = held === undefined ? "holds no right" : "holds several rights with the name";
     const remedy = `"rackbond compute positions${held === undefined ? `" shows its rights` : ` --json" shows their ids`}`;
-    throw new Failure("Compute_UnknownRight", `${desk.account} ${why} ${shortened(text)}; ${remedy}`);
+    throw new Failure("Compute_UnknownRight", `${context.account} ${why} ${shortened(text)}; ${remedy}`);
   }
   if (gpuCount !== undefined && gpuCount > held.gpuCount)
     throw new Failure("Compute_NotEnough", `the account has ${held.gpuCount} GPUs of this right, not ${gpuCount}`);
@@ -119,12 +119,12 @@ export function rightNamed(desk: OwnDesk, text: string, gpuCount?: bigint): Held
 }
 
 /** The series of a right. */
-export function seriesOf({ book }: Desk, rightId: bigint): Series {
+export function seriesOf({ book }: MarketContext, rightId: bigint): Series {
   return book.series.get(rightOf(rightId).seriesKey)!;
 }
 
 /** What names a series in a result. */
-export function headOf({ models }: Desk, { seriesId, terms }: Series) {
+export function headOf({ models }: MarketContext, { seriesId, terms }: Series) {
   return { series: seriesName(seriesId), seriesId, model: models.get(terms.modelId) ?? terms.modelId };
 }
 

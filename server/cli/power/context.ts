@@ -12,7 +12,7 @@ import { demandContract } from "../../protocol/systemContracts.ts";
 import { powerBookOf, type PowerBook } from "../../readmodel/power/book.ts";
 
 /** The power programmes at the newest block, as every verb of `rackbond power` begins with them. */
-export interface Desk {
+export interface PowerContext {
   readonly provider: JsonRpcProvider;
   readonly contracts: Contracts;
   readonly deployment: Deployment;
@@ -23,7 +23,7 @@ export interface Desk {
 }
 
 /** Reads the programmes from the chain's events. Refuses a deployment without the contract. */
-export async function openDesk(provider: JsonRpcProvider, deployment: Deployment): Promise<Desk> {
+export async function openProgrammes(provider: JsonRpcProvider, deployment: Deployment): Promise<PowerContext> {
   const { addresses, startBlock } = deployment;
   const contracts = contractsAt(addresses, provider);
   const power = demandContract(contracts, "power");
@@ -43,20 +43,20 @@ export function eventOf(log: { readonly topics: readonly string[]; readonly data
   return { contract: "power", name, args: jsonFields(fragment.inputs, args) } as unknown as NamedEvent<"power">;
 }
 
-export function programmeIn({ book }: Desk, id: bigint): Programme {
+export function programmeIn({ book }: PowerContext, id: bigint): Programme {
   return known(book.programmes, "programme", id);
 }
 
-export function eventIn({ book }: Desk, id: bigint): PowerEvent {
+export function eventIn({ book }: PowerContext, id: bigint): PowerEvent {
   return known(book.events, "event", id);
 }
 
-export function commitmentIn({ book }: Desk, id: bigint): Commitment {
+export function commitmentIn({ book }: PowerContext, id: bigint): Commitment {
   return known(book.commitments, "commitment", id);
 }
 
 /** A lot of the registry; refuses an id that none has. */
-export async function lotIn({ contracts }: Desk, lotId: bigint) {
+export async function lotIn({ contracts }: PowerContext, lotId: bigint) {
   const lot =
     lotId <= (await contracts.registry.lotCount()) && lotId > 0n ? await contracts.registry.lot(lotId) : undefined;
   if (lot === undefined)
