@@ -59,7 +59,7 @@ async function rehearse(given: Given, stage: Stage, closing: Closing) {
   };
 }
 
-function textOf({ chain, hourCount, paid, aDay = {}, durationSec }: Awaited<ReturnType<typeof rehearse>>): string {
+function summaryText({ chain, hourCount, paid, aDay = {}, durationSec }: Awaited<ReturnType<typeof rehearse>>): string {
   const lines = [`${chain}: ${hourCount} hours reported in ${durationSec} s`];
   if (paid !== undefined)
     lines.push(
@@ -96,7 +96,7 @@ try {
   say(`the logs are in ${folder}`);
   const stage = await setStage({ shape: SHAPES[given.chain], folder, signal: abort.signal, say }, closing);
   const result = await rehearse(given, stage, closing);
-  console.log(given.json ? JSON.stringify(result) : textOf(result));
+  console.log(given.json ? JSON.stringify(result) : summaryText(result));
   for (const [name, { credits }] of Object.entries(result.aDay ?? {}))
     if (credits > FREE_CREDITS.perDay) fail(new Error(`${name} needs more than a free account`));
 } catch (error) {

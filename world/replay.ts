@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 
 import { Records } from "../server/protocol/files/records.ts";
 import type { ColumnNames } from "../server/protocol/files/table.ts";
-import { FileFault, textOf } from "../server/protocol/files/text.ts";
+import { FileFault, decodeText } from "../server/protocol/files/text.ts";
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
 import { readExposition, type Series } from "../server/protocol/telemetry/exposition.ts";
 import { energyValueIn, isCounted, scrapeOf } from "../server/protocol/telemetry/scrape.ts";
@@ -202,7 +202,7 @@ export function replayPower(file: string, startAt: number): Exporter {
 
 /** Reads a text file in any usual encoding, unpacked if its name ends in .gz. Throws if it is too large. */
 export function readText(file: string): string {
-  return located(file, () => textOf(readBytes(file)));
+  return located(file, () => decodeText(readBytes(file)));
 }
 
 /** Reads a table. An error names the file and the line. */

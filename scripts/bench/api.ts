@@ -24,11 +24,11 @@ const HOURS = 24;
 
 const ATTEMPTS = 40;
 
-type Say = (line: string) => void;
+type Log = (line: string) => void;
 
-export async function apiRows(say: Say, data: string | undefined): Promise<Row[]> {
+export async function apiRows(log: Log, data: string | undefined): Promise<Row[]> {
   process.env[SETTINGS.staleMs.env] = STALE_MS;
-  return await inSystem(data, (job) => measured(job, say));
+  return await inSystem(data, (job) => measured(job, log));
 }
 
 /**
@@ -70,9 +70,9 @@ export async function inSystem<T>(
   }
 }
 
-async function measured({ program, provider }: Job, say: Say): Promise<Row[]> {
-  const paths = await readPaths(program.apiUrl, say);
-  say(
+async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
+  const paths = await readPaths(program.apiUrl, log);
+  log(
     `${paths.length} read routes, ${REQUESTS_A_SECOND} requests a second for ${DURATION_SEC} s, ${cpus().length} cores`,
   );
   const run = (durationSec: number) =>
@@ -88,7 +88,7 @@ async function measured({ program, provider }: Job, say: Say): Promise<Row[]> {
   const timer = setInterval(() => void provider.send("evm_mine", []).catch(() => undefined), BLOCK_EVERY_MS);
   try {
     const { latency, requests, non2xx, errors, timeouts } = await run(DURATION_SEC);
-    say(`p50 ${latency.p50} ms, p99 ${latency.p99} ms, p99.9 ${latency.p99_9} ms, most ${latency.max} ms`);
+    log(`p50 ${latency.p50} ms, p99 ${latency.p99} ms, p99.9 ${latency.p99_9} ms, most ${latency.max} ms`);
     const refused = { name: "api, requests that were not answered", unit: "requests", target: 0 };
     return [
       rowOf({ name: "api, p99 of the read routes at 500 a second", unit: "ms", value: latency.p99, target: 50 }),
@@ -122,7 +122,7 @@ export interface Visitor {
  */
 export async function readPaths(
   url: string,
-  say: Say,
+  log: Log,
   visitor?: Visitor,
   ids: Readonly<Record<string, string>> = {},
 ): Promise<string[]> {
@@ -160,7 +160,7 @@ export async function readPaths(
     const path = ofAccount.replaceAll(/\{(\w+)\}/g, (_, name: string) => known[name] ?? "0") + (query[pattern] ?? "");
     const { status } = await fetch(url + path, { headers });
     if (status === 200) found.push(path);
-    else say(`${path} is not measured, because it answers with status ${status}`);
+    else log(`${path} is not measured, because it answers with status ${status}`);
   }
   return found;
 }

@@ -10,8 +10,8 @@ const SNAPSHOT = "test/snapshots/gas";
 const YEAR = "Telemetry.submit after a year";
 
 /** Gas of our markets beside Morpho Blue, and of the hot paths that have a target of their own. */
-export async function gasRows(say: (line: string) => void): Promise<Row[]> {
-  return [...(await marketRows(say)), ...(await pathRows())];
+export async function gasRows(log: (line: string) => void): Promise<Row[]> {
+  return [...(await marketRows(log)), ...(await pathRows())];
 }
 
 async function pathRows(): Promise<Row[]> {

@@ -20,10 +20,10 @@ const TARGET_MS = 300;
 const TRIES = 3;
 const MOVES_AT_ONCE = 100_000;
 
-type Say = (line: string) => void;
+type Log = (line: string) => void;
 
 /** The three slowest read routes after a long history. */
-export async function historyRows(say: Say, data: string | undefined): Promise<Row[]> {
+export async function historyRows(log: Log, data: string | undefined): Promise<Row[]> {
   return await inSystem(data, async (job, folder) => {
     const [pid = "", , , port = ""] = readFileSync(join(folder, "postgres/postmaster.pid"), "utf8").split("\n");
     const password = readFileSync(join(folder, "postgres.password"), "utf8").trim();
@@ -36,15 +36,15 @@ export async function historyRows(say: Say, data: string | undefined): Promise<R
     });
     await db.connect();
     try {
-      await addHistory(db, job, say);
+      await addHistory(db, job, log);
     } finally {
       await db.end();
     }
-    return await measured(job, Number(pid), say);
+    return await measured(job, Number(pid), log);
   });
 }
 
-async function addHistory(db: pg.Client, { world }: Job, say: Say): Promise<void> {
+async function addHistory(db: pg.Client, { world }: Job, log: Log): Promise<void> {
   const tokens = world.deployment.facilities[0]!.classTokens.slice(0, 2);
   const { rows } = await db.query<{ time: string }>("select max(time) time from blocks");
   const now = new Date(Number(rows[0]!.time) * 1000);
@@ -85,7 +85,7 @@ async function addHistory(db: pg.Client, { world }: Job, say: Say): Promise<void
     // Half of them are claims.
     await add("Transfer", "jsonb_build_object('from', h.account, 'to', o.account, 'value', '1')", MOVES_AT_ONCE / 2);
     await add("Claimed", "jsonb_build_object('holder', h.account, 'to', h.account, 'assets', '1')", MOVES_AT_ONCE / 2);
-    say(`${count + MOVES_AT_ONCE} transfers and claims of ${HOLDERS} holders`);
+    log(`${count + MOVES_AT_ONCE} transfers and claims of ${HOLDERS} holders`);
   }
   await db.query(
     `insert into events (block, log_index, tx_hash, address, contract, name, args)
@@ -97,7 +97,7 @@ async function addHistory(db: pg.Client, { world }: Job, say: Say): Promise<void
        join places p on not p."isNew" and p.place = n % p.count`,
     [HOURS],
   );
-  say(`${HOURS} hourly reports`);
+  log(`${HOURS} hourly reports`);
   await db.query("analyze");
 }
 
@@ -112,11 +112,11 @@ async function signIn(url: string, wallet: Wallet): Promise<string> {
   return (answer.headers.get("set-cookie") ?? "").split(";")[0]!;
 }
 
-async function measured(job: Job, databasePid: number, say: Say): Promise<Row[]> {
+async function measured(job: Job, databasePid: number, log: Log): Promise<Row[]> {
   const { program, provider, world } = job;
   const cookie = await signIn(program.apiUrl, world.cast.auditor);
   // The first investor has shares, a loan and a history of its own.
-  const paths = await readPaths(program.apiUrl, say, { cookie, account: world.cast.investors[0]!.address });
+  const paths = await readPaths(program.apiUrl, log, { cookie, account: world.cast.investors[0]!.address });
   const rows: { path: string; milliSec: number }[] = [];
   for (const path of paths) {
     let milliSec = Infinity;
@@ -131,7 +131,7 @@ async function measured(job: Job, databasePid: number, say: Say): Promise<Row[]>
     rows.push({ path, milliSec: Math.round(milliSec) });
   }
   rows.sort((a, b) => b.milliSec - a.milliSec);
-  for (const { path, milliSec } of rows) say(`${milliSec} ms ${path}`);
+  for (const { path, milliSec } of rows) log(`${milliSec} ms ${path}`);
   return rows.slice(0, 3).map(({ path, milliSec }) =>
     rowOf({
       name: `new block, ${path.slice(0, 60)}`,

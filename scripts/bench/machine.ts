@@ -8,12 +8,12 @@ import { type Row, rowOf } from "./rows.ts";
 
 const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
 
-type Say = (line: string) => void;
+type Log = (line: string) => void;
 type Printed = Record<string, number | string>;
 
 /** Verified and durable ingest, as a share of what the same threads reach when they only verify signatures. */
-export async function ingestRows(say: Say): Promise<Row[]> {
-  const { shareOfBare, shareOfBareCpu } = await measure("ingest", say);
+export async function ingestRows(log: Log): Promise<Row[]> {
+  const { shareOfBare, shareOfBareCpu } = await measure("ingest", log);
   const share = { unit: "of bare P-256", target: 0.7, isLeast: true };
   return [
     rowOf({ ...share, name: "ingest, readings a second", value: Number(shareOfBare) }),
@@ -22,8 +22,8 @@ export async function ingestRows(say: Say): Promise<Row[]> {
 }
 
 /** One epoch of a million devices. */
-export async function epochRows(say: Say): Promise<Row[]> {
-  const { seconds, processMiB, databaseMiB } = await measure("epoch", say);
+export async function epochRows(log: Log): Promise<Row[]> {
+  const { seconds, processMiB, databaseMiB } = await measure("epoch", log);
   return [
     rowOf({ name: "epoch of 1,000,000 devices, time", unit: "s", value: Number(seconds), target: 60 }),
     rowOf({
@@ -36,12 +36,12 @@ export async function epochRows(say: Say): Promise<Row[]> {
 }
 
 /** The last row that `rackbond measure` prints. All rows are logged. */
-async function measure(what: string, say: Say): Promise<Printed> {
+async function measure(what: string, log: Log): Promise<Printed> {
   const child = spawn(process.execPath, [PROGRAM, "measure", what], { stdio: ["ignore", "pipe", "inherit"] });
   let output = "";
   child.stdout.on("data", (chunk: Buffer) => {
     output += chunk.toString();
-    say(chunk.toString().trimEnd());
+    log(chunk.toString().trimEnd());
   });
   const [code] = (await once(child, "close")) as [number | null];
   if (code !== 0) throw new Error(`rackbond measure ${what} ended with ${code ?? "a signal"}`);

@@ -31,8 +31,8 @@ interface Stage {
 }
 
 /** The gas of each function of a market, beside Morpho Blue's. */
-export async function marketRows(say: (line: string) => void): Promise<Row[]> {
-  const code = compileMorpho(say);
+export async function marketRows(log: (line: string) => void): Promise<Row[]> {
+  const code = compileMorpho(log);
   const connection = await network.create({ override: { initialDate: START_AT } });
   const admin = (await connection.ethers.getSigners())[0]!;
   const stage = await deployStage(connection, code);

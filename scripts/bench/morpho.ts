@@ -39,7 +39,7 @@ interface Output {
 }
 
 /** Morpho Blue's bytecode. It is cached by a hash of sources, settings and compiler. */
-export function compileMorpho(say: (line: string) => void): MorphoCode {
+export function compileMorpho(log: (line: string) => void): MorphoCode {
   const home = dirname(require.resolve("@morpho-org/morpho-blue/package.json"));
   const contentOf = (path: string) => readFileSync(join(home, path), "utf8");
   const sources = new Map<string, string>();
@@ -65,7 +65,7 @@ export function compileMorpho(say: (line: string) => void): MorphoCode {
   }
   const startMs = performance.now();
   const code = compile(input);
-  say(`Morpho Blue compiled in ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
+  log(`Morpho Blue compiled in ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
   mkdirSync(CACHE, { recursive: true });
   writeFileSync(`${file}.${process.pid}`, JSON.stringify(code));
   renameSync(`${file}.${process.pid}`, file);

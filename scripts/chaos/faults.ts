@@ -9,7 +9,7 @@ import type { PlannedFault } from "./plan.ts";
 import type { Wire, WireMode } from "./wire.ts";
 
 /** The parts of the run that a fault can act on. */
-export interface Scene {
+export interface FaultContext {
   readonly ground: Ground;
   readonly oracles: Oracles;
   readonly pace: Pace;
@@ -23,7 +23,7 @@ const LIAR = join(import.meta.dirname, "liar.ts");
 const ORACLES = [0, 1, 2, 3] as const;
 
 /** Starts a fault; returns the function that ends it. */
-export async function inflict(scene: Scene, fault: PlannedFault): Promise<Heal> {
+export async function inflict(scene: FaultContext, fault: PlannedFault): Promise<Heal> {
   const { oracles, pace, say } = scene;
   const { kind, victims, size } = fault;
   const [victim = 0] = victims;
@@ -105,9 +105,9 @@ export async function inflict(scene: Scene, fault: PlannedFault): Promise<Heal> 
   }
 }
 
-async function replaced(oracles: Oracles, victim: number, instead: Parameters<Oracles["start"]>[1]): Promise<Heal> {
+async function replaced(oracles: Oracles, victim: number, overrides: Parameters<Oracles["start"]>[1]): Promise<Heal> {
   await oracles.signal(victim, "SIGKILL");
-  oracles.start(victim, instead);
+  oracles.start(victim, overrides);
   return async () => {
     await oracles.signal(victim, "SIGKILL");
     oracles.start(victim);
@@ -117,14 +117,14 @@ async function replaced(oracles: Oracles, victim: number, instead: Parameters<Or
 /**
  * The oracle goes on with an empty database. Its mark is not lost: it has a file of its own, apart from the database.
  */
-async function loseDatabase({ oracles, ground }: Scene, victim: number): Promise<void> {
+async function loseDatabase({ oracles, ground }: FaultContext, victim: number): Promise<void> {
   await oracles.signal(victim, "SIGKILL");
   await ground.postgres.renew(victim);
   oracles.start(victim);
 }
 
 /** Changes bytes and figures in most binary and JSON columns of an oracle's database, those of migrations apart. */
-async function alterRows({ ground, dice }: Scene, victim: number): Promise<string> {
+async function alterRows({ ground, dice }: FaultContext, victim: number): Promise<string> {
   const columns = await ground.postgres.run(
     victim,
     `select table_name as "table", column_name as "column", data_type as "type" from information_schema.columns

@@ -12,7 +12,7 @@ import { keepAccount, type PublishedEpoch } from "./account.ts";
 import { CHAOS_FACTORS, type Ground } from "./ground.ts";
 import { FAULTS } from "./plan.ts";
 import type { Made } from "./readings.ts";
-import { GRACE_SEC, headOf, type Aftermath, type Spell } from "./run.ts";
+import { GRACE_SEC, headOf, type Aftermath, type FaultPeriod } from "./run.ts";
 import { disorderOf, filedEpochs, type FiledEpoch } from "./verdict.ts";
 
 /** One rule of the run, what it was checked against, and how it was broken. */
@@ -33,7 +33,7 @@ const FAULTY = 1;
 
 /** Checks the outcome of a run against every rule. */
 export async function judge(aftermath: Aftermath): Promise<Judgement> {
-  const { ground, provider, oracles, signatures, fleet, domain, made, firstEpoch, spells, isSettled } = aftermath;
+  const { ground, provider, oracles, signatures, fleet, domain, made, firstEpoch, faultPeriods, isSettled } = aftermath;
   const filed = await filedEpochs(provider, ground.deployment);
   const { published, served, missing } = await publishedEpochs(oracles.urls, domain, filed);
   const filedAt = new Map(filed.map(({ epoch, submittedAt }) => [epoch, submittedAt]));
@@ -44,16 +44,20 @@ export async function judge(aftermath: Aftermath): Promise<Judgement> {
       made,
       factors: CHAOS_FACTORS,
       holderCount: FAULTY + 1,
-      holders: (one) => holdersOf(one, filedAt, spells),
+      holders: (one) => holdersOf(one, filedAt, faultPeriods),
     },
     published,
   );
   const of = (rule: string) =>
     account.findings.filter((one) => one.rule === rule).map(({ epoch, text }) => `epoch ${epoch}: ${text}`);
   const endpoints = await Promise.all(oracles.urls.map((url) => hashesOf(url).catch(() => new Map<string, string>())));
-  const liars = new Set(spells.filter(({ fault }) => fault.kind === "liar").flatMap(({ fault }) => fault.victims));
+  const liars = new Set(
+    faultPeriods.filter(({ fault }) => fault.kind === "liar").flatMap(({ fault }) => fault.victims),
+  );
   const losers = new Set(
-    spells.filter(({ fault }) => ["rows", "files", "lost"].includes(fault.kind)).flatMap(({ fault }) => fault.victims),
+    faultPeriods
+      .filter(({ fault }) => ["rows", "files", "lost"].includes(fault.kind))
+      .flatMap(({ fault }) => fault.victims),
   );
   const telemetry = ground.deployment.addresses.telemetry.toLowerCase();
   const sent = aftermath.pace.transactions().filter(({ to }) => to?.toLowerCase() === telemetry);
@@ -146,11 +150,15 @@ async function auditOf({ ground, oracles }: Aftermath): Promise<Check> {
 }
 
 /** How many oracles held a reading in time and were honest until the epoch was decided. */
-function holdersOf({ reading, ackedAt }: Made, filedAt: ReadonlyMap<bigint, number>, spells: readonly Spell[]): number {
+function holdersOf(
+  { reading, ackedAt }: Made,
+  filedAt: ReadonlyMap<bigint, number>,
+  faultPeriods: readonly FaultPeriod[],
+): number {
   const endAt = Number(epochEndAt(reading.epoch));
   const decidedAt = filedAt.get(reading.epoch) ?? endAt;
   const isHonest = (oracle: number) =>
-    spells.every(
+    faultPeriods.every(
       ({ fault, fromAt, untilAt }) =>
         !FAULTS[fault.kind].isArbitrary || !fault.victims.includes(oracle) || fromAt > decidedAt || untilAt < endAt,
     );
@@ -225,14 +233,14 @@ async function whatHolds({ postgres, reportKeys }: Ground): Promise<unknown[]> {
   return await Promise.all(reportKeys.map((_, oracle) => Promise.all(STALL_QUERIES.map((text) => ask(oracle, text)))));
 }
 
-function textOfBigint(_: string, value: unknown): unknown {
+function bigintAsText(_: string, value: unknown): unknown {
   return typeof value === "bigint" ? String(value) : value;
 }
 
 async function unsettled({ ground, oracles, feeder, epochCount, firstEpoch }: Aftermath, filed: readonly FiledEpoch[]) {
   const last = filed.at(-1)?.epoch;
   const heads = await Promise.all(oracles.urls.map(headOf));
-  writeFileSync(join(ground.folder, "stall.json"), JSON.stringify(await whatHolds(ground), textOfBigint, 2));
+  writeFileSync(join(ground.folder, "stall.json"), JSON.stringify(await whatHolds(ground), bigintAsText, 2));
   return [
     `${filed.length} of ${epochCount} epochs are on-chain, up to ${last ?? firstEpoch - 1n}; ` +
       `the oracles know ${heads.map((head) => head ?? "nothing").join(", ")}; ${feeder.openCount()} readings are open`,

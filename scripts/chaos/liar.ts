@@ -147,7 +147,7 @@ function signed(instance: Instance, message: Message): SignedMessage {
  * The messages for one peer. By epoch, the liar either tells two different lies, each to half of its peers, or tells
  * all the same lie, or repeats an honest value to half of them.
  */
-function tale(instance: Instance, pair: readonly [Lie, Lie], peer: number, signerCount: number) {
+function messagesFor(instance: Instance, pair: readonly [Lie, Lie], peer: number, signerCount: number) {
   const { epoch } = instance;
   const habit = Number(epoch % 3n);
   const lie = pair[habit === 0 ? peer % 2 : 0]!;
@@ -207,7 +207,7 @@ async function tell(): Promise<void> {
       const response = await fetch(`${url}${EXCHANGE}`, {
         method: "POST",
         headers: { "content-type": "application/json" },
-        body: JSON.stringify(tale(instance, pair, peer, signers.length)),
+        body: JSON.stringify(messagesFor(instance, pair, peer, signers.length)),
         signal: AbortSignal.timeout(2_000),
       });
       if (response.ok && response.status === 200) hear(await response.json());

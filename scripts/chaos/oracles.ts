@@ -18,7 +18,7 @@ export interface Oracles {
   readonly peers: readonly (readonly (Wire | undefined)[])[];
   readonly folders: readonly string[];
   /** Starts a process if none runs: the oracle, or a program that replaces it. */
-  start(oracle: number, instead?: Instead): void;
+  start(oracle: number, overrides?: Overrides): void;
   signal(oracle: number, signal: "SIGKILL" | "SIGSTOP" | "SIGCONT" | "SIGTERM"): Promise<void>;
   /** The processes that ended although nobody ended them. */
   endings(): readonly string[];
@@ -26,7 +26,7 @@ export interface Oracles {
 }
 
 /** The replacement for an oracle: another program, or the oracle with a wrong clock. */
-export interface Instead {
+export interface Overrides {
   readonly script?: string;
   readonly clockOffsetSec?: number;
 }
@@ -63,7 +63,7 @@ interface Seat {
   readonly env: Record<string, string>;
   child: ChildProcess | undefined;
   isWanted: boolean;
-  instead: Instead;
+  overrides: Overrides;
 }
 
 /** Opens the wires; no process is started yet. */
@@ -88,7 +88,7 @@ export async function seatOracles({ ground, settings, tap, chooseByte }: Oracles
     return {
       child: undefined,
       isWanted: false,
-      instead: {},
+      overrides: {},
       env: {
         ...settings,
         RACKBOND_DEPLOYMENT: deploymentFile,
@@ -106,7 +106,7 @@ export async function seatOracles({ ground, settings, tap, chooseByte }: Oracles
 
   const launch = (index: number) => {
     const seat = seats[index]!;
-    const { script, clockOffsetSec = 0 } = seat.instead;
+    const { script, clockOffsetSec = 0 } = seat.overrides;
     const log = openSync(join(folder, `oracle${index}.log`), "a");
     const child = spawn(process.execPath, script === undefined ? [RACKBOND, "oracle"] : [script], {
       cwd: PROJECT,
@@ -147,10 +147,10 @@ export async function seatOracles({ ground, settings, tap, chooseByte }: Oracles
     peers,
     folders,
     signal,
-    start(index, instead = {}) {
+    start(index, overrides = {}) {
       const seat = seats[index]!;
       seat.isWanted = true;
-      seat.instead = instead;
+      seat.overrides = overrides;
       if (seat.child === undefined) launch(index);
     },
     endings: () => endings,

@@ -6,33 +6,37 @@ import { diceOf, type Dice } from "./dice.ts";
  * anything; only one such fault is active at a time.
  */
 export const FAULTS = {
-  kill: { organ: "process", isArbitrary: false, does: "kill -9, started again" },
-  killTwo: { organ: "process", isArbitrary: false, does: "kill -9 of two at once, started again" },
-  killAll: { organ: "process", isArbitrary: false, does: "kill -9 of all four at once, started again" },
-  pause: { organ: "process", isArbitrary: false, does: "stopped, and going on" },
-  cut: { organ: "peers", isArbitrary: false, does: "partitioned from its peers" },
-  split: { organ: "peers", isArbitrary: false, does: "partitioned with one other" },
-  mute: { organ: "peers", isArbitrary: false, does: "heard by nobody, hears all" },
-  deaf: { organ: "peers", isArbitrary: false, does: "answered by nobody" },
-  slow: { organ: "peers", isArbitrary: false, does: "slow to its peers" },
-  noise: { organ: "peers", isArbitrary: false, does: "bytes of its peers' answers changed" },
-  dbDrop: { organ: "database", isArbitrary: false, does: "database connections reset, in transactions too" },
-  dbOut: { organ: "database", isArbitrary: false, does: "database refuses connections" },
-  dbSilent: { organ: "database", isArbitrary: false, does: "database connections half open" },
-  rpcOut: { organ: "chain", isArbitrary: false, does: "chain refuses connections" },
-  rpcSilent: { organ: "chain", isArbitrary: false, does: "chain connections half open" },
-  rpcOutAll: { organ: "chain", isArbitrary: false, does: "chain refuses everybody" },
-  reorg: { organ: "blocks", isArbitrary: false, does: "newest blocks replaced, their transactions gone" },
-  reorgReplay: { organ: "blocks", isArbitrary: false, does: "newest blocks replaced, their transactions filed anew" },
-  skew: { organ: "process", isArbitrary: true, does: "clock off by hours" },
-  liar: { organ: "process", isArbitrary: true, does: "replaced by a liar with its key" },
-  rows: { organ: "process", isArbitrary: true, does: "rows of its database altered; later the database lost" },
-  files: { organ: "process", isArbitrary: true, does: "its published files corrupted on disk" },
-  lost: { organ: "process", isArbitrary: true, does: "database lost" },
-  rpcLies: { organ: "chain", isArbitrary: true, does: "bytes of the chain's answers changed" },
-} as const satisfies Record<string, { organ: Organ; isArbitrary: boolean; does: string }>;
+  kill: { component: "process", isArbitrary: false, does: "kill -9, started again" },
+  killTwo: { component: "process", isArbitrary: false, does: "kill -9 of two at once, started again" },
+  killAll: { component: "process", isArbitrary: false, does: "kill -9 of all four at once, started again" },
+  pause: { component: "process", isArbitrary: false, does: "stopped, and going on" },
+  cut: { component: "peers", isArbitrary: false, does: "partitioned from its peers" },
+  split: { component: "peers", isArbitrary: false, does: "partitioned with one other" },
+  mute: { component: "peers", isArbitrary: false, does: "heard by nobody, hears all" },
+  deaf: { component: "peers", isArbitrary: false, does: "answered by nobody" },
+  slow: { component: "peers", isArbitrary: false, does: "slow to its peers" },
+  noise: { component: "peers", isArbitrary: false, does: "bytes of its peers' answers changed" },
+  dbDrop: { component: "database", isArbitrary: false, does: "database connections reset, in transactions too" },
+  dbOut: { component: "database", isArbitrary: false, does: "database refuses connections" },
+  dbSilent: { component: "database", isArbitrary: false, does: "database connections half open" },
+  rpcOut: { component: "chain", isArbitrary: false, does: "chain refuses connections" },
+  rpcSilent: { component: "chain", isArbitrary: false, does: "chain connections half open" },
+  rpcOutAll: { component: "chain", isArbitrary: false, does: "chain refuses everybody" },
+  reorg: { component: "blocks", isArbitrary: false, does: "newest blocks replaced, their transactions gone" },
+  reorgReplay: {
+    component: "blocks",
+    isArbitrary: false,
+    does: "newest blocks replaced, their transactions filed anew",
+  },
+  skew: { component: "process", isArbitrary: true, does: "clock off by hours" },
+  liar: { component: "process", isArbitrary: true, does: "replaced by a liar with its key" },
+  rows: { component: "process", isArbitrary: true, does: "rows of its database altered; later the database lost" },
+  files: { component: "process", isArbitrary: true, does: "its published files corrupted on disk" },
+  lost: { component: "process", isArbitrary: true, does: "database lost" },
+  rpcLies: { component: "chain", isArbitrary: true, does: "bytes of the chain's answers changed" },
+} as const satisfies Record<string, { component: Component; isArbitrary: boolean; does: string }>;
 
-type Organ = "process" | "peers" | "database" | "chain" | "blocks";
+type Component = "process" | "peers" | "database" | "chain" | "blocks";
 export type FaultKind = keyof typeof FAULTS;
 export const FAULT_KINDS = Object.keys(FAULTS) as FaultKind[];
 
@@ -67,9 +71,9 @@ export function planFaults({ seed, kinds, epochCount, beatsPerEpoch }: PlanOptio
   const planned: PlannedFault[] = [];
   const isFree = (kind: FaultKind, victims: readonly number[], atBeat: number, beatCount: number) =>
     planned.every((other) => {
-      if (FAULTS[other.kind].organ !== FAULTS[kind].organ) return true;
+      if (FAULTS[other.kind].component !== FAULTS[kind].component) return true;
       // Connections between peers fail one fault at a time, since each has two ends.
-      const isTouching = FAULTS[kind].organ === "peers" || victims.some((one) => other.victims.includes(one));
+      const isTouching = FAULTS[kind].component === "peers" || victims.some((one) => other.victims.includes(one));
       return !isTouching || other.atBeat + other.beatCount + 2 < atBeat || atBeat + beatCount + 2 < other.atBeat;
     });
 
@@ -119,7 +123,7 @@ function sizeOf(kind: FaultKind, dice: Dice): number {
 }
 
 /** A planned fault in words. */
-export function textOf({ kind, victims, beatCount, size }: PlannedFault): string {
+export function faultText({ kind, victims, beatCount, size }: PlannedFault): string {
   const who = victims.length === 4 ? "all" : `oracle ${victims.join(" and ")}`;
   if (victims.length === 0) return `${kind} of ${size} blocks, within ${beatCount}`;
   const amount = kind === "skew" ? ` (${size / HOUR_SEC} h)` : "";

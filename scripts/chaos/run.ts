@@ -9,13 +9,13 @@ import { contractsAt } from "../../server/protocol/contracts.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { diceOf } from "./dice.ts";
-import { inflict, type Scene } from "./faults.ts";
+import { inflict, type FaultContext } from "./faults.ts";
 import { startFeeder, type Feeder } from "./feeder.ts";
 import { simulateFleet, type SimLot } from "./fleet.ts";
 import { layGround, type Ground } from "./ground.ts";
 import { seatOracles, type Oracles } from "./oracles.ts";
 import { startPace, type Pace } from "./pace.ts";
-import { FAULTS, planFaults, textOf, type FaultKind, type PlannedFault } from "./plan.ts";
+import { FAULTS, planFaults, faultText, type FaultKind, type PlannedFault } from "./plan.ts";
 import { writeEpoch, type Made } from "./readings.ts";
 import { watchSignatures, type Signatures } from "./signatures.ts";
 
@@ -45,12 +45,12 @@ export interface Aftermath {
   readonly made: ReadonlyMap<Hex, Made>;
   readonly firstEpoch: bigint;
   readonly epochCount: number;
-  readonly spells: readonly Spell[];
+  readonly faultPeriods: readonly FaultPeriod[];
   readonly isSettled: boolean;
 }
 
 /** A fault as it happened: when it began, and when its victim had recovered. */
-export interface Spell {
+export interface FaultPeriod {
   readonly fault: PlannedFault;
   readonly fromAt: number;
   untilAt: number;
@@ -155,13 +155,13 @@ interface Game {
   startEpoch: bigint;
 }
 
-async function play(game: Game, scene: Scene): Promise<Pick<Aftermath, "made" | "spells" | "isSettled">> {
+async function play(game: Game, scene: FaultContext): Promise<Pick<Aftermath, "made" | "spells" | "isSettled">> {
   const { options, plan, fleet, domain, feeder, ground, provider, startEpoch } = game;
   const { pace, oracles, say } = scene;
   const { telemetry } = contractsAt(ground.deployment.addresses, provider);
   const made = new Map<Hex, Made>();
-  const spells: Spell[] = [];
-  const healing: { atBeat: number; spell: Spell; heal: () => Promise<void> | void }[] = [];
+  const faultPeriods: FaultPeriod[] = [];
+  const healing: { atBeat: number; period: FaultPeriod; heal: () => Promise<void> | void }[] = [];
   const pending = [...plan];
   const endEpoch = startEpoch + BigInt(options.epochCount);
   let nextEpoch = startEpoch;
@@ -182,14 +182,16 @@ async function play(game: Game, scene: Scene): Promise<Pick<Aftermath, "made" | 
       if (one.atBeat > beat) continue;
       healing.splice(healing.indexOf(one), 1);
       await one.heal();
-      one.spell.untilAt = pace.nowAt();
+      one.period.untilAt = pace.nowAt();
     }
     while (pending[0] !== undefined && pending[0].atBeat <= beat) {
       const fault = pending.shift()!;
-      say(`block ${String(beat).padStart(4)} · epoch ${nextEpoch - 1n} · ${textOf(fault)}: ${FAULTS[fault.kind].does}`);
-      const spell: Spell = { fault, fromAt: pace.nowAt(), untilAt: Infinity };
-      spells.push(spell);
-      healing.push({ atBeat: beat + fault.beatCount, spell, heal: await inflict(scene, fault) });
+      say(
+        `block ${String(beat).padStart(4)} · epoch ${nextEpoch - 1n} · ${faultText(fault)}: ${FAULTS[fault.kind].does}`,
+      );
+      const period: FaultPeriod = { fault, fromAt: pace.nowAt(), untilAt: Infinity };
+      faultPeriods.push(period);
+      healing.push({ atBeat: beat + fault.beatCount, period, heal: await inflict(scene, fault) });
     }
     head = await headOnChain();
     pace.hold(Number(epochEndAt(head + BigInt(MAX_LAG) + 1n)) - 1);
@@ -201,7 +203,7 @@ async function play(game: Game, scene: Scene): Promise<Pick<Aftermath, "made" | 
     if (head !== before || pending.length + healing.length !== faultCount) movedMs = Date.now();
     if (Date.now() - movedMs > STALL_MS) {
       say(`the run does not continue: epoch ${head} is on the chain, but readings were sent up to ${nextEpoch - 1n}`);
-      return { made, spells, isSettled: false };
+      return { made, faultPeriods, isSettled: false };
     }
     await sleep(BLOCK_MS / 4);
   }
@@ -221,9 +223,9 @@ async function play(game: Game, scene: Scene): Promise<Pick<Aftermath, "made" | 
     if (head !== before) untilMs = Date.now() + SETTLE_MS;
     const heads = await Promise.all(oracles.urls.map(headOf));
     const isSettled = head >= endEpoch - 1n && heads.every((one) => one === head) && feeder.openCount() === 0;
-    if (isSettled) return { made, spells, isSettled };
+    if (isSettled) return { made, faultPeriods, isSettled };
   }
-  return { made, spells, isSettled: false };
+  return { made, faultPeriods, isSettled: false };
 }
 
 /** The newest epoch that an oracle knows to be on-chain. */

@@ -104,14 +104,14 @@ export function testsOf(copy: string): TestFile[] {
     return graph;
   };
   const known = new Map<string, string>();
-  const textOf = (path: string) => {
+  const fileContent = (path: string) => {
     if (!known.has(path)) known.set(path, readFileSync(join(copy, path), "utf8"));
     return known.get(path)!;
   };
   return globSync("test/{contracts,findings}/**/*.ts", { cwd: copy })
     .sort()
-    .filter((file) => /\bdescribe\(/.test(textOf(file)))
-    .map((file) => ({ file, texts: [...graphOf(file)].map(textOf) }))
+    .filter((file) => /\bdescribe\(/.test(fileContent(file)))
+    .map((file) => ({ file, texts: [...graphOf(file)].map(fileContent) }))
     .filter(({ texts }) => texts.some((text) => isNamed.test(text)))
     .filter(({ texts }) => texts.some((text) => text.includes("network.create(")));
 }

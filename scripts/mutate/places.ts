@@ -30,7 +30,7 @@ export function findFaults(
   let subject = "";
   let ask = "mutated";
 
-  const textOf = (node: { src: string }) => text.slice(startOf(node), endOf(node));
+  const sourceOf = (node: { src: string }) => text.slice(startOf(node), endOf(node));
   const lineOf = (at: number) => text.slice(0, at).split("\n").length;
 
   type Write = (inner: string, isOn: string) => string;
@@ -45,7 +45,7 @@ export function findFaults(
   const placeOf = (node: { src: string }) => ({ start: startOf(node), end: endOf(node) });
   /** Replaces an expression by another one while the fault is on. */
   function replace(kind: Kind, node: Node, becomes: string): void {
-    plant(kind, placeOf(node), textOf(node), becomes, (inner, isOn) => `(${isOn} ? ${becomes} : ${inner})`);
+    plant(kind, placeOf(node), sourceOf(node), becomes, (inner, isOn) => `(${isOn} ? ${becomes} : ${inner})`);
   }
   /** The text of a node with one part changed. */
   function withPart(node: Node, part: { src: string }, changed: string): string {
@@ -73,7 +73,7 @@ export function findFaults(
     const call = expression.nodeType === "FunctionCall" ? nameOf(expression.expression) : "";
     if (call === "require" || call === "assert") {
       const condition = expression.arguments![0]!;
-      const was = `require(${textOf(condition)})`;
+      const was = `require(${sourceOf(condition)})`;
       plant("require", placeOf(condition), was, "", (inner, isOn) => `((${inner}) || ${isOn})`);
       visitCondition(condition, "&&");
       return;
@@ -81,7 +81,7 @@ export function findFaults(
     // A reference to storage must be set on every path, so its assignment is never removed, not even in a tuple.
     if (!/ storage pointer\b/.test(typeOf(expression.leftHandSide ?? expression))) remove(node);
     if (expression.nodeType === "Assignment" && (expression.operator === "+=" || expression.operator === "-=")) {
-      const [left, right] = [textOf(expression.leftHandSide!), textOf(expression.rightHandSide!)];
+      const [left, right] = [sourceOf(expression.leftHandSide!), sourceOf(expression.rightHandSide!)];
       instead("sign", node, `${left} ${expression.operator === "+=" ? "-=" : "+="} ${right}`);
     }
     if (expression.nodeType === "FunctionCall" && typeOf(expression) === "tuple()") visitCall(expression, node);
@@ -93,7 +93,7 @@ export function findFaults(
     const only =
       trueBody.nodeType === "Block" && trueBody.statements?.length === 1 ? trueBody.statements[0]! : trueBody;
     if (only.nodeType === "RevertStatement" && !falseBody) {
-      const was = `if (${textOf(condition)}) ${textOf(only)}`;
+      const was = `if (${sourceOf(condition)}) ${sourceOf(only)}`;
       plant("require", placeOf(condition), was, "", (inner, isOn) => `((${inner}) && !${isOn})`);
       visitCondition(condition, "||");
       return;
@@ -123,17 +123,17 @@ export function findFaults(
     } else if (operator in NEGATED) visitComparison(node, refusing === undefined);
     else {
       const write: Write = (inner, isOn) => `((${inner}) != ${isOn})`;
-      if (refusing === undefined) plant("comparison", placeOf(node), textOf(node), `!(${textOf(node)})`, write);
+      if (refusing === undefined) plant("comparison", placeOf(node), sourceOf(node), `!(${sourceOf(node)})`, write);
       visit(node);
     }
   }
 
   function visitComparison(node: Node, canNegate: boolean, hasBoundary = true): void {
     const [left, right, operator] = [node.leftExpression!, node.rightExpression!, node.operator!];
-    const [a, b] = [textOf(left), textOf(right)];
+    const [a, b] = [sourceOf(left), sourceOf(right)];
     const boundary = BOUNDARY[operator];
     if (boundary !== undefined && hasBoundary) {
-      const [was, becomes] = [textOf(node), `${a} ${boundary} ${b}`];
+      const [was, becomes] = [sourceOf(node), `${a} ${boundary} ${b}`];
       // The fault makes a difference only if both sides are equal. It is asked for only then, so tests that never get
       // there need not run.
       const write: Write = (inner, isOn) =>
@@ -146,7 +146,7 @@ export function findFaults(
     }
     if (canNegate) {
       const write: Write = (inner, isOn) => `((${inner}) != ${isOn})`;
-      plant("comparison", placeOf(node), textOf(node), `${a} ${NEGATED[operator]!} ${b}`, write);
+      plant("comparison", placeOf(node), sourceOf(node), `${a} ${NEGATED[operator]!} ${b}`, write);
     }
     // `x < 9` is the same as `x <= 8`, the boundary fault of `x < 8`. With <= and > the next number is a fault of its
     // own.
@@ -159,16 +159,16 @@ export function findFaults(
 
   function visitArithmetic(node: Node): void {
     const [left, right, operator] = [node.leftExpression!, node.rightExpression!, node.operator!];
-    const [a, b] = [textOf(left), textOf(right)];
+    const [a, b] = [sourceOf(left), sourceOf(right)];
     if (operator === "+" || operator === "-") replace("sign", node, `${a} ${operator === "+" ? "-" : "+"} ${b}`);
     if (operator === "/" && isNumber(node) && isPure(node)) {
       const [one, none] = typeOf(node).startsWith("int") ? ["int8(1)", "int8(0)"] : ["1", "0"];
       const write: Write = (inner, isOn) => `(${inner} + ((${a}) % (${b}) != 0 && ${isOn} ? ${one} : ${none}))`;
-      plant("rounding", placeOf(node), textOf(node), `${a} / ${b}, rounded up`, write);
+      plant("rounding", placeOf(node), sourceOf(node), `${a} / ${b}, rounded up`, write);
     }
     if (operator === "/" || operator === "%") replace("operand", node, `${b} ${operator} ${a}`);
     for (const part of [left, right]) {
-      if (isConstant(part)) replace("constant", node, withPart(node, part, `(${textOf(part)} + 1)`));
+      if (isConstant(part)) replace("constant", node, withPart(node, part, `(${sourceOf(part)} + 1)`));
       else visit(part);
     }
   }
@@ -181,26 +181,26 @@ export function findFaults(
       statement ? instead(kind, statement, becomes) : replace(kind, node, becomes);
     if (node.kind === "functionCall") {
       if (name === "min" || name === "max")
-        change("minmax", withPart(node, callee, textOf(callee).replace(/\w+$/, TURNED[name]!)));
+        change("minmax", withPart(node, callee, sourceOf(callee).replace(/\w+$/, TURNED[name]!)));
       turnRounding(node, callee, name, change);
       const last = parts.findLastIndex((part, i) => i > 0 && areAlike(parts[i - 1]!, part));
       const isOwn = project.functions.has(callee.referencedDeclaration ?? -1);
       if (last > 0 && isOwn && !COMMUTATIVE.test(name) && !node.names?.length) {
         const [a, b] = [parts[last - 1]!, parts[last]!];
-        change("operand", withPart(node, { src: span(a, b) }, `${textOf(b)}, ${textOf(a)}`));
+        change("operand", withPart(node, { src: span(a, b) }, `${sourceOf(b)}, ${sourceOf(a)}`));
       }
     }
     if (callee.nodeType !== "Identifier") childrenOf(callee).forEach(visit);
     for (const part of parts) {
       if (node.kind !== "typeConversion" || !isConstant(part)) visit(part);
       // Only in conversions to numbers: an address or bytes need a constant of the right size.
-      else if (isNumber(node)) replace("constant", node, withPart(node, part, `(${textOf(part)} + 1)`));
+      else if (isNumber(node)) replace("constant", node, withPart(node, part, `(${sourceOf(part)} + 1)`));
     }
   }
 
   const span = (a: Node, b: Node) => `${startOf(a)}:${endOf(b) - startOf(a)}`;
   function areAlike(a: Node, b: Node): boolean {
-    return !isConstant(a) && !isConstant(b) && typeOf(a) === typeOf(b) && textOf(a) !== textOf(b);
+    return !isConstant(a) && !isConstant(b) && typeOf(a) === typeOf(b) && sourceOf(a) !== sourceOf(b);
   }
 
   /**
@@ -211,11 +211,11 @@ export function findFaults(
     const [, stem, direction] = /^(\w+)(Down|Up)$/.exec(name) ?? [];
     if (stem === undefined || direction === undefined) return;
     const other = stem + TURNED[direction]!;
-    const [x, y, z] = (node.arguments ?? []).map(textOf);
+    const [x, y, z] = (node.arguments ?? []).map(sourceOf);
     if (stem === "mulDiv" && isPure(node)) {
       const sign = direction === "Down" ? "+" : "-";
       const write: Write = (inner, isOn) => `(${inner} ${sign} (mulmod(${x}, ${y}, ${z}) != 0 && ${isOn} ? 1 : 0))`;
-      plant("rounding", placeOf(node), textOf(node), withPart(node, callee, other), write);
+      plant("rounding", placeOf(node), sourceOf(node), withPart(node, callee, other), write);
       return;
     }
     const own = project.functions.get(callee.referencedDeclaration ?? -1);
@@ -226,7 +226,7 @@ export function findFaults(
       called = `turned_${other}`;
       imports.add(`import {${other} as ${called}} from "${relativePath(file, turned.file)}";`);
     }
-    change("rounding", withPart(node, callee, textOf(callee).replace(/\w+$/, called)));
+    change("rounding", withPart(node, callee, sourceOf(callee).replace(/\w+$/, called)));
   }
 
   function visitConstant(node: Node): void {
@@ -244,9 +244,9 @@ export function findFaults(
 
   function visitConditional(node: Node): void {
     const { condition, trueExpression, falseExpression } = node as Required<Node>;
-    const sides = [condition.leftExpression, condition.rightExpression].map((side) => side && textOf(side)).sort();
+    const sides = [condition.leftExpression, condition.rightExpression].map((side) => side && sourceOf(side)).sort();
     // With `<=` instead of `<`, `a < b ? a : b` gives the same value, so its boundary is no fault.
-    const isChoice = [trueExpression, falseExpression].map(textOf).sort().join("\n") === sides.join("\n");
+    const isChoice = [trueExpression, falseExpression].map(sourceOf).sort().join("\n") === sides.join("\n");
     if (isChoice) visitComparison(condition, true, false);
     else visitCondition(condition);
     visit(trueExpression);
@@ -280,7 +280,7 @@ export function findFaults(
     Literal(node) {
       if (node.kind !== "bool") return;
       const write: Write = (inner, isOn) => `(${inner} != ${isOn})`;
-      plant("constant", placeOf(node), textOf(node), node.value === "true" ? "false" : "true", write);
+      plant("constant", placeOf(node), sourceOf(node), node.value === "true" ? "false" : "true", write);
     },
     Identifier: visitConstant,
     MemberAccess(node) {
@@ -289,7 +289,7 @@ export function findFaults(
     },
   };
   function visit(node: Node): void {
-    if (isConstant(node)) replace("constant", node, `(${textOf(node)} + 1)`);
+    if (isConstant(node)) replace("constant", node, `(${sourceOf(node)} + 1)`);
     else (visits[node.nodeType] ?? visitParts)(node);
   }
 

@@ -7,12 +7,12 @@ import { diceOf } from "../chaos/dice.ts";
 import { readingOf, remember, signed } from "../chaos/fleet.ts";
 import type { Opened } from "./opening.ts";
 import { compressedPlan } from "./provider.ts";
-import type { Gear, Services } from "./services.ts";
+import type { Timing, Services } from "./services.ts";
 
 // Compressed time: each hour is one block. The oracles take the chain's clock and wait an hour for readings. So the host
 // delivers one hour while they decide the one before, and their report's transaction causes the next block.
 
-export const COMPRESSED: Gear = {
+export const COMPRESSED: Timing = {
   plan: compressedPlan,
   oracleEnv: {
     RACKBOND_CLOCK: "chain",

@@ -16,7 +16,7 @@ export interface Services {
 }
 
 /** What differs between compressed time and real time. */
-export interface Gear {
+export interface Timing {
   readonly plan: () => Plan;
   readonly oracleEnv: NodeJS.ProcessEnv;
   readonly apiEnv?: NodeJS.ProcessEnv;
@@ -26,7 +26,7 @@ export interface Gear {
 const STOP_MS = 20_000;
 
 /** Starts the services, and gives the oracles the lot's identities. Their logs are in the stage's folder. */
-export async function startServices(stage: Stage, gear: Gear, closing: Closing): Promise<Services> {
+export async function startServices(stage: Stage, timing: Timing, closing: Closing): Promise<Services> {
   const { cast, folder, postgres, keyOf } = stage;
   const ports = new Set<number>();
   while (ports.size <= API_DATABASE) ports.add(await seatPort());
@@ -42,19 +42,23 @@ export async function startServices(stage: Stage, gear: Gear, closing: Closing):
       args: ["oracle"],
       env: {
         ...placeOf(index),
-        ...gear.oracleEnv,
+        ...timing.oracleEnv,
         RACKBOND_PEERS: oracleUrls.join(","),
         RACKBOND_REPORT_KEY: keyOf(reportKey),
         RACKBOND_GAS_KEY: keyOf(stage.gasKeys[index]!),
         RACKBOND_INGEST_THREADS: "0",
       },
     })),
-    { name: "keeper", args: ["keeper", ...(gear.keeperArgs ?? [])], env: { RACKBOND_GAS_KEY: keyOf(cast.keeper) } },
-    { name: "api", args: ["api"], env: { ...placeOf(API_DATABASE), ...gear.apiEnv, RACKBOND_FILES: "oracle0/files" } },
+    { name: "keeper", args: ["keeper", ...(timing.keeperArgs ?? [])], env: { RACKBOND_GAS_KEY: keyOf(cast.keeper) } },
+    {
+      name: "api",
+      args: ["api"],
+      env: { ...placeOf(API_DATABASE), ...timing.apiEnv, RACKBOND_FILES: "oracle0/files" },
+    },
   ];
   const accounts = new Map<string, Provider>();
   for (const { name } of programs) {
-    const account = await startProvider(stage.network, gear.plan());
+    const account = await startProvider(stage.network, timing.plan());
     closing.add(() => account.close());
     accounts.set(name, account);
   }

@@ -42,7 +42,7 @@ export function watchBoards(
   };
 
   /** Returns why the board is not measured; undefined if it is, or was a short time ago. */
-  const look = (board: Watched, sample: GpuSample | undefined, atMs: number): string | undefined => {
+  const inspect = (board: Watched, sample: GpuSample | undefined, atMs: number): string | undefined => {
     if (sample !== undefined && isMeasured(board, sample)) {
       board.measuredMs = atMs;
       board.observedMJ = sample.energyMJ ?? board.observedMJ;
@@ -88,7 +88,7 @@ export function watchBoards(
           isLost: false,
         };
         boards.set(name, board);
-        const why = look(board, known.get(name), atMs);
+        const why = inspect(board, known.get(name), atMs);
         if (why !== undefined && !board.isLost) {
           const line = `${why} since ${new Date(board.measuredMs).toISOString()}`;
           lost.set(line, [...(lost.get(line) ?? []), name]);

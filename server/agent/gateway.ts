@@ -141,7 +141,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
     closing.add(() => receiver.close());
 
     const closeDue = async () => {
-      late.tell(clock.nowMs());
+      late.flush(clock.nowMs());
       const due = hours.due(clock.nowMs());
       if (due.size === 0) return;
       const readings = await agent.closeHosts(due);
@@ -173,18 +173,18 @@ const LATE_LOG_MS = 25_000;
 
 /** Logs for which hours of which hosts samples came too late: each hour of a host once, several of them in one line. */
 function startLateLog(log: (line: string) => void) {
-  const told = new Set<string>();
+  const logged = new Set<string>();
   let waiting = new Map<bigint, string[]>();
   let nextMs = 0;
   return {
     add(hostname: string, epoch: bigint) {
       const name = `${epoch} ${hostname}`;
-      if (told.has(name)) return;
-      if (told.size >= MAX_LATE_HOURS) told.clear();
-      told.add(name);
+      if (logged.has(name)) return;
+      if (logged.size >= MAX_LATE_HOURS) logged.clear();
+      logged.add(name);
       waiting.set(epoch, [...(waiting.get(epoch) ?? []), hostname]);
     },
-    tell(nowMs: number) {
+    flush(nowMs: number) {
       if (waiting.size === 0 || nowMs < nextMs) return;
       nextMs = nowMs + LATE_LOG_MS;
       const hours = [...waiting]

@@ -133,7 +133,7 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
     return undefined;
   };
 
-  const tellUnknown = (hostname: string) => {
+  const logUnknown = (hostname: string) => {
     if (unknownHosts.has(hostname) || unknownHosts.size >= MAX_UNKNOWN_HOSTS) return;
     unknownHosts.add(hostname);
     const whose = hostname === "" ? "without a label for the host" : `of the unknown host ${JSON.stringify(hostname)}`;
@@ -165,7 +165,7 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
       for (const name of Object.keys(written.counts) as (keyof WriteCounts)[]) counts[name] += written.counts[name];
       counts.taken -= refusedCount;
       counts.refusedSamples += refusedCount;
-      written.unknownHosts.forEach(tellUnknown);
+      written.unknownHosts.forEach(logUnknown);
 
       // Samples that the gateway does not need are accepted. A 2.0 sender would otherwise take a message without any GPU
       // metric for a failure.
@@ -181,10 +181,10 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
         [invalid, "of series that are not valid"],
         [refusedCount, `refused: ${refused[0]?.refusal.message ?? ""}`],
       ] as const;
-      const told = reasons.flatMap(([count, reason]) => (count > 0 ? [`${count} ${reason}`] : []));
-      if (told.length === 0) return reply.code(204).send();
+      const rejections = reasons.flatMap(([count, reason]) => (count > 0 ? [`${count} ${reason}`] : []));
+      if (rejections.length === 0) return reply.code(204).send();
       counts.partialWrites++;
-      return reply.code(400).send(`all other samples are stored; not accepted: ${told.join("; ")}\n`);
+      return reply.code(400).send(`all other samples are stored; not accepted: ${rejections.join("; ")}\n`);
     }),
   );
 

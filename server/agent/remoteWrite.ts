@@ -112,7 +112,7 @@ export function readWrite(
         else if (atMilliSec <= 0n) counts.badTime++;
         else if (!isOpen(hostname, atMilliSec)) counts.late++;
         else {
-          const text = lineOf({ name: metric, labels, value: textOf(value), line: 0 });
+          const text = lineOf({ name: metric, labels, value: sampleValueText(value), line: 0 });
           if (text.length > MAX_LINE_CHARS || charCount + text.length > MAX_TEXT_CHARS) {
             counts.invalid++;
             continue;
@@ -315,7 +315,7 @@ function lineListOf(lines: Map<string, Map<bigint, string[]>>, hostname: string,
 }
 
 /** A sample's value in the text format with all its digits. Large whole numbers are not shortened. */
-function textOf(value: number): string {
+function sampleValueText(value: number): string {
   if (Number.isNaN(value)) return "NaN";
   if (!Number.isFinite(value)) return value > 0 ? "+Inf" : "-Inf";
   return Number.isInteger(value) ? String(BigInt(value)) : String(value);

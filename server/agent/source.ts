@@ -71,8 +71,11 @@ async function runNvidiaSmi(program: string, timeoutMs: number): Promise<string>
         `${program} is not installed; install NVIDIA's driver, or name its full path`,
       );
     // The program writes its errors to standard output.
-    const said = ((error as { stdout?: string }).stdout ?? "").trim();
-    throw new Failure("Scrape_NoAnswer", `${program} failed: ${said === "" ? messageOf(error) : said.split("\n")[0]}`);
+    const output = ((error as { stdout?: string }).stdout ?? "").trim();
+    throw new Failure(
+      "Scrape_NoAnswer",
+      `${program} failed: ${output === "" ? messageOf(error) : output.split("\n")[0]}`,
+    );
   }
 }
 

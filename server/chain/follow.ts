@@ -22,7 +22,7 @@ import {
   type EventRow,
 } from "./events.ts";
 import type { EventArgs } from "./eventFields.ts";
-import { mayHaveLogs, newCountOf, tellsOfLogs, type RpcHeader, type RpcLog } from "./logs.ts";
+import { mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
 import type { Store } from "../store/store.ts";
 
@@ -205,7 +205,7 @@ export function startFollower(options: FollowOptions): Follower {
         if (codeOf(error) !== "Chain_NodeLate") throw error;
         return undefined;
       }
-      if (events.length === 0 && tellsOfLogs(next.rpc)) return undefined; // read again as a range, with more checks
+      if (events.length === 0 && bloomShowsLogs(next.rpc)) return undefined; // read again as a range, with more checks
     }
     if (events.some(({ blockHash }) => blockHash !== hash)) return undefined;
     await keep(head, [next], events);

@@ -5,7 +5,7 @@ import { toQuantity } from "ethers";
 import { Failure, codeOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { atMost } from "./atMost.ts";
-import { isTelling, isWanted, mayHold, type LogFilter } from "./logsBloom.ts";
+import { isInformative, isWanted, mayHold, type LogFilter } from "./logsBloom.ts";
 import { openRangeSize } from "./rangeSize.ts";
 import { isLateNode, proposedEnd, type RpcError } from "./rpcError.ts";
 
@@ -231,7 +231,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
       const { result, error } = answers[0]!;
       if (error !== undefined) throw refusal(error);
       const logs = result as RpcLog[];
-      const isDoubtful = logs.length === 0 && header !== undefined && tellsOfLogs(header);
+      const isDoubtful = logs.length === 0 && header !== undefined && bloomShowsLogs(header);
       return isDoubtful ? await fromReceipts(filter, blockHash) : logs;
     });
 
@@ -290,8 +290,8 @@ export function mayHaveLogs({ logsBloom, transactions }: RpcHeader, filter: LogF
  * Whether a block most probably has logs that it may have. Older versions of Besu and Reth return none for a block that
  * they do not have.
  */
-export function tellsOfLogs({ logsBloom }: RpcHeader): boolean {
-  return logsBloom !== undefined && isTelling(logsBloom as Hex);
+export function bloomShowsLogs({ logsBloom }: RpcHeader): boolean {
+  return logsBloom !== undefined && isInformative(logsBloom as Hex);
 }
 
 /** Whether each block follows the one before it. If not, the chain changed between two answers. */

@@ -31,7 +31,7 @@ export function mayHold(logsBloom: Hex, { address, topics = [] }: LogFilter): bo
 }
 
 /** Whether so few bits are set that a hit is hardly chance. */
-export function isTelling(logsBloom: Hex): boolean {
+export function isInformative(logsBloom: Hex): boolean {
   let count = 0;
   for (let byte of bytesOf(logsBloom)) for (; byte > 0; byte &= byte - 1) count += 1;
   return count > 0 && count <= TELLING_BITS;

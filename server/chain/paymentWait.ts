@@ -8,7 +8,7 @@ import { causeOf, type DateCause, type RentCause, type Wait } from "../protocol/
 // the cause.
 
 /** Facts that are in events but that no contract returns. */
-export interface Told {
+export interface EventFacts {
   /** A lot's leases, the newest first. */
   leaseIdsOf(lotId: bigint): Promise<readonly bigint[]>;
   /** When the report of an epoch was filed. */
@@ -63,16 +63,16 @@ export async function rentWaitOf(
   contracts: Contracts,
   { facility, dueAt, lotId, untilAt }: AwaitedLot & { readonly facility: string; readonly dueAt: bigint },
   nowAt: bigint,
-  told: Told,
+  eventFacts: EventFacts,
 ): Promise<Pick<Wait, "rent" | "subject"> & { readonly cause: RentCause }> {
   const { leases } = contracts;
   const dayAt = dueAt - (dueAt % DAY_SEC);
   const hasEnded = async (leaseId: bigint, period: bigint) => (await leases.periodAt(leaseId, period)).untilAt <= dayAt;
-  for (const leaseId of await told.leaseIdsOf(lotId)) {
+  for (const leaseId of await eventFacts.leaseIdsOf(lotId)) {
     const { settledCount, endCount, payee } = (await leases.lease(leaseId)).status;
     if (settledCount < endCount && (await hasEnded(leaseId, settledCount))) {
       if (payee !== facility) continue;
-      const cause = await settlingCause(contracts, { leaseId, periodIndex: settledCount }, nowAt, told);
+      const cause = await settlingCause(contracts, { leaseId, periodIndex: settledCount }, nowAt, eventFacts);
       return { rent: { leaseId, periodIndex: settledCount }, cause };
     }
     let periodIndex = settledCount - 1n;
@@ -91,14 +91,15 @@ async function settlingCause(
   { leases, telemetry }: Contracts,
   { leaseId, periodIndex }: NonNullable<Wait["rent"]>,
   nowAt: bigint,
-  told: Told,
+  eventFacts: EventFacts,
 ): Promise<RentCause> {
   const refusal = await answerOrRefusal(leases.settle.staticCall(leaseId, periodIndex));
   if (!(refusal instanceof Refusal)) return { kind: "NotSettled" };
   if (refusal.code !== "Telemetry_NotRecorded") return causeOf(refusal);
   const epoch = BigInt(refusal.facts["epoch"]!);
   const cause =
-    (await absenceCause(telemetry, epoch)) ?? (await windowCause(telemetry, epoch, await told.filedAt(epoch), nowAt));
+    (await absenceCause(telemetry, epoch)) ??
+    (await windowCause(telemetry, epoch, await eventFacts.filedAt(epoch), nowAt));
   return cause ?? { kind: "NotSettled" };
 }
 

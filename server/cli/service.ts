@@ -7,7 +7,7 @@ import { SETTINGS } from "../base/settings.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
 import type { StoreOptions } from "../store/store.ts";
-import { textOf } from "../protocol/files/text.ts";
+import { decodeText } from "../protocol/files/text.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 
 // Shared by the processes that run until they are stopped: their settings, and closing everything in the right order.
@@ -76,7 +76,7 @@ export function deploymentOf(config: Config): Deployment {
 /** The text of a file that a setting names. */
 export function readText(file: string, env: string): string {
   try {
-    return textOf(readFileSync(file));
+    return decodeText(readFileSync(file));
   } catch (error) {
     throw new Failure("Config_Unreadable", `${env}: ${messageOf(error)}`);
   }

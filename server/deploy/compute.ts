@@ -25,11 +25,11 @@ const LIBRARIES = {
 };
 
 type Links = Parameters<typeof ComputeMarket__factory.linkBytecode>[0];
-type Beside = Pick<Addresses, "asset" | "registry" | "telemetry" | "leases" | "computeIndex" | "valuation">;
+type Dependencies = Pick<Addresses, "asset" | "registry" | "telemetry" | "leases" | "computeIndex" | "valuation">;
 
 /** Deploys the compute market with its libraries, and returns its address. */
-export async function placeCompute(builder: Builder, beside: Beside): Promise<string> {
-  const { asset, registry, telemetry, leases, computeIndex, valuation } = beside;
+export async function placeCompute(builder: Builder, dependencies: Dependencies): Promise<string> {
+  const { asset, registry, telemetry, leases, computeIndex, valuation } = dependencies;
   const nobody = new VoidSigner(ZeroAddress);
   const links = {} as Links;
   for (const [name, { bytecode }] of Object.entries(LIBRARIES)) {

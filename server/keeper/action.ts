@@ -26,10 +26,10 @@ export interface LotWait {
  * Handles one subject: a lease, facility, class or borrower. If `onFailure` is set, a contract's refusal is reported
  * there and returned, and the turn goes on with the next subject.
  */
-export type Apart = (subject: string, keep: () => Promise<void>) => Promise<unknown>;
+export type Isolate = (subject: string, keep: () => Promise<void>) => Promise<unknown>;
 
 /** Does one action and notes it. In a dry run it is only noted. */
-export type Acting = (action: KeeperAction, send: () => Promise<unknown>) => Promise<void>;
+export type Act = (action: KeeperAction, send: () => Promise<unknown>) => Promise<void>;
 
 /** The time and the functions that all parts of one keeper turn share. */
 export interface Turn {
@@ -37,8 +37,8 @@ export interface Turn {
   readonly isDryRun: boolean;
   /** What was done so far. */
   readonly actions: readonly KeeperAction[];
-  readonly act: Acting;
-  readonly apart: Apart;
+  readonly act: Act;
+  readonly isolate: Isolate;
   /** Notes something that has to wait, and why. */
   readonly defer: (wait: Wait) => void;
 }

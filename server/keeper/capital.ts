@@ -4,7 +4,7 @@ import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/con
 import type { Deployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
-import type { Acting, Turn } from "./action.ts";
+import type { Act, Turn } from "./action.ts";
 
 // The keeper's work for the vault and the markets, which anyone may do. It claims the vault's income and pays its
 // queue. It flags borrowers who owe too much, and liquidates them as far as the keeper's own money goes.
@@ -25,13 +25,13 @@ const RARE_SEC = 600n;
 export async function keepVault(
   contracts: Contracts,
   deployment: Deployment,
-  { act, apart, defer }: Turn,
+  { act, isolate, defer }: Turn,
 ): Promise<void> {
   const { vault } = contracts;
   const { vault: address } = deployment.addresses;
   for (const token of deployment.facilities.flatMap(({ classTokens }) => classTokens)) {
     const subject = `${token} for the vault`;
-    await apart(subject, async () => {
+    await isolate(subject, async () => {
       if ((await contracts.classToken(token).claimableAssets(address)) === 0n) return;
       const income = await answerOrRefusal(vault.claimIncome.staticCall(token));
       if (income instanceof Refusal) defer({ subject, cause: causeOf(income) });
@@ -39,7 +39,7 @@ export async function keepVault(
     });
   }
   const subject = "requests of the vault";
-  await apart(subject, async () => {
+  await isolate(subject, async () => {
     // Each call pays one batch. A batch that is offered again has got all the cash, or this is a dry run.
     for (let lastId = 0n; ;) {
       const filled = await answerOrRefusal(vault.fulfil.staticCall());
@@ -100,7 +100,7 @@ export function marketKeeper(contracts: Contracts, deployment: Deployment, keepe
     for (const place of places) {
       for (const borrower of borrowers.get(place.id) ?? []) {
         const subject = `${borrower} in market ${place.id}`;
-        await turn.apart(subject, async () => {
+        await turn.isolate(subject, async () => {
           const cause = await watch(contracts, place, borrower, keeper, turn);
           if (cause !== undefined) turn.defer({ subject, cause });
         });
@@ -156,7 +156,7 @@ async function liquidate(
   place: MarketPlace,
   borrower: string,
   keeper: string,
-  act: Acting,
+  act: Act,
 ): Promise<Cause | undefined> {
   const { markets } = contracts;
   const params = { ...place, lltv: BigInt(place.lltv) };

@@ -4,9 +4,9 @@ import { answerOrRefusal, explainRevert, send, sendAppraisal, type Contracts } f
 import type { Deployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, waitText, type Cause, type RentCause, type Wait } from "../protocol/waits.ts";
-import { nextPaymentOf, rentWaitOf, type Told } from "../chain/paymentWait.ts";
+import { nextPaymentOf, rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
 import { meterTimesOf } from "../chain/periodMeters.ts";
-import type { Acting, Apart, KeeperAction, KeeperResult, LotWait, Turn } from "./action.ts";
+import type { Act, Isolate, KeeperAction, KeeperResult, LotWait, Turn } from "./action.ts";
 import { keepVault, marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
@@ -55,7 +55,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const keepCompute = computeKeeper(contracts, deployment, { recorder, dustAssets, dayErrandCount });
   const keepPower = powerKeeper(contracts, recorder, dustAssets);
 
-  const apart: Apart = async (subject, keep) => {
+  const isolate: Isolate = async (subject, keep) => {
     try {
       await keep();
       return undefined;
@@ -97,7 +97,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       if (status.owedAssets > 0n) rents.owingLotIds.add(lotId);
       // The first period that is not settled, and the cause. After an error there is a period without a cause.
       const open: { periodIndex?: bigint; endedAt?: bigint; cause?: RentCause } = {};
-      const failure = await turn.apart(`lease ${leaseId}`, async () => {
+      const failure = await turn.isolate(`lease ${leaseId}`, async () => {
         for (let period = status.settledCount; period < status.endCount; period++) {
           const { fromAt, untilAt } = await leases.periodAt(leaseId, period);
           if (untilAt > turn.nowAt) break;
@@ -122,7 +122,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   /** Runs the payment dates of a facility that have come, and notes what the next one waits for. */
   const distribute = async (address: string, rents: Rents, incomes: Set<LotWait>, turn: Turn): Promise<void> => {
     const { nowAt, act, defer } = turn;
-    const told: Told = {
+    const eventFacts: EventFacts = {
       leaseIdsOf: (lotId) => Promise.resolve(rents.leaseIds.get(lotId) ?? []),
       filedAt: async (epoch) => (await recorder.filingOf(epoch)).submittedAt,
     };
@@ -153,7 +153,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         for (const lotId of new Set([awaited.lotId, ...rents.owingLotIds, ...earningLotIds])) {
           const untilAt = await leases.awaitedUntilAt(lotId, address, dueAt);
           if (untilAt === 0n) continue;
-          const wait = await rentWaitOf(contracts, { facility: address, dueAt, lotId, untilAt }, nowAt, told);
+          const wait = await rentWaitOf(contracts, { facility: address, dueAt, lotId, untilAt }, nowAt, eventFacts);
           // The leases name the sold days of any lot, also of one that is not the facility's.
           if (wait.rent === undefined && !(await contracts.facility(address).isPledged(lotId))) continue;
           const unsettled = wait.rent === undefined ? [...incomes].filter((income) => income.lotId === lotId) : [];
@@ -223,27 +223,27 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     async run(nowAt) {
       const actions: KeeperAction[] = [];
       const waiting = new Map<string, Wait>(); // by text: several borrowers may wait for one price
-      const act: Acting = async (action, sending) => {
+      const act: Act = async (action, sending) => {
         const isNoted = actions.some(({ verb, subject }) => verb === action.verb && subject === action.subject);
         if (isDryRun && isNoted) return; // the first one would have done it
         if (!isDryRun) await sending();
         actions.push(action);
       };
       const defer = (wait: Wait) => void waiting.set(waitText(wait), wait);
-      const turn: Turn = { nowAt, isDryRun, actions, act, apart, defer };
+      const turn: Turn = { nowAt, isDryRun, actions, act, isolate, defer };
       const rents = await settleAll(turn);
       const incomes = new Set(await keepCompute(turn));
       await keepPower(turn);
       for (const { address } of deployment.facilities) {
         const facility = contracts.facility(address);
         const asset = await facility.asset();
-        await apart(`payments of ${address}`, async () => {
+        await isolate(`payments of ${address}`, async () => {
           if ((await leases.collectableAssets(address, asset)) > 0n) {
             await act({ verb: "collect", subject: address }, () => send(facility.collect()));
           }
           await distribute(address, rents, incomes, turn);
         });
-        await apart(`value of ${address}`, async () => {
+        await isolate(`value of ${address}`, async () => {
           const cause = await appraise(address, turn);
           if (cause !== undefined) defer({ subject: `value of ${address}`, cause });
         });

@@ -5,7 +5,7 @@ import { Refusal } from "../protocol/refusal.ts";
 import { filingCall, type Filing } from "../protocol/telemetry/report.ts";
 import { EPOCH_SEC } from "../protocol/units.ts";
 import type { RentCause } from "../protocol/waits.ts";
-import type { Acting, Turn } from "./action.ts";
+import type { Act, Turn } from "./action.ts";
 
 /** Makes Final meters readable for the contracts. */
 export interface Recorder {
@@ -59,7 +59,7 @@ export function openRecorder({ registry, telemetry }: Contracts): Recorder {
   };
 
   /** Records the last meter of a retired lot that is no longer in the reports. This meter is valid permanently. */
-  const recordEnd = async (lotId: bigint, act: Acting): Promise<void> => {
+  const recordEnd = async (lotId: bigint, act: Act): Promise<void> => {
     const retiredAt = await answerOr(registry.retiredAt(lotId), 0n);
     if (retiredAt === 0n || (await telemetry.firstEpoch(lotId)) === 0n) return;
     const epoch = (retiredAt + EPOCH_SEC - 1n) / EPOCH_SEC - 1n;

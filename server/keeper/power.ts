@@ -67,7 +67,7 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
       const subject = `power commitment ${id}`;
       if (turn.nowAt >= before.untilAt) {
         open.set(id, { untilAt: turn.nowAt + REST_SEC }); // stays if the attempt fails
-        await turn.apart(subject, async () => void open.set(id, await settle(id, subject, turn)));
+        await turn.isolate(subject, async () => void open.set(id, await settle(id, subject, turn)));
         // It is forgotten only at the second look, because a re-org may undo a settlement.
         if (before.isDone === true && open.get(id)!.isDone === true) open.delete(id);
       }

@@ -21,7 +21,7 @@ export interface FacilityEvent {
 }
 
 /** One figure as the model computes it and as the chain has it. */
-export interface Beside<T extends string | bigint = bigint> {
+export interface ComparedFigure<T extends string | bigint = bigint> {
   readonly name: string;
   readonly modelled: T;
   readonly onChain: T;
@@ -32,8 +32,8 @@ export interface ReplayedStep {
   readonly step: Step;
   /** How the model came to the amount due. */
   readonly formula: Formula;
-  readonly due: Beside;
-  readonly paid: Beside;
+  readonly due: ComparedFigure;
+  readonly paid: ComparedFigure;
 }
 
 /** A payment date as the model computes it, compared with the chain. */
@@ -48,10 +48,10 @@ export interface ReplayedDate {
   /** The cash that the date could use: collections, reserve and trapped cash. */
   readonly cashAssets: bigint;
   readonly steps: readonly ReplayedStep[];
-  readonly figures: readonly Beside[];
+  readonly figures: readonly ComparedFigure[];
   /** Whether the model's list of steps is the same as the chain's. */
   readonly isSameList: boolean;
-  readonly state: Beside<string>;
+  readonly state: ComparedFigure<string>;
   readonly differenceCount: number;
 }
 
@@ -146,23 +146,28 @@ export function ledgerOf(facility: model.Facility): Record<LedgerPart, bigint> {
 
 export type LedgerPart = "escrow" | "collections" | "reserve" | "trapped" | "payees" | "holders";
 
-function textOf({ args, name: event }: FacilityEvent, name: string): string {
+function stringArgument({ args, name: event }: FacilityEvent, name: string): string {
   const value = args[name];
   if (typeof value !== "string") throw new Refusal("Replay_NoArgument", { event, name });
   return value;
 }
 
 function amountOf(event: FacilityEvent, name: string): bigint {
-  return BigInt(textOf(event, name));
+  return BigInt(stringArgument(event, name));
 }
 
 function indexOf(event: FacilityEvent, name: string): number {
-  return Number(textOf(event, name));
+  return Number(stringArgument(event, name));
 }
 
 const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
   Subscribed({ facility }, event) {
-    model.subscribe(facility, indexOf(event, "classIndex"), textOf(event, "account"), amountOf(event, "assets"));
+    model.subscribe(
+      facility,
+      indexOf(event, "classIndex"),
+      stringArgument(event, "account"),
+      amountOf(event, "assets"),
+    );
   },
   FundingStarted(play, event) {
     play.state = "Funding";
@@ -179,10 +184,10 @@ const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
     facility.escrowAssets -= assets;
   },
   Pledged({ lotCosts }, event) {
-    lotCosts.set(textOf(event, "lotId"), amountOf(event, "costAssets"));
+    lotCosts.set(stringArgument(event, "lotId"), amountOf(event, "costAssets"));
   },
   Drawn({ facility, lotCosts, sponsor }, event) {
-    const [lotId, assets] = [textOf(event, "lotId"), amountOf(event, "assets")];
+    const [lotId, assets] = [stringArgument(event, "lotId"), amountOf(event, "assets")];
     model.draw(facility, lotId, lotCosts.get(lotId) ?? 0n, assets);
     model.credit(facility, sponsor, assets);
   },
@@ -215,19 +220,19 @@ const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
   },
   LotSold({ facility }, event) {
     model.bookProceeds(facility, amountOf(event, "priceAssets"));
-    facility.lots.delete(textOf(event, "lotId"));
+    facility.lots.delete(stringArgument(event, "lotId"));
   },
   Released({ facility }, event) {
-    facility.lots.delete(textOf(event, "lotId"));
+    facility.lots.delete(stringArgument(event, "lotId"));
   },
   LotPurchased({ facility }, event) {
-    facility.lots.delete(textOf(event, "lotId"));
+    facility.lots.delete(stringArgument(event, "lotId"));
   },
   Redeemed({ facility }, event) {
     redeem(facility, BigInt(event.blockAt), amountOf(event, "priceAssets"));
   },
   Withdrawn({ facility }, event) {
-    const account = textOf(event, "account");
+    const account = stringArgument(event, "account");
     model.credit(facility, account, -amountOf(event, "assets"));
   },
   Claimed({ facility, tokens }, event) {
@@ -310,8 +315,8 @@ function setBreach(play: Play, event: FacilityEvent, openedAt: bigint): void {
   else if (trigger === "Ltv") breaches.ltvAt = openedAt;
   else if (trigger === "Coverage" || trigger === "Country") {
     const open = trigger === "Coverage" ? breaches.coverage : breaches.country;
-    if (openedAt === 0n) open.delete(textOf(event, "subjectId"));
-    else open.set(textOf(event, "subjectId"), openedAt);
+    if (openedAt === 0n) open.delete(stringArgument(event, "subjectId"));
+    else open.set(stringArgument(event, "subjectId"), openedAt);
   }
   if (trigger !== "Dscr") moveTrap(play.facility, BigInt(event.blockAt));
 }
@@ -327,7 +332,7 @@ function compare(play: Play, event: FacilityEvent): void {
   const done = run ?? payLast(facility, BigInt(event.blockAt));
   const formulas = formulasOf({ ...done, before, cashAssets: play.cashAssets, isClose });
   const steps = done.steps.map((step, at): ReplayedStep => {
-    const said = shown[at];
+    const emitted = shown[at];
     const paidAssets = done.paidAssets[at]!;
     // For a step that takes all remaining cash, the chain reports the paid amount as the due amount.
     const isAll = step.kind === "Residual" || step.kind === "Trap";
@@ -335,17 +340,19 @@ function compare(play: Play, event: FacilityEvent): void {
     return {
       step,
       formula: formulas[at]!,
-      due: { name: "dueAssets", modelled: dueAssets, onChain: said?.dueAssets ?? 0n },
-      paid: { name: "paidAssets", modelled: paidAssets, onChain: said?.paidAssets ?? 0n },
+      due: { name: "dueAssets", modelled: dueAssets, onChain: emitted?.dueAssets ?? 0n },
+      paid: { name: "paidAssets", modelled: paidAssets, onChain: emitted?.paidAssets ?? 0n },
     };
   });
   const isSameList =
     shown.length === steps.length &&
     steps.every(({ step }, at) => {
-      const said = shown[at]!;
-      return said.stepIndex === at && said.step.kind === step.kind && said.step.subjectIndex === step.subjectIndex;
+      const emitted = shown[at]!;
+      return (
+        emitted.stepIndex === at && emitted.step.kind === step.kind && emitted.step.subjectIndex === step.subjectIndex
+      );
     });
-  const figures: Beside[] = [
+  const figures: ComparedFigure[] = [
     { name: "reserveAssets", modelled: facility.reserveAssets, onChain: amountOf(event, "reserveAssets") },
     { name: "trappedAssets", modelled: facility.trappedAssets, onChain: amountOf(event, "trappedAssets") },
   ];

@@ -33,7 +33,7 @@ export interface Notice {
 /** `changed`: its severity is another now. `lasting`: a reminder. */
 export type Change = "began" | "changed" | "lasting" | "ended";
 
-export interface Told extends Omit<Notice, "page"> {
+export interface NoticeUpdate extends Omit<Notice, "page"> {
   readonly change: Change;
   readonly url: string;
 }
@@ -43,18 +43,18 @@ export interface Message {
   /** The same in every attempt to deliver it. */
   readonly id: string;
   readonly madeMs: number;
-  readonly notices: readonly Told[];
+  readonly notices: readonly NoticeUpdate[];
 }
 
 const SHOWN_COUNT = 50;
 const TITLE_LENGTH = 160;
 
-const labelOf = ({ change, severity }: Told) =>
+const labelOf = ({ change, severity }: NoticeUpdate) =>
   change === "ended" ? "over" : change === "lasting" ? "still" : severity;
 
 /** The gravest notice, and how many others there are. */
 export function titleOf({ notices }: Message): string {
-  const [first, ...others] = notices as [Told, ...Told[]];
+  const [first, ...others] = notices as [NoticeUpdate, ...NoticeUpdate[]];
   const text = first.text.length > TITLE_LENGTH ? `${first.text.slice(0, TITLE_LENGTH)}…` : first.text;
   return `Rackbond, ${labelOf(first)}: ${text}${others.length > 0 ? ` (and ${others.length} more)` : ""}`;
 }

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { replaceFile } from "../base/disk.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
-import { SEVERITIES, type Change, type Message, type Notice, type Subject, type Told } from "./notice.ts";
+import { SEVERITIES, type Change, type Message, type Notice, type Subject, type NoticeUpdate } from "./notice.ts";
 
 // Remembers what was told, and keeps each message on the disk until its recipient has taken it.
 
@@ -63,7 +63,7 @@ export function openOutbox({ file, portal, recipients, remindHours, log }: Outbo
     const byKey = Object.fromEntries([...ledgers].map(([{ key }, ledger]) => [key, ledger]));
     return replaceFile(file, JSON.stringify({ format: 1, recipients: byKey }));
   };
-  const told = ({ id, subject, severity, text, page }: Notice, change: Change): Told => ({
+  const updateOf = ({ id, subject, severity, text, page }: Notice, change: Change): NoticeUpdate => ({
     id,
     subject,
     severity,
@@ -75,19 +75,19 @@ export function openOutbox({ file, portal, recipients, remindHours, log }: Outbo
   const changesFor = ({ subjects }: Recipient, ledger: Ledger, { bySource, unasked }: Findings, nowMs: number) => {
     const before = new Map(ledger.open.map((one) => [one.id, one]));
     const open = ledger.open.filter(({ source }) => unasked.has(source));
-    const changes: Told[] = [];
+    const changes: NoticeUpdate[] = [];
     for (const [source, notices] of bySource) {
       for (const notice of notices.filter(({ subject }) => subjects.has(subject))) {
         const was = before.get(notice.id);
         const change = was === undefined ? "began" : changeOf(was, notice, nowMs - was.toldMs >= remindHours * HOUR_MS);
-        if (change !== undefined) changes.push(told(notice, change));
+        if (change !== undefined) changes.push(updateOf(notice, change));
         open.push({ ...notice, source, toldMs: change === undefined ? was!.toldMs : nowMs });
       }
     }
     for (const { id } of open) before.delete(id);
     ledger.open = open;
     const ended = [...before.values()].filter(({ subject }) => subjects.has(subject));
-    return [...changes, ...ended.map((one) => told(one, "ended"))];
+    return [...changes, ...ended.map((one) => updateOf(one, "ended"))];
   };
 
   const deliverTo = async (recipient: Recipient, ledger: Ledger, nowMs: number) => {
@@ -138,8 +138,8 @@ function changeOf(was: Notice, now: Notice, isLongAgo: boolean): Change | undefi
 }
 
 /** A message with the gravest notice first, and what is over last. */
-export function messageWith(notices: readonly Told[], madeMs: number): Message {
-  const rankOf = ({ change, severity }: Told) =>
+export function messageWith(notices: readonly NoticeUpdate[], madeMs: number): Message {
+  const rankOf = ({ change, severity }: NoticeUpdate) =>
     change === "ended" ? SEVERITIES.length : SEVERITIES.indexOf(severity);
   return { id: `msg_${randomUUID()}`, madeMs, notices: notices.toSorted((a, b) => rankOf(a) - rankOf(b)) };
 }

@@ -49,6 +49,6 @@ export const oneOf = <const T extends readonly string[]>(names: T) =>
   Type.Unsafe<T[number]>({ type: "string", enum: [...names] });
 
 /** Like `oneOf`, but for a query parameter: parameters are text that is checked by a pattern. */
-export const textOf = <const T extends readonly string[]>(names: T) =>
+export const queryChoice = <const T extends readonly string[]>(names: T) =>
   Type.Unsafe<T[number]>({ type: "string", pattern: `^(${names.join("|")})$` });
-export const Flag = textOf(["true", "false"]);
+export const Flag = queryChoice(["true", "false"]);

@@ -66,13 +66,13 @@ const KINDS: readonly Kind[] = [
   {
     name: "a deal",
     form: "JSON",
-    text: textOf("simulate/deals/crusoe-2023.json").replace('"title": "', '"title": "Zürich '),
+    text: fileContent("simulate/deals/crusoe-2023.json").replace('"title": "', '"title": "Zürich '),
     read: (path) => readDeal(path).content,
   },
   {
     name: "a scenario",
     form: "JSON",
-    text: textOf("simulate/scenarios/outage.json").replace('"about": "', '"about": "Zürich '),
+    text: fileContent("simulate/scenarios/outage.json").replace('"about": "', '"about": "Zürich '),
     read: (path) => readScenario(path).content,
   },
   {
@@ -221,6 +221,6 @@ describe("files of people, saved again", () => {
     });
 });
 
-function textOf(path: string): string {
+function fileContent(path: string): string {
   return readFileSync(join(ROOT, path), "utf8");
 }

@@ -111,7 +111,7 @@ function scaleOf(series: Series[]): uPlot.Range.Function {
     isFilled ? [Math.min(0, low), high > 0 ? high * 1.06 : 1] : uPlot.rangeNum(low, high, 0.15, true);
 }
 
-interface Look {
+interface Appearance {
   width: number;
   height: number;
   range: [number, number] | undefined;
@@ -119,7 +119,7 @@ interface Look {
   language: Language;
 }
 
-function optionsOf(series: Series[], { width, height, range, isDark, language }: Look): uPlot.Options {
+function optionsOf(series: Series[], { width, height, range, isDark, language }: Appearance): uPlot.Options {
   const colors = isDark ? DARK : LIGHT;
   const ink = isDark ? "#9ba6ad" : "#56636b";
   const grid = { stroke: isDark ? "#242d32" : "#e8edee", width: 1 };

@@ -1,5 +1,5 @@
 import { statusIn, withSynonyms, type OrderStatus } from "../../server/protocol/refusals/sentences.ts";
-import type { Telling } from "../../server/protocol/refusals/telling.ts";
+import type { FactFormatter } from "../../server/protocol/refusals/telling.ts";
 
 // The refusals that an investor can meet, in Japanese. The English ones are shared with the command line.
 
@@ -18,7 +18,7 @@ export const JAPANESE_STATUSES: Record<OrderStatus, string> = {
   Repaid: "元本返済により終了",
 };
 
-const statusText = (f: Telling) => JAPANESE_STATUSES[statusIn(f)];
+const statusText = (f: FactFormatter) => JAPANESE_STATUSES[statusIn(f)];
 
 export const JAPANESE_REFUSALS = withSynonyms({
   // Wallets and permission

@@ -26,7 +26,7 @@ import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 
-type Given = Record<keyof typeof AGENT_SETTINGS, string>;
+type AgentFlags = Record<keyof typeof AGENT_SETTINGS, string>;
 
 /** `rackbond agent`: sends one signed reading per epoch from a GPU host to every oracle. */
 export function agentCommand(): Command {
@@ -43,14 +43,14 @@ export function agentCommand(): Command {
     .command("check")
     .description("try the agent's settings, exporters, key, registry entry and oracles, and say how to mend what fails")
     .action(async () => {
-      const checks = checksOf(command.opts<Partial<Given>>());
+      const checks = checksOf(command.opts<Partial<AgentFlags>>());
       if (!(await runChecks(checks, (line) => process.stdout.write(`${line}\n`)))) process.exitCode = 1;
     });
   command
     .command("enrol")
     .description("make the host's node key if there is none, and print the host's rows for the list of devices")
     .action(async () => {
-      const given = command.opts<Given>();
+      const given = command.opts<AgentFlags>();
       if ((given.key as string | undefined) === undefined)
         throw new Failure("Config_Missing", `set --key (${AGENT_SETTINGS.key.env})`);
       const sources = sourcesOf(given);
@@ -59,7 +59,7 @@ export function agentCommand(): Command {
       await signer.close();
       process.stdout.write(await deviceRows(sources, hostnameOf(given), signer.point));
     });
-  return command.exitOverride().action(async (given: Given) => {
+  return command.exitOverride().action(async (given: AgentFlags) => {
     const [missing] = missingIn(given);
     if (missing !== undefined) command.error(`error: required option '${missing.flag}' not specified`);
     const log = (line: string) => process.stderr.write(`rackbond agent: ${line}\n`);
@@ -73,15 +73,15 @@ export function agentCommand(): Command {
   });
 }
 
-function missingIn(given: Partial<Given>): AgentSetting[] {
+function missingIn(given: Partial<AgentFlags>): AgentSetting[] {
   return Object.entries(AGENT_SETTINGS).flatMap(([name, setting]) =>
-    given[name as keyof Given] === undefined ? [setting] : [],
+    given[name as keyof AgentFlags] === undefined ? [setting] : [],
   );
 }
 
 /** What `rackbond agent check` tries, in this order. The last two need the settings and the key. */
-function checksOf(options: Partial<Given>): Check[] {
-  const given = options as Given; // what is missing is reported before anything uses it
+function checksOf(options: Partial<AgentFlags>): Check[] {
+  const given = options as AgentFlags; // what is missing is reported before anything uses it
   const settings = once(async () => {
     const missing = missingIn({ key: "", ...options }).map(({ flag, env }) => `${flag.split(" ")[0]} (${env})`);
     if (missing.length > 0) throw new Failure("Config_Missing", `set ${missing.join(", ")}`);
@@ -161,20 +161,20 @@ function once<T>(work: () => Promise<T>): () => Promise<T> {
   return () => (result ??= work());
 }
 
-async function openKey(given: Given): Promise<NodeSigner> {
+async function openKey(given: AgentFlags): Promise<NodeSigner> {
   return await openNodeSigner(given.key, keyRulesOf(given));
 }
 
-function keyRulesOf({ keyPasswordFile }: Given): KeyRules {
+function keyRulesOf({ keyPasswordFile }: AgentFlags): KeyRules {
   // A node key must always be in a file or a token.
   return { isProduction: true, ...(keyPasswordFile === "" ? {} : { passwordFile: keyPasswordFile }) };
 }
 
-function hostnameOf({ hostname }: Given): string {
+function hostnameOf({ hostname }: AgentFlags): string {
   return hostname === "" ? systemHostname() : hostname;
 }
 
-function sourcesOf(given: Given): Source[] {
+function sourcesOf(given: AgentFlags): Source[] {
   const timeoutMs = whole(given, "timeoutMs", 100, 60_000);
   const access = accessOf(given);
   return addresses(given, "exporter").map((place) => openSource(place, timeoutMs, access));
@@ -182,7 +182,7 @@ function sourcesOf(given: Given): Source[] {
 
 type PlainSettings = Omit<AgentSettings, "sign">;
 
-async function settingsOf(given: Given, log: (line: string) => void): Promise<PlainSettings> {
+async function settingsOf(given: AgentFlags, log: (line: string) => void): Promise<PlainSettings> {
   const lotId = whole(given, "lotId", 0, Number.MAX_SAFE_INTEGER);
   if (!isAddress(given.telemetry)) throw invalid("telemetry", "the address of a contract");
   const nodeId = await nodeIdOf(given);
@@ -214,7 +214,7 @@ async function settingsOf(given: Given, log: (line: string) => void): Promise<Pl
   };
 }
 
-async function nodeIdOf(given: Given): Promise<bigint> {
+async function nodeIdOf(given: AgentFlags): Promise<bigint> {
   if (given.nodeId === "auto") return await findNodeId(sourcesOf(given), await boardsIn(given.devices));
   if (!isWhole(given.nodeId, 0, Number.MAX_SAFE_INTEGER)) throw invalid("nodeId", "the number of a node, or auto");
   return BigInt(given.nodeId);
@@ -246,7 +246,7 @@ export async function devicesOf(
   };
 }
 
-function wallOf({ wallUrl: url, wallMetric: metric, wallCommand: command }: Given): WallMeter | undefined {
+function wallOf({ wallUrl: url, wallMetric: metric, wallCommand: command }: AgentFlags): WallMeter | undefined {
   if (command !== "" && url !== "") throw invalid("wallCommand", "used without the address of another wall meter");
   if (command !== "") return { command };
   if ((url === "") !== (metric === ""))
@@ -256,12 +256,12 @@ function wallOf({ wallUrl: url, wallMetric: metric, wallCommand: command }: Give
   return { url, metric };
 }
 
-function evidenceOf(given: Given): AgentSettings["evidence"] {
+function evidenceOf(given: AgentFlags): AgentSettings["evidence"] {
   const everySec = 3600 * whole(given, "evidenceHours", 1, 720);
   return given.evidenceCommand === "" ? undefined : { command: given.evidenceCommand, everySec };
 }
 
-function accessOf(given: Given): ExporterAccess {
+function accessOf(given: AgentFlags): ExporterAccess {
   const { exporterUser: user, exporterPasswordFile: passwordFile, exporterTokenFile: tokenFile, exporterCa } = given;
   if ((user === "") !== (passwordFile === ""))
     throw invalid("exporterPasswordFile", "given together with the exporter's user");
@@ -288,7 +288,7 @@ function accessOf(given: Given): ExporterAccess {
   return access;
 }
 
-function isPrivateHttpAllowed(given: Given): boolean {
+function isPrivateHttpAllowed(given: AgentFlags): boolean {
   return choice(given, "exporterHttp", ["yes", "no"]) === "yes";
 }
 
@@ -300,7 +300,7 @@ function readCertificates(file: string): Buffer {
   }
 }
 
-function addresses(given: Given, name: "exporter" | "oracle"): string[] {
+function addresses(given: AgentFlags, name: "exporter" | "oracle"): string[] {
   const urls = given[name].split(",").map((url) => url.trim());
   for (const url of urls) {
     if (name === "exporter" && isNvidiaSmi(url)) continue;
@@ -317,13 +317,13 @@ function addresses(given: Given, name: "exporter" | "oracle"): string[] {
   return urls;
 }
 
-function choice<T extends string>(given: Given, name: keyof Given, of: readonly T[]): T {
+function choice<T extends string>(given: AgentFlags, name: keyof AgentFlags, of: readonly T[]): T {
   const found = of.find((one) => one === given[name]);
   if (found === undefined) throw invalid(name, of.join(" or "));
   return found;
 }
 
-function whole(given: Given, name: keyof Given, min: number, max: number): number {
+function whole(given: AgentFlags, name: keyof AgentFlags, min: number, max: number): number {
   if (!isWhole(given[name], min, max)) throw invalid(name, `an integer from ${min} to ${max}`);
   return Number(given[name]);
 }
@@ -332,7 +332,7 @@ function isWhole(text: string, min: number, max: number): boolean {
   return /^(0|[1-9][0-9]{0,15})$/.test(text) && Number(text) >= min && Number(text) <= max;
 }
 
-function invalid(name: keyof Given, form: string): Failure {
+function invalid(name: keyof AgentFlags, form: string): Failure {
   const { flag, env } = AGENT_SETTINGS[name];
   return new Failure("Config_Invalid", `${flag.split(" ")[0]} (${env}) must be ${form}`);
 }

@@ -1,7 +1,7 @@
 import { open } from "node:fs/promises";
 
 import { Failure, messageOf } from "../../base/failure.ts";
-import { FileFault, textOf } from "../../protocol/files/text.ts";
+import { FileFault, decodeText } from "../../protocol/files/text.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 
 /** The text of a file that the auditor named, if it is not too long. */
@@ -13,7 +13,7 @@ export async function readBounded(file: string, limitBytes: number): Promise<str
     const { size } = await handle.stat();
     if (size > limitBytes)
       throw new Failure("File_TooLong", `${file} has ${size} bytes; at most ${limitBytes} are allowed`);
-    return textOf(await handle.readFile());
+    return decodeText(await handle.readFile());
   } catch (error) {
     throw error instanceof FileFault ? new Failure("File_Unreadable", error.in(file)) : error;
   } finally {

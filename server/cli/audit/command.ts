@@ -44,7 +44,7 @@ export interface AuditResult extends AuditTotals {
 }
 
 /** Thrown to end an audit that has found enough differences. */
-class Enough extends Error {}
+class DifferenceLimitReached extends Error {}
 
 /** Audits a deployment from the chain's events and the published files alone. */
 export async function audit(request: AuditRequest): Promise<AuditResult> {
@@ -53,7 +53,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   const differences: Difference[] = [];
   const onDifference = (difference: Difference) => {
     differences.push(difference);
-    if (differences.length >= maxDifferences) throw new Enough();
+    if (differences.length >= maxDifferences) throw new DifferenceLimitReached();
   };
   const { telemetry } = deployment.addresses;
   const chainId = BigInt(deployment.chainId);
@@ -109,7 +109,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     });
     income = { ...totals, decimalCount };
   } catch (error) {
-    if (!(error instanceof Enough)) throw error;
+    if (!(error instanceof DifferenceLimitReached)) throw error;
   }
   return {
     differences,
@@ -123,7 +123,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   };
 }
 
-interface Given {
+interface AuditFlags {
   deployment: string;
   rpc: string;
   files?: string[];
@@ -162,7 +162,7 @@ export function auditCommand(): Command {
     )
     .option("--allow-private", "allow files from this machine and from private networks")
     .option("--json", "print the result as JSON")
-    .action(async (given: Given) => {
+    .action(async (given: AuditFlags) => {
       if (given.files === undefined && given.incomeOnly !== true)
         throw new Failure("Config_NoFiles", "name a source of the published files with --files, or use --income-only");
       const result = await audit({
@@ -175,7 +175,7 @@ export function auditCommand(): Command {
         maxDifferences: countIn(given.continue),
         onProgress: progress(),
       });
-      process.stdout.write(`${given.json === true ? jsonOf(result) : textOf(result)}\n`);
+      process.stdout.write(`${given.json === true ? jsonOf(result) : resultText(result)}\n`);
       if (result.differences.length > 0) process.exitCode = 1;
     });
 }
@@ -238,7 +238,7 @@ function incomeLines(income: AuditResult["income"]): string[] {
   ];
 }
 
-function textOf(result: AuditResult): string {
+function resultText(result: AuditResult): string {
   const { differences, firstEpoch, lastEpoch, reportCount, skipCount, byteCount, seconds } = result;
   const lines = differences.map(
     ({ epoch, subject, expected, found, where }) =>

@@ -28,10 +28,10 @@ export async function deploySystem(flags: SystemFlags, command: Command): Promis
   checkOracles(flags.oracles);
   checkFolder(flags.deployment);
   await withRun(flags, command, Number(flags.chainId), async (run) => {
-    const wished = await optionsWished(flags, run);
-    const state = await stateOf(flags, run, wished);
+    const requested = await requestedOptions(flags, run);
+    const state = await stateOf(flags, run, requested);
     const startEpoch = BigInt(state.options["startEpoch"]!);
-    const options = { ...wished, startEpoch };
+    const options = { ...requested, startEpoch };
     const work = (builder: Builder) => buildSystem(builder, options);
     const steps = await stepsLeft(run, state, work);
     await checkCost(run, steps, flags, {
@@ -94,7 +94,7 @@ function checkOracles(oracles: readonly string[]): void {
 }
 
 /** The state that an earlier run left, or a new one. Refuses a second deployment with the same files. */
-async function stateOf(flags: SystemFlags, run: Run, wished: SystemOptions): Promise<StepState> {
+async function stateOf(flags: SystemFlags, run: Run, requested: SystemOptions): Promise<StepState> {
   const { stateFile, chainId, provider, signer } = run;
   const place = { purpose: "system", chainId, deployer: signer.address } as const;
   const kept = stateToResume(stateFile, place);
@@ -111,22 +111,23 @@ async function stateOf(flags: SystemFlags, run: Run, wished: SystemOptions): Pro
         `the deployment in ${flags.state} is complete, and its addresses are in ${flags.deployment}; to deploy again, name other files with --state and --deployment`,
       );
   }
-  if (kept === undefined || !hasBegun(kept, "telemetry")) await checkStart(provider, wished.startEpoch);
+  if (kept === undefined || !hasBegun(kept, "telemetry")) await checkStart(provider, requested.startEpoch);
   if (kept === undefined)
     return {
       version: 1,
       ...place,
       deploymentId: randomUUID(),
       startBlock: await provider.getBlockNumber(),
-      options: textOf(wished),
+      options: storedOptions(requested),
       steps: [],
       openStep: null,
       signed: [],
       isComplete: false,
     };
   const isStartFixed = hasBegun(kept, "telemetry");
-  const startEpoch = isStartFixed && flags.startEpoch === undefined ? kept.options["startEpoch"]! : wished.startEpoch;
-  const options = textOf({ ...wished, startEpoch });
+  const startEpoch =
+    isStartFixed && flags.startEpoch === undefined ? kept.options["startEpoch"]! : requested.startEpoch;
+  const options = storedOptions({ ...requested, startEpoch });
   // Until the telemetry contract is sent, a start that nobody chose moves on with the clock.
   const before = isStartFixed ? kept.options : { ...kept.options, startEpoch: String(startEpoch) };
   demandSameOptions(flags.state, before, options);
@@ -134,13 +135,13 @@ async function stateOf(flags: SystemFlags, run: Run, wished: SystemOptions): Pro
 }
 
 /** The given options as the state file keeps them. */
-function textOf(options: object): Record<string, string> {
+function storedOptions(options: object): Record<string, string> {
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));
 }
 
 /** What the command line asks for, checked on the chain. */
-async function optionsWished(flags: SystemFlags, { provider, signer }: Run): Promise<SystemOptions> {
+async function requestedOptions(flags: SystemFlags, { provider, signer }: Run): Promise<SystemOptions> {
   return {
     asset: flags.asset === TEST_ASSET ? undefined : flags.asset,
     assetDecimalCount: flags.asset === TEST_ASSET ? 6 : await tokenDecimals(provider, flags.asset),

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 
 import { messageOf } from "../../base/failure.ts";
-import { textOf } from "../../protocol/files/text.ts";
+import { decodeText } from "../../protocol/files/text.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { MAX_LIST_BYTES, readDeviceTable, type TableOptions } from "../../protocol/telemetry/deviceTable.ts";
 import { MAX_KEY_FILE_BYTES, pointOfPem, type NodePoint } from "../../protocol/telemetry/nodePoint.ts";
@@ -39,7 +39,7 @@ function pointOfFile(file: string): NodePoint {
   if (size > MAX_KEY_FILE_BYTES)
     throw new Error(`${file} has ${size} bytes; at most ${MAX_KEY_FILE_BYTES} are allowed`);
   try {
-    return pointOfPem(textOf(readFileSync(file)));
+    return pointOfPem(decodeText(readFileSync(file)));
   } catch (error) {
     throw new Error(`${file}: ${messageOf(error)}`, { cause: error });
   }

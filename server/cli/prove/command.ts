@@ -12,7 +12,7 @@ import { chainReader } from "../../chain/chainReader.ts";
 import { fileSources } from "../../store/fileSources.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import { textOf as textOfFile } from "../../protocol/files/text.ts";
+import { decodeText } from "../../protocol/files/text.ts";
 import { registryClock } from "../../protocol/audit/registryHistory.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { moneyTextOf } from "../auditor/money.ts";
@@ -223,7 +223,7 @@ async function run(given: Given, command: Command): Promise<void> {
 
 async function inputIn(file: string): Promise<string> {
   try {
-    return textOfFile(await readFile(file))
+    return decodeText(await readFile(file))
       .trim()
       .toLowerCase();
   } catch (error) {

@@ -40,7 +40,7 @@ export function openErrands(dayCount: number): RunErrands {
   const rests = new Map<string, Rest>();
   let today = { index: -1n, counts: new Map<string, number>() };
 
-  return async (verb, errands, { nowAt, act, apart, defer }) => {
+  return async (verb, errands, { nowAt, act, isolate, defer }) => {
     if (today.index !== nowAt / DAY_SEC) today = { index: nowAt / DAY_SEC, counts: new Map() };
     for (const [key, { untilAt }] of rests) if (untilAt <= nowAt) rests.delete(key);
     const keyOf = ({ subject }: Errand) => `${verb} ${subject}`;
@@ -58,7 +58,7 @@ export function openErrands(dayCount: number): RunErrands {
         break;
       }
       triedCount++;
-      const failure = await apart(subject, async () => {
+      const failure = await isolate(subject, async () => {
         const refusal = await trial(errand.ask());
         if (refusal instanceof Refusal) return void rests.set(keyOf(errand), restAfter(refusal, nowAt));
         today.counts.set(verb, sentCount + 1); // a transaction that fails costs gas too

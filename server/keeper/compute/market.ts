@@ -44,7 +44,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
       }));
 
   return async (turn: Turn): Promise<LotWait[]> => {
-    const { nowAt, apart } = turn;
+    const { nowAt, isolate } = turn;
     // A market that holds no money has no bond, bid, order or sale. Asking that costs no request of its own.
     const heldAssets = await coin.balanceOf(market);
     const isQuiet = (known: Book) => heldAssets === 0n && unfinished(known).length === 0;
@@ -56,12 +56,12 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
     const waits: LotWait[] = [];
     for (const series of unfinished(book).filter(({ settledUntilAt, endAt }) => settledUntilAt < endAt)) {
       const name = `series ${seriesName(series.seriesId)}`;
-      await apart(name, () => one.watch(series, turn));
-      await apart(`days of ${name}`, async () => {
+      await isolate(name, () => one.watch(series, turn));
+      await isolate(`days of ${name}`, async () => {
         const wait = await one.settle(series, leastAssets, turn);
         if (wait !== undefined) waits.push(wait);
       });
-      await apart(`forward sales of ${name}`, () => one.count(series, turn));
+      await isolate(`forward sales of ${name}`, () => one.count(series, turn));
     }
 
     if (turn.actions.length > 0) book = await follow(nowAt, isQuiet);

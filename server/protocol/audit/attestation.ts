@@ -277,9 +277,9 @@ async function verifyToken(
     name,
     issuedAt: claims.iat ?? 0,
   });
-  const said = claims.eat_nonce;
-  const isSame = typeof said === "string" && said.toLowerCase().replace(/^0x/, "") === nonce.toLowerCase();
-  demand(isSame, "Attestation_WrongNonce", { name, nonce: String(said).slice(0, 140), expected: nonce });
+  const claimed = claims.eat_nonce;
+  const isSame = typeof claimed === "string" && claimed.toLowerCase().replace(/^0x/, "") === nonce.toLowerCase();
+  demand(isSame, "Attestation_WrongNonce", { name, nonce: String(claimed).slice(0, 140), expected: nonce });
   return claims;
 }
 

@@ -102,7 +102,7 @@ export function startAudit(options: AuditOptions): Auditor {
   let isLost = false;
 
   /** Runs a check and reports its refusal as a difference. Other errors are thrown. */
-  const told = async <T>(epoch: bigint, subject: string, where: string, work: () => T | Promise<T>) => {
+  const reportingRefusal = async <T>(epoch: bigint, subject: string, where: string, work: () => T | Promise<T>) => {
     try {
       return await work();
     } catch (error) {
@@ -183,11 +183,11 @@ export function startAudit(options: AuditOptions): Auditor {
       onDifference({ epoch, subject, expected: "a registered node", found, where });
       return;
     }
-    await told(epoch, `${subject}: signature`, where, async () => {
+    await reportingRefusal(epoch, `${subject}: signature`, where, async () => {
       if (await options.isSigned(node, readingHash, signature)) return;
       throw new Refusal("Reading_BadSignature", { nodeId, epoch, readingHash });
     });
-    await told(epoch, subject, where, async () => {
+    await reportingRefusal(epoch, subject, where, async () => {
       const lot = lots.get(lotId);
       if (lot === undefined) throw new Refusal("Reading_WrongLot", { nodeId, lotId, epoch });
       const keptRoot = registry.keptRoot(lotId);
@@ -223,10 +223,10 @@ export function startAudit(options: AuditOptions): Auditor {
       if (String(expected) !== String(found))
         onDifference({ epoch, subject, expected: String(expected), found: String(found), where: at });
     };
-    const said = new Map(report.meters.map((meter) => [meter.lotId, meter]));
+    const reported = new Map(report.meters.map((meter) => [meter.lotId, meter]));
     for (const meter of own.meters) {
       const subject = `meter of lot ${meter.lotId}`;
-      const other = said.get(meter.lotId);
+      const other = reported.get(meter.lotId);
       if (other === undefined) continue; // the list of lots differs, which was already reported
       differs(`${subject}: tdpW`, meter.tdpW, other.tdpW);
       compareMeters(unpackMeter(meter), unpackMeter(other), (counter, expected, found) => {
@@ -271,7 +271,9 @@ export function startAudit(options: AuditOptions): Auditor {
         lots: all.lots.filter(({ lotId }) => byId.has(lotId) || registry.lot(lotId)?.isRetired !== true),
       };
     };
-    const own = await told(epoch, "report", where, () => aggregate(epoch, withoutRetired(before), lots, set.readings));
+    const own = await reportingRefusal(epoch, "report", where, () =>
+      aggregate(epoch, withoutRetired(before), lots, set.readings),
+    );
     if (own !== undefined && !isLost) compare(report, own, set, where);
     isLost = false;
     for (const { reading, readingHash: hash } of set.readings) newest.set(reading.nodeId, { reading, hash });

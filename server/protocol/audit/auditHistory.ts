@@ -213,19 +213,19 @@ export function compareState(
   onDifference: OnDifference,
 ): void {
   const where = `readings ${dataHash} line 1`;
-  const tell = (subject: string, expected: unknown, found: unknown) => {
+  const compare = (subject: string, expected: unknown, found: unknown) => {
     if (String(expected) !== String(found))
       onDifference({ epoch, subject, expected: String(expected), found: String(found), where });
   };
-  tell("published state: epoch", epoch, state.epoch);
-  const [said, kept] = [meters, state.lots].map((list) => list.map(({ lotId }) => lotId).join(" "));
-  tell("published state: lots", said, kept);
+  compare("published state: epoch", epoch, state.epoch);
+  const [reported, kept] = [meters, state.lots].map((list) => list.map(({ lotId }) => lotId).join(" "));
+  compare("published state: lots", reported, kept);
   const byId = new Map(state.lots.map((lot) => [lot.lotId, lot.meter]));
   for (const meter of meters) {
     const other = byId.get(meter.lotId);
     if (other === undefined) continue;
     compareMeters(unpackMeter(meter), other, (counter, expected, found) => {
-      tell(`published state: lot ${meter.lotId}: ${counter}`, expected, found);
+      compare(`published state: lot ${meter.lotId}: ${counter}`, expected, found);
     });
   }
 }

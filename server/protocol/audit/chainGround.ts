@@ -11,7 +11,7 @@ import { readingDomain } from "../telemetry/reading.ts";
 import { reportCall, reportFrom } from "../telemetry/report.ts";
 import type { DeviceProof } from "./proof.ts";
 import type { ProofOrigin } from "./proofFile.ts";
-import type { ProofGround } from "./proofSteps.ts";
+import type { ProofEvidence } from "./proofSteps.ts";
 
 // Reads the chain's facts for a proof from a node that the auditor trusts. Only the files of identities come from
 // elsewhere, and they are checked against their root on-chain.
@@ -22,7 +22,7 @@ export async function chainGround(
   origin: ProofOrigin,
   proof: DeviceProof,
   boardsUnder: (root: Hex) => Promise<readonly NamedDevice[] | undefined>,
-): Promise<ProofGround> {
+): Promise<ProofEvidence> {
   const { blockNumber, ...filed } = await filedReport(provider, origin, proof);
   const registry = Registry__factory.connect(origin.registry, provider);
   const { leaf } = proof;
@@ -48,7 +48,7 @@ export async function filedReport(
   provider: JsonRpcApiProvider,
   origin: ProofOrigin,
   { reportHash, transactionHash }: Pick<DeviceProof, "reportHash" | "transactionHash">,
-): Promise<Pick<ProofGround, "standing" | "report"> & { readonly blockNumber: number }> {
+): Promise<Pick<ProofEvidence, "standing" | "report"> & { readonly blockNumber: number }> {
   const chainId = Number(await provider.send("eth_chainId", []));
   if (chainId !== origin.chainId) {
     throw new Refusal("Chain_WrongId", { chainId, expectedChainId: origin.chainId });

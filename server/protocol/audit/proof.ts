@@ -158,8 +158,8 @@ export function requireReading(
 export function requireSameHour(leaf: DeviceLeaf, reading: Reading): void {
   const { nodeId, lotId, epoch, sequenceIndex } = reading;
   const device = reading.devices.find(({ deviceIndex }) => deviceIndex === leaf.device.deviceIndex);
-  const said = device && { leafIndex: leaf.leafIndex, epoch, lotId, nodeId, sequenceIndex, device };
-  const isSame = said !== undefined && leafHex(said, deviceLeafHash) === leafHex(leaf, deviceLeafHash);
+  const signedLeaf = device && { leafIndex: leaf.leafIndex, epoch, lotId, nodeId, sequenceIndex, device };
+  const isSame = signedLeaf !== undefined && leafHex(signedLeaf, deviceLeafHash) === leafHex(leaf, deviceLeafHash);
   demand(isSame, "Proof_OtherReading", { epoch, nodeId, leafIndex: leaf.leafIndex });
 }
 

@@ -48,7 +48,7 @@ export interface ProofStep {
 }
 
 /** The facts that are known apart from the proof. If one is missing, the steps that need it stay open. */
-export interface ProofGround {
+export interface ProofEvidence {
   /** The domain that readings are signed in. */
   readonly domain?: Hex;
   /** The report of the epoch, as its event on the chain has it. */
@@ -77,7 +77,7 @@ export interface ProvenHour {
 }
 
 /** Proves a device's hour step by step. A false or malformed proof never makes it throw. */
-export async function proveHour(given: unknown, ground: ProofGround): Promise<ProvenHour> {
+export async function proveHour(given: unknown, evidence: ProofEvidence): Promise<ProvenHour> {
   const results = new Map<ProofStepName, Omit<ProofStep, "name">>();
   const run = async <T>(name: ProofStepName, work: () => T | Promise<T>): Promise<T | undefined> => {
     try {
@@ -109,7 +109,7 @@ export async function proveHour(given: unknown, ground: ProofGround): Promise<Pr
     devicesReportingCount: BigInt(leafCount),
     dataHash: signed.dataHash as Hex,
   };
-  const { domain, report, nodeKey, standing, identity } = ground;
+  const { domain, report, nodeKey, standing, identity } = evidence;
   const signedHash = domain === undefined ? undefined : readingHash(domain, reading);
 
   if (signedHash !== undefined && nodeKey !== undefined) {
@@ -168,7 +168,7 @@ async function requireSigned(
   { nodeId, epoch }: Reading,
   hash: Hex,
   signature: Hex,
-  nodeKey: NonNullable<ProofGround["nodeKey"]> | null,
+  nodeKey: NonNullable<ProofEvidence["nodeKey"]> | null,
 ): Promise<void> {
   if (nodeKey === null) throw new Refusal("Proof_UnknownNode", { nodeId });
   const isSigned = await isSignedByPoint(nodeKey, hash, signature);
@@ -181,8 +181,8 @@ async function requireSigned(
  */
 function requireIdentity(
   { lotId, device }: DeviceLeaf,
-  { root, devices }: NonNullable<ProofGround["identity"]>,
-  nodeKey: NonNullable<ProofGround["nodeKey"]> | null,
+  { root, devices }: NonNullable<ProofEvidence["identity"]>,
+  nodeKey: NonNullable<ProofEvidence["nodeKey"]> | null,
 ): void {
   const found = identityRootOf(devices);
   demand(found === root, "Identities_WrongRoot", { root, found });

@@ -1,8 +1,8 @@
-import { FileFault, textOf } from "./text.ts";
+import { FileFault, decodeText } from "./text.ts";
 
-/** The content of a JSON file, with or without a byte-order mark, in any encoding that `textOf` reads. */
+/** The content of a JSON file, with or without a byte-order mark, in any encoding that `decodeText` reads. */
 export function jsonOf(bytes: Uint8Array): unknown {
-  const text = textOf(bytes);
+  const text = decodeText(bytes);
   if (text.trim() === "") throw new FileFault("the file is empty");
   try {
     return JSON.parse(text);

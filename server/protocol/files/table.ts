@@ -32,7 +32,7 @@ interface Layout {
 export type TakeRow = (cells: string[], line: number) => boolean;
 
 /** Thrown to stop csv-parse. */
-class Enough extends Error {}
+class StopReading extends Error {}
 
 /**
  * Reads a table row by row, without its empty rows. In the header, the columns in `names` have the reader's own names, and
@@ -72,7 +72,7 @@ function eachRow(text: Uint8Array, delimiter: Separator, take: TakeRow): void {
     lastLine = info.lines;
     if (isSeparatorRow(record, delimiter) && lastLine === 1) return null;
     const cells = record.map((cell) => cell.trim());
-    if (!take(cells, lastLine)) throw new Enough();
+    if (!take(cells, lastLine)) throw new StopReading();
     return null;
   };
   try {
@@ -86,7 +86,7 @@ function eachRow(text: Uint8Array, delimiter: Separator, take: TakeRow): void {
       on_record: onRow as never,
     });
   } catch (error) {
-    if (error instanceof Enough) return;
+    if (error instanceof StopReading) return;
     if (error instanceof CsvError) throw new FileFault(wordsOf(error), lastLine + 1);
     throw error;
   }

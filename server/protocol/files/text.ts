@@ -54,7 +54,7 @@ export function requireUnpacked(start: Uint8Array): void {
 }
 
 /** A file's text, read as `utf8Of` does. */
-export function textOf(bytes: Uint8Array): string {
+export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder("utf-8", { ignoreBOM: true }).decode(utf8Of(bytes));
 }
 

@@ -36,7 +36,7 @@ export const OBSTACLE_WORDS: ObstacleWords = {
 };
 
 /** How the figures of an obstacle are written. */
-export interface ObstacleLook {
+export interface ObstacleFormatter {
   readonly words: ObstacleWords;
   amount(assets: string): string;
   time(at: string): string;
@@ -44,12 +44,12 @@ export interface ObstacleLook {
 }
 
 /** An obstacle as a sentence, its figures with their units. */
-export function obstacleText({ code, found, needed }: AnyObstacle, look: ObstacleLook): string {
+export function obstacleText({ code, found, needed }: AnyObstacle, formatter: ObstacleFormatter): string {
   const shown = (figure: string | null) => {
     if (figure === null) return "";
     if (code === "Full" || code === "WeakEvidence" || code === "Leased") return figure;
-    if (code === "LeaseTooLong") return look.time(figure);
-    return code === "UnpaidTooLong" ? look.span(Number(figure)) : look.amount(figure);
+    if (code === "LeaseTooLong") return formatter.time(figure);
+    return code === "UnpaidTooLong" ? formatter.span(Number(figure)) : formatter.amount(figure);
   };
-  return look.words[code](shown(found), shown(needed));
+  return formatter.words[code](shown(found), shown(needed));
 }

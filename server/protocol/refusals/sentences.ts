@@ -1,5 +1,5 @@
 import type { ORDER_STATUSES } from "../api/exchange.ts";
-import type { Sentences, Telling } from "./telling.ts";
+import type { Sentences, FactFormatter } from "./telling.ts";
 
 // The refusals that an investor can meet, in English, for the portal and the command line.
 
@@ -22,12 +22,12 @@ const STATUSES: Record<OrderStatus, string> = {
 };
 
 /** The fact `status` by its name. The contract gives a number, and the API the name. */
-export function statusIn(f: Telling): OrderStatus {
+export function statusIn(f: FactFormatter): OrderStatus {
   const names = Object.keys(STATUSES) as OrderStatus[];
   return names.find((name, place) => [name, String(place)].includes(f.text("status"))) ?? "Open";
 }
 
-const statusText = (f: Telling) => STATUSES[statusIn(f)];
+const statusText = (f: FactFormatter) => STATUSES[statusIn(f)];
 
 const OWN = {
   // Wallets and permission
@@ -116,10 +116,10 @@ const OWN = {
 } satisfies Sentences;
 
 /** The codes that have a sentence of their own. */
-export type ToldCode = keyof typeof OWN;
+export type WordedCode = keyof typeof OWN;
 
 /** Codes that mean the same as another one, and have the facts that its sentence needs. */
-const SAME_AS: Readonly<Record<string, ToldCode>> = {
+const SAME_AS: Readonly<Record<string, WordedCode>> = {
   Invest_NotEnough: "Wallet_NotEnough",
   Invest_NoCredential: "ERC7943CannotReceive",
   Market_MayNotHold: "ERC7943CannotReceive",
@@ -140,7 +140,7 @@ const SAME_AS: Readonly<Record<string, ToldCode>> = {
 };
 
 /** The sentences of a language for all codes. */
-export function withSynonyms(own: Sentences<ToldCode>): Sentences {
+export function withSynonyms(own: Sentences<WordedCode>): Sentences {
   return { ...own, ...Object.fromEntries(Object.entries(SAME_AS).map(([code, other]) => [code, own[other]])) };
 }
 

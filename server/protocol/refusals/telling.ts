@@ -21,7 +21,7 @@ export interface Units {
 type Rounding = "up" | "down";
 
 /** The facts of one refusal as texts, by their names. */
-export interface Telling {
+export interface FactFormatter {
   has(name: string): boolean;
   text(name: string): string;
   /** An amount with the symbol of its token. By default this is the refusal's own token, or the settlement token. */
@@ -32,7 +32,7 @@ export interface Telling {
 }
 
 /** A sentence for each code: the cause, and the remedy if there is one. */
-export type Sentences<Code extends string = string> = Readonly<Record<Code, (facts: Telling) => string>>;
+export type Sentences<Code extends string = string> = Readonly<Record<Code, (facts: FactFormatter) => string>>;
 
 const SHOWN_DECIMALS = 2;
 
@@ -54,7 +54,8 @@ export function sentenceOf(
     return 0n;
   };
   const unitOf = (of: keyof Units = "token") => units[of] ?? units.asset;
-  const number: Telling["number"] = (name, rounding, of) => numberText(whole(name), unitOf(of).decimalCount, rounding);
+  const number: FactFormatter["number"] = (name, rounding, of) =>
+    numberText(whole(name), unitOf(of).decimalCount, rounding);
   const sentence = sentences[code]!({
     has: (name) => facts[name] !== undefined,
     text,

@@ -3,7 +3,7 @@ import type { Contracts } from "../../protocol/contracts.ts";
 import { waitText, type DateCause, type RentCause, type Wait } from "../../protocol/waits.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { BlockRow, View } from "../../chain/events.ts";
-import { nextPaymentOf, rentWaitOf, type Told } from "../../chain/paymentWait.ts";
+import { nextPaymentOf, rentWaitOf, type EventFacts } from "../../chain/paymentWait.ts";
 import { epochsBefore } from "../telemetry/epochs.ts";
 import type { InView } from "../views.ts";
 import { createdAt } from "./deals.ts";
@@ -36,7 +36,7 @@ export async function nextPaymentAt(
 }
 
 /** Looks up leases and the times of reports in the followed events. */
-function toldBy(view: InView): Told {
+function toldBy(view: InView): EventFacts {
   return {
     leaseIdsOf: (lotId) => view((now) => leaseIdsOf(now, lotId)),
     async filedAt(epoch) {

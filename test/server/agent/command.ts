@@ -12,7 +12,7 @@ import { UUIDS, newFolder } from "./bench.ts";
 import { end, exporterText, serve, startOracle, until } from "./places.ts";
 
 const closing: (() => Promise<unknown>)[] = [];
-const textOf = async (url: string) => await (await fetch(url)).text();
+const fetchText = async (url: string) => await (await fetch(url)).text();
 
 describe("rackbond agent", () => {
   const command = new URL("../../../server/cli/rackbond.ts", import.meta.url).pathname;
@@ -65,7 +65,7 @@ describe("rackbond agent", () => {
     await until(() => output().includes("metrics are served"), "its start");
     const url = /served at (\S+)\/metrics/.exec(output())![1]!;
     await until(async () => (await fetch(`${url}/healthz`)).status === 200, "a scrape");
-    const metrics = await textOf(`${url}/metrics`);
+    const metrics = await fetchText(`${url}/metrics`);
     expect(metrics).to.match(/scrapes_total\{result="taken"\} [1-9]/);
     const second = start(env, "--allow-private", "yes");
     await once(second.child, "exit");

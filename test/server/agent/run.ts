@@ -57,7 +57,7 @@ async function run(changed: Partial<AgentSettings>, clock: AgentClock, folder = 
   return { running, lines, folder };
 }
 
-const textOf = async (url: string) => await (await fetch(url)).text();
+const fetchText = async (url: string) => await (await fetch(url)).text();
 
 /** The readings that came, in order, after every check an oracle makes and the sums of the energies. */
 function checkedReadings({ taken, faults }: FakeOracle) {
@@ -144,7 +144,7 @@ describe("running agent", () => {
     const oracle = await oracleAt(clock);
     const { running } = await run({ exporters: [exporter.url], oracles: [oracle.url], intervalSec: 600 }, clock);
     await until(() => oracle.taken.size >= 2, "two readings");
-    const metrics = await textOf(`${running.metricsUrl}/metrics`);
+    const metrics = await fetchText(`${running.metricsUrl}/metrics`);
     expect(metrics).to.match(/rackbond_agent_scrapes_total\{result="taken"\} [1-9]/);
     expect(metrics).to.match(/rackbond_agent_dropped_samples_total\{reason="notANumberCount"\} [1-9]/);
     expect(metrics).to.match(/rackbond_agent_journal_bytes [1-9]/);
@@ -156,7 +156,7 @@ describe("running agent", () => {
     const health = `${running.metricsUrl}/healthz`;
     await until(async () => (await fetch(health)).status === 200, "well");
     isDown = true;
-    await until(async () => (await textOf(health)).includes("answered with status 500"), "unwell");
+    await until(async () => (await fetchText(health)).includes("answered with status 500"), "unwell");
     expect((await fetch(health)).status).to.equal(503);
     expect((await fetch(`${running.metricsUrl}/`)).status).to.equal(404);
     expect((await fetch(`${running.metricsUrl}/metrics`, { method: "POST" })).status).to.equal(405);
@@ -176,7 +176,7 @@ describe("running agent", () => {
     const spentMJ = hours.at(-1)!.energyEndMJ - hours[hours.length - 4]!.energyEndMJ;
     const wholeMJ = BOARD_MW[0]! * 3600n * 3n + BOARD_MW[0]! * 1200n;
     if (hours.length === 4) expect(Number(spentMJ - wholeMJ)).to.be.within(...spread(BOARD_MW[0]! * 600n));
-    expect(await textOf(`${running.metricsUrl}/metrics`)).to.match(/scrapes_total\{result="clock"\} [1-9]/);
+    expect(await fetchText(`${running.metricsUrl}/metrics`)).to.match(/scrapes_total\{result="clock"\} [1-9]/);
     expect(lines.join()).to.contain("the clock was put back by");
 
     const ahead = clockAt(AT * 1000 + 5 * HOUR_MS, 10_000);
@@ -210,7 +210,7 @@ describe("running agent", () => {
       mode = next;
     }
     await until(async () => (await fetch(`${running.metricsUrl}/healthz`)).status === 200, "well");
-    const metrics = await textOf(`${running.metricsUrl}/metrics`);
+    const metrics = await fetchText(`${running.metricsUrl}/metrics`);
     for (const result of ["failed", "malformed", "taken"])
       expect(metrics).to.match(new RegExp(`scrapes_total\\{result="${result}"\\} [1-9]`));
   });

@@ -2,7 +2,7 @@ import { createHmac, generateKeyPairSync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Notice, Told } from "../../../server/notify/notice.ts";
+import type { Notice, NoticeUpdate } from "../../../server/notify/notice.ts";
 import { openOutbox, type Findings } from "../../../server/notify/outbox.ts";
 import { readNotifySettings } from "../../../server/notify/settings.ts";
 import { ADDRESS } from "../api/sample.ts";
@@ -48,7 +48,8 @@ describe("notify: delivery", () => {
     await outbox.take(findings, nowMs);
     return outbox.deliver(nowMs);
   };
-  const bodies = () => hook.got.map(({ body }) => JSON.parse(body) as { text: string; data: { notices: Told[] } });
+  const bodies = () =>
+    hook.got.map(({ body }) => JSON.parse(body) as { text: string; data: { notices: NoticeUpdate[] } });
   const told = () => bodies().map(({ data }) => data.notices.map(({ change, id }) => `${change} ${id}`).join(", "));
 
   it("signs a webhook so that anybody with the secret can check it", async () => {

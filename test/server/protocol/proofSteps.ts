@@ -12,7 +12,7 @@ import { identityRootOf } from "../../../server/protocol/telemetry/identityTree.
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import type { DeviceProof } from "../../../server/protocol/audit/proof.ts";
 import { proofFileText, readProofFile } from "../../../server/protocol/audit/proofFile.ts";
-import { PROOF_STEPS, proveHour, type ProofGround } from "../../../server/protocol/audit/proofSteps.ts";
+import { PROOF_STEPS, proveHour, type ProofEvidence } from "../../../server/protocol/audit/proofSteps.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import { readingDomain, readingHash, type Reading } from "../../../server/protocol/telemetry/reading.ts";
 import { epochEndAt, epochStartAt } from "../../../server/protocol/units.ts";
@@ -56,7 +56,7 @@ function signed(nodeId: bigint, indexes: readonly number[]): VerifiedReading {
 
 describe("an hour's proof, step by step", () => {
   let proof: DeviceProof;
-  let ground: Required<ProofGround>;
+  let evidence: Required<ProofEvidence>;
 
   before(async () => {
     const readings = [signed(1n, [0, 1, 2]), signed(2n, [3, 4])];
@@ -77,7 +77,7 @@ describe("an hour's proof, step by step", () => {
       const { x, y } = points[at < 3 ? 0 : 1]!;
       return { anchor, nodeKeyHash: nodeKeyHash(x, y) };
     });
-    ground = {
+    evidence = {
       domain,
       nodeKey: points[0]!,
       standing: "Final",
@@ -86,7 +86,7 @@ describe("an hour's proof, step by step", () => {
     };
   });
 
-  const failing = async (given: unknown, on: ProofGround = ground) => {
+  const failing = async (given: unknown, on: ProofEvidence = evidence) => {
     const { steps, verdict } = await proveHour(given, on);
     expect(steps.map(({ name }) => name)).to.deep.equal(PROOF_STEPS);
     const failed = steps.filter(({ state }) => state === "failed");
@@ -94,7 +94,7 @@ describe("an hour's proof, step by step", () => {
   };
 
   it("passes each step, and shows the hashes from leaf to root", async () => {
-    const shown = await proveHour(readProofFile(JSON.stringify(proof)).proof, ground);
+    const shown = await proveHour(readProofFile(JSON.stringify(proof)).proof, evidence);
     expect(shown.steps.filter(({ state }) => state !== "passed")).to.deep.equal([]);
     expect(shown.verdict).to.equal("proven");
     expect([shown.hashes![0], shown.hashes!.at(-1)]).to.deep.equal([proof.leafHash, proof.root]);
@@ -147,8 +147,8 @@ describe("an hour's proof, step by step", () => {
   });
 
   it("fails where the chain, the registry or the identities say otherwise", async () => {
-    const { report, identity } = ground;
-    const cases: [string, ProofGround, string][] = [
+    const { report, identity } = evidence;
+    const cases: [string, ProofEvidence, string][] = [
       ["another epoch", { report: { ...report, epoch: EPOCH + 1n } }, "report Proof_OtherEpoch"],
       ["another root", { report: { ...report, readingsRoot: ZERO_BYTES32 } }, "report Proof_WrongRoot"],
       ["another count", { report: { ...report, devicesReportingCount: 4n } }, "report Proof_WrongCount"],
@@ -157,16 +157,18 @@ describe("an hour's proof, step by step", () => {
       ["another root of the lot", { identity: { ...identity, root: ZERO_BYTES32 } }, "identity Identities_WrongRoot"],
     ];
     for (const [name, changed, expected] of cases) {
-      const found = await failing(proof, { ...ground, ...changed });
+      const found = await failing(proof, { ...evidence, ...changed });
       expect(found, name).to.deep.equal({ verdict: "broken", failed: [expected] });
     }
-    const otherKey = await failing(proof, { ...ground, nodeKey: points[1]! });
+    const otherKey = await failing(proof, { ...evidence, nodeKey: points[1]! });
     expect(otherKey.failed).to.deep.equal(["signature Proof_WrongSignature", "identity Proof_OtherNode"]);
-    const noNode = await failing(proof, { ...ground, nodeKey: null });
+    const noNode = await failing(proof, { ...evidence, nodeKey: null });
     expect(noNode.failed).to.deep.equal(["signature Proof_UnknownNode", "identity Proof_OtherNode"]);
     const swapped = identity.devices.toReversed();
     const moved = { devices: swapped, root: identityRootOf(swapped) };
-    expect((await failing(proof, { ...ground, identity: moved })).failed).to.deep.equal(["identity Proof_OtherDevice"]);
+    expect((await failing(proof, { ...evidence, identity: moved })).failed).to.deep.equal([
+      "identity Proof_OtherDevice",
+    ]);
   });
 
   it("reads a file with where its contracts are, one without, and refuses what is neither", () => {
@@ -180,16 +182,16 @@ describe("an hour's proof, step by step", () => {
   });
 
   it("leaves open what nobody told, and never calls that proven", async () => {
-    const states = async (on: ProofGround) => {
+    const states = async (on: ProofEvidence) => {
       const { steps, verdict } = await proveHour(proof, on);
       return { verdict, open: steps.filter(({ state }) => state === "open").map(({ name }) => name) };
     };
     const alone = ["signature", "publication", "report", "standing", "identity"];
     expect(await states({})).to.deep.equal({ verdict: "open", open: alone });
-    const { identity: _identity, ...rest } = ground;
+    const { identity: _identity, ...rest } = evidence;
     expect(await states(rest)).to.deep.equal({ verdict: "proven", open: ["identity"] });
     for (const name of ["domain", "report", "standing", "nodeKey"] as const) {
-      const { [name]: _left, ...others } = ground;
+      const { [name]: _left, ...others } = evidence;
       expect((await states(others)).verdict, name).to.equal("open");
     }
   });

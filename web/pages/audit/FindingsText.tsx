@@ -3,7 +3,7 @@ import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Statement } from "../../../server/protocol/api/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
-import { textOf } from "../../../server/protocol/files/text.ts";
+import { decodeText } from "../../../server/protocol/files/text.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { API_KEY } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
@@ -20,7 +20,7 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
     if (file === null) return;
     setFailure(undefined);
     try {
-      const text = textOf(new Uint8Array(await file.slice(0, 4 * MAX_FINDINGS_LENGTH).arrayBuffer()));
+      const text = decodeText(new Uint8Array(await file.slice(0, 4 * MAX_FINDINGS_LENGTH).arrayBuffer()));
       // An editor may have changed the line ends of a text that was typed into the form.
       const plain = text.replaceAll("\r\n", "\n");
       const signed = [text, plain, plain.trimEnd()].find((one) => keccakText(one) === findingsHash);

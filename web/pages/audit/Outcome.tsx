@@ -1,6 +1,6 @@
 import { Stack, Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { ProofGround, ProofStep, ProofStepName, ProvenHour } from "../../../server/protocol/audit/proofSteps.ts";
+import type { ProofEvidence, ProofStep, ProofStepName, ProvenHour } from "../../../server/protocol/audit/proofSteps.ts";
 import { FLAG_SM_FROM_ENGINE } from "../../../server/protocol/telemetry/reading.ts";
 import { MJ_PER_WH } from "../../../server/protocol/units.ts";
 import { AddressText } from "../../components/AddressText.tsx";
@@ -31,7 +31,7 @@ const STATES = { passed: "done", failed: "failed", open: "waiting" } as const sa
 
 interface OutcomeProps {
   hour: ProvenHour;
-  ground: ProofGround;
+  ground: ProofEvidence;
   /** The chain's facts are still being requested. */
   isAsking: boolean;
 }
@@ -155,7 +155,7 @@ function Refused({ step: { refusal } }: { step: ProofStep }) {
 }
 
 /** The figures that a step uses. */
-function Shown({ name, hour, ground }: { name: ProofStepName; hour: ProvenHour; ground: ProofGround }) {
+function Shown({ name, hour, ground }: { name: ProofStepName; hour: ProvenHour; ground: ProofEvidence }) {
   const words = useWords(proofWords);
   const { proof, leaf } = hour;
   if (proof === undefined || leaf === undefined) return null;

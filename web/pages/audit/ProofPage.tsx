@@ -3,7 +3,7 @@ import { SimpleGrid, Stack, Text } from "@mantine/core";
 import { useMemo, useState } from "react";
 import { DeviceProofSchema, requireForm, type DeviceProof } from "../../../server/protocol/audit/proof.ts";
 import { readProofFile, type ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
-import { proveHour, type ProofGround } from "../../../server/protocol/audit/proofSteps.ts";
+import { proveHour, type ProofEvidence } from "../../../server/protocol/audit/proofSteps.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
@@ -40,7 +40,7 @@ export default function ProofPage() {
 
   const asked = useQuery({
     queryKey: ["proof ground", against, wallet?.info.uuid, origin, whole && placeOf(whole)],
-    queryFn: async (): Promise<ProofGround> => {
+    queryFn: async (): Promise<ProofEvidence> => {
       if (whole === undefined || origin === undefined) return {};
       if (against === "api") return await groundOfApi(whole, origin);
       if (wallet === undefined) return domainIn(origin);

@@ -4,7 +4,7 @@ import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identified, type NamedDevice } from "../../../server/protocol/telemetry/identityTree.ts";
 import type { DeviceProof, ReportFacts } from "../../../server/protocol/audit/proof.ts";
 import type { ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
-import type { ProofGround } from "../../../server/protocol/audit/proofSteps.ts";
+import type { ProofEvidence } from "../../../server/protocol/audit/proofSteps.ts";
 import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
 import { servedBoards, type ReadPath } from "../../../server/protocol/audit/servedLots.ts";
 import { ApiProblem, ask, askFile } from "../../api/api.tsx";
@@ -30,7 +30,7 @@ export const NO_FACTS: TypedFacts = {
 };
 
 /** The domain in which readings are signed; it depends on the chain and the telemetry contract. */
-export function domainIn(origin: ProofOrigin | undefined): Pick<ProofGround, "domain"> {
+export function domainIn(origin: ProofOrigin | undefined): Pick<ProofEvidence, "domain"> {
   return origin === undefined ? {} : { domain: readingDomain(BigInt(origin.chainId), origin.telemetry) };
 }
 
@@ -38,7 +38,7 @@ export function domainIn(origin: ProofOrigin | undefined): Pick<ProofGround, "do
  * What the API says about the chain. Identities are checked against their root, so they need not come from a trusted
  * source.
  */
-export async function groundOfApi(proof: DeviceProof, origin: ProofOrigin): Promise<ProofGround> {
+export async function groundOfApi(proof: DeviceProof, origin: ProofOrigin): Promise<ProofEvidence> {
   const { epoch, lotId, nodeId } = proof.leaf;
   const [detail, node] = await Promise.all([found(ask("/v1/epochs/:epoch", { params: { epoch } })), nodeOf(nodeId)]);
   const report = detail?.report ?? undefined;
@@ -71,7 +71,7 @@ function factsIn(report: {
 }
 
 /** The facts that the visitor typed, as far as they are complete and have the right form. */
-export function groundOfFacts(proof: DeviceProof, origin: ProofOrigin | undefined, facts: TypedFacts): ProofGround {
+export function groundOfFacts(proof: DeviceProof, origin: ProofOrigin | undefined, facts: TypedFacts): ProofEvidence {
   const { readingsRoot, dataHash, devicesReportingCount, publicX, publicY } = facts;
   const isReport = [readingsRoot, dataHash].every(isHash) && /^[0-9]{1,10}$/.test(devicesReportingCount);
   const report = factsIn({ epoch: proof.leaf.epoch, readingsRoot, dataHash, devicesReportingCount });

@@ -1,6 +1,6 @@
 import { Type, type Static } from "typebox";
 import { INTERCONNECTS } from "../../compute/names.ts";
-import { Amount, Count, CountryCode, Flag, U64, UnixTime, oneOf, strict, textOf } from "../../schemaTypes.ts";
+import { Amount, Count, CountryCode, Flag, U64, UnixTime, oneOf, strict, queryChoice } from "../../schemaTypes.ts";
 import { ModelName, RightId } from "./series.ts";
 
 // A request for GPU-hours, and the purchases that meet it.
@@ -14,7 +14,7 @@ export const MatchQuerySchema = Type.Object(
     countries: Type.Optional(
       Type.String({ pattern: "^[A-Z]{2}(,[A-Z]{2}){0,63}$", description: "the region as country codes: US,CA" }),
     ),
-    minInterconnect: Type.Optional(textOf(INTERCONNECTS)),
+    minInterconnect: Type.Optional(queryChoice(INTERCONNECTS)),
     minEvidenceClass: Type.Optional(Type.String({ pattern: "^[1-4]$" })),
     maxPriceAssets: Type.Optional(Type.String({ ...Amount, description: "the most to pay for any one GPU-hour" })),
     minGpuHoursPerMWh: Type.Optional(Type.String({ ...U64, description: "the least efficiency, at the wall" })),

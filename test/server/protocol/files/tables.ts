@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { jsonOf } from "../../../../server/protocol/files/json.ts";
 import { Records } from "../../../../server/protocol/files/records.ts";
 import { readTable } from "../../../../server/protocol/files/table.ts";
-import { FileFault, textOf } from "../../../../server/protocol/files/text.ts";
+import { FileFault, decodeText } from "../../../../server/protocol/files/text.ts";
 import { ENCODINGS } from "./encodings.ts";
 
 const NAMES = { day: ["date"], price: ["median price"], note: [] } as const;
@@ -37,7 +37,7 @@ describe("files of people: tables", () => {
 
   it("are read in the encodings of a western and a Japanese Windows", () => {
     expect(rowsOf(Buffer.from(text, "latin1"))).to.deep.equal(ROWS);
-    expect(textOf(Uint8Array.of(0x83, 0x7a, 0x83, 0x58, 0x83, 0x67, 0x81, 0x40))).to.equal("ホスト\u3000");
+    expect(decodeText(Uint8Array.of(0x83, 0x7a, 0x83, 0x58, 0x83, 0x67, 0x81, 0x40))).to.equal("ホスト\u3000");
   });
 
   for (const [what, written] of [
@@ -77,8 +77,8 @@ describe("files of people: tables", () => {
   } // prettier-ignore
 
   it("refuse an old workbook and a packed file", () => {
-    expect(faultOf(() => textOf(Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0, 0xa1)))).to.contain("save it as CSV");
-    expect(faultOf(() => textOf(Uint8Array.of(0x1f, 0x8b, 8)))).to.contain("unpack it first");
+    expect(faultOf(() => decodeText(Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0, 0xa1)))).to.contain("save it as CSV");
+    expect(faultOf(() => decodeText(Uint8Array.of(0x1f, 0x8b, 8)))).to.contain("unpack it first");
   });
 
   describe("of numbers and times", () => {

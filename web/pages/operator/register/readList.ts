@@ -1,4 +1,4 @@
-import { textOf } from "../../../../server/protocol/files/text.ts";
+import { decodeText } from "../../../../server/protocol/files/text.ts";
 import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
 import { readDeviceTable, type ColumnChoice } from "../../../../server/protocol/telemetry/deviceTable.ts";
 import { pointOfPem } from "../../../../server/protocol/telemetry/nodePoint.ts";
@@ -23,7 +23,7 @@ export function readListFile(
       const name = path.split(/[\\/]/).at(-1)!;
       const pem = keyFiles.get(name) ?? keyFiles.get(`${name}.pem`);
       if (pem === undefined) throw new Error(`the key file ${name} is missing; drop it together with the list`);
-      return pointOfPem(textOf(pem));
+      return pointOfPem(decodeText(pem));
     },
     ...(onProgress === undefined ? {} : { onProgress }),
   });
