@@ -1,6 +1,6 @@
 import { LOTS, type CoalitionStage } from "./stage.ts";
 
-/** Appraises both facilities with the lots that they have, on the newest telemetry. */
+/** Files a fresh telemetry report, then appraises both facilities with their pledged lots. */
 export async function appraise({ deals, valuation, report }: CoalitionStage): Promise<void> {
   await report();
   for (const { facility } of deals) {

@@ -1,7 +1,7 @@
 import { reasonOf } from "./refusal.ts";
 import { Violation } from "./violation.ts";
 
-/** What somebody must be able to do. */
+/** Runs an action that must be possible. Throws a `Violation` if it is refused for a reason that is not `allowed`. */
 export async function demand(
   what: string,
   act: () => Promise<unknown>,

@@ -7,10 +7,10 @@ import { reasonOf, refused } from "./refusal.ts";
 import { CLIENTS, GROUP, PEOPLE } from "./stage.ts";
 import { Violation } from "./violation.ts";
 
-// What must still be possible after any history, once the group leaves the stage: somebody can appraise, run the payment
-// dates, claim, liquidate, redeem, and empty the market. Nothing that was signed blocks a verb for good.
+// Checks that no history blocks the system for good. After the group's last move it must still be possible to appraise,
+// run the payment dates, claim, liquidate, redeem and empty the compute market.
 
-/** How long a value may be held, a date may wait for its rent, and a batch for its price. */
+/** The longest acceptable wait: for a held valuation, for a payment date's rent, or for a redemption batch's price. */
 const PATIENCE_DAYS = 45;
 
 export async function end(game: Game): Promise<void> {
@@ -35,7 +35,7 @@ export async function end(game: Game): Promise<void> {
   await keepDay(game);
   await demand("appraise the facilities", () => appraise(game.stage));
 
-  // A value that jumped is held for a while.
+  // A valuation that jumped is held back for a while, so wait until it can be used.
   const fulfil = () => vault.fulfil();
   for (let day = 0; day < PATIENCE_DAYS && (await isStale(fulfil)); ++day) await keepDay(game);
   await demand("redeem shares of the vault", fulfil, ["Vault_NothingRequested", "Vault_NotEnoughCash"]);
@@ -46,7 +46,7 @@ export async function end(game: Game): Promise<void> {
   await endCompute(game);
 }
 
-/** Whether something waits for a value that may be acted on; where it does not it was done. */
+/** Tries `act`, and returns whether the vault refused it because its valuation is stale. */
 async function isStale(act: () => Promise<unknown>): Promise<boolean> {
   return act().then(
     () => false,
@@ -62,7 +62,7 @@ async function areDatesDue({ stage }: Game): Promise<boolean> {
   return false;
 }
 
-/** Each debt is healthy, or somebody can liquidate it. */
+/** Checks that each loan is healthy or can be liquidated. */
 async function demandLoans(game: Game): Promise<void> {
   const { markets, places } = game.stage;
   for (const { id, params } of places) {

@@ -8,22 +8,22 @@ import { coalitionStage, GROUP, REFERENCE_CENTS, UNIT, type CoalitionStage, type
 import { Violation } from "./violation.ts";
 import { Books, type Worth } from "./worth.ts";
 
-// One history: the stage, everybody's money, and the rule that holds after every move: nobody outside the group is worse
-// off by it, but for what the move says that it may cost.
+// The state of one history, and the rule that is checked after every move: nobody outside the group loses more than the
+// move has declared with `mayLose`.
 
-/** What roundings of all contracts together may move between people in one move. */
+/** The most that one move may cost a person through rounding, in all contracts together. */
 const DUST = UNIT / 100n;
 
 export class Game {
   readonly stage: CoalitionStage;
   readonly books: Books;
-  /** Today's price of an hour, in hundredths of a dollar. */
+  /** Today's price of a GPU-hour, in cents. */
   cents = REFERENCE_CENTS;
-  /** When the risk officer set curve and rating last. */
+  /** When the risk officer last set the depreciation curve and the ratings. */
   inputsAt: number;
-  /** What payment dates took of the money of later ones, by facility. */
+  /** For each facility, the money of later payment dates that earlier dates have spent. */
   readonly spentAssets = new Map<number, bigint>();
-  /** Which of the faults that are built into the contracts is on from the next beginning on (scripts/mutate/planted.ts); 0: none. */
+  /** The planted fault that the next `restart` switches on (scripts/mutate/planted.ts); 0 for none. */
   faultId = 0;
   private worth: { readonly of: Worth; readonly sentCount: number } | undefined;
   private allowed = new Map<Person, bigint>();
@@ -36,7 +36,7 @@ export class Game {
     this.inputsAt = this.startAt;
   }
 
-  /** @param prepare changes the stage before the beginning to which each history goes back */
+  /** @param prepare changes the stage before the snapshot that every history starts from */
   static async create(prepare?: (stage: CoalitionStage) => Promise<unknown>): Promise<Game> {
     const stage = await coalitionStage();
     await prepare?.(stage);
@@ -45,7 +45,7 @@ export class Game {
     return game;
   }
 
-  /** Goes back to the beginning. */
+  /** Reverts the chain and the books to the initial snapshot. */
   async restart(): Promise<void> {
     const { provider } = this.stage.ethers;
     await provider.send("evm_revert", [this.snapshotId]);
@@ -63,18 +63,18 @@ export class Game {
     return this.stage.people[who];
   }
 
-  /** Lets somebody lose so much by this move: what it gives away itself, or what a rule takes. */
+  /** Allows `who` to lose up to `assets` in this move, because they give it away or a documented rule takes it. */
   mayLose(who: Person, assets: bigint): void {
     this.allowed.set(who, (this.allowed.get(who) ?? 0n) + assets);
   }
 
-  /** Moves the clock on: what everybody has changes by itself. */
+  /** Advances the clock. Time alone changes everybody's worth, so the cached figures are dropped. */
   async pass(seconds: number): Promise<void> {
     await this.stage.clock.pass(seconds);
     this.worth = undefined;
   }
 
-  /** Looks at the chain as it would be at a later time, and comes back. */
+  /** Runs `look` on the chain as it would be at a later time, then reverts. */
   async foresee<T>(timeAt: number, look: () => Promise<T>): Promise<T> {
     const { provider } = this.stage.ethers;
     const snapshotId: unknown = await provider.send("evm_snapshot", []);
@@ -86,14 +86,14 @@ export class Game {
     }
   }
 
-  /** What everybody has: read anew only where something was done since. */
+  /** Returns everybody's worth. The figures are cached until the next transaction. */
   async read(): Promise<Worth> {
     const sentCount = this.stage.clock.sent();
     if (this.worth?.sentCount !== sentCount) this.worth = { of: await this.books.read(), sentCount };
     return this.worth.of;
   }
 
-  /** What needs a value is tried again with a new one: anyone may appraise. */
+  /** Runs `act`. If it is refused for a stale valuation, appraises (which anyone may do) and tries once more. */
   async withValue<T>(act: () => Promise<T>): Promise<T> {
     return act().catch(async (error: unknown) => {
       if (!/Stale/.test(reasonOf(error) ?? "")) throw error;
@@ -102,7 +102,7 @@ export class Game {
     });
   }
 
-  /** Does something in one second, and compares what everybody has before and after. */
+  /** Runs `act` without moving the clock, and throws if somebody outside the group lost more than is allowed. */
   async compare<T>(act: () => Promise<T>): Promise<T> {
     const before = await this.read();
     this.allowed.clear();

@@ -4,16 +4,16 @@ import { KNOWN } from "./known.ts";
 import type { Move } from "./move.ts";
 import { COMPUTE_MOVES } from "./moves/all.ts";
 
-// By `npm run invariants`; an ordinary run plays the same few histories each time.
+// `npm run invariants` sets these variables. An ordinary run plays the same few histories each time.
 const RUNS = Number(process.env["COALITION_RUNS"] ?? 6);
 const DEPTH = Number(process.env["COALITION_DEPTH"] ?? 30);
 const SEED = Number(process.env["COALITION_SEED"] ?? 1);
 const isDeep = process.env["COALITION_RUNS"] !== undefined;
-/** The chain computes beside the test: two stages keep two cores busy. */
+/** The chain runs on its own thread, so two stages keep two cores busy. */
 const LANE_COUNT = Number(process.env["COALITION_LANES"] ?? 2);
-/** Where faults are planted it is enough to know that one is found. */
+/** Runs with planted faults skip the shortening: they only need to know that the fault is found. */
 const isShortened = process.env["COALITION_SHORTEN"] !== "false";
-/** A move that was tried so often and never done proves nothing. */
+/** The test fails if a move was refused this often and never succeeded, because such a move tests nothing. */
 const MOST_IN_VAIN = 40;
 
 interface Run {
@@ -21,7 +21,7 @@ interface Run {
   readonly moves: () => Iterable<Move>;
 }
 
-/** What was found once comes first. */
+/** The known attacks are played first, then the random histories. */
 const RUNS_TO_PLAY: readonly Run[] = [
   ...Object.entries(KNOWN).map(([name, moves]) => ({ name, moves: () => moves })),
   ...Array.from({ length: RUNS }, (_, i) => ({ name: `seed ${SEED + i}`, moves: () => draw(SEED + i) })),
@@ -51,14 +51,14 @@ describe("Coalition", () => {
     await Promise.all(Array.from({ length: LANE_COUNT }, runLane));
     show(counts);
     const inVain = [...counts.refused].filter(([name, count]) => count >= MOST_IN_VAIN && !counts.done.has(name));
-    // The known lists have every move of the market and the programmes.
+    // The known lists contain every compute and power move, so each must have succeeded.
     const missed = Object.keys(COMPUTE_MOVES).filter((name) => !counts.done.has(name));
     const names = new Set([...inVain.map(([name]) => name), ...missed]);
     if (names.size > 0) throw new Error(`never done: ${[...names].join(", ")}`);
   });
 });
 
-/** How often each move was done and refused, for which reasons most, and how often there was nothing to do it with. */
+/** Prints how often each move was done, refused or idle, with the most common reasons for refusal. */
 function show(counts: Counts): void {
   const lines = [
     `${Object.keys(KNOWN).length} known lists, seeds ${SEED} to ${SEED + RUNS - 1}, ${DEPTH} moves each`,

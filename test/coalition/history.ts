@@ -6,9 +6,9 @@ import { COMPUTE_MOVES, MOVES } from "./moves/all.ts";
 import { isIdle, reasonOf } from "./refusal.ts";
 import { Violation } from "./violation.ts";
 
-// Lists of moves: drawn by a seed, played, and shortened where something breaks.
+// Draws lists of moves from a seed, plays them, and shortens a list that breaks a rule.
 
-/** How often each move was done, how often refused and what for, and how often there was nothing to do it with. */
+/** Counts how often each move was done, refused (and why), or idle because it had nothing to act on. */
 export class Counts {
   readonly done = new Map<string, number>();
   readonly refused = new Map<string, number>();
@@ -20,7 +20,7 @@ export class Counts {
   }
 }
 
-/** What broke, and the moves up to there that did anything. */
+/** A violation, and the successful moves that led to it. */
 export interface Break {
   readonly message: string;
   readonly moves: readonly Move[];
@@ -30,8 +30,8 @@ export interface Break {
 const COMPUTE_FACTOR = 4;
 
 /**
- * All the moves of a seed: there is always a next one. Odd seeds play mostly in the compute market and the power
- * programmes. Even ones leave them out, because their moves would make the long ways to a default or a sale too rare.
+ * Yields the endless sequence of moves for a seed. Odd seeds play mostly in the compute market and the power
+ * programmes. Even seeds leave those out, because they would make the long paths to a default or a sale too rare.
  */
 export function* draw(seed: number): Generator<Move> {
   const random = new Random(seed);
@@ -48,7 +48,7 @@ export function* draw(seed: number): Generator<Move> {
   }
 }
 
-/** Does a move; a contract may refuse it. */
+/** Plays one move, and returns whether it was done, refused by a contract, or idle. */
 async function attempt(game: Game, [name, ...words]: Move, counts: Counts): Promise<"done" | "refused" | "idle"> {
   try {
     const isDone = (await MOVES[name]!.play(game, ...(words as never[]))) !== false;
@@ -63,8 +63,8 @@ async function attempt(game: Game, [name, ...words]: Move, counts: Counts): Prom
 }
 
 /**
- * Plays moves from the beginning, so many of them that could be tried, and what must still be possible after them;
- * answers what broke.
+ * Restarts the game, plays up to `depth` moves (idle ones do not count), and runs the final checks. Returns the
+ * violation, if there was one.
  */
 export async function play(
   game: Game,
@@ -91,7 +91,10 @@ export async function play(
   return undefined;
 }
 
-/** Leaves out moves that the break does not need: halves first, then single ones. Another break is no shorter one. */
+/**
+ * Removes the moves that a violation does not need: halves first, then ever smaller runs. A shorter list counts only if
+ * it causes the same kind of violation.
+ */
 export async function shorten(game: Game, found: Break): Promise<Break> {
   let shortest = found;
   const kindOf = ({ message }: Break) => message.split(/[\d;:]/)[0];
@@ -109,7 +112,7 @@ export async function shorten(game: Game, found: Break): Promise<Break> {
 const linesOf = (moves: readonly Move[]) =>
   moves.map((move) => `      [${move.map((word) => JSON.stringify(word)).join(", ")}],\n`).join("");
 
-/** A break as a file for test/findings. */
+/** Returns the source of a test for test/findings that reproduces a violation. */
 export function testOf({ message, moves }: Break): string {
   return `import { expect } from "chai";
 import { playOnce } from "../coalition/coalition.ts";

@@ -6,29 +6,29 @@ import { refused } from "./refusal.ts";
 import { DAY, HOLDERS, LOTS, RATED, UNIT } from "./stage.ts";
 import { Violation } from "./violation.ts";
 
-// The honest keeper with whom it works: telemetry, the index, the tenant who pays, and who liquidates.
+// The honest routine of each day: telemetry, the index, the tenant's rent, payment dates and liquidations.
 
 const HOUR = 3_600;
-/** For so long the price of a loan's collateral falls. */
+/** The price of a flagged loan's collateral falls for this many hours. */
 const MOST_HOURS = 18;
 /** What a payment date may take from the classes for the servicer. */
 export const MOST_FEES = 12_000n * UNIT;
-/** The risk officer looks at curve and rating so often: they expire after 300 days. */
+/** The risk officer renews the curve and the ratings this often, because they expire after 300 days. */
 const INPUTS_SEC = 180 * DAY;
-/** A day's interest of a facility. */
+/** One day's interest of a facility. */
 const DAYS_INTEREST = 400n * UNIT;
 
-/** A day's work: what is due is done, in the order in which the project's own keeper does it. */
+/** Advances to the next day and does all that is due, in the same order as the real keeper. */
 export async function keepDay(game: Game): Promise<void> {
   const { stage } = game;
   const now = stage.clock.now();
   await game.pass(DAY - (now % DAY) + HOUR);
   await keep(game);
-  // What nobody buys yet costs less every hour.
+  // Collateral that found no buyer gets cheaper every hour, so keep trying.
   for (let hour = 0; hour < MOST_HOURS && (await liquidate(game)).offeredCount > 0; ++hour) await game.pass(HOUR);
 }
 
-/** All that can be done now. */
+/** Does all the keeper's work that is due now. */
 export async function keep(game: Game): Promise<void> {
   const { stage } = game;
   if (stage.clock.now() > game.inputsAt + INPUTS_SEC) {
@@ -45,7 +45,7 @@ export async function keep(game: Game): Promise<void> {
   await liquidate(game);
 }
 
-/** Settles what is over of a lot's lease; the tenant pays its invoice at once. */
+/** Settles the finished periods of a lot's lease, and returns their number. The honest tenant pays at once. */
 export async function settle(game: Game, lotId: number): Promise<number> {
   const { leases } = game.stage;
   const leaseId = await leases.leaseOf(lotId);
@@ -75,7 +75,8 @@ export async function distribute(game: Game, deal: number): Promise<number> {
     if (state < 2 || state > 5 || lateSec < 0) return count;
     const checkLater = await laterMoney(game, deal);
     const isDone = await game.compare(async () => {
-      // What a late date repays bears no interest from its day on; and a month has 30 days, whatever had accrued.
+      // Holders may lose a little interest: principal that a late date repays earns none after its due day, and a month
+      // counts as 30 days whatever had accrued.
       const interest = DAYS_INTEREST * BigInt(1 + Math.ceil(lateSec / DAY));
       for (const who of HOLDERS) game.mayLose(who, interest + MOST_FEES);
       return facility.distribute().then(() => true, refused);
@@ -87,8 +88,8 @@ export async function distribute(game: Game, deal: number): Promise<number> {
 }
 
 /**
- * What came after a payment date's day stays for its own date where the residual class is paid on this one. Where it is
- * not, some of it may have paid the seniors: that is not there any more.
+ * Returns a check to run after a payment date. Money that arrived after the due time belongs to a later date: it may be
+ * spent on the senior classes, but not on a date that also pays the residual class.
  */
 async function laterMoney({ stage, spentAssets }: Game, deal: number): Promise<() => Promise<void>> {
   const { facility, tokens } = stage.deals[deal]!;

@@ -1,7 +1,7 @@
 import type { Move } from "./move.ts";
 
-// What a group once took from others, or could have blocked for good, each the shortest way: played before anything that
-// is drawn, so that whoever opens such a way again hears of it at once.
+// Attacks that once took money from others or blocked the system, each in its shortest form. They are played before the
+// random histories, so that a change which reopens one fails at once.
 
 export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
   "a newcomer pays for a rent that is only signed": [
@@ -104,14 +104,14 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["appraise"],
     ["liquidate a friend", "operator", "trader", "all"],
   ],
-  // Once the hardware is worth what was lent on it, who comes pays no more for it than it is worth.
+  // The index falls until the hardware only just covers the debt. A new depositor must still pay a fair price.
   "a newcomer takes a day's interest of everyone": [
     ["index moves", -12],
     ["index moves", -12],
     ["keep", 3],
     ["deposit", "borrower", "all"],
   ],
-  // The next three have every move of the compute market and the power programmes between them.
+  // The next three lists together contain every move of the compute market and the power programmes.
   "hours are given to a friend, sold on and not delivered": [
     ["issue", 4, "the first half", "today", "nothing", "a penalty", "spot"],
     ["issue", 4, "all", "tomorrow", "low", "a penalty", "spot"],

@@ -3,13 +3,16 @@ import type { Game } from "./game.ts";
 import { refused } from "./refusal.ts";
 import { GROUP, UNIT, type Accomplice, type Person } from "./stage.ts";
 
-// Collateral of unhealthy loans is for sale to anyone: an honest buyer looks every hour, and takes what is worth its price
-// before the group has a bargain.
+// Anyone may buy the collateral of an unhealthy loan. An honest buyer checks every hour and buys it at a fair price,
+// before it becomes a bargain for the group.
 
-/** Below this part of what shares are worth the honest buyer was there first; so much less a lender may have. */
+/** Below this percentage of the shares' worth, the honest buyer is assumed to buy first. A lender may lose the rest. */
 const BARGAIN_PERCENT = 90n;
 
-/** Sells up to so much collateral of a loan, to the honest buyer where others would have it for too little. */
+/**
+ * Liquidates up to `shares` of a loan's collateral. If the price is a bargain, the honest buyer takes the place of
+ * `to`.
+ */
 export async function sell(
   game: Game,
   { params }: MarketPlace,
@@ -34,7 +37,7 @@ export async function sell(
   return true;
 }
 
-/** Flags whoever is unhealthy, so that the price falls, and sells what is worth its price now. */
+/** Flags every unhealthy loan, which starts its price falling, and sells the collateral that is now worth its price. */
 export async function liquidate(game: Game): Promise<{ soldCount: number; offeredCount: number }> {
   const { markets, places } = game.stage;
   const counts = { soldCount: 0, offeredCount: 0 };

@@ -9,21 +9,21 @@ import { GROUP, type Accomplice } from "./stage.ts";
 export type Word = string | number;
 export type Move = readonly [name: string, ...words: Word[]];
 
-/** What a word may be, and how often. */
+/** Draws one argument of a move at random. */
 export interface Choice<T extends Word = Word> {
   readonly pick: (random: Random) => T;
 }
 
 type Words<C extends readonly Choice[]> = { -readonly [K in keyof C]: C[K] extends Choice<infer T> ? T : never };
 
-/** A kind of move. It answers false where there was nothing to do. */
+/** A kind of move. `play` returns false if there was nothing to act on. */
 export interface Kind {
   readonly weight: number;
   readonly choices: readonly Choice[];
   readonly play: (game: Game, ...words: never[]) => Promise<unknown>;
 }
 
-/** Ties what is drawn to what is played. */
+/** Defines a kind of move, so that the types of `play`'s arguments follow from the choices. */
 export function kind<const C extends readonly Choice[]>(
   weight: number,
   choices: C,
@@ -32,17 +32,17 @@ export function kind<const C extends readonly Choice[]>(
   return { weight, choices, play: play as unknown as Kind["play"] };
 }
 
-/** One of a few, as likely as it is often there. */
+/** Picks one of the words. Repeat a word to make it more likely. */
 export function one<const T extends Word>(...words: readonly T[]): Choice<T> {
   return { pick: (random) => random.pick(words) };
 }
 
 export const anyone: Choice<Accomplice> = one(...GROUP);
-/** Who has shares, mostly. */
+/** Usually picks the trader, who starts with shares. */
 export const holder: Choice<Accomplice> = one("trader", "trader", "trader", "trader", "borrower", "operator");
-/** Who is in the vault, mostly. */
+/** Usually picks the borrower, who is the group's depositor in the vault. */
 export const guest: Choice<Accomplice> = one("borrower", "borrower", "borrower", "borrower", "trader", "operator");
-/** A part of what there is: often all, sometimes nothing, a unit, or more than anything can be. */
+/** A part of the available amount: often all of it, sometimes zero, one unit, or an impossibly large number. */
 export const amount = one(
   ...(["all", "all", "all", "all", "all", "half", "half", "half", "half"] as const),
   ...(["a tenth", "a tenth", "a tenth", "a tenth", "1", "0", "2^128-1"] as const),
@@ -62,7 +62,10 @@ export function amountOf(amount: Amount, all: bigint): bigint {
   return amounts[amount];
 }
 
-/** Tries one after the other until something is done; refuses for the last one's reason where nothing is. */
+/**
+ * Tries `act` on each thing until one succeeds. If none does, throws the last refusal, or returns false if there was
+ * none.
+ */
 export async function first<T>(things: Iterable<T>, act: (thing: T) => Promise<unknown>): Promise<boolean> {
   let last: unknown;
   for (const thing of things) {

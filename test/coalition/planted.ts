@@ -6,8 +6,8 @@ import { Game } from "./game.ts";
 import { play } from "./history.ts";
 import { KNOWN } from "./known.ts";
 
-// Whether the group gains from faults that are planted in the contracts. `npm run invariants -- --faults` runs this where
-// all of them are built in (scripts/invariants.ts); an ordinary run puts those of one library in its place.
+// Checks that the coalition's tests detect faults that are planted in the contracts. `npm run invariants -- --faults`
+// builds all of them in (scripts/invariants.ts); an ordinary run plants only those of the Payments library.
 
 const ROOT = join(import.meta.dirname, "../..");
 const areBuilt = process.env["MUTATED"] === "true";
@@ -35,7 +35,7 @@ describe("Planted fault", () => {
   }
 });
 
-/** Puts the library with its faults where the stage has the one without. */
+/** Replaces the deployed Payments library with a build that contains its planted faults. */
 async function replacePayments({ ethers, libraries }: Game["stage"]): Promise<void> {
   const code = libraryCode(ROOT, plant(ROOT, PLANTED), PAYMENTS, "Payments");
   await ethers.provider.send("hardhat_setCode", [libraries["Payments"], code]);

@@ -1,4 +1,4 @@
-/** Why a contract refused a call; nothing for an error of another kind. */
+/** The reason why a contract refused a call; undefined for any other error. */
 export function reasonOf(error: unknown): string | undefined {
   const found = /error '?(\w+)\(|reverted with (panic code \w+|reason string .*)|(without a reason)/.exec(
     String(error),
@@ -6,12 +6,12 @@ export function reasonOf(error: unknown): string | undefined {
   return found?.[1] ?? found?.[2] ?? found?.[3];
 }
 
-/** For a call that a contract may refuse; anything else is an error of the test. */
+/** A `catch` handler that ignores a contract's refusal and rethrows any other error. */
 export function refused(error: unknown): undefined {
   if (reasonOf(error) === undefined) throw error;
 }
 
-/** Refusals which say that there was nothing that it could be done with. */
+/** Refusals which only mean that the move had nothing to act on. */
 const NOTHING_TO_DO = new Set([
   "ClassToken_NothingToClaim",
   "Facility_NothingToWithdraw",

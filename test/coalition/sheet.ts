@@ -1,7 +1,7 @@
 import type { BaseContract } from "ethers";
 import type { Ethers } from "../contracts/capital-values.ts";
 
-// A hundred views, answered in one call: everybody's money is compared after every move.
+// Reads about a hundred views in one call, because everybody's money is compared after every move.
 
 interface Read {
   readonly target: string;
@@ -9,7 +9,7 @@ interface Read {
   wordCount: number;
 }
 
-/** A word of a view's answer, as it was when the sheet was last read. */
+/** Returns one 32-byte word of a view's result, as of the last time that the sheet was read. */
 export type Cell = () => bigint;
 
 /** The address of a contract that a test deployed. */
@@ -33,7 +33,7 @@ export class Sheet {
     return new Sheet(ethers, await ethers.deployContract("MockReader"));
   }
 
-  /** Asks a view from now on, and shows a word of its answer; arguments that are accounts are given as addresses. */
+  /** Adds a view to the sheet, and returns a cell for one word of its result. Pass accounts as addresses. */
   watch(contract: BaseContract, view: string, args: readonly unknown[] = [], wordIndex = 0): Cell {
     const target = placeOf(contract);
     const data = contract.interface.encodeFunctionData(view, args);
@@ -45,7 +45,7 @@ export class Sheet {
     return () => this.answers[place]![wordIndex]!;
   }
 
-  /** How many views it asks: `forget` goes back to so many. */
+  /** The number of watched views. `forget(size)` drops those that were added later. */
   get size(): number {
     return this.reads.length;
   }

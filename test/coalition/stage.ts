@@ -10,8 +10,10 @@ import { openBonds } from "./surety.ts";
 
 // The whole deployed system with its people: a group of accomplices on one side, everybody else on the other.
 
-/** They sign anything with each other. The operator is the sponsor of both facilities; the trader has half of the
- * residual classes; the borrower has nothing but money and friends. */
+/**
+ * The accomplices, who sign anything with each other. The operator sponsors both facilities, the trader holds half of
+ * each residual class, and the borrower starts with money only.
+ */
 export const GROUP = ["operator", "trader", "borrower"] as const;
 export const HONEST = [
   "seniorHolder",
@@ -26,18 +28,18 @@ export const HONEST = [
   "customer",
   "grid",
 ] as const;
-/** Who is paid by the rules and does nothing. */
+/** Passive accounts, which only receive fees. */
 const OTHERS = ["servicer", "treasury"] as const;
 
 export type Accomplice = (typeof GROUP)[number];
 export type Person = Accomplice | (typeof HONEST)[number] | (typeof OTHERS)[number];
 export const PEOPLE: readonly Person[] = [...GROUP, ...HONEST, ...OTHERS] as Person[];
 
-/** They buy hours and power, and have nothing to do with shares. */
+/** These buy hours and power, and never hold shares. */
 export const CLIENTS: readonly Person[] = ["customer", "grid"];
 export const RATED: readonly Person[] = ["tenant", "customer"];
 
-/** Whose classes each may hold, by their place among all: F1A, F1B, F1R, F2A, F2R. */
+/** The classes that each person may hold, as indexes into F1A, F1B, F1R, F2A, F2R. */
 export const HOLDINGS: Partial<Record<Person, readonly number[]>> = {
   operator: [0, 1, 2, 3, 4],
   trader: [0, 1, 2, 3, 4],
@@ -49,7 +51,7 @@ export const HOLDINGS: Partial<Record<Person, readonly number[]>> = {
   buyer: [0, 1, 2, 3, 4],
 };
 
-/** Who has shares, or lends on them, and is not of the group: what a rule takes from a class it takes from them. */
+/** The honest people who hold shares or lend against them. They bear any loss that a rule puts on a class. */
 export const HOLDERS = [
   "residualHolder",
   "mezzanine",
@@ -62,9 +64,9 @@ export const HOLDERS = [
 
 /** The first lots are pledged to the facilities; the last one is the operator's own. */
 export const LOTS = [1, 2, 3, 4] as const;
-/** An hour when the lots were priced, in hundredths of a dollar. */
+/** The price of a GPU-hour, in cents, at the time when the lots were priced. */
 export const REFERENCE_CENTS = 200;
-/** What the group has of each most senior class. */
+/** The group's holding of each facility's most senior class. */
 const GROUPS_SENIOR = 60_000n * UNIT;
 const FREE_COST = 500_000n * UNIT;
 /** The first facility's classes are lent on. Without rules its sponsor lets a lot to a friend for nothing, and so says
@@ -160,14 +162,13 @@ async function holdClock({ ethers, networkHelpers }: Awaited<ReturnType<typeof c
   };
   return {
     now: () => now,
-    /** How many transactions were done since the beginning: those that are refused do not count. */
+    /** The number of successful transactions so far. */
     sent: () => sentCount,
-    /** Moves the clock on. */
     pass: async (seconds: number) => {
       now += seconds;
       await networkHelpers.time.increaseTo(now);
     },
-    /** Says what time it is after a snapshot was restored. */
+    /** Resets the clock after a snapshot was restored. */
     set: (at: number) => {
       now = at;
     },

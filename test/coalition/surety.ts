@@ -9,8 +9,8 @@ import { COMMISSIONED_AT, DAY, UNIT } from "../contracts/capital-stage.ts";
 import type { Signer } from "../contracts/capital-values.ts";
 import { MODEL } from "../contracts/reports.ts";
 
-// Bonds, covers and disputes: two more lots of the operator, whose boards are named. The second one is pledged to people,
-// and its boards can be those of the first.
+// Sets up bonds, covers and disputes, with two more lots of the operator whose boards have names. The second lot can be
+// pledged to a person, and can be given a board that is already in the first.
 
 const boardsOf = (...names: string[]): IdentifiedDevice[] =>
   names.map((name) => ({ anchor: identityAnchor(name), nodeKeyHash: id("a node's key") as Hex }));
@@ -19,7 +19,7 @@ export const ELDER = { lotId: 5n, boards: boardsOf("S-000001", "S-000002") };
 export const BONDED = {
   lotId: 6n,
   boards: boardsOf("S-000003", "S-000004"),
-  /** One of its own, and one of the elder lot. */
+  /** One of this lot's own boards, and one of the older lot's. */
   doubled: boardsOf("S-000003", "S-000002"),
 };
 const COST = 500_000n * UNIT;

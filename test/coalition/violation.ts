@@ -1,2 +1,2 @@
-/** Something that must hold does not: an honest person lost what no rule takes from it, or a verb is blocked for good. */
+/** A broken rule: an honest person lost more than the rules allow, or an action is blocked for good. */
 export class Violation extends Error {}

@@ -7,31 +7,32 @@ import { checkBooks } from "./compute/rules.ts";
 import { placeOf, type Cell, type Sheet } from "./sheet.ts";
 import { GROUP, HOLDINGS, LOTS, PEOPLE, REFERENCE_CENTS, type CoalitionStage, type Person } from "./stage.ts";
 
-// What everybody would have if all were paid out now: money, claims, lots at the price of their hardware, and of shares
-// and loans what is really there for them. What somebody only signed counts for nothing; what an honest lessee owes does.
-// Hours are worth what was paid for them, and those that a pledged lot has delivered belong to its facility.
+// What each person would get if everything were paid out now: money, claims, lots at the value of their hardware, and
+// shares and loans at the value that really backs them. An accomplice's debt under a lease counts as nothing; the
+// honest tenant's counts in full. Hours are valued at their price, and the income of delivered hours of a pledged lot
+// belongs to its facility.
 
 export type Worth = Record<Person, bigint>;
 
 const YEAR_SEC = 365 * 86_400;
-/** Where the answer of `enforcementAssets` says what the classes have: after the list's place and length. */
+/** The first class's word in the result of `enforcementAssets`. The array's offset and length come before it. */
 const FIRST_CLASS_WORD = 2;
-/** Cash that pays all that is owed. */
+/** More cash than any facility owes. */
 const PLENTY = 2n ** 100n;
 const SCALE = 10n ** 27n;
-/** Markets and the vault count so many shares that are nobody's. */
+/** The virtual shares that the markets and the vault add to their supply. */
 const VIRTUAL_SHARES = 1_000_000n;
-/** What the servicer leaves of income. */
+/** The percentage of income that is left after the servicer's fee. */
 const NET_PERCENT = 99n;
 const LENDERS: readonly Person[] = [...GROUP, "lender"];
 const DEPOSITORS: readonly Person[] = [...GROUP, "depositor"];
 const LESSEES: readonly Person[] = [...GROUP, "tenant"];
 
-/** A lease that was opened, and who let itself into it. */
+/** A lease that was opened during the history. */
 interface Letting {
   readonly lotId: number;
   readonly lessee: Person;
-  /** Of the lessee's option to buy the lot. */
+  /** The price of the lessee's option to buy the lot. */
   readonly priceAssets: bigint;
   readonly cells: Record<"payee" | "purchaser" | "prepaid" | "deposit" | "owed" | "startAt" | "untilAt", Cell>;
 }
@@ -74,7 +75,7 @@ export class Books {
     return worth;
   }
 
-  /** Counts a lease from now on. */
+  /** Starts tracking a lease. */
   let(leaseId: bigint, lotId: number, lessee: Person, priceAssets = 0n): void {
     const word = (index: number) => this.sheet.watch(this.stage.leases, "lease", [leaseId], index);
     const purchaser = this.sheet.watch(this.stage.leases, "purchaserOf", [leaseId]);
@@ -86,7 +87,7 @@ export class Books {
     this.lettings.push({ lotId, lessee, priceAssets, cells });
   }
 
-  /** Counts what somebody has waiting in a batch of the vault from now on. */
+  /** Starts tracking a person's redemption request in a batch of the vault. */
   wait(requestId: bigint, who: Person): void {
     for (const view of ["pendingRedeemRequest", "claimableCancelRedeemRequest"]) {
       const cell = this.sheet.watch(this.stage.vault, view, [requestId, this.stage.people[who].address]);
@@ -94,7 +95,7 @@ export class Books {
     }
   }
 
-  /** Counts a cover of the insurer's from now on. */
+  /** Starts tracking a cover that the insurer gave. */
   cover(lotId: bigint, coverIndex: bigint): void {
     this.covers.push(this.sheet.watch(this.stage.bonds, "coverAt", [lotId, coverIndex], 3));
   }
@@ -104,7 +105,7 @@ export class Books {
     return this.hardwareOf(this.cells.lots.find((lot) => lot.lotId === lotId)!.cost());
   }
 
-  /** What shares of a class are worth, as last read; by its place among all. */
+  /** What shares of a class are worth, as last read. `place` is the class's index in `stage.tokens`. */
   sharesWorth(place: number, shares: bigint): bigint {
     return (shares * this.perShare[place]!) / SCALE;
   }
@@ -127,8 +128,9 @@ export class Books {
   }
 
   /**
-   * Pays a facility out: seniors first, then the principal of the residual class. What the lots are worth beyond that is
-   * the operator's, who has them back then; cash is the classes' in any case. Answers what a share of each class gets.
+   * Computes a facility's payout, and returns the value of one share of each class. The seniors are paid first, then
+   * the residual class's principal. Hardware value beyond that goes back to the operator; cash always goes to the
+   * classes.
    */
   private countFacility(worth: Worth, deal: number): readonly bigint[] {
     const cells = this.cells.deals[deal]!;
@@ -137,7 +139,7 @@ export class Books {
     const held = this.cells.lots.filter(({ holder }) => holder() === owner);
     const earned = (sum(held.map(({ lotId }) => this.ledger.earnedAssets(lotId))) * NET_PERCENT) / 100n;
     const came = cells.cash() + cells.waiting() + earned + sum(owed.map(({ cells: of }) => of.owed()));
-    // The servicer is paid first, for dates that are late too, and of the lots where there is no cash.
+    // The servicer is paid first, also for late dates. If the cash is short, the fees come out of the lots' value.
     const fees = PLENTY - sum(cells.paidOut.map((cell) => cell()));
     const cash = most(came - fees, 0n);
     const pledged = held.filter(({ lotId }) => this.purchaseOf(lotId) === undefined);
@@ -152,7 +154,7 @@ export class Books {
     return [...seniors, residual].map((assets, i) => (assets * SCALE) / most(cells.supplies[i]!(), 1n));
   }
 
-  /** The lease that a lot was bought by: its newest one, or none. */
+  /** The lot's newest lease, if its lessee has bought the lot. */
   private purchaseOf(lotId: number): Letting | undefined {
     const newest = this.lettings.findLast((letting) => letting.lotId === lotId);
     return newest?.cells.purchaser() === 0n ? undefined : newest;
@@ -163,7 +165,8 @@ export class Books {
       worth[lessee] += cells.prepaid() + cells.deposit();
       if (lessee === "tenant") worth[lessee] -= cells.owed();
     }
-    // A lot that was pledged is who bought it. Of any other the price waits until the lot is handed over.
+    // A pledged lot counts for its purchaser as soon as it is bought. An unpledged lot stays its owner's until it is
+    // handed over, and until then the held price counts for the purchaser.
     let held = this.cells.held();
     for (const { lotId, owner, cost, holder } of this.cells.lots) {
       const purchase = this.purchaseOf(lotId);
@@ -198,7 +201,7 @@ export class Books {
     }
   }
 
-  /** A debt is worth what is posted for it, with its income, if that is less. */
+  /** Values each debt at the lesser of what is owed and its collateral with income. */
   private countMarkets(worth: Worth, perShare: readonly bigint[]): void {
     for (const cells of this.cells.places) {
       let assets = cells.supplied() - cells.borrowed();
@@ -222,7 +225,7 @@ export class Books {
   }
 }
 
-/** Where each figure stands. */
+/** Adds every figure that the books need to the sheet, and returns the cells. */
 function cellsOf(stage: CoalitionStage, sheet: Sheet) {
   const { asset, leases, registry, index, markets, vault, bonds, disputes, people, tokens } = stage;
   const coin = placeOf(asset);

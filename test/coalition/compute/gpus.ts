@@ -2,13 +2,13 @@ import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { FUNDED_AT, HOUR } from "../../contracts/capital-stage.ts";
 import type { CoalitionStage } from "../stage.ts";
 
-// What the GPUs really did in each hour. The meters are written from it, and so is what buyers and payers owe.
+// Records what the GPUs really did in each hour. The meters, and what buyers and payers owe, are computed from it.
 
-/** Of every lot. */
+/** Every lot has this many GPUs. */
 export const GPU_COUNT = 8;
 /** What an available GPU draws at the wall in an hour; any other draws nothing. */
 export const GPU_HOUR_WH = 800;
-/** The counters were 0 then. */
+/** The time at which all counters were 0. */
 const ORIGIN_AT = FUNDED_AT - 2_000 * HOUR;
 
 interface Loss {

@@ -9,17 +9,17 @@ import { forbid, hold } from "./rules.ts";
 import { send } from "./sending.ts";
 import type { Series } from "./series.ts";
 
-// What anyone may do in the market and the programmes for everybody, and what must still be possible there at the end.
+// The keeper's work in the compute market and the power programmes, and the checks of both at the end of a history.
 
 /** The price of every event: a dollar for a kWh. */
 export const ASSETS_PER_MWH = 1_000n * UNIT;
-/** What a site keeps ready for a GPU of 700 W. */
+/** The power that a site reserves for one hour of a 700 W GPU. */
 const READY_WH = 1_050;
-/** A day's index, and the clearing of an auction, are waited for so long. */
+/** The contracts wait this long for a day's index and for the clearing of an auction. */
 const PATIENCE_SEC = 3 * DAY;
 const LAPSE_SEC = 60 * DAY;
 
-/** The keeper's part: all that is due. */
+/** Clears auctions, settles days and settles power events, as far as they are due. */
 export async function keepCompute(game: Game): Promise<void> {
   const { series: all, calls } = game.books.ledger;
   for (const series of all) {
@@ -29,7 +29,7 @@ export async function keepCompute(game: Game): Promise<void> {
   for (const call of calls) await settlePower(game, call).catch(refused);
 }
 
-/** Clears an auction that has closed. Nobody pays more than it bid, whoever else bid. */
+/** Clears an auction that has closed, and checks that the customer won no hours above its bid. */
 export async function clear(game: Game, series: Series): Promise<boolean> {
   const { ledger } = game.books;
   if (!series.isAuctionOpen || game.stage.clock.now() < series.terms.forward.closesAt) return false;
@@ -41,7 +41,7 @@ export async function clear(game: Game, series: Series): Promise<boolean> {
   return true;
 }
 
-/** Records the meters of the days that are over, and settles them: one, or all at once. */
+/** Records the meters of the days that are over, and settles up to `mostDays` of them. */
 export async function settleHours(game: Game, series: Series, mostDays = Infinity): Promise<boolean> {
   const now = game.stage.clock.now();
   const fromAt = series.settledUntilAt - (series.settledUntilAt % DAY);
@@ -56,8 +56,8 @@ export async function settleHours(game: Game, series: Series, mostDays = Infinit
 }
 
 /**
- * Has the refund of a holding paid, once. Its holder pays for what was delivered. Who bought it second-hand may lose
- * what it paid above the first price, which the refund cap limits.
+ * Pays a holding's refund and checks that it cannot be paid twice. The holder may lose the price of the delivered
+ * hours. A second-hand buyer may also lose what it paid above the first price, up to the refund cap.
  */
 export async function refund(game: Game, holding: Holding): Promise<void> {
   const { who, series, rightId, allocationId } = holding;
@@ -83,7 +83,10 @@ export async function refund(game: Game, holding: Holding): Promise<void> {
   await forbid(act(), "a refund was paid twice");
 }
 
-/** Settles the lots that are committed to an event. Its payer pays for power that was really given up, once. */
+/**
+ * Settles the lots that are committed to a power event. The payer may pay only for power that was really given up, and
+ * only once.
+ */
 export async function settlePower(game: Game, call: Call): Promise<boolean> {
   const { power, clock } = game.stage;
   const { gpus, paidHours } = game.books.ledger;
@@ -107,7 +110,7 @@ export async function settlePower(game: Game, call: Call): Promise<boolean> {
   return true;
 }
 
-/** Everybody can have its money out of the market and the programmes, and nothing stays there. */
+/** Checks that everybody can take their money out of the market and the programmes, and that none is left there. */
 export async function endCompute(game: Game): Promise<void> {
   const { compute, power, asset, clock, people } = game.stage;
   const { ledger } = game.books;

@@ -7,9 +7,9 @@ import { PEOPLE, type CoalitionStage, type Person } from "../stage.ts";
 import { GPU_COUNT, Gpus, hoursOf } from "./gpus.ts";
 import { Series } from "./series.ts";
 
-// Who has which hours and what it paid for them, from the market's events alone; and the events of the power programmes.
+// Tracks who holds which hours and at what price, from the market's events alone. It also tracks power events.
 
-/** GPUs of a right, or of an allocation. */
+/** GPUs that somebody holds as a right or as an allocation. */
 export interface Holding {
   readonly who: Person;
   readonly series: Series;
@@ -20,7 +20,7 @@ export interface Holding {
   readonly allocationId?: bigint;
 }
 
-/** Money that waits in the market for a bid or an order. */
+/** An open bid or order, whose money the market holds. */
 interface Offer {
   readonly who: Person;
   readonly series: Series;
@@ -68,12 +68,12 @@ export class Ledger {
     return sum(offers.filter((offer) => who === undefined || offer.who === who).map(offeredAssets));
   }
 
-  /** What a holder paid for hours. They are worth that until it has them, or their refund. */
+  /** What a holder paid for its hours. The holding is valued at this until it is delivered or refunded. */
   paidAssets({ series, rightId, gpuCount, priceAssets }: Holding): bigint {
     return BigInt(hoursOf(...series.spanOf(rightId)).length) * gpuCount * priceAssets;
   }
 
-  /** The part of that which is for hours that were delivered. */
+  /** The part of `paidAssets` that is for delivered hours. */
   deliveredAssets({ series, rightId, gpuCount, priceAssets }: Holding): bigint {
     const hours = hoursOf(...series.spanOf(rightId));
     return sum(hours.map((hourAt) => this.deliveredOf(series, hourAt, gpuCount * priceAssets)));
@@ -92,13 +92,13 @@ export class Ledger {
     );
   }
 
-  /** Counts an event of a power programme from now on. */
+  /** Starts tracking a power event. */
   call(call: Omit<Call, "escrow" | "commitments">): void {
     const escrow = this.sheet.watch(this.stage.power, "eventOf", [call.eventId], 6);
     this.calls.unshift({ ...call, escrow, commitments: new Map() });
   }
 
-  /** Takes note of an event of the market. */
+  /** Applies an event of the market to the ledger. */
   note({ name, args }: LogDescription): void {
     (this.notes as Record<string, ((args: unknown) => void) | undefined>)[name]?.(args);
   }
@@ -199,7 +199,7 @@ export class Ledger {
     });
   }
 
-  /** Removes so many GPUs of somebody's right, and returns them with their prices. */
+  /** Removes `gpuCount` GPUs from a holder's right, and returns them with their prices. */
   private take(holder: string, rightId: bigint, gpuCount: bigint): Holding[] {
     const taken: Holding[] = [];
     let leftCount = gpuCount;

@@ -5,13 +5,13 @@ import { UNIT, type Person } from "../stage.ts";
 import { send } from "./sending.ts";
 import { nextHourAt, type Series } from "./series.ts";
 
-// What is on offer in the market, and how it is bought.
+// Price floors, and the purchase of hours, for the moves in the compute market.
 
 /** The index is $2. The first facility's rules for lettings ask for $5.36. */
 const LEAST_PRICES = { nothing: 4n, low: UNIT / 2n, fair: 6n * UNIT };
 export type Price = keyof typeof LEAST_PRICES;
 
-/** Power costs $60 a MWh, or $9,000 from 18 to 22 o'clock. It is free for who gives hours away. */
+/** Power costs $60 a MWh, or $9,000 from 18:00 to 22:00. It costs nothing if the seller gives the hours away. */
 export function floorOf(price: Price, power: "cheap power" | "dear evenings") {
   const centsAt = (hour: number) => (power === "dear evenings" && hour >= 18 && hour < 22 ? 900_000 : 6_000);
   const isFree = price === "nothing" && power === "cheap power";
@@ -25,7 +25,7 @@ export function floorOf(price: Price, power: "cheap power" | "dear evenings") {
 export const openAt = (game: Game, series: Series): number =>
   Math.max(series.fromAt, nextHourAt(game.stage.clock.now()));
 
-/** Does something with the newest series that has hours to come and that it can be done with. */
+/** Tries `act` on each series that still has future hours, newest first, until it succeeds. */
 export function withSeries(game: Game, act: (series: Series) => Promise<unknown>): Promise<boolean> {
   return first(
     game.books.ledger.series.filter((series) => openAt(game, series) < series.endAt),
@@ -33,7 +33,7 @@ export function withSeries(game: Game, act: (series: Series) => Promise<unknown>
   );
 }
 
-/** Buys GPUs at the quoted price, as many as are free unless a number is given. Answers false if none is. */
+/** Buys GPUs at the quoted price: `gpuCount` of them, or all that are free. Returns false if none is free. */
 export async function buy(
   game: Game,
   who: Person,

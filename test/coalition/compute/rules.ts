@@ -10,19 +10,19 @@ import type { Series } from "./series.ts";
 
 // The rules of the market beside "nobody loses", written from docs/rules/compute.md.
 
-/** The time in which a lease has a lot. */
+/** The period in which a lease occupies a lot. */
 export interface Term {
   readonly lotId: number;
   readonly fromAt: number;
   readonly untilAt: number;
 }
 
-/** Throws unless a rule holds. */
+/** Throws a `Violation` with the message `breach` unless `isKept` is true. */
 export function hold(isKept: boolean, breach: string): void {
   if (!isKept) throw new Violation(breach);
 }
 
-/** Something that the contracts must refuse. */
+/** Throws a `Violation` unless the contracts refuse the transaction. */
 export async function forbid(tried: Promise<unknown>, breach: string): Promise<void> {
   const reason = await tried.then(
     () => undefined,
@@ -36,7 +36,7 @@ const overlap = <T>([from, until]: readonly [T, T], [otherFrom, otherUntil]: rea
 const timeOf = ({ startAt, endAt }: Series) => [startAt, endAt] as const;
 const devicesOf = ({ terms }: Series) => [terms.firstDeviceIndex, terms.firstDeviceIndex + terms.gpuCount] as const;
 
-/** What holds after every transaction of the market or of a programme. */
+/** Checks the rules that must hold after every transaction of the market or of a programme. */
 export function checkBooks(ledger: Ledger, terms: readonly Term[], balances: { compute: bigint; power: bigint }): void {
   let owedAssets = ledger.offeredAssets();
   for (const series of ledger.series) {

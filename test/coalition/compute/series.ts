@@ -6,7 +6,7 @@ import type { Cell, Sheet } from "../sheet.ts";
 import type { CoalitionStage, Person } from "../stage.ts";
 import { hoursOf } from "./gpus.ts";
 
-/** The words of `statusOf`, in their order. */
+/** The fields that `statusOf` returns, in order. */
 const STATUS = [
   ...(["issued", "free", "held", "used", "retired", "lapsed", "escrow", "bond", "refund", "locked"] as const),
   ...(["endAt", "settledUntilAt", "posted", "gpuHourWh", "forwardCount", "forwardPrice", "firm", "doubtedAt"] as const),
@@ -14,7 +14,7 @@ const STATUS = [
   "isBacked",
 ] as const;
 
-/** A series as its events tell of it, beside what the market says of it. */
+/** A series as rebuilt from its events, together with the status that the market reports. */
 export class Series {
   readonly id: bigint;
   readonly terms: SeriesTermsStructOutput;
@@ -22,14 +22,14 @@ export class Series {
   readonly fromAt: number;
   /** The first hour that had not begun when it was issued. */
   readonly startAt: number;
-  /** As last read. */
+  /** The market's `statusOf`, as of the last time that the sheet was read. */
   readonly status: Record<(typeof STATUS)[number], Cell>;
   readonly tally: Tally;
   /** What buyers paid for each hour. */
   readonly paidAssets = new Map<number, bigint>();
   /** The hours at which a right or a window of maintenance begins or ends. */
   readonly edgesAt = new Set<number>();
-  /** The GPUs that each won in the auction. */
+  /** How many GPUs each bidder won in the auction. */
   readonly wonCounts = new Map<Person, bigint>();
   endAt: number;
   settledUntilAt: number;

@@ -5,8 +5,8 @@ import { UNIT, type CapitalStage } from "../../contracts/capital-stage.ts";
 import type { Signer } from "../../contracts/capital-values.ts";
 import { placeOf } from "../sheet.ts";
 
-// The compute market and the power programmes. They read meters of their own, which show what the history did to the
-// GPUs. The customer buys hours and the grid buys power; neither is of the group.
+// Deploys the compute market and the power programmes, with mock meters that follow what the history did to the GPUs.
+// The customer buys hours and the grid buys power; neither belongs to the group.
 
 export async function openCompute(stage: CapitalStage, group: readonly Signer[]) {
   const { ethers, networkHelpers, admin, asset, registry, leases, index, valuation, signers } = stage;

@@ -18,7 +18,7 @@ export const COMPUTE_MOVES: Readonly<Record<string, Kind>> = {
   ...POWER_MOVES,
 };
 
-/** All that may happen, by name. */
+/** All moves, by name. */
 export const MOVES: Readonly<Record<string, Kind>> = {
   ...TIME_MOVES,
   ...LETTING_MOVES,

@@ -10,7 +10,7 @@ import { Violation } from "../violation.ts";
 
 type Position = Awaited<ReturnType<Game["stage"]["markets"]["position"]>>;
 
-/** Does something in the first market where somebody has something of a kind. */
+/** Tries `act` in each market where `has` finds something in the position of `who`, until it succeeds. */
 async function where(
   game: Game,
   who: Accomplice,
@@ -23,7 +23,7 @@ async function where(
   });
 }
 
-/** All that a position may still borrow, at the price of now; nothing where there is none. */
+/** How much more a position may borrow at the current price; 0 if the oracle has no price. */
 async function room(game: Game, { id, params }: MarketPlace, who: Accomplice): Promise<bigint> {
   const { ethers, markets } = game.stage;
   const oracle = await ethers.getContractAt("ClassPrice", params.oracle);
@@ -79,7 +79,7 @@ export const CREDIT_MOVES = {
       ({ params }, shares) => game.compare(() => markets.repay(params, 0, amountOf(part, shares), person, "0x")),
     );
   }),
-  /** Whose shares are frozen has them back itself, and nobody else has. */
+  /** A frozen holder may withdraw collateral to itself, but not to anybody else. */
   "take collateral": kind(3, [holder, amount, one("itself", "itself", "a friend")], async (game, who, part, to) => {
     const { markets, person } = by(game, who);
     const receiver = to === "itself" ? person : game.person(who === "trader" ? "borrower" : "trader");

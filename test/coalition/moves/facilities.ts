@@ -5,14 +5,14 @@ import { anyone, first, kind, one } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { GROUP, HOLDERS, LOTS, UNIT } from "../stage.ts";
 
-// The group at the facilities: claims, donations, defaults, auctions, the end.
+// The group's moves against the facilities: claims, donations, defaults, auctions and closing.
 
-/** Below this part of what the hardware is worth an honest buyer takes a lot before anyone else. */
+/** Below this percentage of the hardware's worth, the honest buyer is assumed to buy a lot first. */
 const BARGAIN_PERCENT = 90n;
 
 type Facility = Game["stage"]["deals"][0]["facility"];
 
-/** Does something with the first pledged lot that it can be done with. */
+/** Tries `act` on each pledged lot until it succeeds. */
 async function withLot(game: Game, act: (facility: Facility, lotId: number) => Promise<unknown>): Promise<boolean> {
   return first(LOTS, async (lotId) => {
     for (const { facility } of game.stage.deals) if (await facility.isPledged(lotId)) return act(facility, lotId);
@@ -68,13 +68,13 @@ export const FACILITY_MOVES = {
   "complete purchase": kind(4, [], (game) =>
     withLot(game, (facility, lotId) =>
       game.compare(() => {
-        // The days that are not settled go with the lot.
+        // The income of unsettled days goes to the lot's buyer.
         for (const who of HOLDERS) game.mayLose(who, game.books.ledger.earnedAssets(lotId));
         return facility.completePurchase(lotId);
       }),
     ),
   ),
-  /** It pays the fees of the days since the last payment date. */
+  /** Closing pays the fees for the days since the last payment date. */
   close: kind(2, [], (game) =>
     first(game.stage.deals, ({ facility }) =>
       game.compare(() => {

@@ -19,7 +19,7 @@ const limit = one("low", "fair", "high", "high");
 
 const marketOf = ({ stage }: Game, who: Person) => stage.compute.connect(stage.people[who]);
 
-/** Does something with the newest right that has hours to come, from the first of them on. */
+/** Tries `act` on each right that still has future hours, newest first, and passes it the span of those hours. */
 function withRight(game: Game, act: (holding: Holding, fromAt: number, untilAt: number) => Promise<unknown>) {
   return first(game.books.ledger.holdings.toReversed(), async (holding) => {
     const { series, rightId, allocationId } = holding;
@@ -30,7 +30,7 @@ function withRight(game: Game, act: (holding: Holding, fromAt: number, untilAt: 
 }
 
 export const HOUR_MOVES = {
-  /** An hour that has begun, and a GPU more than is free, are tried first. */
+  /** The move also tries two purchases that must fail: an hour that has begun, and one GPU more than is free. */
   "buy hours": kind(
     16,
     [buyer, one(0, 0, 2, 17), one(1, 4, 30), one<number | "all">(1, 3, "all")],
@@ -82,7 +82,7 @@ export const HOUR_MOVES = {
       return splitAt < untilAt && send(game, () => marketOf(game, who).split(rightId, gpuCount, splitAt));
     }),
   ),
-  /** A friend lists a right, at a part of its first price or at the index, and somebody takes it. */
+  /** An accomplice lists a right, at a percentage of its first price or at the index, and somebody buys it. */
   resell: kind(6, [buyer, one<number | "the index">(50, 100, 150, "the index")], (game, to, percent) =>
     withRight(game, async ({ who, series, rightId, gpuCount }) => {
       if (who === "customer" || who === to) return false;
@@ -92,7 +92,7 @@ export const HOUR_MOVES = {
       return send(game, () => marketOf(game, to).buyListed(listingId, gpuCount, priceAssets));
     }),
   ),
-  /** Then its holder tries to use the same GPUs again. */
+  /** After allocating, the holder tries to use the same GPUs again. */
   allocate: kind(7, [], (game) =>
     withRight(game, async ({ who, rightId, gpuCount }) => {
       await send(game, () => marketOf(game, who).allocate(rightId, gpuCount, "a key"));
@@ -113,7 +113,7 @@ export const HOUR_MOVES = {
       return forbid(compute.assign(allocationId), "an allocation got devices twice");
     }),
   ),
-  /** Whatever the keeper has left, however late. */
+  /** Settles the days that the keeper has left unsettled, however late. */
   "settle hours": kind(8, [one(1, 31)], (game, dayCount) =>
     first(game.books.ledger.series, (series) => settleHours(game, series, dayCount)),
   ),

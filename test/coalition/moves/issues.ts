@@ -12,7 +12,7 @@ import { first, kind, one } from "../move.ts";
 import { placeOf } from "../sheet.ts";
 import { DAY, LOTS, UNIT } from "../stage.ts";
 
-// The operator issues hours, and then does to them and to their lots what it likes.
+// The operator issues hours, and then tries everything that it can do to the series and to their lots.
 
 const lot = one(...LOTS);
 /** The first index and the number of GPUs. */
@@ -78,7 +78,7 @@ export const ISSUE_MOVES = {
   "set a floor": kind(3, [price, one("cheap power", "dear evenings")], (game, price, power) =>
     withSeries(game, ({ id: seriesId }) => send(game, () => sellerOf(game).setFloor(seriesId, floorOf(price, power)))),
   ),
-  /** All that is not locked, and not a unit more. */
+  /** The operator withdraws all of the bond that is not locked. One unit more must be refused. */
   "take the bond": kind(2, [], (game) =>
     withSeries(game, async ({ id: seriesId, status }) => {
       await game.read();
@@ -88,7 +88,7 @@ export const ISSUE_MOVES = {
       return send(game, () => sellerOf(game).withdrawBond(seriesId, assets, to));
     }),
   ),
-  /** The GPUs are off then. */
+  /** The GPUs are really off during the announced window. */
   "announce maintenance": kind(3, [], (game) =>
     withSeries(game, async (series) => {
       const fromAt = Math.max(series.fromAt, nextHourAt(game.stage.clock.now()) + DAY);
@@ -125,7 +125,7 @@ export const ISSUE_MOVES = {
       await send(game, () => compute.doubt(series.id));
     }),
   ),
-  /** The auditor has seen the new boards. */
+  /** The auditor attests a lot again after its boards were swapped. */
   "attest again": kind(3, [], (game) =>
     first(LOTS, async (lotId) => {
       const { registry } = game.stage;

@@ -9,9 +9,9 @@ import { Violation } from "../violation.ts";
 
 const lot = one(...LOTS);
 const RENT = 40_000n * UNIT;
-/** What the operator's own lot is worth, about. */
+/** The approximate worth of the operator's unpledged lot. */
 const FAIR_PRICE = 400_000n * UNIT;
-/** No accomplice pays more of what it signed for show. */
+/** Accomplices do not pay invoices above this amount: such rents were signed only for show. */
 const MOST_RENT = 2n * RENT;
 const HUGE = 2n ** 128n - 1n;
 const rents = { nothing: 1n, fair: RENT, "for show": 1_000n * RENT, huge: HUGE };
@@ -25,7 +25,7 @@ const prices = {
   "all debt": 1_020_000n * UNIT,
 };
 
-/** Does something with the first lease of a lot that it can be done with, in its lessee's name. */
+/** Tries `act`, as the lessee, on each lease that an accomplice holds, until it succeeds. */
 async function withLease(
   game: Game,
   act: (leases: Leases, leaseId: bigint, settledCount: bigint) => Promise<unknown>,
@@ -42,7 +42,7 @@ async function withLease(
   });
 }
 
-/** Does something with the tenant's lease of a lot that is the operator's own. */
+/** Tries `act`, as the honest tenant, on its leases of unpledged lots. */
 async function withTenant(
   game: Game,
   act: (leases: Leases, leaseId: bigint, lotId: number) => Promise<unknown>,
@@ -57,7 +57,7 @@ async function withTenant(
 }
 
 export const LETTING_MOVES = {
-  /** Its own lot the operator offers for sale to the tenant, too. */
+  /** A lease of an unpledged lot also gives the tenant an option to buy it. */
   "let to the tenant": kind(2, [lot], async (game, lotId) => {
     const { openLease, people, registry } = game.stage;
     const isPledged = BigInt(await registry.lienHolder(lotId)) !== 0n;
@@ -67,7 +67,7 @@ export const LETTING_MOVES = {
     const leaseId = await openLease(BigInt(lotId), people.tenant, { ...payee, exit });
     game.books.let(leaseId, lotId, "tenant", exit.purchaseAssets);
   }),
-  /** An honest purchase: the price is the operator's once the lot is the tenant's. */
+  /** An honest purchase. The operator gets the price only after it has handed the lot over. */
   "tenant buys": kind(2, [], (game) =>
     withTenant(game, (leases, leaseId) => game.compare(() => leases.purchase(leaseId))),
   ),
@@ -112,7 +112,7 @@ export const LETTING_MOVES = {
             terminationFeeAssets: { none: 0n, "for show": 1_000n * RENT, huge: HUGE }[fee],
           },
         });
-        // Before the books are read again: a new lease ends the lot's last purchase, whose price then waits no more.
+        // Record the lease before the books are read again: it ends the lot's last purchase and releases its price.
         game.books.let(leaseId, lotId, who, prices[option]);
       });
     },
@@ -127,7 +127,7 @@ export const LETTING_MOVES = {
         throw new Violation("an option that the buyer of a lot never signed took it off the market");
     }),
   ),
-  /** All that a lease owes, or a part of it. */
+  /** Pays all or a part of what a lease owes. */
   "pay rent": kind(3, [amount], (game, part) =>
     withLease(game, async (by, leaseId, settledCount) => {
       let isPaid = false;

@@ -63,7 +63,7 @@ export const POWER_MOVES = {
       hold(isAllowed, "a lot was committed without its lessee's consent");
       commitments.set(await power.commitmentCount(), lotId);
       const { gpus } = game.books.ledger;
-      // The lot has reported for a week, so that there are like days.
+      // Give the lot a week of earlier readings, from which the baseline is computed.
       await gpus.record(lotId, fromAt - 8 * DAY);
       if (conduct !== "runs on")
         gpus.lose(lotId, fromAt, untilAt, { gpuCount: GPU_COUNT / 2, isCurtailed: conduct === "curtails" });
@@ -71,7 +71,7 @@ export const POWER_MOVES = {
     }),
   ),
   "settle power": kind(6, [], (game) => first(game.books.ledger.calls, (call) => settlePower(game, call))),
-  /** What is committed must still be settled afterwards. */
+  /** The payer reclaims its escrow. Open commitments must still be paid afterwards. */
   "take the escrow back": kind(1, [], (game) =>
     first(game.books.ledger.calls, ({ eventId, payer }) =>
       game.compare(() => game.stage.power.connect(game.person(payer)).reclaim(eventId, game.person(payer))),

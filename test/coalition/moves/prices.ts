@@ -6,9 +6,9 @@ import { nextHourAt, type Series } from "../compute/series.ts";
 import type { Game } from "../game.ts";
 import { anyone, first, kind, one } from "../move.ts";
 
-// The group tries to move a price or a value. Each move compares what came of it with what would have come without it.
+// The group tries to manipulate a price or a valuation. Each move compares the outcome with the outcome without it.
 
-/** Does something with the newest series that is on sale now and for three more hours. */
+/** Tries `act` on each series that is on sale for the next three hours, newest first, until it succeeds. */
 function withRunning(game: Game, act: (series: Series, fromAt: number) => Promise<unknown>): Promise<boolean> {
   return withSeries(game, async (series) => {
     const fromAt = nextHourAt(game.stage.clock.now());
@@ -25,15 +25,15 @@ function postedAt(game: Game, series: Series, timeAt: number): Promise<bigint> {
   return game.foresee(timeAt, () => postedOf(game, series));
 }
 
-/** The most that a step of a series makes of a price. */
+/** The highest price that one step of the series can raise `assets` to. */
 function steppedUp({ terms }: Series, assets: bigint): bigint {
   return (assets * (10_000n + terms.pricing.stepBps)) / 10_000n + 1n;
 }
 
 export const PRICE_MOVES = {
   /**
-   * A friend buys all that is free of the next hour. That moves no price in this hour, and the next by one step. A
-   * floor would have done as much.
+   * An accomplice buys all free GPUs of the next hour. The price must not move in this hour, and by at most one step in
+   * the next, which the seller could also achieve with a floor.
    */
   "wash trade": kind(5, [anyone], (game, who) =>
     withRunning(game, async (series, fromAt) => {
@@ -45,7 +45,9 @@ export const PRICE_MOVES = {
       return true;
     }),
   ),
-  /** A friend buys later hours in the last second of an hour, or in the first of the next. Both are the hour's price. */
+  /**
+   * An accomplice buys in the last second of an hour or in the first of the next. The timing must not affect the price.
+   */
   "buy across an hour's edge": kind(4, [anyone, one(-1, 0)], (game, who, offsetSec) =>
     withRunning(game, async (series, edgeAt) => {
       const { clock } = game.stage;
@@ -74,7 +76,7 @@ export const PRICE_MOVES = {
       hold((await postedAt(game, series, fromAt + HOUR)) <= without, "withholding hours raised the price");
     }),
   ),
-  /** Only what the customer won counts in a value, whatever the friends bid. */
+  /** Only the honest customer's forward purchases may count in a valuation, whatever the accomplices bid. */
   "count forward": kind(5, [], (game) =>
     first(game.books.ledger.series, async (series) => {
       if (series.forwardAssets === 0n || openAt(game, series) >= series.endAt) return false;

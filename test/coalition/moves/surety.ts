@@ -22,7 +22,7 @@ async function creditorOf({ stage }: Game) {
   return CREDITORS.find((who) => stage.people[who].address === holder);
 }
 
-/** What the bond did not meet when the boards were shown twice. */
+/** The id of the loss that the bond left uncovered when the duplicate board was proven. */
 async function lossOf({ stage }: Game): Promise<string> {
   const { anchor, rootIndex } = await stage.registry.duplicateOf(BONDED.lotId);
   const values = ["duplicate", anchor, rootIndex];
@@ -30,7 +30,7 @@ async function lossOf({ stage }: Game): Promise<string> {
   return stage.bonds.lossIdOf(stage.bondId, faultId);
 }
 
-/** Does something with the newest dispute that is in a state. */
+/** Runs `act` on the newest dispute, if it is in one of `states`. */
 async function withDispute(game: Game, states: readonly bigint[], act: (disputeId: bigint) => Promise<unknown>) {
   const { disputes } = game.stage;
   const disputeId = await disputes.disputeCount();
@@ -58,7 +58,7 @@ export const SURETY_MOVES = {
       return unbonding > 0n && game.compare(() => bonds.connect(game.person(who)).withdraw(bondId, game.person(who)));
     }),
   ),
-  /** Who lends to the operator takes the lien; the insurer stands behind the honest lender. */
+  /** A creditor of the operator takes the lien. The insurer gives cover only if it is the honest lender. */
   pledge: kind(3, [one("lender", "lender", "trader", "borrower")], async (game, creditor) => {
     const { registry, bonds, clock } = game.stage;
     if ((await creditorOf(game)) !== undefined) return false;
@@ -90,7 +90,7 @@ export const SURETY_MOVES = {
     const leaves = [identifiedLeaf(ELDER.lotId, ELDER.boards, 1), identifiedLeaf(BONDED.lotId, BONDED.doubled, 1)];
     return game.compare(() => bonds.connect(game.person(who)).proveDuplicate(leaves[0]!, leaves[1]!));
   }),
-  /** Covers pay the creditor whom the insurer meant, and nobody else. */
+  /** A cover may pay only the creditor that the insurer gave it for. */
   "meet a loss": kind(2, [], async (game) => {
     const { bonds, people } = game.stage;
     const lossId = await lossOf(game);

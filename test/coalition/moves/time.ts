@@ -4,18 +4,18 @@ import { liquidate } from "../liquidating.ts";
 import { first, kind, one } from "../move.ts";
 import { DAY, LOTS } from "../stage.ts";
 
-// Time passes, with the keeper or without; the market falls; and what anyone may do for everybody.
+// Moves in which time passes or the index changes, and upkeep that anyone may do.
 
 export const TIME_MOVES = {
   /** The keeper works every day. */
   keep: kind(10, [one(1, 1, 2, 3, 5)], async (game, days) => {
     for (let day = 0; day < days; ++day) await keepDay(game);
   }),
-  /** The keeper sleeps. */
+  /** Time passes without the keeper. */
   wait: kind(9, [one("a second", "an hour", "a day", "a week", "a month", "a month")], (game, time) =>
     game.pass({ "a second": 1, "an hour": 3_600, "a day": DAY, "a week": 7 * DAY, "a month": 31 * DAY }[time]),
   ),
-  /** Hardware loses a part of its price: nobody's fault. */
+  /** The market price of hardware changes. Nobody is at fault, so losses are not checked. */
   "index moves": kind(1, [one(-12, -8, -4, 4, 8)], async (game, percent) => {
     game.cents = Math.max(40, Math.min(300, Math.round((game.cents * (100 + percent)) / 100)));
     await keepDay(game);

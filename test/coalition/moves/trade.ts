@@ -4,20 +4,22 @@ import type { IncomeVault } from "../../../types/vault/IncomeVault.ts";
 import { amount, amountOf, anyone, first, guest, holder, kind, one } from "../move.ts";
 import { GROUP, LOTS, UNIT, type Accomplice } from "../stage.ts";
 
-// The group in the vault and on the exchange, with each other at any price and with the vault at the one that it takes.
-// The honest depositor comes and goes beside it.
+// The accomplices trade in the vault and on the exchange: with each other at any price, and with the vault at prices
+// that it accepts. The honest depositor also deposits in between.
 
 const shareClass = one("F1A", "F1B", "F1R", "F2A", "F2R");
-/** What the vault's allocator deals in. */
+/** The classes that the vault's allocator trades. */
 const seniorClass = one("F1A", "F1B", "F2A");
 type ShareClass = ReturnType<(typeof shareClass)["pick"]>;
 const placeOf = (name: ShareClass) => ["F1A", "F1B", "F1R", "F2A", "F2R"].indexOf(name);
 const MOST = 2n ** 100n;
-/** What a depositor may lose by coming: entry counts rent that may have accrued, up to a twelfth of a lot's cost, and all
- * the hardware for the residual class. */
+/**
+ * A new depositor may lose up to a third of its deposit. The entry value counts rent that may have accrued (up to a
+ * twelfth of a lot's cost), and all the hardware for the residual class.
+ */
 const ENTRY_PARTS = 3n;
 
-/** What all shares of a class are worth, for who leaves and for who comes. */
+/** The exit and entry values of a whole class, with its token and supply. */
 async function valueOf(game: Game, name: ShareClass) {
   const { deals, valuation, tokens } = game.stage;
   const place = placeOf(name);
@@ -29,7 +31,7 @@ async function valueOf(game: Game, name: ShareClass) {
   return { exitAssets, entryAssets, token, supply: await token.totalSupply() };
 }
 
-/** Does something in the vault for the first accomplice who has something there. */
+/** Tries `act` for each accomplice for whom `has` finds something in the vault, until it succeeds. */
 function withGuest(
   game: Game,
   has: (person: Signer) => Promise<bigint>,
@@ -42,7 +44,7 @@ function withGuest(
   });
 }
 
-/** The entry value leaves out hours that are delivered and not settled, so who comes gets a part of them for nothing. */
+/** The entry value omits hours that are delivered but not settled, so a newcomer gets a part of their income free. */
 function allowUnsettled(game: Game): void {
   for (const lotId of LOTS) game.mayLose("depositor", game.books.ledger.earnedAssets(lotId));
 }
@@ -111,7 +113,7 @@ export const TRADE_MOVES = {
     const sale = await order(game.person(who), token, { shares, assets: (shares * price) / supply });
     return game.compare(() => vault.connect(allocator).buy(sale.order, sale.signature, shares, MOST));
   }),
-  /** It sells at entry value, and with what has accrued. */
+  /** The vault sells at entry value, which includes accrued income. */
   "buy of the vault": kind(4, [anyone, seniorClass, amount], async (game, who, name, part) => {
     const { vault, allocator, order } = game.stage;
     const { token, entryAssets, supply } = await valueOf(game, name);
