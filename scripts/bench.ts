@@ -3,17 +3,17 @@
 import { type Group, readBenchOptions } from "./bench/command.ts";
 import { type Row, tableOf } from "./bench/rows.ts";
 
-const say = (line: string) => process.stderr.write(`${line}\n`);
+const log = (line: string) => process.stderr.write(`${line}\n`);
 
 const { only, json, data } = readBenchOptions(process.argv.slice(2));
 
 // Each group imports its modules only when it is measured.
 const MEASURES: Record<Group, () => Promise<Row[]>> = {
-  gas: async () => (await import("./bench/gas.ts")).gasRows(say),
-  ingest: async () => (await import("./bench/machine.ts")).ingestRows(say),
-  epoch: async () => (await import("./bench/machine.ts")).epochRows(say),
-  api: async () => (await import("./bench/api.ts")).apiRows(say, data),
-  history: async () => (await import("./bench/history.ts")).historyRows(say, data),
+  gas: async () => (await import("./bench/gas.ts")).gasRows(log),
+  ingest: async () => (await import("./bench/machine.ts")).ingestRows(log),
+  epoch: async () => (await import("./bench/machine.ts")).epochRows(log),
+  api: async () => (await import("./bench/api.ts")).apiRows(log, data),
+  history: async () => (await import("./bench/history.ts")).historyRows(log, data),
 };
 
 const rows: Row[] = [];

@@ -6,7 +6,7 @@ import { Command, InvalidArgumentError } from "commander";
 
 import { judge, type Judgement } from "./chaos/judge.ts";
 import { FAULT_KINDS, FAULTS, type FaultKind } from "./chaos/plan.ts";
-import { runChaos, type Spell } from "./chaos/run.ts";
+import { runChaos, type FaultPeriod } from "./chaos/run.ts";
 import { whole } from "../world/options.ts";
 
 // Runs four oracle processes, a chain and thousands of readings while everything that can fail does. Afterwards every
@@ -94,7 +94,7 @@ async function main(): Promise<void> {
       async (aftermath) => ({
         ...(await judge(aftermath)),
         seed: given.seed,
-        faults: countsOf(aftermath.spells),
+        faults: countsOf(aftermath.faultPeriods),
         answers: Object.fromEntries([...aftermath.feeder.answers()].sort()),
         madeCount: aftermath.made.size,
         durationSec: Math.round((Date.now() - startedMs) / 1000),
@@ -110,9 +110,9 @@ async function main(): Promise<void> {
   }
 }
 
-function countsOf(spells: readonly Spell[]): Record<string, number> {
+function countsOf(faultPeriods: readonly FaultPeriod[]): Record<string, number> {
   const counts: Record<string, number> = {};
-  for (const { fault } of spells) counts[fault.kind] = (counts[fault.kind] ?? 0) + 1;
+  for (const { fault } of faultPeriods) counts[fault.kind] = (counts[fault.kind] ?? 0) + 1;
   return counts;
 }
 

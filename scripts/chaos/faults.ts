@@ -23,8 +23,8 @@ const LIAR = join(import.meta.dirname, "liar.ts");
 const ORACLES = [0, 1, 2, 3] as const;
 
 /** Starts a fault; returns the function that ends it. */
-export async function inflict(scene: FaultContext, fault: PlannedFault): Promise<Heal> {
-  const { oracles, pace, say } = scene;
+export async function inflict(context: FaultContext, fault: PlannedFault): Promise<Heal> {
+  const { oracles, pace, say } = context;
   const { kind, victims, size } = fault;
   const [victim = 0] = victims;
   const setAll = (wires: readonly (Wire | undefined)[], mode: WireMode) => wires.forEach((wire) => wire?.set(mode));
@@ -91,17 +91,17 @@ export async function inflict(scene: FaultContext, fault: PlannedFault): Promise
       return await replaced(oracles, victim, { script: LIAR });
     case "rows":
       await oracles.signal(victim, "SIGKILL");
-      say(`  ${await alterRows(scene, victim)}`);
+      say(`  ${await alterRows(context, victim)}`);
       oracles.start(victim);
-      return () => loseDatabase(scene, victim);
+      return () => loseDatabase(context, victim);
     case "lost":
-      await loseDatabase(scene, victim);
+      await loseDatabase(context, victim);
       return () => undefined;
     case "files":
       await oracles.signal(victim, "SIGKILL");
-      say(`  ${corruptFiles(oracles.folders[victim]!, scene.dice)} files changed`);
+      say(`  ${corruptFiles(oracles.folders[victim]!, context.dice)} files changed`);
       oracles.start(victim);
-      return () => loseDatabase(scene, victim);
+      return () => loseDatabase(context, victim);
   }
 }
 

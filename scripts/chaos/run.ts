@@ -155,9 +155,12 @@ interface Game {
   startEpoch: bigint;
 }
 
-async function play(game: Game, scene: FaultContext): Promise<Pick<Aftermath, "made" | "spells" | "isSettled">> {
+async function play(
+  game: Game,
+  context: FaultContext,
+): Promise<Pick<Aftermath, "made" | "faultPeriods" | "isSettled">> {
   const { options, plan, fleet, domain, feeder, ground, provider, startEpoch } = game;
-  const { pace, oracles, say } = scene;
+  const { pace, oracles, say } = context;
   const { telemetry } = contractsAt(ground.deployment.addresses, provider);
   const made = new Map<Hex, Made>();
   const faultPeriods: FaultPeriod[] = [];
@@ -191,7 +194,7 @@ async function play(game: Game, scene: FaultContext): Promise<Pick<Aftermath, "m
       );
       const period: FaultPeriod = { fault, fromAt: pace.nowAt(), untilAt: Infinity };
       faultPeriods.push(period);
-      healing.push({ atBeat: beat + fault.beatCount, period, heal: await inflict(scene, fault) });
+      healing.push({ atBeat: beat + fault.beatCount, period, heal: await inflict(context, fault) });
     }
     head = await headOnChain();
     pace.hold(Number(epochEndAt(head + BigInt(MAX_LAG) + 1n)) - 1);

@@ -42,7 +42,7 @@ export async function settle(
       if (!isDryRun) await send();
       actions.push(action);
     },
-    apart: (_, keep) => keep(),
+    isolate: (_, keep) => keep(),
     defer: (wait) => void waits.push({ waits: waitText(wait) }),
   };
   await keeper.watch(series, turn);

@@ -10,7 +10,7 @@ import {
   oneOf,
   orNull,
   strict,
-  textOf,
+  queryChoice,
 } from "../schemaTypes.ts";
 
 // The way to a credential: a holder asks a KYC provider, the provider signs or declines, and anyone presents it.
@@ -79,7 +79,7 @@ export const NewRequestSchema = Type.Object(
 export const SignedCredentialSchema = Type.Object({ credential: CredentialSchema, signature: Signature }, strict);
 export const DeclineSchema = Type.Object({ holder: Address, reason: Note }, strict);
 export const RequestsQuerySchema = Type.Object(
-  { limit: PageLimit, before: Type.Optional(U64), state: Type.Optional(textOf(REQUEST_STATES)) },
+  { limit: PageLimit, before: Type.Optional(U64), state: Type.Optional(queryChoice(REQUEST_STATES)) },
   strict,
 );
 

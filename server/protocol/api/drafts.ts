@@ -12,7 +12,7 @@ import {
   oneOf,
   orNull,
   strict,
-  textOf,
+  queryChoice,
 } from "../schemaTypes.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../lease.ts";
 
@@ -94,7 +94,7 @@ export const DraftsQuerySchema = Type.Object(
   {
     limit: PageLimit,
     before: Type.Optional(Hash),
-    state: Type.Optional(textOf(DRAFT_STATES)),
+    state: Type.Optional(queryChoice(DRAFT_STATES)),
     lotId: Type.Optional(U64),
   },
   strict,

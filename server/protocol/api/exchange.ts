@@ -13,7 +13,7 @@ import {
   oneOf,
   orNull,
   strict,
-  textOf,
+  queryChoice,
 } from "../schemaTypes.ts";
 
 // The REST API's requests and answers about the exchange, the vault and prices.
@@ -94,8 +94,8 @@ export const OrdersQuerySchema = Type.Object(
     before: Type.Optional(U64),
     shareToken: Type.Optional(Address),
     maker: Type.Optional(Address),
-    side: Type.Optional(textOf(["sell", "buy"])),
-    status: Type.Optional(textOf(["open", "all"])),
+    side: Type.Optional(queryChoice(["sell", "buy"])),
+    status: Type.Optional(queryChoice(["open", "all"])),
   },
   strict,
 );
@@ -167,7 +167,7 @@ export const PricesQuerySchema = Type.Object(
   {
     limit: PageLimit,
     after: Type.Optional(Type.String({ pattern: "^0x([0-9a-fA-F]{40}|[0-9a-f]{64})$" })),
-    kind: Type.Optional(textOf(["class", "index"])),
+    kind: Type.Optional(queryChoice(["class", "index"])),
     facility: Type.Optional(Address),
   },
   strict,

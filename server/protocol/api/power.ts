@@ -9,7 +9,7 @@ import {
   orNull,
   PageLimit,
   strict,
-  textOf,
+  queryChoice,
   U64,
   UnixTime,
 } from "../schemaTypes.ts";
@@ -109,7 +109,14 @@ export const ProgrammesQuerySchema = Type.Object(
   strict,
 );
 export const PowerEventsQuerySchema = Type.Object(
-  { limit: PageLimit, before: id, site: id, operator, programme: id, state: Type.Optional(textOf(POWER_EVENT_STATES)) },
+  {
+    limit: PageLimit,
+    before: id,
+    site: id,
+    operator,
+    programme: id,
+    state: Type.Optional(queryChoice(POWER_EVENT_STATES)),
+  },
   strict,
 );
 export const CommitmentsQuerySchema = Type.Object(
@@ -120,7 +127,7 @@ export const CommitmentsQuerySchema = Type.Object(
     operator,
     event: id,
     lot: id,
-    state: Type.Optional(textOf(COMMITMENT_STATES)),
+    state: Type.Optional(queryChoice(COMMITMENT_STATES)),
     isFlagged: Type.Optional(Flag),
   },
   strict,

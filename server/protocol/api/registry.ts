@@ -13,7 +13,7 @@ import {
   oneOf,
   orNull,
   strict,
-  textOf,
+  queryChoice,
 } from "../schemaTypes.ts";
 
 // The REST API's answers about sites, nodes, models, identities, bonds, disputes and alerts.
@@ -215,7 +215,7 @@ export const BondsQuerySchema = Type.Object(
     after: Type.Optional(Hash),
     operator: Type.Optional(Address),
     lotId: Type.Optional(U64),
-    kind: Type.Optional(textOf(["lot", "oracle"])),
+    kind: Type.Optional(queryChoice(["lot", "oracle"])),
   },
   strict,
 );
@@ -247,7 +247,7 @@ export const DisputesQuerySchema = Type.Object(
     before: Type.Optional(U64),
     lotId: Type.Optional(U64),
     operator: Type.Optional(Address),
-    state: Type.Optional(textOf(["open", "all"])),
+    state: Type.Optional(queryChoice(["open", "all"])),
   },
   strict,
 );
@@ -285,7 +285,7 @@ export const AlertsQuerySchema = Type.Object(
     limit: PageLimit,
     after: Type.Optional(U64),
     operator: Type.Optional(Address),
-    kind: Type.Optional(textOf(ALERT_KINDS)),
+    kind: Type.Optional(queryChoice(ALERT_KINDS)),
   },
   strict,
 );

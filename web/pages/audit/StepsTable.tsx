@@ -1,7 +1,7 @@
 import { Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { formulaText } from "../../../server/model/formulas.ts";
-import type { Beside, ReplayedDate, ReplayedStep } from "../../../server/model/replay.ts";
+import type { ComparedFigure, ReplayedDate, ReplayedStep } from "../../../server/model/replay.ts";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import { exactDigitCount, exactText } from "../../../server/protocol/audit/exactAmounts.ts";
 import { Amount } from "../../components/Amount.tsx";
@@ -20,8 +20,8 @@ interface StepsTableProps {
 /** A row: a step with its formula, or a sum, which has only a paid amount. */
 interface Line {
   readonly name: ReactNode;
-  readonly due?: Beside;
-  readonly paid: Beside;
+  readonly due?: ComparedFigure;
+  readonly paid: ComparedFigure;
 }
 
 /** The steps of a payment date. No digit is cut off, so the paid amounts add up to the cash in the last row. */
@@ -44,7 +44,7 @@ export function StepsTable({ date: { steps, cashAssets }, replayed, facility }: 
   ];
   const amounts = lines.flatMap(({ paid, due = paid }) => [due.modelled, due.onChain, paid.modelled, paid.onChain]);
   const digitCount = exactDigitCount(amounts, decimalCount);
-  const money = (beside: Beside | undefined, side: "modelled" | "onChain") =>
+  const money = (beside: ComparedFigure | undefined, side: "modelled" | "onChain") =>
     beside !== undefined && (
       <span className={side === "onChain" ? toneOf(beside) : undefined}>
         <Amount assets={beside[side]} decimalCount={decimalCount} digitCount={digitCount} unit={unit} />
@@ -107,12 +107,12 @@ function LineName({ step: { step }, replayed }: { step: ReplayedStep; replayed: 
 }
 
 /** The tone of a figure that differs from the chain's. */
-export function toneOf({ modelled, onChain }: Beside<bigint | string>): "bad" | undefined {
+export function toneOf({ modelled, onChain }: ComparedFigure<bigint | string>): "bad" | undefined {
   return modelled === onChain ? undefined : "bad";
 }
 
 /** Says whether a figure equals the chain's. */
-export function Mark({ beside }: { beside: Beside<bigint | string> }) {
+export function Mark({ beside }: { beside: ComparedFigure<bigint | string> }) {
   const words = useWords(booksWords);
   const isEqual = beside.modelled === beside.onChain;
   return <span className={isEqual ? "good" : "bad"}>{isEqual ? words.equalMark : words.differsMark}</span>;

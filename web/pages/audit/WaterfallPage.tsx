@@ -1,6 +1,6 @@
 import { Group, Select, Stack } from "@mantine/core";
 import { useState } from "react";
-import type { Beside, ReplayedDate } from "../../../server/model/replay.ts";
+import type { ComparedFigure, ReplayedDate } from "../../../server/model/replay.ts";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { useAnswer } from "../../api/api.tsx";
@@ -136,7 +136,7 @@ function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate 
   const figure = (name: string) => figures.find((one) => one.name === name);
   const net = figure("netAssets");
   const service = figure("serviceAssets");
-  const shown: [string, Beside | undefined][] = [
+  const shown: [string, ComparedFigure | undefined][] = [
     [words.net, net],
     [words.service, service],
     [words.reserve, figure("reserveAssets")],
