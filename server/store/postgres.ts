@@ -30,6 +30,8 @@ export interface EmbeddedOptions {
   postgresDir?: string;
   /** The number of connections that the server accepts at once. */
   connectionCount?: number;
+  /** Whether the data may be lost in a crash of the machine. The server then never waits for the disk. */
+  isDisposable?: boolean;
 }
 
 export interface EmbeddedPostgres {
@@ -109,16 +111,17 @@ interface Cluster {
   bin: string;
   account: Account;
   connectionCount: number;
+  isDisposable: boolean;
 }
 
 async function prepare(options: EmbeddedOptions, log: (line: string) => void): Promise<Cluster> {
-  const { dataDir, postgresDir, connectionCount = CONNECTIONS } = options;
+  const { dataDir, postgresDir, connectionCount = CONNECTIONS, isDisposable = false } = options;
   const folder = join(dataDir, "postgres");
   const passwordFile = join(dataDir, "postgres.password");
   const account = accountFor(folder);
   const { bin, description } = await findPrograms({ major: MAJOR, account, postgresDir });
   log(description);
-  const cluster = { folder, logFile: join(dataDir, "postgres.log"), account, bin, connectionCount };
+  const cluster = { folder, logFile: join(dataDir, "postgres.log"), account, bin, connectionCount, isDisposable };
   if (!existsSync(folder)) {
     if (!existsSync(passwordFile))
       writeFileSync(passwordFile, randomBytes(24).toString("base64url"), { flag: "wx", mode: 0o600 });
@@ -161,6 +164,7 @@ async function initialise(cluster: Omit<Cluster, "password">, passwordFile: stri
     "--no-instructions",
   ];
   args.push("--pwfile", process.platform === "win32" ? passwordFile : "/dev/stdin");
+  if (cluster.isDisposable) args.push("--no-sync");
   const password = openSync(passwordFile, "r");
   const { from, fd } = openLog(cluster.logFile);
   const initdb = run("initdb", { ...cluster, folder: fresh }, args, password, fd);
@@ -207,7 +211,7 @@ async function launch(cluster: Cluster, fixedPort: number | undefined, log: (lin
       max_connections: String(cluster.connectionCount),
       timezone: "UTC",
       log_timezone: "UTC",
-      fsync: "on",
+      fsync: cluster.isDisposable ? "off" : "on",
       log_min_messages: "warning",
       log_checkpoints: "off",
     };
