@@ -10,7 +10,7 @@ import { reportedReadings } from "../../server/store/ballots.ts";
 import type { Registry } from "../../server/chain/registry.ts";
 import { openFiles, type Files } from "../../server/store/files.ts";
 import type { FiledReport, TelemetryHead } from "../../server/chain/telemetryHead.ts";
-import { openStore, type Store } from "../../server/store/store.ts";
+import type { Store } from "../../server/store/store.ts";
 import {
   aggregate,
   initialState,
@@ -24,6 +24,7 @@ import { readingSetLines } from "../../server/protocol/telemetry/publication.ts"
 import { readingDomain, readingHash } from "../../server/protocol/telemetry/reading.ts";
 import { buildReport, reportCall, reportHashOf } from "../../server/protocol/telemetry/report.ts";
 import { epochEndAt, epochStartAt } from "../../server/protocol/units.ts";
+import { openStoreIn } from "../worlds/database.ts";
 
 // Found by a hostile review of 22 November: what the authority rolled back must not shut a node out.
 
@@ -45,7 +46,7 @@ describe("findings: history after a rollback", function () {
 
   before(async () => {
     root = mkdtempSync(join(tmpdir(), "rackbond-history-"));
-    store = await openStore({ dataDir: root });
+    store = await openStoreIn(root);
     files = await openFiles(join(root, "files"));
   });
   after(async () => {

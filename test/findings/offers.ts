@@ -5,11 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { insertDraft } from "../../server/readmodel/lease/drafts.ts";
 import { insertOrder, shownOrder, type OrderRow } from "../../server/readmodel/markets/orders.ts";
-import { openStore, type Store } from "../../server/store/store.ts";
+import type { Store } from "../../server/store/store.ts";
 import type { LeaseTermsJson } from "../../server/protocol/api/drafts.ts";
 import type { SignedOrder } from "../../server/protocol/api/exchange.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import type { Contracts } from "../../server/protocol/contracts.ts";
+import { openStoreIn } from "../worlds/database.ts";
 
 // Orders that had expired stayed for ever, and any number at once passed a maker's limit; a signed draft was not counted,
 // and five hundred that nobody signed locked an operator out; one order that the exchange could not judge took the list.
@@ -24,7 +25,7 @@ describe("Findings: offers without bounds", () => {
 
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), "rackbond-offers-"));
-    store = await openStore({ dataDir: folder });
+    store = await openStoreIn(folder);
   });
   after(async () => {
     await store.close();

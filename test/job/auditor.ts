@@ -1,4 +1,3 @@
-import { execFile } from "node:child_process";
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
@@ -14,11 +13,11 @@ import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { identifiedLeaf } from "../../server/protocol/telemetry/identityTree.ts";
 import { parseAssets } from "../../server/protocol/units.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
-import { ROOT } from "../architecture/project.ts";
 import { calculated } from "../server/audit/calculator.ts";
 import { newOperator } from "../server/audit/lots.ts";
 import { keyFolder } from "../server/keys/bench.ts";
 import { getJson, runHour, startRunning, startWorld, type Page, type RunningWorld } from "../server/running.ts";
+import { runHere } from "../worlds/commands.ts";
 
 const USD = 10n ** 6n;
 const BOARDS = ["1654923000101", "1654923000102", "1654923000103"];
@@ -52,7 +51,7 @@ describe("an auditor on the command line", function () {
     newOperator(program, world.provider, world.deployment.addresses, new Wallet(id(name)));
   const run = async (args: string, by = world.cast.auditor) => {
     await program.follow();
-    const following = setInterval(() => void program.follow(), 500);
+    const following = setInterval(() => void program.follow(), 100);
     const source = args.startsWith("prove")
       ? ["--files", program.apiUrl, "--allow-private"]
       : ["--api", program.apiUrl];
@@ -61,13 +60,11 @@ describe("an auditor on the command line", function () {
       RACKBOND_RPC_URL: world.rpcUrl,
       RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
     };
-    const command = [join(ROOT, "server/cli/rackbond.ts"), ...args.split(" "), ...source];
-    return await new Promise<{ code: number; out: string; said: string }>((done) => {
-      execFile(process.execPath, command, { cwd: folder.path, env: { ...process.env, ...own } }, (error, out, said) => {
-        clearInterval(following);
-        done({ code: error === null ? 0 : Number(error.code), out, said });
-      });
-    });
+    try {
+      return await runHere(folder.path, own, [...args.split(" "), ...source]);
+    } finally {
+      clearInterval(following);
+    }
   };
 
   describe("attests an inventory", () => {

@@ -11,7 +11,7 @@ import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../server/store/backup.ts";
-import { PROGRAM } from "../server/cli/deployStage.ts";
+import { PROGRAM } from "../worlds/commands.ts";
 import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../server/stage.ts";
 import { startService, untilReady } from "./service.ts";
 

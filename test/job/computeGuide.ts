@@ -1,8 +1,5 @@
-import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
@@ -11,19 +8,20 @@ import type { Wallet } from "ethers";
 import { send } from "../../server/protocol/contracts.ts";
 import { SSH_KEY } from "../server/cli/compute/keys.ts";
 import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../server/keeper/marketStage.ts";
+import { type Served } from "../server/agent/places.ts";
+import { serveApi } from "../server/power/servedApi.ts";
+import { runShell } from "../worlds/commands.ts";
 
 // The guide to the compute market, followed to the letter: each block of commands in turn, by whom it names.
 
 const ROOT = join(import.meta.dirname, "../..");
-const PROGRAM = join(ROOT, "server/cli/rackbond.ts");
 
 describe("the guide to buying and selling GPU-hours", function () {
   this.timeout(1_200_000);
   let s: MarketStage;
-  let api: ChildProcess;
+  let api: Served;
   const names: Record<string, string> = {};
   const place = () => ({
-    PATH: process.env["PATH"],
     RACKBOND_DEPLOYMENT: "deployment.json",
     RACKBOND_RPC_URL: s.rpcUrl,
   });
@@ -35,32 +33,17 @@ describe("the guide to buying and selling GPU-hours", function () {
     await s.reach(hour(-12));
     writeFileSync(join(s.folder, "deployment.json"), JSON.stringify(s.deployment));
     writeFileSync(join(s.folder, "id_ed25519.pub"), `${SSH_KEY} bob@laptop\n`);
-    const env = { ...place(), RACKBOND_PORT: "0", RACKBOND_DATA: "data" };
-    api = spawn(process.execPath, [PROGRAM, "api"], { cwd: s.folder, env, stdio: ["ignore", "ignore", "pipe"] });
-    names["API"] = await new Promise<string>((resolve, reject) => {
-      let said = "";
-      api.stderr!.on("data", (chunk: Buffer) => {
-        const found = /api at (\S+)/.exec((said += chunk.toString()))?.[1];
-        if (found !== undefined) resolve(found);
-      });
-      api.once("close", () => reject(new Error(said)));
-    });
-    Object.assign(names, { OTHER: s.alice.address, OTHER_KEY: `plain:${s.alice.privateKey}` });
+    api = await serveApi(s, "deployment.json");
+    Object.assign(names, { API: api.url, OTHER: s.alice.address, OTHER_KEY: `plain:${s.alice.privateKey}` });
   });
   after(async () => {
-    if (api.kill("SIGTERM")) await once(api, "close");
+    await api.close();
     await s.stop();
   });
 
   async function run(command: string, by: Wallet): Promise<string> {
-    const env = { ...place(), ...names, RACKBOND_GAS_KEY: `plain:${by.privateKey}`, NODE: process.execPath };
-    const line = command.replace("npm run rackbond --", `"$NODE" "${PROGRAM}"`);
-    const child = spawn("sh", ["-euc", line], { cwd: s.folder, env, stdio: ["ignore", "pipe", "pipe"] });
-    const [out, said, [code]] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, "close") as Promise<[number]>,
-    ]);
+    const variables = { ...place(), ...names, RACKBOND_GAS_KEY: `plain:${by.privateKey}` };
+    const { code, out, said } = await runShell(s.folder, variables, command);
     expect(code, `${command}\n${said}`).to.equal(0);
     return out;
   }

@@ -1,5 +1,3 @@
-import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,12 +10,13 @@ import { parseDeployment, type Deployment } from "../../server/protocol/deployme
 import {
   DEPLOYER,
   ORACLES,
-  PROGRAM,
   deployArgs,
   startDeployStage,
   type DeployStage,
   type Killing,
 } from "../server/cli/deployStage.ts";
+import { startService, type Running } from "../worlds/commands.ts";
+import { databaseOf } from "../worlds/database.ts";
 
 const SEED = "7";
 const KILL_COUNT = 10;
@@ -28,7 +27,7 @@ const WAIT_MS = 240_000;
 describe("a deployment to a network", function () {
   this.timeout(900_000);
   let stage: DeployStage;
-  const children: ChildProcess[] = [];
+  const services: Running[] = [];
   const deploymentIn = (file: string): Deployment =>
     parseDeployment(JSON.parse(readFileSync(join(stage.folder, file), "utf8")));
 
@@ -37,11 +36,7 @@ describe("a deployment to a network", function () {
     await stage.fund(DEPLOYER.address, 1n);
   });
   after(async () => {
-    for (const child of children) {
-      if (child.exitCode !== null) continue;
-      child.kill("SIGTERM");
-      await once(child, "close");
-    }
+    await Promise.all(services.map(({ stop }) => stop()));
     await stage.stop();
   });
 
@@ -87,21 +82,14 @@ describe("a deployment to a network", function () {
   /** Starts a service as its own process, and waits until it serves. */
   async function serve(name: string, verb: string, settings: Record<string, string>): Promise<void> {
     const env = {
-      PATH: process.env["PATH"],
       RACKBOND_RPC_URL: stage.chain.url,
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_DATA: name,
+      DATABASE_URL: await databaseOf(join(stage.folder, name)),
       RACKBOND_CONFIRMATIONS: "1",
       ...settings,
     };
-    const child = spawn(process.execPath, [PROGRAM, verb], { cwd: stage.folder, env });
-    children.push(child);
-    let said = "";
-    child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    await until(`${name} serves`, () => {
-      if (child.exitCode !== null) throw new Error(`${name} ended: ${said}`);
-      return Promise.resolve(said.includes(`${verb} at `));
-    });
+    services.push(await startService(stage.folder, env, verb));
   }
 
   async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {

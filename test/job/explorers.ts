@@ -5,9 +5,16 @@ import { verifyOn, type Explorer } from "../../server/cli/deploy/explorer.ts";
 import { compareCode } from "../../server/deploy/compare.ts";
 import { sourcesOf, type Source } from "../../server/deploy/sources.ts";
 import { messageOf } from "../../server/base/failure.ts";
-import { AUDITOR, DEPLOYER, deployArgs, startDeployStage, type DeployStage } from "../server/cli/deployStage.ts";
+import {
+  AUDITOR,
+  DEPLOYER,
+  deployArgs,
+  facilityArgs,
+  startDeployStage,
+  type DeployStage,
+} from "../server/cli/deployStage.ts";
 import { API_KEY, startExplorers } from "../server/cli/explorerDouble.ts";
-import { facilityArgs, runHere } from "../server/cli/officeStage.ts";
+import { runHere } from "../worlds/commands.ts";
 
 /** A small contract, one with a library, and one that a constructor creates. `COMPILED_CONTRACTS=.` compiles all. */
 const COMPILED = new RegExp(process.env["COMPILED_CONTRACTS"] ?? "^(AdaptiveRate|Enforcement|LotValue)$");
@@ -22,7 +29,12 @@ describe("verifying the code on explorers", function () {
   const run = (args: string[], env = {}) =>
     runHere(
       stage.folder,
-      { RACKBOND_RPC_URL: stage.chain.url, RACKBOND_GAS_KEY: `plain:${DEPLOYER.privateKey}`, ...env },
+      {
+        RACKBOND_DEPLOYMENT: "deployment.json",
+        RACKBOND_RPC_URL: stage.chain.url,
+        RACKBOND_GAS_KEY: `plain:${DEPLOYER.privateKey}`,
+        ...env,
+      },
       args,
     );
   const explorerAt = (path: string): Explorer => ({
@@ -37,8 +49,8 @@ describe("verifying the code on explorers", function () {
     stage = await startDeployStage();
     await stage.fund(DEPLOYER.address, 1n);
     for (const args of [deployArgs(), facilityArgs(stage.folder, "2026-03-01")]) {
-      const { isFailed, said } = await run(args);
-      expect(isFailed, said).to.equal(false);
+      const { code, said } = await run(args);
+      expect(code, said).to.equal(0);
     }
     const deployment = readDeployment(join(stage.folder, "deployment.json"));
     sources = await sourcesOf(stage.provider, deployment, await compareCode(stage.provider, deployment));
@@ -87,8 +99,8 @@ describe("verifying the code on explorers", function () {
     expect(wrong.said).to.contain("Invalid API Key ***").and.not.contain("MISTYPED");
     expect((await run(["deploy", "verify", "--blockscout", `${double.origin}/page`])).said).to.contain("no JSON");
     for (const { address } of sources.slice(1)) double.verified.add(`/v2/api${address.toLowerCase()}`);
-    const { out, said, isFailed } = await run(args, { ETHERSCAN_API_KEY: API_KEY });
-    expect(isFailed, said).to.equal(false);
+    const { out, said, code } = await run(args, { ETHERSCAN_API_KEY: API_KEY });
+    expect(code, said).to.equal(0);
     const etherscan = { verifiedCount: 1, alreadyVerifiedCount: sources.length - 1, failed: [] };
     expect(JSON.parse(out)).to.deep.include({ differing: [], etherscan });
     expect(out + said).to.not.contain(API_KEY);

@@ -16,10 +16,11 @@ import {
   DEPLOYER,
   ORACLES,
   deployArgs,
+  facilityArgs,
   startDeployStage,
   type DeployStage,
 } from "../server/cli/deployStage.ts";
-import { facilityArgs, runHere } from "../server/cli/officeStage.ts";
+import { runHere } from "../worlds/commands.ts";
 
 /** A contract without a key. It is the administrator and risk governance. */
 const MULTISIG = new Wallet(id("multisig")).address;
@@ -69,18 +70,23 @@ describe("governing by command", function () {
     const env: Record<string, string> = who instanceof Wallet ? { RACKBOND_GAS_KEY: `plain:${who.privateKey}` } : {};
     const from = typeof who === "string" ? ["--from", who] : [];
     const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;
-    return runHere(stage.folder, env, [...args, ...from, "--network", url]);
+    return runHere(stage.folder, { RACKBOND_DEPLOYMENT: "deployment.json", ...env }, [
+      ...args,
+      ...from,
+      "--network",
+      url,
+    ]);
   }
   async function govern(who: Wallet | string | undefined, line: string): Promise<Printed> {
-    const { isFailed, said, out } = await run(who, ["govern", ...line.split(" "), "--json"]);
-    expect(isFailed, said).to.equal(false);
+    const { code, said, out } = await run(who, ["govern", ...line.split(" "), "--json"]);
+    expect(code, said).to.equal(0);
     return JSON.parse(out) as Printed;
   }
   /** What a refused command says. Its dry run must say the same. */
   async function refusal(who: Wallet | string, line: string): Promise<string> {
     const args = ["govern", ...line.split(" ")];
     const dry = await run(who, [...args, "--dry-run"]);
-    expect(dry.isFailed, line).to.equal(true);
+    expect(dry.code, line).not.to.equal(0);
     expect(await run(who, args)).to.deep.equal(dry);
     return dry.said;
   }
@@ -105,7 +111,7 @@ describe("governing by command", function () {
     await stage.provider.send("anvil_setCode", [MULTISIG, "0x00"]);
     await stage.provider.send("anvil_impersonateAccount", [MULTISIG]);
     const deployed = await run(DEPLOYER, deployArgs());
-    expect(deployed.isFailed, deployed.said).to.equal(false);
+    expect(deployed.code, deployed.said).to.equal(0);
     const seats = Object.fromEntries(OFFICES.map((office) => [office, OFFICER.address]));
     writeFileSync(
       file("seats.json"),
@@ -250,10 +256,10 @@ describe("governing by command", function () {
       expect(existsSync(file(state))).to.equal(false);
       /** Runs the command and signs what it asks for, until all steps wait. Returns these. */
       const advance = async (): Promise<string[]> => {
-        const { out, said, isFailed } = await run(payer, args);
+        const { out, said, code } = await run(payer, args);
         expect(out, said).to.not.equal("");
         const { toSign, open } = JSON.parse(out) as Printed;
-        expect(isFailed).to.equal(open.length > 0);
+        expect(code).to.equal(open.length > 0 ? 1 : 0);
         for (const { from, safeFile } of toSign)
           await (from === MULTISIG
             ? importIntoSafe(safeFile)

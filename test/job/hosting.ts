@@ -11,8 +11,8 @@ import { loadConfig } from "../../server/base/config.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
 import { needs } from "../needs.ts";
-import { PROGRAM } from "../server/cli/deployStage.ts";
 import { startWorld, type RunningWorld } from "../server/running.ts";
+import { PROGRAM } from "../worlds/commands.ts";
 import {
   CHART,
   HOSTING,

@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -13,13 +11,13 @@ import { FREE, LEASED, USD, hour, outage, startMarket, type MarketStage } from "
 import { serveApi } from "../server/power/servedApi.ts";
 import { CLIENT, eventOf, startVtn, type VtnDouble } from "../server/power/vtnDouble.ts";
 import vectors from "../vectors/dispatch.json" with { type: "json" };
+import { runShell } from "../worlds/commands.ts";
 
 // The guide to power programmes, followed to the letter on a chain, with an OpenADR server and the API beside it. A lot
 // draws 6,720 Wh an hour. The server's event has two hours from 14:00 on Friday 2 January, so Thursday is its like day.
 // The tests are one story, and go on from each other.
 
 const ROOT = join(import.meta.dirname, "../..");
-const PROGRAM = join(ROOT, "server/cli/rackbond.ts");
 const GUIDE = readFileSync(join(ROOT, "docs/guide/power.md"), "utf8");
 const COMMANDS = [...GUIDE.matchAll(/^```sh follow\n([^]*?)^```/gm)].flatMap(([, body]) => body!.trim().split("\n"));
 const FROM = 38;
@@ -38,9 +36,6 @@ describe("the guide to power programmes", function () {
     writeFileSync(join(s.folder, "deployment.json"), JSON.stringify(s.deployment));
     writeFileSync(join(s.folder, "vtn.secret"), `${CLIENT.clientSecret}\n`, { mode: 0o600 });
     env = {
-      PATH: process.env["PATH"]!,
-      NODE: process.execPath,
-      NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] ?? join(s.folder, "compiled"),
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: s.rpcUrl,
       PAYER_KEY: `plain:${s.bob.privateKey}`,
@@ -55,15 +50,7 @@ describe("the guide to power programmes", function () {
     await s.stop();
   });
 
-  async function run(command: string) {
-    const line = command.replace("npm run rackbond --", `"$NODE" "${PROGRAM}"`);
-    const child = spawn("sh", ["-euc", line], { cwd: s.folder, env, stdio: ["ignore", "pipe", "pipe"] });
-    let [out, said] = ["", ""];
-    child.stdout.on("data", (chunk: Buffer) => (out += chunk.toString()));
-    child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    await once(child, "close");
-    return { code: child.exitCode, out, said };
-  }
+  const run = (command: string) => runShell(s.folder, env, command);
   async function shown(command: string): Promise<string> {
     const { code, out, said } = await run(command);
     expect(code, `${command}\n${said}`).to.equal(0);

@@ -15,7 +15,8 @@ import {
 } from "../../server/protocol/telemetry/reading.ts";
 import { signReading } from "../../server/attestation/nodekey.ts";
 import { startProgram, type Program } from "../../server/local.ts";
-import { startWorldOnChain } from "./worldOnChain.ts";
+import { startLeased } from "../worlds/leased.ts";
+import { storeIn } from "../worlds/database.ts";
 
 // A small world on a local chain: two lots of one host with two GPUs each, a facility, leases, a market.
 
@@ -51,7 +52,7 @@ export async function startWorld(given: { fleet?: FleetLot[]; startEpoch?: bigin
       return { model, hosts: [host], gpuCount: 2 };
     });
   const fleet = given.fleet ?? generated();
-  const { world, chain, folder, provider, stop } = await startWorldOnChain({
+  const { world, chain, folder, provider, stop } = await startLeased({
     seed: SEED,
     fleet,
     genesisAt: GENESIS_AT,
@@ -70,7 +71,7 @@ export async function startRunning(world: RunningWorld, dataDir: string, port = 
     deployment: world.deployment,
     rpcUrl: world.rpcUrl,
     factors: { overheadE4, ...factors },
-    store: { dataDir },
+    store: await storeIn(dataDir),
     oracleKeys: world.cast.oracles.map((wallet) => wallet.privateKey),
     transmitterKey: world.cast.transmitter.privateKey,
     keeperKey: world.cast.keeper.privateKey,

@@ -37,7 +37,8 @@ import type { LocalChain } from "../../world/chain.ts";
 import { generateHost } from "../../world/exporter.ts";
 import type { FleetLot } from "../../world/fleet.ts";
 import type { World } from "../../world/world.ts";
-import { startWorldOnChain } from "./worldOnChain.ts";
+import { startLeased } from "../worlds/leased.ts";
+import { storeIn } from "../worlds/database.ts";
 
 // A small world on a chain and a store of its own: two lots, three nodes of one board each, four oracles. Tests drive the
 // clock; `reset` brings chain and store back to where they were.
@@ -126,7 +127,7 @@ export async function startStage(startEpoch?: bigint): Promise<Stage> {
     { model, hosts: [host(0), host(1)], gpuCount: 2 },
     { model, hosts: [host(2)], gpuCount: 1 },
   ];
-  const { world, chain, folder, provider, stop } = await startWorldOnChain({
+  const { world, chain, folder, provider, stop } = await startLeased({
     seed: SEED,
     fleet,
     genesisAt: GENESIS_AT,
@@ -143,7 +144,7 @@ export async function startStage(startEpoch?: bigint): Promise<Stage> {
   const station = await openOracleHost({
     deployment,
     rpcUrl: chain.url,
-    store: { dataDir: join(folder, "store") },
+    store: await storeIn(join(folder, "store")),
     filesFolder: join(folder, "files"),
     methodology: { factors: FACTORS, exceptions: new Map() },
     peers: () => peers,

@@ -34,6 +34,7 @@ import {
 import { COUNTED, sumBoards, type BoardSum, type RawSeries } from "./prometheusSum.ts";
 import { SEED, advanceTo, getJson, startWorld, type RunningWorld } from "../running.ts";
 import { needs } from "../../needs.ts";
+import { storeIn } from "../../worlds/database.ts";
 
 const SCRAPES = 9;
 const HOUR_MS = 3_600_000;
@@ -71,7 +72,7 @@ describe("a stock Prometheus server", function () {
       deployment: world.deployment,
       rpcUrl: world.rpcUrl,
       factors: { overheadE4, ...factors },
-      store: { dataDir: world.folder },
+      store: await storeIn(world.folder),
       agents: [],
       api: { host: "127.0.0.1", port: 0 },
       oracleKeys: world.cast.oracles.map((wallet) => wallet.privateKey),

@@ -11,7 +11,7 @@ import { buildApp } from "../../../server/api/app.ts";
 import { insertBlocks } from "../../../server/chain/events.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import { ProblemSchema } from "../../../server/protocol/api/api.ts";
 import type { Challenge, Session } from "../../../server/protocol/api/session.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
@@ -19,6 +19,7 @@ import { requestsOf, type Description } from "./fuzzRequests.ts";
 import type { Sinks } from "../../../server/ingest/sinks.ts";
 import { ADDRESS, HASH, intakeOf, sampleEvidence, sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 /** More of them are tried by hand: FUZZ_RUNS=2000 FUZZ_SEED=7. */
 const RUNS = Number(process.env["FUZZ_RUNS"] ?? 60);
@@ -55,7 +56,7 @@ describe("whatever is asked of the API", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-fuzz-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     await insertBlocks(store.db, [{ number: 1n, hash: HASH, time: 1_764_000_000n }]);
   });
   after(async () => {

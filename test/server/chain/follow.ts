@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pruneBlocks } from "../../../server/chain/events.ts";
 import { startFollower, type FollowOptions } from "../../../server/chain/follow.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { startWorld, type RunningWorld } from "../running.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 type Provider = FollowOptions["provider"];
 type Send = Provider["send"];
@@ -27,7 +28,7 @@ describe("follower", () => {
     world = await startWorld();
     const dataDir = join(world.folder, "database");
     mkdirSync(dataDir);
-    store = await openStore({ dataDir });
+    store = await openStoreIn(dataDir);
   });
 
   after(async () => {

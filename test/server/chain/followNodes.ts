@@ -9,11 +9,12 @@ import { startFollower } from "../../../server/chain/follow.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import { failureOf } from "../keys/bench.ts";
 import { RANGE_REFUSALS } from "../../../scripts/rehearse/limits.ts";
 import { isRange, startService, type RpcService } from "../rpcService.ts";
 import { eventLog, simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 const START_BLOCK = 10;
 const addresses = Object.fromEntries(
@@ -30,7 +31,7 @@ describe("the follower behind a public service", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-nodes-"));
-    store = await openStore({ dataDir: folder });
+    store = await openStoreIn(folder);
   });
   after(async () => {
     await store.close();

@@ -1,8 +1,6 @@
 import { expect } from "chai";
 import { encodeBytes32String, id, type Wallet } from "ethers";
-import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { promisify } from "node:util";
 import { join } from "node:path";
 import { openCapital, type CapitalSources } from "../../../server/readmodel/capital.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
@@ -11,7 +9,7 @@ import { openFiles } from "../../../server/store/files.ts";
 import { startFollower, type Follower } from "../../../server/chain/follow.ts";
 import { draftsBefore, insertDraft } from "../../../server/readmodel/lease/drafts.ts";
 import { rebuild } from "../../../server/chain/rebuild.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { LeaseTermsJson } from "../../../server/protocol/api/drafts.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -19,13 +17,13 @@ import { PRICINGS } from "../../../server/protocol/lease.ts";
 import { termsDigest } from "../../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { START_AT, advanceTo, startWorld, type RunningWorld } from "../running.ts";
+import { openStoreIn } from "../../worlds/database.ts";
+import { runHere } from "../../worlds/commands.ts";
 
 /** Terms as an event has them: every integer a decimal string. */
 type Told = Omit<LeaseTermsJson, "pricing" | "periodCount" | "lesseeBucket"> &
   Record<"pricing" | "periodCount" | "lesseeBucket", string> &
   Record<"payment" | "exit", Record<string, string>>;
-
-const run = promisify(execFile);
 
 describe("rebuild", () => {
   let world: RunningWorld;
@@ -41,7 +39,7 @@ describe("rebuild", () => {
     world = await startWorld();
     const { provider, deployment, folder } = world;
     mkdirSync(join(folder, "database"));
-    store = await openStore({ dataDir: join(folder, "database") });
+    store = await openStoreIn(join(folder, "database"));
     follower = startFollower({ store, provider, deployment });
     const files = await openFiles(join(folder, "files"));
     const noSignature = () => Promise.resolve(false);
@@ -175,11 +173,10 @@ describe("rebuild", () => {
     mkdirSync(dataDir);
     const settings = { RACKBOND_DATA: dataDir, RACKBOND_RPC_URL: world.rpcUrl, RACKBOND_DEPLOYMENT: deploymentFile };
     const { eventCount } = await rebuilt(true);
-    const { stdout } = await run(process.execPath, ["server/cli/rackbond.ts", "api", "rebuild", "--json"], {
-      env: { ...process.env, ...settings },
-    });
+    const { code, out, said } = await runHere(world.folder, settings, ["api", "rebuild", "--json"]);
+    expect(code, said).to.equal(0);
     const found = { eventCount, missingCount: 0, strayCount: 0, wrongSumCount: 0, isSame: true, isReplaced: true };
-    expect(JSON.parse(stdout)).to.include(found);
+    expect(JSON.parse(out)).to.include(found);
   });
 
   it("keeps what people handed in: a draft is opened by the lease of the very terms", async () => {

@@ -1,4 +1,3 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -12,11 +11,12 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { identityLines } from "../../../server/protocol/telemetry/identityTree.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { ROOT } from "../../architecture/project.ts";
 import { DEVICE, ISSUER, NONCE, OVERALL, attestationService, type Service } from "../protocol/attestationBench.ts";
 import { gpuMaker } from "../gpuBench.ts";
 import { keyFolder } from "../keys/bench.ts";
 import { startStage, type Stage } from "../stage.ts";
+import { trusting } from "./attestRoot.ts";
+import { runHere } from "../../worlds/commands.ts";
 
 const LOT_ID = 1n;
 
@@ -64,20 +64,11 @@ describe("rackbond attest", function () {
   let env: NodeJS.ProcessEnv = {};
   /** The fingerprint of another root than NVIDIA's. */
   let child: string | undefined;
-  const run = async (...args: string[]) =>
-    await new Promise<{ code: number; stdout: string; stderr: string }>((resolve) => {
-      const released = [join(ROOT, "server/cli/rackbond.ts"), "attest"];
-      const command = child === undefined ? released : [join(import.meta.dirname, "attestChild.ts"), child];
-      command.push("--lot", String(LOT_ID), "--nonce", NONCE);
-      execFile(
-        process.execPath,
-        [...command, "--out", join(folder.path, "evidence"), ...args],
-        { timeout: 30_000, env: { ...process.env, ...env } },
-        (error, stdout, stderr) => {
-          resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr });
-        },
-      );
-    });
+  const run = async (...args: string[]) => {
+    const all = ["attest", "--lot", String(LOT_ID), "--nonce", NONCE, "--out", join(folder.path, "evidence"), ...args];
+    const { code, out, said } = await runHere(folder.path, env, all, child === undefined ? undefined : trusting(child));
+    return { code, stdout: out, stderr: said };
+  };
   const chain = () => {
     const deployment = folder.write("deployment.json", JSON.stringify(stage.world.deployment));
     return ["--deployment", deployment, "--rpc-url", stage.chain.url, "--files", join(folder.path, "published")];

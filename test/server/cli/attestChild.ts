@@ -1,13 +1,7 @@
-import { attestCommand } from "../../../server/cli/attest/command.ts";
-import { messageOf } from "../../../server/base/failure.ts";
+import { runProgram } from "../../../server/cli/runProgram.ts";
+import { trusting } from "./attestRoot.ts";
 
-// `rackbond attest` with the root certificate of a test's own maker of GPUs, whose fingerprint is the first argument. The
-// released command has no way to name another root.
+// `rackbond` as a process. Its first argument is the fingerprint of the root certificate that `attest` trusts.
 
-const [rootFingerprint, ...args] = process.argv.slice(2);
-try {
-  await attestCommand(rootFingerprint).exitOverride().parseAsync(args, { from: "user" });
-} catch (error) {
-  process.stderr.write(`${messageOf(error)}\n`);
-  process.exitCode = 1;
-}
+const [rootFingerprint = ""] = process.argv.splice(2, 1);
+await runProgram(await trusting(rootFingerprint)());

@@ -1,7 +1,5 @@
-import { execFile } from "node:child_process";
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { expect } from "chai";
 
@@ -21,8 +19,7 @@ import {
   startWorld,
   type RunningWorld,
 } from "../running.ts";
-
-const RACKBOND = fileURLToPath(new URL("../../../server/cli/rackbond.ts", import.meta.url));
+import { runHere } from "../../worlds/commands.ts";
 
 describe("rackbond audit", () => {
   let world: RunningWorld;
@@ -79,13 +76,11 @@ describe("rackbond audit", () => {
   };
 
   /** The command itself, as a stranger runs it. */
-  const command = async (args: string[]) =>
-    await new Promise<{ code: number; stdout: string; stderr: string }>((done) => {
-      const all = [RACKBOND, "audit", "--deployment", deploymentFile, "--rpc", world.rpcUrl, ...args];
-      execFile(process.execPath, all, (error, stdout, stderr) => {
-        done({ code: error === null ? 0 : Number(error.code), stdout, stderr });
-      });
-    });
+  const command = async (args: string[]) => {
+    const all = ["audit", "--deployment", deploymentFile, "--rpc", world.rpcUrl, ...args];
+    const { code, out, said } = await runHere(world.folder, {}, all);
+    return { code, stdout: out, stderr: said };
+  };
 
   it("finds no difference in what the main job publishes, from a folder and from the oracle's address alike", async () => {
     for (const sources of [[copy], [program.apiUrl]]) {

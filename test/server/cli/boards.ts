@@ -1,4 +1,3 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -16,10 +15,10 @@ import { openFiles } from "../../../server/store/files.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
 import { createdIn, facilitySettings } from "../../../world/facility.ts";
 import { fund } from "../../../world/seed.ts";
-import { ROOT } from "../../architecture/project.ts";
 import { keyFolder } from "../keys/bench.ts";
 import { DEVICE_3, NONCE, OVERALL, attestationService } from "../protocol/attestationBench.ts";
 import { startStage, type Stage } from "../stage.ts";
+import { runHere } from "../../worlds/commands.ts";
 
 const BOARDS = [
   {
@@ -65,19 +64,20 @@ describe("a lot of H100, listed by UUID and serial", function () {
   });
 
   const run = async (...args: string[]) => await runAs(stage.world.cast.operator, ...args);
-  const runAs = async (payer: Wallet, ...args: string[]) =>
-    await new Promise<Record<string, string>>((resolve, reject) => {
-      const keys = {
-        RACKBOND_GAS_KEY: `plain:${payer.privateKey}`,
-        RACKBOND_AUDITOR_KEY: `plain:${stage.world.cast.auditor.privateKey}`,
-      };
-      const command = [join(ROOT, "server/cli/rackbond.ts"), ...args, "--deployment", "deployment.json", "--json"];
-      const options = { cwd: folder.path, env: { ...process.env, ...keys } };
-      execFile(process.execPath, command, options, (error, stdout, stderr) => {
-        if (error === null) resolve(JSON.parse(stdout) as Record<string, string>);
-        else reject(new Error(stderr));
-      });
-    });
+  const runAs = async (payer: Wallet, ...args: string[]) => {
+    const keys = {
+      RACKBOND_GAS_KEY: `plain:${payer.privateKey}`,
+      RACKBOND_AUDITOR_KEY: `plain:${stage.world.cast.auditor.privateKey}`,
+    };
+    const { code, out, said } = await runHere(folder.path, keys, [
+      ...args,
+      "--deployment",
+      "deployment.json",
+      "--json",
+    ]);
+    if (code !== 0) throw new Error(said);
+    return JSON.parse(out) as Record<string, string>;
+  };
 
   const as = (wallet: Wallet) => contractsAt(stage.world.deployment.addresses, wallet.connect(stage.provider));
 

@@ -1,18 +1,16 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { Transaction, Wallet, id, type JsonRpcProvider } from "ethers";
-import { startChain, type LocalChain } from "../../../world/chain.ts";
-import { connectChain } from "../../../server/chain/provider.ts";
+import type { LocalChain } from "../../../world/chain.ts";
+import { startEmptyChain } from "../../worlds/chain.ts";
+import { runHere, startProcess, type Outcome } from "../../worlds/commands.ts";
 
 // A chain with blocks of 12 seconds and the limits of public chains, and `rackbond` as a person starts it.
 
-export const PROGRAM = join(import.meta.dirname, "../../../server/cli/rackbond.ts");
 export const GENESIS_AT = Date.UTC(2026, 0, 1) / 1000;
 /** Only one deployment on a machine uses a key, so each test process has its own. */
 export const DEPLOYER = new Wallet(id(`deployer of process ${process.pid}`));
@@ -51,37 +49,38 @@ export interface DeployStage {
 }
 
 export async function startDeployStage(): Promise<DeployStage> {
-  const folder = mkdtempSync(join(tmpdir(), "rackbond-deploy-"));
-  const chain = await startChain({ genesisAt: GENESIS_AT, port: 0, folder, isKept: false, isStrict: true });
-  const provider = await connectChain(chain.url, chain.chainId);
+  const { folder, chain, provider, stop } = await startEmptyChain({ genesisAt: GENESIS_AT, isStrict: true });
   await provider.send("anvil_setBlockTimestampInterval", [12]);
+  const variablesFor = (rpcUrl: string) => ({
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: rpcUrl,
+    RACKBOND_GAS_KEY: `plain:${DEPLOYER.privateKey}`,
+  });
+  const runUntil = async (killing: Killing, args: readonly string[]): Promise<Outcome> => {
+    const trap = await openTrap(chain.url, killing, () => running.child.kill("SIGKILL"));
+    const running = startProcess(
+      folder,
+      variablesFor(`http://127.0.0.1:${(trap.address() as AddressInfo).port}`),
+      args,
+    );
+    const outcome = await running.ended;
+    trap.close().closeAllConnections();
+    return outcome;
+  };
   return {
     folder,
     chain,
     provider,
     async run(args, killing) {
-      const trap = killing && (await openTrap(chain.url, killing, () => child.kill("SIGKILL")));
-      const port = trap && (trap.address() as AddressInfo).port;
-      const env = {
-        PATH: process.env["PATH"],
-        RACKBOND_DEPLOYMENT: "deployment.json",
-        RACKBOND_RPC_URL: port === undefined ? chain.url : `http://127.0.0.1:${port}`,
-        RACKBOND_GAS_KEY: `plain:${DEPLOYER.privateKey}`,
-      };
-      const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: folder, env });
-      const [out, said] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
-      trap?.closeAllConnections();
-      trap?.close();
-      return { code: child.exitCode, said, result: out === "" ? {} : (JSON.parse(out) as Record<string, unknown>) };
+      const { code, out, said } = await (killing === undefined
+        ? runHere(folder, variablesFor(chain.url), args)
+        : runUntil(killing, args));
+      return { code, said, result: out === "" ? {} : (JSON.parse(out) as Record<string, unknown>) };
     },
     async fund(address, coins) {
       await provider.send("anvil_setBalance", [address, `0x${(coins * ETHER).toString(16)}`]);
     },
-    async stop() {
-      provider.destroy();
-      await chain.stop();
-      rmSync(folder, { recursive: true, force: true });
-    },
+    stop,
   };
 }
 
@@ -90,6 +89,13 @@ export function deployArgs(...others: string[]): string[] {
   const oracles = ORACLES.map(({ address }) => address).join(",");
   const system = ["--chain-id", "31337", "--asset", "test", "--oracles", oracles, "--auditor", AUDITOR];
   return ["deploy", "--json", ...system, ...others];
+}
+
+/** Writes a deal that begins on a day, and returns the command that creates its facility. */
+export function facilityArgs(folder: string, startOn: string): string[] {
+  const deal = readFileSync(join(import.meta.dirname, "../../../simulate/deals/xai-2026.json"), "utf8");
+  writeFileSync(join(folder, "deal.json"), deal.replace('"2026-01-01"', `"${startOn}"`));
+  return ["facility", "--deal", "deal.json", "--sponsor", AUDITOR, "--payees", `${AUDITOR},${AUDITOR}`];
 }
 
 /**

@@ -1,5 +1,4 @@
 import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -29,6 +28,8 @@ import { gpuMaker, type TestGpu } from "../gpuBench.ts";
 import { keyFolder } from "../keys/bench.ts";
 import { startStage, type Stage } from "../stage.ts";
 import { testConfig } from "../testConfig.ts";
+import { trusting } from "./attestRoot.ts";
+import { runHere } from "../../worlds/commands.ts";
 
 const LOT_ID = 1n;
 const DAY_SEC = 86_400n;
@@ -117,13 +118,25 @@ describe("evidence that agents collect", function () {
     }
   };
 
+  const argsWith = (more: string[]) => {
+    const args = ["attest", "--lot", String(LOT_ID), "--identities", "boards.ndjson", "--files", oracle, "published"];
+    return [
+      ...args,
+      "--allow-private",
+      "--deployment",
+      "deployment.json",
+      "--rpc-url",
+      stage.chain.url,
+      "--json",
+      ...more,
+    ];
+  };
+  const auditorKey = () => ({ RACKBOND_AUDITOR_KEY: `plain:${stage.world.cast.auditor.privateKey}` });
   const start = (...more: string[]) => {
-    const args = ["--lot", String(LOT_ID), "--identities", "boards.ndjson", "--files", oracle, "published"];
-    args.push("--allow-private", "--deployment", "deployment.json", "--rpc-url", stage.chain.url, "--json", ...more);
     const program = join(import.meta.dirname, "attestChild.ts");
-    const child = spawn(process.execPath, [program, maker.rootFingerprint, ...args], {
+    const child = spawn(process.execPath, [program, maker.rootFingerprint, ...argsWith(more)], {
       cwd: folder.path,
-      env: { ...process.env, RACKBOND_AUDITOR_KEY: `plain:${stage.world.cast.auditor.privateKey}` },
+      env: { ...process.env, ...auditorKey() },
     });
     closing.push(() => end(child, "SIGKILL"));
     const said = { stdout: "", stderr: "" };
@@ -132,9 +145,13 @@ describe("evidence that agents collect", function () {
     return { child, said };
   };
   const attest = async (...more: string[]) => {
-    const { child, said } = start(...more);
-    await once(child, "close");
-    return { code: child.exitCode, ...said };
+    const { code, out, said } = await runHere(
+      folder.path,
+      auditorKey(),
+      argsWith(more),
+      trusting(maker.rootFingerprint),
+    );
+    return { code, stdout: out, stderr: said };
   };
   const attestedUntil = async () => (await stage.contracts.registry.attestations(LOT_ID, 2)).expiresAt;
 

@@ -1,6 +1,3 @@
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-
 import { expect } from "chai";
 import { Wallet, concat, id } from "ethers";
 
@@ -9,9 +6,9 @@ import type { Program } from "../../../server/local.ts";
 import type { Alert, IdentitySearch } from "../../../server/protocol/api/registry.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
-import { ROOT } from "../../architecture/project.ts";
 import { keyFolder } from "../keys/bench.ts";
 import { getJson, runHour, startRunning, startWorld, type Page, type RunningWorld } from "../running.ts";
+import { runHere } from "../../worlds/commands.ts";
 
 interface Proven {
   faults: unknown[];
@@ -66,16 +63,13 @@ describe("an operator who publishes the names of another lot's boards as his own
     folder.remove();
   });
 
-  const run = async (...args: string[]) =>
-    await new Promise<{ code: number; json: unknown; said: string }>((done) => {
-      const command = [join(ROOT, "server/cli/rackbond.ts"), ...args, "--deployment", "deployment.json", "--json"];
-      const env = { ...process.env, RACKBOND_GAS_KEY: `plain:${cheater.privateKey}` };
-      const options = { cwd: folder.path, env };
-      execFile(process.execPath, [...command, "--rpc", world.rpcUrl], options, (error, stdout, stderr) => {
-        const json: unknown = stdout === "" ? undefined : JSON.parse(stdout);
-        done({ code: error === null ? 0 : Number(error.code), json, said: stderr });
-      });
-    });
+  const run = async (...args: string[]) => {
+    const all = [...args, "--deployment", "deployment.json", "--json", "--rpc", world.rpcUrl];
+    const { code, out, said } = await runHere(folder.path, { RACKBOND_GAS_KEY: `plain:${cheater.privateKey}` }, all);
+    const json: unknown = out === "" ? undefined : JSON.parse(out);
+    return { code, json, said };
+  };
+
   it("makes both lots appear as claiming the board, with what backs each, and the honest one first", async () => {
     await program.follow();
     const found = await getJson<IdentitySearch>(program, `/v1/search/identity/${identityAnchor(stolen[0]!)}`);

@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
@@ -12,11 +11,10 @@ import { SignedOrderSchema } from "../../../server/protocol/api/exchange.ts";
 import { orderHash, signedDigest, type Order } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { runShell } from "../../worlds/commands.ts";
 
 // The commands of an investor that need only a chain. test/e2e/investorGuide.ts follows the guide, with a portal.
 
-const ROOT = join(import.meta.dirname, "../../..");
-const PROGRAM = join(ROOT, "server/cli/rackbond.ts");
 const LAST = FIRST_EPOCH + 743n;
 const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 const DAY_SEC = 86_400;
@@ -75,7 +73,6 @@ describe("rackbond invest", function () {
     for (const wallet of [investor, other])
       await fund({ provider, addresses: deployment.addresses }, wallet, deployment.addresses.vault, 2_000n * 10n ** 6n);
     settings = {
-      PATH: process.env["PATH"]!,
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: stage.chain.url,
       RACKBOND_GAS_KEY: `plain:${investor.privateKey}`,
@@ -86,20 +83,9 @@ describe("rackbond invest", function () {
   after(() => stage.stop());
 
   /** Runs a command; gives what it says and how it ends. */
-  async function run(command: string, by?: Wallet, isJson = true) {
-    const line = `${command.replace("npm run rackbond --", `"$NODE" "${PROGRAM}"`)}${isJson ? " --json" : ""}`;
+  function run(command: string, by?: Wallet, isJson = true) {
     const own = by === undefined ? {} : { RACKBOND_GAS_KEY: `plain:${by.privateKey}` };
-    // Settings that are the test's own are none of the program's.
-    const child = spawn("sh", ["-euc", line], {
-      cwd: stage.folder,
-      env: { ...settings, ...own, NODE: process.execPath },
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    let [out, said] = ["", ""];
-    child.stdout.on("data", (chunk: Buffer) => (out += chunk.toString()));
-    child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
-    return { code, out, said };
+    return runShell(stage.folder, { ...settings, ...own }, `${command}${isJson ? " --json" : ""}`);
   }
   const done = async (command: string, by?: Wallet) => {
     const { code, out, said } = await run(command, by);

@@ -1,11 +1,10 @@
-import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { runHere, startProcess } from "../../worlds/commands.ts";
 
-const PROGRAM = join(import.meta.dirname, "../../../server/cli/rackbond.ts");
 const LAST = FIRST_EPOCH + 743n;
 const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 const DAY_SEC = 86_400;
@@ -26,23 +25,15 @@ describe("rackbond keeper", function () {
   });
   after(() => stage.stop());
 
-  const start = (...args: string[]) => {
-    const env = {
-      PATH: process.env["PATH"],
-      RACKBOND_DEPLOYMENT: "deployment.json",
-      RACKBOND_RPC_URL: stage.chain.url,
-      RACKBOND_GAS_KEY: `plain:${stage.world.cast.keeper.privateKey}`,
-    };
-    const child = spawn(process.execPath, [PROGRAM, "keeper", ...args], { cwd: stage.folder, env });
-    const said = { out: "", err: "" };
-    child.stdout.on("data", (chunk: Buffer) => (said.out += chunk.toString()));
-    child.stderr.on("data", (chunk: Buffer) => (said.err += chunk.toString()));
-    return { child, said, ended: new Promise<number | null>((resolve) => child.once("close", resolve)) };
-  };
+  const variables = () => ({
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: stage.chain.url,
+    RACKBOND_GAS_KEY: `plain:${stage.world.cast.keeper.privateKey}`,
+  });
   const linesOf = async (...args: string[]) => {
-    const { said, ended } = start(...args);
-    expect(await ended, said.err).to.equal(0);
-    return said.out.trim().split("\n");
+    const { code, out, said } = await runHere(stage.folder, variables(), ["keeper", ...args]);
+    expect(code, said).to.equal(0);
+    return out.trim().split("\n");
   };
   const waitsFor = (leaseId: number) =>
     new RegExp(
@@ -69,18 +60,17 @@ describe("rackbond keeper", function () {
   });
 
   it("says it once while it goes on, and again when it changes", async () => {
-    const { child, said, ended } = start("--every", "1");
+    const { printed, stop } = startProcess(stage.folder, variables(), ["keeper", "--every", "1"]);
     const until = async (text: string) => {
-      for (let waitedMs = 0; !said.out.includes(text) && waitedMs < 60_000; waitedMs += 50) await sleep(50);
-      expect(said.out, said.err).to.include(text);
+      for (let waitedMs = 0; !printed.out.includes(text) && waitedMs < 60_000; waitedMs += 50) await sleep(50);
+      expect(printed.out, printed.said).to.include(text);
     };
     await until("lease 2, period 0");
     await sleep(2_500); // two turns more
     await stage.advanceTo(FEBRUARY_AT + DAY_SEC + 60);
     await until("it is due at 2026-02-03 00:00 UTC");
-    child.kill("SIGTERM");
-    expect(await ended).to.equal(0);
-    const waits = said.out.split("\n").filter((line) => line.startsWith(`waits: payment 0 of ${facility}`));
+    expect((await stop()).code).to.equal(0);
+    const waits = printed.out.split("\n").filter((line) => line.startsWith(`waits: payment 0 of ${facility}`));
     expect(waits).to.have.length(3);
   });
 });

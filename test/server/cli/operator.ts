@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,8 +25,8 @@ import { parseIdentities } from "../../../server/protocol/telemetry/identityTree
 import { sampleSources } from "../api/sample.ts";
 import { makePicky } from "../picky.ts";
 import { testConfig } from "../testConfig.ts";
+import { runHere } from "../../worlds/commands.ts";
 
-const PROGRAM = join(import.meta.dirname, "../../../server/cli/rackbond.ts");
 const MODEL = "H100 SXM";
 const GWEI = 10n ** 9n;
 const COST = 1_000_000n * 10n ** 6n;
@@ -92,14 +91,7 @@ describe("rackbond operator", () => {
       RACKBOND_RPC_URL: chain.url,
       RACKBOND_GAS_KEY: `plain:${operator.privateKey}`,
     };
-    const child = spawn(process.execPath, [PROGRAM, "operator", verb, "--json", ...args], {
-      cwd: folder,
-      env: { PATH: process.env["PATH"], ...settings, ...given },
-    });
-    let [out, said] = ["", ""];
-    child.stdout.on("data", (chunk: Buffer) => (out += chunk.toString()));
-    child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
+    const { code, out, said } = await runHere(folder, { ...settings, ...given }, ["operator", verb, "--json", ...args]);
     expect(said + out).not.to.contain(operator.privateKey.slice(2));
     return { code, said, result: out === "" ? {} : (JSON.parse(out) as Record<string, unknown>) };
   }

@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,10 +7,9 @@ import { SITE_FACTORS } from "../../../world/catalogue.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";
 import { enqueue } from "../../../server/store/outbox.ts";
-import { openStore } from "../../../server/store/store.ts";
 import { startWorld, type RunningWorld } from "../running.ts";
-
-const PROGRAM = join(import.meta.dirname, "../../../server/cli/rackbond.ts");
+import { startService } from "../../worlds/commands.ts";
+import { databaseOf, openStoreIn } from "../../worlds/database.ts";
 
 describe("rackbond oracle", function () {
   let world: RunningWorld;
@@ -28,7 +26,7 @@ describe("rackbond oracle", function () {
     const { provider, cast, deployment, folder } = world;
     const sender = cast.transmitter.address.toLowerCase() as Hex;
     const to = deployment.addresses.asset;
-    const store = await openStore({ dataDir: join(folder, "oracle") });
+    const store = await openStoreIn(join(folder, "oracle"));
     const data = TestStable__factory.createInterface().encodeFunctionData("mint", [sender, 1n]);
     await enqueue(store.db, { kind: "test", key: "mint", sender, request: { to, data } });
     await store.close();
@@ -38,24 +36,19 @@ describe("rackbond oracle", function () {
     await provider.send("hardhat_setNextBlockBaseFeePerGas", [`0x${baseFeeWei.toString(16)}`]);
     await provider.send("evm_mine", []);
     await provider.send("evm_setAutomine", [false]);
-    const child = spawn(process.execPath, [PROGRAM, "oracle"], {
-      cwd: folder,
-      env: {
-        PATH: process.env["PATH"],
-        RACKBOND_DATA: "oracle",
-        RACKBOND_PORT: "0",
-        RACKBOND_DEPLOYMENT: "deployment.json",
-        RACKBOND_RPC_URL: world.rpcUrl,
-        RACKBOND_PEERS: "http://127.0.0.1:9",
-        RACKBOND_MAX_FEE_GWEI: "3",
-        RACKBOND_BUMP_AFTER_SEC: "1",
-        RACKBOND_REPORT_KEY: `plain:${cast.oracles[0]!.privateKey}`,
-        RACKBOND_GAS_KEY: `plain:${cast.transmitter.privateKey}`,
-      },
-    });
-    let said = "";
-    child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    const ended = new Promise<number | null>((resolve) => child.once("close", resolve));
+    const variables = {
+      DATABASE_URL: await databaseOf(join(folder, "oracle")),
+      RACKBOND_DATA: "oracle",
+      RACKBOND_PORT: "0",
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: world.rpcUrl,
+      RACKBOND_PEERS: "http://127.0.0.1:9",
+      RACKBOND_MAX_FEE_GWEI: "3",
+      RACKBOND_BUMP_AFTER_SEC: "1",
+      RACKBOND_REPORT_KEY: `plain:${cast.oracles[0]!.privateKey}`,
+      RACKBOND_GAS_KEY: `plain:${cast.transmitter.privateKey}`,
+    };
+    const { printed, stop } = await startService(folder, variables, "oracle");
     try {
       const offered = new Set<bigint>();
       const look = async () => {
@@ -65,13 +58,11 @@ describe("rackbond oracle", function () {
         for (const { from, maxFeePerGas } of block.transactions) if (from === sender) offered.add(BigInt(maxFeePerGas));
         await sleep(50);
       };
-      while (!said.includes("oracle at ") && child.exitCode === null) await sleep(50);
       for (let count = 0; offered.size < 2 && count < 400; count++) await look();
       for (let count = 0; count < 50; count++) await look();
-      expect([...offered], said).to.deep.equal([27n * 10n ** 8n, 297n * 10n ** 7n]);
+      expect([...offered], printed.said).to.deep.equal([27n * 10n ** 8n, 297n * 10n ** 7n]);
     } finally {
-      child.kill("SIGTERM");
-      expect(await ended, said).to.equal(0);
+      expect((await stop()).code, printed.said).to.equal(0);
     }
   });
 });

@@ -1,7 +1,5 @@
-import { execFile } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect } from "chai";
 import { Wallet } from "ethers";
 
@@ -12,8 +10,7 @@ import { packSignatures } from "../../../server/protocol/telemetry/quorum.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
 import { parseAssets } from "../../../server/protocol/units.ts";
 import { runHour, startRunning, startWorld, type RunningWorld } from "../running.ts";
-
-const RACKBOND = fileURLToPath(new URL("../../../server/cli/rackbond.ts", import.meta.url));
+import { runHere } from "../../worlds/commands.ts";
 
 describe("rackbond prove", () => {
   let world: RunningWorld;
@@ -34,15 +31,20 @@ describe("rackbond prove", () => {
   });
 
   /** The command as a stranger runs it. */
-  const command = async (args: string[], gasKey?: string) =>
-    await new Promise<{ code: number; stdout: string; stderr: string }>((done) => {
-      const own = ["--deployment", join(world.folder, "deployment.json"), "--rpc", world.rpcUrl];
-      const state = ["--files", join(world.folder, "files"), "--state", join(world.folder, "prove-state.json")];
-      const env = { ...process.env, ...(gasKey === undefined ? {} : { RACKBOND_GAS_KEY: gasKey }) };
-      execFile(process.execPath, [RACKBOND, "prove", ...own, ...state, ...args], { env }, (error, stdout, stderr) => {
-        done({ code: error === null ? 0 : Number(error.code), stdout, stderr });
-      });
-    });
+  const command = async (args: string[], gasKey?: string) => {
+    const own = [
+      "--deployment",
+      "deployment.json",
+      "--rpc",
+      world.rpcUrl,
+      "--files",
+      "files",
+      "--state",
+      "prove-state.json",
+    ];
+    const { code, out, said } = await runHere(world.folder, { RACKBOND_GAS_KEY: gasKey }, ["prove", ...own, ...args]);
+    return { code, stdout: out, stderr: said };
+  };
 
   /** The input of a second report of the epoch, which the oracles signed too. */
   async function second(): Promise<string> {

@@ -12,11 +12,11 @@ import type { Challenge } from "../../../server/protocol/api/session.ts";
 import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS, isOptional } from "../../../server/protocol/systemContracts.ts";
 import { readModel } from "../../../server/readmodel/readmodel.ts";
-import { openStore } from "../../../server/store/store.ts";
 import type { Signer } from "../../contracts/capital-values.ts";
 import { computeStage } from "../../contracts/compute/stage.ts";
 import { sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 // The API over the contracts of the compute market's own tests, whose meters and index the tests set.
 
@@ -43,7 +43,7 @@ export async function serve(isOlder = false) {
   const deployment: Deployment = { ...sample, chainId, startBlock: 1, addresses: addresses as Addresses };
 
   const folder = mkdtempSync(join(tmpdir(), "rackbond-compute-"));
-  const store = await openStore({ dataDir: folder });
+  const store = await openStoreIn(folder);
   const follower = startFollower({ store, provider, deployment, canShrink: true });
   const sources = readModel({
     store,

@@ -7,10 +7,11 @@ import { expect } from "chai";
 import { makeFleet, readingOfNode, type ChainPlace, type MeasureFleet } from "../../../server/cli/measure/fleet.ts";
 import { startIngest, type Ingest, type IngestOptions } from "../../../server/ingest/ingest.ts";
 import { openVerifierPool } from "../../../server/ingest/verifierPool.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { readingDomain, type ReadingJson, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import type { Taken } from "../../../server/ingest/sinks.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 export const DOMAIN: Hex = readingDomain(31_337n, `0x${"11".repeat(20)}`);
 export const EPOCH = 490_000n;
@@ -37,9 +38,9 @@ export interface IngestBench {
 }
 
 /** A store and a fleet of forty nodes of two boards in two lots. */
-export async function startIngestBench(): Promise<IngestBench> {
+export async function startIngestBench(open = openStoreIn): Promise<IngestBench> {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-ingest-"));
-  const store = await openStore({ dataDir: folder });
+  const store = await open(folder);
   const fleet = makeFleet({ nodeCount: 40, boardsPerNode: 2, lotCount: 2 });
   const made = (...args: [number, bigint?, ChainPlace?, Partial<ReadingJson>?]) => {
     const [node, epoch = EPOCH, place, change] = args;

@@ -14,13 +14,14 @@ import type { Json } from "../../../server/protocol/eventJson.ts";
 import { openFiles, type Files } from "../../../server/store/files.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { openIdentityIntake } from "../../../server/ingest/identityIntake.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identityLines, namedIdentityRoot, parseIdentities } from "../../../server/protocol/telemetry/identityTree.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 describe("PUT /v1/files/identities/{identityRoot}", () => {
   let folder: string;
@@ -41,7 +42,7 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-intake-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     const lot = (gpuCount: number, identityRoot: Hex) => ({ gpuCount: String(gpuCount), tdpW: "700", identityRoot });
     const told: [string, Record<string, Json>][] = [
       ...points.map(({ x, y }, index): [string, Record<string, Json>] => [

@@ -22,9 +22,10 @@ import { keccakText } from "../../../server/protocol/keccak.ts";
 import { boardLine, type Board } from "../../../server/protocol/telemetry/boardNames.ts";
 import { identityLines } from "../../../server/protocol/telemetry/identityTree.ts";
 import { openFiles, type Files } from "../../../server/store/files.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import { sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 const HEAD_AT = 1_000_000n;
 
@@ -44,7 +45,7 @@ describe("PUT /v1/files/boards/{identityRoot}", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-names-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     const lot = (identityRoot: Hex) => ({ gpuCount: "2", tdpW: "700", identityRoot });
     const told: [string, Record<string, Json>][] = [
       ["LotRegistered", { lotId: "1", siteId: "1", operator: operator.address, lot: lot(root) }],

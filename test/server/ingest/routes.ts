@@ -13,6 +13,7 @@ import type { Ingest } from "../../../server/ingest/ingest.ts";
 import { EPOCH, forged, outcomesOf, startIngestBench, takeLines, type IngestBench } from "./bench.ts";
 import { refusalOf, sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
+import { openStore } from "../../../server/store/store.ts";
 
 const NDJSON = { "content-type": "application/x-ndjson" };
 const URL_BATCH = "/v1/readings/batch";
@@ -31,7 +32,8 @@ describe("the intake of readings", () => {
     ({ method: "POST", url: URL_BATCH, headers, payload }) as const;
 
   before(async () => {
-    bench = await startIngestBench();
+    // A test kills the database, so this one has a server of its own.
+    bench = await startIngestBench((dataDir) => openStore({ dataDir }));
     ingest = bench.start();
   });
   after(async () => {

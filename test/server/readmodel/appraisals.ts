@@ -9,8 +9,9 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { appraisedBefore, openPastPrices } from "../../../server/readmodel/facility/appraisals.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { ToldArgs } from "./told.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 const word = (n: number): Hex => `0x${n.toString(16).padStart(64, "0")}`;
 const account = (n: number) => getAddress(`0x${n.toString(16).padStart(40, "0")}`);
@@ -65,7 +66,7 @@ describe("prices of past appraisals", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-appraisals-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     const created = { facility: FACILITY, classTokens: [SENIOR, RESIDUAL], settings: {} };
     await tell(1, "facilities", "FacilityCreated", created satisfies ToldArgs<"facilities", "FacilityCreated">);
     await appraise(2);

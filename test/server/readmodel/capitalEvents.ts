@@ -12,10 +12,11 @@ import type { Json } from "../../../server/protocol/eventJson.ts";
 import { marketBookOf } from "../../../server/readmodel/markets/books.ts";
 import { lotBondId } from "../../../server/readmodel/registry/bonds.ts";
 import type { Files } from "../../../server/store/files.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import type { ToldArgs } from "./told.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 // What takes a crash or a fraud on a chain, told by the events alone.
 
@@ -46,7 +47,7 @@ describe("capital out of events", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-capital-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     capital = openCapital({
       store,
       provider: { send: () => Promise.reject(new Error("no chain")) },

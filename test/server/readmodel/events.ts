@@ -9,13 +9,14 @@ import type { EventName } from "../../../server/chain/eventFields.ts";
 import type { ContractName } from "../../../server/protocol/contracts.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { silentContracts } from "./silent.ts";
 import type { ToldArgs } from "./told.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 // What takes months on a chain, told by the events alone.
 
@@ -90,7 +91,7 @@ describe("read model out of events", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-events-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     model = readModel({
       store,
       follower: { isCurrent: () => isCurrent, version: () => 0, afterEach: () => undefined },

@@ -17,8 +17,9 @@ import { yieldsOf } from "../../../server/readmodel/facility/values.ts";
 import { earnedBetween } from "../../../server/readmodel/markets/vaultOutlook.ts";
 import { openTokens } from "../../../server/readmodel/tokens.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import { silentContracts } from "./silent.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 // Figures that an investor decides by, in the situations in which they are easy to get wrong.
 
@@ -150,7 +151,7 @@ describe("a facility that pays less than is due", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-figures-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     const terms = {
       kind: "0",
       principalKind: "1",

@@ -7,13 +7,14 @@ import { readSheet } from "read-excel-file/node";
 import { taxFileOf } from "../../../server/api/tables/taxFile.ts";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { Flow } from "../../../server/protocol/api/money.ts";
 import type { TaxForm } from "../../../server/protocol/api/taxForms.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { silentContracts } from "./silent.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 // Ways of shares that a small world does not go: collateral that is seized, leverage, gifts, a write-off.
 
@@ -73,7 +74,7 @@ describe("flows out of events", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-flows-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     model = readModel({
       store,
       follower: { isCurrent: () => true, version: () => 0, afterEach: () => undefined },

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { JsonRpcProvider } from "ethers";
 import { startFollower } from "../../../server/chain/follow.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { Lease } from "../../../server/protocol/api/leases.ts";
 import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
@@ -22,6 +22,7 @@ import {
   whole,
 } from "../../contracts/leases-stage.ts";
 import { silentContracts } from "./silent.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 // Leases as the events of the real contract tell them, beside what the contract itself says.
 
@@ -34,7 +35,7 @@ describe("read model of leases", () => {
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-leases-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
   });
 
   afterEach(async () => {

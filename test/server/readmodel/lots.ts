@@ -7,12 +7,13 @@ import { insertBlocks, insertEvents, type EventRow } from "../../../server/chain
 import type { EventName } from "../../../server/chain/eventFields.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
-import { openStore, type Store } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { silentContracts } from "./silent.ts";
 import type { ToldArgs } from "./told.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 const word = (n: number): Hex => `0x${n.toString(16).padStart(64, "0")}`;
 const account = (n: number) => getAddress(`0x${n.toString(16).padStart(40, "0")}`);
@@ -40,7 +41,7 @@ describe("read model of a lot's evidence and liens", () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-lots-"));
-    store = await openStore({ dataDir: join(folder, "data") });
+    store = await openStoreIn(join(folder, "data"));
     model = readModel({
       store,
       follower: { isCurrent: () => true, version: () => 0, afterEach: () => undefined },

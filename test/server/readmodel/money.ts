@@ -20,7 +20,6 @@ import { domainOf } from "../../../server/protocol/typed.ts";
 import { DAY_SEC } from "../../../server/protocol/units.ts";
 import { openVaultPrices } from "../../../server/readmodel/markets/vaultPrices.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
-import { openStore } from "../../../server/store/store.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import {
   FIRST_PAYMENT_AT,
@@ -34,6 +33,7 @@ import {
   type RunningWorld,
 } from "../running.ts";
 import { silentContracts } from "./silent.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 const total = (values: (string | bigint)[]) => values.reduce<bigint>((sum, value) => sum + BigInt(value), 0n);
 
@@ -334,7 +334,7 @@ describe("read model of money", () => {
 
   describe("the vault", () => {
     it("has its price of each day stored, for a node that forgets its states", async () => {
-      const store = await openStore({ dataDir: join(world.folder, "vault") });
+      const store = await openStoreIn(join(world.folder, "vault"));
       try {
         const { number, hash, timestamp } = (await world.provider.getBlock("latest"))!;
         const head = { number: BigInt(number), hash: hash as Hex, time: BigInt(timestamp) };

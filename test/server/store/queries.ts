@@ -6,8 +6,9 @@ import * as outbox from "../../../server/store/outbox.ts";
 import * as queries from "../../../server/store/queries.ts";
 import * as reports from "../../../server/store/reports.ts";
 import * as sessions from "../../../server/store/sessions.ts";
-import { type Store, openStore } from "../../../server/store/store.ts";
+import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
+import { openStoreIn } from "../../worlds/database.ts";
 
 const hash = (n: number): Hex => `0x${n.toString(16).padStart(64, "0")}`;
 const SIGNER: Hex = `0x${"ab".repeat(20)}`;
@@ -26,7 +27,7 @@ describe("store queries", () => {
 
   before(async () => {
     root = mkdtempSync(join(tmpdir(), "rackbond-queries-"));
-    store = await openStore({ dataDir: root });
+    store = await openStoreIn(root);
   });
 
   after(async () => {

@@ -3,21 +3,18 @@ import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { mock } from "node:test";
 
 import { expect } from "chai";
-import type { Command } from "commander";
 import type { Wallet } from "ethers";
 
-import { computeCommand } from "../../../../server/cli/compute/command.ts";
-import { messageOf } from "../../../../server/base/failure.ts";
 import { rightName, seriesName } from "../../../../server/protocol/compute/book.ts";
 import { send } from "../../../../server/protocol/contracts.ts";
 import { FREE, USD, hour, startMarket, type MarketStage } from "../../keeper/marketStage.ts";
 import { fieldNames } from "../jsonFields.ts";
 import { SSH_KEY } from "./keys.ts";
+import { runHere } from "../../../worlds/commands.ts";
 
-// What the guide does not show: refusals, dry runs and other people's input. The commands run in this process.
+// What the guide does not show: refusals, dry runs and other people's input.
 
 describe("rackbond compute", function () {
   let s: MarketStage;
@@ -43,22 +40,18 @@ describe("rackbond compute", function () {
 
   /** What a command prints, or "refused: " and its error. */
   async function run(line: string, by?: Wallet): Promise<string> {
-    const command = computeCommand();
-    const quiet = (one: Command) => one.exitOverride().configureOutput({ writeErr: () => undefined });
-    const verb = command.commands.map(quiet).find((one) => one.name() === line.split(" ")[0])!;
-    if (by !== undefined)
-      verb.setOptionValue("gasKey", `plain:${by.privateKey}`).setOptionValue("state", file("state"));
-    const words = ["--deployment", file("deployment.json"), "--rpc", s.rpcUrl, ...line.split(" ").slice(1)];
-    let out = "";
-    const write = mock.method(process.stdout, "write", (text: string) => Boolean((out += text)));
-    try {
-      await verb.parseAsync(words, { from: "user" });
-      return out;
-    } catch (error) {
-      return `refused: ${messageOf(error)}`;
-    } finally {
-      write.mock.restore();
-    }
+    const variables = {
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: s.rpcUrl,
+      RACKBOND_GAS_KEY: by && `plain:${by.privateKey}`,
+    };
+    const { code, out, said } = await runHere(s.folder, variables, ["compute", ...line.split(" ")]);
+    return code === 0
+      ? out
+      : `refused: ${said
+          .split(/^rackbond: /m)
+          .at(-1)!
+          .trimEnd()}`;
   }
   const json = async <T = Record<string, unknown>>(line: string, by?: Wallet) => {
     const out = await run(`${line} --json`, by);

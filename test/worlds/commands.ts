@@ -1,0 +1,169 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import type { Duplex } from "node:stream";
+import { text } from "node:stream/consumers";
+
+import type { Command } from "commander";
+
+import { openQueue } from "../../server/base/queue.ts";
+import { program } from "../../server/cli/program.ts";
+import { runProgram } from "../../server/cli/runProgram.ts";
+
+// Runs `rackbond` for tests. A command runs inside the test's process, because starting Node takes longer than most
+// commands do. Only a test of a signal, a kill or a service starts a process.
+
+export const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
+
+/** The variables that a command gets. It has no others, except PATH. */
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+/** What a command printed on standard output and on standard error. */
+interface Printed {
+  out: string;
+  said: string;
+}
+
+export interface Outcome extends Readonly<Printed> {
+  /** The exit code; null if a signal ended the process. */
+  readonly code: number | null;
+}
+
+/** Folder, environment and exit code belong to the whole process, so one command runs at a time. */
+const turns = openQueue();
+/** Tells a command's output from that of the test's own servers, which go on meanwhile. */
+const printing = new AsyncLocalStorage<Printed>();
+
+/** Runs a command in this process, with the output and the exit code of the real program. */
+export function runHere(
+  folder: string,
+  variables: Variables,
+  args: readonly string[],
+  commands: (name?: string) => Promise<Command> = program,
+): Promise<Outcome> {
+  return turns.run(async () => {
+    const printed = { out: "", said: "" };
+    const [folderBefore, { env, argv, exitCode }] = [process.cwd(), process];
+    process.chdir(folder);
+    const releases = [capture(process.stdout, "out"), capture(process.stderr, "said")];
+    process.env = environmentOf(variables);
+    process.argv = [process.execPath, PROGRAM, ...args];
+    process.exitCode = 0;
+    try {
+      await printing.run(printed, async () => await runProgram(await commands(args[0])));
+      return { code: process.exitCode, ...printed };
+    } finally {
+      for (const release of releases) release();
+      Object.assign(process, { env, argv, exitCode });
+      process.chdir(folderBefore);
+    }
+  });
+}
+
+/** Makes a stream look like a pipe, and keeps what the command writes to it. Returns a function that undoes this. */
+function capture(stream: NodeJS.WriteStream, name: keyof Printed): () => void {
+  const before = { write: stream.write.bind(stream), isTTY: stream.isTTY };
+  const write = (chunk: string | Uint8Array, ...others: unknown[]): boolean => {
+    const printed = printing.getStore();
+    if (printed === undefined) return Reflect.apply(before.write, stream, [chunk, ...others]) as boolean;
+    printed[name] += Buffer.from(chunk).toString();
+    const done = others.at(-1);
+    if (typeof done === "function") process.nextTick(done);
+    return true;
+  };
+  Object.assign(stream, { write, isTTY: false });
+  return () => void Object.assign(stream, before);
+}
+
+function environmentOf(variables: Variables): NodeJS.ProcessEnv {
+  const all = Object.entries({ PATH: process.env["PATH"], ...variables });
+  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
+}
+
+/**
+ * Defines `rackbond` and `npm run rackbond --` for bash. A call writes its folder, arguments and environment to file
+ * descriptor 3, and reads the outcome from it. Each field ends with a zero byte, and an empty field ends the call.
+ */
+const SHELL_FUNCTIONS = String.raw`
+rackbond() {
+  { printf '%s\0' "$PWD" "$#" "$@"; env -0; printf '\0'; } >&3
+  local code out said
+  { IFS= read -rd '' code; IFS= read -rd '' out; IFS= read -rd '' said; } <&3
+  printf %s "$said" >&2
+  printf %s "$out"
+  return "$code"
+}
+npm() {
+  case "$*" in
+    "run rackbond -- "*) shift 3; rackbond "$@" ;;
+    "run -s rackbond -- "* | "run --silent rackbond -- "*) shift 4; rackbond "$@" ;;
+    *) command npm "$@" ;;
+  esac
+}`;
+
+/** Runs lines of a guide in bash, word for word. Its calls of `rackbond` run in this process, one after the other. */
+export async function runShell(folder: string, variables: Variables, script: string): Promise<Outcome> {
+  const shell = spawn("bash", ["--norc", "-euo", "pipefail", "-c", `${SHELL_FUNCTIONS}\n${script}`], {
+    cwd: folder,
+    env: environmentOf(variables),
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
+  });
+  const calls = answerCalls(shell.stdio[3] as Duplex);
+  const [out, said] = await Promise.all([text(shell.stdout!), text(shell.stderr!), calls, once(shell, "close")]);
+  return { code: shell.exitCode, out, said };
+}
+
+async function answerCalls(shell: Duplex): Promise<void> {
+  let received = "";
+  for await (const chunk of shell.setEncoding("utf8")) {
+    received += chunk as string;
+    const [folder = "", count, ...fields] = received.split("\0").slice(0, -1);
+    const [args, settings] = [fields.slice(0, Number(count)), fields.slice(Number(count))];
+    if (settings.pop() !== "") continue;
+    received = "";
+    const variables = Object.fromEntries(settings.map((one) => one.split(/=(.*)/s, 2) as [string, string]));
+    const { code, out, said } = await runHere(folder, variables, args);
+    shell.write(`${code}\0${out}\0${said}\0`);
+  }
+}
+
+export interface Running {
+  readonly child: ChildProcessWithoutNullStreams;
+  /** What the process has printed so far. */
+  readonly printed: Readonly<Printed>;
+  readonly ended: Promise<Outcome>;
+  /** Sends SIGTERM, and waits for the end. */
+  readonly stop: () => Promise<Outcome>;
+}
+
+/** Starts a command as a process of its own. */
+export function startProcess(folder: string, variables: Variables, args: readonly string[]): Running {
+  const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: folder, env: environmentOf(variables) });
+  const printed = { out: "", said: "" };
+  child.stdout.setEncoding("utf8").on("data", (chunk: string) => (printed.out += chunk));
+  child.stderr.setEncoding("utf8").on("data", (chunk: string) => (printed.said += chunk));
+  const ended = once(child, "close").then(() => ({ code: child.exitCode, ...printed }));
+  const stop = () => {
+    child.kill("SIGTERM");
+    return ended;
+  };
+  return { child, printed, ended, stop };
+}
+
+/** Starts a service such as `api` or `oracle` as a process, and waits until it says where it serves. */
+export async function startService(
+  folder: string,
+  variables: Variables,
+  name: string,
+): Promise<Running & { readonly url: string }> {
+  const running = startProcess(folder, variables, [name]);
+  const url = await new Promise<string>((resolve, reject) => {
+    running.child.stderr.on("data", () => {
+      const found = new RegExp(`${name} at (\\S+)\\s`).exec(running.printed.said)?.[1];
+      if (found !== undefined) resolve(found);
+    });
+    running.ended.then(({ said }) => reject(new Error(`${name} ended: ${said}`)), reject);
+  });
+  return { ...running, url };
+}

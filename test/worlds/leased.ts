@@ -1,0 +1,23 @@
+import { hash } from "node:crypto";
+
+import { buildWorld, type World, type WorldOptions } from "../../world/world.ts";
+import { startCopy, type OwnSite } from "./chain.ts";
+
+// The world "leased": what `npm start` has before its first hour. Lots are registered, financed by a facility and
+// leased, and there is a market for loans.
+
+type Plan = Omit<WorldOptions, "provider" | "folder">;
+
+/** Starts a copy of the world with this plan. */
+export async function startLeased(plan: Plan): Promise<OwnSite & { readonly world: World }> {
+  const text = JSON.stringify(plan, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+  const site = await startCopy({
+    name: `leased-${hash("sha256", text).slice(0, 16)}`,
+    genesisAt: plan.genesisAt,
+    async build({ provider, folder }) {
+      await buildWorld({ ...plan, provider, folder });
+    },
+  });
+  // The folder has the record of the deployment, so nothing is sent.
+  return { ...site, world: await buildWorld({ ...plan, provider: site.provider, folder: site.folder }) };
+}
