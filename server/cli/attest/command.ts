@@ -128,9 +128,9 @@ async function attest(options: AttestOptions, chain: LotChain | undefined, rootF
     txHash,
   };
   const sent = txHash === null ? "nothing was sent" : `sent in ${txHash}`;
-  const said = `lot ${lotId}: ${devices.length} devices attested until ${expiresAt}, evidence ${evidenceHash}; ${verb}: ${sent}`;
+  const summary = `lot ${lotId}: ${devices.length} devices attested until ${expiresAt}, evidence ${evidenceHash}; ${verb}: ${sent}`;
   if (notChecked !== undefined) process.stderr.write(`${notChecked}\n`);
-  process.stdout.write(`${options.json ? JSON.stringify(result) : said}\n`);
+  process.stdout.write(`${options.json ? JSON.stringify(result) : summary}\n`);
 }
 
 /** The evidence file. Its first line says what it is, and has what its expiry is computed from. */

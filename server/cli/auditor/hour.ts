@@ -5,7 +5,7 @@ import type { JsonRpcProvider } from "ethers";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Summary } from "../../protocol/api/api.ts";
-import { chainGround, filedReport } from "../../protocol/audit/chainGround.ts";
+import { chainEvidence, filedReport } from "../../protocol/audit/chainEvidence.ts";
 import {
   AbsenceProofSchema,
   requireForm,
@@ -52,7 +52,7 @@ export async function proveOneHour(options: HourOptions): Promise<Outcome> {
     if (proof === undefined) return outcomeOf(formed);
     if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
     const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
-    return outcomeOf(await proveHour(proof, await chainGround(provider, origin, proof, boardsUnder)));
+    return outcomeOf(await proveHour(proof, await chainEvidence(provider, origin, proof, boardsUnder)));
   } finally {
     provider.destroy();
   }

@@ -39,7 +39,7 @@ import { addFinancing } from "./financing.ts";
 import { addFleet } from "./fleet.ts";
 import { nameHosts } from "./hostnames.ts";
 import { addLeasing } from "./leasing.ts";
-import { correct, demandCommissioned, replace, type Correcting, type Replacing } from "./mending.ts";
+import { correct, demandCommissioned, replace, type Correcting, type Replacing } from "./corrections.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { apiOption, lookOf, runVerb, withLot, type Told, type VerbContext } from "./verb.ts";
 

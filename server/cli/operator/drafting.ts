@@ -13,11 +13,11 @@ import { DRAFT_FAULT_WORDS } from "../../protocol/leasing/draftFaultWords.ts";
 import {
   USUAL,
   fieldOf,
-  termsSaid,
-  type DraftSaid,
-  type SaidField,
-  type SaidStep,
-} from "../../protocol/leasing/draftSaid.ts";
+  termsFromFields,
+  type DraftFields,
+  type DraftField,
+  type StepFields,
+} from "../../protocol/leasing/draftFields.ts";
 import { TERM_WORDS, termLines, type ShownTerms } from "../../protocol/leasing/termLines.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
@@ -25,7 +25,16 @@ import { domainOf } from "../../protocol/typed.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { knownLot } from "./enrol.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
-import { apiOption, chainTimeAt, lookOf, runVerb, twoMeanings, withLot, type Look, type VerbContext } from "./verb.ts";
+import {
+  apiOption,
+  chainTimeAt,
+  lookOf,
+  runVerb,
+  twoMeanings,
+  withLot,
+  type Formatter,
+  type VerbContext,
+} from "./verb.ts";
 
 // A lease before it is on the chain: the operator drafts it, the lessee signs it, and the operator opens it. The portal's
 // server keeps the draft, so either party may use the portal or the command line.
@@ -34,7 +43,7 @@ type ApiOptions = SendingOptions & { readonly api: string };
 type ChoiceOptions = ApiOptions & { readonly draft?: string; readonly lot?: bigint };
 
 /** The options for the fields of a draft. They are named as the fields of the portal's form, and have its defaults. */
-const FIELD_OPTIONS: Readonly<Record<Exclude<SaidField, "lotId">, readonly [flags: string, what: string]>> = {
+const FIELD_OPTIONS: Readonly<Record<Exclude<DraftField, "lotId">, readonly [flags: string, what: string]>> = {
   lessee: ["--lessee <address>", "account of the lessee"],
   startDay: ["--start <date>", "first day, YYYY-MM-DD (UTC); default: tomorrow"],
   months: ["--months <count>", "length of the lease"],
@@ -100,11 +109,11 @@ function fieldOption(field: string, flags: string, what: string): Option {
   if (field === "sla") return option.argParser(stepsOf);
   if (field === "lessee") return option.makeOptionMandatory();
   if (field === "pricing" || field === "metric") option.choices(field === "pricing" ? PRICINGS : EFFICIENCY_METRICS);
-  const usual = USUAL[field as SaidField];
+  const usual = USUAL[field as DraftField];
   return typeof usual === "string" && usual !== "" ? option.default(usual) : option;
 }
 
-function stepsOf(text: string): SaidStep[] {
+function stepsOf(text: string): StepFields[] {
   if (text === "none") return [];
   return text.split(",").map((step) => {
     const [availability, credit, ...rest] = step.split(":");
@@ -120,11 +129,11 @@ function draftIdOf(text: string): string {
 }
 
 /** All terms as lines for people. */
-export function linesOfTerms(terms: ShownTerms, look: Look): string[] {
+export function linesOfTerms(terms: ShownTerms, look: Formatter): string[] {
   return termLines(terms, { ...look, words: TERM_WORDS }).map(({ label, text }) => `  ${label}: ${text}`);
 }
 
-async function draft(options: ApiOptions & Partial<DraftSaid> & { lot: bigint }, command: Command): Promise<void> {
+async function draft(options: ApiOptions & Partial<DraftFields> & { lot: bigint }, command: Command): Promise<void> {
   await runVerb(options, command, async (context) => {
     const portal = await signedIn(options, context);
     const look = await lookOf(context, context.deployment.addresses.asset);
@@ -136,7 +145,7 @@ async function draft(options: ApiOptions & Partial<DraftSaid> & { lot: bigint },
 }
 
 /** The terms that the options say. Refuses them with all that is wrong, each fault under its option. */
-async function checkedTerms(context: VerbContext, options: Partial<DraftSaid> & { lot: bigint }, look: Look) {
+async function checkedTerms(context: VerbContext, options: Partial<DraftFields> & { lot: bigint }, look: Formatter) {
   const { contracts, deployment, signer } = context;
   const { registry } = contracts;
   const { lot: lotId } = options;
@@ -146,7 +155,7 @@ async function checkedTerms(context: VerbContext, options: Partial<DraftSaid> & 
   const payee = holder === ZeroAddress ? operator : holder;
   const tomorrow = new Date((Number(nowAt) + 86_400) * 1000).toISOString().slice(0, 10);
   const assetDecimalCount = look.decimalCount;
-  const terms = termsSaid(
+  const terms = termsFromFields(
     { ...USUAL, startDay: tomorrow, ...options, lotId: String(lotId) },
     {
       payee,
@@ -156,8 +165,8 @@ async function checkedTerms(context: VerbContext, options: Partial<DraftSaid> & 
       salt: hexOf(randomBytes(32)),
     },
   );
-  const refuse = (faults: readonly (readonly [SaidField, string])[]) => {
-    const flagOf = (field: SaidField) => (field === "lotId" ? "--lot" : FIELD_OPTIONS[field][0].split(" ")[0]);
+  const refuse = (faults: readonly (readonly [DraftField, string])[]) => {
+    const flagOf = (field: DraftField) => (field === "lotId" ? "--lot" : FIELD_OPTIONS[field][0].split(" ")[0]);
     return new Failure("Config_Terms", faults.map(([field, what]) => `${flagOf(field)}: ${what}`).join("\n"));
   };
   if (Array.isArray(terms))

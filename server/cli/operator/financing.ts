@@ -11,7 +11,7 @@ import { formatAssets } from "../../protocol/units.ts";
 import { nameOf } from "../../readmodel/facility/deals.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { eachRange, knownLot } from "./enrol.ts";
-import { chainTimeAt, lookOf, runVerb, withLot, type Look, type VerbContext } from "./verb.ts";
+import { chainTimeAt, lookOf, runVerb, withLot, type Formatter, type VerbContext } from "./verb.ts";
 
 // Makes a lot the collateral of a facility: its operator pledges it, the facility's sponsor draws on it, and the facility
 // releases it when all is repaid.
@@ -124,7 +124,7 @@ async function advance(options: LotOptions, command: Command): Promise<void> {
 
 const STAGES = { Open: "not offered", Offered: "offered, waiting for the sponsor", Pledged: "pledged" } as const;
 
-function advanceLines(advanced: Advance, country: string, look: Look): string[] {
+function advanceLines(advanced: Advance, country: string, look: Formatter): string[] {
   const { name, facility, stage, advanceBps, obstacles, releaseObstacles, allowedCountries } = advanced;
   const share = `${formatAssets(BigInt(advanceBps), 2)}% of the cost of ${look.amount(advanced.costAssets)}`;
   const isAllowed = allowedCountries.length === 0 || allowedCountries.includes(country);
@@ -143,7 +143,7 @@ function advanceLines(advanced: Advance, country: string, look: Look): string[] 
   ];
 }
 
-function sentences(obstacles: readonly AnyObstacle[], look: Look): string[] {
+function sentences(obstacles: readonly AnyObstacle[], look: Formatter): string[] {
   return obstacles.map((obstacle) => obstacleText(obstacle, { ...look, words: OBSTACLE_WORDS }));
 }
 

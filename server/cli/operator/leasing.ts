@@ -20,7 +20,7 @@ import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { addDrafting, linesOfTerms } from "./drafting.ts";
 import { apiAt } from "../../base/apiClient.ts";
-import { apiOption, chainTimeAt, lookOf, runVerb, timeText, type Look } from "./verb.ts";
+import { apiOption, chainTimeAt, lookOf, runVerb, timeText, type Formatter } from "./verb.ts";
 
 // `rackbond operator lease`: a lease from its draft to its last invoice, for both parties.
 
@@ -91,7 +91,7 @@ async function show(options: LeaseOptions & { readonly api: string }, command: C
   });
 }
 
-function invoiceLine(invoice: Invoice, { excused }: Maintenance, look: Look): string {
+function invoiceLine(invoice: Invoice, { excused }: Maintenance, look: Formatter): string {
   const money = `due ${look.amount(invoice.dueAssets)}, still to pay ${look.amount(invoice.leftAssets)}`;
   if (invoice.kind !== "Rent") return `month ${invoice.periodIndex + 1} (termination fee): ${money}`;
   const gpuHours = (gpuSec: bigint) => `${formatAssets((gpuSec * 100n) / EPOCH_SEC, 2)} GPU-hours`;

@@ -113,7 +113,7 @@ export function apiOption(purpose: string): Option {
 }
 
 /** A token, with the ways to read and write its amounts and the other figures of a sentence. */
-export type Look = Awaited<ReturnType<typeof lookOf>>;
+export type Formatter = Awaited<ReturnType<typeof lookOf>>;
 
 export async function lookOf({ contracts }: Pick<CommandContext, "contracts">, asset: string) {
   const token = contracts.classToken(asset); // only functions that every ERC-20 has are used

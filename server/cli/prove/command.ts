@@ -207,7 +207,7 @@ async function run(given: Given, command: Command): Promise<void> {
       await sender.resume();
       result = await prove({ ...request, sender });
     }
-    process.stdout.write(`${given.json === true ? jsonOf(result) : textOf(result)}\n`);
+    process.stdout.write(`${given.json === true ? jsonOf(result) : reportText(result)}\n`);
     const { withoutNames } = result;
     if (withoutNames.length > 0 && given.json !== true)
       process.stderr.write(
@@ -243,7 +243,7 @@ function jsonOf(result: ProveResult): string {
   return JSON.stringify(result, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 }
 
-function textOf({ faults, unseen, reportCount, claims }: ProveResult): string {
+function reportText({ faults, unseen, reportCount, claims }: ProveResult): string {
   const lines = faults.map(({ status, epoch, says, refusal, punishes }) => {
     const where = epoch === undefined ? "" : `epoch ${epoch}: `;
     const whom = punishes === undefined ? "" : `: ${punishes}`;

@@ -33,7 +33,7 @@ export default function AccessPage() {
           <div className="surface" style={{ padding: "14px 16px" }}>
             <DataTable
               caption={words.access}
-              rows={rows.filter((row) => textOf(row).includes(wanted))}
+              rows={rows.filter((row) => searchText(row).includes(wanted))}
               rowKey={({ target, selector }) => `${target} ${selector}`}
               empty={<Empty title={words.noMatch} />}
               listHref={hrefOf("/v1/access", LISTED)}
@@ -74,7 +74,7 @@ export default function AccessPage() {
   );
 }
 
-function textOf({ contract, signature, role, members, target }: Access): string {
+function searchText({ contract, signature, role, members, target }: Access): string {
   return [contract, signature, role, target, ...members.flatMap(({ account, name }) => [account, name ?? ""])]
     .join(" ")
     .toLowerCase();

@@ -3,7 +3,7 @@ import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { proofWords } from "./auditProofWords.ts";
-import type { TypedFacts } from "./ground.ts";
+import type { TypedFacts } from "./evidence.ts";
 
 /** The source of the chain's facts: the API, the visitor's wallet, or facts that the visitor types. */
 export type AgainstWhat = "api" | "wallet" | "facts";

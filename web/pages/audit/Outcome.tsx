@@ -31,13 +31,13 @@ const STATES = { passed: "done", failed: "failed", open: "waiting" } as const sa
 
 interface OutcomeProps {
   hour: ProvenHour;
-  ground: ProofEvidence;
+  evidence: ProofEvidence;
   /** The chain's facts are still being requested. */
   isAsking: boolean;
 }
 
 /** The result of a proof, and every step of it. */
-export function Outcome({ hour, ground, isAsking }: OutcomeProps) {
+export function Outcome({ hour, evidence, isAsking }: OutcomeProps) {
   const words = useWords(proofWords);
   const { steps } = hour;
   return (
@@ -63,7 +63,7 @@ export function Outcome({ hour, ground, isAsking }: OutcomeProps) {
                     </Text>
                   )}
                   {step.refusal !== undefined && <Refused step={step} />}
-                  <Shown name={step.name} hour={hour} ground={ground} />
+                  <Shown name={step.name} hour={hour} evidence={evidence} />
                 </Step>
               </div>
             );
@@ -155,7 +155,7 @@ function Refused({ step: { refusal } }: { step: ProofStep }) {
 }
 
 /** The figures that a step uses. */
-function Shown({ name, hour, ground }: { name: ProofStepName; hour: ProvenHour; ground: ProofEvidence }) {
+function Shown({ name, hour, evidence }: { name: ProofStepName; hour: ProvenHour; evidence: ProofEvidence }) {
   const words = useWords(proofWords);
   const { proof, leaf } = hour;
   if (proof === undefined || leaf === undefined) return null;
@@ -166,8 +166,8 @@ function Shown({ name, hour, ground }: { name: ProofStepName; hour: ProvenHour; 
       return (
         <>
           {hour.readingHash !== undefined && <Line label={words.readingHash} value={hour.readingHash} />}
-          {ground.nodeKey !== undefined && ground.nodeKey !== null && (
-            <Line label={words.nodeKey} value={ground.nodeKey.x} />
+          {evidence.nodeKey !== undefined && evidence.nodeKey !== null && (
+            <Line label={words.nodeKey} value={evidence.nodeKey.x} />
           )}
           <Folded summary={words.showReading}>
             <pre className="mono" style={{ margin: 0, overflowX: "auto" }}>
@@ -196,22 +196,24 @@ function Shown({ name, hour, ground }: { name: ProofStepName; hour: ProvenHour; 
     case "report":
       return (
         <>
-          {ground.report !== undefined && <Line label={words.factRoot} value={ground.report.readingsRoot} />}
-          {ground.report !== undefined && <Line label={words.factData} value={ground.report.dataHash} />}
+          {evidence.report !== undefined && <Line label={words.factRoot} value={evidence.report.readingsRoot} />}
+          {evidence.report !== undefined && <Line label={words.factData} value={evidence.report.dataHash} />}
         </>
       );
     case "standing":
       return (
         <>
-          {ground.standing !== undefined && ground.standing !== null && (
-            <Text size="sm">{ground.standing === "Final" ? words.stateFinal : words.stateSubmitted}</Text>
+          {evidence.standing !== undefined && evidence.standing !== null && (
+            <Text size="sm">{evidence.standing === "Final" ? words.stateFinal : words.stateSubmitted}</Text>
           )}
           <Line label={words.report} value={proof.reportHash} />
           <Line label={words.transaction} value={proof.transactionHash} />
         </>
       );
     case "identity":
-      return ground.identity === undefined ? null : <Line label={words.identityRoot} value={ground.identity.root} />;
+      return evidence.identity === undefined ? null : (
+        <Line label={words.identityRoot} value={evidence.identity.root} />
+      );
   }
 }
 

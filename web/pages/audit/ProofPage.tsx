@@ -14,7 +14,7 @@ import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { proofWords } from "./auditProofWords.ts";
 import { Against, type AgainstWhat } from "./Against.tsx";
-import { domainIn, groundOfApi, groundOfFacts, NO_FACTS } from "./ground.ts";
+import { domainIn, evidenceOfApi, evidenceOfFacts, NO_FACTS } from "./evidence.ts";
 import { Notice } from "./Notice.tsx";
 import { Outcome } from "./Outcome.tsx";
 import { ProofSource } from "./ProofSource.tsx";
@@ -39,22 +39,24 @@ export default function ProofPage() {
   const { whole } = read;
 
   const asked = useQuery({
-    queryKey: ["proof ground", against, wallet?.info.uuid, origin, whole && placeOf(whole)],
+    queryKey: ["proof evidence", against, wallet?.info.uuid, origin, whole && placeOf(whole)],
     queryFn: async (): Promise<ProofEvidence> => {
       if (whole === undefined || origin === undefined) return {};
-      if (against === "api") return await groundOfApi(whole, origin);
+      if (against === "api") return await evidenceOfApi(whole, origin);
       if (wallet === undefined) return domainIn(origin);
-      const { groundOfChain } = await import("./chainGround.ts");
-      return await groundOfChain(wallet.provider, origin, whole);
+      const { evidenceOfChain } = await import("./chainEvidence.ts");
+      return await evidenceOfChain(wallet.provider, origin, whole);
     },
     enabled: whole !== undefined && against !== "facts",
     ...LOCAL,
   });
-  const ground =
-    against === "facts" && whole !== undefined ? groundOfFacts(whole, origin, facts) : (asked.data ?? domainIn(origin));
+  const evidence =
+    against === "facts" && whole !== undefined
+      ? evidenceOfFacts(whole, origin, facts)
+      : (asked.data ?? domainIn(origin));
   const outcome = useQuery({
     queryKey: ["proof", text, against, against === "facts" ? facts : asked.dataUpdatedAt, origin],
-    queryFn: () => proveHour(read.proof, ground),
+    queryFn: () => proveHour(read.proof, evidence),
     enabled: text !== "" && read.refusal === undefined,
     ...LOCAL,
   });
@@ -107,7 +109,7 @@ export default function ProofPage() {
           )}
           {text !== "" && read.refusal === undefined && outcome.data === undefined && <Loading lineCount={8} />}
           {text !== "" && read.refusal === undefined && outcome.data !== undefined && (
-            <Outcome hour={outcome.data} ground={ground} isAsking={asked.isFetching} />
+            <Outcome hour={outcome.data} evidence={evidence} isAsking={asked.isFetching} />
           )}
         </div>
       </SimpleGrid>

@@ -10,7 +10,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { proofWords } from "./auditProofWords.ts";
 import { boardIn } from "./anchors.ts";
-import { identitiesUnder, registeredAnchor } from "./ground.ts";
+import { identitiesUnder, registeredAnchor } from "./evidence.ts";
 import { epochIn, hourText } from "./hourField.ts";
 
 const SUGGESTED_COUNT = 40;

@@ -12,7 +12,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
-import { found } from "./ground.ts";
+import { found } from "./evidence.ts";
 import { epochIn, hourText } from "./hourField.ts";
 import { publishFindings } from "./publishFindings.ts";
 

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import { allItems } from "../../../server/protocol/audit/servedLots.ts";
 import { API_KEY, ApiProblem, type Answer } from "../../api/api.tsx";
-import { readPath } from "./ground.ts";
+import { readPath } from "./evidence.ts";
 
 /**
  * What the browser computes from several answers, in the form of one. If the key begins with `API_KEY`, it is computed

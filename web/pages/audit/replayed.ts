@@ -3,7 +3,7 @@ import type { HistoryEvent } from "../../../server/protocol/api/history.ts";
 import { allItems } from "../../../server/protocol/audit/servedLots.ts";
 import { API_KEY, type Answer } from "../../api/api.tsx";
 import { useComputed } from "./computed.ts";
-import { readPath } from "./ground.ts";
+import { readPath } from "./evidence.ts";
 
 /** The payments of a facility, computed again, and the number of events that they were computed from. */
 export interface Replayed extends Replay {

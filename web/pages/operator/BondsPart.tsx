@@ -11,7 +11,7 @@ import { useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
 import { useMoney, type Money } from "./money.ts";
-import { useLook } from "./useLook.ts";
+import { useFormatter } from "./useFormatter.ts";
 import { useIsOwn } from "./whose.ts";
 
 /** The bonds of lots, and how much is missing. */
@@ -60,7 +60,7 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
 
 function PostButton({ bond, money }: { bond: Bond; money: Money }) {
   const words = useWords(fleetWords);
-  const look = useLook(money);
+  const format = useFormatter(money);
   const plan = async (chain: Chain): Promise<Plan> => {
     const { bonds, classToken } = chain.contracts;
     const [standing, required, balance] = await Promise.all([
@@ -84,7 +84,7 @@ function PostButton({ bond, money }: { bond: Bond; money: Money }) {
     const post: ActionStep = { label: words.post, run: () => bonds.post(bond.bondId, lacking) };
     return {
       effects: [
-        look.final(words.post, lacking),
+        format.final(words.post, lacking),
         { label: words.standing, before: amount(standing), after: amount(standing + lacking), tone: "good" },
         { label: words.balance, before: amount(balance), after: amount(balance - lacking) },
       ],

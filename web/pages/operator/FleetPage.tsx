@@ -14,7 +14,7 @@ import { AlertsPart } from "./AlertsPart.tsx";
 import { BondsPart } from "./BondsPart.tsx";
 import { ComparisonPart } from "./ComparisonPart.tsx";
 import { LotsPart } from "./LotsPart.tsx";
-import { MendingPart } from "./mending/MendingPart.tsx";
+import { CorrectionsPart } from "./corrections/CorrectionsPart.tsx";
 import { useMoney } from "./money.ts";
 import { NodesPart } from "./NodesPart.tsx";
 import { SitesPart } from "./SitesPart.tsx";
@@ -89,7 +89,7 @@ export default function FleetPage() {
             {lot !== undefined && money !== undefined && (
               <Fragment key={lot.lotId}>
                 <ComparisonPart lotId={lot.lotId} money={money} />
-                {isOwn(lot.operator) && <MendingPart lot={lot} money={money} onCorrected={chooseLot} />}
+                {isOwn(lot.operator) && <CorrectionsPart lot={lot} money={money} onCorrected={chooseLot} />}
               </Fragment>
             )}
             <NodesPart operator={operator} />

@@ -14,15 +14,15 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { registerWords } from "./register/registerWords.ts";
 import { useMoney, type Money } from "./money.ts";
-import { useLook } from "./useLook.ts";
+import { useFormatter } from "./useFormatter.ts";
 import { useIsOwn } from "./whose.ts";
 import { DevicesPart } from "./register/DevicesPart.tsx";
 import { planEnrolling, type EnrolledLot } from "./register/enrolAction.ts";
-import { LotPart, useDayOf, type LotSaid } from "./register/LotPart.tsx";
+import { LotPart, useDayOf, type LotFields } from "./register/LotPart.tsx";
 import { SitePart } from "./register/SitePart.tsx";
 import { useDeviceList } from "./register/useDeviceList.ts";
 
-const NOTHING: LotSaid = { modelId: null, day: "" };
+const NOTHING: LotFields = { modelId: null, day: "" };
 
 /** Registers a site, its hosts and a lot, from a CSV that is read in the browser. */
 export default function RegisterPage() {
@@ -33,30 +33,30 @@ export default function RegisterPage() {
   const money = useMoney();
   const { reading, take, chooseColumns, clear } = useDeviceList();
   const [chosenSiteId, chooseSite] = useState<string | null>(null);
-  const [said, setSaid] = useState(NOTHING);
+  const [fields, setFields] = useState(NOTHING);
   const cost = useAmountInput(money?.decimalCount ?? 0);
   const dayOf = useDayOf();
   const [enrolled, setEnrolled] = useState<EnrolledLot>();
 
   const siteId = chosenSiteId ?? (sites.data?.length === 1 ? sites.data[0]!.siteId : null);
   const list = reading.kind === "read" && reading.list.faultCount === 0 ? reading.list : undefined;
-  const [costAssets, commissionedAt] = [money && cost.units, dayOf(said.day)];
+  const [costAssets, commissionedAt] = [money && cost.units, dayOf(fields.day)];
   const missing = [
     account === undefined && words.missingWallet,
     siteId === null && words.missingSite,
-    said.modelId === null && words.missingModel,
+    fields.modelId === null && words.missingModel,
     costAssets === undefined && words.missingCost,
     commissionedAt === undefined && words.missingDay,
     list === undefined && words.missingList,
   ].filter((what) => what !== false);
   const terms: LotTerms | undefined =
-    siteId === null || said.modelId === null || costAssets === undefined || commissionedAt === undefined
+    siteId === null || fields.modelId === null || costAssets === undefined || commissionedAt === undefined
       ? undefined
-      : { siteId: BigInt(siteId), modelId: said.modelId as Hex, costAssets, commissionedAt };
+      : { siteId: BigInt(siteId), modelId: fields.modelId as Hex, costAssets, commissionedAt };
 
   const restart = () => {
     setEnrolled(undefined);
-    setSaid(NOTHING);
+    setFields(NOTHING);
     cost.set("");
     clear();
   };
@@ -65,7 +65,7 @@ export default function RegisterPage() {
     <>
       <PageHead title={words.title} lead={words.lead} />
       <SitePart account={account} sites={sites} siteId={siteId} onChoose={chooseSite} />
-      <LotPart said={said} cost={cost} models={models} money={money} onChange={setSaid} />
+      <LotPart fields={fields} cost={cost} models={models} money={money} onChange={setFields} />
       <DevicesPart reading={reading} onFiles={(files) => void take(files)} onColumns={chooseColumns} onClear={clear} />
       <SendPart
         missing={missing}
@@ -90,7 +90,7 @@ function SendPart({ missing, money, given, onEnrolled }: SendPartProps) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const count = (value: number) => countText(value, language);
-  const look = useLook(money ?? { unit: "", decimalCount: 0 });
+  const format = useFormatter(money ?? { unit: "", decimalCount: 0 });
   const isSignedIn = useIsOwn()(useWallet().viewer?.address);
   const lot = useRef<EnrolledLot>(undefined);
   return (
@@ -112,7 +112,7 @@ function SendPart({ missing, money, given, onEnrolled }: SendPartProps) {
                 terms,
                 operator,
                 words,
-                look,
+                format,
                 count,
                 isSignedIn,
                 onEnrolled: onEnrolledLot,

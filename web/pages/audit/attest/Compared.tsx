@@ -8,7 +8,7 @@ import { Answered } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useComputed } from "../computed.ts";
-import { readPath } from "../ground.ts";
+import { readPath } from "../evidence.ts";
 import { Notice } from "../Notice.tsx";
 import { AttestForm } from "./AttestForm.tsx";
 import { attestWords } from "./attestWords.ts";
@@ -69,7 +69,7 @@ export function Compared({ lot, listed, readCount }: ComparedProps) {
 function Differences({ of: differences }: { of: readonly BoardDifference[] }) {
   const words = useWords(attestWords);
   const { language } = useLanguage();
-  const textOf = (one: BoardDifference) => {
+  const differenceText = (one: BoardDifference) => {
     if (one.kind === "missing") return words.missing(String(one.nodeId));
     if (one.kind === "repeated") return words.repeated(String(one.firstLine));
     return one.kind === "elsewhere" ? words.elsewhere(String(one.lotId)) : words[one.kind];
@@ -82,7 +82,7 @@ function Differences({ of: differences }: { of: readonly BoardDifference[] }) {
         rowKey={({ place }) => String(place)}
         columns={[
           { key: "gpu", title: words.gpu, cell: ({ one }) => <span className="mono">{one.name}</span> },
-          { key: "difference", title: words.difference, wraps: true, cell: ({ one }) => textOf(one) },
+          { key: "difference", title: words.difference, wraps: true, cell: ({ one }) => differenceText(one) },
           { key: "line", title: words.line, isFigure: true, cell: ({ one }) => ("line" in one ? one.line : "—") },
           {
             key: "place",

@@ -9,7 +9,7 @@ import { Answered } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useComputed, useLiveLots } from "../computed.ts";
-import { readPath } from "../ground.ts";
+import { readPath } from "../evidence.ts";
 import { Notice } from "../Notice.tsx";
 import { duplicatesWords } from "./duplicatesWords.ts";
 import { ProofForm } from "./ProofForm.tsx";

@@ -18,7 +18,7 @@ import type { ActionStep, Effect, Plan } from "../../../action/action.tsx";
 import { FailedAction, type Chain } from "../../../wallet/chain.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
-import { identitiesUnder } from "../ground.ts";
+import { identitiesUnder } from "../evidence.ts";
 import type { duplicatesWords } from "./duplicatesWords.ts";
 
 // What the proof of a double registration would do, as the contracts say it, and the transactions that do it.

@@ -15,7 +15,7 @@ import { Step } from "../../../components/Step.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import type { Money } from "../money.ts";
-import { useLook } from "../useLook.ts";
+import { useFormatter } from "../useFormatter.ts";
 import { useIsOwn } from "../whose.ts";
 import { drawAction, offerAction, releaseAction, withdrawOfferAction, type Dealing } from "./financingActions.ts";
 import { financingWords, obstacleWords } from "./financingWords.ts";
@@ -32,18 +32,18 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
   const sentences = useWords(obstacleWords);
   const { language } = useLanguage();
   const isOwn = useIsOwn();
-  const look = useLook(money);
+  const format = useFormatter(money);
   const { stage, state, allowedCountries } = advance;
-  const said = (obstacles: readonly AnyObstacle[]) =>
-    obstacles.map((one) => obstacleText(one, { ...look, words: sentences }));
+  const sentencesOf = (obstacles: readonly AnyObstacle[]) =>
+    obstacles.map((one) => obstacleText(one, { ...format, words: sentences }));
   const isDrawnOut =
     stage === "Pledged" && advance.obstacles.some(({ code }) => code === "AllDrawn" || code === "FundingOver");
-  const missing = isDrawnOut ? [] : said(advance.obstacles);
+  const missing = isDrawnOut ? [] : sentencesOf(advance.obstacles);
   const isElsewhere = allowedCountries.length > 0 && !allowedCountries.includes(lot.country);
   const cautions = isElsewhere
-    ? [words.elsewhere(look.country(lot.country), allowedCountries.map(look.country).join(", "))]
+    ? [words.elsewhere(format.country(lot.country), allowedCountries.map(format.country).join(", "))]
     : [];
-  const dealing: Dealing = { words, look, lot, advance };
+  const dealing: Dealing = { words, format, lot, advance };
   const isOperator = isOwn(lot.operator);
   const amount = (assets: string) => <Amount assets={assets} {...money} />;
   return (
@@ -63,7 +63,7 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
         <Figures perRow={4}>
           <Figure
             label={words.limit}
-            note={words.limitNote(percentText(advance.advanceBps, language), look.amount(advance.costAssets))}
+            note={words.limitNote(percentText(advance.advanceBps, language), format.amount(advance.costAssets))}
           >
             {amount(advance.limitAssets)}
           </Figure>
@@ -101,7 +101,7 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
               {missing.length > 0
                 ? words.missing
                 : stage === "Pledged"
-                  ? words.financed(look.amount(advance.drawnAssets))
+                  ? words.financed(format.amount(advance.drawnAssets))
                   : words.ready[stage]}
             </Text>
             {missing.length > 0 && (
@@ -116,7 +116,7 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
             )}
           </Step>
           <Step place={3} title={words.releaseStep} state="waiting">
-            <Lines lines={[words.releaseHint, ...said(advance.releaseObstacles)]} />
+            <Lines lines={[words.releaseHint, ...sentencesOf(advance.releaseObstacles)]} />
             <Group>
               {stage === "Pledged" && advance.releaseObstacles.length === 0 && (
                 <ActionButton action={releaseAction(dealing)}>{words.release}</ActionButton>

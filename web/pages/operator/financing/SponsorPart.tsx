@@ -6,7 +6,7 @@ import { StateBadge } from "../../../components/Badges.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
-import { useLook } from "../useLook.ts";
+import { useFormatter } from "../useFormatter.ts";
 import { financingWords } from "./financingWords.ts";
 
 /** The facilities that the account sponsors, and the lots that wait for its draw. Nothing for other accounts. */
@@ -42,7 +42,7 @@ function Sponsored({ facility }: { facility: Facility }) {
   const words = useWords(financingWords);
   const states = useWords(dealWords).state;
   const { address, name, state, escrowAssets, drawnAssets } = facility;
-  const look = useLook({ unit: facility.assetSymbol, decimalCount: facility.assetDecimalCount });
+  const format = useFormatter({ unit: facility.assetSymbol, decimalCount: facility.assetDecimalCount });
   const start = (call: "startFunding" | "startPerforming", after: Facility["state"], warnings: string[]): Action => ({
     title: `${words[call]}: ${name}`,
     async plan({ contracts }) {
@@ -59,13 +59,14 @@ function Sponsored({ facility }: { facility: Facility }) {
     async plan({ contracts, account }) {
       const assets = await contracts.facility(address).claimableAssets(account);
       const step = { label: words.withdraw, run: () => contracts.facility(address).withdraw(account) };
-      return { effects: [{ label: words.claim, after: look.amount(assets) }], steps: assets === 0n ? [] : [step] };
+      return { effects: [{ label: words.claim, after: format.amount(assets) }], steps: assets === 0n ? [] : [step] };
     },
   };
   return (
     <Group justify="space-between" gap="sm">
       <Text size="sm" component="div">
-        <b>{name}</b> <StateBadge state={state} /> {words.escrowOf(look.amount(escrowAssets), look.amount(drawnAssets))}
+        <b>{name}</b> <StateBadge state={state} />{" "}
+        {words.escrowOf(format.amount(escrowAssets), format.amount(drawnAssets))}
       </Text>
       <Group gap="xs">
         {state === "Raising" && (
@@ -77,7 +78,7 @@ function Sponsored({ facility }: { facility: Facility }) {
           <ActionButton
             size="xs"
             variant="default"
-            action={start("startPerforming", "Performing", [words.performingWarning(look.amount(escrowAssets))])}
+            action={start("startPerforming", "Performing", [words.performingWarning(format.amount(escrowAssets))])}
           >
             {words.startPerforming}
           </ActionButton>

@@ -1,13 +1,13 @@
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { Advance } from "../../../../server/protocol/api/operators.ts";
 import type { Action, ActionStep } from "../../../action/action.tsx";
-import type { Look } from "../useLook.ts";
+import type { Formatter } from "../useFormatter.ts";
 import type { financingWords } from "./financingWords.ts";
 
 /** A lot and a facility, and the words to speak about them. */
 export interface Dealing {
   readonly words: (typeof financingWords)["ja"];
-  readonly look: Look;
+  readonly format: Formatter;
   readonly lot: LotDetail;
   readonly advance: Advance;
 }
@@ -15,14 +15,14 @@ export interface Dealing {
 const NOBODY = `0x${"0".repeat(40)}`;
 
 /** Offers the lot's lien to the facility. `cautions`: what is still in the way. */
-export function offerAction({ words, look, lot: { lotId }, advance }: Dealing, cautions: readonly string[]): Action {
+export function offerAction({ words, format, lot: { lotId }, advance }: Dealing, cautions: readonly string[]): Action {
   return {
     title: words.offerTitle(lotId, advance.name),
     async plan({ contracts: { registry } }) {
       await registry.offerLien.staticCall(lotId, advance.facility);
       const isMoved = (await registry.lienOfferedTo(lotId)) !== NOBODY;
       return {
-        effects: [{ label: words.offeredTo, after: advance.name }, look.final(words.mayDraw, advance.advanceAssets)],
+        effects: [{ label: words.offeredTo, after: advance.name }, format.final(words.mayDraw, advance.advanceAssets)],
         steps: [{ label: words.offer, run: () => registry.offerLien(lotId, advance.facility) }],
         warnings: [
           words.lienWarning,
@@ -52,7 +52,7 @@ export function withdrawOfferAction({ words, lot: { lotId }, advance }: Dealing)
  * The sponsor draws and withdraws. Its claim may hold draws on other lots too, so the operator is paid by itself. After
  * a failure, a new preview has only the steps that are left: a second draw would borrow the amount again.
  */
-export function drawAction({ words, look, lot, advance }: Dealing, assets: bigint, isPaying: boolean): Action {
+export function drawAction({ words, format, lot, advance }: Dealing, assets: bigint, isPaying: boolean): Action {
   return {
     title: words.drawTitle(lot.lotId),
     async plan({ contracts, account }, mined) {
@@ -71,9 +71,9 @@ export function drawAction({ words, look, lot, advance }: Dealing, assets: bigin
       ];
       return {
         effects: [
-          look.final(words.drawAmount, assets),
-          { label: words.drawn, before: look.amount(drawn), after: look.amount(drawn + moreAssets) },
-          { label: words.escrow, before: look.amount(escrow), after: look.amount(escrow - moreAssets) },
+          format.final(words.drawAmount, assets),
+          { label: words.drawn, before: format.amount(drawn), after: format.amount(drawn + moreAssets) },
+          { label: words.escrow, before: format.amount(escrow), after: format.amount(escrow - moreAssets) },
           { label: words.paidTo, after: isPaying ? lot.operator : account },
         ],
         steps: steps.filter(({ label }) => !mined.has(label)),

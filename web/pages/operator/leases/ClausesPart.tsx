@@ -12,7 +12,7 @@ import {
   TextInput,
 } from "@mantine/core";
 import { EFFICIENCY_METRICS } from "../../../../server/protocol/lease.ts";
-import type { SaidStep } from "../../../../server/protocol/leasing/draftSaid.ts";
+import type { StepFields } from "../../../../server/protocol/leasing/draftFields.ts";
 import { keccakHex } from "../../../../server/protocol/keccak.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -27,13 +27,13 @@ const MAX_STEPS = 8;
 export function ClausesPart({ hold }: { hold: FormHold }) {
   const words = useWords(draftWords);
   const { language } = useLanguage();
-  const { said, change, fault } = hold;
+  const { fields, change, fault } = hold;
   const hashDocument = async (file: File | null) => {
     if (file !== null) change({ documentHash: keccakHex(new Uint8Array(await file.arrayBuffer())) });
   };
   return (
     <>
-      {!said.isTripleNet && (
+      {!fields.isTripleNet && (
         <Section title={words.serviceTitle} lead={words.serviceLead}>
           <ServiceLevels hold={hold} />
         </Section>
@@ -43,11 +43,11 @@ export function ClausesPart({ hold }: { hold: FormHold }) {
           <Select
             label={words.metric}
             data={EFFICIENCY_METRICS.map((value) => ({ value, label: words[value] }))}
-            value={said.metric}
+            value={fields.metric}
             onChange={(metric) => change({ metric: metric ?? "None" })}
             allowDeselect={false}
           />
-          {said.metric !== "None" && (
+          {fields.metric !== "None" && (
             <>
               <Field hold={hold} name="target" label={words.target} />
               <Field hold={hold} name="sharedSaving" label={words.sharedSaving} />
@@ -75,7 +75,7 @@ export function ClausesPart({ hold }: { hold: FormHold }) {
               description={words.countriesHint}
               inputWrapperOrder={["label", "input", "description", "error"]}
               data={countryOptions(language)}
-              value={said.countries === "" ? [] : said.countries.split(",")}
+              value={fields.countries === "" ? [] : fields.countries.split(",")}
               onChange={(codes) => change({ countries: codes.join(",") })}
               error={fault("countries")}
               searchable
@@ -85,7 +85,7 @@ export function ClausesPart({ hold }: { hold: FormHold }) {
               label={words.document}
               description={words.documentHint}
               inputWrapperOrder={["label", "input", "description", "error"]}
-              value={said.documentHash}
+              value={fields.documentHash}
               onChange={(event) => change({ documentHash: event.currentTarget.value })}
               error={fault("documentHash")}
               spellCheck={false}
@@ -103,13 +103,13 @@ export function ClausesPart({ hold }: { hold: FormHold }) {
           </SimpleGrid>
           <Checkbox
             label={words.isTripleNet}
-            checked={said.isTripleNet}
+            checked={fields.isTripleNet}
             onChange={(event) => change({ isTripleNet: event.currentTarget.checked })}
             error={fault("isTripleNet")}
           />
           <Checkbox
             label={words.isRelated}
-            checked={said.isRelated}
+            checked={fields.isRelated}
             onChange={(event) => change({ isRelated: event.currentTarget.checked })}
           />
         </Stack>
@@ -118,10 +118,10 @@ export function ClausesPart({ hold }: { hold: FormHold }) {
   );
 }
 
-function ServiceLevels({ hold: { said, change, fault } }: { hold: FormHold }) {
+function ServiceLevels({ hold: { fields, change, fault } }: { hold: FormHold }) {
   const words = useWords(draftWords);
-  const steps = said.sla;
-  const put = (place: number, changed: Partial<SaidStep>) =>
+  const steps = fields.sla;
+  const put = (place: number, changed: Partial<StepFields>) =>
     change({ sla: steps.map((step, at) => (at === place ? { ...step, ...changed } : step)) });
   return (
     <Stack gap="xs">

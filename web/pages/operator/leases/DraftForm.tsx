@@ -7,10 +7,10 @@ import { openingAssets, termsFaults } from "../../../../server/protocol/leaseTer
 import {
   USUAL,
   fieldOf,
-  termsSaid,
-  type DraftSaid,
-  type SaidField,
-} from "../../../../server/protocol/leasing/draftSaid.ts";
+  termsFromFields,
+  type DraftFields,
+  type DraftField,
+} from "../../../../server/protocol/leasing/draftFields.ts";
 import { API_KEY, tell, useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -39,13 +39,13 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
   const addresses = useAnswer("/v1/deployment").data?.addresses;
   const demo = useDemo();
   const summary = useAnswer("/v1/summary").data;
-  const [said, setSaid] = useState<DraftSaid>({ ...USUAL, lotId: lots[0]?.lotId ?? "" });
+  const [fields, setFields] = useState<DraftFields>({ ...USUAL, lotId: lots[0]?.lotId ?? "" });
   const [salt] = useState(() => hexOf(crypto.getRandomValues(new Uint8Array(32))));
   const [isTried, setTried] = useState(false);
   const [failure, setFailure] = useState<string>();
   const [isSending, setSending] = useState(false);
 
-  const lot = lots.find(({ lotId }) => lotId === said.lotId);
+  const lot = lots.find(({ lotId }) => lotId === fields.lotId);
   const payee = lot === undefined ? "" : (lot.lienHolder ?? lot.operator);
   const place = {
     payee,
@@ -54,7 +54,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
     salt,
     indexSource: addresses?.computeIndex ?? "",
   };
-  const read = termsSaid(said, place, navigator.language);
+  const read = termsFromFields(fields, place, navigator.language);
   const terms = Array.isArray(read) ? undefined : read;
   const nowAt = BigInt(summary?.chainTimeAt ?? 0);
   const refused =
@@ -68,7 +68,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
           assetDecimalCount: money.decimalCount,
         });
   const text = (code: string) => (words as unknown as Record<string, string>)[code] ?? code;
-  const fault = (field: SaidField) => {
+  const fault = (field: DraftField) => {
     if (!isTried) return undefined;
     if (Array.isArray(read)) {
       const found = read.find(({ at }) => at === field);
@@ -78,7 +78,12 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
     const found = refused.find(({ at }) => fieldOf(at) === field);
     return found === undefined ? undefined : text(found.code);
   };
-  const hold: FormHold = { said, fault, money, change: (changed) => setSaid((before) => ({ ...before, ...changed })) };
+  const hold: FormHold = {
+    fields,
+    fault,
+    money,
+    change: (changed) => setFields((before) => ({ ...before, ...changed })),
+  };
 
   const send = async () => {
     setTried(true);
@@ -112,7 +117,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
               value: lotId,
               label: words.lotOption(lotId, modelName, countText(gpuCount, language)),
             }))}
-            value={said.lotId === "" ? null : said.lotId}
+            value={fields.lotId === "" ? null : fields.lotId}
             onChange={(lotId) => hold.change({ lotId: lotId ?? "" })}
             error={fault("lotId")}
             nothingFoundMessage={words.noLots}
@@ -132,7 +137,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
             }
             inputWrapperOrder={["label", "input", "description", "error"]}
             className="mono"
-            value={said.lessee}
+            value={fields.lessee}
             onChange={(event) => hold.change({ lessee: event.currentTarget.value })}
             error={fault("lessee")}
             spellCheck={false}
@@ -142,7 +147,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
             label={words.start}
             description={words.startHint}
             inputWrapperOrder={["label", "input", "description", "error"]}
-            value={said.startDay}
+            value={fields.startDay}
             onChange={(event) => hold.change({ startDay: event.currentTarget.value })}
             error={fault("startDay")}
           />
@@ -160,16 +165,16 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
           <Select
             label={words.pricing}
             data={PRICINGS.map((value) => ({ value, label: words[value] }))}
-            value={said.pricing}
+            value={fields.pricing}
             onChange={(pricing) => hold.change({ pricing: pricing ?? "TakeOrPay" })}
             allowDeselect={false}
             maw={360}
           />
           <SimpleGrid cols={{ base: 2, sm: 3 }} spacing="sm">
-            {said.pricing === "TakeOrPay" && <Field hold={hold} name="baseRent" label={words.baseRent} isMoney />}
-            {said.pricing === "TakeOrPay" && <Field hold={hold} name="prepaidMonths" label={words.prepaidMonths} />}
-            {said.pricing === "Metered" && <Field hold={hold} name="gpuHourRate" label={words.gpuHourRate} isMoney />}
-            {said.pricing === "IndexLinked" && (
+            {fields.pricing === "TakeOrPay" && <Field hold={hold} name="baseRent" label={words.baseRent} isMoney />}
+            {fields.pricing === "TakeOrPay" && <Field hold={hold} name="prepaidMonths" label={words.prepaidMonths} />}
+            {fields.pricing === "Metered" && <Field hold={hold} name="gpuHourRate" label={words.gpuHourRate} isMoney />}
+            {fields.pricing === "IndexLinked" && (
               <>
                 <Field hold={hold} name="indexShare" label={words.indexShare} />
                 <Field hold={hold} name="indexFloor" label={words.indexFloor} isMoney />

@@ -19,7 +19,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
-import { useLook } from "../useLook.ts";
+import { useFormatter } from "../useFormatter.ts";
 import { RentText } from "./RentText.tsx";
 import { TermsList, moneyOfTerms, useTermLines } from "./TermsList.tsx";
 
@@ -92,7 +92,7 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
   const words = useWords(leasesWords);
   const { terms, state, signature } = draft;
   const isSame = (address: string) => address.toLowerCase() === account.toLowerCase();
-  const look = useLook(moneyOfTerms(terms, money));
+  const format = useFormatter(moneyOfTerms(terms, money));
   const lines = useTermLines(terms, money);
   const [isShown, setShown] = useState(false);
 
@@ -117,8 +117,8 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
     };
     return {
       effects: [
-        look.final(words.willPay, assets),
-        ...(terms.baseRentAssets === "0" ? [] : [look.final(words.rent, terms.baseRentAssets)]),
+        format.final(words.willPay, assets),
+        ...(terms.baseRentAssets === "0" ? [] : [format.final(words.rent, terms.baseRentAssets)]),
         ...lines.map(({ label, text }) => ({ label, after: <Wrapped text={text} /> })),
         { label: words.digest, after: <Wrapped text={digest} /> },
       ],
@@ -134,8 +134,8 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
       effects: [
         { label: words.lease, after: String(leaseId) },
         { label: words.lessee, after: <AddressText value={terms.lessee} /> },
-        look.final(words.willPay, openingAssets(terms)),
-        ...(terms.baseRentAssets === "0" ? [] : [look.final(words.rent, terms.baseRentAssets)]),
+        format.final(words.willPay, openingAssets(terms)),
+        ...(terms.baseRentAssets === "0" ? [] : [format.final(words.rent, terms.baseRentAssets)]),
         { label: words.payee, after: <AddressText value={terms.payee} /> },
       ],
       steps: [{ label: words.open, run: () => contracts.leases.open(given, signature as Hex) }],

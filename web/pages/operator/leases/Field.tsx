@@ -1,5 +1,5 @@
 import { TextInput } from "@mantine/core";
-import type { DraftSaid, SaidField } from "../../../../server/protocol/leasing/draftSaid.ts";
+import type { DraftFields, DraftField } from "../../../../server/protocol/leasing/draftFields.ts";
 import { amountWords } from "../../../../server/protocol/wording/amountWords.ts";
 import { typedAmount } from "../../../amount.ts";
 import { useLanguage } from "../../../language.tsx";
@@ -7,14 +7,14 @@ import type { Money } from "../money.ts";
 
 /** The form's state and functions for its fields. */
 export interface FormHold {
-  readonly said: DraftSaid;
-  readonly change: (changed: Partial<DraftSaid>) => void;
+  readonly fields: DraftFields;
+  readonly change: (changed: Partial<DraftFields>) => void;
   /** The error of a field. It is shown only after the first try to send the form. */
-  readonly fault: (field: SaidField) => string | undefined;
+  readonly fault: (field: DraftField) => string | undefined;
   readonly money: Money;
 }
 
-type TextField = { [K in SaidField]: DraftSaid[K] extends string ? K : never }[SaidField];
+type TextField = { [K in DraftField]: DraftFields[K] extends string ? K : never }[DraftField];
 
 interface FieldProps {
   hold: FormHold;
@@ -28,14 +28,14 @@ interface FieldProps {
 export function Field({ hold, name, label, isMoney = false, description: hint }: FieldProps) {
   const { language } = useLanguage();
   const { decimalCount, unit } = hold.money;
-  const typed = isMoney ? typedAmount(hold.said[name], decimalCount) : undefined;
+  const typed = isMoney ? typedAmount(hold.fields[name], decimalCount) : undefined;
   const isAmount = typed?.kind === "amount" && typed.units > 0n;
   const description = isAmount ? `${amountWords(typed.units, decimalCount, language)} ${unit}` : hint;
   return (
     <TextInput
       label={isMoney ? `${label} (${unit})` : label}
       inputMode="decimal"
-      value={hold.said[name]}
+      value={hold.fields[name]}
       onChange={(event) => hold.change({ [name]: event.currentTarget.value })}
       error={hold.fault(name)}
       {...(description === undefined ? {} : { description })}

@@ -2,7 +2,7 @@ import { SimpleGrid, Stack, Text } from "@mantine/core";
 import { termLines, type ShownTerms, type TermLine } from "../../../../server/protocol/leasing/termLines.ts";
 import { useWords } from "../../../language.tsx";
 import type { Money } from "../money.ts";
-import { useLook } from "../useLook.ts";
+import { useFormatter } from "../useFormatter.ts";
 import { termWords } from "./termWords.ts";
 import { shortHex } from "../../../format.ts";
 
@@ -15,7 +15,7 @@ export function moneyOfTerms({ asset }: Pick<ShownTerms, "asset">, money: Money)
 
 /** Every term of a lease as a line. */
 export function useTermLines(terms: ShownTerms, money: Money): TermLine[] {
-  return termLines(terms, { ...useLook(moneyOfTerms(terms, money)), words: useWords(termWords) });
+  return termLines(terms, { ...useFormatter(moneyOfTerms(terms, money)), words: useWords(termWords) });
 }
 
 /** Every term of a lease. */

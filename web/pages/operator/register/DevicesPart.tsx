@@ -128,7 +128,7 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
 function Faults({ list }: { list: DeviceList }) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
-  const said = (code: string) => (words as Record<string, unknown>)[code] as string | undefined;
+  const sentenceOf = (code: string) => (words as Record<string, unknown>)[code] as string | undefined;
   const { faults, faultCount } = list;
   return (
     <Stack gap="xs" data-testid="faults">
@@ -148,7 +148,7 @@ function Faults({ list }: { list: DeviceList }) {
           rowKey={({ line, code, what }) => `${line} ${code} ${what}`}
           columns={[
             { key: "line", title: words.line, isFigure: true, cell: ({ line }) => countText(line, language) },
-            { key: "fault", title: words.fault, wraps: true, cell: ({ code }) => said(code) ?? code },
+            { key: "fault", title: words.fault, wraps: true, cell: ({ code }) => sentenceOf(code) ?? code },
             { key: "what", title: words.detail, wraps: true, cell: ({ what }) => <span className="mono">{what}</span> },
           ]}
         />

@@ -10,7 +10,7 @@ import { registerWords } from "./registerWords.ts";
 import type { Money } from "../money.ts";
 
 /** The visitor's entries about a lot so far, besides its cost. */
-export interface LotSaid {
+export interface LotFields {
   readonly modelId: string | null;
   readonly day: string;
 }
@@ -31,15 +31,15 @@ export function useDayOf(): (day: string) => bigint | undefined {
 const BELOW = ["label", "input", "description", "error"] satisfies InputWrapperProps["inputWrapperOrder"];
 
 interface LotPartProps {
-  said: LotSaid;
+  fields: LotFields;
   cost: AmountInput;
   models: ListAnswer<Model>;
   money: Money | undefined;
-  onChange: (said: LotSaid) => void;
+  onChange: (fields: LotFields) => void;
 }
 
 /** The form for what a lot is registered with, besides its devices. */
-export function LotPart({ said, cost, models, money, onChange }: LotPartProps) {
+export function LotPart({ fields, cost, models, money, onChange }: LotPartProps) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const dayOf = useDayOf();
@@ -47,7 +47,7 @@ export function LotPart({ said, cost, models, money, onChange }: LotPartProps) {
     <Section title={words.lotTitle} lead={words.lotLead}>
       <Answered of={models} empty={<Empty title={words.noModels} />}>
         {(list) => {
-          const model = list.find(({ modelId }) => modelId === said.modelId);
+          const model = list.find(({ modelId }) => modelId === fields.modelId);
           return (
             <SimpleGrid cols={{ base: 1, sm: 3 }} spacing="sm">
               <Select
@@ -55,8 +55,8 @@ export function LotPart({ said, cost, models, money, onChange }: LotPartProps) {
                 description={model !== undefined && words.modelHint(countText(model.tdpW, language))}
                 inputWrapperOrder={BELOW}
                 data={list.map(({ modelId, name }) => ({ value: modelId, label: name }))}
-                value={said.modelId}
-                onChange={(modelId) => onChange({ ...said, modelId })}
+                value={fields.modelId}
+                onChange={(modelId) => onChange({ ...fields, modelId })}
                 allowDeselect={false}
               />
               <AmountField label={words.cost} input={cost} unit={money?.unit ?? ""} />
@@ -65,9 +65,9 @@ export function LotPart({ said, cost, models, money, onChange }: LotPartProps) {
                 label={words.commissioned}
                 description={words.commissionedHint}
                 inputWrapperOrder={BELOW}
-                value={said.day}
-                onChange={(event) => onChange({ ...said, day: event.currentTarget.value })}
-                error={said.day !== "" && dayOf(said.day) === undefined && words.badDay}
+                value={fields.day}
+                onChange={(event) => onChange({ ...fields, day: event.currentTarget.value })}
+                error={fields.day !== "" && dayOf(fields.day) === undefined && words.badDay}
               />
             </SimpleGrid>
           );

@@ -7,7 +7,7 @@ import type { ActionStep, Plan } from "../../../action/action.tsx";
 import { ApiProblem, ask, tell } from "../../../api/api.tsx";
 import type { Chain } from "../../../wallet/chain.ts";
 import { HOSTS_PER_REQUEST } from "../useHostnames.ts";
-import type { Look } from "../useLook.ts";
+import type { Formatter } from "../useFormatter.ts";
 
 // Registers a list without faults: hosts, lot and identities. What is already registered is not sent again.
 
@@ -39,7 +39,7 @@ export interface Enrolling {
   readonly terms: LotTerms;
   readonly operator: string;
   readonly words: EnrolWords;
-  readonly look: Look;
+  readonly format: Formatter;
   /** Only an operator that is signed in can tell the server the names of its hosts. */
   readonly isSignedIn: boolean;
   readonly count: (count: number) => string;
@@ -52,7 +52,7 @@ const WAIT_MS = 1000;
 
 /** Plans what has to be sent, after asking the contracts whether they would accept it. */
 export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise<Plan> {
-  const { list, terms, operator, words, look, count } = enrolling;
+  const { list, terms, operator, words, format, count } = enrolling;
   const protocol = await import("../../../../server/protocol/telemetry/enrolment.ts");
   const { registry } = chain.contracts;
   const [known, knownLot] = await Promise.all([knownNodes(operator), lotWith(operator, terms, list.identityRoot)]);
@@ -100,8 +100,8 @@ export async function planEnrolling(chain: Chain, enrolling: Enrolling): Promise
   return {
     steps,
     effects: [
-      look.final(words.cost, terms.costAssets),
-      { label: words.commissioned, after: look.time(terms.commissionedAt) },
+      format.final(words.cost, terms.costAssets),
+      { label: words.commissioned, after: format.time(terms.commissionedAt) },
       { label: words.newHosts, after: count(newHostCount) },
       { label: words.knownHosts, after: count(list.hosts.length - newHostCount) },
       { label: words.lot, after: knownLotId === undefined ? words.lotNew : words.lotKnown(String(knownLotId)) },

@@ -4,7 +4,7 @@ import type { ColumnChoice, TableHead } from "../../../../server/protocol/teleme
 import { MAX_KEY_FILE_BYTES } from "../../../../server/protocol/telemetry/nodePoint.ts";
 import type { ListQuestion, ListReply } from "./listWorker.ts";
 
-/** The columns of the dropped file, and what the visitor said about them. */
+/** The columns of the dropped file, and the visitor's choice among them. */
 interface Mapping {
   readonly head: TableHead;
   readonly columns: ColumnChoice;

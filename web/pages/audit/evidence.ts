@@ -38,7 +38,7 @@ export function domainIn(origin: ProofOrigin | undefined): Pick<ProofEvidence, "
  * What the API says about the chain. Identities are checked against their root, so they need not come from a trusted
  * source.
  */
-export async function groundOfApi(proof: DeviceProof, origin: ProofOrigin): Promise<ProofEvidence> {
+export async function evidenceOfApi(proof: DeviceProof, origin: ProofOrigin): Promise<ProofEvidence> {
   const { epoch, lotId, nodeId } = proof.leaf;
   const [detail, node] = await Promise.all([found(ask("/v1/epochs/:epoch", { params: { epoch } })), nodeOf(nodeId)]);
   const report = detail?.report ?? undefined;
@@ -71,7 +71,7 @@ function factsIn(report: {
 }
 
 /** The facts that the visitor typed, as far as they are complete and have the right form. */
-export function groundOfFacts(proof: DeviceProof, origin: ProofOrigin | undefined, facts: TypedFacts): ProofEvidence {
+export function evidenceOfFacts(proof: DeviceProof, origin: ProofOrigin | undefined, facts: TypedFacts): ProofEvidence {
   const { readingsRoot, dataHash, devicesReportingCount, publicX, publicY } = facts;
   const isReport = [readingsRoot, dataHash].every(isHash) && /^[0-9]{1,10}$/.test(devicesReportingCount);
   const report = factsIn({ epoch: proof.leaf.epoch, readingsRoot, dataHash, devicesReportingCount });

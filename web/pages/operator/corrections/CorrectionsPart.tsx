@@ -9,11 +9,11 @@ import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import type { Money } from "../money.ts";
 import { useDayOf } from "../register/LotPart.tsx";
-import { useLook } from "../useLook.ts";
-import { correctAction, replaceAction, retireAction, unbondAction, type Mending } from "./mendingActions.ts";
-import { mendingWords, replacementWords } from "./mendingWords.ts";
+import { useFormatter } from "../useFormatter.ts";
+import { correctAction, replaceAction, retireAction, unbondAction, type Correction } from "./correctionActions.ts";
+import { correctionWords, replacementWords } from "./correctionWords.ts";
 
-interface MendingPartProps {
+interface CorrectionsPartProps {
   lot: LotDetail;
   money: Money;
   /** Called with the id of the lot that took this one's place. */
@@ -21,19 +21,19 @@ interface MendingPartProps {
 }
 
 /** What an operator can change about its lot: a board, a wrong cost or day, or its end. */
-export function MendingPart({ lot, money, onCorrected }: MendingPartProps) {
-  const words = useWords(mendingWords);
-  const mending = { words, look: useLook(money), lot };
+export function CorrectionsPart({ lot, money, onCorrected }: CorrectionsPartProps) {
+  const words = useWords(correctionWords);
+  const correction = { words, format: useFormatter(money), lot };
   return (
     <Section title={words.title(lot.lotId)}>
-      <Stack gap="md" data-testid="mending">
+      <Stack gap="md" data-testid="corrections">
         {!lot.isRetired && (
           <>
-            <ReplaceForm mending={mending} />
+            <ReplaceForm correction={correction} />
             <Divider />
           </>
         )}
-        <CorrectForm mending={mending} money={money} onCorrected={onCorrected} />
+        <CorrectForm correction={correction} money={money} onCorrected={onCorrected} />
       </Stack>
     </Section>
   );
@@ -54,8 +54,8 @@ function Heading({ title, lead }: { title: string; lead: string }) {
 
 const NO_ROW: ReplacedRow = { old: "", uuid: "", serial: "" };
 
-function ReplaceForm({ mending }: { mending: Mending }) {
-  const { words } = mending;
+function ReplaceForm({ correction }: { correction: Correction }) {
+  const { words } = correction;
   const faults = useWords(replacementWords);
   const [row, setRow] = useState(NO_ROW);
   return (
@@ -76,7 +76,7 @@ function ReplaceForm({ mending }: { mending: Mending }) {
         <ActionButton
           variant="default"
           disabled={row.old.trim() === "" || `${row.uuid}${row.serial}`.trim() === ""}
-          action={{ ...replaceAction(mending, row, faults), onDone: () => setRow(NO_ROW) }}
+          action={{ ...replaceAction(correction, row, faults), onDone: () => setRow(NO_ROW) }}
         >
           {words.replace}
         </ActionButton>
@@ -85,8 +85,12 @@ function ReplaceForm({ mending }: { mending: Mending }) {
   );
 }
 
-function CorrectForm({ mending, money, onCorrected }: Omit<MendingPartProps, "lot"> & { mending: Mending }) {
-  const { words, lot } = mending;
+function CorrectForm({
+  correction,
+  money,
+  onCorrected,
+}: Omit<CorrectionsPartProps, "lot"> & { correction: Correction }) {
+  const { words, lot } = correction;
   const commissioned = new Date(Number(lot.commissionedAt) * 1000);
   const registeredDay = Number.isNaN(commissioned.getTime()) ? "" : commissioned.toISOString().slice(0, 10);
   const cost = useAmountInput(money.decimalCount, textOfAmount(BigInt(lot.costAssets), money.decimalCount));
@@ -99,7 +103,7 @@ function CorrectForm({ mending, money, onCorrected }: Omit<MendingPartProps, "lo
   const figures = { costAssets: cost.units ?? 0n, commissionedAt: commissionedAt ?? 0n };
   const action = {
     // eslint-disable-next-line react-hooks/refs -- the function is called when the lot is registered, not while rendering
-    ...correctAction(mending, figures, (lotId) => (newId.current = lotId)),
+    ...correctAction(correction, figures, (lotId) => (newId.current = lotId)),
     onDone: () => newId.current !== undefined && onCorrected(newId.current),
   };
   return (
@@ -124,12 +128,12 @@ function CorrectForm({ mending, money, onCorrected }: Omit<MendingPartProps, "lo
           {lot.isRetired ? words.again : words.correct}
         </ActionButton>
         {!lot.isRetired && (
-          <ActionButton variant="default" action={retireAction(mending)}>
+          <ActionButton variant="default" action={retireAction(correction)}>
             {words.retire}
           </ActionButton>
         )}
         {lot.isRetired && (
-          <ActionButton variant="default" action={unbondAction(mending)}>
+          <ActionButton variant="default" action={unbondAction(correction)}>
             {words.unbond}
           </ActionButton>
         )}

@@ -2,7 +2,7 @@ import { REPLACEMENT_FAULT_WORDS } from "../../../../server/protocol/hardware/re
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about changing a lot that is registered. */
-export const mendingWords = inBoth({
+export const correctionWords = inBoth({
   en: {
     title: (id: string) => `Change lot ${id}`,
     lot: "Lot",

@@ -9,10 +9,10 @@ import type { Money } from "./money.ts";
 
 const LEAST_DIGIT_COUNT = 2;
 
-export type Look = ReturnType<typeof useLook>;
+export type Formatter = ReturnType<typeof useFormatter>;
 
 /** Writes the figures of a sentence exactly, in the visitor's language. */
-export function useLook({ decimalCount, unit }: Pick<Money, "decimalCount" | "unit">) {
+export function useFormatter({ decimalCount, unit }: Pick<Money, "decimalCount" | "unit">) {
   const { language } = useLanguage();
   const amount = (assets: bigint | string) => {
     const [, fraction = ""] = formatAssets(BigInt(assets), decimalCount).split(".");

@@ -6,13 +6,13 @@ import { amountIn } from "../wording/typedAmount.ts";
 // Converts the fields of the lease form, or the options of the command, to the terms of a lease.
 
 /** One step of the service levels, in percent. */
-export interface SaidStep {
+export interface StepFields {
   readonly availability: string;
   readonly credit: string;
 }
 
 /** The form's fields as text. The form uses days and percent; terms have seconds and basis points. */
-export interface DraftSaid {
+export interface DraftFields {
   readonly lotId: string;
   readonly lessee: string;
   readonly pricing: LeaseTermsJson["pricing"];
@@ -44,11 +44,11 @@ export interface DraftSaid {
   readonly bucket: string;
   /** Names or codes, separated by commas. */
   readonly countries: string;
-  readonly sla: readonly SaidStep[];
+  readonly sla: readonly StepFields[];
   readonly documentHash: string;
 }
 
-export type SaidField = keyof DraftSaid;
+export type DraftField = keyof DraftFields;
 
 /** The parts of the terms that are not in the form. */
 export interface DraftPlace {
@@ -61,8 +61,8 @@ export interface DraftPlace {
 }
 
 /** A field whose text cannot be read as the required type. */
-export interface SaidFault {
-  readonly at: SaidField;
+export interface FieldFault {
+  readonly at: DraftField;
   readonly what: "number" | "whole" | "address" | "day" | "country" | "hash";
   /** The two amounts that the text can mean. */
   readonly meanings?: readonly [string, string];
@@ -76,7 +76,7 @@ const BPS_DIGITS = 2;
 const PUE_DIGITS = 4;
 
 /** The usual terms: take-or-pay for three years, a month in advance, service levels of 99 and 95 percent. */
-export const USUAL: DraftSaid = {
+export const USUAL: DraftFields = {
   lotId: "",
   lessee: "",
   pricing: "TakeOrPay",
@@ -115,50 +115,54 @@ export const USUAL: DraftSaid = {
 };
 
 /** The terms from the form, or the list of fields that cannot be read. `locale` decides about decimal marks. */
-export function termsSaid(said: DraftSaid, place: DraftPlace, locale?: string): LeaseTermsJson | SaidFault[] {
-  const faults: SaidFault[] = [];
-  const refuse = (at: SaidField, what: SaidFault["what"]) => void faults.push({ at, what });
+export function termsFromFields(
+  fields: DraftFields,
+  place: DraftPlace,
+  locale?: string,
+): LeaseTermsJson | FieldFault[] {
+  const faults: FieldFault[] = [];
+  const refuse = (at: DraftField, what: FieldFault["what"]) => void faults.push({ at, what });
   /** A decimal number in units of its last digit. */
-  const units = (at: SaidField, digitCount: number, what: "number" | "whole", text = said[at] as string): bigint => {
+  const units = (at: DraftField, digitCount: number, what: "number" | "whole", text = fields[at] as string): bigint => {
     const typed = amountIn(text, digitCount, locale);
     if (typed.kind === "amount") return typed.units;
     faults.push({ at, what, ...(typed.kind === "two" ? { meanings: typed.meanings } : {}) });
     return 0n;
   };
-  const atMost = (max: number, at: SaidField, what: "number" | "whole", value: bigint): number => {
+  const atMost = (max: number, at: DraftField, what: "number" | "whole", value: bigint): number => {
     if (value <= BigInt(max)) return Number(value);
     refuse(at, what);
     return 0;
   };
-  const assets = (at: SaidField): string => String(units(at, place.assetDecimalCount, "number"));
-  const whole = (at: SaidField, factor = 1, max = MAX_U32): number =>
+  const assets = (at: DraftField): string => String(units(at, place.assetDecimalCount, "number"));
+  const whole = (at: DraftField, factor = 1, max = MAX_U32): number =>
     atMost(max, at, "whole", units(at, 0, "whole") * BigInt(factor));
-  const bps = (at: SaidField, text = said[at] as string): number =>
+  const bps = (at: DraftField, text = fields[at] as string): number =>
     atMost(MAX_BPS, at, "number", units(at, BPS_DIGITS, "number", text));
   const target = (): number =>
-    atMost(MAX_U32, "target", "number", units("target", said.metric === "Pue" ? PUE_DIGITS : 0, "number"));
-  const isLinked = said.pricing === "IndexLinked";
-  const isMeasured = said.metric !== "None";
-  const startMs = Date.parse(`${said.startDay}T00:00:00Z`);
-  if (!/^\d{4}-\d{2}-\d{2}$/.test(said.startDay) || !(startMs > 0)) refuse("startDay", "day");
-  if (!/^0x[0-9a-fA-F]{40}$/.test(said.lessee.trim())) refuse("lessee", "address");
-  if (said.lotId === "") refuse("lotId", "whole");
-  const named = said.countries.split(",").filter((name) => name.trim() !== "");
+    atMost(MAX_U32, "target", "number", units("target", fields.metric === "Pue" ? PUE_DIGITS : 0, "number"));
+  const isLinked = fields.pricing === "IndexLinked";
+  const isMeasured = fields.metric !== "None";
+  const startMs = Date.parse(`${fields.startDay}T00:00:00Z`);
+  if (!/^\d{4}-\d{2}-\d{2}$/.test(fields.startDay) || !(startMs > 0)) refuse("startDay", "day");
+  if (!/^0x[0-9a-fA-F]{40}$/.test(fields.lessee.trim())) refuse("lessee", "address");
+  if (fields.lotId === "") refuse("lotId", "whole");
+  const named = fields.countries.split(",").filter((name) => name.trim() !== "");
   const countries = named.flatMap((name) => countryCodeOf(name) ?? []);
   if (countries.length < named.length) refuse("countries", "country");
-  const documentHash = said.documentHash.trim().toLowerCase() || NO_HASH;
+  const documentHash = fields.documentHash.trim().toLowerCase() || NO_HASH;
   if (!/^0x[0-9a-f]{64}$/.test(documentHash)) refuse("documentHash", "hash");
   const renewalPeriodCount = whole("renewalMonths");
   const terms: LeaseTermsJson = {
-    lotId: said.lotId,
-    lessee: said.lessee.trim(),
+    lotId: fields.lotId,
+    lessee: fields.lessee.trim(),
     payee: place.payee,
     asset: place.asset,
-    pricing: said.pricing,
+    pricing: fields.pricing,
     startAt: String(startMs > 0 ? startMs / 1000 : 0),
     periodCount: whole("months"),
-    baseRentAssets: said.pricing === "TakeOrPay" ? assets("baseRent") : "0",
-    gpuHourRateAssets: said.pricing === "Metered" ? assets("gpuHourRate") : "0",
+    baseRentAssets: fields.pricing === "TakeOrPay" ? assets("baseRent") : "0",
+    gpuHourRateAssets: fields.pricing === "Metered" ? assets("gpuHourRate") : "0",
     index: {
       source: isLinked ? place.indexSource : NOBODY,
       participationBps: isLinked ? bps("indexShare") : 0,
@@ -166,7 +170,7 @@ export function termsSaid(said: DraftSaid, place: DraftPlace, locale?: string): 
       capAssets: isLinked ? assets("indexCap") : "0",
     },
     efficiency: {
-      metric: said.metric,
+      metric: fields.metric,
       targetUnits: isMeasured ? target() : 0,
       sharedBps: isMeasured ? bps("sharedSaving") : 0,
       maxBps: isMeasured ? bps("maxSaving") : 0,
@@ -176,7 +180,7 @@ export function termsSaid(said: DraftSaid, place: DraftPlace, locale?: string): 
       dueSec: whole("dueDays", DAY_SEC),
       lateFeeBps: bps("lateFee"),
       cureSec: whole("cureDays", DAY_SEC),
-      prepaidMonthCount: said.pricing === "TakeOrPay" ? whole("prepaidMonths") : 0,
+      prepaidMonthCount: fields.pricing === "TakeOrPay" ? whole("prepaidMonths") : 0,
       depositAssets: assets("deposit"),
     },
     exit: {
@@ -187,13 +191,13 @@ export function termsSaid(said: DraftSaid, place: DraftPlace, locale?: string): 
       terminationFeeAssets: assets("terminationFee"),
       purchaseAssets: assets("purchase"),
     },
-    tripleNet: said.isTripleNet,
-    relatedParty: said.isRelated,
+    tripleNet: fields.isTripleNet,
+    relatedParty: fields.isRelated,
     lesseeBucket: whole("bucket", 1, 255),
     countries,
-    sla: said.isTripleNet
+    sla: fields.isTripleNet
       ? []
-      : said.sla.map(({ availability, credit }) => ({
+      : fields.sla.map(({ availability, credit }) => ({
           availabilityBps: bps("sla", availability),
           creditBps: bps("sla", credit),
         })),
@@ -203,7 +207,7 @@ export function termsSaid(said: DraftSaid, place: DraftPlace, locale?: string): 
   return faults.length > 0 ? faults : terms;
 }
 
-const FIELDS: readonly (readonly [at: string, field: SaidField])[] = [
+const FIELDS: readonly (readonly [at: string, field: DraftField])[] = [
   ["payee", "lotId"],
   ["lotId", "lotId"],
   ["asset", "lotId"],
@@ -224,6 +228,6 @@ const FIELDS: readonly (readonly [at: string, field: SaidField])[] = [
 ];
 
 /** The form's field for a part of the terms. */
-export function fieldOf(at: string): SaidField {
+export function fieldOf(at: string): DraftField {
   return FIELDS.find(([part]) => part === at)?.[1] ?? (at.startsWith("sla") ? "sla" : "lotId");
 }

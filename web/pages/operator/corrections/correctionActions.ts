@@ -8,13 +8,13 @@ import type { Action, ActionStep } from "../../../action/action.tsx";
 import { ask } from "../../../api/api.tsx";
 import type { Chain } from "../../../wallet/chain.ts";
 import { handOver, identitiesOf, knownNodes, lotIn, lotWith } from "../register/enrolAction.ts";
-import type { Look } from "../useLook.ts";
-import type { mendingWords, replacementWords } from "./mendingWords.ts";
+import type { Formatter } from "../useFormatter.ts";
+import type { correctionWords, replacementWords } from "./correctionWords.ts";
 
 /** A lot of the connected operator, and the words to speak about it. */
-export interface Mending {
-  readonly words: (typeof mendingWords)["en"];
-  readonly look: Look;
+export interface Correction {
+  readonly words: (typeof correctionWords)["en"];
+  readonly format: Formatter;
   readonly lot: LotDetail;
 }
 
@@ -28,7 +28,7 @@ async function refuse(sentence: string): Promise<never> {
 
 /** Replaces one board: a swap to the root that differs in one leaf, then the new identities. */
 export function replaceAction(
-  { words, lot }: Mending,
+  { words, lot }: Correction,
   row: ReplacedRow,
   faults: (typeof replacementWords)["en"],
 ): Action {
@@ -94,7 +94,7 @@ async function boardsUnder(identityRoot: string): Promise<Board[] | undefined> {
 /** The steps that retire a lot; none if it is retired. */
 async function retiring(
   { contracts: { registry, leases } }: Chain,
-  { words, lot: { lotId } }: Mending,
+  { words, lot: { lotId } }: Correction,
 ): Promise<ActionStep[]> {
   if (await registry.isRetired(lotId)) return [];
   if ((await registry.lienHolder(lotId)) !== NOBODY) await refuse(words.pledged);
@@ -106,13 +106,13 @@ async function retiring(
   return [retire];
 }
 
-export function retireAction(mending: Mending): Action {
-  const { words } = mending;
+export function retireAction(correction: Correction): Action {
+  const { words } = correction;
   return {
     title: words.retire,
     plan: async (chain) => ({
       effects: [{ label: words.state, before: words.live, after: words.retired, tone: "warn" }],
-      steps: await retiring(chain, mending),
+      steps: await retiring(chain, correction),
       warnings: [words.retireWarning],
     }),
   };
@@ -120,11 +120,11 @@ export function retireAction(mending: Mending): Action {
 
 /** Retires a lot and registers it again. The old lot goes first: two live lots with the same boards are a duplicate. */
 export function correctAction(
-  mending: Mending,
+  correction: Correction,
   { costAssets, commissionedAt }: { readonly costAssets: bigint; readonly commissionedAt: bigint },
   onCorrected: (lotId: string) => void,
 ): Action {
-  const { words, look, lot } = mending;
+  const { words, format, lot } = correction;
   return {
     title: lot.isRetired ? words.again : words.correct,
     async plan(chain) {
@@ -142,11 +142,11 @@ export function correctAction(
       };
       return {
         effects: [
-          { ...look.final(words.cost, costAssets), before: look.amount(lot.costAssets) },
-          { label: words.day, before: look.time(lot.commissionedAt), after: look.time(commissionedAt) },
+          { ...format.final(words.cost, costAssets), before: format.amount(lot.costAssets) },
+          { label: words.day, before: format.time(lot.commissionedAt), after: format.time(commissionedAt) },
           { label: words.lot, before: lot.lotId, after: words.newLot },
         ],
-        steps: [...(await retiring(chain, mending)), register],
+        steps: [...(await retiring(chain, correction)), register],
         warnings: [words.correctWarning],
       };
     },
@@ -154,20 +154,20 @@ export function correctAction(
 }
 
 /** The next step in taking back the bond of a retired lot. */
-export function unbondAction({ words, look, lot }: Mending): Action {
+export function unbondAction({ words, format, lot }: Correction): Action {
   return {
     title: words.unbond,
     async plan({ contracts, account }) {
       const { nextUnbonding } = await import("../../../../server/protocol/hardware/unbonding.ts");
       const next = await nextUnbonding(contracts, BigInt(lot.lotId), account);
       if (next.step === "None") return await refuse(words.noBond);
-      if (next.step === "Wait") return await refuse(words.bondWaits(look.time(next.untilAt)));
+      if (next.step === "Wait") return await refuse(words.bondWaits(format.time(next.untilAt)));
       const { step, bondId, assets } = next;
       const { bonds } = contracts;
       if (step === "Notice") await bonds.startUnbonding.staticCall(bondId, assets);
       const run = () => (step === "Notice" ? bonds.startUnbonding(bondId, assets) : bonds.withdraw(bondId, account));
       return {
-        effects: [{ label: words[step], after: look.amount(assets) }],
+        effects: [{ label: words[step], after: format.amount(assets) }],
         steps: [{ label: words[step], run }],
         warnings: step === "Notice" ? [words.noticeWarning] : [],
       };

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { termsFaults } from "../../server/protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../../server/protocol/api/drafts.ts";
-import { USUAL, fieldOf, termsSaid, type DraftSaid } from "../../server/protocol/leasing/draftSaid.ts";
+import { USUAL, fieldOf, termsFromFields, type DraftFields } from "../../server/protocol/leasing/draftFields.ts";
 
 const [LESSEE, PAYEE, ASSET, INDEX] = ["11", "22", "33", "44"].map((pair) => `0x${pair.repeat(20)}`) as [
   string,
@@ -18,10 +18,16 @@ const contract = {
   isRetired: false,
   assetDecimalCount: 6,
 };
-const SAID: DraftSaid = { ...USUAL, lotId: "7", lessee: ` ${LESSEE} `, startDay: "2026-02-15", baseRent: "12,500.25" };
+const FIELDS: DraftFields = {
+  ...USUAL,
+  lotId: "7",
+  lessee: ` ${LESSEE} `,
+  startDay: "2026-02-15",
+  baseRent: "12,500.25",
+};
 
-const made = (said: Partial<DraftSaid>): LeaseTermsJson => {
-  const terms = termsSaid({ ...SAID, ...said }, place, "en-US");
+const made = (fields: Partial<DraftFields>): LeaseTermsJson => {
+  const terms = termsFromFields({ ...FIELDS, ...fields }, place, "en-US");
   if (Array.isArray(terms)) throw new Error(JSON.stringify(terms));
   return terms;
 };
@@ -102,19 +108,19 @@ describe("portal: what a form says of a lease", () => {
   });
 
   it("has decimal commas, and names both amounts that a text can mean", () => {
-    const said = { ...SAID, pricing: "Metered", gpuHourRate: "1,70", lateFee: "12,5" } as const;
-    const terms = termsSaid(said, place, "de-DE") as LeaseTermsJson;
+    const fields = { ...FIELDS, pricing: "Metered", gpuHourRate: "1,70", lateFee: "12,5" } as const;
+    const terms = termsFromFields(fields, place, "de-DE") as LeaseTermsJson;
     expect([terms.gpuHourRateAssets, terms.payment.lateFeeBps]).to.deep.equal(["1700000", 1250]);
-    expect(termsSaid({ ...said, gpuHourRate: "1,700", months: "1,5" }, place, "de-DE")).to.deep.equal([
+    expect(termsFromFields({ ...fields, gpuHourRate: "1,700", months: "1,5" }, place, "de-DE")).to.deep.equal([
       { at: "months", what: "whole" },
       { at: "gpuHourRate", what: "number", meanings: ["1700", "1.700"] },
     ]);
   });
 
   it("names every field that cannot be read", () => {
-    const faults = termsSaid(
+    const faults = termsFromFields(
       {
-        ...SAID,
+        ...FIELDS,
         lotId: "",
         lessee: "0x12",
         startDay: "2026-02-31T",
@@ -143,13 +149,13 @@ describe("portal: what a form says of a lease", () => {
   });
 
   it("shows the contract's refusals at the fields they are about", () => {
-    const codes = (said: Partial<DraftSaid>) =>
-      termsFaults(made(said), contract).map(({ at, code }) => `${fieldOf(at)} ${code}`);
+    const codes = (fields: Partial<DraftFields>) =>
+      termsFaults(made(fields), contract).map(({ at, code }) => `${fieldOf(at)} ${code}`);
     expect(codes({ startDay: "2026-01-31" })).to.deep.equal(["startDay Lease_StartPassed"]);
     expect(codes({ baseRent: "0" })).to.deep.equal(["baseRent Lease_BadRent"]);
     expect(codes({ prepaidMonths: "37" })).to.deep.equal(["prepaidMonths Lease_BadPayment"]);
     expect(codes({ renewalMonths: "1", renewalRent: "0" })).to.deep.equal(["renewalRent Lease_BadExit"]);
     expect(codes({ countries: "DE" })).to.deep.equal(["countries Lease_WrongCountry"]);
-    expect(codes({ sla: [SAID.sla[1]!, SAID.sla[0]!] })).to.deep.equal(["sla Lease_SlaUnsorted"]);
+    expect(codes({ sla: [FIELDS.sla[1]!, FIELDS.sla[0]!] })).to.deep.equal(["sla Lease_SlaUnsorted"]);
   });
 });

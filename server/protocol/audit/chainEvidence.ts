@@ -17,7 +17,7 @@ import type { ProofEvidence } from "./proofSteps.ts";
 // elsewhere, and they are checked against their root on-chain.
 
 /** The chain's facts about a proof's report, node and lot. */
-export async function chainGround(
+export async function chainEvidence(
   provider: JsonRpcApiProvider,
   origin: ProofOrigin,
   proof: DeviceProof,
