@@ -69,8 +69,11 @@ export const REFERENCE_CENTS = 200;
 /** The group's holding of each facility's most senior class. */
 const GROUPS_SENIOR = 60_000n * UNIT;
 const FREE_COST = 500_000n * UNIT;
-/** The first facility's classes are lent on. Without rules its sponsor lets a lot to a friend for nothing, and so says
- * what they are worth (docs/rules/deal.md); nobody lends on the other one's, where friends let each other what they like. */
+/**
+ * The first facility's rules for lettings. Its classes are collateral in the markets, and without rules its sponsor
+ * could set their value by letting a lot to a friend for nothing (docs/rules/deal.md). The second facility has no such
+ * rules, so nobody lends against its classes.
+ */
 const LETTING = { minRentBps: 5_000, minPurchaseBps: 8_500, maxMonthCount: 24, maxUnpaidSec: 30 * DAY };
 
 export async function coalitionStage() {

@@ -1,4 +1,4 @@
-// What the tests of the bonds share: two operators' lots, a signer, a court that may slash, and the coin.
+// The fixture for the tests of the bonds: two lots, an oracle signer, a court that may slash, and the token.
 import { network } from "hardhat";
 import { id } from "ethers";
 import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
@@ -17,7 +17,10 @@ export const BOUNTY_BPS = 1_000n;
 export const FAULT = id("a fault");
 const COURT_ROLE = 7n;
 
-/** Lots 1 and 2 of the operator, without a lien; 1,000,000 units of the coin for everybody, which the bonds may take. */
+/**
+ * Deploys the bonds with the operator's lots 1 and 2, both without a lien. Each staker gets and approves 1,000,000
+ * units.
+ */
 export async function deployBonds() {
   const { registry, manager, admin, operator, stranger } = await deployRegistry(ethers);
   const [, , , court, signer, insurer, injured, prover, treasury] = (await ethers.getSigners()) as [
@@ -51,7 +54,9 @@ export async function deployBonds() {
   const oracleBond = await bonds.oracleBondId(signer);
   const people = { admin, operator, stranger, court, signer, insurer, injured, prover, treasury };
 
-  /** What the court may ask of a bond; by default a tenth to the prover, nothing burned, the rest to the injured. */
+  /**
+   * Slashes a bond as the court. By default the prover gets a tenth, the injured party the rest, and nothing is burned.
+   */
   const slash = (
     assets: bigint,
     changed: Partial<{

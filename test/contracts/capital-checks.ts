@@ -3,15 +3,15 @@ import type { Log } from "ethers";
 import type { History } from "./capital-history.ts";
 import type { CapitalVault } from "./capital-vault.ts";
 
-// What must be so on the whole stage, after whatever was done.
+// The invariants of the capital contracts, checked after every step of a random history.
 
 const sum = (values: readonly bigint[]): bigint => values.reduce((total, value) => total + value, 0n);
 
-/** Everybody who may have something: people, and who receives fees. */
+/** All accounts that may hold something: the people and the servicer. */
 const everyone = ({ stage }: History): string[] =>
   [...stage.holders, stage.mallory, stage.servicer].map(({ address }) => address);
 
-/** Every contract holds what it owes, and nobody's claims are counted twice. */
+/** Checks that every contract holds what it owes, and that no claim is counted twice. */
 export async function checkBacked(h: History, trade: CapitalVault, after: string): Promise<void> {
   const { asset, deals } = h.stage;
   for (const { facility } of deals) {
@@ -48,7 +48,7 @@ async function checkVault(h: History, { vault, exchange }: CapitalVault, after: 
   }
 }
 
-/** Whoever took out of a market is healthy in it, at the price of that second. */
+/** Checks that a position is healthy after its owner has borrowed, withdrawn collateral or taken income. */
 export async function checkVerb(
   h: History,
   verb: string,
@@ -111,7 +111,7 @@ async function checkMarkets(h: History, after: string): Promise<void> {
   }
 }
 
-/** What someone may owe and owes in a market now, or nothing while there is no price. */
+/** What a position owes and the most that it may owe; undefined while the market has no price. */
 export async function healthOf(h: History, who: string, place: History["credit"]["places"][0]) {
   const { markets } = h.credit;
   const oracle = await h.stage.ethers.getContractAt("ClassPrice", place.params.oracle);

@@ -1,11 +1,11 @@
 import type { History, Verb } from "./capital-history.ts";
 import { UNIT } from "./capital-stage.ts";
 
-// What people do in markets, and what must be so in every market after every step.
+// The random verbs of the lending markets.
 
 type Kind = "supplyShares" | "borrowShares" | "collateralShares";
 
-/** Somebody who has something of a kind in a market; anybody where nobody has. */
+/** Picks a position that has shares of this kind, or any account if there is none. */
 async function having(h: History, kind: Kind) {
   const found = [];
   for (const place of h.credit.places) {
@@ -19,7 +19,7 @@ async function having(h: History, kind: Kind) {
 
 const amount = (h: History) => h.random.amount(1, 12);
 
-/** What a position may still borrow at today's price, or nothing where there is none to act on. */
+/** How much more a position may borrow at today's price; 0 if there is no usable price. */
 async function roomOf(h: History, who: string, place: History["credit"]["places"][0]): Promise<bigint> {
   const { markets } = h.credit;
   const oracle = await h.stage.ethers.getContractAt("ClassPrice", place.params.oracle);

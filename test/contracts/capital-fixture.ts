@@ -3,8 +3,8 @@ import { openMarkets } from "./capital-places.ts";
 import { A, capitalStage, DAY, HOUR, UNIT } from "./capital-stage.ts";
 import { openVault } from "./capital-vault.ts";
 
-// The whole stage in one moment of its life: values are fresh, Dave and Alice are in debt, Carol and Bob have shares of
-// the vault, which holds some of every senior class.
+// The capital stage in a typical state: valuations are fresh, Alice has a loan, Dave has posted residual shares, and
+// Bob and Carol have shares of the vault, which holds the first class of each facility.
 
 export async function capitalFixture() {
   const stage = await capitalStage();
@@ -22,7 +22,7 @@ export async function capitalFixture() {
 
   const { vault, allocator, order } = trade;
   for (const who of [bob, carol]) await vault.connect(who).deposit(100_000n * UNIT, who);
-  /** The vault buys of somebody at a price for each whole share. */
+  /** Has the vault buy `shares` from a seller for `assets`. */
   const buy = async (seller: typeof bob, token: (typeof deal1.tokens)[0], shares: bigint, assets: bigint) => {
     const sale = await order(seller, token, { shares, assets });
     return vault.connect(allocator).buy(sale.order, sale.signature, shares, 2n ** 100n);
@@ -31,25 +31,28 @@ export async function capitalFixture() {
   await buy(bob, deal2.tokens[A]!, 50_000n * UNIT, 50_000n * UNIT);
 
   const oracleOf = async (place: (typeof places)[0]) => ethers.getContractAt("ClassPrice", place.params.oracle);
-  /** All that a position may owe at today's price. */
+  /** The most that a position may owe at today's price. */
   const mostOf = async (place: (typeof places)[0], who: string) => {
     const { collateralShares } = await markets.position(place.id, who);
     const price = await (await oracleOf(place)).price();
     return (((collateralShares * price) / 10n ** 36n) * place.params.lltv) / 10n ** 18n;
   };
-  /** Dave borrows nearly all that his residual shares carry: they lose what accrues to the seniors every second. */
+  /**
+   * Dave borrows 98 % of his limit. The margin is needed because residual shares lose value every second, as interest
+   * accrues to the seniors.
+   */
   const indebt = async () => {
     const most = ((await mostOf(residual, dave.address)) * 98n) / 100n;
     await markets.connect(dave).borrow(residual.params, most, 0, dave, dave);
     return most;
   };
-  /** The index moves to so many hundredths a day later, and everything is appraised. */
+  /** Advances a day, fixes the index at `cents` a GPU-hour, and appraises both facilities. */
   const reprice = async (cents: number) => {
     await networkHelpers.time.increase(DAY);
     await stage.fixYesterday(cents);
     await stage.appraise();
   };
-  /** An hour later, and all is as fresh as it was. */
+  /** Advances some hours and appraises both facilities again. */
   const refresh = async (hours = 1) => {
     await networkHelpers.time.increase(hours * HOUR);
     await stage.appraise();
@@ -59,7 +62,10 @@ export async function capitalFixture() {
 
 export type CapitalFixture = Awaited<ReturnType<typeof capitalFixture>>;
 
-/** Without a value to act on: no new debt, no liquidation, no deposit, no purchase, no fill; every way out is open. */
+/**
+ * Checks the state without a usable valuation: borrowing, liquidation, deposits, purchases and redemption batches are
+ * refused, while repaying and withdrawing still work.
+ */
 export async function expectClosed(w: CapitalFixture, error: string): Promise<void> {
   const { markets, senior, residual, vault, valuation, alice, bob, carol, dave, erin, deal1, buy } = w;
   const refused = [

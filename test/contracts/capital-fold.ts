@@ -1,7 +1,7 @@
 import type { Interface, Log, LogDescription } from "ethers";
 
-// What leases and facilities are owed and hold, folded from their events alone, in the order of the chain. Written from
-// docs/rules/deal.md and docs/rules/capital.md; it shares no line with the contracts or with the server's model.
+// Rebuilds the debts and balances of leases and facilities from their events alone. It is written from
+// docs/rules/deal.md and docs/rules/capital.md, and shares no code with the contracts or with the server's model.
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 
@@ -64,11 +64,13 @@ export interface FacilityFold {
   trapped: bigint;
   periodStartAt: bigint;
   feeDue: bigint;
-  /** Of a fee: what a Fee step pays at most, what each date adds, and what of the rent since the date before. */
+  /**
+   * The fee's terms: the cap of a Fee step, the fixed amount of each date, and the share of rent since the last date.
+   */
   fee: FeeTerms;
   paymentCount: bigint;
   firstPaymentAt: bigint;
-  /** Rent that it had been paid when the last date was run. */
+  /** The total rent that the facility had been paid when the last date was run. */
   countedRent: bigint;
   classes: ClassFold[];
   lots: Set<bigint>;
@@ -82,10 +84,10 @@ const [FEE, INTEREST, PRINCIPAL, FEE_EXCESS, RESIDUAL] = [0n, 1n, 3n, 6n, 7n] as
 export class Fold {
   readonly leases = new Map<bigint, LeaseFold>();
   readonly collectable = new Map<string, bigint>();
-  /** What was ever invoiced to a payee, late fees that it was paid, and what lots that lessees bought fetched. */
+  /** By payee: `invoiced` sums all invoices and paid late fees, `sold` the prices of lots that lessees bought. */
   readonly invoiced = new Map<string, bigint>();
   readonly sold = new Map<string, bigint>();
-  /** Leases in default, by whom they paid. */
+  /** The number of defaulted leases, by payee. */
   readonly defaulted = new Map<string, bigint>();
   /** Rent and fees that were paid for a payee. */
   readonly rent = new Map<string, bigint>();
@@ -200,7 +202,7 @@ export class Fold {
     return debts.reduce((sum, { left, payee: to }) => sum + (to === payee ? left : 0n), 0n);
   }
 
-  /** What is owed to a payee, by how many weeks it is past due: five ages. */
+  /** What is owed to a payee, in five buckets by weeks past due. */
   ages(payee: string, nowAt: bigint): bigint[] {
     const ages = [0n, 0n, 0n, 0n, 0n];
     const week = (at: bigint) => at / 604_800n;
@@ -272,7 +274,7 @@ export class Fold {
     }
   }
 
-  /** The fee's two steps tell between them what is due of it; it comes first in every list. */
+  /** Applies one paid step. The Fee step comes first and sets the unpaid fee; the FeeExcess step adds to it. */
   private payStep(facility: FacilityFold, args: Args): void {
     const { kind, subjectIndex } = args["step"] as unknown as Args;
     const [due, paid] = [args["dueAssets"]!, args["paidAssets"]!];
@@ -293,14 +295,16 @@ export class Fold {
     return escrow + collections + reserve + trapped;
   }
 
-  /** Interest of a class to a time: what was not paid, and the period's by actual days over 360, to the second. */
+  /** A class's interest at a time: its arrears, plus the current period's by actual/360, to the second. */
   accrued({ state, periodStartAt, classes }: FacilityFold, classIndex: number, nowAt: bigint): bigint {
     const { couponBps, outstanding, interestDue } = classes[classIndex]!;
     const runs = state >= 1n && state <= 5n && nowAt > periodStartAt;
     return interestDue + (runs ? (outstanding * couponBps * (nowAt - periodStartAt)) / (10_000n * 360n * 86_400n) : 0n);
   }
 
-  /** What the enforcement list gives each class out of so much: the fee to its cap, each senior whole before the next. */
+  /**
+   * What each class would get of `assets` in enforcement: first the fee up to its cap, then each senior class in full.
+   */
   enforcement(facility: FacilityFold, assets: bigint, nowAt: bigint): bigint[] {
     const { cap, fixed, bps } = facility.fee;
     const isDue = facility.state >= PERFORMING && nowAt >= monthsAfter(facility.firstPaymentAt, facility.paymentCount);
@@ -316,7 +320,7 @@ export class Fold {
   }
 }
 
-/** A date so many months later, clamped to the month's end. */
+/** The date `count` months later, clamped to the end of the month. */
 export function monthsAfter(startAt: bigint, count: bigint): bigint {
   const start = new Date(Number(startAt) * 1000);
   const [year, month] = [start.getUTCFullYear(), start.getUTCMonth() + Number(count)];
@@ -324,7 +328,7 @@ export function monthsAfter(startAt: bigint, count: bigint): bigint {
   return BigInt(Date.UTC(year, month, day) / 1000);
 }
 
-/** The events of a chain's logs by who emitted them. */
+/** Parses the logs of the given contracts, each with the interface of the address that emitted it. */
 export function* eventsOf(
   logs: readonly Log[],
   places: ReadonlyMap<string, Interface>,

@@ -4,9 +4,9 @@ import type { CapitalMarkets, MarketPlace } from "./capital-places.ts";
 import { DAY, HOUR, RENT, UNIT, type CapitalStage } from "./capital-stage.ts";
 import type { Signer } from "./capital-values.ts";
 
-// Seeded histories on the stage: everybody does anything, at random and often what is refused.
+// Seeded random histories on the capital stage. Any account may try any verb, so many calls are refused.
 
-/** What was sent, true for what was done otherwise, nothing where there was nothing to do. */
+/** A verb's result: its transaction, true if it acted without one to inspect, or undefined if it had nothing to do. */
 export type Act = Promise<ContractTransactionResponse | true | undefined>;
 
 export interface Verb {
@@ -19,7 +19,7 @@ export class History {
   readonly stage: CapitalStage;
   readonly credit: CapitalMarkets;
   readonly random: Random;
-  /** Today's price of an hour, in hundredths of a dollar: it walks. */
+  /** Today's price of a GPU-hour, in cents. It follows a random walk. */
   cents = 200;
   readonly done = new Map<string, number>();
   readonly refused = new Map<string, number>();
@@ -31,7 +31,7 @@ export class History {
     [this.verbs, this.weights] = [verbs, verbs.reduce((sum, { weight }) => sum + weight, 0)];
   }
 
-  /** Plays one verb; says which, and the receipt if it was not refused. */
+  /** Plays one random verb. Returns the verb, and its receipt if it sent a transaction that succeeded. */
   async step() {
     let at = this.random.next() * this.weights;
     const verb = this.verbs.find(({ weight }) => (at -= weight) < 0) ?? this.verbs[0]!;
@@ -57,7 +57,7 @@ export class History {
     return this.random.pick(this.credit.places);
   }
 
-  /** Somebody who has some of a token; anybody where nobody has. */
+  /** Picks a holder of the token, or any account if nobody holds it. */
   async holderOf(token: { balanceOf(who: string): Promise<bigint> }): Promise<Signer> {
     const people = [...this.stage.holders, this.stage.mallory];
     const balances = await Promise.all(people.map(({ address }) => token.balanceOf(address)));

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import type { LogDescription } from "ethers";
 import { max, min } from "./capital-fold.ts";
 
-// The books of lending markets from their events: each event's other figure is worked out again from the totals before
-// it, by docs/rules/capital.md §2 and the rounding against whoever calls.
+// Rebuilds the books of a lending market from its events. Each event's assets and shares are checked against the totals
+// before it, by docs/rules/capital.md §2, with every rounding against the caller.
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 
@@ -77,7 +77,9 @@ export class MarketFold {
     else if (name === "Unflag") this.flags.delete(String(args["borrower"]));
   }
 
-  /** Coming in: shares down or assets up. Going out: shares up or assets down. */
+  /**
+   * Checks an event's rounding. Money that comes in rounds shares down or assets up; money that goes out the opposite.
+   */
   private expectOne(
     name: string,
     assets: bigint,
@@ -92,7 +94,7 @@ export class MarketFold {
     expect(shares === byAssets || assets === byShares, `${name} of ${assets} for ${shares}`).to.equal(true);
   }
 
-  /** Three terms of the exponential, each rounded down. */
+  /** Checks interest against the first three terms of the exponential series, each rounded down. */
   private accrue(args: Args, nowAt: bigint): void {
     const first = args["ratePerSecondWad"]! * (nowAt - this.accruedAt);
     const second = (first * first) / (2n * WAD);
@@ -104,20 +106,22 @@ export class MarketFold {
     this.accruedAt = nowAt;
   }
 
-  /** What a liquidator gets for a unit: a fifth of the bonus at the flag, all of it six hours later. */
+  /**
+   * The collateral value that a liquidator gets for each unit repaid. The bonus rises from a fifth to all in six hours.
+   */
   private incentiveWad(borrower: string, nowAt: bigint): bigint {
     const full = min((WAD * WAD) / (WAD - (3n * (WAD - this.lltvWad)) / 10n), (WAD * 115n) / 100n) - WAD;
     const since = this.sinceFlag(borrower, nowAt);
     return WAD + (full * (21_600n + 4n * min(since, 21_600n))) / 108_000n;
   }
 
-  /** A flag that is a day old is none. */
+  /** The seconds since the borrower was flagged; 0 if there is no flag, or if it has expired after a day. */
   private sinceFlag(borrower: string, nowAt: bigint): bigint {
     const flaggedAt = this.flags.get(borrower);
     return flaggedAt !== undefined && nowAt < flaggedAt + 86_400n ? nowAt - flaggedAt : 0n;
   }
 
-  /** Seizes at the price that is worked out for that second; what follows from the other as it was asked for. */
+  /** Checks a liquidation's amounts against the price of that second, and applies it. */
   liquidate(all: LogDescription["args"], [price, entryPrice]: [bigint, bigint], nowAt: bigint): void {
     const args = all as unknown as Args;
     const loan = this.loan(String(args["borrower"]));
@@ -125,12 +129,12 @@ export class MarketFold {
     const most = (((loan.collateral * price) / 10n ** 36n) * this.lltvWad) / WAD;
     expect(this.owed(String(args["borrower"])), "a healthy loan liquidated").to.be.above(most);
     const [repaid, shares, seized] = [args["repaidAssets"]!, args["repaidShares"]!, args["seizedCollateralShares"]!];
-    // For 18 hours from the flag on no less than a falling part of what is lent at the entry price.
+    // The asked price has a floor, based on the entry price, which falls to zero over the 18 hours after the flag.
     const least = (entryPrice * (64_800n - min(this.sinceFlag(String(args["borrower"]), nowAt), 64_800n))) / 64_800n;
     const asked = max(up(price * WAD, bonusWad), (least * this.lltvWad) / WAD);
     expect(repaid, "repaid").to.equal(up(shares * (this.lent + 1n), this.debtShares + VIRTUAL));
-    // By debt the shares follow from it, down; by collateral the debt follows from the shares, up. What is worth nothing
-    // costs nothing.
+    // The caller named either the debt (seized shares round down) or the collateral (the debt rounds up). Worthless
+    // collateral is seized whole.
     const byDebt =
       asked === 0n
         ? loan.collateral

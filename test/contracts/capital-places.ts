@@ -1,7 +1,7 @@
 import { A, R, UNIT, type CapitalStage } from "./capital-stage.ts";
 
-// Markets on the stage's classes: the first facility's senior under a rate that adapts, its residual, and the second
-// facility's senior.
+// Three lending markets on the capital stage: for the first facility's senior and residual classes, and for the second
+// facility's senior class.
 
 export const WAD = 10n ** 18n;
 export const LLTVS = [(WAD * 80n) / 100n, (WAD * 50n) / 100n] as const;

@@ -3,9 +3,9 @@ import type { History } from "./capital-history.ts";
 import { A } from "./capital-stage.ts";
 import type { CapitalVault } from "./capital-vault.ts";
 
-// There and back on a copy of the chain, at one time: who ends with more than it had was given somebody else's.
+// Round trips within one second, on a snapshot of the chain. Any gain from one would be somebody else's money.
 
-/** Plays a random round trip of somebody, undoes it, and says whether one was possible. */
+/** Plays a random round trip, checks that it gained nothing, and reverts it. Returns false if it was refused. */
 export async function tryRoundTrip(h: History, trade: CapitalVault, after: string): Promise<boolean> {
   const { networkHelpers, asset } = h.stage;
   const who = h.random.pick(h.stage.holders);
@@ -34,7 +34,7 @@ export async function tryRoundTrip(h: History, trade: CapitalVault, after: strin
 type Person = History["stage"]["alice"];
 type At = () => Promise<unknown>;
 
-/** In at entry; what the shares would be filled with at exit is what it would leave with: taken as if it were paid. */
+/** Deposits, and checks that the new shares' exit value is no more than the deposit. */
 async function thereAndBackInVault(h: History, { vault }: CapitalVault, who: Person, at: At): Promise<void> {
   const before = await vault.balanceOf(who);
   const assets = h.random.amount(1, 12);
@@ -66,7 +66,9 @@ async function loanAndBack(h: History, who: Person, at: At): Promise<void> {
   await markets.connect(who).repay(params, 0, borrowShares - before.borrowShares, who, "0x");
 }
 
-/** Buys by a sell order and sells into a buy order of the same terms: the maker loses nothing by pieces. */
+/**
+ * Buys from a sell order and sells to a buy order with the same terms, in small pieces, to try to gain from rounding.
+ */
 async function tradeAndBack(h: History, { exchange, order }: CapitalVault, who: Person, at: At): Promise<void> {
   const token = h.stage.deals[h.deal()]!.tokens[A]!;
   const maker = await h.holderOf(token);

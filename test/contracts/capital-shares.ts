@@ -3,8 +3,8 @@ import type { LogDescription } from "ethers";
 import type { Order } from "../../server/protocol/order.ts";
 import { min } from "./capital-fold.ts";
 
-// The vault's books and the exchange's fills from their events: what the vault owns and owes, what a share of it is
-// worth, what every batch was filled with and every trade cost (docs/rules/capital.md §3 and §4).
+// Rebuilds the vault's books and the exchange's fills from their events: holdings, debts, the share price, and the
+// amounts of every batch and trade (docs/rules/capital.md §3 and §4).
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 
@@ -12,7 +12,7 @@ const VIRTUAL = 10n ** 6n;
 const E15 = 10n ** 15n;
 const E12 = 10n ** 12n;
 
-/** What a class owes one holder: what its shares earned since the start, less what is not its own. */
+/** Tracks one holder's claimable income from a class's events. */
 export class IncomeFold {
   shares = 0n;
   private other = 0n;
@@ -54,7 +54,7 @@ export class VaultFold {
   supply = 0n;
   readonly held = new Map<string, bigint>();
 
-  /** @param exit everything at exit, in that second */
+  /** @param exit returns the vault's total exit value at the time of the event */
   read({ name, args: all }: LogDescription, exit: () => bigint): void {
     const args = all as unknown as Args;
     const [assets, shares, token] = [args["assets"]!, args["shares"]!, String(args["classToken"])];
@@ -77,20 +77,23 @@ export class VaultFold {
     this.cash += assets;
   }
 
-  /** At exit, as far as the cash goes; the burn was told before, so its shares count in the price. */
+  /**
+   * Checks that a batch is paid at the exit price. The burn's event came first, so its shares are added back to the
+   * supply.
+   */
   private fulfil(args: Args, exit: bigint): void {
     const [shares, assets] = [args["shares"]!, args["assets"]!];
     const whole = (shares * (exit + 1n)) / (this.supply + shares + VIRTUAL);
     expect(assets, `a fill of ${shares} at ${exit}`).to.be.within(whole - 2n, whole);
     expect(assets, "more than the cash").to.be.at.most(this.cash);
-    // A batch that is not whole took all the cash there was, but for what less than a share's part is worth.
+    // A batch that is only partly filled must have used all the cash, except for dust.
     if (!args["isFilled"]) expect(this.cash - assets, "cash kept from who waits").to.be.at.most(1_000_000n);
     this.cash -= assets;
     this.setAside += assets;
   }
 }
 
-/** What a fill of an order costs, with so much accrued to all of its shares. */
+/** The price, accrued interest and fee of a fill. `accrued` is the interest on all shares of the order. */
 export function costOf(order: Order, shares: bigint, accrued: bigint, feeBps: bigint) {
   const part = (whole: bigint) => {
     const down = (whole * shares) / order.shares;

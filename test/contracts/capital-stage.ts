@@ -18,9 +18,9 @@ import { deployLeases, domainOf, TERMS_TYPES, type Terms } from "./leases-stage.
 import { deployRegistry, MODEL } from "./reports.ts";
 import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } from "./capital-values.ts";
 
-// Two facilities with everything that is built on their classes, all of it the real contracts. Stand-ins: the telemetry
-// (hours that a test says were reported; it meters nothing, which is enough for take-or-pay rent) and the settlement
-// token, a coin with habits to switch on.
+// Two facilities and everything that is built on their classes. All contracts are real except two mocks: the telemetry,
+// which reports hours but meters nothing (enough for take-or-pay rent), and the settlement token, whose faults tests
+// can switch on.
 
 export const UNIT = 1_000_000n;
 export const HOUR = 3_600;
@@ -54,7 +54,7 @@ const classOf = (symbol: string, kind: 0 | 1, targetAssets: bigint, couponBps: n
   },
 });
 
-/** What the leases of a facility's pledged lots keep to. */
+/** The rules that leases of a facility's pledged lots must meet. */
 export interface LettingRules {
   readonly minRentBps: number;
   readonly minPurchaseBps: number;
@@ -65,8 +65,8 @@ export interface LettingRules {
 const NO_RULES: LettingRules = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
 
 /**
- * Facilities, classes, gate, registry, leases and values, performing since the last day of 2026.
- * @param letting rules for the lettings of the first facility
+ * Deploys the facilities, gate, registry, leases and valuation. Both facilities perform from 31 December 2026.
+ * @param letting the first facility's rules for lettings
  */
 export async function capitalStage(letting = NO_RULES) {
   const { ethers, networkHelpers } = await network.create({
@@ -137,7 +137,7 @@ export async function capitalStage(letting = NO_RULES) {
   const today = await networkHelpers.time.latest();
   const referenceDayAt = today - (today % DAY) - DAY;
   await fix(referenceDayAt, [200, 200, 200]);
-  /** The curve as it is said to be on a day; it is good for 400 days. */
+  /** Sets the depreciation curve as of a day. It is valid for 400 days. */
   const setCurve = async (asOfAt: number) =>
     valuation.setCurve(id(MODEL), asOfAt, 400 * DAY, referenceDayAt, POINTS_BPS);
   await setCurve(today);
@@ -242,7 +242,7 @@ export async function capitalStage(letting = NO_RULES) {
     await facility.connect(sponsor).startPerforming();
   }
 
-  /** A take-or-pay lease on a lot, signed by its lessee and opened. */
+  /** Signs and opens a take-or-pay lease of a lot. */
   const openLease = async (lotId: bigint, lessee: EthersSigner, changed: Partial<Terms> = {}): Promise<bigint> => {
     const now = await networkHelpers.time.latest();
     const deal = deals[lotIds.findIndex((ids) => ids.includes(lotId))];
@@ -268,14 +268,14 @@ export async function capitalStage(letting = NO_RULES) {
     await open(terms, signature);
     return leaseId;
   };
-  /** Telemetry up to the last full hour, and a new appraisal of both facilities. */
+  /** Marks the telemetry as reported up to the last full hour. */
   const report = async () => meters.setReportedUntil(Math.floor((await networkHelpers.time.latest()) / HOUR) * HOUR);
   const appraise = async () => {
     await report();
     for (const [deal, { facility }] of deals.entries()) await valuation.appraise(facility, lotIds[deal]!);
   };
 
-  /** Fixes yesterday's rate, and rates a lessee from now on. */
+  /** Fixes yesterday's index, from one quote for all three publishers or from one for each. */
   const fixYesterday = async (...cents: number[]) => {
     const now = await networkHelpers.time.latest();
     return fix(now - (now % DAY) - DAY, cents.length === 1 ? [cents[0]!, cents[0]!, cents[0]!] : cents);

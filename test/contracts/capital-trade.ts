@@ -2,9 +2,9 @@ import { ceil } from "./capital-checks.ts";
 import type { History, Verb } from "./capital-history.ts";
 import type { CapitalVault } from "./capital-vault.ts";
 
-// What people, and the vault's allocator, do on the exchange and with the vault.
+// The random verbs of the exchange and the vault, including those of the vault's allocator.
 
-/** A class that somebody has, who that is, and what all of its shares are worth. */
+/** Picks a class and one of its holders, and returns them with the class's value and supply. */
 async function listing(h: History) {
   const { deals, valuation } = h.stage;
   const deal = h.deal();

@@ -4,7 +4,8 @@ import { ComputeIndex__factory } from "../../types/factories/valuation/ComputeIn
 import { MODEL } from "./reports.ts";
 import type { network } from "hardhat";
 
-// The values of the stage: an index of three publishers, a curve that goes with it, haircuts, rates and ratings.
+// The valuation of the capital stage: an index with three publishers, a curve linked to it, haircuts, rates and
+// ratings.
 
 export type Ethers = Awaited<ReturnType<typeof network.create>>["ethers"];
 export type Signer = Awaited<ReturnType<Ethers["getSigners"]>>[number];
@@ -13,7 +14,7 @@ const DAY = 86_400;
 const QUOTE = structOf(ComputeIndex__factory.abi, "fix", "quotes");
 
 export const LIMITS = { maxAgeSec: 26 * 3_600, maxMoveBps: 1_000, holdSec: DAY };
-/** What is taken off the hardware of the stage's lots: attested, with a power meter. */
+/** The haircut on the stage's lots, which are attested and have a power meter. */
 export const HAIRCUT_BPS = 2_000n;
 export const EVIDENCE_BPS = [10_000, 5_000, 2_000, Number(HAIRCUT_BPS), 500];
 export const RECEIVABLES_BPS = [500, 2_000, 5_000, 8_000, 10_000];
@@ -25,7 +26,7 @@ export async function deployIndex(ethers: Ethers, authority: string, publishers:
   const sorted = publishers.toSorted((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
   for (const publisher of sorted) await index.listPublisher(publisher, true);
   const domain = domainOf(await index.eip712Domain());
-  /** Fixes a day by what each publisher quotes, in hundredths of a dollar. */
+  /** Fixes a day's index from each publisher's quote, in cents. */
   const fix = async (dayAt: number, cents: readonly number[]) => {
     const quotes = sorted.map(({ address }, i) => ({
       publisher: address,

@@ -6,8 +6,8 @@ import type { CapitalMarkets } from "./capital-places.ts";
 import { UNIT, type CapitalStage } from "./capital-stage.ts";
 import type { Signer } from "./capital-values.ts";
 
-// The exchange and the vault on the stage: the vault may hold every class, its share everybody with a credential of its
-// own gate, the markets among them.
+// Adds the exchange and the vault to the capital stage. The vault may hold every class. Its own shares have a separate
+// gate, which admits the holders and the markets.
 
 export const DISCOUNT_BPS = 100n;
 
@@ -46,7 +46,7 @@ export async function openVault(stage: CapitalStage, { markets }: CapitalMarkets
   const domain = domainOf(await exchange.eip712Domain());
   let salt = 0;
   const orders = new Map<string, Order>();
-  /** An order for all of some shares at so much, good for ever; one to buy is bound to the principal repaid so far. */
+  /** Signs an order that never expires. A buy order is bound to the principal that was repaid so far. */
   const order = async (maker: Signer, token: { getAddress(): Promise<string> }, changed: Partial<Order>) => {
     const whole: Order = {
       maker: maker.address,

@@ -1,7 +1,7 @@
 import type { LogDescription } from "ethers";
 import { max, min, monthsAfter, type FacilityFold, type Fold, type LeaseFold } from "./capital-fold.ts";
 
-// What lots, facilities and classes are worth, worked out again from events and public inputs by docs/rules/capital.md §1.
+// Recomputes the value of lots, facilities and classes from events and public inputs, by docs/rules/capital.md §1.
 
 type Args = Record<string, bigint> & Record<string, unknown>;
 
@@ -23,10 +23,10 @@ export interface Lot {
 interface Worth {
   exit: bigint;
   entry: bigint;
-  /** Hardware without a haircut, let or not. */
+  /** The hardware's value without a haircut, whether the lot is let or not. */
   market: bigint;
   contracted: bigint;
-  /** What is owed for it, as exit and as entry count it. */
+  /** The lot's unpaid rent: `owed` as the exit value counts it, `unpaid` as the entry value does. */
   owed: bigint;
   unpaid: bigint;
   knownAt: bigint;
@@ -38,7 +38,7 @@ interface Appraisal extends Worth {
   lotChanges: bigint;
   hasLots: boolean;
   heldUntilAt: bigint;
-  /** What it was made after; any more of these voids it. */
+  /** The count of `changes` at the time of the appraisal. Any later change voids the appraisal. */
   changes: bigint;
   paid: bigint;
   sold: bigint;
@@ -66,7 +66,7 @@ export class Values {
     [this.limits, this.lots] = [limits, lots];
   }
 
-  /** The evidence haircuts are in the lots; everything else is in the events. */
+  /** Applies an event that changes an input. Only the evidence haircuts are given with the lots instead. */
   read({ name, args: all }: LogDescription): void {
     const args = all as unknown as Args;
     if (name === "Fixed") {
@@ -95,7 +95,7 @@ export class Values {
     this.inputs += 1n;
   }
 
-  // A lot
+  // The value of a lot
 
   private hardware({ cost, commissionedAt }: Lot, at: bigint, factorWad: bigint): bigint {
     const { points } = this.curve;
@@ -125,7 +125,7 @@ export class Values {
     const now = this.hardware(lot, nowAt, factorWad);
     const exit = cut(now, lot.haircutBps);
     const lease = fold.leaseOn(lotId);
-    // What was signed, accrued or owed, adds at most a twelfth of the cost.
+    // Rent that is only promised, whether accrued or unpaid, adds at most a twelfth of the lot's cost.
     const signed = lot.cost / 12n;
     const unpaid = fold.owedFor(lotId, facility);
     const isOwn = lease !== undefined && lease.payee === facility && lease.asset === asset;
@@ -167,14 +167,17 @@ export class Values {
     };
   }
 
-  /** The most that a lease has earned by the time the value expires, since the last invoiced month. */
+  /** The most that a lease can earn between its last invoiced month and the expiry of the appraisal. */
   private accrued(lease: LeaseFold, nowAt: bigint): bigint {
     const from = monthsAfter(lease.startAt, lease.settledCount);
     const elapsed = max(0n, min(nowAt + this.limits.maxAge, endOf(lease)) - from);
     return up(up(lease.baseRent * elapsed, 28n * 86_400n) * max(BPS, lease.renewalBps), BPS);
   }
 
-  /** Of the three newest invoices and the fee of an early end, up to 13 weeks late: less the haircut of its age, and whole. */
+  /**
+   * Sums what is unpaid of the three newest invoices and the termination fee, if at most 13 weeks late. `owed` has the
+   * haircut for its age taken off; `unpaid` is the full amount.
+   */
   private debts(lease: LeaseFold, facility: string, nowAt: bigint): [owed: bigint, unpaid: bigint] {
     const periods = [lease.endCount, ...[1n, 2n, 3n].map((back) => lease.settledCount - back)];
     let [owed, unpaid] = [0n, 0n];
@@ -189,7 +192,7 @@ export class Values {
     return [owed, unpaid];
   }
 
-  // A facility
+  // The value of a facility
 
   appraise(fold: Fold, facility: FacilityFold, asset: string, nowAt: bigint, reportedUntilAt: bigint): void {
     const { address, lots, lotChanges } = facility;
@@ -212,7 +215,8 @@ export class Values {
     const before = this.last.get(address);
     let heldUntilAt = before?.heldUntilAt ?? 0n;
     if (before !== undefined && before.hasLots && cost > 0n && nowAt <= before.knownAt + this.limits.maxAge) {
-      // The hardware's own price always holds a value; what else moved it, not within three holds of one.
+      // A jump in the hardware's price always puts the value on hold. Any other jump does so only if the last hold
+      // ended at least three hold periods ago.
       const isRepriced = before.lotChanges === lotChanges && this.isJump(before.marketPerCostWad, marketPerCostWad);
       const mayHold = isRepriced || nowAt >= heldUntilAt + 3n * this.limits.hold;
       if (mayHold && this.isJump(before.perCostWad, perCostWad))
@@ -232,7 +236,7 @@ export class Values {
     });
   }
 
-  /** Inputs, lots that came or went, payment dates and defaults so far. */
+  /** Counts the changes that void an appraisal: inputs, lots pledged or released, payment dates and defaults. */
   private changes(fold: Fold, { address, lotChanges, paymentCount }: FacilityFold): bigint {
     return this.inputs + lotChanges + paymentCount + (fold.defaulted.get(address) ?? 0n);
   }
@@ -246,13 +250,13 @@ export class Values {
     const cash = fold.cash(facility) + (fold.collectable.get(address) ?? 0n);
     const last = this.last.get(address);
     if (last === undefined) return { exit: cash, earned: cash, entry: cash, computedAt: 0n, heldUntilAt: 0n };
-    // What was paid since was contracted or owed before, as far as that was counted.
+    // Rent paid since the appraisal is now cash, so it comes off the contracted and owed rent that was counted then.
     const paid = (fold.rent.get(address) ?? 0n) - last.paid;
     const isVoid = last.changes !== this.changes(fold, facility) || last.sold !== (fold.sold.get(address) ?? 0n);
     const exit = cash + last.exit + last.owed - min(paid, last.contracted + last.owed);
     return {
       exit,
-      /** Of it, what is no hardware. */
+      /** The part of the exit value that is not hardware. */
       earned: exit - last.exit + last.contracted,
       entry: cash + last.entry + last.unpaid - min(paid, last.unpaid),
       computedAt: isVoid ? 0n : last.knownAt,
@@ -265,7 +269,9 @@ const endOf = (lease: LeaseFold): bigint => lease.endAt || monthsAfter(lease.sta
 
 type Way = [rent: bigint, hardware: bigint];
 
-/** What 1 after each of so many months is worth today, and 1 after the last: halved until nothing is left, rounded down. */
+/**
+ * The present value of 1 paid in each of `count` months, and of 1 paid in the last. Computed by halving, rounded down.
+ */
 function present(rateRay: bigint, count: bigint): [each: bigint, last: bigint] {
   if (count === 0n) return [0n, RAY];
   const [each, last] = present(rateRay, count / 2n);
@@ -275,7 +281,10 @@ function present(rateRay: bigint, count: bigint): [each: bigint, last: bigint] {
   return [(one * (RAY + twice[0])) / RAY, (one * twice[1]) / RAY];
 }
 
-/** A let lot's rent and hardware: kept to the lease's end, bought as soon as the lessee may, or prolonged. */
+/**
+ * The rent and hardware value for each way that a lease can go: it runs to its end, the lessee buys the lot as early as
+ * possible, or the lessee renews.
+ */
 function waysOf(
   lease: LeaseFold,
   endAt: bigint,

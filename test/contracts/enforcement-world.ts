@@ -7,7 +7,7 @@ import { FEE, INTEREST, PRINCIPAL, RESIDUAL, type Settings, at, createWorld, tra
 import { TERMS_TYPES, type Terms, deployLeases, domainOf } from "./leases-stage.ts";
 import { quick } from "./quick-deploy.ts";
 
-// A facility of two senior classes over the real registry and the real leases, two lots, and the way into enforcement.
+// A facility with two senior classes and two lots, over the real registry and leases, with the steps to enforcement.
 
 export const [LOT_1, LOT_2] = [1n, 2n] as const;
 export const [COST_1, COST_2] = [750_000n, 500_000n] as const;
@@ -60,14 +60,14 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
   };
   const subscribers = [alice, bob, carol];
 
-  /** A facility of these settings, open for subscription. */
+  /** Creates a facility that is open for subscription. */
   const created = async (changed: Partial<typeof dealSettings> = {}, factory = facilities) => {
     const all = { ...dealSettings, ...changed };
     const address = await factory.create.staticCall(all);
     await factory.create(all);
     return getContractAt("Facility", address);
   };
-  /** One that every class subscribed to, in full. */
+  /** Creates a facility with every class fully subscribed. */
   const funded = async (changed: Partial<typeof dealSettings> = {}, factory = facilities) => {
     const facility = await created(changed, factory);
     for (const account of [...subscribers, mallory, sponsor]) {
@@ -96,7 +96,7 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
     }
     await facility.connect(sponsor).startPerforming();
   };
-  /** Cash comes in that is no rent. */
+  /** Sends the facility cash that is not rent. */
   const deposit = async (assets: bigint) => {
     await asset.mint(facility, assets);
     await facility.sync();
@@ -105,14 +105,14 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
     await networkHelpers.time.setNextBlockTimestamp(await facility.paymentAt(paymentIndex));
     return facility.distribute();
   };
-  /** The interest of the next date is missed and its cure passes. */
+  /** Misses the next date's interest and lets the cure period pass. */
   const enforceNow = async () => {
     while ((await facility.classAt(A)).missedAt === 0n) {
       const dueAt = await facility.nextPaymentAt();
       if (BigInt(await networkHelpers.time.latest()) < dueAt) await networkHelpers.time.increaseTo(dueAt);
       await facility.distribute();
     }
-    // The cure runs from the day on which the date was run.
+    // The cure period starts when the date is run.
     await networkHelpers.time.increase(CURE_SEC + 1);
     await facility.declareInterestDefault(A);
   };
@@ -120,7 +120,7 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
     await perform();
     await enforceNow();
   };
-  /** What the classes are paid by a transaction: interest and principal of each. */
+  /** The interest and principal that a transaction paid to each class. */
   const incomes = async (transaction: Promise<ContractTransactionResponse>) => {
     const receipt = await (await transaction).wait();
     const paid = [A, B, R].map(() => [0n, 0n] as [bigint, bigint]);
@@ -143,7 +143,7 @@ export async function enforcementWorld(covenants: Partial<Settings["covenants"]>
 export type EnforcementWorld = Awaited<ReturnType<typeof enforcementWorld>>;
 type ClassTerms = Settings["classes"][number]["terms"];
 
-/** A take-or-pay lease on a lot of the sponsor's, signed; clauses that are not given are left out. */
+/** Signs the terms of a take-or-pay lease of one of the sponsor's lots. Clauses that are not given are left out. */
 export async function signTerms(
   { leases, facility, asset, networkHelpers }: EnforcementWorld,
   lessee: Signer,
@@ -168,7 +168,7 @@ export async function signTerms(
   return { terms, signature: await lessee.signTypedData(await domainOf(leases), TERMS_TYPES, terms) };
 }
 
-/** Opens such a lease. */
+/** Signs and opens a lease, as `signTerms` makes it. */
 export async function openLease(w: EnforcementWorld, lessee: Signer, changed?: Partial<Terms>): Promise<bigint> {
   const { terms, signature } = await signTerms(w, lessee, changed);
   const { open } = w.leases.connect(w.sponsor);
@@ -177,7 +177,7 @@ export async function openLease(w: EnforcementWorld, lessee: Signer, changed?: P
   return leaseId;
 }
 
-/** Meters the ends of a lease's period, nothing delivered, and moves the clock to the later one. */
+/** Records meters with nothing delivered at both ends of a lease's period, and moves the clock to its end. */
 export async function meterPeriod(
   { leases, meters, networkHelpers }: EnforcementWorld,
   leaseId: bigint,
@@ -189,7 +189,7 @@ export async function meterPeriod(
   if (BigInt(await networkHelpers.time.latest()) < untilAt) await networkHelpers.time.increaseTo(untilAt);
 }
 
-/** The same, and settles the period. */
+/** Meters a period as `meterPeriod` does, and settles it. */
 export async function settle(w: EnforcementWorld, leaseId: bigint, periodIndex: bigint): Promise<void> {
   await meterPeriod(w, leaseId, periodIndex);
   await w.leases.settle(leaseId, periodIndex);

@@ -3,8 +3,8 @@ import { orderHash, signOrder, type Order } from "../../server/protocol/order.ts
 import { domainOf } from "../../server/protocol/typed.ts";
 import { createWorld, FOREVER, USD } from "./facility-world.ts";
 
-// An exchange beside a facility that performs: Alice has the senior class, Bob the residual, Carol money and a
-// credential, Mallory money only.
+// An exchange beside a performing facility. Alice holds the senior class and Bob the residual. Carol has money and a
+// credential; Mallory has only money.
 
 export const STATUS = {
   Open: 0n,
@@ -27,7 +27,7 @@ const w = await createWorld();
 await w.perform();
 export const { ethers, networkHelpers } = w;
 
-/// The same stage each time: `await networkHelpers.loadFixture(stage)`.
+/// Load it with `networkHelpers.loadFixture(stage)`.
 export async function stage() {
   const { alice, bob, carol, mallory, manager, senior, asset } = w;
   const treasury = (await ethers.getSigners())[8]!;
@@ -58,12 +58,12 @@ export async function stage() {
   const buying: Order = { ...selling, maker: carol.address, isSell: false };
   const signers = new Map([alice, bob, carol, mallory].map((account) => [account.address, account]));
   const sign = (order: Order, signer = signers.get(order.maker) ?? mallory) => signOrder(signer, domain, order);
-  /// Signed for no more principal repaid to a share than so much.
+  /// Signs an order so that it is valid only while at most `maxRepaidRay` of principal has been repaid per share.
   const bind = (order: Order, maxRepaidRay: bigint) =>
     signOrder(signers.get(order.maker)!, domain, order, maxRepaidRay);
 
   type Options = { by?: typeof carol; shares?: bigint; limit?: BigNumberish; to?: string | BaseContract };
-  /// By Carol a sell order, by Alice a buy order, without a limit, unless told otherwise.
+  /// Fills an order. By default Carol takes a sell order and Alice a buy order, without a price limit.
   const fill = async (order: Order, { by, shares, limit, to }: Options = {}, signature?: string) => {
     const taker = by ?? (order.isSell ? carol : alice);
     return exchange
@@ -79,7 +79,7 @@ export async function stage() {
   const settle = async (sell: Order, buy: Order, shares = sell.shares) =>
     exchange.connect(mallory).settle(sell, await sign(sell), buy, await sign(buy), shares);
   const hash = (order: Order) => orderHash(domain, order);
-  /// Interest of so many assets has accrued to `SHARES`.
+  /// Sets the accrued interest so that `SHARES` shares have earned `assets`.
   const accrue = (assets: bigint) => valuation.setAccrued(senior, (assets * 10n ** 18n) / SHARES);
   return { ...w, treasury, valuation, exchange, domain, selling, buying, sign, bind, fill, settle, hash, accrue };
 }

@@ -5,7 +5,7 @@ import { deployCode, quick } from "./quick-deploy.ts";
 
 // One facility of two classes over test doubles of the registry and the leases, and the verbs that tests repeat.
 
-// As OpenZeppelin built it.
+// OpenZeppelin's published build of AccessManager.
 export const accessManager = createRequire(import.meta.url)(
   "@openzeppelin/contracts/build/contracts/AccessManager.json",
 ) as { abi: string[]; bytecode: string };
@@ -19,10 +19,10 @@ export const [LEVEL_PAY, SCHEDULED, BALLOON, SEQUENTIAL] = [0, 1, 2, 3] as const
 export const [DSCR, LTV, COVERAGE, COUNTRY, INTEREST_DEFAULT, MATURITY] = [0, 1, 2, 3, 4, 5] as const;
 export const [RAISING, FUNDING, PERFORMING] = [0n, 1n, 2n] as const;
 export const [CASH_TRAP, EARLY_AMORTISATION, ENFORCEMENT, CLOSED, REFUNDING] = [3n, 4n, 5n, 6n, 7n] as const;
-/** Interest by 30/360 at `bps` a year, so many seconds after the start of a period that is a month. */
+/** The interest by 30/360, at `bps` a year, after `elapsedSec` of a monthly period. */
 export const thirtyAccrued = (principal: bigint, bps: bigint, elapsedSec: number, periodSec: number) =>
   (principal * bps * 30n * BigInt(elapsedSec)) / (3_600_000n * BigInt(periodSec));
-/** The lists of steps. */
+/** The indexes of a facility's three lists of steps. */
 export const [PERFORMING_LIST, AMORTISATION_LIST, ENFORCEMENT_LIST] = [0, 1, 2] as const;
 export const [SENIOR_CLASS, RESIDUAL_CLASS] = [0, 1] as const;
 export const LOT = 7n;
@@ -54,11 +54,11 @@ export type WorldOptions = {
   reserveTargetAssets?: bigint;
   firstPaymentAt?: number;
   collectionsBps?: number;
-  /// Changes what is agreed before the facility is created.
+  /// Changes the settings before the facility is created.
   change?: (settings: Settings) => Settings;
 };
 
-/// What everything of a facility is agreed on, unless a test says otherwise.
+/// The default settings of a facility.
 function settingsOf(
   options: WorldOptions,
   payee: string,
@@ -142,7 +142,7 @@ function settingsOf(
   };
 }
 
-/// A list of steps with a trap above its last one.
+/// Inserts a Trap step before the last step of a list.
 export const trapping = (steps: { kind: number; subjectIndex: number }[]) => [
   ...steps.slice(0, -1),
   { kind: TRAP, subjectIndex: 0 },
@@ -151,7 +151,7 @@ export const trapping = (steps: { kind: number; subjectIndex: number }[]) => [
 
 export type Settings = ReturnType<typeof settingsOf>;
 
-/// Settings with the covenants given, and a trap for the cash while one of them is broken.
+/// Adds the covenants to the settings, with a Trap step that keeps the cash while one of them is breached.
 export const trapOn =
   (covenants: Partial<Settings["covenants"]>) =>
   (settings: Settings): Settings => ({
@@ -178,7 +178,7 @@ export async function createWorld(options: WorldOptions = {}) {
   const { abi, bytecode } = accessManager;
   const manager = await new ethers.ContractFactory(abi, bytecode, admin).deploy(admin.address);
   const gate = await deployContract("Gate", [await manager.getAddress(), 1]);
-  // A plain coin has no habits to set, but all that the verbs below need.
+  // The plain token has no switchable faults, but it has every function that the verbs below call.
   const asset = (await (options.plainCoin === true
     ? deployContract("TestStable")
     : deployContract("MockCoin", [options.decimals ?? 6]))) as MockCoin;
@@ -256,7 +256,7 @@ export async function createWorld(options: WorldOptions = {}) {
     await rent.connect(mallory).pay(await asset.getAddress(), target, assets);
     await facility.collect();
   };
-  /// Has the facility's lots and cash valued at these assets, as of `ageSec` ago.
+  /// Sets the facility's appraised value (lots and cash), as of `ageSec` ago.
   const appraise = async (valueAssets: bigint, ageSec = 0, maxAgeSec = 2 * DAY) =>
     appraisal.setValue(target, {
       valueAssets,
@@ -269,7 +269,8 @@ export async function createWorld(options: WorldOptions = {}) {
     if (BigInt(await networkHelpers.time.latest()) < dueAt) await networkHelpers.time.increaseTo(dueAt);
   };
 
-  /// Runs the next payment date on its day and the rent given; returns due and paid of each step, by kind and subject.
+  /// Pays in the rent and runs the next payment date on time. Returns each step's due and paid amounts, by kind and
+  /// subject.
   const pay = async (rentAssets: bigint) => {
     await toDate(Number(await facility.paymentCount()));
     if (rentAssets !== 0n) await payRent(rentAssets);
@@ -283,7 +284,7 @@ export async function createWorld(options: WorldOptions = {}) {
     );
   };
 
-  /// Repays what the residual class has outstanding, with the fees, by a surplus, on the next date.
+  /// Pays in a surplus that covers the fees and the residual class's principal, and runs the next date.
   const repayResidual = async () => {
     const dueAssets = (await facility.outstandingAssets(RESIDUAL_CLASS)) + 10_000n * unit;
     await asset.connect(mallory).transfer(target, dueAssets);
@@ -301,7 +302,7 @@ type Ethers = Awaited<ReturnType<typeof network.create>>["ethers"];
 type Signer = Awaited<ReturnType<Ethers["getSigners"]>>[number];
 export type World = Awaited<ReturnType<typeof createWorld>>;
 
-/// The code of facilities, with the libraries it is linked to.
+/// Deploys the facility's implementation and the libraries that it links to.
 export async function deployFacilityCode(ethers: Ethers) {
   const Raise = await deployCode(ethers, "Raise");
   const Payments = await deployCode(ethers, "Payments");

@@ -1,4 +1,4 @@
-// The stage that the tests of Faults share: a world of its own for each test, and what is asked of every fault.
+// The stage for the tests of Faults: a fresh world for each test, and the checks that every proven fault must pass.
 import { expect } from "chai";
 import { dataTreeOf, stateLine } from "../../server/protocol/telemetry/aggregate.ts";
 import { hexOf, type Hex } from "../../server/protocol/bytes.ts";
@@ -48,7 +48,7 @@ export function readingProof(leaf: ReadingLeaf, { report, state }: FiledStatemen
   return { words: wordsOf(readingLeafBytes(leaf)), proof: proofOf(tree, 0) };
 }
 
-/** Where a test finds its world, fresh before each. */
+/** Holds the test's world, which is reset before each test. */
 export class Stage {
   world!: World;
   liars!: Liars;
@@ -64,7 +64,7 @@ export class Stage {
     this.config = await configOf(this.world);
   }
 
-  /** Sends a proof as a stranger; the bounty is the prover's. */
+  /** Sends a proof from the prover's account, which gets the bounty. */
   prove({ verb, args }: FaultProof): ReturnType<World["faults"]["proveDoubled"]> {
     const { faults, stranger, prover } = this.world;
     const send = faults.connect(stranger).getFunction(verb) as unknown as (
@@ -81,7 +81,7 @@ export class Stage {
     );
   }
 
-  /** Node 1's reading of two devices, the second with a change. */
+  /** A reading of node 1 with two devices. `change` applies to the second device. */
   reading(change: Parameters<typeof hourOf>[1] = {}, more: Parameters<typeof signed>[3] = {}) {
     return signed(this.world, this.liars.pen.epoch, [hourOf(0), hourOf(3, change)], more);
   }
@@ -90,7 +90,9 @@ export class Stage {
     return findFaults(this.config, filed, nodesOf(this.world), before);
   }
 
-  /** The proof is taken, costs the three signers a bond's worth each and halts the telemetry; again it is refused. */
+  /**
+   * Checks that a proof is accepted, slashes the three signers and halts the telemetry, and is refused a second time.
+   */
   async costs(proof: FaultProof | undefined): Promise<void> {
     const { telemetry, bonds, faults, prover, treasury } = this.world;
     const before = await this.bonds();

@@ -1,4 +1,5 @@
-// What the tests of faults share: telemetry, bonds and Faults; nodes that sign; and oracles that sign what they are told.
+// The fixture for the tests of faults: Telemetry, Bonds and Faults, nodes that sign readings, and oracles that sign
+// anything.
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { network } from "hardhat";
 import { keyOf, isSignedBy, pointOf, signReading } from "../../server/attestation/nodekey.ts";
@@ -133,7 +134,7 @@ export function signed(
   return { reading, readingHash: hash, signature: signature ?? signReading(signer, hash) };
 }
 
-/** What tells the finder whether readings were signed. */
+/** The nodes' keys, with which `findFaults` checks the readings' signatures. */
 export function nodesOf({ points }: Pick<World, "points">) {
   return {
     point: (nodeId: bigint) => {
@@ -144,7 +145,7 @@ export function nodesOf({ points }: Pick<World, "points">) {
   };
 }
 
-/** Oracles that sign a report of whatever readings and leaves they are told. */
+/** Dishonest oracles, which sign a report of any readings and leaves. */
 export class Liars {
   readonly pen: Pen;
   readonly world: World;
@@ -155,7 +156,7 @@ export class Liars {
     this.pen = new Pen(world.telemetry, world.oracles, networkHelpers.time);
   }
 
-  /** A report with the roots of these readings; `leaves` in place of those that follow from them. */
+  /** Builds a report from the readings. If `leaves` is given, it replaces the leaves that follow from them. */
   async report(readings: readonly VerifiedReading[], change: Partial<Report> = {}, leaves?: DeviceLeaf[]) {
     const { epoch } = this.pen;
     const state = initialState(epoch + 1n);
@@ -177,13 +178,13 @@ export class Liars {
     return { report, state, readings };
   }
 
-  /** That report with its signatures, by default of a quorum, as whoever publishes its readings has it. */
+  /** Signs a report, by default with a quorum, and returns it as it would be published with its readings. */
   async sign(made: Awaited<ReturnType<Liars["report"]>>, by?: number[]): Promise<FiledStatement> {
     const [signerBitmap, signatures] = await this.pen.sign(made.report, by);
     return { ...made, signerBitmap, signatures: signatures as Hex, submittedAt: 0n };
   }
 
-  /** Files that report, and goes on to the next hour. */
+  /** Signs and files a report of the readings, and goes on to the next hour. */
   async file(readings: readonly VerifiedReading[], leaves?: DeviceLeaf[]): Promise<FiledStatement> {
     this.hours++;
     const made = await this.report(readings, {}, leaves);

@@ -63,9 +63,9 @@ export async function startDeployed() {
     targets,
     contracts: contractsAt(deployment.addresses, provider),
     as: (wallet: Wallet) => contractsAt(deployment.addresses, wallet.connect(provider)),
-    /** Where a restricted function is: of a kind that there are several of, at the first. */
+    /** The contract that has a restricted function; the first one, if several of its kind are deployed. */
     targetOf: ({ contract }: Restriction) => targets.find((one) => one.contract === contract)!.target,
-    /** What a call would end in: the error's name, or undefined where it succeeds. */
+    /** Simulates a call. Returns the name of its error, or undefined if it succeeds. */
     async outcome(from: string, to: string, data: string): Promise<string | undefined> {
       try {
         await provider.call({ from, to, data });
@@ -88,7 +88,7 @@ export async function startDeployed() {
       await provider.send("evm_setNextBlockTimestamp", [at]);
       await provider.send("evm_mine", []);
     },
-    /** Runs steps, and brings the chain back to where it was. */
+    /** Runs the steps, then reverts the chain. */
     async aside(steps: () => Promise<void>) {
       const snapshot: unknown = await provider.send("evm_snapshot", []);
       try {
@@ -97,7 +97,7 @@ export async function startDeployed() {
         await provider.send("evm_revert", [snapshot]);
       }
     },
-    /** Announces a call through the access manager; gives when it can be made. */
+    /** Schedules a call in the access manager, and returns the time from which it can be executed. */
     async schedule(wallet: Wallet, target: string, data: string): Promise<number> {
       const { authority } = contractsAt(deployment.addresses, wallet.connect(provider));
       const receipt = await send(authority.schedule(target, data, 0));
@@ -112,7 +112,7 @@ export async function startDeployed() {
   };
 }
 
-/** Nothing of a type: what a function that asks who calls before anything else can be tried with. */
+/** The zero value of an ABI type. It is enough to try a function that checks its caller first. */
 export function nothingOf(param: ParamType): unknown {
   if (param.baseType === "tuple") return param.components!.map(nothingOf);
   if (param.baseType === "array") {
@@ -128,13 +128,13 @@ export function nothingOf(param: ParamType): unknown {
   return 0n;
 }
 
-/** Nothing for all that a function takes. */
+/** Zero values for all arguments of a function. */
 function nothing(contract: Restriction["contract"], name: string): unknown[] {
   const code: Interface = INTERFACES[contract];
   return code.getFunction(name)!.inputs.map(nothingOf);
 }
 
-/** A call that its holder could make in the world above, and what of the contract's own stands against it, if anything. */
+/** A call that the role's holder may make, and the contract's own error for it, if there is one. */
 export interface Sample {
   readonly args: readonly unknown[];
   readonly refusal?: string;
@@ -144,7 +144,7 @@ const FAR_AT = START_AT + 1000 * DAY_SEC;
 
 const nothingSeen = { identityRoot: ZeroHash, siteId: 1, changeCount: 0 };
 
-/** One for each restricted function. */
+/** A sample call for each restricted function. */
 export function samplesOf({ deployment, cast }: Pick<World, "deployment" | "cast">): Record<string, Sample> {
   const { addresses, facilities } = deployment;
   const [{ markets }] = facilities as [(typeof facilities)[number]];

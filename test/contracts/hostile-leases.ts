@@ -15,7 +15,7 @@ const CLAUSES = {
   },
 };
 
-/** A pledged lot's lease whose lessee, with money, paid a deposit and a month in. */
+/** Opens a lease of a pledged lot. The lessee has money, and has paid a deposit and one month in advance. */
 async function leased(w: EnforcementWorld): Promise<bigint> {
   await w.perform();
   await w.asset.mint(w.lessee, 1_000n * RENT);
@@ -23,14 +23,16 @@ async function leased(w: EnforcementWorld): Promise<bigint> {
   return openLease(w, w.lessee, CLAUSES);
 }
 
-/** The same with so many periods invoiced: the first is paid from escrow, the others are owed. */
+/**
+ * Opens a lease as `leased` does, and invoices `count` periods. The first is paid from escrow; the others stay owed.
+ */
 async function invoiced(w: EnforcementWorld, count: bigint): Promise<bigint> {
   const leaseId = await leased(w);
   for (let periodIndex = 0n; periodIndex < count; periodIndex++) await settle(w, leaseId, periodIndex);
   return leaseId;
 }
 
-/** What the leases say is whose. */
+/** The balances that the leases record for each party. */
 async function books({ leases, facility, asset, lessee, mallory, sponsor }: EnforcementWorld) {
   const parties = [facility, lessee, mallory, sponsor];
   const collectable = await Promise.all(parties.map(async (one) => await leases.collectableAssets(one, asset)));
@@ -158,7 +160,9 @@ const VERBS: readonly Verb[] = [
   },
 ];
 
-/** A lease that its lessee ended in its first month, over and paid: the deposit and what is left go back. */
+/**
+ * A lease that was terminated in its first month and is fully paid, so that the deposit and the rest can be refunded.
+ */
 async function refundable(w: EnforcementWorld): Promise<() => Tx> {
   const leaseId = await invoiced(w, 1n);
   await w.leases.connect(w.lessee).terminate(leaseId);

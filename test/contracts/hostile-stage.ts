@@ -5,16 +5,17 @@ import type { Facility } from "../../types/facility/Facility.ts";
 import { at } from "./facility-world.ts";
 import { A, AUCTION, LOT_1, LOT_2, R, RENT, openLease, settle, type EnforcementWorld } from "./enforcement-world.ts";
 
-// Every money verb of the facility, each at a moment at which it can be called, over a token whose habits tests switch.
+// Every verb of the facility that moves money, each prepared so that it can be called, over a token with switchable
+// faults.
 
 export type Tx = Promise<ContractTransactionResponse>;
 
-/** A verb ready to be called: by whom, and what tokens it moves from where to where. */
+/** A verb that is ready to be called, with its caller and the tokens that it will move. */
 export interface Ready {
   /** The contract whose verb it is. */
   readonly place: Facility | Leases;
   readonly run: () => Tx;
-  /** What the contract says is whose, and where the tokens are. */
+  /** Reads the contract's ledger and the token balances. */
   readonly books: () => Promise<{ readonly ledger: bigint }>;
   /** Absent for a verb that moves no token. */
   readonly from?: string;
@@ -35,7 +36,7 @@ async function performing(w: EnforcementWorld, cash = 100_000n): Promise<void> {
   await w.deposit(cash * w.unit);
 }
 
-/** Rent is paid and waits in the leases. */
+/** Pays rent, which then waits in the leases to be collected. */
 async function paidRent(w: EnforcementWorld): Promise<void> {
   await w.perform();
   const leaseId = await openLease(w, w.lessee, { lotId: LOT_2 });
@@ -196,7 +197,7 @@ export const FACILITY_VERBS: readonly Verb[] = [
   },
 ];
 
-/** Everybody's tokens, and what the facility and the leases say is whose. */
+/** Everybody's token balance, and the balances that the facility and the leases record. */
 async function books(w: EnforcementWorld, facility: Facility) {
   const { asset, leases, tokens } = w;
   const people = [w.alice, w.bob, w.carol, w.sponsor, w.lessee, w.mallory];

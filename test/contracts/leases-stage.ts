@@ -5,7 +5,7 @@ import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts"
 import type { Leases } from "../../types/lease/Leases.ts";
 import { deployCode, quick } from "./quick-deploy.ts";
 
-// One lot of 8 GPUs under a lien, an anchor day that most months lack, and a clock that does not depend on today.
+// The clock is fixed, so that tests do not depend on today. Leases start on the 31st, a day that many months lack.
 export const { ethers, networkHelpers } = await network.create({
   override: { initialDate: "2030-01-10T08:00:00Z" },
 });
@@ -62,7 +62,7 @@ export const FULL_CLAUSES = {
   countries: ["0x4445"],
 } satisfies Partial<Terms>;
 
-/** What makes a lease index-linked: 90 %, between 5 and 9 units a GPU-hour. */
+/** The clauses of an index-linked lease: 90 % of the index, between 5 and 9 units a GPU-hour. */
 export const LINKED_CLAUSES = {
   pricing: 2,
   baseRentAssets: 0n,
@@ -87,7 +87,7 @@ type AbiField = { name: string; type: string; internalType: string; components?:
 
 const structName = (internalType: string): string => internalType.replace(/^struct \w+\./, "").replace("[]", "");
 
-/** The EIP-712 types of a struct, as the ABI tells them. */
+/** Derives a struct's EIP-712 types from the ABI. */
 function typesOf(struct: AbiField): Record<string, TypedDataField[]> {
   const fields = struct.components ?? [];
   const nested = fields.filter(({ components }) => components !== undefined);
@@ -108,7 +108,7 @@ export async function domainOf(leases: Leases): Promise<TypedDataDomain> {
   return { name, version, chainId, verifyingContract };
 }
 
-/** The leases with the code they are linked to. */
+/** Deploys the leases and the libraries that they link to. */
 export async function deployLeases(registry: Addressable, telemetry: Addressable, chain = ethers): Promise<Leases> {
   const libraries = {
     Invoice: await deployCode(chain, "Invoice"),
@@ -118,8 +118,8 @@ export async function deployLeases(registry: Addressable, telemetry: Addressable
 }
 
 /**
- * The leases between their doubles on a fresh chain; the payee holds the lot's lien, the lessee and the stranger have
- * money and approved the leases.
+ * Deploys the leases over mocks, with one lot of 8 GPUs. The payee holds the lot's lien; the lessee and the stranger
+ * have money and have approved the leases.
  */
 export async function stage() {
   await genesis.restore();
@@ -191,7 +191,7 @@ export async function stage() {
   return { operator, lessee, payee, stranger, lots, meters, coin, leases, terms, addLot, sign, open, record };
 }
 
-/** The stage with lease 1 open and every boundary metered, all of the time delivered and allocated. */
+/** The stage with lease 1 open and a meter at every period's end. All GPU time was delivered and allocated. */
 export async function leasedStage(changed: Partial<Terms> = {}) {
   const world = await stage();
   await world.open(changed);
@@ -201,7 +201,7 @@ export async function leasedStage(changed: Partial<Terms> = {}) {
 
 export type World = Awaited<ReturnType<typeof leasedStage>>;
 
-/** The counters at a time, all of the time since the lease's start delivered and allocated. */
+/** The counters at a time, if all GPU time since the lease's start was delivered and allocated. */
 export function whole(time: number): Counters {
   const gpuSec = GPU_COUNT * (time - ENDS[0]);
   return { available: gpuSec, allocated: gpuSec };
@@ -233,7 +233,7 @@ export const EMPTY = {
   held: 0n,
 };
 
-/** Settles the first `count` periods, the clock standing at the end of the last of them. */
+/** Settles the first `count` periods, and leaves the clock at the end of the last one. */
 export async function settled(count: number, changed: Partial<Terms> = {}): Promise<World> {
   const world = await leasedStage(changed);
   await networkHelpers.time.increaseTo(ENDS[count]!);

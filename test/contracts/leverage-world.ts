@@ -4,20 +4,20 @@ import type { Order } from "../../server/protocol/order.ts";
 import { ethers, stage as exchangeStage } from "./exchange-world.ts";
 import { USD } from "./facility-world.ts";
 
-// Leverage on shares of a real class, with its gate, real markets and the real exchange: Alice makes the orders, Bob
-// lends, Carol and Dave have money and a credential, Mallory money only.
+// Leverage on shares of a real class, with the real gate, markets and exchange. Alice makes the orders and Bob lends.
+// Carol and Dave have money and a credential; Mallory has only money.
 
 const WAD = 10n ** 18n;
 export const LLTV = (WAD * 8n) / 10n;
 export const PAR = 10n ** 36n;
 /** Carol's own money. */
 export const OWN = 1000n * USD;
-/** In how many steps her money buys three times its shares, each loan within four fifths of what is posted by then. */
+/** The purchases by which Carol reaches threefold leverage. Each loan stays within 80 % of what is posted by then. */
 export const STEPS = [1000n, 790n, 630n, 500n, 80n].map((shares) => shares * USD);
-/** And back: what may be taken out each time, and the rest. */
+/** The sales by which she unwinds: as much as she may withdraw each time, then the rest. */
 export const STEPS_BACK = [490n, 610n, 760n, 140n].map((shares) => shares * USD);
 
-/** The same stage each time: `await networkHelpers.loadFixture(stage)`. */
+/** Load it with `networkHelpers.loadFixture(stage)`. */
 export async function stage() {
   const s = await exchangeStage();
   const { bob, carol, mallory, asset, senior, gate, exchange } = s;
@@ -51,7 +51,7 @@ export async function stage() {
     await markets.connect(account).setAuthorization(leverage, true);
   }
 
-  /// 10,000 shares at par, to sell and to buy.
+  /// Alice's sell and buy orders, each for 10,000 shares at par.
   const selling: Order = { ...s.selling, shares: 10_000n * USD, assets: 10_000n * USD };
   const buying: Order = { ...selling, isSell: false };
   const fillsOf = async (order: Order, steps: readonly bigint[]) => {
@@ -73,7 +73,7 @@ export async function stage() {
   const down = async ({ by = carol, order = buying, steps = STEPS_BACK, bounds = {} }: Down = {}) =>
     leverage.connect(by).deleverage({ ...unwind, ...bounds }, await fillsOf(order, steps), []);
 
-  /// Carol's, for the helper, unless told otherwise.
+  /// Signs an authorization in the markets: by default Carol's, for the leverage contract.
   const consent = async (change: { nonce?: bigint; isAuthorized?: boolean; deadline?: bigint } = {}) => {
     const fields = markets.interface.getFunction("setAuthorizationWithSig").inputs[0]!.components!;
     const types = { Authorization: fields.map(({ name, type }) => ({ name, type })) };
@@ -98,7 +98,7 @@ export async function stage() {
     const [top, bottom] = [borrowShares * (totalBorrowAssets + 1n), totalBorrowShares + 10n ** 6n];
     return { postedShares: collateralShares, borrowShares, owedAssets: (top + bottom - 1n) / bottom };
   };
-  /// What the helper has, and lets others move.
+  /// The leverage contract's balances and the allowances that it has given.
   const held = async () => [
     await asset.balanceOf(leverage),
     await senior.balanceOf(leverage),

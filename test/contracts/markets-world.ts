@@ -7,7 +7,7 @@ export const { ethers, networkHelpers } = await network.create({
   override: { initialDate: "2030-01-10T08:00:00Z" },
 });
 
-/** The chain before anything was deployed: what an exact gas figure has to start from. */
+/** A snapshot of the empty chain. Exact gas figures must be measured from it. */
 export const genesis = await networkHelpers.takeSnapshot();
 
 const accessManager = createRequire(import.meta.url)("@openzeppelin/contracts/build/contracts/AccessManager.json") as {
@@ -20,7 +20,7 @@ export const YEAR_SEC = 365n * 86_400n;
 export const LLTV = (WAD * 80n) / 100n;
 /** Loan assets of 6 decimals for one share of 6 decimals, at par. */
 export const PAR = 10n ** 36n;
-/** From the flag to the full bonus of a liquidation; and to the flag's end. */
+/** After a flag, the liquidation bonus rises for `RISE_SEC`; later the flag expires. */
 export const RISE_SEC = 6n * 3600n;
 export const FLAG_SEC = 24n * 3600n;
 export const usd = (amount: number): bigint => BigInt(Math.round(amount * 1e6));
@@ -66,7 +66,10 @@ export async function deployMarkets() {
   return { admin, lender, borrower, liquidator, stranger, keeper, authority, markets, irm };
 }
 
-/** One market: quirky stablecoin as loan, an income-paying share as collateral, both with 6 decimals, at par. */
+/**
+ * Deploys one market, which lends a stablecoin with switchable faults against an income-paying share. Both have 6
+ * decimals, and the price is par.
+ */
 export async function deployWorld() {
   const base = await deployMarkets();
   const loan = await ethers.deployContract("MockToken", [6]);
@@ -90,7 +93,7 @@ export async function deployWorld() {
   return { ...base, loan, share, seams, params, id: idOf(params) };
 }
 
-/** The same with 10,000 lent, 1,000 shares posted and 500 borrowed. */
+/** The market of `deployWorld` with 10,000 lent, 1,000 shares posted and 500 borrowed. */
 export async function deployIndebted() {
   const world = await deployWorld();
   const { markets, params, lender, borrower } = world;

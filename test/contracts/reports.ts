@@ -1,5 +1,5 @@
-// What the tests of the telemetry share: a deployed pair of registry and telemetry, and the oracles' pen, which fills
-// reports in, signs them and keeps the filing that the next one needs.
+// The fixture for the tests of the telemetry: the deployed Registry and Telemetry, and `Pen`, which builds, signs and
+// files reports as the oracles would.
 import { createRequire } from "node:module";
 import type { HardhatEthers, HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
 import type { NetworkHelpers } from "@nomicfoundation/hardhat-network-helpers/types";
@@ -24,7 +24,7 @@ import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 export const HOUR_SEC = 3600n;
 export const START_AT = "2030-01-01T00:00:00Z";
 export const START_EPOCH = BigInt(Date.parse(START_AT)) / 1000n / HOUR_SEC;
-/** When a configuration expires that no test is to outlive. */
+/** An expiry time that no test reaches. */
 export const NEVER_AT = 2n ** 63n;
 export const CHALLENGE_SEC = 24n * HOUR_SEC;
 export const MAX_DELAY_SEC = 6n * HOUR_SEC;
@@ -41,7 +41,7 @@ const abi = Telemetry__factory.abi as unknown as readonly AbiEntry[];
 const REPORT = structOf(abi, "submit", "report");
 const SKIP = structOf(abi, "skip", "notice");
 
-// As the contract's types want them: with lists that can be written.
+// A report with mutable lists, as the contract's generated types require.
 export type Report = Omit<signed.Report, "meters"> & { meters: LotMeter[] };
 export type Filing = Omit<signed.Filing, "meters"> & { meters: LotMeter[] };
 
@@ -137,7 +137,7 @@ function isReport(statement: Report | Skip): statement is Report {
   return "meters" in statement;
 }
 
-/** Where the oracles write: it fills in what the next report must say, and remembers the filing before. */
+/** Builds, signs and files reports as the oracles would. It remembers the last filing, which the next one refers to. */
 export class Pen {
   prior: Filing = { reportHash: ZERO_HASH, submittedAt: 0n, meters: [] };
   epoch = START_EPOCH;
@@ -206,7 +206,7 @@ export class Pen {
     return [by.reduce((bits, i) => bits | (1n << BigInt(i)), 0n), `0x${parts.join("")}`];
   }
 
-  /** Sends a statement as it stands, signed by `by`, without noting anything down. */
+  /** Sends a statement signed by `by`, without remembering it as the last filing. */
   async send(statement: Report | Skip, by?: number[]): Promise<ContractTransactionResponse> {
     const [bitmap, signatures] = await this.sign(statement, by);
     return isReport(statement)
@@ -214,10 +214,10 @@ export class Pen {
       : this.telemetry.skip(statement, signed.filingCall(this.prior), bitmap, signatures);
   }
 
-  /** Lets the next transaction come `afterSec` after the end of the hour that is to be reported. */
+  /** Sets the next block's time to `afterSec` after the end of the hour that is to be reported. */
   async reach(afterSec = 600n): Promise<void> {
     const reachedAt = (this.epoch + 1n) * HOUR_SEC + afterSec;
-    // A report that was refused has reached it already.
+    // After a refused report the chain is already at that time.
     if (BigInt(await this.time.latest()) < reachedAt) await this.time.setNextBlockTimestamp(reachedAt);
   }
 
@@ -235,7 +235,7 @@ export class Pen {
     return { notice, ...(await this.note(notice)) };
   }
 
-  /** Sends a statement and notes it down as the filing that the next one stands on. */
+  /** Sends a statement and remembers it as the last filing. */
   async note(statement: Report | Skip) {
     const tx = await this.send(statement);
     const submittedAt = BigInt((await tx.getBlock())!.timestamp);

@@ -1,12 +1,12 @@
 import type { Registry } from "../../types/registry/Registry.ts";
 
-/** What an auditor sees who looks at a lot now. */
+/** The lot's current state, as an auditor names it in an attestation. */
 export async function seenNow(registry: Registry, lotId: number | bigint) {
   const { identityRoot, siteId } = await registry.lot(lotId);
   return { identityRoot, siteId, changeCount: await registry.changeCount(lotId) };
 }
 
-/** Attests a lot as it is now, whatever changed of it before. */
+/** Attests a lot in its current state. */
 export async function attestNow(
   registry: Registry,
   lotId: number | bigint,

@@ -3,14 +3,13 @@ import { network } from "hardhat";
 import { commitmentOf } from "../../server/protocol/telemetry/report.ts";
 import { Pen, START_AT, START_EPOCH, deployTelemetry, hashOf, idle, later, pack } from "./reports.ts";
 
-// Telemetry with a year behind it, without the year: counters are those of a year of hours, since bytes that are not
-// zero cost more.
+// Telemetry whose counters are as large as after a year. Gas figures need this, because non-zero bytes cost more.
 
 const YEAR_HOURS = 8760n;
 const LOT_GPUS = 10_000n; // a hundred such lots are a million devices
 const coder = AbiCoder.defaultAbiCoder();
 
-/** Telemetry that has just filed `lots` lots with a year behind them, or other hours of other lots. */
+/** Deploys telemetry and files one report of `lots` lots, with the counters of `hours` hours (by default a year). */
 export async function yearOld(faulty: number, lots: number, gpuCount = LOT_GPUS, hours = YEAR_HOURS) {
   const { ethers, networkHelpers } = await network.create({ override: { initialDate: START_AT } });
   const world = await deployTelemetry(ethers, faulty);
@@ -27,7 +26,7 @@ export async function yearOld(faulty: number, lots: number, gpuCount = LOT_GPUS,
   return { ...world, pen, readings };
 }
 
-/** The next report of it, submitted. */
+/** Submits the report that follows `yearOld`. */
 export async function nextReport(faulty: number, lots: number) {
   const { pen, readings } = await yearOld(faulty, lots);
   await pen.reach();

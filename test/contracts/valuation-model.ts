@@ -1,4 +1,4 @@
-// Values computed anew from docs/rules/capital.md §1, in whole numbers: what the contracts say is compared to this.
+// An independent computation of values from docs/rules/capital.md §1, in integers. Tests compare the contracts with it.
 
 const WAD = 10n ** 18n;
 const RAY = 10n ** 27n;
@@ -14,23 +14,23 @@ export interface LotFacts {
   costAssets: bigint;
   commissionedAt: bigint;
   residualBps: readonly number[];
-  /** Today's index rate and the curve's reference; none where the curve goes with no index. */
+  /** Today's index rate and the curve's reference rate; absent if the curve is not linked to an index. */
   index?: readonly [rateWad: bigint, referenceWad: bigint];
   haircutBps: bigint;
   lease?: LeaseFacts;
-  /** What is owed for it, by age; by its live lease's lessee where there is one. */
+  /** The lot's unpaid rent by age. If the lot has a live lease, its lessee owes it. */
   agesAssets?: readonly bigint[];
 }
 
 export interface LeaseFacts {
   kind: "counted" | "uncounted" | "metered" | "foreign" | "default" | "bought";
   startAt: bigint;
-  /** As agreed, without renewed periods. */
+  /** The number of periods as first agreed, without renewals. */
   termCount: number;
   endCount: number;
   settledCount: number;
   minPeriodCount: number;
-  /** An early end; 0 for none. */
+  /** The time of an early end; 0 for none. */
   endAt: bigint;
   rentAssets: bigint;
   renewalBps: bigint;
@@ -38,9 +38,9 @@ export interface LeaseFacts {
   priceAssets: bigint;
   /** Base rate and spread of the bucket that applies. */
   yearBps: bigint;
-  /** Of a metered lease, all GPUs together. */
+  /** A metered lease's hourly rent for all its GPUs. */
   hourAssets?: bigint;
-  /** Months by which the lessee may prolong the lease still. */
+  /** The months by which the lessee may still renew. */
   moreCount?: number;
 }
 
@@ -49,16 +49,16 @@ export interface Worth {
   entryAssets: bigint;
   hardwareAssets: bigint;
   contractedAssets: bigint;
-  /** What is owed for it, as exit and as entry count it. */
+  /** The lot's unpaid rent: `owedAssets` as the exit value counts it, `unpaidAssets` as the entry value does. */
   owedAssets: bigint;
   unpaidAssets: bigint;
 }
 
-/** What is owed and at most 13 weeks late. */
+/** The unpaid rent that is at most 13 weeks late. */
 export const recentOf = ({ agesAssets = [] }: LotFacts): bigint =>
   agesAssets.slice(0, 4).reduce((sum, age) => sum + age, 0n);
 
-/** So many months after a midnight, on its day of the month or the month's last. */
+/** The time `count` months later, clamped to the end of the month. */
 export function monthsAfter(startAt: bigint, count: number): bigint {
   const start = new Date(Number(startAt) * 1000);
   const month = start.getUTCMonth() + count;
@@ -67,7 +67,7 @@ export function monthsAfter(startAt: bigint, count: number): bigint {
   return BigInt(Date.UTC(start.getUTCFullYear(), month, day)) / 1000n + (startAt % 86_400n);
 }
 
-/** The curve: linear between the ends of years, flat after the last, the fall rounded up; 18 decimals. */
+/** The curve's value at an age. It is linear within a year and flat after the last point; the fall is rounded up. */
 export function residualWad(points: readonly number[], ageSec: bigint): bigint {
   const year = Number(ageSec / YEAR_SEC);
   if (year >= points.length - 1) return (BigInt(points.at(-1)!) * WAD) / BPS;
@@ -82,9 +82,10 @@ export function hardwareAt(lot: LotFacts, timeAt: bigint): bigint {
   return (lot.costAssets * least(WAD, partWad)) / WAD;
 }
 
-/** What the lessee cannot walk away from, by period from the next one to be invoiced. */
+/** The rent that the lessee cannot avoid, for each period that is not yet invoiced. */
 export function rentsOf(lease: LeaseFacts): bigint[] {
-  // A metered lease brings at most what every GPU earns in 28 days; who leaves it early gives the lot back.
+  // A metered lease earns at most what all its GPUs earn in 28 days. All its periods count, because an early end frees
+  // the lot.
   const isMetered = lease.kind === "metered";
   const whole = isMetered ? (lease.hourAssets ?? 0n) * 672n : lease.rentAssets;
   const firmCount = isMetered || lease.endAt !== 0n ? lease.endCount : lease.minPeriodCount;
@@ -100,7 +101,9 @@ export function rentsOf(lease: LeaseFacts): bigint[] {
   return rents;
 }
 
-/** Today's worth of 1 after each of so many months and of 1 after the last: doubled for each binary digit, rounded down. */
+/**
+ * The present value of 1 paid in each of `count` months, and of 1 paid in the last. Computed by doubling, rounded down.
+ */
 export function presentRay(yearBps: bigint, count: number): [sumRay: bigint, lastRay: bigint] {
   const monthRay = (RAY * RAY) / (RAY + up(yearBps * RAY, 12n * BPS));
   let [sumRay, lastRay] = [0n, RAY];
@@ -111,10 +114,14 @@ export function presentRay(yearBps: bigint, count: number): [sumRay: bigint, las
   return [sumRay, lastRay];
 }
 
-/** Rent and hardware of the ways a lease may go: kept to its end, its lot bought as soon as may be, or prolonged. */
+/**
+ * The rent and hardware value for each way that a lease can go: it runs to its end, the lessee buys the lot as early as
+ * possible, or the lessee renews.
+ */
 export function waysOf(lease: LeaseFacts, endAssets: bigint, lateAssets: bigint): [rent: bigint, hardware: bigint][] {
   const rents = rentsOf(lease);
-  // Runs of months of one rent: each breaks where terms, firm months, the option or the months before the last end.
+  // Splits the months into runs of equal rent: at the end of the agreed term, of the firm months and of the minimum
+  // term, and before the last month.
   const isFirm = lease.kind === "metered" || lease.endAt !== 0n;
   const breaks = [lease.termCount, isFirm ? lease.endCount : lease.minPeriodCount, lease.minPeriodCount];
   const ends = [...new Set([...breaks, lease.endCount - 1, lease.endCount])]
@@ -158,7 +165,7 @@ function accruedOf(lease: LeaseFacts, timeAt: bigint): bigint {
   return up(rent * most(BPS, lease.renewalBps), BPS);
 }
 
-/** What a value depends on beside lot and time: how long it lasts, and what is taken off unpaid rent by its age. */
+/** The valuation's settings: how long a value is valid, and the haircut on unpaid rent for each age. */
 export interface Rules {
   maxAgeSec: bigint;
   ageHaircutsBps: readonly bigint[];
@@ -168,7 +175,7 @@ export function worthOf(lot: LotFacts, nowAt: bigint, rules: Rules): Worth {
   const { haircutBps, lease, costAssets, agesAssets = [] } = lot;
   const now = hardwareAt(lot, nowAt);
   const cut = cutOf(now, haircutBps);
-  // What was signed, accrued or unpaid, adds at most a twelfth of the cost: of whatever age, by whomever it is owed.
+  // Rent that is only promised, accrued or unpaid, adds at most a twelfth of the cost, whatever its age and debtor.
   const signed = costAssets / 12n;
   const unpaid = agesAssets.reduce((sum, age) => sum + age, 0n);
   const accrued = lease === undefined || lease.kind === "foreign" ? 0n : accruedOf(lease, nowAt + rules.maxAgeSec);
@@ -193,7 +200,7 @@ export function worthOf(lot: LotFacts, nowAt: bigint, rules: Rules): Worth {
   const exits = ways.map(([rent, hardware]) => ({ rent, exit: rent + cutOf(hardware, haircutBps) }));
   const exit = exits.reduce((a, b) => (b.exit < a.exit ? b : a));
   const [exitAssets, contractedAssets] = [least(exit.exit, costAssets), least(exit.rent, costAssets)];
-  // Its lessee's debts count whole, but for those over 13 weeks late.
+  // A counted lessee's debts are not limited to that twelfth, except those over 13 weeks late.
   const owed = agesAssets.slice(0, 4).reduce((sum, age, i) => sum + cutOf(age, rules.ageHaircutsBps[i]!), 0n);
   const counts = leased > 0n;
   if (counts) {
@@ -214,11 +221,11 @@ export function worthOf(lot: LotFacts, nowAt: bigint, rules: Rules): Worth {
 export interface FacilityFacts {
   cashAssets: bigint;
   collectableAssets: bigint;
-  /** Of the last appraisal. */
+  /** The lots' values at the last appraisal. */
   lots: readonly Worth[];
-  /** By lessees, at most 13 weeks late. */
+  /** Unpaid rent that is at most 13 weeks late. */
   recentAssets: bigint;
-  /** By lessees, since then. */
+  /** Rent that was paid since the last appraisal. */
   paidAssets: bigint;
 }
 
@@ -243,7 +250,10 @@ export interface ClassDue {
   principalAssets: bigint;
 }
 
-/** What an enforcement list gives: fees up to their caps, the seniors one after the other, the rest of the fees, the residual. */
+/**
+ * What each class gets in enforcement. The order is: fees up to their caps, each senior class, the excess fees, the
+ * residual class.
+ */
 export function classesOf(assets: bigint, fees: readonly FeeDue[], seniors: readonly ClassDue[]): bigint[] {
   let left = assets;
   const pay = (due: bigint) => {

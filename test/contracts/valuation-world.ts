@@ -6,7 +6,7 @@ export { ethers, networkHelpers, usd };
 export const DAY_SEC = 86_400n;
 export const YEAR_SEC = 365n * DAY_SEC;
 export const MODEL = ethers.id("H100 SXM");
-// H100 residual, the lower ends published for years 1 to 5 (marked V2 in the deal notes).
+// An H100's residual value: the low ends of the published ranges for years 1 to 5.
 export const CURVE = [10_000, 6000, 4000, 2500, 1500, 1000];
 export type Haircuts = [number, number, number, number, number];
 export type Spreads = [number, number, number, number, number, number, number, number];
@@ -18,7 +18,7 @@ export const COST = usd(1_000_000);
 export const LIMITS = { maxAgeSec: DAY_SEC, maxMoveBps: 1000n, holdSec: 6n * 3600n };
 export type Ages = [bigint, bigint, bigint, bigint, bigint];
 
-/** A valuation over mocks that say what a test wants: one facility with its lots, leases, telemetry and index. */
+/** Deploys a valuation over mocks of a facility, its lots, the leases, the telemetry and the index. */
 export async function deployValuation() {
   const [admin, stranger, lessee] = await ethers.getSigners();
   const loan = await ethers.deployContract("MockToken", [6]);
@@ -59,7 +59,10 @@ export async function pledge(
   await seams.pledge(lotId, lot, evidence);
 }
 
-/** A, B and the residual: 600, 200 and 100 shares, owed 606 and 203; 500 of cash. */
+/**
+ * A facility with 500 of cash and three classes: A, B and the residual have 600, 200 and 100 shares. A is owed 606 and
+ * B 203.
+ */
 export async function deployFacility() {
   const world = await deployValuation();
   const { seams, loan, admin } = world;
@@ -84,7 +87,9 @@ export async function deployAppraised() {
   return world;
 }
 
-/** What a test may change of a lease: three years from `startAt`, 30,000 a month, nothing else agreed. */
+/**
+ * Changes to the default lease, which runs for three years from `startAt` at 30,000 a month and has no other clauses.
+ */
 export interface LeaseChanges {
   lotId?: number;
   pricing?: number;
@@ -112,7 +117,7 @@ interface LeaseStatus {
   owedAssets: bigint;
 }
 
-/** Terms and status as the leases would tell them. */
+/** A lease's terms and status, as the Leases contract would return them. */
 export async function leaseOf(world: ValuationWorld, changes: LeaseChanges = {}) {
   const { status = {}, exit = {}, ...changed } = changes;
   const facility = await world.seams.getAddress();

@@ -4,7 +4,7 @@ import type { IncomeVault } from "../../types/vault/IncomeVault.ts";
 import type { MockToken } from "../../types/mocks/MockToken.ts";
 import type { MockShare } from "../../types/mocks/MockShare.ts";
 
-// A vault over two facilities of two classes each, with a valuation and an exchange that say what a test wants.
+// A vault over two facilities of two classes each, with a mock valuation and a mock exchange.
 
 // A clock that does not depend on today.
 export const { ethers, networkHelpers } = await network.create({ override: { initialDate: "2030-01-10T08:00:00Z" } });
@@ -50,18 +50,18 @@ export async function deployGate(authority: string, provider: Signer) {
   return { gate, admit };
 }
 
-/** The vault alone: Alice, Bob and Carol may hold its share and have money that it may take. */
+/** Deploys a vault without facilities. Alice, Bob and Carol may hold its shares, have money, and have approved it. */
 export async function deployBare() {
   return deployOn("MockToken", 6);
 }
 
-/** The same over another asset. */
+/** Like `deployBare`, with another token as the asset. */
 export async function deployOn(token: "MockToken" | "MockTether" | "MockPicky", decimals: number) {
   const signers = (await ethers.getSigners()) as [Signer, Signer, Signer, Signer, Signer, Signer];
   const [admin, alice, bob, carol, mallory, provider] = signers;
   const manager = await (await deployManager()).getAddress();
   const { gate, admit } = await deployGate(manager, provider);
-  // A tether has the verbs that tests call, and no habits to set.
+  // MockTether has every function that the tests call, but no switchable faults.
   const asset = (await (token === "MockTether"
     ? ethers.deployContract("MockTether")
     : ethers.deployContract(token, [decimals]))) as unknown as MockToken;
@@ -117,12 +117,14 @@ export async function deployOn(token: "MockToken" | "MockTether" | "MockPicky", 
   };
 }
 
-/** And two facilities; the first three classes are listed with caps of a million, and worth their shares. */
+/**
+ * Deploys the vault and two facilities. The first three classes are listed, with caps of a million, and valued at par.
+ */
 export async function deployWorld() {
   return deployWorldOn("MockToken");
 }
 
-/** The same over another asset. */
+/** Like `deployWorld`, with another token as the asset. */
 export async function deployWorldOn(token: "MockToken" | "MockPicky") {
   const world = await deployOn(token, 6);
   const { vault, asset, valuation, exchange, target, admin } = world;
@@ -148,13 +150,13 @@ export async function deployWorldOn(token: "MockToken" | "MockPicky") {
   }
   await asset.approve(exchange, ethers.MaxUint256);
 
-  /** Sets what one share of a class is worth, in parts of 10 000, from now on and for ever. */
+  /** Sets the exit and entry price of a class's share, in basis points of par. The price never expires. */
   const setPrice = async (place: number, exitBps: bigint, entryBps = exitBps) => {
     const [fund, classIndex] = places[place]!;
     const supply = await classes[place]!.totalSupply();
     await valuation.setAssets(fund, classIndex, (supply * exitBps) / 10_000n, (supply * entryBps) / 10_000n);
   };
-  /** Makes the value of a class one that may not be acted on for an hour. */
+  /** Puts a class's value on hold for an hour. */
   const hold = async (place: number) => {
     const [fund, classIndex] = places[place]!;
     const { exitAssets, entryAssets, computedAt, maxAgeSec } = await valuation.classValue(fund, classIndex);
@@ -184,7 +186,7 @@ export async function deployWorldOn(token: "MockToken" | "MockPicky") {
   return { ...world, funds, classes, setPrice, hold, order, buy, sell };
 }
 
-/** Alice, Bob and Carol with 600, 300 and 100. */
+/** A vault in which Alice, Bob and Carol have deposited 600, 300 and 100. */
 export async function deposited() {
   const world = await deployWorld();
   await world.deposit(world.alice, 600n * USD);
@@ -193,7 +195,7 @@ export async function deposited() {
   return world;
 }
 
-/** All of the cash invested but a tenth; Alice and Bob have asked for all they have. */
+/** A vault with nine tenths of its cash invested. Alice and Bob have asked to redeem all their shares. */
 export async function queued() {
   const world = await deposited();
   await world.buy(0, 900n * USD);

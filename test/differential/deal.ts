@@ -10,7 +10,7 @@ import type {
 } from "../../server/model/types.ts";
 import type { Random } from "./random.ts";
 
-// Random deals, every list of steps in a random order that the page allows.
+// Generates random deals. Each list of steps has a random order that docs/rules/deal.md allows.
 
 const DAY = 86_400n;
 const WAD = 10n ** 18n;
@@ -134,7 +134,10 @@ function ratchet(random: Random): RatchetStep[] {
 
 const step = (kind: StepKind, subjectIndex = 0): Step => ({ kind, subjectIndex });
 
-/** Interest and principal, a principal anywhere below the interest of its class and of those before it. */
+/**
+ * Interest and principal steps in random order. A class's principal comes after its own interest and that of all more
+ * senior classes.
+ */
 function mixed(random: Random, seniorCount: number): Step[] {
   const steps: Step[] = [];
   let [interests, principals] = [0, 0];
@@ -159,7 +162,7 @@ function performingSteps(random: Random, seniorCount: number, feeCount: number, 
   return withFees(random, steps, below, feeCount, seniorCount);
 }
 
-/** The fees at random places, their excess below all principal, the residual last. */
+/** Adds the fee steps at random places, the excess fees after all principal, and the residual step last. */
 function withFees(random: Random, above: Step[], below: Step[], feeCount: number, residualIndex: number): Step[] {
   const places = (list: Step[]) =>
     Array.from({ length: feeCount }, () => random.whole(0, list.length)).sort((a, b) => a - b);

@@ -15,7 +15,7 @@ export function putUp(player: FacilityPlayer, both: Both): void {
   player.attempt(both, "startAuction", [lotId], enforcement.startAuction(both.facility, player.nowAt, lotId));
 }
 
-/** The appraisal learns, or forgets, what a lot is worth. */
+/** Sets or clears a lot's appraised worth. */
 export function appraiseLot(player: FacilityPlayer, { facility }: Both): void {
   const { random, world, worths } = player;
   const lotId = random.pick(LOTS);
@@ -44,7 +44,7 @@ export function release(player: FacilityPlayer, both: Both): void {
   player.count(isDone ? "release" : "release refused");
 }
 
-/** The close, with something still to come or not. */
+/** Tries to close the facility, whether or not money is still to come. */
 export function close(player: FacilityPlayer, both: Both): void {
   const { rent } = player.world;
   const receivable = player.random.chance(0.2) ? 1n : 0n;
@@ -81,7 +81,10 @@ export function isRedeemable({ facility }: Both, nowAt: bigint): boolean {
   );
 }
 
-/** A new facility of the sponsor raises enough and redeems the old; undefined where the lots would not bear it. */
+/**
+ * A new facility of the same sponsor raises the price and redeems the old one. Returns undefined if the lots cannot
+ * carry the draws.
+ */
 export async function refinance(player: FacilityPlayer, old: Both): Promise<Both | undefined> {
   const { random } = player;
   const lots = [...old.facility.lots.entries()].sort();

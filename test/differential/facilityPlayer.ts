@@ -8,7 +8,7 @@ import { Player } from "./player.ts";
 import type { Random } from "./random.ts";
 import type { Stage } from "./stage.ts";
 
-// Who acts in the history of a facility.
+// The actors and the state of a facility's history.
 
 export const HOLDERS = ["holder0", "holder1", "holder2"] as const;
 export const LOTS = ["1", "2", "3"] as const;
@@ -22,16 +22,16 @@ export interface Waiting {
   readonly cameAt: bigint;
 }
 
-/** A facility as the model and the chain have it. */
+/** A facility in the model together with its contracts on the chain. */
 export interface Both {
   readonly facility: model.Facility;
   readonly address: string;
   readonly tokens: readonly string[];
-  /** Payment dates that were run and are not watched. */
+  /** Payment dates that were run but are not yet compared. */
   readonly newDates: PaymentDate[];
-  /** Money that the leases hold for it, and when it came. */
+  /** Money that the leases hold for the facility, with the time when it arrived. */
   waiting: Waiting[];
-  /** How well rents cover what is due: an index of moods. */
+  /** How well rents cover what is due, as an index into `MOODS`. */
   mood: number;
   /** From this date on no rent comes in. */
   readonly doomIndex: number;
@@ -39,7 +39,7 @@ export interface Both {
 
 export class FacilityPlayer extends Player {
   readonly world: World;
-  /** What lots are worth, where the appraisal knows. */
+  /** The lots' worth, for those that are appraised. */
   readonly worths = new Map<string, Worth>();
 
   constructor(stage: Stage, random: Random, world: World) {
@@ -47,14 +47,14 @@ export class FacilityPlayer extends Player {
     this.world = world;
   }
 
-  /** What the price of a lot depends on beside the facility's own books. */
+  /** The facts outside the facility's books that a lot's price depends on. */
   around({ waiting }: Both): Surroundings {
     const held = (isRent: boolean) =>
       waiting.reduce((sum, part) => (part.isRent === isRent ? sum + part.assets : sum), 0n);
     return { rentAssets: held(true), priceAssets: held(false), worths: this.worths };
   }
 
-  /** A verb of a facility, by anyone. */
+  /** Queues a call of the facility from any account. `isDone` says whether the model accepted it. */
   attempt(both: Both, verb: string, args: unknown[], isDone: boolean): void {
     this.act(ANYONE, both, verb, args, !isDone);
     this.count(isDone ? verb : `${verb} refused`);
@@ -64,7 +64,7 @@ export class FacilityPlayer extends Player {
     this.tell(actorIndex, { target: address, interface: this.calls }, verb, args, isRefused);
   }
 
-  /** A verb of a class token. */
+  /** Queues a call of a class token. */
   ask(
     actorIndex: number,
     { tokens }: Both,

@@ -10,12 +10,12 @@ import { watchedCover } from "./watched.ts";
 import type { Events } from "./running.ts";
 import * as showing from "./showing.ts";
 
-// A facility's random life, told to the model and to the contracts alike: what the model refuses the contracts must
-// refuse, and after every step every balance must be the model's.
+// Plays a facility's random life on the model and on the contracts. The contracts must refuse what the model refuses,
+// and after every step every balance must match.
 
 const DAY = 86_400n;
 
-/** What may happen at any time; what is there twice happens more. */
+/** The actions that may happen at any time. One that is listed twice is twice as likely. */
 const THINGS = [
   money.payRent,
   money.payOut,
@@ -45,10 +45,10 @@ const ENFORCEMENT = [
   money.payRent,
   money.claimIncome,
 ];
-/** Once it is closed. */
+/** The actions that may happen after the facility is closed. */
 const AFTER = [money.claimIncome, money.moveShares, money.withdrawFee, money.payOut, ending.close];
 
-/** Plays so many months; answers how often each event happened. */
+/** Plays up to `monthCount` months, and returns how often each event happened. */
 export async function playHistory(player: FacilityPlayer, monthCount: number): Promise<Events> {
   const { random } = player;
   player.nowAt = (await player.stage.latestAt()) + 100n;
@@ -73,14 +73,14 @@ function nextAt({ facility }: Both): bigint {
   return model.paymentAt(facility, facility.nextIndex);
 }
 
-/** Something happens between two dates. */
+/** Plays random actions between two payment dates. */
 async function between(player: FacilityPlayer, both: Both, dueAt: bigint): Promise<void> {
   player.nowAt += player.random.big(1, Number(dueAt - player.nowAt - 1n));
   things(player, both);
   await player.step();
 }
 
-/** A payment date on its second, or late, or some of them missed and then run. */
+/** Runs a payment date on time or late, or skips several and runs them together. */
 async function paymentDates(player: FacilityPlayer, both: Both, dueAt: bigint): Promise<void> {
   const { random } = player;
   const kind = random.next();
@@ -111,7 +111,7 @@ async function watchCover(player: FacilityPlayer, both: Both): Promise<void> {
   player.nowAt += 1n;
 }
 
-/** A few random doings and attempts. */
+/** Plays a few random actions, some of which must be refused. */
 function things(player: FacilityPlayer, both: Both): void {
   const { random } = player;
   for (let count = random.whole(1, 4); count > 0; count--) {

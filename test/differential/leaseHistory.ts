@@ -18,7 +18,7 @@ interface OneLease {
   readonly lease: model.Lease;
   readonly leaseId: number;
   readonly lotIndex: number;
-  /** Whether the lessee pays, by and large. */
+  /** Whether the lessee usually pays. */
   readonly isGood: boolean;
   /** How many periods' receivables are watched. */
   watchedCount: number;
@@ -107,13 +107,13 @@ export class LeaseHistory {
     }
   }
 
-  /** To the next end of a period, or somewhere near. */
+  /** Advances the clock to the end of the current period, or near it. */
   private advance({ lease }: OneLease): void {
     const { player, random } = this;
     const isLive = lease.settledCount < lease.periodCount;
     const endAt = isLive ? model.periodEndAt(lease, lease.settledCount) : player.nowAt + random.big(1, 40) * DAY;
     const kind = random.next();
-    // The hour before a period begins is where an early end falls on its start.
+    // An early end that is set in the hour before a period begins falls exactly on that period's start.
     if (kind < 0.1) player.nowAt = max(endAt - random.big(1, 3_600), player.nowAt);
     else if (kind < 0.5) player.nowAt = max(endAt, player.nowAt);
     else if (kind < 0.75) player.nowAt = max(endAt, player.nowAt) + random.big(0, 15 * 86_400);
@@ -300,7 +300,7 @@ export class LeaseHistory {
     prices.set(payee, (prices.get(payee) ?? 0n) + assets);
   }
 
-  /** The lot is passed to its lessee, and the payee says so; or nobody passes it. */
+  /** The lot is passed to its lessee and the payee confirms the hand-over, or nobody passes it. */
   private handOver(one: OneLease): void {
     const { player, random, world } = this;
     const { lease, leaseId, lotIndex } = one;

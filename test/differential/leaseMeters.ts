@@ -1,7 +1,7 @@
 import type { LeaseMeter, LeaseTerms } from "../../server/model/types.ts";
 import type { Random } from "./random.ts";
 
-// A lot's counters, made up as they are asked for: near the edges of what the terms look at.
+// Generates a lot's counters on demand, close to the thresholds in the lease's terms.
 
 export class LotMeters {
   private readonly random: Random;
@@ -12,7 +12,7 @@ export class LotMeters {
     this.random = random;
   }
 
-  /** The counters at a time that is not before the last one asked for, or was asked for. */
+  /** The counters at a time. It must be a time that was asked for before, or no earlier than the last one. */
   at(timeAt: bigint, terms: LeaseTerms): LeaseMeter {
     const known = this.known.get(timeAt);
     if (known !== undefined) return known;
@@ -58,7 +58,7 @@ function first(random: Random): LeaseMeter {
   };
 }
 
-/** At the target, around it, or as usual. */
+/** Picks an energy at the target, near it, or at the usual level. */
 function energyNear(random: Random, target: bigint, usual: bigint): bigint {
   const kind = random.next();
   if (kind < 0.3) return usual;

@@ -2,7 +2,7 @@ import type { LeaseTerms, SlaStep } from "../../server/model/types.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../server/protocol/lease.ts";
 import type { Random } from "./random.ts";
 
-// Random terms of a lease that the contracts take, and the same as the contracts take them.
+// Generates valid lease terms at random, and converts them to the contracts' form.
 
 const DAY = 86_400;
 
@@ -52,7 +52,7 @@ export function randomTerms(random: Random, startAt: bigint, dollarAssets: bigin
   };
 }
 
-/** Availability strictly falling, credit strictly rising. */
+/** A random SLA table, with strictly falling availability and strictly rising credit. */
 function randomSla(random: Random): SlaStep[] {
   const steps: SlaStep[] = [];
   let [availabilityBps, creditBps] = [10_001n, 0n];

@@ -5,10 +5,10 @@ import { valueOf, type Value } from "./stage.ts";
 
 // Every balance of the leases that is compared, and where the contracts show it.
 
-/** What the histories of the leases look like from outside. */
+/** The money that has moved in a history of the leases. */
 export interface Ledger {
   readonly leases: model.Lease[];
-  /** Taken out so far, by payee. */
+  /** What each payee has collected so far. */
   readonly collected: Map<string, bigint>;
   /** Prices of lots, by payee. */
   readonly prices: Map<string, bigint>;

@@ -16,7 +16,7 @@ export async function createLeaseWorld(decimals: number) {
   const connection = await network.create({ override: { initialDate: "2027-11-03T08:00:00Z" } });
   const { ethers } = connection;
   const [deployer] = await ethers.getSigners();
-  // A library's own ABI has types of structs that ethers does not know.
+  // A library's ABI has struct types that ethers cannot parse.
   const place = async (name: string) => {
     const { bytecode } = await artifacts.readArtifact(name);
     return (await new ContractFactory([], bytecode, deployer).deploy()).getAddress();

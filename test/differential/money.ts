@@ -6,7 +6,7 @@ import { ANYONE, FIRST_HOLDER, HOLDERS, type Both, type FacilityPlayer } from ".
 
 // Money that comes in and goes out of a facility.
 
-/** How rents stand against what a month asks. */
+/** The ranges of rent, relative to what a month's payments need. */
 const MOODS = [
   [2, 4],
   [1.3, 2],
@@ -18,7 +18,7 @@ const MOODS = [
 /** The dates whose cover is compared. */
 const WATCHED_DATES = new Set([0, 1, 2, 5, 8, 13, 21, 34]);
 
-/** Rent by the mood, sometimes left in the leases for later. */
+/** Pays a rent that follows the current mood, and sometimes leaves it uncollected in the leases. */
 export function payRent(player: FacilityPlayer, both: Both): void {
   const { random, world } = player;
   if (random.chance(0.12)) both.mood = random.whole(0, MOODS.length - 1);
@@ -38,7 +38,7 @@ export function collect(player: FacilityPlayer, both: Both): void {
   takeWaiting(both);
 }
 
-/** What the leases held is the facility's; it belongs to the day on which it came. */
+/** Moves the money that waits in the leases into the model's facility, dated when it arrived. */
 export function takeWaiting({ facility, waiting }: Both): void {
   for (const { assets, isRent, cameAt } of waiting.splice(0))
     (isRent ? model.collect : model.bookSale)(facility, assets, cameAt);
@@ -55,7 +55,7 @@ function monthlyService({ classes }: model.Facility): bigint {
   }, 0n);
 }
 
-/** Money that nobody announced. */
+/** Sends the facility money by a plain transfer. */
 export function surplus(player: FacilityPlayer, both: Both): void {
   const assets = player.random.amount(1, 9);
   player.tell(ANYONE, player.world.asset, "transfer", [both.address, assets]);
@@ -74,7 +74,7 @@ export function salePrice(player: FacilityPlayer, both: Both): void {
   player.count("price of a lot");
 }
 
-/** The next payment date; the contract must refuse it before its time. */
+/** Runs the next payment date. The contract must refuse it before it is due. */
 export function payOut(player: FacilityPlayer, both: Both): boolean {
   const { facility } = both;
   const isDue = model.isPaymentDue(facility, player.nowAt);

@@ -2,7 +2,7 @@ import type { Interface } from "ethers";
 import type { Random } from "./random.ts";
 import type { Act, Stage } from "./stage.ts";
 
-// The words in which a history is told: who acts, when a step ends, what was seen.
+// The base of every history: who acts, when a step ends, and which events were seen.
 
 export interface Contract {
   readonly target: unknown;
@@ -22,14 +22,14 @@ export class Player {
     this.random = random;
   }
 
-  /** A verb that the contract must let through, or refuse where the model does. */
+  /** Queues a call that the contract must accept, or must refuse if the model did. */
   tell(actorIndex: number, contract: Contract, verb: string, args: unknown[], isRefused = false): void {
     const data = contract.interface.encodeFunctionData(verb, args);
     const text = `${actorIndex}: ${verb}(${args.map(String).join(", ")})${isRefused ? " refused" : ""}`;
     this.acts.push({ actorIndex, target: String(contract.target), data, isRefused, text });
   }
 
-  /** Plays what was told since the step before, and compares; all that is watched every sixth time. */
+  /** Plays the queued calls and compares the balances. Every sixth step compares all watched values. */
   async step(): Promise<void> {
     await this.stage.play(this.nowAt, this.acts, this.stepCount++ % 6 === 0);
     this.acts = [];

@@ -30,7 +30,7 @@ export async function create(player: FacilityPlayer, terms: FacilityTerms, raise
   return both;
 }
 
-/** Subscriptions of all classes: all of the targets, or less. */
+/** Subscribes to every class, in full or in part. */
 export function subscribe(player: FacilityPlayer, both: Both, isWhole: boolean): void {
   const { random, world } = player;
   for (const index of HOLDERS.keys())
@@ -47,7 +47,7 @@ export function subscribe(player: FacilityPlayer, both: Both, isWhole: boolean):
   }
 }
 
-/** Raised, drawn on lots and performing. */
+/** Creates a facility and takes it through subscription and draws until it performs. */
 export async function raise(player: FacilityPlayer, terms: FacilityTerms): Promise<Both> {
   const { random } = player;
   const fundedAt = terms.firstPaymentAt - random.big(1, 100) * DAY - random.big(0, 3_600);

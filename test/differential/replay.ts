@@ -55,7 +55,7 @@ describe("Differential: replay", () => {
         seen.closes += played.dates.filter(({ kind }) => kind === "close").length;
         seen.traps += played.dates.filter(({ state }) => state.onChain === "CashTrap").length;
         seen.losses += played.facility.classes.filter(({ lossAssets }) => lossAssets > 0n).length;
-        // What the chain says otherwise is told, and where.
+        // A changed event must be reported as a difference, with its place.
         const paid = own.findIndex(({ name, args }) => name === "StepPaid" && args["paidAssets"] !== "0");
         if (paid < 0) continue;
         const changed = own.with(paid, { ...own[paid]!, args: { ...own[paid]!.args, paidAssets: "1" } });

@@ -6,7 +6,7 @@ import { max } from "./player.ts";
 import { COUNTRY_CODE } from "./settings.ts";
 import { placeOf } from "./watched.ts";
 
-// What anyone may show of a facility, with facts at the edge of what suffices.
+// The breaches and cures that anyone may declare, with facts at the edge of each threshold.
 
 const DAY = 86_400n;
 const ABROAD = "0x4652";
@@ -56,7 +56,7 @@ export function showCountry(player: FacilityPlayer, both: Both): void {
   else player.attempt(both, "cureCountry", [lotId], triggers.cureCountry(facility, nowAt, lotId, isAllowed));
 }
 
-/** The PUE at the edge of a row, for the hours that the page says. */
+/** Declares a PUE at the edge of a ratchet's row, for the hours that the rules name. */
 export function showPue(player: FacilityPlayer, both: Both): void {
   const { random, nowAt } = player;
   const { facility } = both;
@@ -91,7 +91,7 @@ export function declare(player: FacilityPlayer, both: Both): void {
   }
 }
 
-/** The class that a default is most likely of. */
+/** The class that is most likely to be in default. */
 function mostSenior({ facility }: Both): number {
   const isOwed = facility.classes.findIndex((one) => one.outstandingAssets > 0n || one.interestDueAssets > 0n);
   return Math.max(isOwed, 0);

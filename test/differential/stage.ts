@@ -9,13 +9,13 @@ export interface Act {
   readonly actorIndex: number;
   readonly target: string;
   readonly data: string;
-  /** By the model: then the contract must refuse too. */
+  /** True if the model refused the call. The contract must then refuse it too. */
   readonly isRefused: boolean;
   /** What is done, in words. */
   readonly text: string;
 }
 
-/** A word of a view's answer, and what the model says it is. */
+/** One word of a view's result, and the value that the model expects. */
 export interface Value {
   readonly name: string;
   readonly target: string;
@@ -79,7 +79,7 @@ export class Stage {
     return BigInt(await this.connection.networkHelpers.time.latest());
   }
 
-  /** Every history starts from what stands now. */
+  /** Takes the snapshot that every history starts from. */
   async keep(): Promise<void> {
     this.snapshotId = await this.request("evm_snapshot", []);
   }
@@ -97,7 +97,7 @@ export class Stage {
     const seldom = grouped(values.filter(({ isSeldom }) => isSeldom));
     this.values.push(...often.flat());
     this.moreValues.push(...seldom.flat());
-    // In the second after the last one, however long the machine takes: a history's own times go on from there.
+    // Use the next second, however slow the machine is, because the history's own times continue from it.
     await this.setTime((await this.latestAt()) + 1n);
     await this.send(this.driverCalls.encodeFunctionData("watch", [often.map(readOf), seldom.map(readOf)]));
   }

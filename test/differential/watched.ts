@@ -26,7 +26,7 @@ export interface Watched {
 
 export type Trigger = (typeof TRIGGERS)[number];
 
-/** A trigger by its place. */
+/** A trigger's index in the contract's enum. */
 export function placeOf(trigger: Trigger): number {
   return TRIGGERS.indexOf(trigger);
 }
@@ -71,7 +71,7 @@ export function watchedLots(
   ).map(seldom);
 }
 
-/** Net and service of a date that was run. */
+/** The net income and the debt service of a date that was run. */
 export function watchedCover({ address, calls }: Pick<Watched, "address" | "calls">, date: PaymentDate): Value[] {
   const word = (name: string, at: number, modelled: bigint) =>
     seldom(valueOf(`${name} of date ${date.index}`, address, calls, "coverAt", [date.index], () => modelled, at));

@@ -1,4 +1,4 @@
-// Faults a review found in the agent. Each test was red before the agent was mended.
+// Faults that the agent once had.
 import { expect } from "chai";
 
 import { checkReading } from "../../server/protocol/telemetry/rules.ts";

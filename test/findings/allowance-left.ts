@@ -4,8 +4,8 @@ import { concat, toBeHex } from "ethers";
 import { enforcementWorld, LOT_1, LOT_2 } from "../contracts/enforcement-world.ts";
 import { at, USD } from "../contracts/facility-world.ts";
 
-// A facility of another version can have any code. One that passed its liens and left the price where it was kept an
-// allowance on its successor, and could later take the reserve and the holders' unclaimed money with it.
+// A facility of another version can have any code. One that passed its liens on without taking the price kept an
+// allowance from its successor, and could later use it to take the reserve and the holders' unclaimed money.
 
 const PRICE = 1_000_000n * USD;
 /** Code that answers every call with the price, and does nothing else. */

@@ -6,9 +6,9 @@ import { identifiedLeaf, identityRootOf, type IdentifiedDevice } from "../../ser
 import { COST, LOT_BOND, deployBonds, networkHelpers } from "../contracts/bonds-world.ts";
 import { MODEL } from "../contracts/reports.ts";
 
-// What must hold (docs/rules/threats.md): a bad auditor voids the evidence of a good lot, and a later attestation puts that
-// right. It does not take the operator's bond, or the insurer's cover: no attestation brings those back. Today one auditor's
-// key does, in one block: it voids what was attested of a lot, and attests a copy of the lot's published serials.
+// A bad auditor may void a good lot's evidence, because a later attestation repairs that. It must not be able to take
+// the operator's bond or the insurer's cover (docs/rules/threats.md). One auditor's key could once do so in one block,
+// by voiding a lot's attestation and attesting a copy of its published serial numbers.
 
 const FAR_AT = 2n ** 40n;
 const DEVICES: IdentifiedDevice[] = ["S-000001", "S-000002"].map((serial) => ({
@@ -29,7 +29,7 @@ describe("Findings: an auditor and its accomplice beside an honest lot", () => {
     await bonds.connect(operator).post(bondId, LOT_BOND);
     await bonds.connect(insurer).giveCover(lotId, COST / 2n, FAR_AT);
 
-    // From here on the group alone: the stranger copies the serials, a bad auditor does the rest.
+    // The attack begins: the stranger copies the serial numbers, and a bad auditor does the rest.
     await registry.connect(stranger).registerSite("0x4e4f", id("NO1"));
     await registry.connect(stranger).registerLot(await registry.siteCount(), id(MODEL), DEVICES.length, COST, 1, root);
     const copyId = await registry.lotCount();

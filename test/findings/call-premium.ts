@@ -2,13 +2,13 @@ import { expect } from "chai";
 import { A, enforcementWorld, LOT_1, LOT_2 } from "../contracts/enforcement-world.ts";
 import { at, FOREVER } from "../contracts/facility-world.ts";
 
-// What must hold: nobody enters the vault for the premium of a call alone. It accrues to the class over the year before the
-// facility may be called, and who comes pays for what accrued.
+// Nobody may profit by entering the vault just before a call premium is paid. The premium accrues to the class over the
+// year before the facility is callable, so a newcomer pays for what has accrued.
 
 const CALLABLE_AT = at("2027-02-10");
 const YEAR = 365 * 86_400;
 
-/** The vault has half of the senior class, from Carol's money; a new facility has raised what calls the old one. */
+/** The vault holds half of the senior class, bought with Carol's deposit. A new facility has raised the call price. */
 async function callable() {
   const w = await enforcementWorld();
   const { ethers, networkHelpers, asset, gate, facility, tokens, appraisal, unit, alice, bob, carol } = w;
@@ -87,7 +87,7 @@ describe("Findings: the premium of a call", () => {
     await networkHelpers.time.increase(3600);
     await vault.fulfil();
     expect(await vault.maxWithdraw(bob), `paid ${paid}`).to.be.at.most(paid + 10n * unit);
-    // It is for who held on.
+    // The premium goes to the depositor who stayed.
     const premium = (await vault.convertToAssets(await vault.balanceOf(carol))) - held;
     expect(premium).to.be.above(1000n * unit);
   });

@@ -2,14 +2,15 @@ import { expect } from "chai";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { DAY } from "../contracts/capital-stage.ts";
 
-// A new facility of the same sponsor pays the residual class what the hardware is appraised at, less the haircut of its evidence.
-// The sponsor, who is the operator, has that haircut grow by telling that its lots moved to where they stand.
+// A redemption pays the residual class the hardware's appraised value less its evidence haircut. The sponsor, who is
+// also the operator, could once raise that haircut by declaring that its lots had moved to the site where they already
+// were.
 
 describe("Finding: a sponsor lowered the price at which it redeemed its own facility", () => {
   it("appraises hardware for a redemption no lower because its operator gave evidence up", async () => {
     const w = await capitalFixture();
     const { deal1, networkHelpers, registry, sponsor, valuation } = w;
-    // As they are deployed.
+    // The haircuts of a real deployment.
     await valuation.setHaircuts([10_000, 5_000, 2_000, 1_000, 500], [500, 2_000, 5_000, 8_000, 10_000]);
     await w.reprice(200);
     const hardware = async () => (await valuation.getFunction("valueOf")(deal1.facility))[1];

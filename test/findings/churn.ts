@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { A, R, UNIT } from "../contracts/capital-stage.ts";
 
-// The allocator sold to its accomplice at exit less the discount and bought back at entry, again and again: each trade
-// within its bounds, all of them together the vault's money.
+// The allocator could sell to an accomplice at the exit price less the discount and buy back at the entry price, again
+// and again. Each trade was within its limits, but together they drained the vault.
 
 describe("Findings: the allocator trades with itself", () => {
   for (const [what, classIndex] of [

@@ -2,8 +2,8 @@ import { expect } from "chai";
 
 import { createWorld, USD } from "../contracts/facility-world.ts";
 
-// Found in review: anyone could push a market's income into it as a plain transfer, where no book saw it, and the
-// borrowers whose shares had earned it were left without.
+// Anyone could once push a market's income to it as a plain transfer. The market did not book it, so the borrowers
+// whose shares had earned it never got it.
 
 describe("claimFor a contract", () => {
   it("is refused, and the borrower takes what its posted shares earned", async () => {

@@ -9,8 +9,8 @@ import {
   DAY_SEC,
 } from "../contracts/valuation-world.ts";
 
-// A lessee who signs service levels that nobody reaches, or an efficiency clause that is never met, is credited all of its
-// rent and can never be shown to owe any: such a rent raised a lot's value for as long as the lease ran.
+// A lease with unreachable service levels or efficiency targets is credited all its rent, so its lessee never owes any.
+// Such rent once raised the lot's value for the whole term.
 
 describe("Findings: rent that its own credits take back", () => {
   const efficiency = { metric: 1, targetUnits: 1, sharedBps: 10_000, maxBps: 4_000, kWhRateAssets: 1n };

@@ -25,8 +25,7 @@ import { REPORT_STRUCT } from "../../server/oracle/filing.ts";
 import { registryClock, type ContractEvent } from "../../server/protocol/audit/registryHistory.ts";
 import { epochEndAt, epochStartAt } from "../../server/protocol/units.ts";
 
-// Found by a hostile review of 22 November: what one operator registers must cost no other operator anything, and halt
-// nobody's telemetry.
+// What one operator registers must not cost another operator anything, or halt anybody's telemetry.
 
 const E = 490_000n;
 const END = epochEndAt(E);
@@ -57,7 +56,7 @@ describe("findings: directory and judging", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** By node id the place of its key: node 4 has the key of node 1 once more. */
+  /** The key of each node. Node 4 has the same key as node 1. */
   const keyOfNode = (nodeId: bigint) => points[(Number(nodeId) - 1) % 3]!;
   const keyHashOf = (nodeId: bigint): Hex => nodeKeyHash(keyOfNode(nodeId).x, keyOfNode(nodeId).y);
   const at = (name: string, args: Record<string, unknown>, time = 0n): Told => ({ time, name, args });

@@ -3,9 +3,9 @@ import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { DAY, R, UNIT } from "../contracts/capital-stage.ts";
 import { RECEIVABLES_BPS } from "../contracts/capital-values.ts";
 
-// Rent of lessees whose promise counts for nothing reaches the residual class when it is paid, and no value told of it
-// before. Who came to the vault the second before, and left two hours later, took a part of it for nothing, wherever a
-// month's rent is more than the evidence haircut on the hardware.
+// Rent from uncounted lessees reaches the residual class when it is paid, and was once in no valuation before that.
+// Somebody who entered the vault a second earlier and left two hours later took a part of it, whenever a month's rent
+// exceeded the evidence haircut on the hardware.
 
 describe("Findings: rent that no entry value counted", () => {
   for (const when of ["is invoiced", "is paid"] as const) {
@@ -50,7 +50,7 @@ describe("Findings: rent that no entry value counted", () => {
       await w.refresh(2);
       await vault.fulfil();
       const got = await vault.maxWithdraw(erin);
-      // Two hours of the seniors' interest are hers.
+      // She may keep two hours of the seniors' interest.
       expect(got, `paid ${paid}`).to.be.at.most(paid + 20n * UNIT);
     });
   }

@@ -24,7 +24,7 @@ import {
   type RunningWorld,
 } from "../server/running.ts";
 
-// Found in review: whoever holds a node's key could end the program by sending another reading ahead of its agent's.
+// The holder of a node's key could once end the program by sending a different reading ahead of the agent's.
 
 describe("two agents with one key", () => {
   let world: RunningWorld;

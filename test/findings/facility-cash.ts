@@ -51,7 +51,8 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     const { outstandingAssets, scheduledAssets } = await w.facility.classAt(SENIOR_CLASS);
     expect(scheduledAssets).to.equal(before - (levelPaymentAssets - 7_000n * w.unit));
     expect(outstandingAssets).to.equal(scheduledAssets - 400_000n * w.unit);
-    // Of the rent: fee, level payment and reserve; the rest is the residual's, and nothing of the price.
+    // The rent pays the fee, the level payment and the reserve. The residual class gets the rest of it, but none of the
+    // price.
     expect(await w.facility.unclaimedAssets(await w.residual.getAddress())).to.equal(
       100_000n * w.unit - 500n * w.unit - 10_000n * w.unit - levelPaymentAssets,
     );

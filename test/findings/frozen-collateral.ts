@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { createToken, US, USD } from "../contracts/facility-world.ts";
 
-// Found in review: a frozen account's posted shares, and what they had earned, left through the market to a receiver of
-// its choice, because the class saw a transfer from the market. Nor may a lock-up be left that way.
+// A frozen account could once move its posted shares and their income through a market to any receiver, because the
+// class saw only a transfer from the market. A lock-up must not be avoidable in that way either.
 
 const DAY = 86_400;
 

@@ -8,8 +8,8 @@ import { openWire } from "../../scripts/chaos/wire.ts";
 import { startPostgres } from "../../server/store/postgres.ts";
 import { openStore } from "../../server/store/store.ts";
 
-// A connection that a router forgot is neither answered nor closed: three of four oracles stood still behind such ones
-// until the chaos run gave up.
+// A connection that a router has forgotten is neither answered nor closed. In a chaos run, three of four oracles hung
+// on such connections.
 
 describe("finding: half-open connections", () => {
   it("a query to a silent database fails in time, and the next one takes another connection", async () => {

@@ -1,4 +1,5 @@
-// A review found who could stop the chain, keep it from being stopped, or take back what money had moved on.
+// Faults that let the wrong party halt the telemetry, prevent a halt, or roll back reports on which money had been
+// paid.
 import { expect } from "chai";
 import { findFaults, twoReports } from "../../server/protocol/audit/faults.ts";
 import { filingCall } from "../../server/protocol/telemetry/report.ts";

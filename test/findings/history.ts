@@ -26,7 +26,7 @@ import { buildReport, reportCall, reportHashOf } from "../../server/protocol/tel
 import { epochEndAt, epochStartAt } from "../../server/protocol/units.ts";
 import { openStoreIn } from "../worlds/database.ts";
 
-// Found by a hostile review of 22 November: what the authority rolled back must not shut a node out.
+// A rollback by the authority must not shut a node out.
 
 const FIRST = 490_000n;
 const domain = readingDomain(31_337n, `0x${"42".repeat(20)}`);
@@ -85,7 +85,7 @@ describe("findings: history after a rollback", function () {
     };
     return { reading, readingHash: readingHash(domain, reading), signature: `0x${"11".repeat(64)}` };
   };
-  /** A report on-chain of some readings, after another. */
+  /** Files a report of the readings on the chain, after the report `before`. */
   const file = async (epoch: bigint, readings: readonly VerifiedReading[], before?: Filed): Promise<Filed> => {
     const own = aggregate(epoch, before?.state ?? initialState(epoch), lots, readings);
     await files.put("readings", own.dataHash, readingSetLines(epoch, own.state, readings));
@@ -106,7 +106,7 @@ describe("findings: history after a rollback", function () {
     const where = { submittedAt: args.submittedAt, signerBitmap: 7n, transactionHash: ZERO_BYTES32 };
     return { filed: { report, reportHash, ...where }, state: own.state };
   };
-  /** An oracle that starts: what it goes on from. */
+  /** Returns the state from which a restarted oracle continues. */
   const startAgain = () => {
     const registry: Registry = { at: () => Promise.reject(new Error("not asked")) };
     const own = { oracleId: 0, store, readingDomain: domain };

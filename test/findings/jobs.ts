@@ -1,4 +1,4 @@
-// Faults a review found in the jobs of the server. Each test was red before they were mended.
+// Faults that the server's jobs once had.
 import { expect } from "chai";
 import { Transaction, id } from "ethers";
 

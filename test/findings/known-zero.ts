@@ -2,10 +2,13 @@ import { expect } from "chai";
 import type { Params } from "../contracts/markets-world.ts";
 import { deployWorld, ethers, idOf, networkHelpers, PAR, usd } from "../contracts/markets-world.ts";
 
-// What must hold: that a collateral is worth nothing is a price to liquidate by, where the price source says so and not
-// merely has none. Income pays before the lenders lose, and what they lose they lose together, at once.
+// A price of zero must allow liquidation, if the source reports zero and does not merely lack a price. The borrower's
+// income is used first, and the lenders then share the loss at once.
 
-/** Two lenders of 1,000 each; 800 borrowed on 1,000 shares, priced by a source that knows a zero from no answer. */
+/**
+ * Two lenders have supplied 1,000 each, and 800 is borrowed on 1,000 shares. The price source tells zero from no
+ * answer.
+ */
 async function indebted() {
   const world = await deployWorld();
   const { markets, lender, stranger, borrower } = world;
@@ -16,7 +19,7 @@ async function indebted() {
   for (const account of [lender, stranger]) await markets.connect(account).supply(params, usd(1000), 0, account, "0x");
   await markets.connect(borrower).supplyCollateral(params, usd(1000), borrower, "0x");
   await markets.connect(borrower).borrow(params, usd(800), 0, borrower, borrower);
-  /** So much income for the borrower's collateral: a thousandth of the shares there are. */
+  /** Pays the class enough income for the borrower's collateral, a thousandth of the supply, to earn `assets`. */
   const earn = async (assets: bigint) => {
     const all = (assets * (await world.share.totalSupply())) / usd(1000);
     await world.loan.mint(world.admin, all);

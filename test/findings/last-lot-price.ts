@@ -2,8 +2,9 @@ import { expect } from "chai";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { A, B, LOT_1, LOT_2, enforcementWorld, openLease, settle } from "../contracts/enforcement-world.ts";
 
-// The lots that are still pledged carry all that the seniors are owed: the last one is not sold to its lessee for less.
-// (What was drawn on a lot that has left counts in "all drawn", so each further lot goes below its part of the debt.)
+// The lots that remain pledged must carry all that the seniors are owed, so the last one cannot be sold to its lessee
+// for less. The draws on lots that had left once stayed in the total, so each further lot went for less than its share
+// of the debt.
 
 describe("Finding: lots that lessees bought one after another left the seniors unpaid and without collateral", () => {
   it("gives the last lot up for no less than all that the seniors are owed", async () => {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { createWorld, DAY } from "../contracts/facility-world.ts";
 
-// Two payment dates are late. The first takes of the money of a date to come exactly as much as came in for the second: the two
-// sums cancelled out, and the books forgot to whom either belonged.
+// Two payment dates are late. The first takes exactly as much of a future date's money as came in for the second. The
+// two sums once cancelled out, and the books lost track of which date either belonged to.
 
 describe("Finding: cash of a late date that no date paid out", () => {
   it("pays a date what belongs to it, whatever an earlier one took of a later one's", async () => {
@@ -19,7 +19,7 @@ describe("Finding: cash of a late date that no date paid out", () => {
 
     await facility.distribute();
     await facility.distribute();
-    // What came for the second date paid it: of the third's rent the first alone took anything.
+    // The second date was paid from its own rent. Only the first took anything of the third's.
     expect(await facility.collectionsAssets()).to.equal(200_000n * unit - neededAssets);
     await w.toDate(2);
     await facility.distribute();

@@ -4,7 +4,7 @@ import { allocations } from "../../server/cli/compute/views.ts";
 import { openBook } from "../../server/protocol/compute/book.ts";
 import { SSH_KEY } from "../server/cli/compute/keys.ts";
 
-// A device that is named late for an allocation is somebody else's until the hour from which it is named.
+// A device that is assigned late to an allocation belongs to it only from the hour of the assignment.
 
 describe("finding: the key of an allocation that got its devices late", () => {
   it("is let in from the hour of its devices, not from its own first hour", () => {

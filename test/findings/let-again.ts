@@ -3,8 +3,9 @@ import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { enforcementWorld, LOT_1, openLease, PERFORMING, settle } from "../contracts/enforcement-world.ts";
 import { at, DAY } from "../contracts/facility-world.ts";
 
-// A lot whose lease is over is let again at once. The last month's rent is not due yet; but of the new lease no month had ended, so
-// the payment date did not wait, counted no rent, and the facility amortised for good.
+// A lot was let again as soon as its lease ended, before the last month's rent was due. No month of the new lease had
+// ended, so the payment date did not wait for that rent. It counted none, and the facility went into amortisation for
+// good.
 
 describe("Finding: a lot that was let again had no rent on its way", () => {
   it("waits for the last month's rent of the lease before", async () => {

@@ -3,8 +3,8 @@ import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { enforcementWorld, LOT_1, openLease, RENT, settle } from "../contracts/enforcement-world.ts";
 import { DAY } from "../contracts/facility-world.ts";
 
-// docs/rules/deal.md §6: a lot whose lessee defaulted is for sale whenever it is not let. Letting it again in between, to a friend if need be,
-// ends that no more than it lowers the price.
+// A lot whose lessee defaulted is for sale whenever it is not let (docs/rules/deal.md §6). Letting it in between, even
+// to a friend, must neither end that nor lower its price.
 
 describe("Finding: a lot that was let again after a default", () => {
   it("is for sale between two leases, for no less than it is worth", async () => {

@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { LOT_1, LOT_2, RENT, enforcementWorld, openLease, settle, signTerms } from "../contracts/enforcement-world.ts";
 
-// Found in review: the sponsor could let a pledged lot on any terms without the lien holder's say, in enforcement to
-// burden its buyer, or in a token that the facility never collects; and a facility could close before the last month
-// of a lease whose lessee bought the lot was invoiced.
+// The sponsor could once let a pledged lot without the lien holder's consent: on any terms, during enforcement to
+// burden the buyer, or in a token that the facility never collects. A facility could also close before the last month
+// of a lease was invoiced, if the lessee had bought the lot.
 
 describe("Letting a pledged lot", () => {
   it("is refused in a token that is not the facility's", async () => {

@@ -5,9 +5,8 @@ import { LOT_1, LOT_2, RENT, enforcementWorld, openLease, settle, signTerms } fr
 import { at } from "../contracts/facility-world.ts";
 import { MODEL } from "../contracts/reports.ts";
 
-// Found in review: a stranger could make any facility the creditor, or the operator, of a lot it never asked for and,
-// with a lease and its fees, inflate the facility's receivables; a lot that was let could not be pledged; and a lot that
-// nobody had handed over could be told to be.
+// A stranger could once make any facility the creditor or operator of a lot, and inflate its receivables with a lease
+// and its fees. Also, a let lot could not be pledged, and a hand-over could be declared that had not happened.
 
 const LOT_3 = 3n;
 const FEE = 1_000_000_000_000n;

@@ -3,8 +3,8 @@ import { createToken } from "../contracts/facility-world.ts";
 import { WAD } from "../contracts/markets-world.ts";
 import { setUpOnce } from "../contracts/set-up-once.ts";
 
-// What must hold: a lost wallet's shares of the vault, its requests and what it posted of them are its owner's, at the
-// wallet that took its place. The thief has none of them after a freeze, and none after the recovery.
+// A lost wallet's vault shares, redemption requests and posted shares must follow their owner to the new wallet. The
+// thief gets none of them, either after a freeze or after the recovery.
 
 const HOUR = 3600;
 

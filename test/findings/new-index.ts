@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { UNIT } from "../contracts/capital-stage.ts";
 
-// A newly fixed day of the index was on-chain, and the value of the day before could still be borrowed against, entered
-// and left at.
+// After a new day of the index was fixed, the previous day's valuation could still be used to borrow, deposit and
+// redeem.
 
 describe("Findings: a value from before the newest day of the index", () => {
   it("is void until the lots are appraised again", async () => {

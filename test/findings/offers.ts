@@ -12,8 +12,9 @@ import type { Hex } from "../../server/protocol/bytes.ts";
 import type { Contracts } from "../../server/protocol/contracts.ts";
 import { openStoreIn } from "../worlds/database.ts";
 
-// Orders that had expired stayed for ever, and any number at once passed a maker's limit; a signed draft was not counted,
-// and five hundred that nobody signed locked an operator out; one order that the exchange could not judge took the list.
+// Faults in the limits on orders and drafts. Expired orders were never removed, and concurrent orders passed a maker's
+// limit. Signed drafts were not counted, while 500 unsigned ones locked an operator out. One order that the exchange
+// could not judge broke the whole list.
 
 const MAKER = `0x${"11".repeat(20)}`;
 const DAY = 86_400n;

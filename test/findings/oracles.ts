@@ -1,4 +1,4 @@
-// Faults a review found in what oracles sign and take from each other. Each test was red before they were mended.
+// Faults in what the oracles once signed and accepted from each other.
 import { join } from "node:path";
 
 import { expect } from "chai";

@@ -3,8 +3,8 @@ import { ORDER_STATUSES } from "../../server/protocol/api/exchange.ts";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { A, DAY, UNIT } from "../contracts/capital-stage.ts";
 
-// An order said nothing of principal: whoever had the class repaid took that money and then the order's. An order to buy
-// is now signed for the principal repaid until then, and is refused once more was repaid.
+// Orders once ignored principal, so a seller could take a repayment and then fill a buy order at its old price. A buy
+// order is bound to the principal repaid when it was signed, and is refused once more was repaid.
 
 const SHARES = 100_000n * UNIT;
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { playOnce } from "../coalition/coalition.ts";
 
-// What must hold: nobody gets rid of a debt by a price that it made itself. Today the operator of pledged lots swaps their
-// boards, which voids their evidence, so that the class is worth nothing a day later. Its friend liquidates the trader for
-// nothing and has the shares; the lenders have lost the loan on a senior class that is as good as before.
+// Nobody may get rid of a debt through a price that it caused itself. An operator could once swap the boards of pledged
+// lots, which voided their evidence and made the class worthless a day later. A friend then liquidated the loan for
+// nothing and kept the shares, which were as good as before.
 
 describe("Finding: an operator that swapped boards freed a friend of its debt and of nothing else", () => {
   it("leaves the lenders their loan", async () => {

@@ -1,15 +1,16 @@
 import { expect } from "chai";
 import { createWorld, DAY, trapOn } from "../contracts/facility-world.ts";
 
-// A month's rent counts in the value of a facility until the payment date pays it out. Who cures the loan-to-value breach a minute
-// before the date has the date pay the residual class, and a minute after the breach is there again: the trap never keeps anything.
+// A month's rent counts in a facility's value until the payment date pays it out. Curing a loan-to-value breach a
+// minute before the date once let the date pay the residual class, though the breach was back a minute later. The trap
+// never kept anything.
 
 describe("Finding: the rent that a date was about to pay out cured the breach that was to trap it", () => {
   it("cures no breach that is there again once the date is run", async () => {
     const w = await createWorld({ change: trapOn({ maxLtvBps: 9_000 }) });
     const { facility, residual, unit } = w;
     await w.perform();
-    /** As a valuation tells it: the lots, and the cash of now. */
+    /** Appraises as the real valuation would: the lots plus the current cash. */
     const appraise = async () => w.appraise(690_000n * unit + (await facility.cashAssets()));
     await appraise();
     await facility.declareLtv();

@@ -4,8 +4,8 @@ import { at } from "../contracts/facility-world.ts";
 import { capitalFixture, type CapitalFixture } from "../contracts/capital-fixture.ts";
 import { DAY, HOUR, UNIT } from "../contracts/capital-stage.ts";
 
-// A payment date had been run, or a lease's default declared, and the value from before was acted on for two days more:
-// rent of a lessee that had broken its lease still counted for the months it will not pay.
+// After a payment date or a lease's default, the earlier valuation could still be used for two days. It still counted
+// the future rent of the defaulted lessee.
 
 describe("Findings: a value from before a payment date or a default", () => {
   async function expectVoid(w: CapitalFixture, act: () => Promise<unknown>) {
@@ -27,7 +27,7 @@ describe("Findings: a value from before a payment date or a default", () => {
     await valuation.classPriceWad(deal1.facility, 0);
   }
 
-  /** As fresh as can be at a time. */
+  /** Brings the index and the appraisals up to date at a time. */
   const keepAt = async (w: CapitalFixture, time: number) => {
     await w.networkHelpers.time.increaseTo(time);
     await w.fixYesterday(200);

@@ -32,8 +32,8 @@ import {
   type World,
 } from "../contracts/facility-world.ts";
 
-// An operator, a sponsor and a residual holder who are one person choose when money is collected, when a date is run, when a
-// meter is recorded and when a breach is cured. None of it may move money from the seniors to the residual class.
+// An operator, sponsor and residual holder who are one person choose when money is collected, a date is run, a meter is
+// recorded and a breach is cured. None of these choices may move money from the seniors to the residual class.
 
 /** What the classes have once the first dates are run. */
 async function standingOf({ facility, residual }: World) {
@@ -50,7 +50,10 @@ async function standingOf({ facility, residual }: World) {
 }
 
 describe("Finding: when a payment date was run decided what it paid", () => {
-  /** Rents come in the middle of three months; nobody collects them before the dates, or somebody each time. */
+  /**
+   * Rent arrives in the middle of each of three months. `isCollected` says whether it is collected at once or left for
+   * the dates.
+   */
   const play = async (isLate: boolean, isCollected: boolean, rents: readonly bigint[]) => {
     const w = await createWorld({ collectionsBps: 100 });
     await w.perform();
@@ -250,7 +253,7 @@ describe("Findings: rules that a lender would not sign", () => {
     await w.pay(400_000n * w.unit);
     const trapped = await w.facility.trappedAssets();
     expect(trapped).to.be.greaterThan(300_000n * w.unit);
-    // As appraised it holds with the trapped cash, and not without.
+    // At this value the covenant holds with the trapped cash, but not without it.
     await w.appraise(800_000n * w.unit + trapped);
     await expect(w.facility.cureLtv())
       .to.be.revertedWithCustomError(w.facility, "Facility_CovenantBroken")

@@ -3,9 +3,9 @@ import { US, USD } from "../contracts/facility-world.ts";
 import { createPosted, PAR } from "../contracts/posted-world.ts";
 import { setUpOnce } from "../contracts/set-up-once.ts";
 
-// What must hold: shares that are posted in a market are their owner's, and stand as they would in its wallet: whoever may
-// not give them away does not by a loan, a lost wallet's are its owner's at its new one, and no case of one account's is
-// another's loss.
+// Posted shares remain their owner's, under the same rules as in its wallet. A holder who may not transfer them cannot
+// do so through a loan, a lost wallet's shares follow the owner to the new wallet, and no freeze or recovery of one
+// account costs another anything.
 
 const NO_LIMITS = { homeCountry: US, homeLockUpSec: 0, abroadLockUpSec: 0, freeCategory: 0 };
 

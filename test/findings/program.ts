@@ -15,8 +15,8 @@ import {
   type RunningWorld,
 } from "../server/running.ts";
 
-// Found in review: one reading of a node's key could shut the node out or stop every epoch, and a database that held
-// another deployment's rows was taken for this one's.
+// One reading signed with a node's key could once shut the node out or stop every epoch. A database with another
+// deployment's rows was also accepted as this one's.
 
 describe("a running program", () => {
   let world: RunningWorld;

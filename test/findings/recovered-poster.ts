@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { createToken, USD } from "../contracts/facility-world.ts";
 
-// What must hold: posted shares earn what accrues while they are posted, also those of a wallet that took a lost one's
-// place. Fetching a lost wallet's position where it never posted anything must not make the successor's later deposits
-// count as if they had been there all the time: what they would take is other borrowers' income.
+// Posted shares earn only what accrues while they are posted, also for a wallet that replaced a lost one. Recovering an
+// empty position must not make the new wallet's later deposits earn from the start, because that would take other
+// borrowers' income.
 
 async function createStage() {
   const w = await createToken();

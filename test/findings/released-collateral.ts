@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { DAY, R, UNIT } from "../contracts/capital-stage.ts";
 
-// What must hold: a class is worth on exit at most what it will really be paid. A lot that is released is its operator's, for
-// nothing: where the residual class has its principal back, the lots still pledged are no part of its price.
+// A class's exit value must not exceed what it will really be paid. A released lot returns to its operator for nothing,
+// so once the residual class has its principal back, the lots that are still pledged add nothing to its price.
 
 describe("Finding: a loan on the residual class of a facility whose lots go back to their operator", () => {
   it("leaves the lenders whole once the lots are released", async () => {
@@ -21,7 +21,7 @@ describe("Finding: a loan on the residual class of a facility whose lots go back
     const own = markets.connect(dave);
     await own.claimIncome(residual.params, dave, dave); // he owes nothing yet
     const borrowed = await w.mostOf(residual, dave.address).catch(() => 0n);
-    // It may be refused: then nobody lends on what goes to the operator.
+    // If no loan is possible, nobody lends against lots that will go to the operator.
     if (borrowed > 0n) await own.borrow(residual.params, (borrowed * 9n) / 10n, 0, dave, dave).catch(() => undefined);
     await deal1.facility.release(2);
     await w.valuation.appraise(deal1.facility, [1n]);

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { DAY, R, UNIT } from "../contracts/capital-stage.ts";
 
-// A rated lessee signs ten times the rent of the market for a lot of 500,000, and pays nothing. A day after (the hold)
-// its accomplice borrows on the residual class what no lot would ever fetch, before the first rent is even due.
+// A rated lessee signs ten times the market rent for a lot of 500,000, and pays nothing. After the one-day hold, and
+// before any rent is due, an accomplice could borrow more on the residual class than the lots would ever fetch.
 
 describe("Findings: a rent that nobody pays", () => {
   it("a lease lifts a lot's exit value at most to what its hardware cost until rent is paid", async () => {

@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { UNIT } from "../contracts/capital-stage.ts";
 
-// What must hold: income pays a debt before collateral is sold for it. On each payment date a class repays principal: its
-// price falls by that, and the posted shares have earned as much. A borrower who was healthy before, and would be by that
-// income, loses no shares to whoever runs the date, appraises and liquidates at once.
+// Income must repay a debt before collateral is sold for it. When a class repays principal, its price falls and the
+// posted shares earn the same amount. A borrower who is healthy with that income must lose no shares to somebody who
+// runs the date, appraises and liquidates at once.
 
 describe("Findings: collateral sold on a payment date that paid it", () => {
   it("stays the borrower's where what it was paid makes the position healthy", async () => {

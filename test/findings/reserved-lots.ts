@@ -3,9 +3,9 @@ import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { A, B, enforcementWorld, LOT_1, openLease, R, settle } from "../contracts/enforcement-world.ts";
 import { DAY } from "../contracts/facility-world.ts";
 
-// A lessee defaults and its lot is put up again each week: nobody has it for less than it is worth, but where the price would be
-// without that falls by half each time. The residual class's half year had begun with the first of these sales, so with the last
-// payment to the seniors the lot cost two units.
+// A defaulted lot is auctioned again each week. Nobody can buy it below its worth, but the price without that limit
+// halves each time. The residual class's half year of protection once began with the first auction, so after the
+// seniors' last payment the lot cost two units.
 
 describe("Finding: a lot cost nothing from the second on in which the seniors were whole", () => {
   it("is kept half a year from then on for a price that it is worth", async () => {

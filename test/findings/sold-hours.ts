@@ -4,7 +4,7 @@ import { AUCTIONED, computeStage, floorOf, hour, PRICE, PRICING, type Stage } fr
 import { LOT_1 } from "../contracts/enforcement-world.ts";
 import { DAY, USD } from "../contracts/facility-world.ts";
 
-// What an operator and its friends could take from buyers and holders with hours that they sold.
+// Ways in which an operator and its friends could once take money from buyers and holders by selling hours.
 
 describe("finding: sold hours", () => {
   let s: Stage;

@@ -1,4 +1,4 @@
-// Faults a review found in Telemetry.sol. Each test was red before the contract was mended.
+// Faults that Telemetry.sol once had.
 import { expect } from "chai";
 import { network } from "hardhat";
 import { filingCall } from "../../server/protocol/telemetry/report.ts";

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { createWorld, DAY, LTV, trapOn } from "../contracts/facility-world.ts";
 
-// Cash is trapped on a payment date's day, and the date waits for rent. A breach that was opened and cured after the first one was
-// cured, as an operator can by moving a lot abroad and back, made the facility forget the trap of that day: the residual class
-// was paid what the date was to keep.
+// Cash is trapped on a payment date's day while the date waits for rent. If that breach was cured, and another was
+// opened and cured (say by moving a lot abroad and back), the facility forgot the trap. The residual class was then
+// paid what the date should have kept.
 
 describe("Finding: a second breach made a late date forget the first", () => {
   it("traps the cash of a date on whose day a trap was on, whatever was breached and cured since", async () => {

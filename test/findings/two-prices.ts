@@ -3,8 +3,9 @@ import { Game } from "../coalition/game.ts";
 import { play } from "../coalition/history.ts";
 import { UNIT } from "../coalition/stage.ts";
 
-// An operator has two prices waiting for a hand-over: its tenant's, and one that it paid to itself. A new lease frees
-// the second. The coalition's books took what was left for that one too, and reported a loss of the tenant.
+// An operator has two prices waiting for a hand-over: its tenant's, and one that it paid to itself. A new lease
+// releases the second. The coalition's books once assigned the remaining money to that one too, and reported a false
+// loss for the tenant.
 
 describe("finding: two prices that wait for one operator", () => {
   it("leaves the tenant's price to the tenant when the other is freed", async () => {

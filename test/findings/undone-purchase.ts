@@ -3,9 +3,9 @@ import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { COST_1, COST_2, enforcementWorld, LOT_1, LOT_2, openLease, settle } from "../contracts/enforcement-world.ts";
 import { DAY } from "../contracts/facility-world.ts";
 
-// The price of a lot waits for its hand-over where the lessee signed with the operator and the facility took the lease over
-// later. The facility counts it as cash: with it another lot may go for a unit, and a share is worth many times more. Nobody
-// handed the first lot over, and thirty days later its lessee had the price back.
+// If a lease was signed with the operator and taken over by the facility later, a purchase price waits for the
+// hand-over. The facility once counted that price as cash, so another lot could go for one unit and shares were
+// overvalued. Nobody then handed the first lot over, and after thirty days its lessee took the price back.
 
 /** Two lots that carry a million; Mallory may buy the second for all that the classes are owed, Bob the first for a unit. */
 async function boughtWorld() {

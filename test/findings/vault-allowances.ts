@@ -2,7 +2,8 @@ import { expect } from "chai";
 import { USD } from "../contracts/facility-world.ts";
 import { deployWorldOn, networkHelpers } from "../contracts/vault-world.ts";
 
-// What must hold: the vault buys in any settlement token, also in one that refuses an allowance of 0 or wants it first.
+// The vault must be able to buy with any settlement token, also one that refuses an allowance of 0 or requires it
+// first.
 
 const picky = async () => deployWorldOn("MockPicky");
 

@@ -1,7 +1,8 @@
 import { expect } from "chai";
 import { deployWorld, networkHelpers, usd } from "../contracts/markets-world.ts";
 
-// Shares of debt that cost nothing doubled with each loan of them, until no loan of assets fitted into its bits.
+// Debt shares could be borrowed for zero assets. Each such loan doubled their total, until no real loan fitted in the
+// field.
 
 describe("Findings: a loan of nothing", () => {
   it("shares of debt that are worth no unit are not lent", async () => {

@@ -7,15 +7,15 @@ export interface TextFile {
 }
 
 const BANNED_NAMES = new Set(["util", "utils", "helper", "helpers", "common", "misc", "index", "shared", "lib"]);
-/** So many files are still found by looking: a fuller folder is divided by its nouns. */
+/** The most source files in one folder. A fuller folder is hard to scan, and should be split by subject. */
 const FOLDER_CAP = 30;
 const MADE_FOLDERS = new Set(["node_modules", "artifacts", "cache", "types", "coverage", "dist", ".data"]);
 const DATA_FILES = new Set(".csv .tsv .parquet .db .sqlite .log .zip .gz .tgz .tar .bin .pem .key .dump".split(" "));
 const SIZE_CAP_BYTES = 200_000;
-/** Commands write these files, which are as long as what they describe. */
+/** Generated files, which may have any length. */
 const MADE_FILES = new Set(["docs/reference/errors.md", "package-lock.json", "test/snapshots/openapi.json"]);
 
-/** The page that a browser asks for when it names none: its name is the web's. */
+/** The one file that may be called index, because web servers expect that name. */
 const ENTRY_PAGE = "web/index.html";
 
 /** Files and folders whose name says nothing about what is inside. */
@@ -26,7 +26,7 @@ export function bannedNames(paths: string[]): string[] {
     .map((path) => `${path}: a name that says nothing about what is inside`);
 }
 
-/** Source folders that hold too much to look through. Mocks are one small file for each habit, and may be many. */
+/** Source folders with too many files. Mocks are exempt, because each is one small file. */
 export function fullFolders(paths: string[]): string[] {
   const sources = paths.filter((path) =>
     /^(?:contracts\/.*\.sol|(?:server|scripts|simulate|web|world)\/.*\.tsx?)$/.test(path),
@@ -36,7 +36,7 @@ export function fullFolders(paths: string[]): string[] {
     .map(([folder, inside]) => `${folder}: ${inside.length} files, ${FOLDER_CAP} are allowed`);
 }
 
-/** What is built, recorded or secret does not belong in git. */
+/** Build output, recordings and secrets, which do not belong in git. */
 export function strayFiles(files: { path: string; bytes: number }[]): string[] {
   return files.flatMap(({ path, bytes }) => {
     if (path.split("/").some((part) => MADE_FOLDERS.has(part))) return [`${path}: is built, not written`];
@@ -55,7 +55,7 @@ export function machinePaths(files: TextFile[]): string[] {
   );
 }
 
-/** Work put off, in words that stay forever. */
+/** Comments that put work off. */
 export function putOff(files: TextFile[]): string[] {
   const words = /\b(?:TODO|FIXME|XXX|HACK|placeholder(?!=)|for now|not implemented|coming soon)\b/gi;
   return files.flatMap(({ path, text }) => [...text.matchAll(words)].map((match) => `${path}: "${match[0]}"`));

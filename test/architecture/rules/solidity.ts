@@ -171,8 +171,8 @@ export function disorder(units: SourceUnit[]): string[] {
 }
 
 /**
- * Where a part belongs; undefined: anywhere. Events and errors stand beside the types or the state they tell of;
- * interfaces and libraries tell their own story.
+ * The section in which a member belongs; undefined if it may stand anywhere. Events and errors stay beside the types or
+ * state that they concern, and interfaces and libraries have no fixed order.
  */
 function chapterOf(node: Node, ordered: boolean): number | undefined {
   switch (node.nodeType) {

@@ -24,7 +24,7 @@ function dynamic(node: ts.Node): ts.Expression | ts.LiteralTypeNode["literal"] |
   return undefined;
 }
 
-/** `export *`: nobody can say what such a file gives. */
+/** Files with `export *`, which hides what a file exports. */
 export function starExports(files: TextFile[]): string[] {
   return files
     .filter((file) =>

@@ -44,7 +44,7 @@ function camelCase(constant: string): string {
   return constant.toLowerCase().replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** Integers in an ABI whose name has no known unit. Members that a standard names are the standard's affair. */
+/** Integers in an ABI whose name has no known unit. Members that a standard names are exempt. */
 export function unitless(contract: string, abi: AbiItem[]): string[] {
   return abi.flatMap((item) => {
     const name = item.name ?? item.type;
@@ -52,7 +52,7 @@ export function unitless(contract: string, abi: AbiItem[]): string[] {
     const outputs = item.outputs ?? [];
     return [
       ...(item.inputs ?? []).flatMap((input) => inParameter(input, input.name)),
-      // A single nameless result is what the function's name says.
+      // A single unnamed result takes its unit from the function's name.
       ...outputs.flatMap((output) => inParameter(output, output.name || (outputs.length === 1 ? name : ""))),
     ].map((what) => `${contract}.${name}: ${what}`);
   });

@@ -27,7 +27,7 @@ describe("Bonds: an operator and its accomplices", () => {
     siteIds = new Map([[w.operator.address, 1n]]);
   });
 
-  /** A lot of these boards, attested up to a class, with a bond of its operator. */
+  /** Registers a lot of these boards, attests it up to an evidence class, and posts its operator's bond. */
   const lotOf = async (owner: HardhatEthersSigner, devices: IdentifiedDevice[], attestedClass: number) => {
     const own = w.registry.connect(owner);
     if (!siteIds.has(owner.address)) {

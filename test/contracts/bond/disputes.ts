@@ -71,7 +71,7 @@ describe("Disputes", () => {
     await manager.grantRole(SLASHING_ROLE, admin, 0);
     await bonds.slash(lotBond, hashOf("another fault"), assets, admin, admin, 0, 0);
   };
-  /** What each side can claim here and of the bonds; every unit that this contract holds is somebody's. */
+  /** What each side can claim from Disputes and from Bonds. Every unit that Disputes holds must belong to somebody. */
   const claims = async () => {
     const { disputes, bonds, coin, stranger, operator, injured, treasury } = world;
     const people = [stranger, operator, injured, treasury];

@@ -58,7 +58,10 @@ async function doublePledge(files: Files) {
   return { ...w, rival, bondId, keyHashOf };
 }
 
-/** Whoever it is: from the chain's events and the published files, every lot's devices; what is not its root is left out. */
+/**
+ * Reads every lot's devices as anyone could, from events and published files. A list that does not match its root is
+ * left out.
+ */
 async function readLots(bonds: Bonds, files: Files): Promise<PublishedLot[]> {
   const registry = Registry__factory.connect(await bonds.registry(), ethers.provider);
   const nodes = await registry.queryFilter(registry.filters.NodeRegistered());

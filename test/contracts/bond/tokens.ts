@@ -12,7 +12,10 @@ describe("Bonds and tokens", () => {
     expiresAt = BigInt(await networkHelpers.time.latest()) + 10_000n;
   });
 
-  /** Every way in, and every way out at its time: a withdrawal, a claim, a claim elsewhere and an ended cover. */
+  /**
+   * Every call that pays in, and every call that pays out: a withdrawal, a claim, a claim to another account, an ended
+   * cover.
+   */
   const ways = async (bonds = w.bonds) => {
     const own = bonds.connect(w.operator);
     const payIn = [() => own.post(w.lotBond, 1000n), () => bonds.connect(w.insurer).giveCover(1, 100n, expiresAt)];

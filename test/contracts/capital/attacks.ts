@@ -3,7 +3,7 @@ import { capitalFixture, type CapitalFixture } from "../capital-fixture.ts";
 import { A, B, DAY, R, RENT, UNIT } from "../capital-stage.ts";
 import { HAIRCUT_BPS } from "../capital-values.ts";
 
-// What people try on the whole stage, and what comes of it.
+// Attacks on the capital stage, and their outcomes.
 
 describe("Capital, attacked", () => {
   let w: CapitalFixture;
@@ -15,13 +15,13 @@ describe("Capital, attacked", () => {
   });
   afterEach(() => snapshot.restore());
 
-  /** Everything to date, until a time. */
+  /** Keeps the index and the appraisals up to date until a time. */
   const keepUntil = async (untilAt: bigint) => {
     await w.networkHelpers.time.increaseTo(untilAt);
     await w.fixYesterday(200);
     await w.appraise();
   };
-  /** What somebody gets back for all shares of the vault, an hour later at the earliest. */
+  /** Redeems all of a person's vault shares, at least an hour later, and returns the proceeds. */
   const leave = async (who: CapitalFixture["erin"]) => {
     const { vault } = w;
     await vault.connect(who).requestRedeem(await vault.balanceOf(who), who, who);
@@ -148,7 +148,7 @@ describe("Capital, attacked", () => {
   });
 
   describe("income", () => {
-    /** The vault buys Dave's residual too: the class that rent comes to. */
+    /** The vault also buys Dave's residual shares, because extra rent goes to that class. */
     beforeEach(async () => {
       const { valuation, deal1, dave, buy, vault, bob } = w;
       await vault.connect(bob).deposit(200_000n * UNIT, bob);
@@ -208,7 +208,7 @@ describe("Capital, attacked", () => {
         await deal1.facility.collect();
         const after = await vault.convertToAssets(shares);
         expect(await leave(erin), `exit ${before} before, ${after} after`).to.be.at.most(100_100n * UNIT);
-        // Counted rent was in the price before it came; what counts for nothing is the holders' once it is paid.
+        // Counted rent was in the price before it was paid. Uncounted rent goes to the holders once it is paid.
         if (firm > 0n) expect(after - before).to.be.at.most(200n * UNIT);
       });
     }
@@ -230,7 +230,7 @@ describe("Capital, attacked", () => {
       expect(bought.computedAt).to.equal(0n);
       await w.appraise();
       const after = await valuation.facilityValue(deal1.facility);
-      // The price, the other lot, and nothing of the one that was bought.
+      // The value consists of the purchase price and the other lot. The bought lot adds nothing.
       const other = (500_000n * UNIT * 99n * (10_000n - HAIRCUT_BPS)) / 1_000_000n;
       expect(after.exitAssets).to.be.within(700_000n * UNIT + other, 701_000n * UNIT + other);
     });
@@ -245,7 +245,7 @@ describe("Capital, attacked", () => {
       await w.reprice(184);
       const bad = await vault.totalAssets();
       expect(bad).to.be.below(before);
-      // Everybody runs, Bob first and Carol an hour later, into the same batch.
+      // A run on the vault: Bob asks first and Carol an hour later, and both land in the same batch.
       await vault.connect(bob).requestRedeem(await vault.balanceOf(bob), bob, bob);
       await w.refresh(1);
       await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
@@ -255,18 +255,18 @@ describe("Capital, attacked", () => {
       const [first, second] = [await vault.maxWithdraw(bob), await vault.maxWithdraw(carol)];
       expect(first + second).to.be.within(cash - 10n, cash);
       const shares = await Promise.all([bob, carol].map((who) => vault.pendingRedeemRequest(1, who)));
-      // Equal parts of each.
+      // The same fraction of each request is filled.
       expect((shares[0]! * 1_000_000n) / shares[1]!).to.be.within(
         (first * 1_000_000n) / second - 2n,
         (first * 1_000_000n) / second + 2n,
       );
-      // Who comes now pays entry; the rest of the batch is filled from that, the next batch only then.
+      // A new depositor pays the entry price. That cash fills the rest of this batch before the next batch gets any.
       await vault.connect(erin).deposit(400_000n * UNIT, erin);
       await vault.connect(erin).requestRedeem(await vault.balanceOf(erin), erin, erin);
       expect(await vault.pendingRedeemRequest(2, erin)).to.be.above(0n);
       await vault.fulfil();
       expect(await vault.pendingRedeemRequest(1, bob)).to.equal(0n);
-      // What Erin paid above exit is everybody's; she herself leaves with less.
+      // What Erin paid above the exit price is shared by all holders, so she would leave with less.
       expect(await vault.convertToAssets(await vault.pendingRedeemRequest(2, erin))).to.be.below(400_000n * UNIT);
     });
 
@@ -277,7 +277,7 @@ describe("Capital, attacked", () => {
         Promise.all([A, B, R].map(async (i) => (await valuation.classValue(deal1.facility, i)).exitAssets));
       const [a0, b0, r0] = await worth();
       const vault0 = await vault.totalAssets();
-      // In steps within the index's limit, each after the hold of the one before.
+      // The index falls in steps within its limit, each after the previous step's hold has ended.
       const path: bigint[][] = [];
       for (let cents = 180; cents > 85; cents = Math.round(cents * 0.88)) {
         await w.reprice(cents);
@@ -291,7 +291,7 @@ describe("Capital, attacked", () => {
       expect(path.at(-1)![2], "the residual is gone").to.equal(0n);
       expect(path.at(-1)![1]).to.be.below(b0!);
       expect(r0).to.be.above(0n);
-      // What is worth nothing is liquidated at that: the lenders bear the loss at once, and all alike.
+      // Worthless collateral is liquidated at a price of zero. The lenders bear the loss at once and in proportion.
       await markets.connect(erin).liquidate(residual.params, dave, 2n ** 90n, 0, "0x");
       expect(await markets.position(residual.id, dave)).to.deep.equal([0n, 0n, 0n]);
       // The vault lost its part of what its two senior classes lost, and no more.
@@ -311,7 +311,7 @@ describe("Capital, attacked", () => {
       await w.reprice(166);
       const other = await markets.market(senior.id);
       const shares = await vault.totalAssets();
-      // Once what is asked for the collateral has come down to its exit price.
+      // The liquidation takes place once the asked price has fallen to the collateral's exit price.
       await markets.flag(residual.params, dave);
       await w.networkHelpers.time.increase(18 * 3600);
       await w.appraise();

@@ -8,7 +8,7 @@ import { capitalStage } from "../capital-stage.ts";
 import { tradeVerbs } from "../capital-trade.ts";
 import { openVault } from "../capital-vault.ts";
 
-// Everybody does anything on the whole stage. More of it: CAPITAL_SEEDS=1,2,3 CAPITAL_STEPS=2000.
+// Random histories on the capital stage. For a longer run, set CAPITAL_SEEDS=1,2,3 CAPITAL_STEPS=2000.
 
 const seeds = (process.env["CAPITAL_SEEDS"] ?? "1").split(",").map(Number);
 const stepCount = Number(process.env["CAPITAL_STEPS"] ?? 150);

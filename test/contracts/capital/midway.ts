@@ -3,8 +3,8 @@ import type { BaseContract } from "ethers";
 import { capitalFixture, type CapitalFixture } from "../capital-fixture.ts";
 import { A, R, UNIT } from "../capital-stage.ts";
 
-// What everything is worth, read in the middle of every call that hands control away: the settlement token calls back in
-// each of its transfers. What is read is what stood before the call or stands after it, or it is refused.
+// Read-only reentrancy: the settlement token calls back during each transfer and reads every value. Each read must give
+// the value from before the call or from after it, or be refused.
 
 type Verb = readonly [name: string, run: (w: CapitalFixture) => Promise<unknown>];
 type View = readonly [name: string, place: BaseContract, data: string];
@@ -60,7 +60,7 @@ const VERBS: readonly Verb[] = [
   ],
 ];
 
-/** They change nothing that is read here: what comes in while rent is fetched counts before and after. */
+/** These verbs change none of the values that are read here. */
 const UNSEEN = new Set(["Facility.withdraw", "ShareExchange.fill"]);
 
 describe("Capital, read midway", () => {
@@ -115,7 +115,7 @@ describe("Capital, read midway", () => {
     it(`${name}: every value midway is the one before or the one after, or refused`, async () => {
       const { asset, networkHelpers, signers } = w;
       const nobody = signers[18]!.address;
-      // The chain's clock goes on by itself: far enough ahead for a slow machine.
+      // The chain's clock keeps running, so choose a time that is far enough ahead for a slow machine.
       const timeAt = (await networkHelpers.time.latest()) + 600;
       const read = async () => ((await asset.hookSucceeded()) ? await asset.hookResult() : "refused");
       const atTime = () => networkHelpers.time.setNextBlockTimestamp(timeAt);
@@ -135,7 +135,7 @@ describe("Capital, read midway", () => {
         if (before !== after) ++seen;
         await snapshot.restore();
       }
-      // The views do see what the verb does.
+      // The verb must change at least one view, or the test would prove nothing.
       if (!UNSEEN.has(name)) expect(seen).to.be.above(0);
     });
   }

@@ -13,9 +13,9 @@ import { tradeVerbs } from "../capital-trade.ts";
 import { openVault, type CapitalVault } from "../capital-vault.ts";
 import { Values } from "../capital-worth.ts";
 
-// Everything that the contracts say a facility, a class, a loan or a fill is worth, worked out again from the events.
+// Recomputes from events every value that the contracts give for a facility, a class, a loan or a fill.
 
-/** Folds that follow the stage's chain. */
+/** Feeds the chain's events to the independent books. */
 async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets, trade: CapitalVault) {
   const { ethers, leases, deals, asset, valuation, index, meters } = stage;
   const fold = new Fold(
@@ -98,7 +98,7 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
   };
   let filled: string[] = [];
   let feeBps = 0n;
-  /** Of two orders that were matched the sale says the price. */
+  /** When two orders are matched, the sell order sets the price. */
   const readTrade = ({ name, args }: LogDescription, nowAt: bigint): void => {
     const told = args as unknown as Record<string, bigint>;
     if (name === "FeeSet") feeBps = told["feeBps"]!;
@@ -157,7 +157,7 @@ async function compareFacilities(stage: CapitalStage, { fold, values, asset }: F
       `exit, entry, age and hold ${after}`,
     ).to.deep.equal([shown.exitAssets, shown.entryAssets, shown.computedAt, shown.heldUntilAt]);
     const [exits, entries] = [worth.exit, worth.entry].map((all) => fold.enforcement(folded, all, nowAt));
-    // The lots are the residual class's for its principal alone.
+    // The lots count for the residual class only up to its principal.
     const rest = exits!.at(-1)!;
     const seniors = worth.exit - rest;
     const income = worth.earned > seniors ? worth.earned - seniors : 0n;

@@ -3,7 +3,7 @@ import { capitalFixture, expectClosed, type CapitalFixture } from "../capital-fi
 import { A, DAY, HOUR, R, UNIT } from "../capital-stage.ts";
 import { LIMITS } from "../capital-values.ts";
 
-// What values do when something happens, and what everything that is built on them does then.
+// How valuations react to events, and how the markets and the vault then behave.
 
 describe("Capital, when values move or fail", () => {
   let w: CapitalFixture;
@@ -11,7 +11,7 @@ describe("Capital, when values move or fail", () => {
 
   before(async () => {
     w = await capitalFixture();
-    // Bob's redemption is filled and waits to be taken, whatever comes.
+    // Bob's redemption is already filled, so he can withdraw it whatever happens next.
     await w.vault.connect(w.bob).requestRedeem((await w.vault.balanceOf(w.bob)) / 4n, w.bob, w.bob);
     await w.indebt();
     await w.refresh(2);

@@ -4,7 +4,7 @@ import { capitalFixture, type CapitalFixture } from "../capital-fixture.ts";
 import { A, DAY, PARTS, UNIT } from "../capital-stage.ts";
 import { LLTVS } from "../capital-places.ts";
 
-// There and back, many times in one transaction; and shares of nearly nothing as collateral.
+// Many round trips in one transaction, and nearly worthless shares as collateral.
 
 interface Leg {
   target: string;
@@ -106,7 +106,7 @@ describe("Capital, there and back", () => {
     expect([...after.position], "left in the market").to.deep.equal([0n, 0n, 0n]);
   });
 
-  /** A market on shares of the vault, by what they would be redeemed for if all values are usable. */
+  /** Opens a market on vault shares, priced at their redemption value while all valuations are usable. */
   const pledgeShares = async () => {
     const { ethers, markets, vault, asset, kinked, erin } = w;
     const oracle = await ethers.deployContract("MockSharePrice", [vault]);
@@ -147,7 +147,7 @@ describe("Capital, there and back", () => {
     const before = await vault.convertToAssets(10n ** 12n);
     await asset.connect(erin).transfer(vault, 10n ** 12n);
     expect(await vault.convertToAssets(10n ** 12n)).to.be.within(before, before + before / 10_000n);
-    // Income is the only gift that is booked: through the facility it is every class's.
+    // The vault books no gifts, except as income: a donation to the facility reaches every class.
     await asset.connect(erin).transfer(deal1.facility, 10n ** 11n);
     await deal1.facility.sync();
     await networkHelpers.mine();
@@ -192,7 +192,7 @@ describe("Capital, there and back", () => {
       if (loan < 100n * UNIT) break;
       await markets.connect(alice).borrow(params, loan, 0, alice, alice);
     }
-    // What she may owe in all is bound by exit: the sum of the rounds is a row that falls by a fifth each time.
+    // The exit value limits her total debt: each round is a fifth smaller than the one before.
     expect(put).to.be.at.most(100_000n * UNIT);
     const shares = (await markets.position(w.ethers.keccak256(encode(w, params)), alice)).collateralShares;
     const total = await markets.market(w.ethers.keccak256(encode(w, params)));

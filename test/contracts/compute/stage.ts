@@ -36,7 +36,7 @@ export const SERVICE = {
 export const PRICING = { startAssets: PRICE, capAssets: 5n * USD, targetBps: 5_000, stepBps: 0 };
 export const AUCTIONED = { forward: { gpuCount: 6, closesAt: hour(-24) } };
 
-/** What a lot's GPUs did in an hour, where they were not all available: GPU-seconds. */
+/** The GPU-seconds that a lot lost, for each hour in which not all GPUs were available. */
 export type Outages = Record<number, { down?: number; curtailed?: number }>;
 export const ALL = 8 * 3600;
 

@@ -20,7 +20,7 @@ function exponential(fine: bigint): bigint {
 
 const held = (rate: bigint): bigint => (rate < MIN ? MIN : rate > MAX ? MAX : rate);
 
-/** The page's formulas over fractions: what the rate at target becomes, and what the time is charged. */
+/** The documented formulas in exact fractions: the new rate at target, and the rate charged for the elapsed time. */
 function expected(start: bigint, borrowed: bigint, supplied: bigint, elapsedSec: bigint) {
   const used = supplied === 0n ? (FINE * 9n) / 10n : (borrowed * FINE) / supplied;
   const off = used - (FINE * 9n) / 10n;
@@ -40,7 +40,7 @@ function expectNear(actual: bigint, exact: bigint, parts: bigint, what: string):
   expect(off * parts <= exact + 2n * parts, `${what}: ${actual} beside ${exact}`).to.equal(true);
 }
 
-/** The model alone: the first account stands for the markets contract. */
+/** Deploys the rate model alone. The first account plays the markets contract. */
 async function deployModel() {
   const [markets, stranger] = await ethers.getSigners();
   const model = await ethers.deployContract("AdaptiveRate", [markets!.address]);

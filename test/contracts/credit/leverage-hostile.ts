@@ -152,7 +152,7 @@ describe("Leverage among the hostile", () => {
         const { postedShares, owedAssets } = await s.positionOf();
         return (await s.asset.balanceOf(s.carol)) + (await s.senior.balanceOf(s.carol)) + postedShares - owedAssets;
       };
-      // Prices that divide badly; what is bought costs at least what it fetches.
+      // The prices do not divide evenly, and the purchase price is at least the sale price.
       const selling = { ...s.selling, shares: 9_999_999_967n, assets: 9_999_999_967n };
       const buying = { ...selling, isSell: false };
       let doneCount = 0;

@@ -4,7 +4,7 @@ import { deployIndebted, deployWorld, ethers, networkHelpers, usd } from "../mar
 
 const ORDER_OF_CURVE = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 
-/** A borrower's signature for a stranger, and what it takes to make others. */
+/** A borrower's signed authorization of a stranger, and the means to sign variants of it. */
 async function signed() {
   const world = await deployIndebted();
   const { markets, borrower, stranger } = world;

@@ -19,7 +19,7 @@ const bonusAfter = (sec: bigint): bigint =>
 
 type World = Awaited<ReturnType<typeof deployFallen>>;
 
-/** 800 borrowed on 1,000 shares at 95 % of par: unhealthy, and nobody has said so. */
+/** 800 is borrowed on 1,000 shares, which fell to 95 % of par. The loan is unhealthy but not flagged. */
 async function deployFallen() {
   const world = await deployIndebted();
   const { markets, params, id, borrower, liquidator, seams, share } = world;

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import type { ContractTransactionResponse } from "ethers";
 import { deployMarkets, ethers, LLTV, networkHelpers, PAR, pass, usd } from "../markets-world.ts";
 
-// The figures of Morpho Blue that the design sets beside ours; plain ERC-20 tokens on both sides.
+// Morpho Blue's gas figures, for comparison; with plain ERC-20 tokens on both sides.
 const REACH = {
   supply: 78_159n,
   supplyCollateral: 56_895n,

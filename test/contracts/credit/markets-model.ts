@@ -33,7 +33,7 @@ async function stage() {
     const { supplyShares, borrowShares, collateralShares } = await markets.position(id, borrower);
     return { supplyShares, borrowShares, collateralShares };
   };
-  /** What the next block's verb starts from: the chain's own totals and rate, the model's interest. */
+  /** The state that the next block's verb starts from: the chain's totals and rate, plus the model's interest. */
   const next = async () => {
     const at = BigInt(await networkHelpers.time.latest()) + 1n;
     await networkHelpers.time.setNextBlockTimestamp(at);
@@ -65,7 +65,7 @@ async function stage() {
         return own.repay(params, assets, shares, borrower, "0x", gas);
     }
   };
-  /** The contract's error, or undefined where it did it. */
+  /** The contract's error, or undefined if the call succeeded. */
   const refusalOf = async (sent: Promise<unknown>) => {
     try {
       await sent;
@@ -98,7 +98,7 @@ function outcome(work: () => ReturnType<typeof effectOf>) {
 describe("model of a market", () => {
   it("follows the contract to the unit through a random history, refusals included", async () => {
     const s = await networkHelpers.loadFixture(stage);
-    // What is left to lend is about what is posted: both limit.
+    // Leave about as much to lend as the collateral allows, so that both limits are reached.
     await s.markets.connect(s.lender).withdraw(s.params, usd(9_300), 0, s.lender, s.lender);
     const random = randomOf(20_260_601);
     const met = new Set<string>();

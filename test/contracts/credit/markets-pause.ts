@@ -3,7 +3,7 @@ import { deployIndebted, ethers, idOf, networkHelpers, PAR, usd, WAD } from "../
 
 type World = Awaited<ReturnType<typeof deployPair>>;
 
-/** The borrower healthy; the stranger under water on the same price; the admin healthy with a flag; income for all. */
+/** The borrower is healthy, the stranger is under water, and the admin is healthy but flagged. All have income. */
 async function deployPair() {
   const world = await deployIndebted();
   const { markets, params, stranger, seams, loan, share, lender, admin } = world;

@@ -105,7 +105,7 @@ describe("Markets and tokens", () => {
       const { markets, params, id, loan, lender, borrower, stranger } = world;
       const data = (name: string, args: unknown[]) =>
         markets.interface.encodeFunctionData(name as never, args as never);
-      // The token itself is the attacker: it may act for everybody.
+      // The token itself is the attacker, and everybody has authorized it.
       for (const account of [lender, borrower]) await markets.connect(account).setAuthorization(loan, true);
       const inner: [string, unknown[]][] = [
         ["supply", [params, 1, 0, lender.address, "0x"]],

@@ -39,7 +39,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
       await expect(call).to.changeTokenBalance(ethers, senior, carol, SHARES / 2n);
       await expect(call).to.changeTokenBalance(ethers, asset, alice, PRICE / 2n);
       expect(await exchange.filledShares(s.hash(buying))).to.equal(SHARES / 2n);
-      // What is filled counts whichever of the two its maker signed.
+      // Fills count against the same order, whether its maker signed it bound or unbound.
       await s.fill(buying, { shares: SHARES / 2n });
       await refused(buying, signature, STATUS.Filled);
     });
@@ -163,7 +163,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
       await networkHelpers.setBalance(maker, 10n ** 18n);
       await asset.connect(await ethers.getSigner(maker)).approve(exchange, MaxUint256);
       const order = { ...buying, maker };
-      // It looks at the digest alone, so its signature is empty.
+      // This wallet checks only the digest, so its signature is empty.
       const signature = boundSignature("0x", 0n);
       await refused(order, signature, STATUS.BadSignature);
       await wallet.accept(signedDigest(s.domain, order, signature).digest);

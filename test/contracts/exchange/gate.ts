@@ -25,7 +25,7 @@ describe("ShareExchange: who may hold and send", () => {
       expect(await s.asset.balanceOf(s.alice)).to.be.lessThan(1_000_000_000n * USD);
       expect(await status(selling, mallory.address)).to.deep.equal([STATUS.MayNotTransfer, 0n]);
       expect(await status(bid, s.alice.address)).to.deep.equal([STATUS.MayNotTransfer, 0n]);
-      // Who has no credential pays for one who has.
+      // An account without a credential pays for one that has a credential.
       await s.fill(selling, { by: mallory, to: carol.address });
     });
 
@@ -140,7 +140,7 @@ describe("ShareExchange: who may hold and send", () => {
       await expect(exchange.setFee(100)).to.emit(exchange, "FeeSet").withArgs(100);
       await expect(exchange.setFeeRecipient(alice)).to.emit(exchange, "FeeRecipientSet").withArgs(alice.address);
       await s.fill(selling, { shares: USD });
-      // The whole authority closes the exchange's restricted functions: the rest goes on.
+      // The authority closes all restricted functions of the exchange. Trading goes on.
       await (
         manager.connect(s.admin) as unknown as { setTargetClosed(target: object, isClosed: boolean): Promise<unknown> }
       ).setTargetClosed(exchange, true);

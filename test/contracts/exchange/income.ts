@@ -7,7 +7,7 @@ import { ethers, networkHelpers, PRICE, SHARES, stage, STATUS } from "../exchang
 const SUPPLY = 700_000n * USD;
 const WHOLE_INTEREST = 7_000n * USD; // 12 % a year of 700,000, by 30/360
 
-/// The exchange of the stage over the real valuation, which for accrued interest asks the facility alone.
+/// The stage's exchange over the real valuation, which reads accrued interest from the facility alone.
 async function valued() {
   const s = await networkHelpers.loadFixture(stage);
   const { alice, bob, carol, manager, senior, asset, treasury } = s;

@@ -104,7 +104,7 @@ describe("ShareExchange: signatures", () => {
       await expect(s.fill(selling, {}, signature))
         .to.be.revertedWithCustomError(exchange, "ShareExchange_NotFillable")
         .withArgs(s.hash(selling), STATUS.Filled);
-      // Nor by the other form of it, for what is filled is counted by the order.
+      // The signature's compact form does not fill it again, because fills are counted by order.
       const { compactSerialized } = ethers.Signature.from(signature);
       await expect(s.fill(selling, {}, compactSerialized)).to.be.revertedWithCustomError(
         exchange,
@@ -198,10 +198,10 @@ describe("ShareExchange: signatures", () => {
       const { exchange } = s;
       const { wallet, order } = await walletOrder();
       await wallet.accept(s.hash(order));
-      // It looks at the exchange while it is asked, and answers after that.
+      // The wallet reads the exchange before it answers the signature check.
       await wallet.callWhenAsked(exchange, exchange.interface.encodeFunctionData("filledShares", [s.hash(order)]));
       await s.fill(order, { shares: USD }, "0x");
-      // It is asked by a call that changes nothing, so it can cancel or fill nothing then.
+      // The signature check is a static call, so the wallet cannot cancel or fill anything in it.
       await wallet.callWhenAsked(exchange, exchange.interface.encodeFunctionData("cancelBelow", [9]));
       await unsigned(order, "0x");
       expect(await exchange.minNonce(wallet)).to.equal(0n);
@@ -218,7 +218,7 @@ describe("ShareExchange: signatures", () => {
       await own.fillWithPermit(s.buying, signature, SHARES, 0, alice, permit);
       expect(await senior.balanceOf(carol)).to.equal(SHARES);
       expect(await senior.allowance(alice, exchange)).to.equal(0n);
-      // The coin knows no permit: the allowance that stands decides.
+      // The token has no permit, so the existing allowance decides.
       await senior.connect(alice).approve(exchange, SHARES);
       const sale = await s.sign(s.selling);
       const buy = async () => exchange.connect(carol).fillWithPermit(s.selling, sale, SHARES, PRICE, carol, permit);

@@ -20,7 +20,7 @@ describe("ShareExchange: hostile tokens", () => {
     const asset = await token.getAddress();
     return { token, sell: { ...s.selling, asset }, buy: { ...s.buying, asset } };
   };
-  /// Nothing moved, nothing is counted.
+  /// Checks that no tokens moved and no fill was counted.
   const untouched = async (token: MockCoin, ...orders: Order[]) => {
     for (const order of orders) expect(await s.exchange.filledShares(s.hash(order))).to.equal(0n);
     for (const account of [s.alice, s.carol]) expect(await token.balanceOf(account)).to.equal(10n * PRICE);
@@ -69,7 +69,7 @@ describe("ShareExchange: hostile tokens", () => {
     it("whose fee comes off the exchange's own fee alone is refused too", async () => {
       const { token, sell } = await inToken("MockCoin", [6]);
       await s.exchange.setFee(100);
-      // From the end of the first transfer on.
+      // The token starts to take a fee after the first transfer.
       await token.setHook(token, token.interface.encodeFunctionData("setFee", [1]));
       await expect(s.fill(sell)).to.be.revertedWithCustomError(s.exchange, "Settlement_WrongAmount");
       await untouched(token, sell);
@@ -162,7 +162,7 @@ describe("ShareExchange: hostile tokens", () => {
   });
 
   describe("a token that calls back in the middle of a fill", () => {
-    /// The hook's call, and what it came to, in the middle of a fill of `sell`.
+    /// Has the token's hook make `call` in the middle of a fill, and returns the call's outcome.
     const during = async (call: string, token: MockCoin, order: Order) => {
       await token.setHook(s.exchange, call);
       await s.fill(order, { shares: SHARES / 2n });

@@ -22,14 +22,14 @@ const MONTHS: [number, number][] = [
   3000,
 ].flatMap((year) => Array.from({ length: 12 }, (_, i): [number, number] => [year, i + 1]));
 
-/** The `count`-th monthly date of an anchor by JavaScript's Date alone. */
+/** The `count`-th monthly date after an anchor, computed with JavaScript's Date alone. */
 function oracleDate(anchor: { year: number; month: number; day: number }, count: number): bigint {
   const first = new Date(Date.UTC(anchor.year, anchor.month - 1 + count, 1));
   const [year, month] = [first.getUTCFullYear(), first.getUTCMonth() + 1];
   return midnight(year, month, Math.min(anchor.day, lastDay(year, month)));
 }
 
-/** The bond basis counted day by day, from the text of the dates: no formula shared with what is tested. */
+/** The 30/360 day count, counted day by day, so that it shares no formula with the code under test. */
 function oracleDays(fromAt: bigint, toAt: bigint): number {
   const [y1, m1, d1] = iso(fromAt).split("-").map(Number) as [number, number, number];
   const [y2, m2, d2] = iso(toAt).split("-").map(Number) as [number, number, number];

@@ -126,7 +126,7 @@ describe("Facility: collecting and winding up", () => {
       expect(await w.facility.owedAssets(SENIOR_CLASS)).to.equal(0);
       expect(await w.facility.poolFactorWad(SENIOR_CLASS)).to.equal(0);
       expect(await w.facility.reserveAssets()).to.equal(0);
-      // The last date made the seniors whole before the residual's step: that payment was its principal.
+      // The last date repaid the seniors before the residual's step, so that step's payment counted as principal.
       const repaid = 300_000n * w.unit - (await w.facility.outstandingAssets(RESIDUAL_CLASS));
       expect(repaid).to.be.greaterThan(0);
       await pay(300_500n * w.unit);

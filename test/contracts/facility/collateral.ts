@@ -16,11 +16,11 @@ import {
 import { at, CASH_TRAP, createWorld, trapOn, US, type World } from "../facility-world.ts";
 import { setUpOnce } from "../set-up-once.ts";
 
-// What a lot goes for. The sponsor, the operator and the lessee are one person here, who wants the lots for less than
-// the classes are owed on them.
+// The price at which a lot may leave. Here the sponsor, the operator and the lessee are one person, who wants the lots
+// for less than the classes are owed on them.
 
 const DAY = 86_400;
-// Of the lots' auctions: half of 80 % of the cost.
+// The floors of the lots' auctions: half of 80 % of the cost.
 const FLOOR_1 = (COST_1 * 4n) / 10n;
 
 describe("Facility: the least price of a lot", () => {

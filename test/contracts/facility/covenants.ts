@@ -41,7 +41,7 @@ describe("Facility: covenants", () => {
   const state = () => w.facility.state();
   const breachedAt = (trigger: number, subjectId = 0n) => w.facility.breachedAt(trigger, subjectId);
   const appraise: World["appraise"] = (...value) => w.appraise(...value);
-  /// What the senior class is owed at a time that comes.
+  /// What the senior class will be owed at a future time.
   const owedAt = async (timeAt: number) => {
     await w.networkHelpers.time.increaseTo(timeAt);
     return w.facility.owedAssets(SENIOR_CLASS);
@@ -54,7 +54,7 @@ describe("Facility: covenants", () => {
   beforeEach(() => start());
 
   describe("LTV", () => {
-    // 700,000 without a coupon, which would grow by the second; at 70 % that takes 1,000,000.
+    // The debt is 700,000 and has no coupon, so it stays constant. A limit of 70 % needs a value of 1,000,000.
     const NEEDED = 1_000_000_000_000n;
 
     beforeEach(() => start({}, undefined, { couponBps: 0 }));

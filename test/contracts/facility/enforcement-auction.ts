@@ -162,7 +162,7 @@ describe("Facility: the sale of lots in enforcement", () => {
       expect(await w.facility.isPledged(LOT_1)).to.equal(false);
       expect(await w.facility.lotCount()).to.equal(1n);
       expect(await w.facility.collectionsAssets()).to.equal(price);
-      // A servicer on a share of the rent would get none of it: the next date's fee is the fixed part alone.
+      // A sale's proceeds are not rent, so the next date's fee is only the fixed part.
       await w.distributeAt(1);
       expect(await w.facility.feesPaidAssets()).to.equal(1000n * w.unit);
     });

@@ -138,7 +138,7 @@ describe("Facility: funding", () => {
     it("returns undrawn escrow as principal, in proportion, with the interest it earned", async () => {
       await draw(600_001n * w.unit);
       await w.networkHelpers.time.setNextBlockTimestamp(at("2027-01-15"));
-      // On what goes back, 15 of the 31 days that are worth 30 by 30/360.
+      // The returned money earns interest for 15 of the period's 31 days, which count as 30 by 30/360.
       const returned = 279_999_300_000n;
       const earned = thirtyAccrued(returned, 1200n, 15, 31);
       const performing = w.facility.connect(w.sponsor).startPerforming();

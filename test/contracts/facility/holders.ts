@@ -13,7 +13,7 @@ import {
 } from "../facility-world.ts";
 import type { Settings } from "../facility-world.ts";
 
-/** The crowd of the larger run; npm run holders runs it with 10,000. */
+/** The number of holders in the larger run. `npm run holders` sets it to 10,000. */
 const MANY = Number(process.env["HOLDERS"] ?? 300);
 const FEW = 10;
 const MONTHS = 60;
@@ -56,7 +56,7 @@ function terms(settings: Settings, gate: string): Settings {
   };
 }
 
-/** The most that Facilities takes of everything: every kind of step for each of its subjects. */
+/** The largest settings that Facilities accepts: every kind of step for each of its subjects. */
 function most(settings: Settings): Settings {
   const [senior, residual] = settings.classes;
   const { targetAssets } = senior!.terms;
@@ -108,7 +108,7 @@ async function gasOfDates(holderCount: number): Promise<bigint[]> {
     }
     expect(await token.holderCount()).to.be.within(holderCount, holderCount + 1);
   }
-  // Interest counts seconds: both runs start in the same one.
+  // Interest is counted by the second, so both runs start in the same second.
   await w.networkHelpers.time.setNextBlockTimestamp(START_AT + 10 * DAY);
   await facility.startFunding();
   await w.pledges.setLot(LOT, 1_250_000n * w.unit, 3, target);

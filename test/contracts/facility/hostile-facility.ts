@@ -20,7 +20,7 @@ describe("Facility: one party that the token froze", () => {
     const [claim, fee] = [await tokens[A]!.claimableAssets(alice), await facility.claimableAssets(lessee)];
     await w.distributeAt(1);
     expect(await tokens[A]!.claimableAssets(alice)).to.be.at.least(claim);
-    // What is its own it may have sent elsewhere.
+    // The lessee may have its own claim sent to another account.
     await expect(facility.connect(lessee).withdraw(sponsor)).to.changeTokenBalance(w.ethers, asset, sponsor, fee);
     await asset.setBlacklisted(alice, false);
     await expect(tokens[A]!.claimFor(alice)).to.changeTokenBalance(w.ethers, asset, alice, claim);

@@ -4,9 +4,9 @@ import { Payments__factory } from "../../../types/factories/facility/Payments__f
 import { enforcementWorld, type EnforcementWorld } from "../enforcement-world.ts";
 import type { Ready, Verb } from "../hostile-stage.ts";
 
-// Every habit that a settlement token may have, over every verb of a table.
+// Runs every verb of a table against every fault that a settlement token may have.
 
-/** What stops a transfer in its tracks, how to switch it on and off, and the error that says so. */
+/** A fault that blocks transfers: how to switch it on and off, and the error that it causes. */
 interface Stop {
   readonly what: string;
   readonly error: string;
@@ -33,10 +33,10 @@ const STOPS: readonly Stop[] = [
 ];
 
 const GUARD = id("ReentrancyGuardReentrantCall()").slice(0, 10);
-/** Its error is that of a file, in the ABI of whatever raises it. */
+/** The error is defined at file level, so it is in the ABI of any contract that raises it. */
 const settlement = { interface: Payments__factory.createInterface() };
 
-/** Describes each verb of a table over each habit; a token's call back is tried on every one of `doors`. */
+/** Declares the tests of each verb against each token fault. The token's callback tries to reenter each of `doors`. */
 export function describeOverHostileTokens(
   subject: string,
   verbs: readonly Verb[],
@@ -62,14 +62,14 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
   const isBacked = async () =>
     expect(await w.asset.balanceOf(ready.place)).to.be.at.least((await ready.books()).ledger);
 
-  /** The verb, always in the same second: interest goes on by the second. */
+  /** Runs the verb, always in the same second, because interest accrues by the second. */
   const run = async () => {
     await w.networkHelpers.time.setNextBlockTimestamp(runAt);
     return ready.run();
   };
 
   const isNothing = verb.moves === "nothing";
-  /** The books as the verb leaves them over a token without any habit. */
+  /** The books that the verb leaves when the token has no fault. */
   const plainly = async () => {
     await run();
     const plain = await ready.books();

@@ -13,8 +13,8 @@ import {
 } from "../enforcement-world.ts";
 import { setUpOnce } from "../set-up-once.ts";
 
-// What the classes of a facility agreed on for its lettings binds the sponsor: it lets no pledged lot, and hands in no
-// lot that is let, on terms that a friend signed for show.
+// A facility's rules for lettings bind its sponsor. The sponsor can neither let a pledged lot on terms that break them,
+// nor pledge a lot that is let on such terms.
 
 const RULES = { minRentBps: 2_000, minPurchaseBps: 5_000, maxMonthCount: 36, maxUnpaidSec: 30 * DAY };
 
@@ -22,7 +22,7 @@ describe("Facility: rules for lettings", () => {
   let w: EnforcementWorld;
   let yearAssets: bigint; // a fifth of the lot's cost
 
-  /** A facility with rules, funded. */
+  /** A funded facility with rules for lettings. */
   const ruled = async () => {
     const { facilities, dealSettings, alice, bob, carol } = w;
     const now = await w.networkHelpers.time.latest();

@@ -5,14 +5,14 @@ import { Facility__factory } from "../../../types/factories/facility/Facility__f
 import { at } from "../facility-world.ts";
 import { A, B, enforcementWorld, LOT_1, LOT_2, R, type EnforcementWorld } from "../enforcement-world.ts";
 
-// What a pause of the factory stops, by asking for every verb of a facility in every stage of its life, once with and
-// once without it.
+// Finds what a pause of the factory stops: every verb of a facility is tried in every stage of its life, with and
+// without the pause.
 
 const STOPPED = ["subscribe", "draw", "refinance"];
 
 type Call = readonly [by: Signer, args: readonly unknown[]];
 
-/** A call of each verb, by somebody who may make it where anybody does. */
+/** One call of each verb, from an account that is allowed to make it. */
 function callsOf(w: EnforcementWorld): Record<string, Call> {
   const { alice, sponsor, mallory, unit } = w;
   return {

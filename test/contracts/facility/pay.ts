@@ -4,7 +4,7 @@ import { setUpOnce } from "../set-up-once.ts";
 
 const iso = (seconds: bigint) => new Date(Number(seconds) * 1000).toISOString().slice(0, 10);
 
-/// due and paid of each step of the newest payment
+/// The due and paid amounts of each step of the newest payment.
 async function stepsOf(w: World) {
   const events = await w.facility.queryFilter(w.facility.filters.StepPaid(), "latest");
   return events.map(({ args }) => [args.dueAssets, args.paidAssets]);
@@ -91,7 +91,7 @@ describe("Facility: paying", () => {
       await w.payRent(200_000n * w.unit);
       const outstanding = await w.facility.outstandingAssets(SENIOR_CLASS);
       const second = await pay(0n);
-      // From one payment date to the next are 30 days, whatever their days.
+      // Two payment dates are always 30 days apart by 30/360, whatever their days of the month.
       expect(second[1]?.[0]).to.equal(outstanding / 100n);
       expect(await w.facility.periodStartAt()).to.equal(at("2027-02-28"));
       // The second date's interest counts from the first's principal, though both run on one day.
@@ -178,7 +178,7 @@ describe("Facility: paying", () => {
       await w.networkHelpers.time.increaseTo((await w.facility.paymentAt(1)) + BigInt(5 * DAY));
       await w.payRent(later);
 
-      // Nothing came in for the first date: it is paid from the third's rent.
+      // No rent came in for the first date, so it is paid from the third date's rent.
       await w.facility.distribute();
       expect(await w.facility.collectionsAssets()).to.equal(above + later);
       await w.facility.distribute();

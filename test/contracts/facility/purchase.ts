@@ -166,7 +166,7 @@ describe("Facility: a lot that its lessee buys", () => {
       .withArgs(LOT_1, w.alice.address);
     await settleLast();
     await facility.completePurchase(LOT_1);
-    // The other lot alone carries no draw of the price: the money for the sold one repays the seniors first.
+    // The other lot cannot carry a draw of the whole price. The sold lot's proceeds must repay the seniors first.
     await expect(refinance(draw(LOT_2, 400_000n))).to.be.revertedWithCustomError(facility, "Facility_WrongPrice");
     expect(await facility.lotCount()).to.equal(1n);
   });

@@ -15,7 +15,7 @@ describe("Facility: redemption after a missed date", () => {
     const computedAt = await w.networkHelpers.time.latest();
     const none = { valueAssets: 0n, hardwareAssets: 0n };
     await w.appraisal.setValue(facility, { ...none, computedAt, maxAgeSec: 86_400 * 60 });
-    // A day's interest more than now: what is drawn beyond the price is the sponsor's.
+    // Add a day's interest as a margin. Anything drawn beyond the price goes to the sponsor.
     const price = (await facility.redemptionAssets()) + 300n * unit;
     const draws = [
       { lotId: LOT_2, assets: 390_000n * unit },

@@ -58,7 +58,7 @@ async function refinancingWorld() {
     return { principal, premium, income: premium + thirtyAccrued(principal, BigInt(couponBps), 15, 28) };
   });
   const claims = prices.reduce((sum, { principal, income }) => sum + principal + income, 0n);
-  /** Draws of all of the price on the second lot as far as it goes, the rest on the first. */
+  /** Splits the price into draws: as much as possible on the second lot, and the rest on the first. */
   const draws = (total: bigint) => {
     const second = total < 390_000n * unit ? total : 390_000n * unit;
     return [
@@ -108,7 +108,7 @@ describe("Facility: redemption by a new facility", () => {
     await w.networkHelpers.time.increaseTo(MID_PERIOD_AT - 3600);
   });
 
-  /** Refused with this error; the old facility stands as it was. */
+  /** Checks that the call is refused with this error, and that the old facility is unchanged. */
   async function refused(call: Promise<unknown>, error: string, ...args: unknown[]) {
     await expect(call)
       .to.be.revertedWithCustomError(w.facility, error)
@@ -252,7 +252,7 @@ describe("Facility: redemption by a new facility", () => {
   describe("what is refused", () => {
     beforeEach(() => w.nextAt(MID_PERIOD_AT));
 
-    /** In the middle of the period to the second: the price grows by the second. */
+    /** Runs the check halfway to the second date. The time is fixed because the price grows by the second. */
     const atMidPeriod = async (check: () => Promise<unknown>) => {
       const snapshot = await w.networkHelpers.takeSnapshot();
       await w.nextAt(MID_PERIOD_AT);

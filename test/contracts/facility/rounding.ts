@@ -20,7 +20,7 @@ import {
 } from "../facility-world.ts";
 import { setUpOnce } from "../set-up-once.ts";
 
-// Figures with a remainder, to the unit: what the rules of a deal round down is a unit less than rounded up.
+// Amounts that do not divide evenly, checked to the unit, so that a wrong rounding direction shows.
 
 const OTHER_LOT = 8n;
 const CALLABLE_AT = at("2027-05-01");

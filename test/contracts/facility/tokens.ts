@@ -49,7 +49,7 @@ describe("Facility: settlement tokens", () => {
   });
 
   describe("a token that calls back in the middle of a transfer", () => {
-    /// Every verb that moves money, tried from inside one that does.
+    /// Tries every verb that moves money from inside another such verb.
     async function inside() {
       const w = await createWorld();
       await w.perform();
@@ -77,7 +77,7 @@ describe("Facility: settlement tokens", () => {
         expect(await w.asset.hookSucceeded()).to.equal(false);
         await snapshot.restore();
       }
-      // The first of them succeeds from outside: it was the guard that refused it.
+      // The first of these verbs succeeds when it is called normally, so it was the reentrancy guard that refused it.
       await w.facility.distribute();
     });
 

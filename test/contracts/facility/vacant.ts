@@ -63,7 +63,7 @@ describe("Facility: a lot whose lessee defaulted", () => {
     );
     await w.deposit(20_000n * unit);
     await facility.distribute();
-    // By what was drawn on it, of all that is owed; then by an appraisal.
+    // The least price first follows the lot's share of the draws, and later an appraisal.
     const owed = [A, B, R].map((index) => facility.outstandingAssets(index));
     const sum = (await Promise.all(owed)).reduce((all, assets) => all + assets, 0n);
     expect(await facility.auctionPriceAssets(LOT_1)).to.equal((sum * 6n + 9n) / 10n);
@@ -121,7 +121,7 @@ describe("Facility: the residual class's lots, once the seniors are whole", () =
       expect(await facility.auctionPriceAssets(LOT_1)).to.be.at.least(450_000n * unit);
       await networkHelpers.time.increase(7 * DAY);
     }
-    // From then on each sale ends at a part of the one before, and all the world may bid.
+    // From then on each auction ends at a fraction of the last one's price, and anyone may bid.
     const prices: bigint[] = [];
     for (let times = 0; times < 3; times++) {
       await networkHelpers.time.increase(7 * DAY);

@@ -26,10 +26,10 @@ async function movingWorld() {
   await facilities.addVersion(...codes);
   const next = await w.funded({ raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") });
   await next.startFunding();
-  // The lease to itself makes the lots worthless as they are let.
+  // The sponsor lets the lots to itself, which makes them worthless while the lease runs.
   const value = { valueAssets: 0n, hardwareAssets: PRICE, computedAt: at("2027-01-31"), maxAgeSec: 20 * DAY };
   await w.appraisal.setValue(facility, value);
-  // The worst version that can be added: its facility does whatever a person wants.
+  // The worst version that could be added: a facility that makes any call that its author wants.
   const rogue = await ethers.getImpersonatedSigner(await next.getAddress());
   await networkHelpers.setBalance(rogue.address, 10n ** 20n);
   const seize = (assets = PRICE) => facility.connect(rogue).redeem([LOT_1, LOT_2], assets);

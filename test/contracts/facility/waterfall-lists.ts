@@ -37,7 +37,9 @@ const GOOD: Record<List, Line[]> = {
   Enforcement: [...FEES, "Interest 0", "Principal 0", "Interest 1", "Principal 1", RESIDUAL],
 };
 
-/** The rules of docs/rules/deal.md §4, by what stands where; not the counting of the contract. */
+/**
+ * Whether a list is valid by docs/rules/deal.md §4. It checks positions directly, unlike the contract, which counts.
+ */
 function accepts(list: List, lines: Line[]): boolean {
   const where = (line: Line) => lines.indexOf(line);
   const has = (line: Line) => where(line) >= 0;

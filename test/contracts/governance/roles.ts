@@ -6,10 +6,10 @@ import { CONTRACT_ROLES, OFFICES, RESTRICTIONS, ROLES, type RoleName } from "../
 import { facilityCalls } from "../../../server/deploy/handover.ts";
 import { callOf, samplesOf, startDeployed, verbsOf, type Deployed, type Sample } from "../governance-world.ts";
 
-// Against the system as it is really deployed, seeded and handed over.
+// Tests the roles on the system as it is really deployed, seeded and handed over.
 
 const STRANGER = Wallet.createRandom().address;
-/** Of a facility's settings; the first payment date is next. */
+/** The position of `raiseUntilAt` in a facility's settings. `firstPaymentAt` follows it. */
 const RAISE_UNTIL_INDEX = 6;
 const WEEK_SEC = 7 * 86_400;
 const roleOf = (roleId: bigint) =>
@@ -30,7 +30,7 @@ describe("Governance", function () {
       for (const { contract, target } of d.targets) {
         const restricted = [];
         for (const { name, selector, data } of verbsOf(contract)) {
-          // Only the access manager itself changes it: its `updateAuthority`, the administrator's.
+          // Only the access manager may call it, through the administrator's `updateAuthority`.
           if (name === "setAuthority") continue;
           const outcome = await d.outcome(STRANGER, target, data).catch(() => "another revert");
           if (outcome === "AccessManagedUnauthorized") restricted.push(selector);
@@ -173,7 +173,7 @@ describe("Governance", function () {
             expect(await outcomes()).to.deep.equal(["AccessManagerNotReady", "AccessManagerNotReady"]);
             await d.advanceTo(dueAt + 1);
             expect(await outcomes()).to.deep.equal([refusal, refusal]);
-            // What was announced is nobody else's to make.
+            // Nobody else may execute a scheduled call.
             expect(await d.outcome(STRANGER, authority, executing)).to.equal("AccessManagerUnauthorizedCall");
             await d.advanceTo(dueAt + WEEK_SEC + 60);
             expect(await outcomes()).to.deep.equal(["AccessManagerExpired", "AccessManagerExpired"]);
@@ -317,7 +317,7 @@ describe("Governance", function () {
         await d.schedule(d.cast.offices.RISK, target, data);
         const cancel = code.encodeFunctionData("cancel", [d.cast.offices.RISK.address, target, data]);
         expect(await d.outcome(guardian, authority, cancel)).to.equal("AccessManagerUnauthorizedCancel");
-        // The administrator does, at once: an announcement that is seen to be wrong ends there.
+        // The administrator may cancel a scheduled call at once.
         expect(await d.outcome(d.cast.offices.ADMIN.address, authority, cancel)).to.equal(undefined);
       });
     });

@@ -12,7 +12,8 @@ import {
 } from "../../../server/deploy/governance.ts";
 import { startDeployed, type Deployed } from "../governance-world.ts";
 
-// docs/rules/threats.md says what each office could do to others: against the system as it is deployed and handed over.
+// Checks what docs/rules/threats.md says that each office could do to others, on the system as it is deployed and
+// handed over.
 
 const PAGE = readFileSync(join(import.meta.dirname, "../../../docs/rules/threats.md"), "utf8");
 const rows = [...PAGE.matchAll(/^\| ([A-Z]+) +\| ([^|]+?) +\| ([^|]*?) *\|/gm)].map(([, role, waits, functions]) => ({

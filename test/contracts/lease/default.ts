@@ -78,7 +78,7 @@ describe("Leases: default", () => {
       expect(await leases.leaseOf(LOT_ID)).to.equal(0);
       await expect(leases.settle(1, 2)).to.be.revertedWithCustomError(leases, "Lease_Ended").withArgs(1);
       await expect(leases.connect(lessee).prepay(1, 1n)).to.be.revertedWithCustomError(leases, "Lease_Ended");
-      // The fee stands in place of the first period that never began.
+      // The termination fee is owed under the index of the first period that never began.
       await leases.connect(lessee).pay(1, 2, 4n * FEE);
       expect((await leases.receivable(1, 2)).assets).to.equal(0);
     });

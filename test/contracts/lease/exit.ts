@@ -31,7 +31,7 @@ const exit = {
 const clauses = { exit } satisfies Partial<Terms>;
 const april = ENDS[3];
 
-/** Sums of the lease's ends: [early end, periods, of them invoiced]. */
+/** Reads how the lease ends: [time of an early end, number of periods, number of invoiced periods]. */
 const endOf = async ({ leases }: Awaited<ReturnType<typeof stage>>) => {
   const { status } = await leases.lease(1);
   return [Number(status.endAt), Number(status.periodCount), Number(status.endCount)];
@@ -163,7 +163,7 @@ describe("Leases: early end, purchase, renewal", () => {
       await time.increaseTo(endAt);
       await leases.settle(1, 1);
       expect(await leases.leaseOf(LOT_ID)).to.equal(1);
-      // Not even its operator can let it, before it is the lessee's.
+      // Not even the operator can let the lot again before it is handed over.
       await expect(open({ startAt: ENDS[2] })).to.be.revertedWithCustomError(leases, "Lease_LotLeased");
       await addLot(LOT_ID, lessee);
       await lots.releaseLien(LOT_ID);

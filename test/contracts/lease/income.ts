@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { at, ethers, LOT_ID, networkHelpers, stage } from "../leases-stage.ts";
 
-// A lot's other income. Two wallets stand where the compute market and the power programmes are linked.
+// A lot's income other than rent. Two wallets are linked in place of the compute market and the power programmes.
 
 const { time } = networkHelpers;
 const DAY = 86_400;

@@ -99,7 +99,7 @@ describe("Leases: payees", () => {
       const { leases, lessee, payee, stranger } = world;
       await leases.connect(lessee).pay(1, 0, 11n);
       await leases.connect(payee).assign(1, stranger);
-      // A payee that was marks its own part still.
+      // A former payee may still mark the lease as related for its own part.
       await expect(leases.connect(payee).markRelated(1)).to.emit(leases, "MarkedRelated").withArgs(1, payee);
       await expect(leases.connect(payee).markRelated(1)).to.not.emit(leases, "MarkedRelated");
       await leases.connect(lessee).pay(1, 1, 13n);

@@ -5,7 +5,7 @@ import { LOT_1, enforcementWorld, openLease, settle, signTerms, type Enforcement
 import { TERMS_TYPES } from "../leases-stage.ts";
 import { setUpOnce } from "../set-up-once.ts";
 
-// A lot that its lessee buys of an operator or a wallet: the money and the lot change hands together, or not at all.
+// A lessee buys a lot from an operator or a wallet. The money and the lot must change hands together or not at all.
 
 const DAY = 86_400;
 

@@ -1,4 +1,4 @@
-// Leaves that cannot both be, counters that fall and readings that nobody signed.
+// Proofs of contradictory leaves, falling counters and unsigned readings.
 import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 import type { VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";

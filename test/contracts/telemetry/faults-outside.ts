@@ -1,5 +1,4 @@
-// From outside: whoever reads the chain's events and transactions and the published files, and nothing else, has each
-// liar slashed.
+// An outsider who reads only events, transactions and the published files can have every lying oracle slashed.
 import { expect } from "chai";
 import { isSignedBy, keyOf } from "../../../server/attestation/nodekey.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
@@ -100,7 +99,9 @@ describe("outside, with public data only", () => {
   const hour = (energyStartMJ: bigint, more: Parameters<typeof signed>[3] = {}) =>
     signed(world, liars.pen.epoch, [hourOf(0, { energyStartMJ, energyEndMJ: energyStartMJ + 500_000n })], more);
 
-  /** The outsider finds exactly this, and proves it: three oracles lose a bond's worth, the outsider has its bounty. */
+  /**
+   * Checks that the outsider finds exactly this fault and proves it: three oracles are slashed, and it gets the bounty.
+   */
   async function slashes(verb: FaultProof["verb"], epoch: bigint) {
     const stranger = await outsider(await outside());
     const proofs = stranger.proofs();

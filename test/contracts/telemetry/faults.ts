@@ -1,5 +1,5 @@
-// Reports that cannot both be and hours that cannot be: shown, they cost their signers their bonds, once; and no proof is
-// to be made of what honest oracles sign.
+// Proofs of conflicting reports and impossible hours. A proof slashes the signers once, and none can be made from what
+// honest oracles sign.
 import { expect } from "chai";
 import { concat } from "ethers";
 import type { Hex } from "../../../server/protocol/bytes.ts";

@@ -1,5 +1,5 @@
-// What a report costs, held as caps beside the reach of the design (section 6: 110,000 with five signatures and roots
-// only, 7,000 for each further lot, 800,000 for a hundred lots). The gas is what the receipt says, calldata included.
+// Caps on the gas of a report, calldata included. The targets were 110,000 with five signatures and roots only, 7,000
+// for each further lot, and 800,000 for a hundred lots.
 import { expect } from "chai";
 import { MAX_LOT_COUNT } from "../../../server/protocol/telemetry/lotList.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";

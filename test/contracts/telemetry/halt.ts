@@ -27,7 +27,7 @@ async function deployed() {
 describe("Telemetry: halt and resolution", () => {
   let world: Awaited<ReturnType<typeof deployed>>;
   let pen: Pen;
-  /** By hours after the first. */
+  /** The filings, indexed by hours after the first epoch. */
   let filings: Filing[];
 
   beforeEach(async () => {
@@ -47,7 +47,7 @@ describe("Telemetry: halt and resolution", () => {
   const record = (hour: number, filing = filings[hour]!) =>
     world.telemetry.record(START_EPOCH + BigInt(hour), filingCall(filing), [0]);
   const final = () => networkHelpers.time.increaseTo(pen.prior.submittedAt + CHALLENGE_SEC);
-  /** Takes back what was filed from an hour on, under a new configuration. */
+  /** Rolls back the filings from an hour on, and sets a new configuration. */
   const rollback = async (hour: number) => {
     await world.telemetry.halt(START_EPOCH + BigInt(hour));
     await world.telemetry.resolve(true);

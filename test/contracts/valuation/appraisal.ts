@@ -54,7 +54,7 @@ describe("Valuation: what a facility asks", () => {
       await networkHelpers.time.setNextBlockTimestamp(startAt + 100n);
       await valuation.appraise(seams, [1]);
       const { hardwareAssets } = await valuation.appraisal(seams);
-      // Of evidence class 3 a tenth is off; as if it were class 4 nothing is.
+      // Evidence class 3 has a haircut of a tenth, and class 4 has none.
       const evidencedAssets = (hardwareAssets * 10n) / 9n + 1n;
       expect(await valueOf()).to.deep.equal([usd(500) + hardwareAssets, evidencedAssets, startAt, DAY_SEC]);
     });

@@ -38,7 +38,7 @@ describe("Facility: what enforcement would give the classes", () => {
     return w.funded({ raiseUntilAt: now + 10 * 86_400, firstPaymentAt: now + 40 * 86_400 });
   };
 
-  /** The same from the books, by the model. */
+  /** Computes the same figures from the books with the model, and compares. */
   const expectModel = async (assets: bigint, feesToCome: bigint) => {
     const fees = (await w.facility.fees()).map(({ terms, dueAssets }) => ({
       dueAssets: dueAssets + feesToCome,

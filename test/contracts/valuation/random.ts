@@ -58,7 +58,7 @@ const lotArbitrary = fc.record({
   factor: fc.option(fc.integer({ min: 100, max: 2000 })),
   evidence: fc.integer({ min: 0, max: 4 }),
   lease: fc.option(leaseArbitrary),
-  // By its lessee, or by whoever had it before.
+  // The unpaid rent of the current lessee or of an earlier one.
   agesAssets: fc.array(fc.oneof(fc.constant(0n), assets(usd(60_000)), assets(usd(3_000_000))), {
     minLength: 5,
     maxLength: 5,
@@ -140,7 +140,7 @@ async function play(deal: Deal) {
         feeAssets: terms.feeAssets,
         priceAssets: terms.priceAssets,
         hourAssets: 8n * terms.hourAssets,
-        // Once, and not after an early end was set.
+        // A lease can be renewed only once, and not after an early end was set.
         moreCount: renewedCount === 0 && endAt === 0n ? terms.moreCount : 0,
         yearBps: BigInt(deal.baseRateBps + deal.spreadBps[bucket]!),
       };

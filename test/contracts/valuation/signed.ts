@@ -13,7 +13,7 @@ import {
   usd,
 } from "../valuation-world.ts";
 
-// What an operator and its lessees, who may be one person, can do to a value by what they sign, pay and leave unpaid.
+// How an operator and its lessees, who may be one person, can move a valuation by what they sign, pay and leave unpaid.
 
 const NO_EXIT = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
 

@@ -89,7 +89,7 @@ describe("IncomeVault over a facility", () => {
     return [order, await alice.signTypedData(domain, types, order)] as const;
   }
 
-  /** 300 000 of the senior class are the vault's, 400 000 Alice's, and the facility performs. */
+  /** The vault holds 300 000 of the senior class and Alice 400 000. The facility is performing. */
   async function performing() {
     const stage = await createStage();
     const { facility, alice, bob, sponsor, senior, vault, unit, offerLot, valuation, networkHelpers } = stage;

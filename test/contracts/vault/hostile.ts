@@ -51,7 +51,7 @@ describe("IncomeVault against the world", () => {
           await expect(other.sendTransaction({ to: vault, data }), `${verb} by another`)
             .to.be.revertedWithCustomError(vault, "AccessManagedUnauthorized")
             .withArgs(other.address);
-        // Its own holder is let through, to whatever the verb itself says.
+        // The role's holder passes the access check, though the verb itself may still refuse.
         const call = ethers.provider.call({ from: holders.get(role)!.address, to: await vault.getAddress(), data });
         const refusal = await call.then(
           () => "",

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { createToken, US, USD } from "../../facility-world.ts";
 import { setUpOnce } from "../../set-up-once.ts";
 
-// A market in between: Alice, who borrows on shares of a real class; Bob, who lends; Carol, who liquidates.
+// Shares of a real class as collateral in a market. Alice borrows, Bob lends and Carol liquidates.
 
 const WAD = 10n ** 18n;
 const LLTV = (WAD * 8n) / 10n;

@@ -19,7 +19,7 @@ describe("ClassToken: rules", () => {
     w = await renewed();
   });
 
-  /** The table of the contract, a row for each error: what stands in its way, and whether it does. */
+  /** The contract's table of transfer rules, with one row for each error. */
   describe("the table", () => {
     const verbs = {
       transfer: () => w.token.connect(w.alice).transfer(w.carol.address, 600),

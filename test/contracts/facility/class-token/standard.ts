@@ -3,7 +3,7 @@ import type { Interface } from "ethers";
 import { createToken } from "../../facility-world.ts";
 import { setUpOnce } from "../../set-up-once.ts";
 
-// The standards as published, in numbers: another name, order or type of a parameter changes the word.
+// The published selectors and topics. Any change to a name, or to the order or type of a parameter, changes them.
 const FUNCTIONS = {
   totalSupply: "0x18160ddd",
   balanceOf: "0x70a08231",
