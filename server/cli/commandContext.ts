@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { parseUnits, type JsonRpcProvider } from "ethers";
+import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../base/closing.ts";
 import { Failure, messageOf } from "../base/failure.ts";
@@ -11,9 +11,9 @@ import { FINAL_TAGS, finalityOf, type Finality, type FinalTag } from "../chain/f
 import { connectFirst } from "../chain/provider.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
-import { demand } from "../protocol/refusal.ts";
 import { feeRules, openGasKey } from "./gasKey.ts";
-import { openSender, type Sender } from "./sender.ts";
+import { guardedSender, verbName, type VerbSender } from "./interruption.ts";
+import { hasUnfinished, openSender, type RecordingSender } from "./sender.ts";
 
 // Shared by the commands of a person with a key: their options, and what is opened for a verb.
 
@@ -38,7 +38,8 @@ export interface CommandContext {
   readonly provider: JsonRpcProvider;
   readonly contracts: Contracts;
   readonly signer: GasSigner;
-  readonly sender: () => Sender;
+  /** Opens the sender. A verb is repeatable if it reads from the chain what is still to do. */
+  readonly sender: (isRepeatable?: boolean) => VerbSender;
 }
 
 /** The options of a verb that reads the chain. */
@@ -89,6 +90,7 @@ export async function withContext(
   print = printResult,
 ): Promise<void> {
   const closing = openClosing();
+  const opened: RecordingSender[] = [];
   try {
     const deployment = readDeployment(options.deployment);
     const key = await openGasKey(options.gasKey, command);
@@ -96,26 +98,24 @@ export async function withContext(
     const provider = await connectFirst(options.rpc, deployment);
     closing.add(() => provider.destroy());
     const signer = new GasSigner(key, provider);
-    const context: CommandContext = {
-      deployment,
-      provider,
-      signer,
-      contracts: contractsAt(deployment.addresses, provider),
-      sender: () => {
-        const { chainId } = deployment;
-        const sender = openSender({
-          provider,
-          signer,
-          chainId,
-          stateFile: resolve(options.state),
-          ...finalityAsked(options),
-          ...feeRules(),
-        });
-        closing.add(() => sender.close());
-        return sender;
-      },
+    const { chainId } = deployment;
+    const stateFile = resolve(options.state);
+    if (options.dryRun === true && hasUnfinished(stateFile, chainId, signer.address))
+      process.stderr.write("An interrupted command may have taken effect. The next command that sends will say so.\n");
+    const sender = (isRepeatable = false) => {
+      const rules = { ...finalityAsked(options), ...feeRules() };
+      const own = openSender({ provider, signer, chainId, stateFile, isRecording: true, ...rules });
+      closing.add(() => own.close());
+      opened.push(own);
+      return guardedSender(own, verbName(command), isRepeatable);
     };
-    print(await work(context), options.json === true);
+    const contracts = contractsAt(deployment.addresses, provider);
+    print(await work({ deployment, provider, signer, contracts, sender }), options.json === true);
+    for (const own of opened) if (own.isBegun()) own.reported();
+  } catch (error) {
+    const effects = opened.flatMap((own) => own.unreported().effects);
+    if (effects.length > 0) process.stderr.write(`${["The command failed after this:", ...effects].join("\n  ")}\n`);
+    throw error;
   } finally {
     await closing.close();
   }
@@ -158,11 +158,4 @@ function finalityIn(text: string): bigint | FinalTag {
 export function wholeNumber(text: string): bigint {
   if (!/^(0|[1-9][0-9]{0,18})$/.test(text)) throw new InvalidArgumentError("not a whole number");
   return BigInt(text);
-}
-
-/** An amount with decimals, in base units of its token. */
-export function amountOf(text: string, decimalCount: number): bigint {
-  const isAmount = /^\d{1,30}(\.\d{1,18})?$/.test(text);
-  demand(isAmount && (text.split(".")[1] ?? "").length <= decimalCount, "Amount_Malformed", { text, decimalCount });
-  return parseUnits(text, decimalCount);
 }

@@ -4,6 +4,7 @@ import { Transaction, type JsonRpcProvider, type TransactionReceipt } from "ethe
 import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 
+import { isApproval } from "../actions/wallet.ts";
 import { eip1559, feesOf, firstFees, raisedFees, suggestedFees, type FeeRules, type Fees } from "../chain/fees.ts";
 import { finalNumber, type Finality } from "../chain/finality.ts";
 import { replaceFileSync } from "../base/disk.ts";
@@ -24,6 +25,9 @@ const StateSchema = Type.Object(
     sender: Type.String({ pattern: "^0x[0-9a-fA-F]{40}$" }),
     /** Signed transactions that may not be settled yet. All have the same nonce; the newest is last. */
     signed: Type.Array(Type.String({ pattern: "^0x[0-9a-f]+$" })),
+    /** The verb that is under way, and what it has done. Both go when it has printed its result. */
+    verb: Type.Optional(Type.String()),
+    effects: Type.Optional(Type.Array(Type.String())),
   },
   { additionalProperties: false },
 );
@@ -57,6 +61,25 @@ export interface Sender {
   close(): void;
 }
 
+/** What a verb has done without having printed its result. */
+export interface Unreported {
+  readonly verb?: string | undefined;
+  /** A sentence for each transaction or signed step. */
+  readonly effects: readonly string[];
+}
+
+/** A sender that can keep the effects of a verb in its state file (interruption.ts). */
+export interface RecordingSender extends Sender {
+  unreported(): Unreported;
+  /** From now on, what is sent belongs to this verb. */
+  begin(verb: string): void;
+  isBegun(): boolean;
+  /** Records `effect` while `work` runs, and for good if it succeeds without a call that is still to be sent. */
+  during<T>(effect: string, work: () => Promise<T>): Promise<T>;
+  /** Forgets the effects, because the user has been told them. */
+  reported(): void;
+}
+
 export interface SendingRules extends FeeRules, Finality {
   readonly provider: JsonRpcProvider;
   readonly signer: GasSigner;
@@ -69,6 +92,8 @@ export interface SendingRules extends FeeRules, Finality {
 
 export interface SenderOptions extends SendingRules {
   readonly stateFile: string;
+  /** Keeps what has taken effect in the state file, until `reported` is called. */
+  readonly isRecording?: boolean;
 }
 
 /** How often a run sends an unmined transaction again, before it leaves that to the next run. */
@@ -81,21 +106,77 @@ const LAST_POLL_MS = 4_000;
 const CAP = SETTINGS.maxFeeGwei.env;
 
 /** Opens the sender; refuses while another process uses its state file. */
-export function openSender(options: SenderOptions): Sender {
-  const { chainId, stateFile, signer } = options;
+export function openSender(options: SenderOptions): RecordingSender {
+  const { chainId, stateFile, signer, isRecording = false } = options;
   const unlock = lockState(stateFile);
-  let signed: readonly string[];
+  let state: State;
   try {
-    signed = readState(stateFile, chainId, signer.address);
+    state = readState(stateFile, chainId, signer.address);
   } catch (error) {
     unlock();
     throw error;
   }
-  const keep = (list: readonly string[]) => {
-    replaceFileSync(stateFile, JSON.stringify({ version: 1, chainId, sender: signer.address, signed: list }));
-    signed = list;
+  let isBegun = false;
+  const store = (changed: Partial<State>) => {
+    const { signed, verb, effects } = { ...state, ...changed };
+    // A file without unfinished work has the fields that older versions know.
+    const kept = signed.length + effects.length === 0 ? {} : { verb, effects };
+    replaceFileSync(stateFile, JSON.stringify({ version: 1, chainId, sender: signer.address, signed, ...kept }));
+    state = { signed, verb, effects };
   };
-  return { ...startSender(options, { signed: () => signed, keep, settle: () => keep([]) }), close: unlock };
+  const journal: Journal = {
+    signed: () => state.signed,
+    keep: (signed) => store({ signed }),
+    settle(receipt) {
+      const effect = isRecording ? effectOf(Transaction.from(state.signed.at(-1)), receipt, isBegun) : [];
+      store({ signed: [], effects: [...state.effects, ...effect] });
+    },
+  };
+  return {
+    ...startSender(options, journal),
+    close: unlock,
+    unreported: () => state,
+    isBegun: () => isBegun,
+    begin(verb) {
+      state = { ...state, verb };
+      isBegun = true;
+    },
+    async during(effect, work) {
+      const { effects } = state;
+      store({ effects: [...effects, effect] });
+      let isKept = false;
+      try {
+        const result = await work();
+        isKept = result === undefined;
+        return result;
+      } finally {
+        if (!isKept) store({ effects });
+      }
+    },
+    reported() {
+      if (state.effects.length > 0) store({ effects: [] });
+    },
+  };
+}
+
+/** The sentence for a settled transaction; none if sending it again does no harm. */
+function effectOf(sent: Transaction, receipt: TransactionReceipt | undefined, isOwn: boolean): string[] {
+  if (isApproval(sent) || receipt?.status === 0) return [];
+  if (receipt !== undefined) return [`transaction ${receipt.hash} took effect in block ${receipt.blockNumber}`];
+  // A wallet that speeds a transaction up replaces it with one that does the same. A running command says so itself.
+  return isOwn
+    ? []
+    : [`transaction ${sent.hash!} was replaced by another with nonce ${sent.nonce}, which may have done the same`];
+}
+
+/** Whether a state file holds work of this key that no command has reported. */
+export function hasUnfinished(stateFile: string, chainId: number, sender: string): boolean {
+  try {
+    const { signed, effects } = readState(stateFile, chainId, sender);
+    return signed.length + effects.length > 0;
+  } catch {
+    return false; // the command that sends with this file refuses it
+  }
 }
 
 /** Takes the lock of a state file, and returns a function that releases it. */
@@ -242,12 +323,18 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
   };
 }
 
-function readState(file: string, chainId: number, sender: string): string[] {
+interface State extends Unreported {
+  readonly signed: readonly string[];
+}
+
+const FINISHED: State = { signed: [], effects: [] };
+
+function readState(file: string, chainId: number, sender: string): State {
   let text: string;
   try {
     text = readFileSync(file, "utf8");
   } catch (error) {
-    if (codeOf(error) === "ENOENT") return [];
+    if (codeOf(error) === "ENOENT") return FINISHED;
     throw new Failure("Send_State", `cannot read the state file ${file}: ${messageOf(error)}`);
   }
   let state: unknown;
@@ -258,7 +345,8 @@ function readState(file: string, chainId: number, sender: string): string[] {
   }
   if (!validator.Check(state))
     throw new Failure("Send_State", `${file} is not a state file of this command; name another with --state`);
-  if (state.signed.length === 0) return [];
+  const { signed, verb, effects = [] } = state;
+  if (signed.length + effects.length === 0) return FINISHED;
   if (state.chainId !== chainId || state.sender !== sender) {
     const whose = `chain ${state.chainId} and sender ${state.sender}, not of ${chainId} and ${sender}`;
     throw new Failure(
@@ -266,5 +354,5 @@ function readState(file: string, chainId: number, sender: string): string[] {
       `${file} keeps an unfinished transaction of ${whose}; name another file with --state`,
     );
   }
-  return state.signed;
+  return { signed, verb, effects };
 }

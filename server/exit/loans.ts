@@ -1,6 +1,6 @@
 import { liquidAssets, owedAssets, suppliedAssets } from "../model/market.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
-import { marketNow, type MarketPlace } from "./marketNow.ts";
+import { marketNow, type MarketPlace } from "../actions/marketNow.ts";
 import { marketsOf, type Choice } from "./places.ts";
 import { attempt, attemptPaying, type Exit, type Holder } from "./steps.ts";
 

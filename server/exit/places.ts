@@ -2,7 +2,7 @@ import { getCreateAddress, ZeroAddress } from "ethers";
 
 import { Failure } from "../base/failure.ts";
 import { FACILITY_STATES } from "../protocol/deal.ts";
-import type { MarketPlace } from "./marketNow.ts";
+import type { MarketPlace } from "../actions/marketNow.ts";
 import type { Holder } from "./steps.ts";
 
 // Finds facilities, lots, leases and markets by calls alone. Free providers give the events of as few as five blocks at a

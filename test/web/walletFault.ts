@@ -21,7 +21,15 @@ describe("portal: why a wallet does not send", () => {
       node,
       account: owner!.address,
       asset,
-      open: (chainId = 31_337) => openChain(wallet, owner!.address, { chainId, addresses }),
+      open: (chainId = 31_337) =>
+        openChain(wallet, owner!.address, {
+          id: "",
+          startBlock: 0,
+          facilities: [],
+          indexFeeds: [],
+          chainId,
+          addresses,
+        }),
     };
   };
   const faultOf = async (failures: Record<string, () => Promise<unknown>>, chainId?: number): Promise<string> => {

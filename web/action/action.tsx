@@ -3,6 +3,7 @@ import { Alert, Button, Group, Modal, Stack, Table, Text, type ButtonProps } fro
 import type { TransactionReceipt, TransactionResponse } from "ethers";
 import { useEffect, useEffectEvent, useRef, useState, type ReactNode, type RefObject } from "react";
 import { Link } from "wouter";
+import type { Text as Wording } from "../../server/actions/figures.ts";
 import { API_KEY, useAnswer } from "../api/api.tsx";
 import type { Chain, FailedAction } from "../wallet/chain.ts";
 import { AddressText } from "../components/AddressText.tsx";
@@ -12,7 +13,7 @@ import { Loading } from "../components/States.tsx";
 import { Step, type StepState } from "../components/Step.tsx";
 import { WrongChain } from "../components/WrongChain.tsx";
 import { demoWords } from "../demo/demoWords.ts";
-import { useWords } from "../language.tsx";
+import { useLanguage, useWords } from "../language.tsx";
 import { useRefusalSentence } from "./refusal.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import { partsWords } from "../words/parts.ts";
@@ -21,17 +22,20 @@ import { walletWords } from "../words/wallet.ts";
 // The dialog through which every action of a visitor goes: a preview of the effect, confirmation in the wallet,
 // waiting, and the result or the reason for a failure.
 
+/** A text in the visitor's language, or in both. */
+type Label = string | Wording;
+
 /** One figure that an action changes. */
 export interface Effect {
-  label: string;
+  label: Label;
   before?: ReactNode;
   after: ReactNode;
-  tone?: "good" | "bad" | "warn";
+  tone?: "good" | "bad" | "warn" | undefined;
 }
 
 /** One thing to confirm in the wallet. `run` returns undefined if the step is only signed, not sent. */
 export interface ActionStep {
-  label: string;
+  label: Label;
   run(chain: Chain): Promise<TransactionResponse | undefined>;
   /** Called when the step is in a block. Its hash can differ from the one that was sent. */
   onMined?(receipt: TransactionReceipt): void;
@@ -42,18 +46,25 @@ export interface Plan {
   effects: Effect[];
   steps: ActionStep[];
   /** Facts that the visitor should know before confirming. */
-  warnings?: string[];
+  warnings?: readonly Label[];
+  /** Called after the last step. */
+  finish?(): Promise<void>;
 }
 
 export interface Action {
-  title: string;
+  title: Label;
   /**
    * Asks the contracts what the action would do. Throws the error that they would throw. `mined` has the labels of the
-   * steps that earlier attempts in this dialog brought into a block.
+   * steps (in English, if they have both languages) that earlier attempts in this dialog brought into a block.
    */
   plan(chain: Chain, mined: ReadonlySet<string>): Promise<Plan>;
   /** Called when the last step is in a block. */
   onDone?(): void;
+}
+
+function useLabels(): (label: Label) => string {
+  const { language } = useLanguage();
+  return (label) => (typeof label === "string" ? label : label[language]);
 }
 
 type Stage =
@@ -82,16 +93,17 @@ interface ActionButtonProps extends Omit<ButtonProps, "children"> {
 /** A button that opens an action's dialog: preview, wallet and waiting. */
 export function ActionButton({ action, children, disabled, ...look }: ActionButtonProps) {
   const words = useWords(partsWords);
+  const say = useLabels();
   const show = useShowDialog();
   const isReady = useChain() !== undefined;
   const newest = useRef(action);
   useEffect(() => {
     // With another title the button stands for another action, such as leaving after joining.
-    if (action.title === newest.current.title) newest.current = action;
+    if (say(action.title) === say(newest.current.title)) newest.current = action;
   });
   const open = () => {
     newest.current = action;
-    show(<ConnectedDialog title={action.title} action={newest} onClose={() => show(undefined)} />);
+    show(<ConnectedDialog title={say(action.title)} action={newest} onClose={() => show(undefined)} />);
   };
   return (
     <Button
@@ -126,6 +138,7 @@ function ConnectedDialog(props: DialogProps) {
 function ActionDialog({ title, action, openChain, onClose }: DialogProps & { openChain: () => Promise<Chain> }) {
   const words = useWords(partsWords);
   const demo = useWords(demoWords);
+  const say = useLabels();
   const { isOnChain, demoRole } = useWallet();
   const { stage, preview, confirm } = useAction(action, openChain);
   const isBusy = stage.name === "running";
@@ -165,7 +178,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
               </>
             )}
             {plan !== undefined && <Effects effects={plan.effects} />}
-            {plan?.warnings?.map((warning) => (
+            {plan?.warnings?.map(say).map((warning) => (
               <Alert key={warning} color="yellow" variant="light">
                 {warning}
               </Alert>
@@ -250,12 +263,14 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
         setStage({ name: "running", plan, place, isSent: true, hashes: [...hashes, sent.hash] });
         const receipt = await untilMined(chain.provider, sent);
         hashes.push(receipt.hash);
-        mined.current.add(step.label);
+        mined.current.add(typeof step.label === "string" ? step.label : step.label.en);
         step.onMined?.(receipt);
       }
       setStage({ name: "done", plan, hashes });
       void client.invalidateQueries({ queryKey: [API_KEY] });
       confirmed.onDone?.();
+      // The action is done. Showing it as failed would invite the visitor to send it again.
+      plan.finish?.().catch(reportError);
     } catch (error) {
       setStage({ name: "failed", plan, place, failure: failureOf(error) });
     }
@@ -271,6 +286,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
 /** A table of what an action changes: the figures now and after it. */
 export function Effects({ effects }: { effects: Effect[] }) {
   const words = useWords(partsWords);
+  const say = useLabels();
   if (effects.length === 0) return null;
   const hasBefore = effects.some(({ before }) => before !== undefined);
   return (
@@ -290,10 +306,10 @@ export function Effects({ effects }: { effects: Effect[] }) {
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
-          {effects.map(({ label, before, after, tone }) => (
-            <Table.Tr key={label}>
+          {effects.map(({ label, before, after, tone }, place) => (
+            <Table.Tr key={place}>
               <Table.Td className="wraps" style={{ minWidth: 0 }}>
-                {label}
+                {say(label)}
               </Table.Td>
               {hasBefore && <Table.Td className="end">{before}</Table.Td>}
               <Table.Td className={`end ${tone ?? ""}`} fw={600}>
@@ -309,6 +325,7 @@ export function Effects({ effects }: { effects: Effect[] }) {
 
 function Steps({ stage, plan }: { stage: Exclude<Stage, { name: "planning" | "planned" }>; plan: Plan }) {
   const words = useWords(partsWords);
+  const say = useLabels();
   const at = stage.name === "done" ? plan.steps.length : stage.place;
   const stateOf = (place: number): StepState => {
     if (place < at) return "done";
@@ -319,7 +336,7 @@ function Steps({ stage, plan }: { stage: Exclude<Stage, { name: "planning" | "pl
   return (
     <Stack gap="xs" role="status">
       {plan.steps.map(({ label }, place) => (
-        <Step key={label} place={place + 1} title={label} state={stateOf(place)}>
+        <Step key={place} place={place + 1} title={say(label)} state={stateOf(place)}>
           {stage.name === "running" && place === at && (
             <Text size="sm" c="dimmed">
               {stage.isSent ? words.waiting : words.inWallet}

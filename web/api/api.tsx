@@ -80,8 +80,8 @@ export async function ask<P extends Path>(path: P, ...asked: AskedArgs<P>): Prom
   return (await receive<Answers[P]>(hrefOf(path, ...asked))).data;
 }
 
-/** Sends a request that changes something. Returns undefined if the answer is empty. */
-export async function tell(method: "POST" | "DELETE" | "PUT", path: string, body?: unknown): Promise<unknown> {
+/** Sends a request whose answer is not kept. Returns undefined if the answer is empty. */
+export async function tell(method: "GET" | "POST" | "DELETE" | "PUT", path: string, body?: unknown): Promise<unknown> {
   const said =
     body === undefined ? {} : { body: JSON.stringify(body), headers: { "content-type": "application/json" } };
   return (await receive(path, { method, ...said })).data;

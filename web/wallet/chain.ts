@@ -1,6 +1,6 @@
 import { BrowserProvider } from "ethers";
 import { contractsAt, explainRevert, type Contracts } from "../../server/protocol/contracts.ts";
-import type { Addresses } from "../../server/protocol/deployment.ts";
+import type { Addresses, PublicDeployment } from "../../server/protocol/deployment.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
@@ -12,6 +12,7 @@ import { WalletSigner } from "./walletSigner.ts";
 /** The chain as a connected account sees it: it signs for these contracts, and they answer at the newest block. */
 export interface Chain {
   contracts: Contracts;
+  deployment: PublicDeployment;
   addresses: Addresses;
   provider: BrowserProvider;
   signer: WalletSigner;
@@ -23,7 +24,7 @@ export interface Chain {
 export async function openChain(
   wallet: Eip1193Provider,
   account: string,
-  deployment: { chainId: number; addresses: Addresses },
+  deployment: PublicDeployment,
 ): Promise<Chain> {
   const provider = new BrowserProvider(wallet, deployment.chainId, { cacheTimeout: -1 });
   if (!(await provider.hasSigner(account))) {
@@ -32,7 +33,7 @@ export async function openChain(
   }
   const signer = new WalletSigner(provider, account);
   const { addresses, chainId } = deployment;
-  return { contracts: contractsAt(addresses, signer), addresses, provider, signer, account, chainId };
+  return { contracts: contractsAt(addresses, signer), deployment, addresses, provider, signer, account, chainId };
 }
 
 /**

@@ -22,6 +22,25 @@ const statusText = (f: FactFormatter) => JAPANESE_STATUSES[statusIn(f)];
 
 export const JAPANESE_REFUSALS = withSynonyms({
   // Wallets and permission
+  Amount_Malformed: (f) =>
+    `「${f.text("text")}」は金額として読めません。小数点以下${f.text("decimalCount")}桁までの数値を入力してください。`,
+  Config_NoAddress: (f) => `${f.text("text")} はアドレスではありません。`,
+  Config_NoNumber: (f) => `「${f.text("text")}」は整数ではありません。`,
+  Config_NoChoice: (f) => `「${f.text("text")}」は選べません。選択肢: ${f.text("choices")}`,
+  Config_NoValue: (f) => `「${f.text("name")}」を入力してください。`,
+  Invest_WhichFacility: (f) =>
+    `ファシリティは${f.text("facilityCount")}件あります。クラスをシンボルで指定してください。`,
+  Invest_UnknownFacility: () => "該当するファシリティがありません。アドレスを確認してください。",
+  Invest_UnknownClass: (f) => `このファシリティのクラスは${f.text("classCount")}件です(番号は 0 から)。`,
+  Invest_WhichClass: (f) =>
+    f.text("classCount") === "0"
+      ? `シンボルが ${f.text("symbol")} のクラスはありません。`
+      : `シンボルが ${f.text("symbol")} のクラスは複数あります。ファシリティも指定してください。`,
+  Invest_WhichMarket: () => "レンディング市場を特定できません。担保のクラスか市場の ID を指定してください。",
+  Invest_BookTooThin: (f) =>
+    `指値の範囲内にある注文は ${f.amount("offeredShares", "down")} です。口数を減らすか、指値を変えるか、注文を出してください。`,
+  Invest_NoVaultShares: () => "償還できる持分がありません。ボールトの持分がないか、口数が 0 です。",
+  Invest_NoIncome: () => "担保に受け取れる収益はありません。収益は次の支払日に入ります。",
   Wallet_NotEnough: (f) =>
     `${f.amount("askedUnits", "up")} が必要ですが、残高は ${f.number("heldUnits", "down")} です。`,
   ERC20InsufficientBalance: () => "トークンの残高が足りません。数量を減らしてください。",

@@ -28,7 +28,7 @@ export async function runInTerminal(
 
   const work = async (context: CommandContext) => {
     const holder = await openHolder(context.deployment, context.provider, context.signer.address);
-    const sender = dryRun ? undefined : context.sender();
+    const sender = dryRun ? undefined : context.sender(true);
     await sender?.resume();
     await run({
       ...holder,

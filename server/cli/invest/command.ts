@@ -1,13 +1,13 @@
 import { Command } from "commander";
 
-import type { MarketPlace } from "../../exit/marketNow.ts";
-import { MARKET_VERBS, type MarketVerb } from "../../model/market.ts";
 import type { CommandContext, SendingOptions } from "../commandContext.ts";
 import { addressIn, AMOUNT, assetsIn, classIn, investorOf, SHARES, unitsIn, withClass } from "./given.ts";
 import { addReading } from "./reading.ts";
 import { addTrading } from "./trading.ts";
 import { decimalsOf, keyedVerb, sendingVerb, type Work } from "./verb.ts";
-import { incomePlan, marketOf, marketPlan, positionsOf } from "./markets.ts";
+import { positionsOf } from "./markets.ts";
+import { addActions } from "../verb.ts";
+import { INVEST } from "./style.ts";
 import {
   cancelRedemptionPlan,
   claimPlan,
@@ -31,16 +31,6 @@ interface Options extends SendingOptions {
   readonly account?: string;
   readonly market?: string;
 }
-
-const MARKET_TEXT: Record<MarketVerb, string> = {
-  supply: "lend to a market",
-  withdraw: "withdraw what you lent; --amount all for everything",
-  supplyCollateral: "post shares as collateral for loans",
-  withdrawCollateral: "withdraw collateral; --shares all for everything",
-  borrow: "borrow against your collateral",
-  repay: "repay a loan; --amount all for everything",
-};
-const PORTAL_WORDS: Partial<Record<MarketVerb, string[]>> = { supply: ["lend"], supplyCollateral: ["post-collateral"] };
 
 /** `rackbond invest` and its verbs. */
 export function investCommand(): Command {
@@ -73,38 +63,8 @@ export function investCommand(): Command {
   verb("take", "claim the money that the vault paid for your redeemed shares", (context) =>
     takePlan(investorOf(context)),
   ).alias("claim-redemption");
-  for (const name of MARKET_VERBS) {
-    const [flags, description] = name === "supplyCollateral" || name === "withdrawCollateral" ? SHARES : AMOUNT;
-    withMarket(verb(nameOf(name), MARKET_TEXT[name], (context, options) => onMarket(context, options, name)))
-      .aliases(PORTAL_WORDS[name] ?? [])
-      .requiredOption(flags, description);
-  }
-  for (const [name, to, description] of [
-    ["claim-income", "claim", "pay out the income of your collateral"],
-    ["repay-from-income", "repay", "repay your loan with the income of your collateral"],
-  ] as const)
-    withMarket(
-      verb(name, description, async (context, options) =>
-        incomePlan(investorOf(context), await marketIn(context, options), to),
-      ),
-    );
+  addActions(command, INVEST);
   return command;
-}
-
-// supplyCollateral → supply-collateral
-function nameOf(verb: MarketVerb): string {
-  return verb.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-}
-
-function withMarket(command: Command): Command {
-  return command
-    .option("--class <symbol>", "symbol of the market's collateral; needed if there are several markets")
-    .option("--market <id>", "id of the market, instead of --class");
-}
-
-async function marketIn(context: CommandContext, options: Partial<Options>): Promise<MarketPlace> {
-  const collateral = options.class === undefined ? undefined : await classIn(context, { class: options.class });
-  return marketOf(context.deployment, options.market, collateral?.token);
 }
 
 async function positions(context: CommandContext, options: Options): Promise<object> {
@@ -145,13 +105,4 @@ async function redeem(context: CommandContext, options: Options): Promise<Work> 
     investorOf(context),
     options.shares === undefined ? undefined : await unitsIn(context, vault, options.shares),
   );
-}
-
-async function onMarket(context: CommandContext, options: Options, verb: MarketVerb): Promise<Work> {
-  const place = await marketIn(context, options);
-  const isCollateral = verb === "supplyCollateral" || verb === "withdrawCollateral";
-  const text = (isCollateral ? options.shares : options.amount) ?? "";
-  const token = isCollateral ? place.params.collateralToken : place.params.loanToken;
-  const isAll = text === "all" && (verb === "repay" || verb.startsWith("withdraw"));
-  return await marketPlan(investorOf(context), place, verb, isAll ? "all" : await unitsIn(context, token, text));
 }

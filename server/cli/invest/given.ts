@@ -5,7 +5,8 @@ import { decimalCountOf } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { demand } from "../../protocol/refusal.ts";
-import { amountOf, type CommandContext } from "../commandContext.ts";
+import { amountOf } from "../../actions/fields.ts";
+import type { CommandContext } from "../commandContext.ts";
 import { classTokenOf, facilityOf, type Investor } from "./plans.ts";
 
 // What an investor gives on the command line: amounts, addresses and classes.

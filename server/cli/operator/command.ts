@@ -226,7 +226,7 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     const { missingCount, transactionCount, lotId } = await planEnrolment(enrolment);
     return { result: { ...counts, missingHostCount: missingCount, transactionCount, lotId: shown(lotId) } };
   }
-  const sender = context.sender();
+  const sender = context.sender(true);
   const files = await openFiles(options.publish);
   const { lotId, registeredHostCount, gasUsed } = await enrol(enrolment, sender, files);
   bar.end();

@@ -13,7 +13,7 @@ import { amountWords } from "../../protocol/wording/amountWords.ts";
 import { countryName } from "../../protocol/wording/countries.ts";
 import { amountIn } from "../../protocol/wording/typedAmount.ts";
 import { printResult, wholeNumber, withContext, type CommandContext, type SendingOptions } from "../commandContext.ts";
-import type { Sender } from "../sender.ts";
+import type { VerbSender } from "../interruption.ts";
 
 // What the verbs of `rackbond operator` share: one way to send or only to try, and one way to write figures.
 
@@ -72,8 +72,8 @@ async function inWords(error: unknown, context: CommandContext): Promise<unknown
 }
 
 function verbContext(context: CommandContext, isDryRun: boolean): VerbContext {
-  let opened: Sender | undefined;
-  const sender = () => (opened ??= context.sender());
+  let opened: VerbSender | undefined;
+  const sender = (isRepeatable?: boolean) => (opened ??= context.sender(isRepeatable));
   const attempt = async ({ to, data }: ContractCall) => {
     await context.provider.call({ from: context.signer.address, to, data }).catch((error: unknown) => {
       throw explainRevert(error) ?? error;

@@ -101,7 +101,7 @@ const present: Verb<Options> = async ({ dryRun }, context, portal) => {
   if (credential === null || signature === null)
     throw new Failure("Credential_NotSigned", "no signed credential waits for you; see `rackbond credential status`");
   const { gate } = context.contracts;
-  const sender = dryRun === true ? undefined : context.sender();
+  const sender = dryRun === true ? undefined : context.sender(true);
   await sender?.resume();
   if ((await gate.lastIssuedAt(credential.holder)) !== BigInt(credential.issuedAt)) {
     const refusal = await answerOrRefusal(gate.present.staticCall(gateCredential(credential), signature));

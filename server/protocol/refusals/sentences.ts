@@ -30,6 +30,21 @@ export function statusIn(f: FactFormatter): OrderStatus {
 const statusText = (f: FactFormatter) => STATUSES[statusIn(f)];
 
 const OWN = {
+  // What was typed
+  Amount_Malformed: (f) =>
+    `"${f.text("text")}" is no amount. Write digits, with at most ${f.text("decimalCount")} after a point, such as 1234.50.`,
+  Config_NoAddress: (f) => `${f.text("text")} is not an address.`,
+  Config_NoNumber: (f) => `"${f.text("text")}" is not a whole number.`,
+  Config_NoChoice: (f) => `"${f.text("text")}" is none of these: ${f.text("choices")}.`,
+  Config_NoValue: (f) => `Give a value for "${f.text("name")}".`,
+  Invest_WhichFacility: (f) => `There are ${f.text("facilityCount")} facilities. Name the class by its symbol.`,
+  Invest_UnknownFacility: () => "The deployment has no such facility. Check the address.",
+  Invest_UnknownClass: (f) => `The facility has ${f.text("classCount")} classes, counted from 0.`,
+  Invest_WhichClass: (f) =>
+    f.text("classCount") === "0"
+      ? `No class has the symbol ${f.text("symbol")}.`
+      : `Several classes have the symbol ${f.text("symbol")}. Name the facility too.`,
+  Invest_WhichMarket: () => "This does not name one lending market. Give the class of its collateral, or its id.",
   // Wallets and permission
   Wallet_NotEnough: (f) => `You need ${f.amount("askedUnits", "up")}; you have ${f.number("heldUnits", "down")}.`,
   ERC20InsufficientBalance: () => "The account has less of the token than this takes. Choose a lower amount.",
@@ -87,7 +102,10 @@ const OWN = {
   Order_TooMany: (f) => `The order book takes ${f.text("maxCount")} open orders of one account. Cancel some first.`,
   Order_TooShort: () => "An order in the book must be valid for at least five minutes.",
   Order_TooLong: () => "An order in the book can be valid for at most ninety days.",
+  Invest_BookTooThin: (f) =>
+    `The order book has ${f.amount("offeredShares", "down")} within your limit price. Trade fewer, change the limit, or place an order.`,
   // The vault
+  Invest_NoVaultShares: () => "There is nothing to redeem: you have no shares of the vault, or asked for none.",
   Vault_Paused: () => "The vault takes no deposits at the moment. You can still redeem and claim.",
   Invest_OverDeposit: (f) =>
     `The vault takes at most ${f.amount("maxAssets", "down")} from you now. It takes nothing while a class in it has no valid value.`,
@@ -101,6 +119,7 @@ const OWN = {
   Invest_NothingReady: () =>
     "The vault has paid nothing that you could claim. A request is paid when its batch is an hour old and the vault has cash.",
   // Lending markets
+  Invest_NoIncome: () => "Your collateral has no income to claim. It comes on the next payment date.",
   Market_Unhealthy: (f) =>
     `You would owe ${f.amount("owedAssets", "up")}, and your collateral allows ${f.number("maxAssets", "down")}. Borrow less, repay, or post more collateral.`,
   Market_NotEnoughLiquidity: () =>

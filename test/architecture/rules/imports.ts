@@ -48,6 +48,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/protocol": ["types"],
   // The model of a deal, to which contracts are compared: pure, it runs where the protocol does.
   "server/model": ["server/protocol"],
+  // What an account can do, defined once for the command line, the portal and the exit.
+  "server/actions": ["server/protocol", "server/model", "types"],
   "server/base": ["server/protocol", "types"],
   "server/attestation": ["server/protocol", "server/base", "types"],
   "server/store": BASE,
@@ -60,7 +62,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   // It asks an API like any other client, and the chain for what the API keeps private.
   "server/notify": [...BASE, "server/chain", "server/keys"],
   // What a holder does without any server, on the command line and on a page.
-  "server/exit": [...BASE, "server/chain", "server/model"],
+  "server/exit": [...BASE, "server/chain", "server/model", "server/actions"],
   "server/ingest": [...BASE, "server/store", "server/chain"],
   "server/oracle": [...BASE, "server/store", "server/chain", "server/keys"],
   // The read model computes what is to come as the model does.
@@ -69,7 +71,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   // Deploys the contracts, for the command and for the local chains. Nobody else loads their bytecode.
   "server/deploy": [...BASE, "server/model"],
   "server/local.ts": [...BASE, ...ROLES],
-  "server/cli": [...BASE, ...ROLES, "server/local.ts", "server/model", "server/deploy"],
+  "server/cli": [...BASE, ...ROLES, "server/local.ts", "server/model", "server/actions", "server/deploy"],
   // Its faults need a database of their own.
   "scripts/chaos": [...BASE, "server/store", "server/local.ts", "server/deploy", "world", "scripts"],
   // The client's types come from the API's own description.
@@ -98,8 +100,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   // What is shipped by itself: a few commands of the whole program.
   packages: ["server/cli"],
   // The page that needs no server reads the chain by itself.
-  "web/exit": [...BASE, "web", "server/exit", "server/chain"],
-  web: ["server/protocol", "server/model", "types"],
+  "web/exit": [...BASE, "web", "server/exit", "server/actions", "server/chain"],
+  web: ["server/protocol", "server/model", "server/actions", "types"],
   test: [
     "world",
     "simulate",
@@ -111,6 +113,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     "web",
     "hardhat.config.ts",
     "server/model",
+    "server/actions",
     "server/cli",
     "server/local.ts",
     "server/deploy",
@@ -125,7 +128,7 @@ const TYPESCRIPT: Record<string, string[]> = {
 const HARDHAT_READER = "server/cli/deploy/hardhatNetwork.ts";
 
 /** Areas that run in a browser. */
-const PURE = new Set(["server/protocol", "server/model"]);
+const PURE = new Set(["server/protocol", "server/model", "server/actions"]);
 
 /** These packages do too (jose by WebCrypto alone, csv-parse by its build for browsers). */
 const ISOMORPHIC = new Set(["csv-parse", "ethers", "hash-wasm", "jose", "typebox"]);

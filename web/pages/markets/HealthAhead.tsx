@@ -1,4 +1,5 @@
 import { Text } from "@mantine/core";
+import { toneOf } from "../../../server/actions/markets.ts";
 import { healthOf, type MarketPosition, type MarketTotals } from "../../../server/model/market.ts";
 import { healthsAhead, type HealthAhead as Ahead } from "../../../server/model/quote.ts";
 import type { Market } from "../../../server/protocol/api/markets.ts";
@@ -9,7 +10,7 @@ import { timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useClassPlans } from "../facility/classPlan.ts";
 import { marketOf } from "./marketNow.ts";
-import { toneOf, type MarketTalk } from "./talk.tsx";
+import type { MarketTalk } from "./talk.tsx";
 
 const SHOWN_COUNT = 4;
 

@@ -1,5 +1,6 @@
 import { Group, Progress, Slider, Stack, Text } from "@mantine/core";
 import { useState } from "react";
+import { toneOf } from "../../../server/actions/markets.ts";
 import {
   healthOf,
   type MarketHealth,
@@ -10,7 +11,7 @@ import {
 import { BPS, WAD } from "../../../server/protocol/units.ts";
 import { percentText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
-import { toneOf, type MarketTalk } from "./talk.tsx";
+import type { MarketTalk } from "./talk.tsx";
 
 interface HealthPanelProps {
   totals: MarketTotals;

@@ -1,5 +1,6 @@
 import { SegmentedControl, Slider, Stack, Tabs, Text } from "@mantine/core";
 import { useState } from "react";
+import { MARKET_TITLES, marketPlan, movedOf } from "../../../server/actions/markets.ts";
 import {
   effectOf,
   mostOf,
@@ -14,8 +15,9 @@ import { ActionButton } from "../../action/action.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { useRefusalSentence } from "../../action/refusal.ts";
-import { amountOf, marketAction, type Ask } from "./marketActions.ts";
-import { marketOf, type OwnMarket } from "./marketNow.ts";
+import { planned } from "../../action/planned.tsx";
+import { useLanguage } from "../../language.tsx";
+import { marketOf, placeOf, type OwnMarket } from "./marketNow.ts";
 import type { MarketTalk } from "./talk.tsx";
 
 const TABS = [
@@ -25,6 +27,12 @@ const TABS = [
   { name: "lend", verbs: ["supply", "withdraw"] },
 ] as const satisfies readonly { name: string; verbs: readonly MarketVerb[] }[];
 type TabName = (typeof TABS)[number]["name"];
+
+/** A verb with its amount. */
+export interface Ask {
+  verb: MarketVerb;
+  asked: bigint | "all";
+}
 
 interface MarketFormsProps {
   market: Market;
@@ -94,6 +102,10 @@ function VerbForm({ market, own, input, verb, talk }: Omit<MarketFormsProps, "on
   const most = own === undefined ? undefined : mostFor(verb, market, own);
   const ask = own === undefined ? undefined : askOf(verb, input, market, own);
   const refusal = ask === undefined || own === undefined ? undefined : outcomeOf(ask, market, own).refusal;
+  const title = MARKET_TITLES[verb][useLanguage().language];
+  const action = planned(`${title} · ${market.symbol}`, (context) =>
+    marketPlan(context, placeOf(market), verb, ask?.asked ?? 0n),
+  );
   const isPaused = verb === "borrow" && market.isBorrowingPaused;
   return (
     <>
@@ -119,12 +131,8 @@ function VerbForm({ market, own, input, verb, talk }: Omit<MarketFormsProps, "on
         </div>
       )}
       {refusal !== undefined && <RefusalLine refusal={refusal} />}
-      <ActionButton
-        action={clearing(marketAction(market, ask ?? { verb, units: 0n, isAll: false }, talk), input)}
-        disabled={ask === undefined || isPaused}
-        fullWidth
-      >
-        {words.verbs(verb)}
+      <ActionButton action={clearing(action, input)} disabled={ask === undefined || isPaused} fullWidth>
+        {title}
       </ActionButton>
     </>
   );
@@ -162,7 +170,7 @@ export function askOf(verb: MarketVerb, input: AmountInput, market: Market, own:
         ? suppliedAssets(totals, supplyShares)
         : undefined;
   const isAll = input.isMost && wholeAssets !== undefined && wholeAssets <= mostFor(verb, market, own);
-  return { verb, units: input.units, isAll };
+  return { verb, asked: isAll ? "all" : input.units };
 }
 
 /** The effect of an action by the figures on the page, or the reason why it would be refused. */
@@ -173,7 +181,7 @@ export function outcomeOf(
 ): { effect: MarketEffect; refusal?: undefined } | { effect?: undefined; refusal: Refusal } {
   const { totals, price } = marketOf(market);
   try {
-    return { effect: effectOf(ask.verb, amountOf(ask, own), totals, own.position, price) };
+    return { effect: effectOf(ask.verb, movedOf(ask.verb, ask.asked, own.position), totals, own.position, price) };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error };
     throw error;

@@ -1,3 +1,4 @@
+import { toneOf } from "../../../server/actions/markets.ts";
 import type { Liquidation, Market, Position } from "../../../server/protocol/api/markets.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
@@ -6,7 +7,7 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { toneOf, type MarketTalk } from "./talk.tsx";
+import type { MarketTalk } from "./talk.tsx";
 
 /** All positions in a market, and its liquidations. */
 export function MarketLists({ market, talk }: { market: Market; talk: MarketTalk }) {

@@ -20,11 +20,12 @@ import { useWallet } from "../../wallet/wallet.tsx";
 import { marketsWords } from "./marketsWords.ts";
 import { HealthAhead } from "./HealthAhead.tsx";
 import { HealthPanel } from "./HealthPanel.tsx";
-import { incomeAction } from "./marketActions.ts";
+import { claimIncome, repayFromIncome } from "../../../server/actions/markets.ts";
+import { planned } from "../../action/planned.tsx";
 import { askOf, MarketForms, outcomeOf } from "./MarketForms.tsx";
 import { MarketHistory } from "./MarketHistory.tsx";
 import { MarketLists } from "./MarketLists.tsx";
-import { marketOf, ownMarket, type OwnMarket } from "./marketNow.ts";
+import { marketOf, ownMarket, placeOf, type OwnMarket } from "./marketNow.ts";
 import { useMarketTalk, type MarketTalk } from "./talk.tsx";
 
 /** One lending market, with the visitor's position and actions in it. */
@@ -159,6 +160,7 @@ interface OwnProps {
 }
 
 function Own({ market, own, after, talk }: OwnProps) {
+  const { language } = useLanguage();
   const { words } = talk;
   const { totals, price } = marketOf(market);
   const { position, incomeAssets } = own;
@@ -190,20 +192,22 @@ function Own({ market, own, after, talk }: OwnProps) {
           </Text>
           <Group gap="xs">
             <ActionButton
-              action={incomeAction(market, "repay", talk)}
+              action={planned(repayFromIncome.title, (context) =>
+                repayFromIncome.plan(context, { market: placeOf(market) }),
+              )}
               size="xs"
               variant="default"
               disabled={incomeAssets === 0n || position.borrowShares === 0n}
             >
-              {words.incomeTitles("repay")}
+              {repayFromIncome.title[language]}
             </ActionButton>
             <ActionButton
-              action={incomeAction(market, "claim", talk)}
+              action={planned(claimIncome.title, (context) => claimIncome.plan(context, { market: placeOf(market) }))}
               size="xs"
               variant="default"
               disabled={incomeAssets === 0n}
             >
-              {words.incomeTitles("claim")}
+              {claimIncome.title[language]}
             </ActionButton>
           </Group>
         </div>

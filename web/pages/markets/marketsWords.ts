@@ -1,22 +1,4 @@
-import type { MarketVerb } from "../../../server/model/market.ts";
 import { inBoth } from "../../language.tsx";
-
-const TITLES_EN: Record<MarketVerb, string> = {
-  supply: "Lend",
-  withdraw: "Withdraw what was lent",
-  supplyCollateral: "Post collateral",
-  withdrawCollateral: "Take collateral out",
-  borrow: "Borrow",
-  repay: "Repay",
-};
-const TITLES_JA: Record<MarketVerb, string> = {
-  supply: "貸し出す",
-  withdraw: "貸出金を引き出す",
-  supplyCollateral: "担保を差し入れる",
-  withdrawCollateral: "担保を引き出す",
-  borrow: "借り入れる",
-  repay: "返済する",
-};
 
 /** Texts of the lending markets. */
 export const marketsWords = inBoth({
@@ -26,8 +8,6 @@ export const marketsWords = inBoth({
     market: "Market",
     none: "There are no lending markets yet",
     noneHint: "Anyone can open a market on the chain for a class that has a price.",
-    titles: (verb: MarketVerb, symbol: string) => `${TITLES_EN[verb]} · ${symbol}`,
-    verbs: (verb: MarketVerb) => TITLES_EN[verb],
     collateral: "Collateral",
     loan: "Loan",
     supplied: "Lent",
@@ -50,8 +30,6 @@ export const marketsWords = inBoth({
     noDebt: "no debt",
     noPrice: "no price",
     liquidationPrice: "Liquidated if the price falls below",
-    lendingRisk: "If a borrower's collateral does not cover its debt, all lenders share the loss.",
-    nearLiquidation: "If the share price falls a little, this position can be liquidated. Repay or add collateral.",
     paused: "New loans are stopped in this market. You can still repay, withdraw and liquidate.",
     stale:
       "The collateral has no valid price at the moment. You can lend, repay and add collateral. Borrowing, and withdrawing collateral while you have debt, must wait for a new price.",
@@ -86,7 +64,6 @@ export const marketsWords = inBoth({
     fallLiquidated: "your position can be liquidated",
     fallRoom: (part: string) => `The price can fall by ${part} before liquidation.`,
     income: "Income of the collateral",
-    incomeTitles: (to: "repay" | "claim"): string => (to === "repay" ? "Repay with the income" : "Pay the income out"),
     history: "Rates and utilization",
     historyLead: "The yearly interest that borrowers pay, and the share of the lent money that is borrowed.",
     positions: "Positions",
@@ -118,8 +95,6 @@ export const marketsWords = inBoth({
     market: "市場",
     none: "レンディング市場はまだありません",
     noneHint: "価格のあるクラスについて、誰でもチェーン上で市場を開設できます。",
-    titles: (verb: MarketVerb, symbol: string) => `${TITLES_JA[verb]} · ${symbol}`,
-    verbs: (verb: MarketVerb) => TITLES_JA[verb],
     collateral: "担保",
     loan: "貸付通貨",
     supplied: "貸出額",
@@ -142,9 +117,6 @@ export const marketsWords = inBoth({
     noDebt: "債務なし",
     noPrice: "価格なし",
     liquidationPrice: "この価格を下回ると清算",
-    lendingRisk: "借り手の担保で債務を賄えない場合、損失はすべての貸し手が分担します。",
-    nearLiquidation:
-      "価格がわずかに下落すると、このポジションは清算の対象になります。返済するか、担保を追加してください。",
     paused: "この市場では新規借入が停止されています。返済・引き出し・清算は可能です。",
     stale:
       "現在、担保の有効な価格がありません。貸出・返済・担保の追加は可能です。借入と、債務がある場合の担保の引き出しは、価格が更新されるまでお待ちください。",
@@ -179,7 +151,6 @@ export const marketsWords = inBoth({
     fallLiquidated: "清算の対象になります",
     fallRoom: (part: string) => `あと ${part} 下落するまで清算されません。`,
     income: "担保の収益",
-    incomeTitles: (to: "repay" | "claim"): string => (to === "repay" ? "収益で返済する" : "収益を受け取る"),
     history: "金利と利用率",
     historyLead: "借り手が支払う年率の金利と、貸出額のうち借り入れられている割合です。",
     positions: "ポジション一覧",

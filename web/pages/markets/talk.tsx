@@ -14,16 +14,6 @@ import { marketsWords } from "./marketsWords.ts";
 export const PRICE_DECIMALS = PRICE_SCALE.toString().length - 1;
 const WAD_DECIMALS = WAD.toString().length - 1;
 
-/** Above the first health no warning is shown. Below the second a small move of the price leads to liquidation. */
-const CALM_WAD = (WAD * 130n) / 100n;
-const TIGHT_WAD = (WAD * 110n) / 100n;
-
-/** How close a position is to its liquidation; undefined if it is far away or has no debt. */
-export function toneOf({ healthWad }: Pick<MarketHealth, "healthWad">): "warn" | "bad" | undefined {
-  if (healthWad === null || healthWad >= CALM_WAD) return undefined;
-  return healthWad >= TIGHT_WAD ? "warn" : "bad";
-}
-
 /** The texts and formats that the components and actions of one market use. */
 export interface MarketTalk {
   words: (typeof marketsWords)["en"];

@@ -8,7 +8,7 @@ import { InMoney, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { amountText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { toneOf } from "../markets/talk.tsx";
+import { toneOf } from "../../../server/actions/markets.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 
 /** All that the account has, less what it owes, for each token. */

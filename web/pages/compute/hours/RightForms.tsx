@@ -69,7 +69,7 @@ function Form({ action, isReady, children }: { action: Action; isReady: boolean;
       {children}
       <Group>
         <ActionButton action={action} disabled={!isReady}>
-          {action.title}
+          {action.title as string}
         </ActionButton>
       </Group>
     </Stack>

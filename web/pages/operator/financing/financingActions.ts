@@ -76,7 +76,7 @@ export function drawAction({ words, format, lot, advance }: Dealing, assets: big
           { label: words.escrow, before: format.amount(escrow), after: format.amount(escrow - moreAssets) },
           { label: words.paidTo, after: isPaying ? lot.operator : account },
         ],
-        steps: steps.filter(({ label }) => !mined.has(label)),
+        steps: steps.filter(({ label }) => !mined.has(label as string)),
       };
     },
   };

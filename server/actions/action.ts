@@ -1,0 +1,150 @@
+import type { Provider, Signer, TransactionReceipt } from "ethers";
+
+import type { Contracts } from "../protocol/contracts.ts";
+import type { PublicDeployment } from "../protocol/deployment.ts";
+import type { Unit } from "../protocol/refusals/telling.ts";
+import type { Figure, Text } from "./figures.ts";
+
+// An action is something that an account does, such as repaying a loan. It is defined once, and its plan is data. The
+// command line, the portal and the exit show that plan and send its steps. This folder also runs in a browser.
+
+/** A portal's API. Paths have no leading slash, such as `v1/orders`. */
+export interface PortalApi {
+  request<T>(method: "GET" | "POST", path: string, body?: object): Promise<T>;
+  /** All items of a list, page after page. */
+  list<T>(path: string, cursor: "before" | "after", query?: Record<string, string>): Promise<T[]>;
+}
+
+/** An account on a chain. A plan only reads through it. */
+export interface ActionContext {
+  readonly deployment: PublicDeployment;
+  readonly provider: Provider;
+  readonly contracts: Contracts;
+  readonly account: string;
+  /** The settlement token. */
+  readonly asset: Unit;
+  /** Always there in the portal; on the command line only with `--api`. */
+  readonly api?: PortalApi | undefined;
+}
+
+/** A call to a contract. */
+export interface Call {
+  readonly to: string;
+  readonly data: string;
+}
+
+/** A transaction that is known when the plan is made. */
+export interface CallStep extends Call {
+  readonly label: Text;
+}
+
+/** A step that needs a signature, or the receipts of earlier steps. A dry run leaves it out. */
+export interface LateStep {
+  readonly label: Text;
+  /** Returns the call to send, or undefined if the step sends no transaction. */
+  run(signer: Signer, receipts: readonly TransactionReceipt[]): Promise<Call | undefined>;
+}
+
+export type Step = CallStep | LateStep;
+
+/** One figure that an action changes or fixes. */
+export interface Effect {
+  readonly label: Text;
+  readonly before?: Figure;
+  readonly after: Figure;
+  readonly tone?: "good" | "bad" | "warn" | undefined;
+}
+
+/** What an action would do, computed at the newest block. */
+export interface Plan {
+  /** In the order in which they are carried out. */
+  readonly steps: readonly Step[];
+  readonly effects: readonly Effect[];
+  /** Facts that a person should know before agreeing. */
+  readonly warnings?: readonly Text[];
+  /** The effect for programs: `preview` in the JSON of a command. Amounts are in base units. */
+  readonly preview?: object;
+  /** The calls that the chain is asked about before anything is sent. By default, the first that is no approval. */
+  readonly trials?: readonly Call[];
+  /** What only the receipts can tell, such as a new id. */
+  outcome?(receipts: readonly TransactionReceipt[]): object | Promise<object>;
+}
+
+/** One input of an action: a flag on the command line, a field in the portal's form. */
+export interface Field<Value = unknown> {
+  /** The word for the value in a command's help. The portal has its own inputs for `amount` and `switch`. */
+  readonly kind: string;
+  readonly label: Text;
+  /** The help of the flag. */
+  readonly about: string;
+  /** The text that is read if none is given. */
+  readonly byDefault?: string | undefined;
+  /** Without a text the input has no value for this field. */
+  readonly isOptional?: boolean;
+  /** The only texts that are allowed. */
+  readonly choices?: readonly string[];
+  /** Texts that the portal's form offers. */
+  suggest?(context: ActionContext): Promise<string[]>;
+  /** Turns the text into the value, or refuses it. `earlier` has the values of the fields before this one. */
+  read(text: string, context: ActionContext, earlier: never): Value | Promise<Value>;
+}
+
+/** The fields by name. `limitPrice` becomes the flag `--limit-price`. */
+export type Fields = Readonly<Record<string, Field>>;
+
+type ValueOf<Of> = Of extends Field<infer Value> ? Value : never;
+type OptionalNames<Of> = { [Name in keyof Of]: Of[Name] extends { isOptional: true } ? Name : never }[keyof Of];
+
+/** The values of these fields. */
+export type Input<Of extends Fields> = {
+  readonly [Name in Exclude<keyof Of, OptionalNames<Of>>]: ValueOf<Of[Name]>;
+} & {
+  readonly [Name in OptionalNames<Of>]?: ValueOf<Of[Name]> | undefined;
+};
+
+/** The commands that have actions, with their titles in the portal. */
+export const GROUPS = {
+  invest: { en: "Investing", ja: "投資" },
+  compute: { en: "GPU-hours", ja: "GPU 時間" },
+  operator: { en: "Operating", ja: "運用" },
+  power: { en: "Power", ja: "電力" },
+  auditor: { en: "Auditing", ja: "監査" },
+} as const satisfies Record<string, Text>;
+
+export interface Action<Of extends Fields = Fields> {
+  /** The command, and its verb: `rackbond invest repay`. */
+  readonly group: keyof typeof GROUPS;
+  readonly name: string;
+  readonly aliases?: readonly string[];
+  readonly title: Text;
+  /** The help of the verb. */
+  readonly about: string;
+  readonly fields: Of;
+  /** Gives the verb the flag `--api`. */
+  readonly api?: "required" | "optional";
+  /** The plan holds only what is still to do, so the verb may go on after an interruption. */
+  readonly isRepeatable?: boolean;
+  /** Throws a `Refusal` if the action is not possible. */
+  plan(context: ActionContext, input: Input<Of>): Promise<Plan>;
+}
+
+/** Defines an action. The type of the plan's input follows from the fields. */
+export function defineAction<Of extends Fields>(action: Action<Of>): Action<Of> {
+  return action;
+}
+
+/** The step for a contract's `populateTransaction`. */
+export async function stepOf(label: Text, call: Call | Promise<Call>): Promise<CallStep> {
+  const { to, data } = await call;
+  return { label, to, data };
+}
+
+/** The steps whose transactions are known already. */
+export function callsOf({ steps }: Pick<Plan, "steps">): CallStep[] {
+  return steps.filter((step) => "data" in step);
+}
+
+/** The time of the newest block. */
+export async function chainTimeAt({ provider }: Pick<ActionContext, "provider">): Promise<bigint> {
+  return BigInt((await provider.getBlock("latest"))!.timestamp);
+}

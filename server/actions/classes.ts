@@ -1,0 +1,62 @@
+import type { PublicDeployment } from "../protocol/deployment.ts";
+import { demand } from "../protocol/refusal.ts";
+import type { ActionContext, Field } from "./action.ts";
+import { optional, textField } from "./fields.ts";
+
+// How people name a class of a facility: by its symbol, or by its index.
+
+/** A class of a facility. Senior classes come first, the residual class is last. */
+export interface ClassPlace {
+  readonly facility: string;
+  readonly classIndex: bigint;
+  readonly token: string;
+}
+
+export const CLASS = { en: "Class", ja: "クラス" };
+
+const classField: Field<ClassPlace> = {
+  kind: "symbol",
+  label: CLASS,
+  about: "symbol of the class; or its index in the facility, where 0 is the most senior",
+  byDefault: "0",
+  suggest: (context) => symbolsOf(context, context.deployment.facilities.flatMap(classesOf)),
+  read: (text, context, { facility }: { facility?: string }) => classNamed(context, text, facility),
+};
+
+/** The fields that name a class. */
+export const CLASS_FIELDS = {
+  facility: optional(
+    textField(
+      { en: "Facility", ja: "ファシリティ" },
+      "address of the facility; needed with an index if there are several",
+      "address",
+    ),
+  ),
+  class: classField,
+};
+
+/** The class with this symbol or index. Anyone can repeat a symbol, so one that several classes have is refused. */
+export async function classNamed(context: ActionContext, name: string, facility?: string): Promise<ClassPlace> {
+  const { facilities } = context.deployment;
+  const places = facilities.filter(({ address }) => address.toLowerCase() === (facility ?? address).toLowerCase());
+  if (facility !== undefined) demand(places.length > 0, "Invest_UnknownFacility", { address: facility });
+  const all = places.flatMap(classesOf);
+  if (/^\d{1,19}$/.test(name)) {
+    demand(places.length === 1, "Invest_WhichFacility", { facilityCount: places.length });
+    const found = all[Number(name)];
+    demand(found !== undefined, "Invest_UnknownClass", { classIndex: BigInt(name), classCount: all.length });
+    return found;
+  }
+  const symbols = await symbolsOf(context, all);
+  const found = all.filter((_, index) => symbols[index]!.toLowerCase() === name.toLowerCase());
+  demand(found.length === 1, "Invest_WhichClass", { symbol: name.slice(0, 40), classCount: found.length });
+  return found[0]!;
+}
+
+function classesOf({ address, classTokens }: PublicDeployment["facilities"][number]): ClassPlace[] {
+  return classTokens.map((token, index) => ({ facility: address, classIndex: BigInt(index), token }));
+}
+
+function symbolsOf({ contracts }: ActionContext, classes: readonly ClassPlace[]): Promise<string[]> {
+  return Promise.all(classes.map(({ token }) => contracts.classToken(token).symbol()));
+}

@@ -1,0 +1,96 @@
+import { getAddress, isAddress } from "ethers";
+
+import { demand } from "../protocol/refusal.ts";
+import type { Action, ActionContext, Field, Plan } from "./action.ts";
+import type { Text } from "./figures.ts";
+
+// The kinds of fields that many actions have, and how the texts of a command or a form become an action's input.
+
+/** Reads the texts of an action's fields, in their order, and plans the action. A switch that is on has any text. */
+export async function planFromTexts(
+  action: Action,
+  context: ActionContext,
+  texts: Readonly<Record<string, string | undefined>>,
+): Promise<Plan> {
+  const input: Record<string, unknown> = {};
+  for (const [name, field] of Object.entries(action.fields)) {
+    const text = texts[name] ?? field.byDefault;
+    if (text === undefined) demand(field.isOptional === true, "Config_NoValue", { name });
+    else input[name] = await field.read(text, context, input as never);
+  }
+  return await action.plan(context, input);
+}
+
+export function optional<Value>(field: Field<Value>): Field<Value> & { readonly isOptional: true } {
+  return { ...field, isOptional: true };
+}
+
+export function textField(label: Text, about: string, kind = "text"): Field<string> {
+  return { kind, label, about, read: (text) => text };
+}
+
+/** A flag without a value, or a checkbox. */
+export function switchField(label: Text, about: string) {
+  return optional({ kind: "switch", label, about, read: () => true });
+}
+
+export function choiceField<Choice extends string>(
+  label: Text,
+  about: string,
+  choices: readonly Choice[],
+): Field<Choice> {
+  const read = (text: string) => {
+    const found = choices.find((choice) => choice === text);
+    demand(found !== undefined, "Config_NoChoice", { text: text.slice(0, 60), choices: choices.join(", ") });
+    return found;
+  };
+  return { kind: "choice", label, about, choices, read };
+}
+
+/** A whole number, such as an id or a count. */
+export function wholeField(label: Text, about: string, kind = "number"): Field<bigint> {
+  const read = (text: string) => {
+    demand(/^(0|[1-9][0-9]{0,18})$/.test(text), "Config_NoNumber", { text: text.slice(0, 60) });
+    return BigInt(text);
+  };
+  return { kind, label, about, read };
+}
+
+export function addressField(label: Text, about: string): Field<string> {
+  return { kind: "address", label, about, read: addressIn };
+}
+
+export function addressIn(text: string): string {
+  const shown = text.slice(0, 60);
+  demand(isAddress(text), "Config_NoAddress", { text: shown });
+  return getAddress(text);
+}
+
+/** An amount in base units of the settlement token, or of the token that `tokenOf` finds among the earlier values. */
+export function amountField(
+  label: Text,
+  about: string,
+  tokenOf?: (earlier: never, context: ActionContext) => string,
+): Field<bigint> {
+  return {
+    kind: "amount",
+    label,
+    about,
+    async read(text, context, earlier) {
+      if (tokenOf === undefined) return amountOf(text, context.asset.decimalCount);
+      return amountOf(text, Number(await context.contracts.classToken(tokenOf(earlier, context)).decimals()));
+    },
+  };
+}
+
+/** An amount, or the word "all". */
+export function orAll(field: Field<bigint>): Field<bigint | "all"> {
+  return { ...field, read: (text, context, earlier) => (text === "all" ? text : field.read(text, context, earlier)) };
+}
+
+/** An amount with decimals, in base units of its token. */
+export function amountOf(text: string, decimalCount: number): bigint {
+  const [, whole, fraction = ""] = /^(\d{1,30})(?:\.(\d{1,18}))?$/.exec(text) ?? [];
+  demand(whole !== undefined && fraction.length <= decimalCount, "Amount_Malformed", { text, decimalCount });
+  return BigInt(whole + fraction.padEnd(decimalCount, "0"));
+}

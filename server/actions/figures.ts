@@ -1,0 +1,73 @@
+import { utcText } from "../protocol/calendar.ts";
+import type { Unit } from "../protocol/refusals/telling.ts";
+import { formatAssets } from "../protocol/units.ts";
+
+// The texts and figures of a plan. A figure carries its unit, so that each front end can format it.
+
+/** A text in both languages of the portal. The command line shows the English one. */
+export interface Text {
+  readonly en: string;
+  readonly ja: string;
+}
+
+/** A string is shown as it is, and null as a dash. */
+export type Figure =
+  | string
+  | null
+  | Text
+  | { readonly kind: "amount"; readonly units: bigint; readonly unit: Unit; readonly digitCount?: number }
+  | { readonly kind: "percent"; readonly bps: bigint; readonly digitCount: number }
+  | { readonly kind: "time"; readonly at: bigint };
+
+/** An amount in base units. Without `digitCount` a terminal shows all its decimals, and the portal two. */
+export function amount(units: bigint, unit: Unit, digitCount?: number): Figure {
+  return digitCount === undefined ? { kind: "amount", units, unit } : { kind: "amount", units, unit, digitCount };
+}
+
+/** The price of one share, with 18 decimals. */
+export function price(priceWad: bigint, { symbol }: Pick<Unit, "symbol">): Figure {
+  return amount(priceWad, { symbol, decimalCount: 18 }, 4);
+}
+
+/** A ratio with 18 decimals, such as the health of a loan. */
+export function ratio(ratioWad: bigint): Figure {
+  return amount(ratioWad, { symbol: "", decimalCount: 18 }, 2);
+}
+
+export function percent(bps: bigint, digitCount = 2): Figure {
+  return { kind: "percent", bps, digitCount };
+}
+
+/** Unix seconds. */
+export function time(at: bigint): Figure {
+  return { kind: "time", at };
+}
+
+/** An amount before and after it changes by `addedUnits`. */
+export function change(units: bigint, addedUnits: bigint, unit: Unit): { before: Figure; after: Figure } {
+  return { before: amount(units, unit), after: amount(units + addedUnits, unit) };
+}
+
+/** A figure as plain English text. Decimals are cut, never rounded up. */
+export function figureText(figure: Figure): string {
+  if (figure === null) return "-";
+  if (typeof figure === "string") return figure;
+  if ("en" in figure) return figure.en;
+  switch (figure.kind) {
+    case "amount":
+      return `${decimalText(figure.units, figure.unit.decimalCount, figure.digitCount)} ${figure.unit.symbol}`.trim();
+    case "percent":
+      return `${decimalText(figure.bps, 2, figure.digitCount)} %`;
+    case "time":
+      return figure.at < YEAR_10000_AT ? utcText(figure.at) : "after the year 9999";
+  }
+}
+
+const YEAR_10000_AT = 253_402_300_800n;
+
+function decimalText(units: bigint, decimalCount: number, digitCount: number | undefined): string {
+  const [whole = "0", fraction = ""] = formatAssets(units < 0n ? -units : units, decimalCount).split(".");
+  const digits = fraction.slice(0, digitCount).padEnd(Math.min(digitCount ?? 2, decimalCount), "0");
+  const sign = units < 0n && /[1-9]/.test(whole + digits) ? "-" : "";
+  return `${sign}${BigInt(whole).toLocaleString("en-US")}${digits === "" ? "" : `.${digits}`}`;
+}

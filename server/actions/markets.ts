@@ -1,0 +1,295 @@
+import {
+  effectOf,
+  healthOf,
+  MARKET_VERBS,
+  owedAssets,
+  PRICE_SCALE,
+  suppliedAssets,
+  utilizationWad,
+  type MarketAmount,
+  type MarketHealth,
+  type MarketPosition,
+  type MarketVerb,
+} from "../model/market.ts";
+import type { PublicDeployment } from "../protocol/deployment.ts";
+import { demand } from "../protocol/refusal.ts";
+import { BPS, WAD } from "../protocol/units.ts";
+import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
+import { CLASS_FIELDS, type ClassPlace } from "./classes.ts";
+import { amountField, optional, orAll } from "./fields.ts";
+import { amount, change, percent, price, ratio, type Figure, type Text } from "./figures.ts";
+import { marketNow, type MarketPlace } from "./marketNow.ts";
+import { approvalSteps, demandHeld, holdingOf, walletEffect } from "./wallet.ts";
+
+// An account's actions in a lending market.
+
+export const MARKET_TITLES: Readonly<Record<MarketVerb | "claimIncome" | "repayFromIncome", Text>> = {
+  supply: { en: "Lend", ja: "貸し出す" },
+  withdraw: { en: "Withdraw what was lent", ja: "貸出金を引き出す" },
+  supplyCollateral: { en: "Post collateral", ja: "担保を差し入れる" },
+  withdrawCollateral: { en: "Take collateral out", ja: "担保を引き出す" },
+  borrow: { en: "Borrow", ja: "借り入れる" },
+  repay: { en: "Repay", ja: "返済する" },
+  claimIncome: { en: "Pay the income out", ja: "収益を受け取る" },
+  repayFromIncome: { en: "Repay with the income", ja: "収益で返済する" },
+};
+
+const VERBS: Readonly<Record<MarketVerb, { name: string; aliases?: string[]; about: string }>> = {
+  supply: { name: "supply", aliases: ["lend"], about: "lend to a market" },
+  withdraw: { name: "withdraw", about: "withdraw what you lent; --amount all for everything" },
+  supplyCollateral: {
+    name: "supply-collateral",
+    aliases: ["post-collateral"],
+    about: "post shares as collateral for loans",
+  },
+  withdrawCollateral: { name: "withdraw-collateral", about: "withdraw collateral; --shares all for everything" },
+  borrow: { name: "borrow", about: "borrow against your collateral" },
+  repay: { name: "repay", about: "repay a loan; --amount all for everything" },
+};
+
+const WORDS = {
+  markets: { en: "the lending markets", ja: "レンディング市場" },
+  amount: { en: "Amount", ja: "金額" },
+  shares: { en: "Shares", ja: "口数" },
+  collateral: { en: "Collateral", ja: "担保" },
+  supplied: { en: "Lent", ja: "貸出額" },
+  debt: { en: "Debt", ja: "債務" },
+  health: { en: "Health", ja: "健全度" },
+  noDebt: { en: "no debt", ja: "債務なし" },
+  noPrice: { en: "no price", ja: "価格なし" },
+  liquidationPrice: { en: "Liquidated if the price falls below", ja: "この価格を下回ると清算" },
+  utilization: { en: "Utilization", ja: "利用率" },
+  income: { en: "Income of the collateral", ja: "担保の収益" },
+  lendingRisk: {
+    en: "If a borrower's collateral does not cover its debt, all lenders share the loss.",
+    ja: "借り手の担保で債務を賄えない場合、損失はすべての貸し手が分担します。",
+  },
+  nearLiquidation: {
+    en: "If the share price falls a little, this position can be liquidated. Repay or add collateral.",
+    ja: "価格がわずかに下落すると、このポジションは清算の対象になります。返済するか、担保を追加してください。",
+  },
+};
+
+/** A debt grows until the block that repays it in full. So the approval is higher by one part in so many. */
+const MARGIN_PARTS = 1000n;
+/** Above the first health no warning is shown. Below the second a small move of the price leads to liquidation. */
+const CALM_WAD = (WAD * 130n) / 100n;
+const TIGHT_WAD = (WAD * 110n) / 100n;
+
+/** How close a position is to its liquidation; undefined if it is far away or has no debt. */
+export function toneOf({ healthWad }: Pick<MarketHealth, "healthWad">): "warn" | "bad" | undefined {
+  if (healthWad === null || healthWad >= CALM_WAD) return undefined;
+  return healthWad >= TIGHT_WAD ? "warn" : "bad";
+}
+
+/** The markets in a deployment file. */
+export function marketsIn({ facilities }: PublicDeployment): MarketPlace[] {
+  return facilities
+    .flatMap((place) => place.markets)
+    .map(({ id, ...params }) => ({ id, params: { ...params, lltv: BigInt(params.lltv) } }));
+}
+
+const marketField: Field<MarketPlace> = {
+  kind: "id",
+  label: { en: "Market", ja: "市場" },
+  about: "id of the market, instead of --class",
+  byDefault: "",
+  read(id, { deployment }, earlier: { class?: ClassPlace }) {
+    const markets = marketsIn(deployment);
+    const found = markets
+      .filter((market) => id === "" || market.id === id.toLowerCase())
+      .filter(({ params }) => earlier.class === undefined || params.collateralToken === earlier.class.token);
+    demand(found.length === 1, "Invest_WhichMarket", { marketCount: markets.length });
+    return found[0]!;
+  },
+};
+
+const MARKET_FIELDS = {
+  class: optional({
+    ...CLASS_FIELDS.class,
+    about: "symbol of the market's collateral; needed if there are several markets",
+    byDefault: undefined,
+  }),
+  market: marketField,
+};
+
+const isOfShares = (verb: MarketVerb) => verb === "supplyCollateral" || verb === "withdrawCollateral";
+const isPaying = (verb: MarketVerb) => verb === "supply" || verb === "repay" || verb === "supplyCollateral";
+
+/** An amount as the contract takes it. `all` repays or withdraws by shares, so that nothing is left. */
+export function movedOf(verb: MarketVerb, asked: bigint | "all", position: MarketPosition): MarketAmount {
+  if (isOfShares(verb)) return { shares: asked === "all" ? position.collateralShares : asked };
+  if (asked !== "all") return { assets: asked };
+  return { shares: verb === "repay" ? position.borrowShares : position.supplyShares };
+}
+
+/** Moves money or collateral. */
+export async function marketPlan(
+  context: ActionContext,
+  market: MarketPlace,
+  verb: MarketVerb,
+  asked: bigint | "all",
+): Promise<Plan> {
+  const { loanToken, collateralToken } = market.params;
+  const [before, cash, shares] = await Promise.all([
+    marketNow(context, market, context.account),
+    holdingOf(context, loanToken),
+    isOfShares(verb) ? holdingOf(context, collateralToken) : undefined,
+  ]);
+  const moved = movedOf(verb, asked, before.position);
+  const after = effectOf(verb, moved, before.totals, before.position, before.price);
+  const [held, units] = shares === undefined ? [cash, after.movedAssets] : [shares, after.movedShares];
+  if (isPaying(verb)) demandHeld(held, units);
+  const mostUnits = asked === "all" ? units + units / MARGIN_PARTS + 1n : units;
+  const call = await stepOf(MARKET_TITLES[verb], callOf(context, market, verb, moved));
+  const approvals = isPaying(verb) ? await approvalSteps(context, held, mostUnits, call.to, WORDS.markets) : [];
+
+  const was = healthOf(before.totals, before.position, before.price);
+  const is = healthOf(after.totals, after.position, before.price);
+  const row = (label: Text, figureOf: (state: typeof before | typeof after, health: MarketHealth) => Figure) => ({
+    label,
+    before: figureOf(before, was),
+    after: figureOf(after, is),
+  });
+  const utilization = row(WORDS.utilization, ({ totals }) => percent((utilizationWad(totals) * BPS) / WAD, 1));
+  const loan: Effect[] = [
+    row(WORDS.debt, (_, health) => amount(health.owedAssets, cash)),
+    { ...row(WORDS.health, (_, health) => healthFigure(health)), tone: toneOf(is) },
+    row(WORDS.liquidationPrice, (_, { liquidationPrice }) =>
+      liquidationPrice === null ? null : price((liquidationPrice * WAD) / PRICE_SCALE, cash),
+    ),
+  ];
+  const lent = row(WORDS.supplied, ({ totals, position }) =>
+    amount(suppliedAssets(totals, position.supplyShares), cash),
+  );
+  const collateral = row(WORDS.collateral, ({ position }) => amount(position.collateralShares, held));
+  const isLender = verb === "supply" || verb === "withdraw";
+  const isRisky = (verb === "borrow" || verb === "withdrawCollateral") && toneOf(is) !== undefined;
+  return {
+    steps: [...approvals, call],
+    effects: [
+      walletEffect(held, isPaying(verb) ? -units : units),
+      ...(isOfShares(verb) ? [collateral, ...loan] : [...(isLender ? [lent] : loan), utilization]),
+    ],
+    warnings: verb === "supply" ? [WORDS.lendingRisk] : isRisky ? [WORDS.nearLiquidation] : [],
+    preview: {
+      verb,
+      market: market.id,
+      movedAssets: after.movedAssets,
+      movedShares: after.movedShares,
+      owedBeforeAssets: was.owedAssets,
+      owedAfterAssets: is.owedAssets,
+      maxDebtAfterAssets: is.maxAssets,
+      healthBeforeWad: was.healthWad,
+      healthAfterWad: is.healthWad,
+      utilizationAfterWad: utilizationWad(after.totals),
+    },
+  };
+}
+
+function healthFigure(health: MarketHealth): Figure {
+  if (health.owedAssets === 0n) return WORDS.noDebt;
+  return health.healthWad === null ? WORDS.noPrice : ratio(health.healthWad);
+}
+
+function callOf({ contracts, account }: ActionContext, { params }: MarketPlace, verb: MarketVerb, moved: MarketAmount) {
+  const { markets } = contracts;
+  const [assets, shares] = "assets" in moved ? [moved.assets, 0n] : [0n, moved.shares];
+  switch (verb) {
+    case "supply":
+    case "repay":
+      return markets[verb].populateTransaction(params, assets, shares, account, "0x");
+    case "withdraw":
+    case "borrow":
+      return markets[verb].populateTransaction(params, assets, shares, account, account);
+    case "supplyCollateral":
+      return markets.supplyCollateral.populateTransaction(params, shares, account, "0x");
+    case "withdrawCollateral":
+      return markets.withdrawCollateral.populateTransaction(params, shares, account, account);
+  }
+}
+
+function moving(verb: MarketVerb) {
+  const field = isOfShares(verb)
+    ? amountField(
+        WORDS.shares,
+        "number of shares, with decimals",
+        ({ market }: { market: MarketPlace }) => market.params.collateralToken,
+      )
+    : amountField(
+        WORDS.amount,
+        "amount in the settlement asset",
+        ({ market }: { market: MarketPlace }) => market.params.loanToken,
+      );
+  const asked = verb === "repay" || verb.startsWith("withdraw") ? orAll(field) : field;
+  const head = { group: "invest", ...VERBS[verb], title: MARKET_TITLES[verb] } as const;
+  return isOfShares(verb)
+    ? defineAction({
+        ...head,
+        fields: { ...MARKET_FIELDS, shares: asked },
+        plan: (context, input) => marketPlan(context, input.market, verb, input.shares),
+      })
+    : defineAction({
+        ...head,
+        fields: { ...MARKET_FIELDS, amount: asked },
+        plan: (context, input) => marketPlan(context, input.market, verb, input.amount),
+      });
+}
+
+async function incomeIn(context: ActionContext, { params }: MarketPlace): Promise<bigint> {
+  const { contracts, account } = context;
+  const incomeAssets = await contracts.markets.claimableIncome(params, account);
+  demand(incomeAssets > 0n, "Invest_NoIncome", { account });
+  return incomeAssets;
+}
+
+export const claimIncome = defineAction({
+  group: "invest",
+  name: "claim-income",
+  title: MARKET_TITLES.claimIncome,
+  about: "pay out the income of your collateral",
+  fields: MARKET_FIELDS,
+  async plan(context, { market }) {
+    const { contracts, account } = context;
+    const [gotAssets, cash] = await Promise.all([
+      incomeIn(context, market),
+      holdingOf(context, market.params.loanToken),
+    ]);
+    const call = contracts.markets.claimIncome.populateTransaction(market.params, account, account);
+    return {
+      steps: [await stepOf(MARKET_TITLES.claimIncome, call)],
+      effects: [{ label: WORDS.income, ...change(gotAssets, -gotAssets, cash) }, walletEffect(cash, gotAssets)],
+      preview: { gotAssets },
+    };
+  },
+});
+
+export const repayFromIncome = defineAction({
+  group: "invest",
+  name: "repay-from-income",
+  title: MARKET_TITLES.repayFromIncome,
+  about: "repay your loan with the income of your collateral",
+  fields: MARKET_FIELDS,
+  async plan(context, { market }) {
+    const { contracts, account } = context;
+    const [incomeAssets, { totals, position }, cash] = await Promise.all([
+      incomeIn(context, market),
+      marketNow(context, market, account),
+      holdingOf(context, market.params.loanToken),
+    ]);
+    const debtAssets = owedAssets(totals, position.borrowShares);
+    demand(debtAssets > 0n, "Market_NotOneAmount", { assets: 0n, shares: 0n });
+    const repaidAssets = incomeAssets < debtAssets ? incomeAssets : debtAssets;
+    const call = contracts.markets.repayFromIncome.populateTransaction(market.params, account);
+    return {
+      steps: [await stepOf(MARKET_TITLES.repayFromIncome, call)],
+      effects: [
+        { label: WORDS.income, ...change(incomeAssets, -repaidAssets, cash) },
+        { label: WORDS.debt, ...change(debtAssets, -repaidAssets, cash) },
+      ],
+      preview: { repaidAssets, owedAfterAssets: debtAssets - repaidAssets },
+    };
+  },
+});
+
+export const MARKET_ACTIONS = [...MARKET_VERBS.map(moving), claimIncome, repayFromIncome];

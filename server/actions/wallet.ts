@@ -1,0 +1,84 @@
+import { demand } from "../protocol/refusal.ts";
+import type { Unit } from "../protocol/refusals/telling.ts";
+import { stepOf, type ActionContext, type Call, type CallStep, type Effect } from "./action.ts";
+import { change, type Text } from "./figures.ts";
+
+// The tokens in an account's wallet: what it holds, and the approvals with which a contract may take them.
+
+/** An account's balance of a token. */
+export interface Holding extends Unit {
+  readonly token: string;
+  readonly units: bigint;
+}
+
+const APPROVE_SELECTOR = "0x095ea7b3";
+
+/** Whether a call only sets an allowance. Sending it twice does no harm. */
+export function isApproval({ data }: Pick<Call, "data">): boolean {
+  return data.startsWith(APPROVE_SELECTOR);
+}
+
+/** A token's symbol and decimals. ERC-20 makes both optional, so a token without them is counted in base units. */
+export async function unitOf({ contracts }: Pick<ActionContext, "contracts">, token: string): Promise<Unit> {
+  const coin = contracts.classToken(token); // only functions of ERC-20 are used
+  try {
+    const [symbol, decimals] = await Promise.all([coin.symbol(), coin.decimals()]);
+    return { symbol: symbol.replace(/\p{C}/gu, " ").slice(0, 40), decimalCount: Number(decimals) };
+  } catch (error) {
+    if (!["CALL_EXCEPTION", "BAD_DATA"].includes((error as { code?: string }).code ?? "")) throw error;
+    return { symbol: `base units of ${token}`, decimalCount: 0 };
+  }
+}
+
+/** The account's balance of a token; by default of the settlement token. */
+export async function holdingOf(context: ActionContext, token = context.deployment.addresses.asset): Promise<Holding> {
+  const [unit, units] = await Promise.all([
+    token === context.deployment.addresses.asset ? context.asset : unitOf(context, token),
+    context.contracts.classToken(token).balanceOf(context.account),
+  ]);
+  return { ...unit, token, units };
+}
+
+/** Refuses an amount that the account does not hold. */
+export function demandHeld(held: Holding, askedUnits: bigint, code = "Invest_NotEnough"): void {
+  const { token, units: heldUnits, symbol, decimalCount } = held;
+  demand(askedUnits <= heldUnits, code, { token, askedUnits, heldUnits, symbol, decimalCount });
+}
+
+/** The steps that let `spender` take `units` of a token: none if it may already, or else an approval of that amount. */
+export async function approvalSteps(
+  { contracts, provider, account }: ActionContext,
+  { token, symbol }: Pick<Holding, "token" | "symbol">,
+  units: bigint,
+  spender: string,
+  spenderName: Text,
+): Promise<CallStep[]> {
+  const coin = contracts.classToken(token);
+  const allowedUnits = await coin.allowance(account, spender);
+  if (allowedUnits >= units) return [];
+  const [en, ja] = [
+    `Allow ${spenderName.en} to use your ${symbol}`,
+    `${spenderName.ja}が ${symbol} を使用することを許可`,
+  ];
+  const approval = await stepOf({ en, ja }, coin.approve.populateTransaction(spender, units));
+  // Tether's token refuses to change an allowance that is not zero, so that one is set to zero first.
+  const mayChange =
+    allowedUnits === 0n ||
+    (await provider.call({ from: account, to: token, data: approval.data }).then(
+      () => true,
+      () => false,
+    ));
+  if (mayChange) return [approval];
+  return [await stepOf({ en: `${en} (0)`, ja: `${ja} (0)` }, coin.approve.populateTransaction(spender, 0n)), approval];
+}
+
+/** The effect of getting so much of a token, or below zero of paying it. */
+export function walletEffect(held: Holding, addedUnits: bigint): Effect {
+  const label = { en: `${held.symbol} in your wallet`, ja: `ウォレット内の ${held.symbol}` };
+  return { label, ...change(held.units, addedUnits, held) };
+}
+
+/** The effect of getting so many shares, or below zero of giving them. */
+export function sharesEffect(held: Holding, addedShares: bigint): Effect {
+  return { label: { en: `Your ${held.symbol}`, ja: `保有 ${held.symbol}` }, ...change(held.units, addedShares, held) };
+}

@@ -1,0 +1,40 @@
+import { unitOf } from "../../actions/wallet.ts";
+import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";
+import type { ChainContext, VerbStyle } from "../verb.ts";
+
+/** What the verbs of `rackbond invest` have in common. */
+export const INVEST: VerbStyle = {
+  whose: "investor",
+  json: async (json, context) => ({ ...json, decimals: await decimalsOf(context) }),
+  sentences: {
+    Invest_WhichFacility: (f) =>
+      `There are ${f.text("facilityCount")} facilities. Name a class by its symbol with --class, or give --facility; invest facilities lists them.`,
+    Invest_UnknownFacility: () =>
+      "The deployment file has no such facility. Check the address, or fetch the file again.",
+    Invest_WhichClass: (f) =>
+      f.text("classCount") === "0"
+        ? `No class has the symbol ${f.text("symbol")}; invest facilities lists them.`
+        : `Several classes have the symbol ${f.text("symbol")}. Give --facility too.`,
+    Invest_WhichMarket: () =>
+      "This does not name one lending market. Give its collateral with --class, or its id with --market.",
+    Invest_MayNotTransfer: (f) =>
+      BigInt(f.text("askedShares")) > BigInt(f.text("heldShares"))
+        ? `You need ${f.amount("askedShares", "up")}; you have ${f.number("heldShares", "down")}.`
+        : ENGLISH_REFUSALS["ERC7943CannotTransfer"]!(f),
+    Invest_NotFillable: (f) =>
+      f.text("status") === "0" && f.text("fillableShares") !== "0"
+        ? `This order can be filled with up to ${f.number("fillableShares", "down", "asset")} shares.`
+        : ENGLISH_REFUSALS["ShareExchange_NotFillable"]!(f),
+  },
+};
+
+/** The decimals of the amounts in a result, which are in base units. */
+export async function decimalsOf(context: ChainContext) {
+  const { addresses, facilities } = context.deployment;
+  const token = facilities[0]?.classTokens[0];
+  const [shares, vaultShares] = await Promise.all([
+    token === undefined ? context.asset : unitOf(context, token),
+    unitOf(context, addresses.vault),
+  ]);
+  return { assets: context.asset.decimalCount, shares: shares.decimalCount, vaultShares: vaultShares.decimalCount };
+}

@@ -1,0 +1,271 @@
+import { Option, type Command } from "commander";
+import type { JsonRpcProvider, TransactionReceipt } from "ethers";
+
+import { callsOf, type Action, type ActionContext, type Call, type Field, type Plan } from "../actions/action.ts";
+import { CATALOGUE } from "../actions/catalogue.ts";
+import { planFromTexts } from "../actions/fields.ts";
+import { tryPlan } from "../actions/trial.ts";
+import { unitOf } from "../actions/wallet.ts";
+import { apiAt, printable, type ApiClient } from "../base/apiClient.ts";
+import { Failure } from "../base/failure.ts";
+import { connectFirst } from "../chain/provider.ts";
+import { reasonOf } from "../exit/reasons.ts";
+import type { GasSigner } from "../keys/gasSigner.ts";
+import { contractsAt, explainRevert } from "../protocol/contracts.ts";
+import type { Deployment } from "../protocol/deployment.ts";
+import { demand, Refusal } from "../protocol/refusal.ts";
+import { COMPUTE_REFUSALS } from "../protocol/refusals/compute.ts";
+import { OPERATOR_REFUSALS } from "../protocol/refusals/operator.ts";
+import { POWER_REFUSALS } from "../protocol/refusals/power.ts";
+import { ENGLISH_REFUSALS } from "../protocol/refusals/sentences.ts";
+import { sentenceOf, type Sentences } from "../protocol/refusals/telling.ts";
+import { readDeployment, withContext, withKey, type PlaceOptions, type SendingOptions } from "./commandContext.ts";
+import { feeRules } from "./gasKey.ts";
+import type { VerbSender } from "./interruption.ts";
+import { fieldLines, jsonText, plainLines, planLines, type Titles } from "./printer.ts";
+import { affordableFees } from "./sender.ts";
+
+// The one path of every verb: settle what an interrupted command left, plan, try, show, send, print.
+
+/** What the verbs of one command have in common. */
+export interface VerbStyle {
+  /** The key's owner, such as "investor". It names the state file. */
+  readonly whose: string;
+  /** Sentences for refusals that only this command has, or that name its flags. */
+  readonly sentences?: Sentences;
+  readonly titles?: Titles;
+  /** The code for a key that cannot pay for gas. */
+  readonly noGasCode?: string;
+  /** The verb reads from the chain what is still to do, so it goes on after it was interrupted. */
+  readonly isRepeatable?: boolean | undefined;
+  /** Gives the JSON of a plan that was carried out the form that the command promises. */
+  json?(json: PlanJson, context: VerbContext): object | Promise<object>;
+}
+
+/** The JSON of a plan. The fields of its outcome are in it too. */
+export type PlanJson = { readonly preview: object } & (
+  | { readonly dryRun: true; readonly transactionCount: number }
+  | { readonly dryRun: false; readonly transactions: string[]; readonly gasUsed: bigint }
+);
+
+export interface VerbResult {
+  readonly json: object;
+  /** For people. Without lines they get the fields of the JSON in words and tables. */
+  readonly lines?: readonly string[] | undefined;
+  /** Something differs or has to wait: the exit code is 1. */
+  readonly isAmiss?: boolean;
+}
+
+/** The chain, for a verb without a key. */
+export interface ChainContext extends Omit<ActionContext, "account"> {
+  readonly deployment: Deployment;
+  readonly provider: JsonRpcProvider;
+  readonly api?: ApiClient | undefined;
+  readonly isJson: boolean;
+}
+
+/** The chain and a key. */
+export interface KeyContext extends ChainContext {
+  readonly account: string;
+  readonly signer: GasSigner;
+  readonly isDryRun: boolean;
+}
+
+/** The chain, a key, and the means to send with it. */
+export interface VerbContext extends KeyContext {
+  /** Undefined in a dry run. For verbs that find their next call only after the last one is in a block. */
+  readonly sender: VerbSender | undefined;
+  /** Tries a plan, shows it, and sends its steps. A dry run refuses the same, and ends before the first step. */
+  readonly carryOut: (plan: Plan) => Promise<VerbResult>;
+}
+
+type Work<Context> = (context: Context) => VerbResult | Promise<VerbResult>;
+type Formats = Pick<VerbStyle, "sentences" | "titles">;
+
+/** Adds a verb for each action of this command's group. A verb that the command has already keeps its own flags. */
+export function addActions(command: Command, style: VerbStyle, actions: readonly Action[] = CATALOGUE): void {
+  const taken = command.commands.map((verb) => verb.name());
+  for (const action of actions)
+    if (action.group === command.name() && !taken.includes(action.name)) addAction(command, style, action);
+}
+
+/** Adds the verb of an action, with a flag for each field. */
+export function addAction(command: Command, style: VerbStyle, action: Action): Command {
+  const verb = command.command(action.name).description(action.about);
+  withFields(withKey(verb.aliases(action.aliases ?? []), style.whose), action.fields);
+  if (action.api !== undefined)
+    verb.addOption(new Option("--api <url>", "address of the portal").makeOptionMandatory(action.api === "required"));
+  return verb.action((options: SendingOptions) =>
+    runSending(options, verb, { ...style, isRepeatable: action.isRepeatable }, async (context) =>
+      context.carryOut(await planFromTexts(action, context, textsOf(options, action.fields))),
+    ),
+  );
+}
+
+/** Adds a flag for each field. */
+export function withFields(command: Command, fields: Readonly<Record<string, Field>>): Command {
+  for (const [name, { kind, about, byDefault, isOptional, choices }] of Object.entries(fields)) {
+    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    const option = new Option(kind === "switch" ? flag : `${flag} <${kind}>`, about);
+    if (choices !== undefined) option.choices(choices);
+    if (byDefault !== undefined && byDefault !== "") option.default(byDefault);
+    command.addOption(option.makeOptionMandatory(byDefault === undefined && isOptional !== true));
+  }
+  return command;
+}
+
+/** The texts that a command was given for these fields. */
+export function textsOf(options: object, fields: Readonly<Record<string, Field>>): Record<string, string> {
+  const given = Object.entries(options).filter(([name]) => Object.hasOwn(fields, name));
+  return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));
+}
+
+/** Runs a verb that needs no key. */
+export async function runReading(options: PlaceOptions, formats: Formats, work: Work<ChainContext>): Promise<void> {
+  const deployment = readDeployment(options.deployment);
+  const provider = await connectFirst(options.rpc, deployment);
+  try {
+    await printed(await chainContext(options, deployment, provider), formats, work);
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** Runs a verb that has a key but sends no transaction. It leaves the state file alone. */
+export function runWithKey(
+  options: SendingOptions,
+  command: Command,
+  formats: Formats,
+  work: Work<KeyContext>,
+): Promise<void> {
+  return withKeyContext(options, command, (context) => printed(context, formats, work));
+}
+
+/** Runs a verb that sends. */
+export function runSending(
+  options: SendingOptions,
+  command: Command,
+  style: VerbStyle,
+  work: Work<VerbContext>,
+): Promise<void> {
+  return withKeyContext(options, command, async (keyed, openSender) => {
+    const sender = keyed.isDryRun ? undefined : openSender(style.isRepeatable);
+    await sender?.resume();
+    const context: VerbContext = { ...keyed, sender, carryOut: (plan) => carryOut(context, style, plan) };
+    await printed(context, style, work);
+  });
+}
+
+async function withKeyContext(
+  options: SendingOptions,
+  command: Command,
+  work: (context: KeyContext, openSender: (isRepeatable?: boolean) => VerbSender) => Promise<void>,
+): Promise<void> {
+  await withContext(
+    options,
+    command,
+    async ({ deployment, provider, signer, sender }) => {
+      const chain = await chainContext(options, deployment, provider);
+      await work({ ...chain, signer, account: signer.address, isDryRun: options.dryRun === true }, sender);
+      return {};
+    },
+    () => undefined,
+  );
+}
+
+async function chainContext(
+  options: PlaceOptions & { readonly api?: string },
+  deployment: Deployment,
+  provider: JsonRpcProvider,
+): Promise<ChainContext> {
+  const contracts = contractsAt(deployment.addresses, provider);
+  const asset = await unitOf({ contracts }, deployment.addresses.asset);
+  const api = options.api === undefined ? undefined : apiAt(options.api);
+  return { deployment, provider, contracts, asset, api, isJson: options.json === true };
+}
+
+async function printed<Context extends ChainContext>(context: Context, formats: Formats, work: Work<Context>) {
+  let result: VerbResult;
+  try {
+    result = await work(context);
+  } catch (error) {
+    throw await inWords(error, context, formats.sentences);
+  }
+  const { json, lines, isAmiss } = result;
+  process.stdout.write(
+    context.isJson ? `${jsonText(json)}\n` : plainLines(lines ?? fieldLines(json, context.asset, formats.titles)),
+  );
+  if (isAmiss === true) process.exitCode = 1;
+}
+
+async function carryOut(context: VerbContext, style: VerbStyle, plan: Plan): Promise<VerbResult> {
+  const { sender, signer } = context;
+  const { preview = {} } = plan;
+  const resultOf = async (json: PlanJson, lines: string[]) => ({
+    json: (await style.json?.(json, context)) ?? json,
+    lines,
+  });
+  const calls = callsOf(plan);
+  await tryPlan(context, plan);
+  await demandGas(context, calls, style.noGasCode);
+  if (sender === undefined) {
+    const lines = [...planLines(plan), "dry run: nothing was sent"];
+    return await resultOf({ dryRun: true, preview, transactionCount: calls.length }, lines);
+  }
+  if (!context.isJson) process.stdout.write(plainLines(planLines(plan)));
+  const receipts: TransactionReceipt[] = [];
+  for (const step of plan.steps) {
+    const call = "data" in step ? step : await sender.during(step.label.en, () => step.run(signer, receipts));
+    if (call !== undefined) receipts.push(await sender.send(call));
+  }
+  const outcome = await plan.outcome?.(receipts);
+  const transactions = receipts.map(({ hash }) => hash);
+  const gasUsed = receipts.reduce((sum, receipt) => sum + receipt.gasUsed, 0n);
+  return await resultOf({ dryRun: false, preview, ...outcome, transactions, gasUsed }, [
+    ...fieldLines(outcome ?? {}, context.asset, style.titles),
+    ...transactions.map((hash) => `sent in ${hash}`),
+  ]);
+}
+
+/** No transaction needs less. */
+const LEAST_GAS_UNITS = 21_000n;
+
+/** Refuses calls whose gas the account cannot pay. */
+export async function demandGas(
+  { provider, account }: KeyContext,
+  calls: readonly Call[],
+  code = "Invest_NoGas",
+): Promise<void> {
+  if (calls.length === 0) return;
+  const [heldWei, { baseFeeWei }] = await Promise.all([
+    provider.getBalance(account),
+    affordableFees(provider, feeRules().maxFeePerGasWei),
+  ]);
+  const demandUnits = (gasUnits: bigint) => demand(heldWei >= gasUnits * baseFeeWei, code, { account, heldWei });
+  demandUnits(LEAST_GAS_UNITS * BigInt(calls.length));
+  const { to, data } = calls[0]!;
+  demandUnits(await provider.estimateGas({ from: account, to, data }));
+}
+
+const noGas: Sentences[string] = (f) =>
+  `${f.text("account")} has too little of the chain's own coin to pay for gas. Send it some.`;
+
+const SENTENCES: Sentences = {
+  ...OPERATOR_REFUSALS,
+  ...COMPUTE_REFUSALS,
+  ...POWER_REFUSALS,
+  ...ENGLISH_REFUSALS,
+  Invest_NoGas: noGas,
+  Operator_NoGas: noGas,
+};
+
+/** A refusal as a failure with the same code: a sentence first, and below it the code with its numbers. */
+async function inWords(error: unknown, context: ChainContext, own: Sentences = {}): Promise<unknown> {
+  const refusal = error instanceof Refusal ? error : explainRevert(error);
+  if (refusal === undefined) return error;
+  const named = refusal.facts["token"];
+  const token = typeof named === "string" ? await unitOf(context, named).catch(() => undefined) : undefined;
+  const sentence = sentenceOf({ ...SENTENCES, ...own }, refusal, { asset: context.asset, token });
+  const lines = sentence === undefined ? [reasonOf(refusal)] : [sentence, `  ${refusal.message}`];
+  return new Failure(refusal.code, lines.map(printable).join("\n"), { cause: refusal });
+}

@@ -1,0 +1,79 @@
+import type { TransactionReceipt } from "ethers";
+import type { ActionContext, Plan } from "../../server/actions/action.ts";
+import type { Figure } from "../../server/actions/figures.ts";
+import { unitOf } from "../../server/actions/wallet.ts";
+import { Amount } from "../components/Amount.tsx";
+import { When } from "../components/When.tsx";
+import { amountText, percentText } from "../format.ts";
+import { useLanguage } from "../language.tsx";
+import type { Chain } from "../wallet/chain.ts";
+import type { Action, ActionStep } from "./action.tsx";
+import { portalApi } from "./portalApi.ts";
+
+/** The connected account as the actions of server/actions see it. */
+export async function contextOf(chain: Chain): Promise<ActionContext> {
+  const { deployment, provider, contracts, account } = chain;
+  return {
+    deployment,
+    provider,
+    contracts,
+    account,
+    api: portalApi,
+    asset: await unitOf(chain, deployment.addresses.asset),
+  };
+}
+
+/** Shows a plan of server/actions in the dialog. `onOutcome` gets what only the receipts can tell. */
+export function planned(
+  title: Action["title"],
+  planOf: (context: ActionContext, mined: ReadonlySet<string>) => Promise<Plan>,
+  onOutcome?: (outcome: object) => void,
+): Action {
+  return {
+    title,
+    async plan(chain, mined) {
+      const [context, { tryPlan }] = await Promise.all([contextOf(chain), import("../../server/actions/trial.ts")]);
+      const plan = await planOf(context, mined);
+      await tryPlan(context, plan);
+      const receipts: TransactionReceipt[] = [];
+      const steps = plan.steps.map((step): ActionStep => ({
+        label: step.label,
+        async run({ signer }) {
+          const call = "data" in step ? step : await step.run(signer, receipts);
+          return call && (await signer.sendTransaction({ to: call.to, data: call.data }));
+        },
+        onMined: (receipt) => void receipts.push(receipt),
+      }));
+      return {
+        steps,
+        warnings: plan.warnings ?? [],
+        effects: plan.effects.map(({ before, after, ...effect }) => ({
+          ...effect,
+          before: before === undefined ? undefined : <FigureText figure={before} />,
+          after: <FigureText figure={after} />,
+        })),
+        async finish() {
+          if (onOutcome !== undefined) onOutcome((await plan.outcome?.(receipts)) ?? {});
+        },
+      };
+    },
+  };
+}
+
+function FigureText({ figure }: { figure: Figure }) {
+  const { language } = useLanguage();
+  if (figure === null) return "—";
+  if (typeof figure === "string") return figure;
+  if ("en" in figure) return figure[language];
+  switch (figure.kind) {
+    case "amount": {
+      const { units, unit, digitCount = 2 } = figure;
+      if (unit.symbol === "") return amountText(units, unit.decimalCount, language, digitCount);
+      return <Amount assets={units} decimalCount={unit.decimalCount} unit={unit.symbol} digitCount={digitCount} />;
+    }
+    case "percent":
+      return percentText(figure.bps, language, figure.digitCount);
+    case "time":
+      return <When at={figure.at} />;
+  }
+}

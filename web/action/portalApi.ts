@@ -1,0 +1,20 @@
+import type { PortalApi } from "../../server/actions/action.ts";
+import { tell } from "../api/api.tsx";
+
+const PAGE_COUNT = "200";
+
+/** This portal's API, for the plans of server/actions. */
+export const portalApi: PortalApi = {
+  request: async <T>(method: "GET" | "POST", path: string, body?: object) =>
+    (await tell(method, `/${path}`, body)) as T,
+  async list<T>(path: string, cursor: "before" | "after", query: Record<string, string> = {}) {
+    const search = new URLSearchParams({ ...query, limit: PAGE_COUNT });
+    const items: T[] = [];
+    for (;;) {
+      const page = await portalApi.request<{ items: T[]; next: string | null }>("GET", `${path}?${search.toString()}`);
+      items.push(...page.items);
+      if (page.next === null) return items;
+      search.set(cursor, page.next);
+    }
+  },
+};
