@@ -23,7 +23,7 @@ export const LONG = [
   "server/chain/{follow,rebuild,transmit*}.ts",
   "server/{compute/routes,ingest/identityIntake,oracle/*}.ts",
   "server/keeper/{capital,compute,keeper,requests}.ts",
-  "server/readmodel/{capital,capitalFacts,money,nextPayment,readings,readmodel}.ts",
+  "server/readmodel/{arrears,capital,capitalFacts,money,nextPayment,readings,readmodel}.ts",
   // A new server or database for each test, or a day of an agent.
   "server/api/{answering,limits,session,smartAccounts,surroundings,tables}.ts",
   "server/{chain/followNodes,ingest/nameIntake,ingest/routes,store/migrations,store/remote,store/store}.ts",

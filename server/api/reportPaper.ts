@@ -14,10 +14,13 @@ const GUTTER = 28;
 const LINE = 15;
 const HEAD = 30;
 const FOOT = 40;
+/** The lines that fit a column of the first page. */
+const MAX_LINE_COUNT = 30;
 const INK = "#1b2430";
 const PALE = "#66727f";
 const RULE = "#d5dae0";
 const ACCENT = "#17616b";
+const BAD = "#b3261e";
 
 /** The report as a PDF. */
 export async function reportPdf(report: MonthlyReport): Promise<Buffer> {
@@ -65,7 +68,7 @@ function writeColumns(paper: Paper, sections: readonly ReportSection[]): void {
   const bottom = paper.page.height - MARGIN - FOOT;
   let top = paper.y;
   let [column, y] = [0, top];
-  for (const section of sections) {
+  for (const section of sections.flatMap(inColumns)) {
     if (y + HEAD + section.lines.length * LINE > bottom && y > top) {
       if (column === 1) {
         paper.addPage();
@@ -78,19 +81,30 @@ function writeColumns(paper: Paper, sections: readonly ReportSection[]): void {
   }
 }
 
-function writeSection(paper: Paper, { title, lines }: ReportSection, x: number, top: number, width: number): number {
+/** A section in pieces that each fit a column. */
+function inColumns(section: ReportSection): ReportSection[] {
+  const { lines } = section;
+  return Array.from({ length: Math.ceil(lines.length / MAX_LINE_COUNT) }, (_, piece) => ({
+    ...section,
+    lines: lines.slice(piece * MAX_LINE_COUNT, (piece + 1) * MAX_LINE_COUNT),
+  }));
+}
+
+function writeSection(paper: Paper, section: ReportSection, x: number, top: number, width: number): number {
+  const { title, lines, isWarning = false } = section;
+  const [ink, accent] = isWarning ? [BAD, BAD] : [INK, ACCENT];
   const once = { lineBreak: false, ellipsis: true };
   paper
     .font("Helvetica-Bold")
     .fontSize(10.5)
-    .fillColor(INK)
+    .fillColor(ink)
     .text(latin(title), x, top, { ...once, width, height: LINE });
   let y = top + 17;
   paper
     .moveTo(x, y - 3)
     .lineTo(x + width, y - 3)
     .lineWidth(0.8)
-    .strokeColor(ACCENT)
+    .strokeColor(accent)
     .stroke();
   for (const { item, value, unit } of lines) {
     const figure = latin(unit === "" ? grouped(value) : `${grouped(value)} ${unit}`);
@@ -100,7 +114,7 @@ function writeSection(paper: Paper, { title, lines }: ReportSection, x: number, 
       .fillColor(PALE)
       .text(latin(item), x, y + 2, { ...once, width: width * 0.55, height: LINE });
     paper
-      .fillColor(INK)
+      .fillColor(ink)
       .text(figure, x + width * 0.45, y + 2, { ...once, width: width * 0.55, height: LINE, align: "right" });
     y += LINE;
     paper

@@ -1,5 +1,6 @@
 import { stringify } from "csv-stringify/sync";
 
+import type { Arrears, ArrearsPart } from "../protocol/api/facilities.ts";
 import type { MonthlyReport } from "../protocol/api/reports.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { formatSigned } from "../protocol/units.ts";
@@ -19,11 +20,13 @@ export interface ReportLine {
 export interface ReportSection {
   readonly title: string;
   readonly lines: readonly ReportLine[];
+  /** The PDF prints the section in red. */
+  readonly isWarning?: boolean;
 }
 
 /** All figures of a report, section by section. */
 export function sectionsOf(report: MonthlyReport): ReportSection[] {
-  const { assetSymbol, assetDecimalCount, cash, invoices, telemetry, value } = report;
+  const { assetSymbol, assetDecimalCount, arrears, cover, cash, invoices, telemetry, value } = report;
   const money = (item: string, assets: string | null): ReportLine => ({
     item,
     unit: assets === null ? "" : assetSymbol,
@@ -35,12 +38,29 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
     value: bps === null ? "none" : (bps / 100).toFixed(2),
   });
   const plain = (item: string, text: string, unit = ""): ReportLine => ({ item, value: text, unit });
+  const owed = (item: string, assets: string, sinceAt: string) => [
+    money(item, assets),
+    plain(`${item} since`, utcText(sinceAt)),
+  ];
+  const arrearsSection = ({ totalAssets, sinceAt, parts }: Arrears): ReportSection => ({
+    title: "Arrears",
+    isWarning: true,
+    lines: [
+      ...owed("In arrears", totalAssets, sinceAt),
+      ...parts.flatMap((part) => owed(partName(part, report), part.assets, part.sinceAt)),
+    ],
+  });
   return [
+    ...(arrears === null ? [] : [arrearsSection(arrears)]),
     {
       title: "Facility",
       lines: [
-        plain("State", report.state),
-        percent("Debt service cover", report.dscrBps),
+        plain("State", arrears === null ? report.state : `${report.state}, in arrears`),
+        ...(arrears === null ? [plain("In arrears", "none")] : []),
+        cover === null
+          ? plain("Debt service cover", "none")
+          : plain("Debt service cover", (Math.round(cover.ratioBps / 100) / 100).toFixed(2), "×"),
+        plain("Payment dates in the cover", String(cover?.paymentCount ?? 0)),
         percent("Loan to value (exit)", report.ltvBps),
         percent("Rent from related parties", report.relatedPartyBps),
         plain("Covenants in breach", breachesText(report)),
@@ -90,6 +110,10 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
     },
     ...(telemetry === null ? [] : [meteredSection(telemetry)]),
   ];
+}
+
+function partName({ kind, subjectIndex }: ArrearsPart, { classes }: MonthlyReport): string {
+  return kind === "Fee" ? `Fee ${subjectIndex + 1}` : `${kind} of ${classes[subjectIndex]?.symbol ?? subjectIndex}`;
 }
 
 function meteredSection(telemetry: NonNullable<MonthlyReport["telemetry"]>): ReportSection {

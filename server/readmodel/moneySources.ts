@@ -87,8 +87,8 @@ export function moneySources({ view, addresses, tokens, pastPrices, vaultPrices,
 
     reports: (address: string) => view((now) => reportsOf(now, address)),
     async report(address: string, month: string) {
-      const told = await view((now) => monthOfFacility(now, tokens, address, month));
-      return told && (await reportOf(told, pastPrices));
+      const facts = await view((now) => monthOfFacility(now, tokens, address, month));
+      return facts && (await reportOf(facts, pastPrices));
     },
 
     async portfolio(account: string, method: BasisMethod): Promise<Portfolio> {

@@ -236,7 +236,7 @@ describe("an auditor on the command line", function () {
     it("whose balances are the contract's, and whose totals are the sums of their rows", async () => {
       const balances = tableOf("balances");
       const ledgerAssets = await program.contracts.facility(world.deployment.facilities[0]!.address).ledgerAssets();
-      expect(balances.slice(0, 6).map((row) => row[5])).to.deep.equal(Array(6).fill("equal"));
+      expect(balances.slice(0, 6).map((row) => row[5])).to.deep.equal(Array(6).fill("matches the chain"));
       expect([sumOf(balances.slice(0, 6), 3), units(balances[6]![3])]).to.deep.equal([ledgerAssets, ledgerAssets]);
       const movements = tableOf("movements");
       expect(movements.at(-1)!.slice(3)).to.deep.equal(balances.slice(0, 7).map((row) => row[3]));

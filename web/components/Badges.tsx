@@ -1,6 +1,7 @@
 import { Badge, Tooltip } from "@mantine/core";
 import type { Facility } from "../../server/protocol/api/api.ts";
 import { useWords } from "../language.tsx";
+import { arrearsWords } from "../words/arrears.ts";
 import { dealWords } from "../words/deal.ts";
 
 type FacilityState = Facility["state"];
@@ -16,13 +17,18 @@ const STATE_COLORS: Record<FacilityState, string> = {
   Refunding: "gray",
 };
 
-/** The state of a facility, with an explanation. */
-export function StateBadge({ state }: { state: FacilityState }) {
+/** The state of a facility, with an explanation. A facility in arrears says that first, and never looks healthy. */
+export function StateBadge({ state, isInArrears = false }: { state: FacilityState; isInArrears?: boolean }) {
   const words = useWords(dealWords);
+  const { title, hint } = useWords(arrearsWords);
+  const name = words.state[state];
+  const shown = isInArrears
+    ? { color: "red", hint, text: state === "Performing" ? title : `${title} · ${name}` }
+    : { color: STATE_COLORS[state], hint: words.stateHint[state], text: name };
   return (
-    <Tooltip label={words.stateHint[state]} multiline maw={320}>
-      <Badge component="span" variant="light" color={STATE_COLORS[state]} tt="none" className="badge" tabIndex={0}>
-        {words.state[state]}
+    <Tooltip label={shown.hint} multiline maw={320}>
+      <Badge component="span" variant="light" color={shown.color} tt="none" className="badge" tabIndex={0}>
+        {shown.text}
       </Badge>
     </Tooltip>
   );

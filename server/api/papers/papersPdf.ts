@@ -34,7 +34,7 @@ interface Column {
 
 /** The working papers as a PDF. */
 export async function papersPdf(papers: Papers): Promise<Buffer> {
-  const { name, fromDay, toDay, block, exceptionCount } = papers;
+  const { name, fromDay, toDay, block, arrearsText, exceptionCount } = papers;
   const pdf = new PDFDocument({
     size: "A4",
     layout: "landscape",
@@ -55,11 +55,13 @@ export async function papersPdf(papers: Papers): Promise<Buffer> {
     .fontSize(20)
     .fillColor(INK)
     .text(printable(name.slice(0, 200)));
+  if (arrearsText !== undefined) pdf.fontSize(12).fillColor(BAD).text(printable(arrearsText));
   pdf
     .font("Helvetica")
     .fontSize(10)
     .fillColor(exceptionCount === 0 ? PALE : BAD);
-  pdf.text(`${fromDay} to ${toDay}; ${exceptionCount === 0 ? "no exceptions" : `exceptions: ${exceptionCount}`}`);
+  const found = exceptionCount === 0 ? "the checks found no exceptions" : `exceptions: ${exceptionCount}`;
+  pdf.text(`${fromDay} to ${toDay}; ${found}`);
   for (const [place, table] of papers.tables.entries()) writeTable(pdf, table, place + 1, papers);
   writeFeet(pdf, papers);
   pdf.end();

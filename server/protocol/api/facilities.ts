@@ -77,9 +77,22 @@ const CovenantsSchema = Type.Object(
  * Rent after fees against debt service over the newest payment dates. Unlike `dscrBps`, it is there before the covenant
  * has all its dates.
  */
-const CoverSchema = Type.Object(
+export const CoverSchema = Type.Object(
   { paymentCount: Count, netAssets: Amount, serviceAssets: Amount, ratioBps: Bps },
   strict,
+);
+
+const SinceAt = Type.String({ ...UnixTime, description: "the first of the payment dates in a row that left arrears" });
+
+/** The arrears of one fee, or of the interest or principal of one class; `subjectIndex` is the fee or the class. */
+const ArrearsPartSchema = Type.Object(
+  { kind: oneOf(["Fee", "Interest", "Principal"]), subjectIndex: Count, assets: Amount, sinceAt: SinceAt },
+  strict,
+);
+
+export const ArrearsSchema = Type.Object(
+  { totalAssets: Amount, sinceAt: SinceAt, parts: Type.Array(ArrearsPartSchema) },
+  { ...strict, description: "fees, interest and scheduled principal that the last payment date left unpaid" },
 );
 
 export const FacilitySchema = Type.Object(
@@ -119,6 +132,7 @@ export const FacilitySchema = Type.Object(
     classes: Type.Array(ClassSchema),
     lotIds: Type.Array(U64),
     cover: orNull(CoverSchema),
+    arrears: orNull(ArrearsSchema),
   },
   strict,
 );
@@ -162,7 +176,7 @@ const ClassDateSchema = Type.Object(
     interestMissedAssets: Type.String({ ...Amount, description: "interest that was due on this date and not paid" }),
     principalMissedAssets: Type.String({
       ...Amount,
-      description: "principal that was due on this date and not paid; early repayment is never missed",
+      description: "scheduled principal that was due on this date and not paid; early repayment is never missed",
     }),
     outstandingAssets: Type.Union([Amount, Type.Null()], {
       description: "amount outstanding after this date: as it was for a past date, as expected for a coming one",
@@ -248,6 +262,8 @@ export const HolderSchema = Type.Object(
 );
 
 export type FacilityClass = Static<typeof ClassSchema>;
+export type Arrears = Static<typeof ArrearsSchema>;
+export type ArrearsPart = Static<typeof ArrearsPartSchema>;
 export type Payment = Static<typeof PaymentSchema>;
 export type CalendarDate = Static<typeof CalendarDateSchema>;
 export type NextPayment = Static<typeof NextPaymentSchema>;

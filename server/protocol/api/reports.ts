@@ -14,7 +14,7 @@ import {
   UnixTime,
   Wad,
 } from "../schemaTypes.ts";
-import { BreachSchema, PaymentSchema } from "./facilities.ts";
+import { ArrearsSchema, BreachSchema, CoverSchema, PaymentSchema } from "./facilities.ts";
 import { FacilityTelemetrySchema } from "./values.ts";
 import { FACILITY_STATES } from "../deal.ts";
 
@@ -22,6 +22,7 @@ import { FACILITY_STATES } from "../deal.ts";
 
 export const ReportParamsSchema = Type.Object({ address: Address, month: Month }, strict);
 
+/** A month that has a report, with the arrears at its end. */
 export const ReportListSchema = Type.Object(
   {
     month: Month,
@@ -31,6 +32,7 @@ export const ReportListSchema = Type.Object(
       description: "false while the month is not over; the report then covers only a part of it",
     }),
     paymentIndex: orNull(U64),
+    arrears: orNull(ArrearsSchema),
   },
   strict,
 );
@@ -91,6 +93,7 @@ export const MonthlyReportSchema = Type.Object(
     reserveTargetAssets: Amount,
     trappedAssets: Amount,
     dscrBps: orNull(Bps),
+    cover: orNull(CoverSchema),
     ltvBps: orNull(Bps),
     relatedPartyBps: Bps,
     breaches: Type.Array(BreachSchema),

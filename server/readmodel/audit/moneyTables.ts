@@ -1,10 +1,19 @@
 import { FORMULA_WORDS, formulaText } from "../../model/formulas.ts";
-import type { LedgerPart, ReplayedDate } from "../../model/replay.ts";
+import type { LedgerPart, ReplayedDate, ReplayedStep } from "../../model/replay.ts";
 import type { SettingsJson } from "../../model/settings.ts";
 import type { Step } from "../../model/types.ts";
 import type { Reserve } from "../../protocol/api/history.ts";
 import { exactText } from "../../protocol/audit/exactAmounts.ts";
-import { columnsOf, totalOf, type Checked, type PaperRow, type PaperTable } from "./paperTable.ts";
+import { arrearsOfStep, type ArrearsChange } from "../facility/arrears.ts";
+import {
+  columnsOf,
+  dayText,
+  totalOf,
+  type Checked,
+  type PaperPeriod,
+  type PaperRow,
+  type PaperTable,
+} from "./paperTable.ts";
 import { LEDGER_PARTS, ledgerTotal, type Ledger, type PeriodBooks } from "./periodBooks.ts";
 
 // The tables of working papers about a facility's money: balances, their movements, the classes and the payment dates.
@@ -38,6 +47,9 @@ const MOVEMENTS: Readonly<Record<string, string>> = {
 /** The result for a balance that the contract could not be asked for. */
 export const NOT_COMPARED = "not compared";
 
+/** The result for a figure that the model and the chain agree on. It does not say that the figure was paid. */
+const MATCHES = "matches the chain";
+
 const money = (assets: bigint) => ({ assets });
 
 /** The balances at both ends, beside the contract's own at the end. `onChain` is undefined if no node has that state. */
@@ -46,7 +58,7 @@ export function balancesTable({ opening, closing }: PeriodBooks, onChain: Reserv
   const rows = LEDGER_PARTS.map((part): PaperRow => {
     const [before, after] = [opening.ledger[part], closing.ledger[part]];
     const recorded = onChain?.parts.find((one) => one.part === part)?.assets;
-    const verdict = recorded === undefined ? NOT_COMPARED : BigInt(recorded) === after ? "equal" : "DIFFERS";
+    const verdict = recorded === undefined ? NOT_COMPARED : BigInt(recorded) === after ? MATCHES : "DIFFERS";
     verdicts.push(verdict);
     const chain = recorded === undefined ? null : money(BigInt(recorded));
     return { cells: [PARTS[part], money(before), money(after - before), money(after), chain, verdict] };
@@ -67,7 +79,7 @@ export function balancesTable({ opening, closing }: PeriodBooks, onChain: Reserv
     name: "balances",
     title: "Balances",
     lead: `The money that the facility holds for others, computed from its events. ${source}`,
-    columns: columnsOf({ Part: 4, Opening: 3, Change: 3, Closing: 3, "Closing, by the contract": 3, Check: 2 }),
+    columns: columnsOf({ Part: 4, Opening: 3, Change: 3, Closing: 3, "Closing, by the contract": 3, Check: 2.4 }),
     rows,
   };
   return { table, exceptionCount: verdicts.filter((verdict) => verdict === "DIFFERS").length };
@@ -132,6 +144,32 @@ export interface DateTerms {
   readonly decimalCount: number;
   /** An account's name, or its address. */
   readonly nameOf: (account: string) => string;
+  readonly arrears: readonly ArrearsChange[];
+}
+
+/** The arrears at the start of the period, and those that each payment date in it left. */
+export function arrearsTable({ fromAt, untilAt }: PaperPeriod, terms: DateTerms): PaperTable {
+  const opening = terms.arrears.findLast((change) => change.fromAt < fromAt);
+  const rows = terms.arrears.flatMap((change, place): PaperRow[] => {
+    if (change !== opening && (change.fromAt < fromAt || change.fromAt >= untilAt)) return [];
+    const after = change.date === undefined ? "Redemption or close" : `Payment date ${dayText(change.date.dueAt)}`;
+    const first = [{ dayAt: change.fromAt }, after];
+    const isMadeGood =
+      change !== opening && change.parts.length === 0 && terms.arrears[place - 1]?.parts[0] !== undefined;
+    if (isMadeGood) return [{ cells: [...first, "No arrears are left", money(0n), null] }];
+    return change.parts.map((part) => ({
+      cells: [...first, stepName(part, terms), money(BigInt(part.assets)), { dayAt: BigInt(part.sinceAt) }],
+    }));
+  });
+  return {
+    name: "arrears",
+    title: "Arrears",
+    lead:
+      "Fees, interest and scheduled principal that were due and not paid, as they stood when the period began and after " +
+      "each change in it. A date's arrears include what is left of the earlier ones, so two dates are not to be added.",
+    columns: columnsOf({ Day: 2, After: 3, Debt: 5, Unpaid: 3, Since: 2 }),
+    rows,
+  };
 }
 
 /** Each step of these payment dates with its formula, recomputed and compared with the chain. */
@@ -141,7 +179,8 @@ export function paymentsTable(dates: readonly ReplayedDate[], terms: DateTerms):
     title: "Payment dates",
     lead:
       "The payment dates that were run in the period, recomputed by a second implementation of the rules. Each step gets " +
-      "its amount due, or what the steps above have left. Products are rounded down to the token's smallest unit.",
+      "its amount due, or what the steps above have left. Products are rounded down to the token's smallest unit. " +
+      '"Check" only compares the recomputed figures with those on the chain; "Outcome" says whether the step was paid.',
     columns: columnsOf({
       Date: 2,
       Step: 3.4,
@@ -151,8 +190,9 @@ export function paymentsTable(dates: readonly ReplayedDate[], terms: DateTerms):
       Paid: 2.9,
       "Due on the chain": 0,
       "Paid on the chain": 0,
-      Check: 1.7,
+      Check: 2.7,
       Transaction: 0,
+      Outcome: 2.7,
     }),
     rows: dates.flatMap((date) => dateRows(date, terms)),
   };
@@ -161,10 +201,11 @@ export function paymentsTable(dates: readonly ReplayedDate[], terms: DateTerms):
 
 function dateRows(date: ReplayedDate, terms: DateTerms): PaperRow[] {
   const { dueAt: dayAt, cashAssets, transactionHash } = date;
-  const rows = date.steps.map(({ step, formula, due, paid }): PaperRow => {
+  const rows = date.steps.map((replayed): PaperRow => {
+    const { step, formula, due, paid } = replayed;
     const text = formulaText(formula, (assets) => exactText(assets, terms.decimalCount));
     const amounts = [due.modelled, paid.modelled, due.onChain, paid.onChain].map(money);
-    const verdict = due.modelled === due.onChain && paid.modelled === paid.onChain ? "equal" : "DIFFERS";
+    const verdict = due.modelled === due.onChain && paid.modelled === paid.onChain ? MATCHES : "DIFFERS";
     return {
       cells: [
         { dayAt },
@@ -174,6 +215,7 @@ function dateRows(date: ReplayedDate, terms: DateTerms): PaperRow[] {
         ...amounts,
         verdict,
         transactionHash,
+        outcomeOf(replayed, date, terms),
       ],
     };
   });
@@ -189,10 +231,18 @@ function dateRows(date: ReplayedDate, terms: DateTerms): PaperRow[] {
     null,
     verdict,
     transactionHash,
+    null,
   ];
   if (keptAssets !== 0n) rows.push({ cells: paidRow("Stays in the reserve", keptAssets, null) });
-  const verdict = date.differenceCount === 0 ? "equal" : "DIFFERS";
+  const verdict = date.differenceCount === 0 ? MATCHES : "DIFFERS";
   return [...rows, { cells: paidRow("Cash available", cashAssets, verdict), isTotal: true }];
+}
+
+/** Whether the chain paid a step, and what it means if it did not. */
+function outcomeOf({ step, due, paid }: ReplayedStep, { index }: ReplayedDate, { arrears }: DateTerms): string {
+  if (paid.onChain === due.onChain) return due.onChain === 0n ? "nothing due" : "paid in full";
+  if (arrearsOfStep(arrears, index, step) !== undefined) return "IN ARREARS";
+  return step.kind === "Reserve" ? "below its target" : "not behind schedule";
 }
 
 function stepName({ kind, subjectIndex }: Step, { settings, nameOf }: DateTerms): string {

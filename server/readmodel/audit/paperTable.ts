@@ -42,7 +42,9 @@ export interface Papers {
   readonly assetDecimalCount: number;
   /** The newest block that the papers were made from. */
   readonly block: { readonly number: bigint; readonly hash: string; readonly time: bigint };
-  /** How many checks failed. */
+  /** The arrears at the end of the period, as a sentence; undefined if there are none. */
+  readonly arrearsText?: string | undefined;
+  /** How many checks failed. Arrears are no failed check: the books can be right about them. */
   readonly exceptionCount: number;
   readonly tables: readonly PaperTable[];
   /** Proofs and the texts of statements, by their paths. */

@@ -6,6 +6,7 @@ import { min } from "../../model/waterfall.ts";
 import type { Statement } from "../../protocol/api/access.ts";
 import type { HistoryEvent, Reserve } from "../../protocol/api/history.ts";
 import { SAMPLE_COUNT, type PapersQuery } from "../../protocol/api/papers.ts";
+import { exactText } from "../../protocol/audit/exactAmounts.ts";
 import type { LotSpan } from "../../protocol/audit/sample.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
@@ -13,6 +14,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC, epochEndAt, epochStartAt } from "../../protocol/units.ts";
 import { statementsBefore } from "../access/statements.ts";
+import { arrearsHistory, arrearsOf } from "../facility/arrears.ts";
 import { createdAt, nameOf, type Created } from "../facility/deals.ts";
 import { historyAfter } from "../facility/history.ts";
 import { reservesAfter, reservesOf } from "../facility/reserves.ts";
@@ -20,7 +22,14 @@ import { ALL } from "../pages.ts";
 import type { Tokens } from "../tokens.ts";
 import type { InView } from "../views.ts";
 import { incomeTable, remittancesTo } from "./incomeTable.ts";
-import { NOT_COMPARED, balancesTable, classesTable, movementsTable, paymentsTable } from "./moneyTables.ts";
+import {
+  NOT_COMPARED,
+  arrearsTable,
+  balancesTable,
+  classesTable,
+  movementsTable,
+  paymentsTable,
+} from "./moneyTables.ts";
 import { columnsOf, dayText, type Checked, type PaperPeriod, type Papers, type PaperTable } from "./paperTable.ts";
 import { partiesOf, partiesTable, statementsTable } from "./partyTables.ts";
 import { periodBooks } from "./periodBooks.ts";
@@ -66,15 +75,24 @@ export async function papersOf(
     seed: query.seed ?? (await seedOf(sample, spans)),
     count: Number(query.samples ?? SAMPLE_COUNT),
   };
+  const terms = { settings, decimalCount, nameOf: named, arrears: facts.arrears };
   const checks = {
     balances: balancesTable(books, await reserveAt(options, facts)),
-    payments: paymentsTable(dates, { settings, decimalCount, nameOf: named }),
+    payments: paymentsTable(dates, terms),
     sample: await sampleTable(sample, drawing, attachments),
   };
   const [fromDay, toDay] = [dayText(period.fromAt), dayText(period.untilAt - 1n)];
   const name = nameOf(settings.classes.map((each) => each.name));
   const isOver = head.time >= period.untilAt;
+  const arrears = arrearsOf(facts.arrears, period.untilAt);
+  const arrearsText =
+    arrears === null
+      ? undefined
+      : `IN ARREARS: ${exactText(BigInt(arrears.totalAssets), decimalCount)} ${symbol} at the end of the period, ` +
+        `since ${dayText(BigInt(arrears.sinceAt))}`;
+  const unpaid = arrearsTable(period, terms);
   const summary = summaryTable({
+    Arrears: arrearsText ?? (unpaid.rows.length === 0 ? "none" : "none at the end of the period, but some during it"),
     Facility: `${name}, ${address}`,
     Period: `${fromDay} to ${toDay}, UTC${isOver ? "" : `; not over, so up to ${utcText(head.time)}`}`,
     Amounts: `${symbol}, the token ${settings.asset}, in whole units with every digit`,
@@ -92,9 +110,11 @@ export async function papersOf(
     assetSymbol: symbol,
     assetDecimalCount: decimalCount,
     block: head,
+    arrearsText,
     exceptionCount: Object.values(checks).reduce((sum, { exceptionCount }) => sum + exceptionCount, 0),
     tables: [
       summary,
+      unpaid,
       partiesTable(parties),
       checks.balances.table,
       movementsTable(books),
@@ -123,6 +143,7 @@ async function factsOf(now: View, deployment: PapersOptions["deployment"], addre
     statements,
     head: now.head,
     lastBlock: await settledBlock(now.db, min(period.untilAt - 1n, now.head.time)),
+    arrears: await arrearsHistory(now, created),
     events: await eventsUntil(now, address, period.untilAt),
     remittances: await remittancesTo(now, address, created.settings.asset),
     spans: await populationOf(now, address, period),

@@ -8,6 +8,7 @@ import { BPS, WAD } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import { inTurn, type View } from "../../chain/events.ts";
 import { CREATED, createdAt, facilityCreated, nameOf, type Created, type Settings } from "./deals.ts";
+import { arrearsHistory, arrearsOf } from "./arrears.ts";
 import { booksOf, marginOf, type Books } from "./books.ts";
 import { concentrationsOf, NO_HOLDERS } from "./holders.ts";
 import { lotsWith } from "../registry/lots.ts";
@@ -89,6 +90,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     classes: await classesOf(view, created, books, { hasHolders, isByDays }),
     lotIds: [...books.lotIds],
     cover,
+    arrears: arrearsOf(await arrearsHistory(view, created)),
   };
 }
 

@@ -8,6 +8,7 @@ import { classTermsOf } from "../../model/settings.ts";
 import { ALL, type PageBefore } from "../pages.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import { arrearsHistory, arrearsOfStep, type ArrearsChange } from "./arrears.ts";
 import { booksOf, marginOf, type Books } from "./books.ts";
 import { createdAt, type Created } from "./deals.ts";
 import { principalOf, repaidOf } from "./income.ts";
@@ -113,7 +114,8 @@ export async function calendarOf(view: View, address: string): Promise<CalendarD
   const standings = await standingsOf(view, created, books);
   const run = await datesRun(view, created, { limit: ALL });
   const falls = await principalFallsOf(view, created.tokens);
-  const paid = run.toReversed().map((date) => datePaid(date, created.tokens, standings, falls));
+  const arrears = await arrearsHistory(view, created);
+  const paid = run.toReversed().map((date) => datePaid(date, created.tokens, standings, falls, arrears));
   return [...paid, ...datesToCome(view, books, standings)];
 }
 
@@ -142,6 +144,7 @@ function datePaid(
   tokens: readonly string[],
   standings: readonly Standing[],
   falls: readonly Fall[],
+  arrears: readonly ArrearsChange[],
 ): CalendarDate {
   return {
     paymentIndex: made.paymentIndex,
@@ -152,12 +155,12 @@ function datePaid(
     classes: tokens.map((token, classIndex) => {
       const sum = (field: "interestAssets" | "principalAssets") =>
         accrued.filter((each) => each.token === token).reduce((total, each) => total + BigInt(each[field]), 0n);
-      const ofSteps = (field: "dueAssets" | "paidAssets", kinds: string[]) =>
+      const due = (kinds: string[]) =>
         steps
           .filter(({ step }) => kinds.includes(step.kind) && Number(step.subjectIndex) === classIndex)
-          .reduce((total, each) => total + BigInt(each[field]), 0n);
-      const due = (kinds: string[]) => ofSteps("dueAssets", kinds);
-      const missed = (kind: string) => String(due([kind]) - ofSteps("paidAssets", [kind]));
+          .reduce((total, each) => total + BigInt(each.dueAssets), 0n);
+      const missed = (kind: "Interest" | "Principal") =>
+        arrearsOfStep(arrears, Number(made.paymentIndex), { kind, subjectIndex: classIndex })?.assets ?? "0";
       const { terms, schedule, outstandingAssets } = standings[classIndex]!;
       // The standing is that of today, before write-offs.
       const outstandingThen = falls
@@ -174,8 +177,8 @@ function datePaid(
         principalDueAssets: isSenior ? String(due([PRINCIPAL, TURBO])) : null,
         principalPaidAssets: String(sum("principalAssets")),
         leftAssets: isScheduled(terms) ? String(leftAfter(schedule, Number(made.paymentIndex))) : null,
-        interestMissedAssets: missed(INTEREST),
-        principalMissedAssets: missed(PRINCIPAL),
+        interestMissedAssets: missed("Interest"),
+        principalMissedAssets: missed("Principal"),
         outstandingAssets: String(outstandingThen),
       };
     }),

@@ -1,5 +1,5 @@
 import type { Facility } from "../../protocol/api/api.ts";
-import type { Payment } from "../../protocol/api/facilities.ts";
+import type { Arrears, Payment } from "../../protocol/api/facilities.ts";
 import type { MonthlyReport, ReportListItem } from "../../protocol/api/reports.ts";
 import type { Invoice, Receivable } from "../../protocol/api/leases.ts";
 import type { FacilityTelemetry } from "../../protocol/api/values.ts";
@@ -7,6 +7,7 @@ import { addMonths } from "../../protocol/calendar.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { BlockRow, View } from "../../chain/events.ts";
+import { arrearsHistory, arrearsOf } from "./arrears.ts";
 import { createdAt } from "./deals.ts";
 import { facilityAt } from "./facilities.ts";
 import { invoicesOf, receivablesAfter } from "../lease/invoices.ts";
@@ -45,15 +46,21 @@ export async function reportsOf(view: View, address: string): Promise<ReportList
   const created = await createdAt(view, address);
   if (created === undefined) return undefined;
   const payments = (await paymentsBefore(view, address, { limit: ALL })) ?? [];
+  const arrears = await arrearsHistory(view, created);
   const months: ReportListItem[] = [];
   for (let month = monthOf(monthNameOf(created.createdAt)); month.fromAt <= view.head.time;) {
-    months.unshift(listed(month, view, payments));
+    months.unshift(listed(month, view, payments, arrearsOf(arrears, month.untilAt)));
     month = monthOf(monthNameOf(month.untilAt));
   }
   return months;
 }
 
-function listed({ name, fromAt, untilAt }: Month, { head }: View, payments: readonly Payment[]): ReportListItem {
+function listed(
+  { name, fromAt, untilAt }: Month,
+  { head }: View,
+  payments: readonly Payment[],
+  arrears: Arrears | null,
+): ReportListItem {
   const payment = payments.find(({ dueAt }) => BigInt(dueAt) >= fromAt && BigInt(dueAt) < untilAt);
   return {
     month: name,
@@ -61,11 +68,12 @@ function listed({ name, fromAt, untilAt }: Month, { head }: View, payments: read
     untilAt: String(untilAt),
     isOver: untilAt <= head.time,
     paymentIndex: payment?.paymentIndex ?? null,
+    arrears,
   };
 }
 
 /** The data of a month's report that comes from events. `reportOf` adds the values from the contracts. */
-interface Told {
+interface MonthFacts {
   readonly month: Month;
   readonly item: ReportListItem;
   readonly before: Facility | undefined;
@@ -85,7 +93,7 @@ export async function monthOfFacility(
   tokens: Tokens,
   address: string,
   name: string,
-): Promise<Told | undefined> {
+): Promise<MonthFacts | undefined> {
   const month = monthOf(name);
   const created = await createdAt(view, address);
   if (created === undefined || month.untilAt <= created.createdAt || month.fromAt > view.head.time) return undefined;
@@ -100,7 +108,7 @@ export async function monthOfFacility(
   const epochs = { fromEpoch: month.fromAt / EPOCH_SEC, toEpoch: month.untilAt / EPOCH_SEC - 1n };
   return {
     month,
-    item: listed(month, view, run),
+    item: listed(month, view, run, after.arrears),
     before,
     after,
     head: end.head,
@@ -137,8 +145,8 @@ async function rentOf({ db, head }: View, address: string, afterBlock: bigint): 
 }
 
 /** The report, with the values of the last appraisal before the month's end. */
-export async function reportOf(told: Told, pastPrices: PastPrices): Promise<MonthlyReport> {
-  const { item, after, head, payments, telemetry, appraised } = told;
+export async function reportOf(facts: MonthFacts, pastPrices: PastPrices): Promise<MonthlyReport> {
+  const { item, after, head, payments, telemetry, appraised } = facts;
   const [appraisal] = appraised?.rows ?? [];
   const prices = appraisal && (await pastPrices.at(after.address, appraised!.tokens, appraisal));
   const seniorOwed = after.classes.reduce((sum, { owedAssets }) => sum + BigInt(owedAssets), 0n);
@@ -154,23 +162,24 @@ export async function reportOf(told: Told, pastPrices: PastPrices): Promise<Mont
     blockHash: head.hash,
     classes: after.classes.map((each, classIndex) => {
       const worth = prices?.classes[classIndex];
-      return classOf(told, classIndex, worth === undefined ? null : priceWad(worth.exitAssets, worth.shares));
+      return classOf(facts, classIndex, worth === undefined ? null : priceWad(worth.exitAssets, worth.shares));
     }),
     payments: [...payments],
-    cash: cashOf(told),
+    cash: cashOf(facts),
     reserveAssets: after.reserveAssets,
     reserveTargetAssets: after.reserveTargetAssets,
     trappedAssets: after.trappedAssets,
     dscrBps: after.dscrBps,
+    cover: after.cover,
     relatedPartyBps: after.relatedPartyBps,
     ltvBps: prices === undefined ? null : partBps(seniorOwed, prices.exitAssets),
     breaches: after.breaches,
     invoices: {
-      invoiceCount: told.invoices.length,
-      invoicedAssets: sumOf(told.invoices, ({ dueAssets }) => dueAssets),
-      slaCreditAssets: sumOf(told.invoices, ({ slaCreditAssets }) => slaCreditAssets),
-      paidAssets: sumOf(told.invoices, ({ paidAssets }) => paidAssets),
-      overdueAssets: sumOf(told.overdue, ({ leftAssets }) => leftAssets),
+      invoiceCount: facts.invoices.length,
+      invoicedAssets: sumOf(facts.invoices, ({ dueAssets }) => dueAssets),
+      slaCreditAssets: sumOf(facts.invoices, ({ slaCreditAssets }) => slaCreditAssets),
+      paidAssets: sumOf(facts.invoices, ({ paidAssets }) => paidAssets),
+      overdueAssets: sumOf(facts.overdue, ({ leftAssets }) => leftAssets),
     },
     telemetry: telemetry ?? null,
     value: {
@@ -187,10 +196,10 @@ export async function reportOf(told: Told, pastPrices: PastPrices): Promise<Mont
 
 type CountedField = "interestPaidAssets" | "principalPaidAssets" | "lossAssets" | "claimedAssets";
 
-function classOf(told: Told, classIndex: number, exitPriceWad: string | null): MonthlyReport["classes"][number] {
-  const [now, then] = [told.after.classes[classIndex]!, told.before?.classes[classIndex]];
+function classOf(facts: MonthFacts, classIndex: number, exitPriceWad: string | null): MonthlyReport["classes"][number] {
+  const [now, then] = [facts.after.classes[classIndex]!, facts.before?.classes[classIndex]];
   const grown = (field: CountedField) => String(BigInt(now[field]) - BigInt(then?.[field] ?? "0"));
-  const due = told.payments.flatMap(({ steps }) =>
+  const due = facts.payments.flatMap(({ steps }) =>
     steps.filter(({ kind, subjectIndex }) => kind === "Interest" && subjectIndex === classIndex),
   );
   return {
@@ -215,7 +224,7 @@ function classOf(told: Told, classIndex: number, exitPriceWad: string | null): M
  * How the cash changed from the month's start to its end. `otherAssets` is the change that rent, fees and payments to
  * classes do not explain.
  */
-function cashOf({ before, after, rentAssets }: Told): MonthlyReport["cash"] {
+function cashOf({ before, after, rentAssets }: MonthFacts): MonthlyReport["cash"] {
   const [start, end] = [ledgerOf(before), ledgerOf(after)];
   const fees = end.fees - start.fees;
   const classes = end.classes - start.classes;

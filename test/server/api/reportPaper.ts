@@ -28,7 +28,8 @@ describe("a monthly report", () => {
       own.map(({ item, value, unit }) => `${title} | ${item} | ${value} ${unit}`.trim()),
     );
     expect(lines).to.include.members([
-      "Facility | Debt service cover | 142.10 %",
+      "Facility | Debt service cover | 1.42 ×",
+      "Facility | In arrears | none",
       "Facility | Covenants in breach | Coverage of lot 2",
       "Facility | Valued | 2026-03-31 20:46 UTC",
       "Cash | Raised and sold, less drawn | -5 USDX",
@@ -58,6 +59,15 @@ describe("a monthly report", () => {
       expect(words).to.include(title);
       for (const { item } of lines) expect(words, item).to.include(item);
     }
+  });
+
+  it("prints every line of arrears that are longer than a column", async () => {
+    const parts = Array.from({ length: 40 }, (_, subjectIndex) => {
+      return { kind: "Fee" as const, subjectIndex, assets: "1", sinceAt: sampleReport.fromAt };
+    });
+    const arrears = { totalAssets: "40", sinceAt: sampleReport.fromAt, parts };
+    const words = wordsOf(await reportPdf({ ...sampleReport, arrears }));
+    expect(words).to.include("Fee 40 since").and.include("2 / 2");
   });
 
   it("goes on on the next page where there are many classes, and takes any name", async () => {

@@ -139,6 +139,11 @@ const facility: api.Facility = {
   ],
   lotIds: ["1"],
   cover: { paymentCount: 1, netAssets: "3", serviceAssets: "2", ratioBps: 15_000 },
+  arrears: {
+    totalAssets: "1",
+    sinceAt: "1764000000",
+    parts: [{ kind: "Fee", subjectIndex: 0, assets: "1", sinceAt: "1764000000" }],
+  },
 };
 
 const payment: Payment = {

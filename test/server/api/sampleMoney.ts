@@ -330,8 +330,8 @@ export function sampleMoney(): MoneySources {
     invoices: (leaseId) => Promise.resolve(leaseId === 1n ? [invoice] : undefined),
     receivables: () => Promise.resolve([receivable]),
     reports: (address) => {
-      const { month, fromAt, untilAt, isOver, paymentIndex } = sampleReport;
-      return of(address, [{ month, fromAt, untilAt, isOver, paymentIndex }]);
+      const { month, fromAt, untilAt, isOver, paymentIndex, arrears } = sampleReport;
+      return of(address, [{ month, fromAt, untilAt, isOver, paymentIndex, arrears }]);
     },
     report: (address, month) => of(address, month === sampleReport.month ? sampleReport : undefined),
     portfolio: (account, method) =>

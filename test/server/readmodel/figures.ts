@@ -6,11 +6,13 @@ import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
 import { rateOfReturn } from "../../../server/model/holding.ts";
 import type { Standing } from "../../../server/model/outlook.ts";
 import { scheduleOf } from "../../../server/model/schedule.ts";
-import type { ClassTerms } from "../../../server/model/types.ts";
+import type { ClassTerms, StepKind } from "../../../server/model/types.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
+import { STEP_KINDS } from "../../../server/protocol/deal.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { ledgersOf } from "../../../server/readmodel/account/portfolio.ts";
 import { paymentsOf, transfersOf } from "../../../server/readmodel/account/transfers.ts";
+import { arrearsOf, changesOf } from "../../../server/readmodel/facility/arrears.ts";
 import { coverOf } from "../../../server/readmodel/facility/facilities.ts";
 import { calendarOf } from "../../../server/readmodel/facility/payments.ts";
 import { yieldsOf } from "../../../server/readmodel/facility/values.ts";
@@ -92,6 +94,68 @@ describe("debt service coverage", () => {
       serviceAssets: "300",
       ratioBps: 17_000,
     });
+  });
+});
+
+describe("arrears", () => {
+  type Rows = Parameters<typeof changesOf>[0];
+  const terms: ClassTerms = {
+    kind: "Senior",
+    principalKind: "Scheduled",
+    dayCount: "Thirty360",
+    couponBps: 1_200n,
+    termMonthCount: 3,
+    callPremiumBps: 0n,
+    targetAssets: 1_000n,
+    minimumAssets: 0n,
+    balloonAssets: 0n,
+    scheduledWad: [600_000_000_000_000_000n, 300_000_000_000_000_000n, 0n],
+  };
+  const event = (name: string, args: object, time = 999n) => ({ name, args, time }) as Rows[number];
+  /** Date 0 is at 100, date 1 at 200. */
+  const date = (index: number, ...steps: [kind: StepKind, due: number, paid: number][]): Rows => [
+    ...steps.map(([kind, due, paid]) => {
+      const step = { kind: String(STEP_KINDS.indexOf(kind)), subjectIndex: "0" };
+      return event("StepPaid", { step, dueAssets: String(due), paidAssets: String(paid) });
+    }),
+    event("PaymentMade", { paymentIndex: String(index), dueAt: String(100 * (index + 1)) }),
+  ];
+  const after = (rows: Rows, principalKind = terms.principalKind) => {
+    const history = changesOf(rows, [{ terms: { ...terms, principalKind }, startAssets: 1_000n, repaidAssets: 0n }]);
+    return arrearsOf(history)?.parts.map(({ kind, assets, sinceAt }) => `${kind} ${assets} since ${sinceAt}`) ?? [];
+  };
+
+  it("are not a reserve below its target, nor a turbo step without cash", () => {
+    expect(after(date(0, ["Reserve", 90, 10], ["Principal", 400, 400], ["Turbo", 600, 0]))).to.deep.equal([]);
+  });
+
+  it("of a fee include what is above its cap, and begin anew once they were made good", () => {
+    const missed = [
+      ...date(0, ["Fee", 5, 0], ["Interest", 9, 2]),
+      ...date(1, ["Fee", 6, 5], ["Interest", 16, 16], ["FeeExcess", 4, 0]),
+    ];
+    expect(after(missed)).to.deep.equal(["Fee 5 since 100"]);
+    const again = [...missed, ...date(2, ["Fee", 6, 0], ["Interest", 9, 0])];
+    expect(after(again)).to.deep.equal(["Fee 6 since 100", "Interest 9 since 300"]);
+  });
+
+  it("of principal are only what is behind the schedule of the principal that was drawn", () => {
+    expect(after(date(0, ["Principal", 1_000, 150]))).to.deep.equal(["Principal 250 since 100"]);
+    const returned = event("ClassScheduled", { classIndex: "0", returnedAssets: "500" });
+    expect(after([returned, ...date(0, ["Principal", 500, 150])])).to.deep.equal(["Principal 50 since 100"]);
+  });
+
+  it("of a sequential class begin with its last date", () => {
+    const early = [...date(0, ["Principal", 1_000, 100]), ...date(1, ["Principal", 900, 100])];
+    expect(after(early, "Sequential")).to.deep.equal([]);
+    const last = [...early, ...date(2, ["Principal", 800, 100])];
+    expect(after(last, "Sequential")).to.deep.equal(["Principal 700 since 300"]);
+  });
+
+  it("end for a class that is redeemed, and for all when the facility closes", () => {
+    const missed = date(0, ["Fee", 5, 0], ["Interest", 9, 0], ["Principal", 400, 0]);
+    expect(after([...missed, event("ClassRedeemed", { classIndex: "0" })])).to.deep.equal(["Fee 5 since 100"]);
+    expect(after([...missed, event("FacilityClosed", {})])).to.deep.equal([]);
   });
 });
 

@@ -115,5 +115,5 @@ export function toneOf({ modelled, onChain }: ComparedFigure<bigint | string>): 
 export function Mark({ beside }: { beside: ComparedFigure<bigint | string> }) {
   const words = useWords(booksWords);
   const isEqual = beside.modelled === beside.onChain;
-  return <span className={isEqual ? "good" : "bad"}>{isEqual ? words.equalMark : words.differsMark}</span>;
+  return <span className={isEqual ? "good" : "bad"}>{isEqual ? words.matchesMark : words.differsMark}</span>;
 }

@@ -4,6 +4,7 @@ import { useHashLocation } from "wouter/use-hash-location";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
+import { ArrearsAlert } from "../../components/Arrears.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -56,7 +57,7 @@ function Shown({ facility }: { facility: Facility }) {
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>
       <PageHead
         title={facility.name}
-        above={<StateBadge state={facility.state} />}
+        above={<StateBadge state={facility.state} isInArrears={facility.arrears !== null} />}
         lead={
           <Group gap="xs" style={{ rowGap: 0 }}>
             <span>{words.lots(facility.lotIds.length, countText(facility.gpuCount, language))}</span>
@@ -69,6 +70,7 @@ function Shown({ facility }: { facility: Facility }) {
           </Group>
         }
       />
+      {facility.arrears !== null && <ArrearsAlert arrears={facility.arrears} classes={facility.classes} />}
       <Breaches facility={facility} />
       <InAMinute facility={facility}>
         <KeyFigures facility={facility} />

@@ -2,6 +2,7 @@ import { Anchor, Group } from "@mantine/core";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { ReportListItem } from "../../../server/protocol/api/reports.ts";
 import { hrefOf, useAnswer } from "../../api/api.tsx";
+import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
@@ -25,6 +26,18 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
           {!isOver && <span className="unit">{words.partOfMonth}</span>}
         </>
       ),
+    },
+    {
+      key: "arrears",
+      title: words.arrearsColumn,
+      cell: ({ arrears }) =>
+        arrears === null ? (
+          words.noArrears
+        ) : (
+          <span className="bad">
+            <ArrearsAmount assets={arrears.totalAssets} sinceAt={arrears.sinceAt} />
+          </span>
+        ),
     },
     {
       key: "formats",

@@ -130,6 +130,8 @@ export const facilityWords = inBoth({
     monthlyLead:
       "Each report is computed from events on the chain and the state at the end of the month. Available as PDF, Excel and JSON files.",
     monthColumn: "Month",
+    arrearsColumn: "Arrears at its end",
+    noArrears: "none",
     partOfMonth: "not over yet",
     formats: "Report",
     noReports: "There are no reports yet",
@@ -255,6 +257,8 @@ export const facilityWords = inBoth({
     monthly: "月次報告書",
     monthlyLead: "各報告書は、チェーン上のイベントと月末時点の状態から計算されます。PDF・Excel・JSON で入手できます。",
     monthColumn: "月",
+    arrearsColumn: "月末の延滞額",
+    noArrears: "なし",
     partOfMonth: "月の途中",
     formats: "報告書",
     noReports: "報告書はまだありません",

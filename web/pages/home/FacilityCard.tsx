@@ -2,17 +2,21 @@ import { Group, SimpleGrid, Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/protocol/api/api.ts";
+import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
 import { countText, percentText, timesText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { arrearsWords } from "../../words/arrears.ts";
 import { homeWords } from "../../words/home.ts";
 
 /** The main figures of a facility, with a link to its page. */
 export function FacilityCard({ facility }: { facility: Facility }) {
   const words = useWords(homeWords);
   const { language } = useLanguage();
+  const { title } = useWords(arrearsWords);
+  const { arrears } = facility;
   const senior = facility.classes.find(({ kind }) => kind === "Senior");
   return (
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>
@@ -29,8 +33,13 @@ export function FacilityCard({ facility }: { facility: Facility }) {
                   : words.lotsAndGpus(facility.lotIds.length, countText(facility.gpuCount, language))}
               </Text>
             </div>
-            <StateBadge state={facility.state} />
+            <StateBadge state={facility.state} isInArrears={arrears !== null} />
           </Group>
+          {arrears !== null && (
+            <Text fw={600} className="bad">
+              {title}: <ArrearsAmount assets={arrears.totalAssets} sinceAt={arrears.sinceAt} />
+            </Text>
+          )}
           <SimpleGrid cols={{ base: 2, xs: 3 }} spacing="md" verticalSpacing="sm" component="dl" m={0}>
             <Fact label={words.coupon}>{senior === undefined ? "—" : percentText(senior.couponBps, language)}</Fact>
             {facility.state === "Raising" || facility.state === "Funding" ? (

@@ -1,0 +1,43 @@
+import { Alert, Text } from "@mantine/core";
+import type { Facility } from "../../server/protocol/api/api.ts";
+import type { Arrears } from "../../server/protocol/api/facilities.ts";
+import { exactDigitCount } from "../../server/protocol/audit/exactAmounts.ts";
+import { timeText } from "../format.ts";
+import { useLanguage, useWords } from "../language.tsx";
+import { arrearsWords } from "../words/arrears.ts";
+import { Money, useMoney } from "./Money.tsx";
+
+/** An amount in arrears, with every digit as in reports and papers, and the payment date since which it is. */
+export function ArrearsAmount({ assets, sinceAt }: { assets: string; sinceAt: string }) {
+  const words = useWords(arrearsWords);
+  const { language } = useLanguage();
+  const digitCount = exactDigitCount([BigInt(assets)], useMoney().decimalCount);
+  return (
+    <>
+      <Money assets={assets} digitCount={digitCount} /> {words.since(timeText(sinceAt, language, true))}
+    </>
+  );
+}
+
+/** A facility's arrears in all, then each of them. */
+export function ArrearsAlert({ arrears, classes }: { arrears: Arrears; classes: Facility["classes"] }) {
+  const words = useWords(arrearsWords);
+  const title = (
+    <>
+      {words.title}: <ArrearsAmount assets={arrears.totalAssets} sinceAt={arrears.sinceAt} />
+    </>
+  );
+  return (
+    <Alert color="red" variant="light" mb="sm" title={title}>
+      {arrears.parts.map(({ kind, subjectIndex, assets, sinceAt }) => (
+        <Text key={`${kind} ${subjectIndex}`} size="sm">
+          {words[kind](kind === "Fee" ? String(subjectIndex + 1) : (classes[subjectIndex]?.symbol ?? ""))}:{" "}
+          <ArrearsAmount assets={assets} sinceAt={sinceAt} />
+        </Text>
+      ))}
+      <Text size="sm" mt={4}>
+        {words.hint}
+      </Text>
+    </Alert>
+  );
+}
