@@ -9,40 +9,52 @@ export interface Lane {
   restart: () => Promise<void>;
 }
 
-/** By `npm run differential`; an ordinary run plays the same histories each time. */
-const COUNT = Number(process.env["DIFFERENTIAL_HISTORIES"] ?? 100);
-const SEED = Number(process.env["DIFFERENTIAL_SEED"] ?? 1);
+const seedsFrom = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
+
+/**
+ * Thirty seeds that together show every event, of facilities and of leases. After a change of the moves, add a seed for
+ * each event that the test names as missing.
+ */
+const CHOSEN_SEEDS = [...seedsFrom(1, 26), 32, 41, 76, 79];
+/** So many histories show every event, whatever their seeds. */
+const COUNT_OF_ALL = 150;
 /** The chain computes beside the model: two lanes keep two cores busy. */
 const LANE_COUNT = 2;
-/** Fewer histories than this need not show every event. */
-const COUNT_OF_ALL = 150;
+
+/** The seeds that `npm run differential` asks for, else those of a deep run or the chosen ones. */
+function seedsToPlay(): number[] {
+  const { DIFFERENTIAL_HISTORIES: count, DIFFERENTIAL_SEED: first = 1, SUITE_DEEP: deep } = process.env;
+  if (count !== undefined) return seedsFrom(Number(first), Number(count));
+  return deep === "true" ? seedsFrom(1, COUNT_OF_ALL) : CHOSEN_SEEDS;
+}
 
 /** Plays the histories, and prints the seeds and what happened; the events named must be among it. */
 export async function runHistories(createLane: () => Promise<Lane>, expected: readonly string[]): Promise<void> {
   const events: Events = {};
-  let seed = SEED;
+  const seeds = seedsToPlay();
+  const waiting = seeds.toReversed();
   const runLane = async () => {
     const lane = await createLane();
-    while (seed < SEED + COUNT) {
-      const mine = seed++;
-      const random = new Random(mine);
+    for (let seed = waiting.pop(); seed !== undefined; seed = waiting.pop()) {
+      const random = new Random(seed);
       try {
         const happened = await lane.play(random, monthCountOf(random));
         for (const [event, count] of Object.entries(happened)) events[event] = (events[event] ?? 0) + count;
       } catch (error) {
-        seed = Infinity; // the other lane stops too
-        const again = `npm run differential -- --histories 1 --seed ${mine}`;
-        throw new Error(`seed ${mine} (${again}): ${(error as Error).message}`, { cause: error });
+        waiting.length = 0; // the other lane stops too
+        const again = `npm run differential -- --histories 1 --seed ${seed}`;
+        throw new Error(`seed ${seed} (${again}): ${(error as Error).message}`, { cause: error });
       }
       await lane.restart();
     }
   };
   await Promise.all(Array.from({ length: LANE_COUNT }, runLane));
   const lines = Object.entries(events).sort(([one], [other]) => (one < other ? -1 : 1));
-  process.stdout.write(`seeds ${SEED} to ${SEED + COUNT - 1}\n`);
+  process.stdout.write(`${seeds.length} seeds, from ${seeds[0]} to ${seeds.at(-1)}\n`);
   for (const [event, count] of lines) process.stdout.write(`${String(count).padStart(8)} ${event}\n`);
   const missing = expected.filter((event) => events[event] === undefined);
-  if (COUNT >= COUNT_OF_ALL && missing.length > 0) throw new Error(`never happened: ${missing.join(", ")}`);
+  const mustShowAll = seeds === CHOSEN_SEEDS || seeds.length >= COUNT_OF_ALL;
+  if (mustShowAll && missing.length > 0) throw new Error(`never happened: ${missing.join(", ")}`);
 }
 
 /** Two to six years, the shorter the more often. */
