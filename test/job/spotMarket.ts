@@ -40,15 +40,15 @@ describe("npm run simulate -- --scenario spot-market", function () {
     it("brings the price to the target without swinging, within floor and cap", () => {
       const { market, hours } = result;
       expect(market).to.include({ withinBounds: true, settles: true });
-      expect(market.settledUtilization).to.be.closeTo(0.8, 0.02);
+      expect(market.settledUtilization).to.be.within(0.78, 0.82);
       expect(market.reachedAfterHours).to.be.within(25, 72);
-      expect(Number(hours.at(-24)!.price) / Number(hours.at(-24)!.rent)).to.be.closeTo(1, 0.1);
+      expect(Number(hours.at(-24)!.price) / Number(hours.at(-24)!.rent)).to.be.within(0.9, 1.1);
     });
 
     it("posts the prices that the formula gives", () => {
       let price = 5_000_000;
       for (const { posted, soldGpuCount, at } of result.hours) {
-        expect(Number(posted), at).to.be.closeTo(price, 1);
+        expect(Number(posted), at).to.be.within(price - 1, price + 1);
         price = Number(posted) * (1 + (0.03 * (soldGpuCount / 256 - 0.8)) / 0.8);
       }
     });

@@ -104,8 +104,8 @@ describe("The simulation of the spot market", () => {
     const outage = { kind: "outage", fromHour: 10, hourCount: 5, lostBps: 1 };
 
     it("lets buyers want a quarter as much at twice the rent", () => {
-      expect(wantedGpus(content, 1, 1) * 6).to.be.closeTo(0.8 * 256, 1e-9);
-      expect(wantedGpus(content, 1, 1 / 2) * 6).to.be.closeTo(0.2 * 256, 1e-9);
+      expect(wantedGpus(content, 1, 1) * 6).to.be.within(0.8 * 256 - 1e-9, 0.8 * 256 + 1e-9);
+      expect(wantedGpus(content, 1, 1 / 2) * 6).to.be.within(0.2 * 256 - 1e-9, 0.2 * 256 + 1e-9);
     });
 
     for (const [changed, said] of [
