@@ -148,7 +148,7 @@ describe("Markets: the flag, and the bonus that rises from it", () => {
       },
     };
     for (const [title, way] of Object.entries(ways)) {
-      it(`${title}`, async () => {
+      it(title, async () => {
         const world = await networkHelpers.loadFixture(deployFlagged);
         const { markets, id, borrower, flaggedAt } = world;
         await expect(way(world)).to.emit(markets, "Unflag");

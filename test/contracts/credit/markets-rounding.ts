@@ -83,7 +83,7 @@ describe("Markets: every amount is rounded against the caller", () => {
     ],
   };
   for (const [title, [call, assets, expectedShares]] of Object.entries(verbs)) {
-    it(`${title}`, async () => {
+    it(title, async () => {
       expect(await call(await networkHelpers.loadFixture(deployOdd))).to.deep.equal([assets, expectedShares]);
     });
   }

@@ -142,7 +142,7 @@ describe("ShareExchange", () => {
       ],
     ];
     for (const [when, status, prepare] of cases) {
-      it(`${when}`, async () => {
+      it(when, async () => {
         const order = await prepare(s);
         await networkHelpers.time.increase(100);
         await refused(s.fill(order), "ShareExchange_NotFillable", s.hash(order), status);
