@@ -10,7 +10,7 @@ import type { Figure, Text } from "./figures.ts";
 
 /** A portal's API. Paths have no leading slash, such as `v1/orders`. */
 export interface PortalApi {
-  request<T>(method: "GET" | "POST", path: string, body?: object): Promise<T>;
+  request<T>(method: "GET" | "POST" | "PUT" | "DELETE", path: string, body?: object): Promise<T>;
   /** All items of a list, page after page. */
   list<T>(path: string, cursor: "before" | "after", query?: Record<string, string>): Promise<T[]>;
 }
@@ -107,6 +107,7 @@ export const GROUPS = {
   invest: { en: "Investing", ja: "投資" },
   compute: { en: "GPU-hours", ja: "GPU 時間" },
   operator: { en: "Operating", ja: "運用" },
+  lease: { en: "Leases", ja: "リース" },
   power: { en: "Power", ja: "電力" },
   auditor: { en: "Auditing", ja: "監査" },
 } as const satisfies Record<string, Text>;
@@ -123,7 +124,7 @@ export interface Action<Of extends Fields = Fields> {
   /** Gives the verb the flag `--api`. */
   readonly api?: "required" | "optional";
   /** The plan holds only what is still to do, so the verb may go on after an interruption. */
-  readonly isRepeatable?: boolean;
+  readonly isRepeatable?: boolean | ((texts: Readonly<Record<string, string>>) => boolean);
   /** Throws a `Refusal` if the action is not possible. */
   plan(context: ActionContext, input: Input<Of>): Promise<Plan>;
 }

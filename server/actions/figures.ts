@@ -4,11 +4,13 @@ import { formatAssets } from "../protocol/units.ts";
 
 // The texts and figures of a plan. A figure carries its unit, so that each front end can format it.
 
-/** A text in both languages of the portal. The command line shows the English one. */
-export interface Text {
-  readonly en: string;
-  readonly ja: string;
-}
+export type Language = "en" | "ja";
+
+/**
+ * A text in both languages of the portal. The command line shows the English one. A `Refusal` whose facts are such a
+ * text is shown as that sentence.
+ */
+export type Text = Readonly<Record<Language, string>>;
 
 /** A string is shown as it is, and null as a dash. */
 export type Figure =

@@ -79,6 +79,8 @@ export interface VerbContext extends KeyContext {
   readonly carryOut: (plan: Plan) => Promise<VerbResult>;
 }
 
+export const DRY_RUN = "dry run: nothing was sent";
+
 type Work<Context> = (context: Context) => VerbResult | Promise<VerbResult>;
 type Formats = Pick<VerbStyle, "sentences" | "titles">;
 
@@ -95,11 +97,13 @@ export function addAction(command: Command, style: VerbStyle, action: Action): C
   withFields(withKey(verb.aliases(action.aliases ?? []), style.whose), action.fields);
   if (action.api !== undefined)
     verb.addOption(new Option("--api <url>", "address of the portal").makeOptionMandatory(action.api === "required"));
-  return verb.action((options: SendingOptions) =>
-    runSending(options, verb, { ...style, isRepeatable: action.isRepeatable }, async (context) =>
-      context.carryOut(await planFromTexts(action, context, textsOf(options, action.fields))),
-    ),
-  );
+  return verb.action((options: SendingOptions) => {
+    const texts = textsOf(options, action.fields);
+    const isRepeatable = typeof action.isRepeatable === "function" ? action.isRepeatable(texts) : action.isRepeatable;
+    return runSending(options, verb, { ...style, isRepeatable }, async (context) =>
+      context.carryOut(await planFromTexts(action, context, texts)),
+    );
+  });
 }
 
 /** Adds a flag for each field. */
@@ -138,7 +142,13 @@ export function runWithKey(
   formats: Formats,
   work: Work<KeyContext>,
 ): Promise<void> {
-  return withKeyContext(options, command, (context) => printed(context, formats, work));
+  return withKeyContext(options, command, (keyed) =>
+    printed(keyed, formats, async (context) => {
+      const result = await work(context);
+      if (!context.isDryRun) return result;
+      return { ...result, json: { dryRun: true, ...result.json }, lines: result.lines && [...result.lines, DRY_RUN] };
+    }),
+  );
 }
 
 /** Runs a verb that sends. */
@@ -191,10 +201,16 @@ async function printed<Context extends ChainContext>(context: Context, formats: 
   } catch (error) {
     throw await inWords(error, context, formats.sentences);
   }
-  const { json, lines, isAmiss } = result;
-  process.stdout.write(
-    context.isJson ? `${jsonText(json)}\n` : plainLines(lines ?? fieldLines(json, context.asset, formats.titles)),
-  );
+  printVerbResult(result, context.isJson, (json) => fieldLines(json, context.asset, formats.titles));
+}
+
+/** Prints a result and sets the exit code. Only a verb without a chain calls this itself. */
+export function printVerbResult(
+  { json, lines, isAmiss }: VerbResult,
+  isJson: boolean,
+  linesOf = (fields: object) => Object.entries(fields).map(([name, value]) => `${name}: ${String(value)}`),
+): void {
+  process.stdout.write(isJson ? `${jsonText(json)}\n` : plainLines(lines ?? linesOf(json)));
   if (isAmiss === true) process.exitCode = 1;
 }
 
@@ -209,7 +225,7 @@ async function carryOut(context: VerbContext, style: VerbStyle, plan: Plan): Pro
   await tryPlan(context, plan);
   await demandGas(context, calls, style.noGasCode);
   if (sender === undefined) {
-    const lines = [...planLines(plan), "dry run: nothing was sent"];
+    const lines = [...planLines(plan), DRY_RUN];
     return await resultOf({ dryRun: true, preview, transactionCount: calls.length }, lines);
   }
   if (!context.isJson) process.stdout.write(plainLines(planLines(plan)));
@@ -263,9 +279,11 @@ const SENTENCES: Sentences = {
 async function inWords(error: unknown, context: ChainContext, own: Sentences = {}): Promise<unknown> {
   const refusal = error instanceof Refusal ? error : explainRevert(error);
   if (refusal === undefined) return error;
-  const named = refusal.facts["token"];
+  const { code, facts } = refusal;
+  if ("en" in facts) return new Failure(code, printable(`${facts["en"]} (${code})`), { cause: refusal });
+  const named = facts["token"];
   const token = typeof named === "string" ? await unitOf(context, named).catch(() => undefined) : undefined;
   const sentence = sentenceOf({ ...SENTENCES, ...own }, refusal, { asset: context.asset, token });
   const lines = sentence === undefined ? [reasonOf(refusal)] : [sentence, `  ${refusal.message}`];
-  return new Failure(refusal.code, lines.map(printable).join("\n"), { cause: refusal });
+  return new Failure(code, lines.map(printable).join("\n"), { cause: refusal });
 }

@@ -63,8 +63,12 @@ export function planned(
 function FigureText({ figure }: { figure: Figure }) {
   const { language } = useLanguage();
   if (figure === null) return "—";
-  if (typeof figure === "string") return figure;
-  if ("en" in figure) return figure[language];
+  if (typeof figure === "string" || "en" in figure)
+    return (
+      <span style={{ whiteSpace: "normal", overflowWrap: "anywhere" }}>
+        {typeof figure === "string" ? figure : figure[language]}
+      </span>
+    );
   switch (figure.kind) {
     case "amount": {
       const { units, unit, digitCount = 2 } = figure;

@@ -5,7 +5,7 @@ const PAGE_COUNT = "200";
 
 /** This portal's API, for the plans of server/actions. */
 export const portalApi: PortalApi = {
-  request: async <T>(method: "GET" | "POST", path: string, body?: object) =>
+  request: async <T>(method: Parameters<PortalApi["request"]>[0], path: string, body?: object) =>
     (await tell(method, `/${path}`, body)) as T,
   async list<T>(path: string, cursor: "before" | "after", query: Record<string, string> = {}) {
     const search = new URLSearchParams({ ...query, limit: PAGE_COUNT });

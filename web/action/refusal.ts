@@ -24,6 +24,7 @@ export function useRefusalSentence(refusal: { code: string; facts: RefusalFacts 
   const { language } = useLanguage();
   const { unit, decimalCount } = useCoins().coinOf(undefined);
   const { facts } = refusal;
+  if (language in facts) return String(facts[language]);
   const token: Unit | undefined =
     facts["symbol"] === undefined
       ? undefined
