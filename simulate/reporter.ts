@@ -17,7 +17,7 @@ import type { Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
 
-/** A report is refused after three days, so a transaction has the reports of so many hours at most. */
+/** A report is refused after three days, so one transaction carries at most three days of reports. */
 const BATCH_SEC = 3 * DAY_SEC;
 /** How many batches are signed ahead of the chain. */
 const AHEAD = 4;

@@ -15,7 +15,7 @@ const [LTV, COVERAGE] = [1, 2] as const;
 /** How many midnights a test of coverage reads, and after how many days the last of them is certainly Final. */
 const COVERAGE_DAYS = 7;
 const FINAL_DAYS = 4;
-/** For so long after it was first put up, a lot is not sold below its value, except in enforcement. */
+/** For this long after its first auction, a lot is not sold below its value, except in enforcement. */
 const RESERVED_SEC = 180 * DAY_SEC;
 
 /** Watches a facility and does what anyone may do: declares breaches, cures and defaults, buys lots, and closes it. */

@@ -54,8 +54,8 @@ async function addHistory(db: pg.Client, { world }: Job, log: Log): Promise<void
     "create temp table holders as select account, place - 1 place from unnest($1::text[]) with ordinality h(account, place)",
     [holders],
   );
-  // The new events are in the blocks that are stored already, after the events that these have: a sixtieth of them in
-  // this month, as in five years of history, and the others before it.
+  // The new events go into blocks that are already stored, after those blocks' own events. A sixtieth of them fall in
+  // the current month, as they would after five years, and the rest before it.
   await db.query(
     `create temp table places as
     select number, "isNew", row_number() over (partition by "isNew" order by number) - 1 place,

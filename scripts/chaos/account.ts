@@ -25,11 +25,11 @@ export interface AccountOptions {
   /** Every reading that was ever made, by hash. */
   readonly made: ReadonlyMap<Hex, Made>;
   /**
-   * How many oracles held the reading at the cut-off of its epoch. An oracle does not count if a fault let it say or
-   * lose anything between then and the decision; one that was only away counts.
+   * How many oracles held the reading at its epoch's cut-off. An oracle that could lie or lose data between then and
+   * the decision does not count; one that was only unreachable does.
    */
   readonly holders: (made: Made) => number;
-  /** f+1: every quorum has at least one of so many oracles. */
+  /** f+1. Every quorum includes at least one of any f+1 oracles. */
   readonly holderCount: number;
 }
 

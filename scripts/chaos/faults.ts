@@ -156,8 +156,7 @@ function corruptFiles(folder: string, dice: Dice): number {
   let count = 0;
   for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
     const file = join(folder, name);
-    // The mark says what the key signed last. Whoever can change it controls the machine with the key, so it is left
-    // alone.
+    // The mark records what the key signed last. Whoever can change it already controls the key, so it is left alone.
     if (!statSync(file).isFile() || /mark|lock/.test(name) || !dice.chance(0.7)) continue;
     const bytes = readFileSync(file);
     if (bytes.length === 0) continue;

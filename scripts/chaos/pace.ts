@@ -8,7 +8,7 @@ import type { LocalChain } from "../../world/chain.ts";
  * also makes the re-orgs.
  */
 export interface Pace {
-  /** The newest time that any block had, in unix seconds: no clock that reads the chain was ever later. */
+  /** The highest time that any block has had, in unix seconds. No clock that follows the chain can be ahead of it. */
   nowAt(): number;
   /** Resolves when the chain has reached a time. */
   until(timeAt: number): Promise<void>;

@@ -122,7 +122,6 @@ function sizeOf(kind: FaultKind, dice: Dice): number {
   return kind === "reorg" || kind === "reorgReplay" ? dice.between(1, 3) : 0;
 }
 
-/** A planned fault in words. */
 export function faultText({ kind, victims, beatCount, size }: PlannedFault): string {
   const who = victims.length === 4 ? "all" : `oracle ${victims.join(" and ")}`;
   if (victims.length === 0) return `${kind} of ${size} blocks, within ${beatCount}`;

@@ -4,7 +4,7 @@ import { epochEndAt } from "../../server/protocol/units.ts";
 import { diceOf, type Dice } from "./dice.ts";
 import { readingOf, remember, signed, type Signed, type SimLot, type SimNode } from "./fleet.ts";
 
-/** The habits of nodes in sending an hour's reading, and how often each occurs in a thousand. */
+/** The ways in which a node sends an hour's reading, each with its frequency in a thousand. */
 const HABITS = {
   plain: 700,
   twice: 70,

@@ -19,7 +19,6 @@ import { FAULTS, planFaults, faultText, type FaultKind, type PlannedFault } from
 import { writeEpoch, type Made } from "./readings.ts";
 import { watchSignatures, type Signatures } from "./signatures.ts";
 
-/** The options of a chaos run. */
 export interface ChaosOptions {
   readonly seed: string;
   readonly epochCount: number;
@@ -64,7 +63,7 @@ export const GRACE_SEC = 1_500;
 const MAX_LAG = 4;
 const START_MS = 150_000;
 const SETTLE_MS = 75_000;
-/** A run has stalled if for so long no fault began or ended and no epoch came on-chain. */
+/** A run has stalled if, for this long, no fault began or ended and no epoch was filed. */
 const STALL_MS = 60_000;
 const EARLY_SEC = 1_800;
 

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 
 /** A program that was started. */
 export interface Child {
-  /** Its standard output, once it has ended with 0. Otherwise this fails, with the last that it said. */
+  /** Returns its standard output once it has exited with 0. Otherwise throws, with the end of its output. */
   output(): Promise<string>;
   /** Waits until it has printed something, and returns the pattern's first group. */
   said(pattern: RegExp): Promise<string>;

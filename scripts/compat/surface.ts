@@ -2,16 +2,16 @@ import type { Command } from "commander";
 
 import { jsonSchemaOf, operationsOf, type Description, type Schema } from "../packages/operations.ts";
 
-// What a version offers its users, in lines that can be compared with those of another version.
+// Describes a version's public interface as lines that can be compared with another version's.
 
-/** Something that a version has. */
+/** One element of the public interface, such as a flag, a field or a function. */
 export interface Part {
   readonly name: string;
   /** The name of the part that cannot be used without this one. */
   readonly neededBy?: string;
 }
 
-/** What breaks users of the older version: a part is gone, or one that they use needs more than it did. */
+/** The changes that break users of the older version: a part was removed, or an existing part requires a new one. */
 export function breaks(older: readonly Part[], today: readonly Part[]): string[] {
   const before = new Map(older.map(({ name, neededBy }) => [name, neededBy]));
   const now = new Set(today.map(({ name }) => name));

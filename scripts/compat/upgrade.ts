@@ -30,12 +30,12 @@ export interface Upgrade {
   readonly older: string;
   /** The data of its main job. */
   readonly data: string;
-  /** Takes all that is started. */
+  /** Every process that is started is added here, to be stopped at the end. */
   readonly closing: Closing;
   readonly report: (check: string, faults: readonly string[]) => void;
 }
 
-/** What a client of the older version knows and asks. */
+/** The API description and the paths that a client of the older version uses. */
 interface OlderClient {
   readonly description: Description;
   readonly paths: string[];
@@ -45,7 +45,7 @@ const { investors, auditor } = castOf("1", 0);
 const [seller, buyer] = [investors[0]!, investors[1]!];
 const SELL = "invest order --class 0 --side sell --shares 2 --price 2 --accrued 1 --days 90 --out order.json";
 
-/** Lets both versions serve the data at the same block, one after the other. Today's must have and say the same. */
+/** Lets both versions serve the data at the same block, one after the other. Their rows and answers must match. */
 export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const { older, data, closing, report } = upgrade;
   const { deployment } = readJsonFile(join(data, "world.json")) as { deployment: Deployment };

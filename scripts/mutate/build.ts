@@ -45,7 +45,7 @@ export async function build(root: string, files: Map<string, string>): Promise<s
   }
 }
 
-/** The same in a given folder. If it has an earlier build, only contracts that differ from that one are compiled. */
+/** Like `build`, in a given folder. If that has an earlier build, only the contracts that differ are compiled. */
 export async function buildIn(copy: string, root: string, files: Map<string, string>): Promise<void> {
   mkdirSync(join(copy, dirname(MEMORY)), { recursive: true });
   const isBuilt = existsSync(join(copy, MEMORY));

@@ -38,8 +38,8 @@ export interface Coverage {
 
 const FILE_LIMIT_MS = 600_000;
 /**
- * The time limit of a test: at least this long, and at least so many times its duration with no fault on, because other
- * work may keep the machine busy, and the first chain of a new worker takes seconds to start.
+ * A test's time limit is `LIMIT_FACTOR` times its duration without a fault, and at least `LEAST_LIMIT_MS`. The margin
+ * is needed because the machine may be busy, and a new worker's first chain takes seconds to start.
  */
 const [LEAST_LIMIT_MS, LIMIT_FACTOR] = [60_000, 5];
 /** In a file that takes longer than this, the tests that noticed a nearby fault run first. */

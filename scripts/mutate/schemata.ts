@@ -15,7 +15,7 @@ export const SWITCH = 0x6d7574616e74_0000_0000_0000_0000_0000_0000_0000n;
 export function switchedOn(faultId: number): string {
   return `0x${(SWITCH + BigInt(faultId)).toString(16).padStart(ADDRESS_DIGITS, "0")}`;
 }
-/** The number of no fault: the code is as it was, and nothing is recorded, which costs gas. */
+/** The fault number that means "no fault". It also turns off the recording of reached faults, which costs gas. */
 export const NO_FAULT = 2 ** 40;
 export const SWITCH_FILE = "contracts/switch.sol";
 

@@ -8,13 +8,13 @@ import Mocha from "mocha";
 import { switchedOn } from "./schemata.ts";
 
 /**
- * Tests to run while a fault is on. Without `tests`, the whole file runs with no fault on, and the faults that each
+ * The tests to run while a fault is on. Without `tests`, the whole file runs with no fault on, and the faults that each
  * test reaches are recorded.
  */
 export interface Task {
   file: string;
   faultId: number;
-  /** By their place in the file. */
+  /** The tests, by their position in the file. */
   tests?: number[];
   limitMs: number;
 }

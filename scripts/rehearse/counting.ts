@@ -12,7 +12,7 @@ import { startServices } from "./services.ts";
 // has the limits of a free one. Two spans of equal length are counted. The first begins at the end of an hour and has its
 // report; in the second nothing happens.
 
-/** What a program asks in a day. */
+/** A program's requests in a day. */
 export interface Usage {
   readonly requests: number;
   readonly credits: number;

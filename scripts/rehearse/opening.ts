@@ -25,7 +25,7 @@ export interface Opened extends Stage {
   readonly deployment: Deployment;
   readonly facility: Deployment["facilities"][number];
   readonly as: (wallet: Wallet) => Contracts;
-  /** Says that the sequencer is down, or up for long. Undefined on a chain without one. */
+  /** Marks the sequencer as down, or as up for a long time. Undefined on a chain without a sequencer. */
   readonly setSequencer: ((isUp: boolean) => Promise<unknown>) | undefined;
 }
 

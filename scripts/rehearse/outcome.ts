@@ -6,7 +6,7 @@ import { fund } from "../../world/seed.ts";
 import { RATE, type Opened } from "./opening.ts";
 import type { Services } from "./services.ts";
 
-// What must be so after the hours have passed. Each function throws if it is not.
+// The checks that follow the simulated hours. Each function throws if its check fails.
 
 /** Asks the API, while the chain goes on: on a fast one, the API leaves the blocks of the last minute for later. */
 async function askApi({ network }: Opened, url: string): Promise<Response> {

@@ -15,7 +15,7 @@ export interface Services {
   readonly accounts: ReadonlyMap<string, Provider>;
 }
 
-/** What differs between compressed time and real time. */
+/** The settings that differ between compressed time and real time. */
 export interface Timing {
   readonly plan: () => Plan;
   readonly oracleEnv: NodeJS.ProcessEnv;

@@ -47,7 +47,7 @@ export interface Stage extends StageOptions {
   readonly keyOf: (wallet: Wallet) => string;
   /** Runs `rackbond` with a party's key to its end. Each flag is an option. */
   readonly run: (wallet: Wallet, verbs: string, flags?: Record<string, string | number | true>) => Promise<void>;
-  /** Waits until something is so. Throws after five minutes, or when the rehearsal is stopped. */
+  /** Waits until a condition holds. Throws after five minutes, or when the rehearsal is stopped. */
   readonly until: (what: string, isSo: () => boolean | Promise<boolean>, everyMs?: number) => Promise<void>;
 }
 

@@ -9,7 +9,7 @@ export interface BoardWatch {
   see(scrape: Scrape, atMs: number): void;
   /** How many of the host's boards are measured now. */
   measuredCount(): number;
-  /** Why the host is unwell. Undefined if at least one of its boards is measured. */
+  /** Why the host is unhealthy. Undefined if at least one of its boards is measured. */
   fault(): string | undefined;
 }
 

@@ -12,7 +12,7 @@ import type { Source } from "./source.ts";
 
 // What `rackbond agent check` tries. Each function returns what it found, or throws a Failure with cause and remedy.
 
-/** One thing that is tried. */
+/** One check of `rackbond agent check`. */
 export interface Check {
   readonly what: string;
   readonly run: () => Promise<string>;
@@ -29,7 +29,7 @@ const ANSWER_LIMIT_BYTES = 4 * 1024 * 1024;
 const MAX_SKEW_SEC = 120; // as far as oracles tolerate by default
 const SHOWN_COUNT = 3;
 
-/** Tries everything, one after the other, and prints a line for each. Returns whether all of it is well. */
+/** Runs the checks in order and prints a line for each. Returns whether all of them passed. */
 export async function runChecks(checks: readonly Check[], print: (line: string) => void): Promise<boolean> {
   let isWell = true;
   for (const { what, run } of checks) {
@@ -154,7 +154,7 @@ function isSamePoint({ publicX, publicY }: NodeRecord, { x, y }: NodePoint): boo
   return same(publicX, x) && same(publicY, y);
 }
 
-/** An oracle's answer to a GET; `json` is undefined if it does not know the thing. */
+/** An oracle's answer to a GET. `json` is undefined if the oracle does not have the resource. */
 async function get(
   { oracle, isPrivateAllowed, timeoutMs }: OracleAccess,
   path: string,

@@ -90,7 +90,7 @@ export function startEvidence(options: EvidenceOptions): EvidenceRounds {
   const dueMs = () => {
     if (kept === undefined) return 0;
     const collectedMs = kept.collectedAt * 1000;
-    // Evidence of a later time was collected while this host's clock was wrong.
+    // A collection time in the future means that this host's clock was wrong, so collect again now.
     return collectedMs > nowMs() + CLOCK_STEP_MS ? 0 : collectedMs + evidence.everySec * 1000;
   };
 
@@ -113,7 +113,7 @@ export function startEvidence(options: EvidenceOptions): EvidenceRounds {
         if (await tried(`${oracle} did not take the GPUs' evidence`, send)) waiting.delete(oracle);
         else isDone = false;
       }
-      // A short wait, because the clock may be set, and longer timers than 24 days do not exist.
+      // The wait is kept short, because the clock may be set meanwhile and a timer cannot run longer than 24 days.
       const waitMs = isDone ? Math.min(Math.max(dueMs() - nowMs(), 1000), RETRY_MS) : retryMs;
       await sleep(waitMs, undefined, { signal: stopping.signal }).catch(() => undefined);
     }

@@ -167,11 +167,11 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
   }
 }
 
-/** So many hours of hosts are remembered as logged. */
+/** The most hours of hosts that are remembered as already logged. */
 const MAX_LATE_HOURS = 100_000;
 const LATE_LOG_MS = 25_000;
 
-/** Logs for which hours of which hosts samples came too late: each hour of a host once, several of them in one line. */
+/** Logs the hosts and hours whose samples came too late. Each is logged once, with several in one line. */
 function startLateLog(log: (line: string) => void) {
   const logged = new Set<string>();
   let waiting = new Map<bigint, string[]>();

@@ -48,7 +48,7 @@ export interface AgentHost {
    * come before this call. Later scrapes of a closed epoch are not used; the next reading counts them as dropped.
    */
   closeEpoch(epoch: bigint): Promise<SignedReadingJson[]>;
-  /** Does the same for some hosts, each up to an epoch of its own. What the others sent stays in the journal. */
+  /** Like `closeEpoch`, for some hosts only, each up to its own epoch. The other hosts' scrapes stay in the journal. */
   closeHosts(epochs: ReadonlyMap<string, bigint>): Promise<SignedReadingJson[]>;
   /** The epochs of each host that have scrapes and no reading yet. */
   openEpochs(): ReadonlyMap<string, ReadonlySet<bigint>>;
@@ -229,7 +229,7 @@ const MAX_MILLI_SEC = 253_402_300_800_000n;
 // Both servers scrape a host at least this often.
 const SEEN_MILLI_SEC = 120_000n;
 
-/** Scrapes up to the first one that comes so long after the end of an epoch that both servers have sent one. */
+/** Yields scrapes until one is so long after the epoch's end that both Prometheus servers must have sent one since. */
 function* untilSeen(scrapes: Iterable<TimedScrape>, endMilliSec: bigint): Generator<TimedScrape> {
   for (const timed of scrapes) {
     yield timed;

@@ -89,7 +89,7 @@ interface Hour {
   readonly droppedCounts: Map<string, number>;
 }
 
-/** A sample that waits until a later one shows what it is worth. */
+/** A sample that is held back until a later one shows whether it counts. */
 interface HeldSample {
   readonly sample: AccumulatorSample;
   readonly atMilliSec: bigint;

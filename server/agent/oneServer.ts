@@ -52,7 +52,7 @@ export function fromOneServer(scrapes: readonly TimedScrape[], options: OneServe
     const { samples, drops } = timed.scrape;
     const own = samples.filter((sample) => used.has(sample));
     if (own.length === samples.length) return [timed];
-    // What the other server's scrape dropped was dropped from this one's, too.
+    // Leave out the other server's scrape with its drops: this server's scrape has the same drops.
     return own.length === 0 && timed.wallEnergyMJ === undefined ? [] : [{ ...timed, scrape: { samples: own, drops } }];
   });
 }

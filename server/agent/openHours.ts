@@ -14,28 +14,28 @@ export interface OpenHoursOptions {
 
 /** Decides when the hours of a gateway's hosts are closed. Stores nothing on the disk. */
 export interface OpenHours {
-  /** A message came, whatever is in it. */
+  /** Notes that a message arrived, whatever it contained. */
   heard(nowMs: number): void;
-  /** A host's sample is on the disk. */
+  /** Notes that a host's sample was stored. */
   saw(hostname: string, atMilliSec: bigint, nowMs: number): void;
   /** Whether the oracles still accept a reading that contains a sample of this time. */
   isAccepted(atMilliSec: bigint, nowMs: number): boolean;
   /** The hosts whose hours are due, with the last hour of each. Empty if it is better to wait for more hosts. */
   due(nowMs: number): ReadonlyMap<string, bigint>;
-  /** The hours up to these are closed. */
+  /** Notes that each host's hours are closed up to the given epoch. */
   closed(epochs: ReadonlyMap<string, bigint>, nowMs: number): void;
 }
 
 /** An hour is complete if nothing came for it for this long, although newer samples came. */
 const SETTLE_MS = 25_000;
 /**
- * If the report of an hour is made already, nothing is lost by waiting for the rest of its samples. Prometheus sends them
- * when it is back. This long after that, a host that has sent nothing more is taken for one that was switched off.
+ * Once an hour's report is made, nothing is lost by waiting for the rest of its samples, which Prometheus sends when it
+ * is back. A host that has sent nothing this long after that is assumed to have been switched off.
  */
 const AWAY_MS = 900_000;
 /** Prometheus was away if no message came for this long. */
 const SILENCE_MS = 120_000;
-/** A late hour is closed this long before the oracles stop to accept it. */
+/** A late hour is closed this long before the oracles stop accepting it. */
 const DELIVERY_SEC = 600;
 
 interface OpenHour {

@@ -65,7 +65,7 @@ export interface WriteLabels {
 }
 
 const STALE_BITS = 0x7ff0000000000002n;
-// More than any exporter or workload gives a series. It keeps a single series from taking all memory.
+// More labels than any exporter or workload gives a series. The limit keeps one series from filling the memory.
 const MAX_LABELS = 10_000;
 // The journal takes no longer lines. Only the labels that are used are in a line, so its length does not depend on how
 // many labels a series has.

@@ -24,7 +24,6 @@ const FIXED_BYTES = 19;
 /** The largest payload of a record. */
 export const MAX_RECORD_BYTES = 16 * 1024 * 1024;
 
-/** A record in bytes. */
 export function encodeRecord({ hostname, atMilliSec, wallEnergyMJ, text }: JournalRecord): Buffer {
   const host = Buffer.from(hostname);
   const body = Buffer.from(text);

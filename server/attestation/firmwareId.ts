@@ -54,7 +54,7 @@ function elementsOf(der: Buffer): Element[] {
   while (at < der.length) {
     const tag = der.readUInt8(at);
     const first = der.readUInt8(at + 1);
-    // From 0x80 on, the byte says how many bytes have the length.
+    // A first byte from 0x80 on gives the number of bytes that hold the length.
     const lengthBytes = first < 0x80 ? 0 : first - 0x80;
     const length = lengthBytes === 0 ? first : der.readUIntBE(at + 2, lengthBytes);
     const from = at + 2 + lengthBytes;

@@ -21,7 +21,7 @@ export const NOT_CHECKED =
 export interface GpuRules {
   /** The nonce that the GPUs had to sign: 64 hexadecimal digits without 0x. */
   readonly nonce: string;
-  /** When this nonce came into being, in unix seconds. The evidence cannot be older. */
+  /** When the nonce was created, in unix seconds. The evidence cannot be older. */
   readonly madeAt: bigint;
   readonly nowAt: bigint;
   /** The SHA-256 fingerprint of the root certificate, as `X509Certificate` writes it. */

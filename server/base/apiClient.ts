@@ -10,7 +10,7 @@ type Method = NonNullable<Outbound["method"]>;
 export interface ApiClient {
   /** Sends a request and returns the answer as it is. If the server refuses, throws a `Failure` with its code and words. */
   answer(method: Method, path: string, body?: unknown): Promise<OutboundAnswer>;
-  /** The same for an answer in JSON. */
+  /** Like `answer`, and parses the answer as JSON. */
   request<T>(method: Method, path: string, body?: unknown): Promise<T>;
   /** All items of a list whose pages follow each other by `after` or `before`. */
   list<T>(path: string, pages: "after" | "before", query?: Record<string, string>): Promise<T[]>;
@@ -75,7 +75,8 @@ export function apiAt(address: string, limits = LIMITS, what = "--api"): ApiClie
     async signIn(signer) {
       const { address: account } = signer;
       const { message } = await request<Challenge>("POST", "v1/session/challenge", { address: account });
-      // Otherwise a server could have the key sign anything, for example its way into another server.
+      // Check the message first. Otherwise a server could have the key sign anything, such as a sign-in to another
+      // server.
       const firstLines = `${base.host} wants you to sign in with your Ethereum account:\n${account}\n`;
       if (!message.replace(/^https?:\/\//, "").startsWith(firstLines))
         throw new Failure(
@@ -87,7 +88,7 @@ export function apiAt(address: string, limits = LIMITS, what = "--api"): ApiClie
   };
 }
 
-/** Somebody else's text for one line of a terminal or a message: without characters that control or turn it. */
+/** Makes untrusted text safe for one line of a terminal, by removing control and text-direction characters. */
 export function printable(text: string): string {
   return text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, " ");
 }

@@ -20,7 +20,7 @@ export function closesInTime(app: Closable): void {
   });
 }
 
-/** What was opened one after the other, and how to close it again. */
+/** A stack of open resources, which closes them in reverse order. */
 export interface Closing {
   /** Adds the function that closes what was just opened. */
   add(close: () => Promise<void> | void): void;

@@ -21,7 +21,7 @@ export function replaceFileSync(file: string, text: string, mode = 0o600): void 
   syncFolderSync(dirname(file));
 }
 
-/** Does the same without holding up other work. */
+/** The asynchronous form of `replaceFileSync`. */
 export async function replaceFile(file: string, text: string, mode = 0o600): Promise<void> {
   const fresh = `${file}.fresh`;
   try {
@@ -62,7 +62,7 @@ export async function syncFolder(folder: string): Promise<void> {
   }
 }
 
-/** Does the same without giving way to other work. */
+/** The synchronous form of `syncFolder`. */
 export function syncFolderSync(folder: string): void {
   if (process.platform === "win32") return;
   const handle = openSync(folder, "r");

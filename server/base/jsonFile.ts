@@ -21,7 +21,7 @@ export function readJsonFile(file: string): unknown {
   }
 }
 
-/** A schema that was compiled. */
+/** A compiled schema. */
 interface Checking<T> {
   Check(json: unknown): json is T;
   Errors(json: unknown): readonly { readonly instancePath: string; readonly message: string }[];

@@ -2,5 +2,4 @@ import { readFileSync } from "node:fs";
 
 const manifest: unknown = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
 
-/** The version of the project. */
 export const VERSION = (manifest as { version: string }).version;

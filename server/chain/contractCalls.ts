@@ -109,7 +109,7 @@ export function openCalls(provider: CallProvider): ContractCalls {
     }
   };
 
-  /** Throws if the node does not have the state after a block: then even a call of nothing fails. */
+  /** Throws if the node lacks the state after a block. An empty call shows that, because even it fails then. */
   const demandState = async (blockHash: Hex): Promise<void> => {
     try {
       await ask({ blockHash, call: { to: ZeroAddress, data: "0x" } });

@@ -17,7 +17,7 @@ function runnerAt(calls: ContractCalls, { hash }: Pick<BlockRow, "hash">): Contr
   return {
     provider: null,
     async call({ from, to, data }) {
-      // A contract gives its runner addresses that are resolved.
+      // A contract passes its runner only resolved addresses, so these are strings.
       const call = (from === undefined || from === null ? { to, data } : { from, to, data }) as Call;
       try {
         return await calls.resultOf(hash, call);

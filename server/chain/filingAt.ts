@@ -28,7 +28,7 @@ async function standingFiling(telemetry: Telemetry, epoch: bigint): Promise<Fili
   const none: Filing = { reportHash: ZERO_BYTES32, submittedAt: 0n, meters: [] };
   if (epoch < (await answerOr(telemetry.startEpoch(), 0n))) return none;
   const provider = telemetry.runner!.provider!;
-  // Without a rollback, an epoch is filed once. An older deployment does not tell.
+  // Without a rollback each epoch is filed once. An older deployment does not report its rollbacks.
   const isOnce = (await answerOr(telemetry.rollbackCount(), undefined)) === 0n;
   const head = await provider.getBlockNumber();
   let from = isOnce ? await firstBlockSince(provider, Number(epochEndAt(epoch)), head) : 0;
@@ -57,7 +57,7 @@ async function firstBlockSince(provider: Provider, at: number, head: number): Pr
   let [lowAt, highAt] = [await timeOf(low), await timeOf(high)];
   if (lowAt >= at) return low;
   for (let turn = 0; high - low > 1; turn++) {
-    // Every third guess is the middle, in case that the intervals differ much.
+    // Every third guess is the midpoint, in case the intervals between blocks vary a lot.
     const share = turn % 3 === 2 ? 0.5 : (at - lowAt) / (highAt - lowAt);
     const guess = Math.min(high - 1, Math.max(low + 1, low + Math.round((high - low) * share)));
     const guessAt = await timeOf(guess);

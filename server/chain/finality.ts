@@ -15,7 +15,7 @@ export interface Finality {
   readonly finalTag?: FinalTag | undefined;
 }
 
-/** The time in which blocks are replaced on most chains, and the fewest blocks for that. */
+/** By default a block is final after the blocks of `REPLACED_MS`, and after no fewer than `LEAST_COUNT`. */
 const REPLACED_MS = 150_000;
 const LEAST_COUNT = 12;
 const SLOW_MS = 6_000;
@@ -45,8 +45,8 @@ function isRefused(error: unknown): boolean {
 }
 
 /**
- * What makes a block final, from the settings. On a chain that makes a block every second or two, a dozen blocks are
- * nothing: there the chain's own word counts, or as many blocks as come in some minutes.
+ * The rule for finality, from the settings. On a chain with a block every second or two, a dozen confirmations mean
+ * little. There the chain's own tag is used, or the number of blocks that come in a few minutes.
  */
 export function finalityOf(
   blockMs: number,

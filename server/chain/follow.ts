@@ -34,7 +34,7 @@ export interface FollowOptions {
   readonly store: Pick<Store, "db" | "transaction">;
   readonly provider: Pick<JsonRpcProvider, "send">;
   readonly deployment: Deployment;
-  /** Blocks that are stored at once. Without it, as many as are read in some seconds. */
+  /** How many blocks are stored at once. By default, as many as can be read in a few seconds. */
   readonly rangeCount?: number;
   /** Whether the chain can become shorter. Otherwise, a node that lacks a stored block is late. */
   readonly canShrink?: boolean;
@@ -70,15 +70,15 @@ export interface Follower {
 
 const FIRST_RANGE_COUNT = 10_000;
 const MOST_RANGE_COUNT = 1_000_000;
-/** What is read in this time is stored at once. */
+/** The blocks that are read within this time are stored together. */
 const RANGE_MS = 5_000;
-/** A turn reads so many new blocks one by one; of more, only the older ones. */
+/** A turn reads up to this many new blocks one by one. If there are more, it leaves the newest for later. */
 const FEW_COUNT = 3;
 /** The time between blocks varies, so a turn leaves a few more. */
 const MARGIN_COUNT = 2;
-/** A node that lacks a stored block for longer than this is no longer taken for a node that is a little late. */
+/** A node that lacks a stored block for longer than this no longer counts as merely lagging. */
 const LATE_MS = 60_000;
-/** Ranges of blocks that were young are read a second time after ten minutes. */
+/** Blocks that were recent when they were read in a range are read again after ten minutes. */
 const AGAIN_MINUTES = 10;
 const HEADERS_AT_ONCE = 32;
 const ATTEMPTS = 5;
@@ -330,7 +330,7 @@ export function startFollower(options: FollowOptions): Follower {
         if (head !== undefined) noteRange(before, head, target);
         if (head !== undefined && everyMs !== undefined) await lookAgain(target, before);
       }
-      // A turn sees in the next one what a re-org replaced meanwhile.
+      // A periodic turn skips this check, because the next turn will notice any re-org.
       const isStill = everyMs !== undefined || (await headerAt(head?.number ?? 0n))?.hash === head?.hash;
       if (head !== undefined && target !== undefined && isStill) return;
       demand(attempt < ATTEMPTS, "Follow_ChainMoves", { attempts: attempt, block: target?.number ?? -1n });

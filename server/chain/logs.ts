@@ -67,24 +67,26 @@ export interface LogOptions {
   readonly ask: AskNode;
   /** No earlier block has a log that anyone asks for. */
   readonly startBlock?: number;
-  /** Whether the chain has one node only, on this machine. Otherwise the blocks of the last minute are new. */
+  /**
+   * Whether the chain is a single node on this machine. On other chains, the blocks of the last minute count as new.
+   */
   readonly isLocal?: boolean;
 }
 
 export interface LogReader {
   /** The logs that eth_getLogs should return for these parameters. */
   read(request: LogRequest): Promise<RpcLog[]>;
-  /** Notes the newest block, when somebody asked for it anyway. */
+  /** Notes the newest block, if another request happened to return it. */
   see(newest: RpcHeader): void;
   /** The header of a block that a node did not have. Other nodes are asked if the block is not newer than the newest. */
   headerAgain(number: string): Promise<RpcHeader | null>;
 }
 
-/** Nodes that are later than this are not in use any more. */
+/** Blocks younger than this count as new. A node that lags further is assumed to be out of service. */
 const NEW_SEC = 60;
 const LEAST_NEW_COUNT = 4;
 const MOST_NEW_COUNT = 240;
-/** Over so many blocks the time between two blocks is measured. */
+/** The number of blocks over which the block interval is measured. */
 const MEASURED_COUNT = 1_000n;
 /** The newest block is asked for again after this time. */
 const NEWEST_MS = 5_000;
@@ -109,7 +111,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
     for (const pauseMs of [...PAUSES_MS, undefined]) {
       const found = await work();
       if (found !== undefined) return found;
-      // Questions that were asked together are not repeated together, so that they reach other nodes.
+      // The pause is random, so that requests which were sent together are repeated apart and reach different nodes.
       if (pauseMs !== undefined) await sleep(pauseMs * (0.5 + Math.random()));
     }
     throw new Failure("Chain_NodeLate", `the chain node does not have the block ${block} yet; it is asked again later`);
@@ -287,8 +289,8 @@ export function mayHaveLogs({ logsBloom, transactions }: RpcHeader, filter: LogF
 }
 
 /**
- * Whether a block most probably has logs that it may have. Older versions of Besu and Reth return none for a block that
- * they do not have.
+ * Whether a match in a block's Bloom filter most probably means real logs. This is needed because older versions of
+ * Besu and Reth return no logs, and no error, for a block that they lack.
  */
 export function bloomShowsLogs({ logsBloom }: RpcHeader): boolean {
   return logsBloom !== undefined && isInformative(logsBloom as Hex);

@@ -11,7 +11,7 @@ export interface LogFilter {
 }
 
 const BITS = 2_048;
-/** With so few bits set, one of thirty addresses is found by chance in one block of twenty. */
+/** With this many bits set, one of thirty addresses matches by chance in one block of twenty. */
 const TELLING_BITS = BITS / 8;
 
 function has(bloom: Uint8Array, item: string): boolean {
@@ -30,7 +30,7 @@ export function mayHold(logsBloom: Hex, { address, topics = [] }: LogFilter): bo
   return topics.every((topic) => topic === null || hasAny(topic));
 }
 
-/** Whether so few bits are set that a hit is hardly chance. */
+/** Whether so few bits are set that a match is unlikely to be chance. */
 export function isInformative(logsBloom: Hex): boolean {
   let count = 0;
   for (let byte of bytesOf(logsBloom)) for (; byte > 0; byte &= byte - 1) count += 1;

@@ -1,16 +1,16 @@
-// How fast a chain makes blocks decides how often it is worth asking.
+// Chooses how often to poll a chain, from its block interval.
 
 /** The chains of anvil, Hardhat and Ganache. They have one node, which answers any number of requests. */
 const LOCAL_CHAIN_IDS = [31_337, 1_337];
 const LOCAL_EVERY_MS = 1_000;
-/** On a faster chain, looking for every block would use up a free account. */
+/** On a chain with a shorter block interval, polling for every block would use up a free RPC account. */
 const SLOW_SEC = 6;
 const FAST_EVERY_MS = 30_000;
 const USUAL_SEC = 12;
-/** Over so many blocks the time between two blocks is measured. */
+/** The number of blocks over which the block interval is measured. */
 const MEASURED_COUNT = 1_000;
 
-/** Whether this is a chain that a developer runs on his own machine. Only such a chain ever becomes shorter. */
+/** Whether this is a developer's local chain. Only such a chain ever becomes shorter. */
 export function isLocalChain(chainId: number): boolean {
   return LOCAL_CHAIN_IDS.includes(chainId);
 }
@@ -24,9 +24,9 @@ interface Blocks {
 export interface Pace {
   /** The time between two blocks. */
   readonly blockMs: number;
-  /** The time between two looks for new blocks. */
+  /** The interval at which new blocks are polled. */
   readonly followMs: number;
-  /** The time between two looks at transactions that are not final. */
+  /** The interval at which transactions that are not final are checked. */
   readonly outboxMs: number;
   /** Whether it is a developer's own chain. */
   readonly isLocal: boolean;

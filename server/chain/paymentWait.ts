@@ -22,7 +22,7 @@ export interface NextPayment {
   readonly cause?: DateCause | RentCause;
   /** The first lot whose rent is still to come. */
   readonly awaited?: AwaitedLot;
-  /** Whether the facility waits for rent by itself. Older deployments run a date whatever is on its way. */
+  /** Whether the facility itself waits for rent. Older deployments run a date even if rent is still to come. */
   readonly waitsForRent: boolean;
 }
 

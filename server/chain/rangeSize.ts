@@ -4,7 +4,7 @@
 /** The size of the next range. It follows what the service takes and refuses. */
 export interface RangeSize {
   count(): bigint;
-  /** Notes that the service took a range. The size grows towards the smallest one that was refused. */
+  /** Notes that the service accepted a range. The size then grows towards the smallest one that was refused. */
   taken(count: bigint): void;
   /** Notes that the service refused a range. `proposed` is the size that it named instead, if it named one. */
   refused(count: bigint, proposed?: bigint): void;
@@ -14,7 +14,7 @@ export interface RangeSize {
 
 const FIRST_COUNT = 10_000n;
 const MOST_COUNT = 100_000n;
-/** After so many ranges, a size that was refused is tried again: the refusal may have been about one crowded range. */
+/** After this many ranges a refused size is tried again, because the refusal may have concerned one crowded range. */
 const FORGET_COUNT = 100;
 
 export function openRangeSize(): RangeSize {

@@ -26,7 +26,7 @@ export interface Rebuilt {
    */
   readonly missingCount: number;
   readonly strayCount: number;
-  /** Sums of class tokens' events that were kept wrong, before they were replaced. */
+  /** How many stored sums of class tokens' events were wrong before they were replaced. */
   readonly wrongSumCount: number;
   readonly isReplaced: boolean;
 }
@@ -112,7 +112,7 @@ async function compareAndReplace(tx: Db, isDry: boolean): Promise<Rebuilt> {
   const differenceCount = missingCount + strayCount + wrongSumCount;
   const isReplaced = !isDry && (differenceCount > 0 || kept === undefined || kept.number <= head);
   if (isReplaced) {
-    // Without their events, blocks are deleted quickly. The sums are computed from nothing by the triggers.
+    // Delete the events first, which makes deleting the blocks fast. The triggers then rebuild the sums from zero.
     await tx.query("delete from public.events");
     await tx.query("delete from public.blocks");
     await tx.query("delete from public.class_balances");

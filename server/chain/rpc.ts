@@ -71,7 +71,7 @@ class LimitReached extends Failure {
   }
 }
 
-/** The largest batch that the public services of Base and Optimism take. Others take more, or only 3, or none. */
+/** The largest batch that the public services of Base and Optimism accept. Others accept more, only 3, or none. */
 const BATCH_COUNT = 10;
 /** Statuses with which services refuse a batch that is too large for them. */
 const BATCH_REFUSED = [400, 403, 413, 500];
@@ -79,10 +79,10 @@ const BATCH_REFUSED = [400, 403, 413, 500];
 const REQUEST_REFUSED = [400, 413, 422];
 /** Too many requests, or no credits left for today. */
 const LIMITED = [402, 429];
-/** Without a word from the service, the first pause after it refused a request. It doubles each time. */
+/** The first pause after a refusal, if the service names none. It doubles each time. */
 const FIRST_PAUSE_MS = 1_000;
 const LAST_PAUSE_MS = 60_000;
-/** Services differ by this much in when they know a new block. */
+/** Services may learn of a new block this far apart. */
 const LAG_MS = 10_000;
 /** Pauses before a call at a block that a node lacks is repeated. */
 const FIRST_LATE_MS = 150;
@@ -176,8 +176,8 @@ export class SwitchingProvider extends JsonRpcProvider {
   }
 
   /**
-   * Sends a signed transaction. If an answer is lost, the transaction is sent a second time, and nodes refuse that: it is
-   * sent nevertheless.
+   * Sends a signed transaction. If the answer is lost, it is sent again; a node's "already known" then counts as
+   * success.
    */
   async #sendTransaction(raw: string): Promise<unknown> {
     try {
@@ -224,7 +224,7 @@ export class SwitchingProvider extends JsonRpcProvider {
     });
   }
 
-  /** The answer of the first service that has a whole one; otherwise one that is not whole. */
+  /** Returns the first complete answer from the services in order, or an incomplete one if none is complete. */
   async #askInOrder<T>(ask: (service: Service) => Promise<T>, isWhole?: (answer: T) => boolean): Promise<T> {
     if (this.#services.length > 1) await this.#compare();
     let last: unknown;
@@ -325,7 +325,7 @@ export class SwitchingProvider extends JsonRpcProvider {
     return answer?.result;
   }
 
-  /** Asks in one batch for logs and for what shows that the node has their blocks. */
+  /** Asks in one batch for logs and for the headers that show that the node has their blocks. */
   async #askTogether(service: Service, calls: Parameters<AskNode>[0]): Promise<readonly RpcAnswer[]> {
     const payloads = calls.map(({ method, params }, place) => ({
       id: place + 1,
@@ -340,7 +340,7 @@ export class SwitchingProvider extends JsonRpcProvider {
     if (results.length !== payloads.length) {
       results = [];
       for (const payload of payloads) results.push({ ...(await this.#ask(service, payload))[0]!, id: payload.id });
-      // The requests are in order, so the service refuses the batch.
+      // Each request succeeds by itself, so it is the batch that the service refuses.
       if (results.every((result) => !("error" in result))) service.takesLogsInBatch = false;
     }
     return payloads.map(({ id }, place) => results.find((result) => result.id === id) ?? results[place]!);

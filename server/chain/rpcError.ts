@@ -11,7 +11,7 @@ export interface RpcError {
 /** Codes of EIP-1474 and of the services for "too many requests", and for credits that are used up. */
 const LIMIT_CODES = [-32_005, -32_007, -32_016, -32_029, 402, 429];
 const LIMIT_WORDS = /rate.?limit|request limit|request rate|too many requests|compute units|credit limit|quota/i;
-/** Words about what was asked for, not about how often. */
+/** Words which show that an error is about the request's content, not about the request rate. */
 const CONTENT_WORDS = /block range|\brange\b|\bresults\b|response size|query timeout|timed out|\bblocks\b/i;
 const LATE_WORDS =
   /unknown block|(header|block)( for hash)? (is )?not found|(cannot|could not) find block|beyond (the )?(current )?head/i;
@@ -39,7 +39,7 @@ export function isLateNode({ message = "" }: RpcError): boolean {
 
 /** Whether a call failed because the node no longer has the state of an old block. A full node keeps those of 128 blocks. */
 export function isStateMissing(error: unknown): boolean {
-  // For a contract call, ethers says only "missing revert data", and keeps the node's words apart.
+  // For a contract call, ethers says only "missing revert data", and keeps the node's message in `info`.
   const ofNode = (error as { info?: { error?: RpcError } } | undefined)?.info?.error;
   return STATE_WORDS.test(ofNode?.message ?? String(error));
 }

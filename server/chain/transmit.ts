@@ -162,12 +162,12 @@ export function startTransmitter(
   /** The newest block that counts as final. */
   const settledNumberOf = (headNumber: number) => finalNumber(provider, headNumber, options);
 
-  /** Since which block something has been so, as far as this process has seen. */
+  /** For each condition, the block at which this process first saw it hold. */
   const seenSince = new Map<string, number>();
 
   /**
-   * Whether something that is so now was so already in the newest final block. A full node does not have the state of that
-   * block if it is old. Then it counts from the block in which this process saw it first.
+   * Whether a condition that holds now already held in the newest final block. A full node lacks that block's state if
+   * it is old; the block at which this process first saw the condition is used then.
    */
   const wasSettled = async (what: string, headNumber: number, was: (block: number) => Promise<boolean>) => {
     const settledNumber = await settledNumberOf(headNumber);
@@ -292,7 +292,7 @@ export function startTransmitter(
   };
 
   let checkedMs = 0;
-  /** Whether nothing can have happened since the last round that is worth a question to a node. */
+  /** Whether nothing can have changed since the last round, so that no node needs to be asked. */
   const isQuiet = async (): Promise<boolean> => {
     const queued = await outbox.queuedItems(db, sender, seenSince.size + 1);
     const open = [...queued, ...(await outbox.sentItems(db, sender))];

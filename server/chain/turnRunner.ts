@@ -3,9 +3,9 @@ import type { ContractRunner, Provider, TransactionRequest, TransactionResponse 
 import type { Hex } from "../protocol/bytes.ts";
 import { isReading, openCalls, type Call, type CallProvider } from "./contractCalls.ts";
 
-// Runs the calls of a program that looks at the same contracts again and again, such as the keeper. All calls of a turn
-// see one block. What was asked in one turn is mostly asked in the next one too, so it is asked for together at its
-// beginning: on a chain with Multicall3, a turn without work takes two or three requests.
+// Runs the calls of a program that polls the same contracts, such as the keeper. All calls of a turn see the same
+// block. A turn usually repeats the calls of the last one, so these are sent together at its start. On a chain with
+// Multicall3, an idle turn takes two or three requests.
 
 /** A signer of ethers. */
 type Signer = Required<Pick<ContractRunner, "call" | "estimateGas" | "sendTransaction">>;

@@ -11,8 +11,9 @@ export const MAX_DELAY_SEC = 72n * 3600n;
 export const CONFIG_SEC = 10n * 365n * 24n * 3600n;
 
 /**
- * Bonds. No public deal says these: assumed. A lot's bond is a twentieth of its cost, an oracle's is $100,000, a prover
- * gets a tenth of what is slashed, and a withdrawal waits two weeks: reports can be late and challenged for four days.
+ * Bonds. No public deal states these figures, so they are assumptions. A lot's bond is a twentieth of its cost, an
+ * oracle's is $100,000, and a prover gets a tenth of what is slashed. A withdrawal waits two weeks, because reports can
+ * be late and challenged for four days.
  */
 export const BONDS = {
   lotBondBps: 500n,

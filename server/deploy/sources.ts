@@ -45,7 +45,7 @@ interface Artifact {
 }
 
 const ARTIFACTS = join(import.meta.dirname, "../../artifacts");
-/** The blocks in which the first event of a deployment is looked for at a time. */
+/** The number of blocks in each request when searching for a deployment's first event. */
 const WINDOW_COUNT = 200;
 const CODER = AbiCoder.defaultAbiCoder();
 
@@ -82,7 +82,7 @@ function lotValueOf(artifacts: readonly Artifact[], valuation: Artifact, encoded
   return [{ ...own, buildInfoId: valuation.buildInfoId }, new Interface(own.abi).encodeDeploy(values)];
 }
 
-/** The argument of the access manager's constructor. Only its first event tells it. */
+/** The argument of the access manager's constructor, which only its first event records. */
 async function deployerOf(provider: JsonRpcProvider, { addresses, startBlock }: Deployment): Promise<string> {
   const { authority } = contractsAt(addresses, provider);
   const lastBlock = await provider.getBlockNumber();

@@ -40,7 +40,7 @@ export async function keepVault(
   }
   const subject = "requests of the vault";
   await isolate(subject, async () => {
-    // Each call pays one batch. A batch that is offered again has got all the cash, or this is a dry run.
+    // Each call pays one batch. If the same batch comes up again, it has used all the cash, or this is a dry run.
     for (let lastId = 0n; ;) {
       const filled = await answerOrRefusal(vault.fulfil.staticCall());
       if (filled instanceof Refusal) {

@@ -14,7 +14,7 @@ import { openRecorder } from "./meters.ts";
 import { pledgedLots } from "./pledgedLots.ts";
 import { powerKeeper } from "./power.ts";
 
-/** The keeper pays no gas to move less than this part of a token for somebody else. */
+/** The keeper pays no gas to move less than 1 / `DUST_PARTS` of a token for somebody else. */
 const DUST_PARTS = 10n;
 
 /**
@@ -34,7 +34,10 @@ export interface KeeperOptions {
    * given.
    */
   readonly capital?: string;
-  /** How many orders it fills in a UTC day at most; and as many that it closes, allocations and refunds. */
+  /**
+   * The daily limit (UTC) for each kind of errand: filling orders, closing orders, assigning devices and paying
+   * refunds.
+   */
   readonly dayErrandCount?: number;
   /**
    * Called if a contract refuses something of one lease, facility, class or borrower; the others still get their turn.
@@ -132,9 +135,11 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       const { paymentIndex, dueAt, cause, awaited, waitsForRent } = next;
       const payment = { facility: address, paymentIndex };
       const unsettled = rents.waiting.get(address) ?? [];
-      // Rent that ended after the date belongs to a later one. An older deployment does not tell them apart.
+      // Rent for a period that ended after the date belongs to a later date. Older deployments make no such
+      // distinction.
       const missing = waitsForRent ? unsettled.filter(({ endedAt }) => endedAt <= dueAt) : unsettled;
-      // A facility that waits for rent by itself says when it has waited long enough: the date is run without that rent.
+      // A facility that itself waits for rent also decides when it has waited long enough. The date then runs without
+      // it.
       const isDue = waitsForRent && cause === undefined && awaited === undefined;
       if (missing.length > 0 && !isDue) {
         rents.waiting.set(
@@ -154,7 +159,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
           const untilAt = await leases.awaitedUntilAt(lotId, address, dueAt);
           if (untilAt === 0n) continue;
           const wait = await rentWaitOf(contracts, { facility: address, dueAt, lotId, untilAt }, nowAt, eventFacts);
-          // The leases name the sold days of any lot, also of one that is not the facility's.
+          // The leases report unsettled sales for any lot, so check that this lot is pledged to the facility.
           if (wait.rent === undefined && !(await contracts.facility(address).isPledged(lotId))) continue;
           const unsettled = wait.rent === undefined ? [...incomes].filter((income) => income.lotId === lotId) : [];
           if (unsettled.length === 0) defer({ payment, ...wait });
@@ -190,7 +195,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     try {
       await act({ verb: "appraise", subject: address }, () => sendAppraisal(valuation, address, lotIds));
     } catch (error) {
-      // The owners of the refused inputs have to correct them. Until then the value becomes stale, as it should.
+      // Only the owners of the refused inputs can correct them. Until they do, the value goes stale, as it should.
       if (isOfInputs(error)) return causeOf(error);
       throw error;
     }

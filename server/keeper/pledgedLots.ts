@@ -1,6 +1,6 @@
 import type { Contracts } from "../protocol/contracts.ts";
 
-/** So many lots are asked for at once. */
+/** The number of lots that are queried at once. */
 const GROUP_COUNT = 200n;
 
 /**

@@ -10,7 +10,7 @@ import type { Recorder } from "./meters.ts";
 
 type Power = NonNullable<Contracts["power"]>;
 
-/** A commitment that is not looked at again before a time. */
+/** A commitment that need not be checked again until a given time. */
 interface Rest {
   readonly untilAt: bigint;
   readonly cause?: Cause;
@@ -33,7 +33,7 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
   const open = new Map<bigint, Rest>();
   let knownCount = 0n;
 
-  /** Notes the commitments that are new. At the start it stops at those that must have lapsed. */
+  /** Notes new commitments. On the first run it goes back only as far as commitments can still be open. */
   const noteNew = async (nowAt: bigint) => {
     const count = await power.commitmentCount();
     for (const id of open.keys()) if (id > count) open.delete(id); // after a re-org
@@ -68,7 +68,7 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
       if (turn.nowAt >= before.untilAt) {
         open.set(id, { untilAt: turn.nowAt + REST_SEC }); // stays if the attempt fails
         await turn.isolate(subject, async () => void open.set(id, await settle(id, subject, turn)));
-        // It is forgotten only at the second look, because a re-org may undo a settlement.
+        // A commitment is dropped only after it was seen done twice, because a re-org may undo a settlement.
         if (before.isDone === true && open.get(id)!.isDone === true) open.delete(id);
       }
       const cause = open.get(id)?.cause;

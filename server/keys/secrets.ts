@@ -47,7 +47,7 @@ export function readPrivateFile(file: string, what: string, limitBytes: number):
   }
 }
 
-/** The bytes in UTF-8 and without a mark, if there is a byte-order mark before them, as editors on Windows write it. */
+/** Removes the byte-order mark that Windows editors write, and returns the bytes as UTF-8. */
 function withoutMark(bytes: Buffer): Buffer {
   if (!/^(?:fffe|feff|efbbbf)/.test(bytes.toString("hex", 0, 3))) return bytes;
   try {

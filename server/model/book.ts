@@ -48,7 +48,7 @@ export function assetsAt(shares: bigint, atPriceWad: bigint, isSell: boolean): b
   return (shares * atPriceWad + (isSell ? WAD - 1n : 0n)) / WAD;
 }
 
-/** The accrued interest that an order usually allows beside its price: at most one part of the price in so many. */
+/** An order usually allows accrued interest of up to 1 / `MAX_ACCRUED_PARTS` of its price. */
 export const MAX_ACCRUED_PARTS = 50n;
 
 /** The fields of an order that its maker chooses. */

@@ -77,7 +77,7 @@ function startOf({ terms }: Facility, { costAssets }: LotBook): bigint {
   return max((costAssets * terms.auction.startBps) / BPS, 1n);
 }
 
-/** The price at which the fall stops: that of the last auction, or of the first one if there was none yet. */
+/** The floor of a lot's auction price: that of its last auction, or of a first one if it had none. */
 function floorOf(facility: Facility, lot: LotBook): bigint {
   const startAssets = lot.startedAt > 0n ? lot.startAssets : startOf(facility, lot);
   return max((startAssets * facility.terms.auction.floorBps) / BPS, 1n);

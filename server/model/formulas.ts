@@ -6,7 +6,7 @@ import { leftAfter } from "./schedule.ts";
 import type { Step } from "./types.ts";
 import { min } from "./waterfall.ts";
 
-// Says how the amount due of each step of a payment date comes about, so that a person can compute it with a
+// Explains how the amount due in each step of a payment date is computed, so that a person can check it with a
 // calculator. Products are rounded down to the token's smallest unit.
 
 /** The figures from which a step's amount due follows. `arrearsAssets` is what earlier dates left unpaid. */
@@ -108,7 +108,7 @@ function interestFormula({ before, isClose }: RunDate, classIndex: number, dueAs
   return { kind: "interest", balanceAssets, rateBps: terms.couponBps + marginBps(before), periodSec, arrearsAssets };
 }
 
-/** A formula with its figures, in signs that every language reads. `money` must write every digit of an amount. */
+/** A formula with its figures, in mathematical signs only. `money` must write every digit of an amount. */
 export function formulaText(formula: Formula, money: (assets: bigint) => string): string {
   const percent = (bps: bigint) => `${bps / 100n}.${String(bps % 100n).padStart(2, "0")} %`;
   const plus = (assets: bigint) => (assets === 0n ? "" : ` + ${money(assets)}`);

@@ -171,7 +171,7 @@ export function loseTo(holding: Holding, lossRay: bigint): { lossAssets: bigint 
   return { lossAssets, basisAssets, gainAssets: -basisAssets };
 }
 
-/** Principal of all shares, or of so many, that is neither repaid nor written off. */
+/** The principal of `shares` (by default all) that is neither repaid nor written off. */
 export function outstandingOf({ basis, principalRay, lossRay }: Holding, shares = sharesOf(basis)): bigint {
   const outstanding = shares - (shares * principalRay) / RAY - (shares * lossRay) / RAY;
   return outstanding > 0n ? outstanding : 0n;
@@ -198,7 +198,7 @@ export function costIn({ basis }: Holding): bigint {
   return costOf(basis);
 }
 
-/** The youngest holding with a yearly rate: a few days say nothing about a year. */
+/** A holding younger than this has no yearly rate of return, because a few days say nothing about a year. */
 const YOUNG_SEC = 7 * 86_400;
 
 /**

@@ -5,8 +5,8 @@ import { PRICE_SCALE } from "./market.ts";
 import { min } from "./waterfall.ts";
 import { yearlyRate } from "./yields.ts";
 
-// What follows for a holder from the coming payments of a class: the yield at a price, the health of a loan against it
-// after each payment date, and the day on which the vault can pay a redemption.
+// Projections from a class's coming payments: the yield at a price, a loan's health after each payment date, and the
+// day on which the vault can pay a redemption.
 
 /** A class now, and what it pays if it follows its schedule. Without a schedule it has no dates. */
 export interface ClassPlan {
@@ -120,7 +120,9 @@ export interface VaultCash {
   readonly inflows: readonly { readonly dueAt: bigint; readonly assets: bigint }[];
 }
 
-/** When a queue that needs so much is paid in full, but not before `earliestAt`. Null if the schedules never pay it. */
+/**
+ * When a queue that needs this amount is paid in full, but not before `earliestAt`. Null if the schedules never pay it.
+ */
 export function paidInFullAt(
   { cashAssets, inflows }: VaultCash,
   neededAssets: bigint,

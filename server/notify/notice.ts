@@ -1,4 +1,4 @@
-// What `rackbond notify` tells: notices, and the messages that carry them.
+// The notices that `rackbond notify` sends, and the messages that carry them.
 
 export const SUBJECTS = [
   "NodeMissing",
@@ -30,7 +30,7 @@ export interface Notice {
   readonly page: string;
 }
 
-/** `changed`: its severity is another now. `lasting`: a reminder. */
+/** How a notice changed since the last message. `changed` means a new severity; `lasting` is a reminder. */
 export type Change = "began" | "changed" | "lasting" | "ended";
 
 export interface NoticeUpdate extends Omit<Notice, "page"> {
@@ -38,7 +38,7 @@ export interface NoticeUpdate extends Omit<Notice, "page"> {
   readonly url: string;
 }
 
-/** All that one check has to tell one recipient. */
+/** Everything that one check has to report to one recipient. */
 export interface Message {
   /** The same in every attempt to deliver it. */
   readonly id: string;
@@ -52,7 +52,7 @@ const TITLE_LENGTH = 160;
 const labelOf = ({ change, severity }: NoticeUpdate) =>
   change === "ended" ? "over" : change === "lasting" ? "still" : severity;
 
-/** The gravest notice, and how many others there are. */
+/** The title names the most severe notice, and how many others there are. */
 export function titleOf({ notices }: Message): string {
   const [first, ...others] = notices as [NoticeUpdate, ...NoticeUpdate[]];
   const text = first.text.length > TITLE_LENGTH ? `${first.text.slice(0, TITLE_LENGTH)}…` : first.text;

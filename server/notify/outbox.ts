@@ -6,7 +6,7 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
 import { SEVERITIES, type Change, type Message, type Notice, type Subject, type NoticeUpdate } from "./notice.ts";
 
-// Remembers what was told, and keeps each message on the disk until its recipient has taken it.
+// Remembers what each recipient was sent, and keeps each message on disk until the recipient has accepted it.
 
 /** A way to reach somebody. */
 export interface Channel {
@@ -14,7 +14,7 @@ export interface Channel {
   readonly key: string;
   /** Names it for people. */
   readonly name: string;
-  /** Throws unless the message was taken. */
+  /** Throws unless the recipient accepted the message. */
   send(message: Message): Promise<void>;
 }
 
@@ -22,7 +22,7 @@ export interface Recipient extends Channel {
   readonly subjects: ReadonlySet<Subject>;
 }
 
-/** What one check found. The notices of a source that could not be asked are neither here nor over. */
+/** What one check found. The notices of an unreachable source are not listed, but have not ended either. */
 export interface Findings {
   readonly bySource: ReadonlyMap<string, readonly Notice[]>;
   readonly unasked: ReadonlySet<string>;
@@ -33,7 +33,7 @@ interface Open extends Notice {
   toldMs: number;
 }
 
-/** What a recipient knows, and what is on its way to it. */
+/** The notices that a recipient was sent, and the messages that wait for it. */
 interface Ledger {
   open: Open[];
   waiting: Message[];
@@ -111,7 +111,7 @@ export function openOutbox({ file, portal, recipients, remindHours, log }: Outbo
   };
 
   return {
-    /** Makes a message for each recipient that has something to learn. It is on the disk when this returns. */
+    /** Makes a message for each recipient that has news. The messages are on disk when this returns. */
     async take(findings: Findings, nowMs: number): Promise<void> {
       for (const [recipient, ledger] of ledgers) {
         const changes = changesFor(recipient, ledger, findings, nowMs);
@@ -137,14 +137,14 @@ function changeOf(was: Notice, now: Notice, isLongAgo: boolean): Change | undefi
   return isLongAgo && now.severity !== "notice" ? "lasting" : undefined;
 }
 
-/** A message with the gravest notice first, and what is over last. */
+/** A message with the most severe notice first and the ended ones last. */
 export function messageWith(notices: readonly NoticeUpdate[], madeMs: number): Message {
   const rankOf = ({ change, severity }: NoticeUpdate) =>
     change === "ended" ? SEVERITIES.length : SEVERITIES.indexOf(severity);
   return { id: `msg_${randomUUID()}`, madeMs, notices: notices.toSorted((a, b) => rankOf(a) - rankOf(b)) };
 }
 
-/** One message with the newest word on each notice. */
+/** Joins messages into one, which has the newest update of each notice. */
 function joined(messages: readonly Message[], madeMs: number): Message {
   const newest = new Map(messages.flatMap(({ notices }) => notices).map((one) => [one.id, one]));
   return messageWith([...newest.values()], madeMs);

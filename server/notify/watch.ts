@@ -28,7 +28,9 @@ import {
 const AGENT_LIMITS = { timeoutMs: 5_000, limitBytes: 4096, isPrivateAllowed: true, isPrivateHttpAllowed: true };
 const AGENTS_AT_ONCE = 32;
 
-/** `patienceCount`: in how many checks in a row a source may fail, or an agent be unwell, before that is told. */
+/**
+ * `patienceCount`: for how many checks in a row a source may fail, or an agent be unhealthy, before that is reported.
+ */
 export function startWatch(watched: Watched, patienceCount: number): () => Promise<Findings> {
   const { account, rpc, agents } = watched;
   const api = apiAt(watched.api.href, undefined, '"api"');
@@ -101,7 +103,7 @@ export function startWatch(watched: Watched, patienceCount: number): () => Promi
   return async () => {
     const bySource = new Map<string, Notice[]>();
     const unasked = new Set<string>();
-    /** A source that fails keeps what it told before. Once that has lasted, the failure is a notice of its own. */
+    /** A failing source keeps its earlier notices. If it keeps failing, that becomes a notice of its own. */
     const check = async (
       source: string,
       find: () => Promise<Notice[]>,

@@ -28,7 +28,7 @@ export function webhookRecipient(address: string, secret: string): Channel {
         type: "rackbond.notices",
         timestamp: new Date(message.madeMs).toISOString(),
         data: { notices: message.notices },
-        // Chat services show this field, and would take <…> for a link or a call to everybody.
+        // Chat services show this field, and would read <…> as a link or as a mention of everybody.
         text: bodyOf(message).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),
       });
       const sent = new Date();

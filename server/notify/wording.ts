@@ -16,7 +16,7 @@ export type Money = (assets: bigint | string) => string;
 /** A keeper normally runs a payment date within minutes. */
 const KEEPER_SEC = BigInt(HOUR_SEC);
 const LEASE_END_SEC = 30n * DAY_SEC;
-/** Scrapes that fail now and then cost a large lot some GPU-hours, so a smaller loss is not told. */
+/** Occasional failed scrapes cost a large lot a few GPU-hours, so losses below this share are not reported. */
 const LOST_PART = 0.05;
 
 export function alertNotice(alert: Alert, money: Money): Notice {
@@ -119,7 +119,7 @@ export function covenantNotices(facility: Facility, ltvBps: number | null, margi
   return tests.flatMap(([key, name, nowBps, limitBps, shown, side, result]): Notice[] => {
     if (nowBps === null || limitBps === 0) return [];
     const roomBps = side === "below" ? nowBps - limitBps : limitBps - nowBps;
-    // Nothing reports more than all of its time, so that margin is a part of what may be missing.
+    // Coverage cannot exceed 100 %, so its margin is measured against the share that may be missing.
     const scaleBps = key === "coverage" ? 10_000 - limitBps : limitBps;
     if (roomBps * 10_000 >= scaleBps * marginBps) return [];
     return [

@@ -32,8 +32,9 @@ export async function approvals(
 const UNAPPROVED = ["ERC20InsufficientAllowance", "SafeERC20FailedOperation", "Error"];
 
 /**
- * Throws what a call would be refused with, although its approval is not given yet. The contracts check before they
- * take tokens. Only whether the account may hold what it gets comes afterwards, so the caller asks that itself.
+ * Throws the refusal that a call would meet, ignoring a missing approval. This works because the contracts run their
+ * checks before they take tokens. Only the check that the account may hold what it gets comes later, so the caller must
+ * make that one itself.
  */
 export async function demandPossible(call: Promise<unknown>, isApproved: boolean): Promise<void> {
   try {

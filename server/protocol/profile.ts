@@ -11,7 +11,10 @@ export const MAX_WEBSITE_BYTE_COUNT = 256;
 const HIDDEN = /[\p{C}\p{Default_Ignorable_Code_Point}\u2800\ufffd]/gu;
 /** Marks beyond the second on one letter reach into other lines. */
 const PILED = /(\p{M}{2})\p{M}+/gu;
-/** Besides these, a name has letters, marks and digits. So it has no tick or badge, and no ellipsis of an address. */
+/**
+ * A name may contain only letters, marks, digits and this punctuation. So it cannot show a tick, a badge, or the
+ * ellipsis of a shortened address.
+ */
 const PLAIN = /^[\p{L}\p{M}\p{Nd} .,&'’()/+!・、-]+$/u;
 const ADDRESS_LIKE = /0x[0-9a-f]{3}|ox(?=[a-f]*\d)[0-9a-f]{4}/i;
 const LATIN = /\p{Script=Latin}/u;

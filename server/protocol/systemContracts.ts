@@ -29,8 +29,8 @@ const OPTIONAL_FACTORIES = {
 } as const;
 
 /**
- * The one table of the contracts of which a system has one. Their addresses, interfaces and handles follow from it, and
- * the read model follows their events. A new contract goes into the optional ones.
+ * The table of the contracts that a system has exactly one of. Their addresses, interfaces and handles are derived from
+ * it, and the read model follows their events. Add a new contract to the optional ones.
  */
 export const SYSTEM_FACTORIES = {
   authority: Authority__factory,

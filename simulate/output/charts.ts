@@ -12,7 +12,7 @@ export interface Series {
 export interface ChartOptions {
   title: string;
   labels: readonly string[];
-  /** Every so many labels, one is shown. By default ten are. */
+  /** One label in this many is shown. By default ten labels are shown in all. */
   labelEvery?: number;
   format: (value: number) => string;
 }
@@ -62,7 +62,7 @@ function linesOf(series: readonly Series[], options: ChartOptions): string {
   const values = series.flatMap((one) => one.values).filter((value) => value !== null);
   const frame = frameOf(options, [Math.min(0, ...values), Math.max(...values, 0)]);
   const paths = series.map((one, index) => {
-    // A point between two others of its height adds nothing to a line.
+    // Leave out a point that has the same value as both its neighbours, because it does not change the line.
     const points = [...one.values.entries()].filter(
       ([at, value]) => value !== one.values[at - 1] || value !== one.values[at + 1],
     );

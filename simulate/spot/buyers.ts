@@ -8,7 +8,7 @@ import type { HourResult, MarketResult } from "./result.ts";
 import { DAY_HOUR_COUNT, HOUR_COUNT, powerAssets, timeOf } from "./scenario.ts";
 import { LET_LOT, offerOf, type MarketStage } from "./stage.ts";
 
-/** Those who buy hours, and those who try to get more of them than there are. */
+/** The buyers of hours, including those who try to buy more than there is. */
 export interface Buyers {
   /** Half an hour ahead, buys and allocates what is wanted from an hour on. Returns the prices of that moment. */
   buyFrom(hour: number): Promise<Omit<HourResult, "soldGpuCount">>;
@@ -26,7 +26,7 @@ export function buyersOf(stage: MarketStage, seriesId: bigint, { demand, rents }
   // The fraction of a GPU that was wanted and not bought.
   let carriedCount = 0;
 
-  // The floor by the rules, so that the quoted price is compared with something other than itself.
+  // The floor is computed here from the rules, so that the quoted price is checked independently.
   const floorOf = (gpuHourWh: bigint) => {
     const assets = powerAssets(scenario, gpuHourWh);
     return assets > floor.minAssets ? assets : floor.minAssets;

@@ -1,9 +1,9 @@
 import type { HourResult, PathMeasures } from "./result.ts";
 import { DAY_HOUR_COUNT } from "./scenario.ts";
 
-/** The price has so long to come from its start. The hours after that are the settled ones. */
+/** The price gets this many hours to move from its start. The hours after that count as settled. */
 export const SETTLING_HOUR_COUNT = 3 * DAY_HOUR_COUNT;
-/** A utilization is near the target if it differs by no more. */
+/** A utilization is near the target if it differs by no more than this. */
 export const NEAR = 0.05;
 /** A settled price swings if it ranges over more than this part of its mean in any 24 hours. */
 export const MAX_SWING = 0.15;

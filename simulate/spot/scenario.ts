@@ -15,7 +15,7 @@ export const HOUR_COUNT = DAY_COUNT * DAY_HOUR_COUNT;
 /** The start of an hour of the run. */
 export const timeOf = (hourIndex: number): number => FROM_AT + hourIndex * HOUR_SEC;
 
-/** The market allows a series so many hours of maintenance. */
+/** The most hours of maintenance that the market allows a series. */
 const MAX_MAINTENANCE_HOURS = 72;
 
 /** The most energy for a GPU-hour that the floor counts in a run: 1.5 × design power, until a day is metered. */
@@ -31,7 +31,7 @@ const MarketScenarioSchema = Type.Object(
   {
     name: Type.String({ pattern: "^[a-z0-9][a-z0-9-]{0,40}$" }),
     about: Type.String(),
-    /** Of each of the two lots. */
+    /** The number of GPUs in each of the two lots. */
     gpuCount: between(8, 1024),
     leaseRate: Price,
     pricing: Type.Object(

@@ -63,7 +63,7 @@ export async function setMarketStage(scenario: MarketScenario, chain: Chain) {
   const allUnits = BigInt(gpuCount * HOUR_COUNT);
   const mostAssets = allUnits * assetsOf(scenario.pricing.cap);
   const rentAssets = allUnits * assetsOf(scenario.leaseRate);
-  // No refund and penalty together are more than twice the price above it.
+  // A refund and its penalty together never exceed the price by more than twice the price.
   const bondAssets = 2n * mostAssets;
   for (const [party, spender, assets] of [
     [parties.operator, demandContract(addresses, "compute"), bondAssets],

@@ -1,6 +1,6 @@
 import type { Action } from "../action/action.tsx";
 
-/** The action, which also empties its form when it is done. An amount that stayed would invite a second payment. */
+/** Wraps an action so that it clears its form when it is done. A leftover amount would invite a second payment. */
 export function clearing(action: Action, ...fields: { set: (text: string) => void }[]): Action {
   return {
     ...action,

@@ -1,7 +1,7 @@
 import { inBoth } from "../language.tsx";
 import { ENGLISH_FAULTS } from "./walletFaults.ts";
 
-/** What a visitor can do when a wallet did not do what it was asked to do. */
+/** What a visitor can do when a request to the wallet fails. */
 export const walletWords = inBoth({
   en: {
     faults: ENGLISH_FAULTS,

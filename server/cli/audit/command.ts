@@ -138,7 +138,6 @@ interface AuditFlags {
 const LISTED_COUNT = 100;
 const PROGRESS_MS = 1_000;
 
-/** `rackbond audit`. */
 export function auditCommand(): Command {
   return new Command("audit")
     .description(
@@ -180,7 +179,6 @@ export function auditCommand(): Command {
     });
 }
 
-/** The deployment in a file. */
 export function deploymentIn(file: string): Deployment {
   try {
     const json = readJsonFile(file) as { deployment?: unknown };

@@ -5,8 +5,8 @@ import type { Source } from "../../deploy/sources.ts";
 import { ask } from "../../base/outbound.ts";
 import { visible } from "../govern/outline.ts";
 
-// Has the source of a contract verified by an explorer. Blockscout offers the same three actions as Etherscan, with other
-// words in some answers. Both tell most errors with the HTTP status 200.
+// Asks a block explorer to verify a contract's source. Blockscout offers the same three actions as Etherscan, but words
+// some answers differently. Both report most errors with HTTP status 200.
 
 export interface Explorer {
   /** The address of its API. */
@@ -62,7 +62,7 @@ export async function verifyOn(explorer: Explorer, source: Source): Promise<Verd
   return { status: "failed", reason: text };
 }
 
-/** Sends one input of the compiler, and returns the explorer's last word on it. */
+/** Submits one compiler input, and returns the explorer's final verdict on it. */
 async function submit(explorer: Explorer, source: Source, input: object): Promise<string> {
   const form = {
     codeformat: "solidity-standard-json-input",
@@ -92,7 +92,7 @@ async function submit(explorer: Explorer, source: Source, input: object): Promis
   );
 }
 
-/** Asks until the explorer gives an answer that is not about its load. */
+/** Repeats a request until the explorer gives an answer other than "busy". */
 async function request(
   explorer: Explorer,
   query: Record<string, string>,

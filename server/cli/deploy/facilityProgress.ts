@@ -49,7 +49,7 @@ function createdIn(logs: readonly Log[], creation: string): Created | undefined 
       if (FACTORY.encodeFunctionData("create", [settings]) === creation)
         return { facility, classTokens: [...classTokens] };
     } catch {
-      // Another facility, whose names are no text.
+      // This is another facility, whose names are not valid text.
     }
   }
   return undefined;

@@ -50,7 +50,7 @@ export async function runRound(builder: Builder, round: Round): Promise<RoundRes
     demandTime(options, governance.nowAt);
     await route(step);
     if (due.includes(step)) throw new AwaitsIssuer();
-    // Before the facility is there, any address shows what the later steps cost.
+    // The facility does not exist yet, and any address will do to estimate the later steps.
     if (isPlan && !isSent(step))
       return { facility: ZeroAddress, classTokens: options.terms.classes.map(() => ZeroAddress) };
     const created = await createdBy(governance, state(), step.data);
@@ -93,7 +93,10 @@ async function isAtOnce(governance: Governance, account: string, call: OfficeCal
   return isMember && delaySec === 0;
 }
 
-/** The calls that give a facility and its tokens their roles and delays. Before the hand-over, that makes them. */
+/**
+ * The calls that give a facility and its tokens their roles and delays. Before the hand-over none is due, because the
+ * hand-over makes them.
+ */
 async function accessRulesDue({ governance, state }: Round, account: string, created: Created): Promise<DueCall[]> {
   const { isMember, executionDelay } = await governance.contracts.authority.hasRole(ROLES.ADMIN.roleId, account);
   if (isMember && executionDelay === 0n) return [];

@@ -26,7 +26,7 @@ import { nextNonceOf, type StepRecord, type StepState } from "./state.ts";
 const POLL_MS = 1_000;
 /** How often a run goes on after the chain's node did not answer, and how long it waits before that. */
 const [MAX_TRIES, TRY_AGAIN_MS] = [10, 3_000];
-/** A chain whose estimate is above the measured gas by this much also counts data on L1 as gas. */
+/** If a chain's estimate exceeds the measured gas by this factor, the chain also charges L1 data as gas. */
 const DEARER_BPS = 12_000n;
 
 /** The deployer's open key, its chain, and the file with the steps. */
@@ -85,7 +85,7 @@ export async function stepsLeft(
   const estimate = await provider.estimateGas({ from: signer.address, to, data }).catch((error: unknown) => {
     throw plain(error, `the chain refuses the first transaction (${first.name})`);
   });
-  // The gas of a call depends on what it says, that of a creation only on the code.
+  // A call's gas depends on its arguments, while a creation's depends only on the code.
   if (to !== null) return [{ ...first, gasUnits: estimate }, ...steps.slice(1)];
   if (estimate * 10_000n < first.gasUnits * DEARER_BPS) return steps;
   return steps.map((step) => ({ ...step, gasUnits: (step.gasUnits * estimate) / first.gasUnits }));

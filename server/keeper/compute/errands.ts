@@ -7,12 +7,14 @@ import type { KeeperAction, Turn } from "../action.ts";
 // Limits the work that anybody can cause: orders, allocations and refunds cost a stranger little, and the keeper pays the
 // gas. Whoever gains from an errand can also send it.
 
-/** One transaction that the keeper sends for somebody else. */
+/** One transaction that the keeper sends for somebody else's benefit. */
 export interface Errand {
   readonly subject: string;
   /** The money that it moves or concerns. */
   readonly assets: bigint;
-  /** Whether it is worth a trial now. It is asked just before, because other errands may have changed that. */
+  /**
+   * Whether it is still worth trying. This is asked just before sending, because earlier errands may have changed it.
+   */
   readonly isDue?: () => Promise<boolean>;
   readonly ask: () => Promise<unknown>;
   readonly send: () => Promise<unknown>;
@@ -23,12 +25,12 @@ export type RunErrands = (verb: KeeperAction["verb"], errands: readonly Errand[]
 
 /** The default number of errands of each verb in a UTC day. */
 export const DAY_ERRAND_COUNT = 500;
-/** The most errands of a verb that are tried in one turn, and the most waits that are told. */
+/** The most errands of a verb that are tried in one turn, and the most waits that are reported. */
 const TURN_COUNT = 50;
 const TOLD_COUNT = 10;
-/** An errand that was refused is not tried again for so long, so that the others get their turn. */
+/** A refused errand is not tried again for this long, so that the others get their turn. */
 const REST_SEC = 600n;
-/** Refusals that say that somebody has done it already. */
+/** Refusals which mean that somebody else has already done it. */
 const DONE = ["Compute_OrderNotOpen", "Compute_AllocationNotOpen", "Compute_NothingHeld", "Compute_AuctionClosed"];
 
 interface Rest {

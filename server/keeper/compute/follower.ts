@@ -12,7 +12,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 const AGED_SEC = 90n;
 /** After a longer pause, the events are read up to the newest block. */
 const RARE_SEC = 600n;
-/** While nothing is going on, the events are read only so often. */
+/** While the market is quiet, events are read only at this interval. */
 const QUIET_SEC = 1_800n;
 
 interface Head {

@@ -52,7 +52,7 @@ export function fillings(market: Market, { orders, series }: Book, nowAt: bigint
     }));
 }
 
-/** Allocations without devices that have the next hour. */
+/** Allocations that include the next hour and have no devices yet. */
 export function assignments(market: Market, series: Series, nowAt: bigint): Errand[] {
   const hourAt = nextHourAt(nowAt);
   if (hourAt >= series.endAt) return [];
@@ -66,7 +66,7 @@ export function assignments(market: Market, series: Series, nowAt: bigint): Erra
     }));
 }
 
-/** Rights and allocations that are over and missed something. */
+/** Rights and allocations that have ended and are owed a refund for missed time. */
 export function refunds(market: Market, series: Series): Errand[] {
   if (series.shortfalls.length === 0) return [];
   const errandOf = ({ holder, rightId, allocationId, refundAssets: assets }: Owed): Errand =>

@@ -12,7 +12,7 @@ import { seriesKeeper } from "./series.ts";
 /** The keeper's parts that its work for the compute market uses. */
 export interface MarketParts {
   readonly recorder: Recorder;
-  /** The least sum for which the keeper pays gas. */
+  /** The smallest amount for which the keeper will pay gas. */
   readonly dustAssets: () => Promise<bigint>;
   readonly dayErrandCount: number;
 }
@@ -29,7 +29,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
   const finished = new WeakSet<Series>();
   const unfinished = ({ series }: Book) => [...series.values()].filter((each) => !finished.has(each));
 
-  /** An operator can issue and take back any number of auctions. Those are cleared only to return their bids. */
+  /** An operator can issue and cancel any number of auctions, so these are cleared only if there are bids to return. */
   const failedAuctions = (all: readonly Series[]): Errand[] =>
     all
       .filter(({ isAuctionOpen, endAt, terms }) => isAuctionOpen && endAt < terms.untilAt)
@@ -45,7 +45,8 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
 
   return async (turn: Turn): Promise<LotWait[]> => {
     const { nowAt, isolate } = turn;
-    // A market that holds no money has no bond, bid, order or sale. Asking that costs no request of its own.
+    // A market that holds no money has no bond, bid, order or sale. The check is batched with other calls, so it is
+    // free.
     const heldAssets = await coin.balanceOf(market);
     const isQuiet = (known: Book) => heldAssets === 0n && unfinished(known).length === 0;
     let book = await follow(nowAt, isQuiet);

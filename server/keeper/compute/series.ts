@@ -17,16 +17,16 @@ type Market = NonNullable<Contracts["compute"]>;
 
 export interface SeriesKeeper {
   clear(series: Series, turn: Turn): Promise<void>;
-  /** Clears its auction, and doubts or voids it if its lot does not back it. */
+  /** Clears the series' auction. If its lot no longer backs it, raises a doubt or voids it. */
   watch(series: Series, turn: Turn): Promise<void>;
   /** Settles its days that have ended. Returns the first that has to wait. */
   settle(series: Series, dustAssets: bigint, turn: Turn): Promise<LotWait | undefined>;
   count(series: Series, turn: Turn): Promise<void>;
 }
 
-/** A doubt ends in a void after the first of these times, and is forgotten after the second. */
+/** A doubt allows a void after `CURE_SEC`, and expires after `FORGET_SEC`. */
 const [CURE_SEC, FORGET_SEC] = [7n * DAY_SEC, 9n * DAY_SEC];
-/** Forward sales are counted anew if that changes them by more than this part. */
+/** Forward sales are counted again if that changes their value by more than one part in this many. */
 const COUNT_PARTS = 100n;
 
 export function seriesKeeper(contracts: Contracts, market: Market, recorder: Recorder): SeriesKeeper {
@@ -84,7 +84,7 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       const hasHoursLeft = (nowAt / HOUR_SEC + 1n) * HOUR_SEC < endAt;
       if (!hasHoursLeft) return;
       if (!isBacked && funds.escrowAssets > 0n) await doubt(series, doubtedAt, turn);
-      // A doubt that stayed would shorten the operator's week after a later swap.
+      // Clear the doubt. If it stayed, it would shorten the operator's week to cure a later swap.
       if (isBacked && nowAt < doubtedAt + FORGET_SEC)
         await turn.act({ verb: "trust", subject: `series ${seriesName(seriesId)}` }, () =>
           send(market.doubt(seriesId)),
@@ -120,7 +120,7 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       if (forwardGpuCount === 0n || settledUntilAt >= endAt) return;
       if (nowAt < (countedAt.get(series) ?? -HOUR_SEC) + HOUR_SEC) return;
       countedAt.set(series, nowAt);
-      // Only a facility has a value in which they could count.
+      // Forward sales count only in a facility's valuation.
       if (!(await contracts.facilities.isFacility(await registry.lienHolder(series.terms.lotId)))) return;
       const assets = await market.countForward.staticCall(seriesId);
       const changeAssets = assets > firmHourAssets ? assets - firmHourAssets : firmHourAssets - assets;

@@ -12,7 +12,7 @@ export interface SoldHour {
   readonly gpuCount: bigint;
   readonly spotAssets: bigint;
   readonly forwardAssets: bigint;
-  /** Whether a right, an allocation or a window of maintenance begins or ends at its start. */
+  /** Whether a right, an allocation or a maintenance window begins or ends at the start of this hour. */
   readonly isEdge: boolean;
   readonly isMaintenance: boolean;
 }
@@ -89,7 +89,10 @@ function runsOf(day: Day): Run[] {
   return runs.filter(({ sold }) => sold.gpuCount > 0n);
 }
 
-/** The GPU time that a run missed; the part that neither the oracles nor maintenance explain; the curtailed part of that. */
+/**
+ * Returns the GPU time that a run missed, the part of it that neither the oracles nor maintenance explain, and the
+ * curtailed part of that.
+ */
 function missedIn(day: Day, { fromIndex, untilIndex, sold }: Run) {
   const [from, to] = [day.meterAt(fromIndex), day.meterAt(untilIndex)];
   const hourGpuSec = day.lotGpuCount * HOUR_SEC;

@@ -17,7 +17,7 @@ export interface Committed extends Hours {
   meterAt(at: bigint): Pick<Meter, "availableGpuSec" | "allocatedGpuSec" | "curtailedGpuSec" | "facilityEnergyWh">;
 }
 
-/** What decides which days are like that of an event. */
+/** The facts that decide which earlier days are comparable with an event's ("like days"). */
 export interface Calendar {
   readonly utcOffsetSec: bigint;
   /** The start of the lot's first reported hour; undefined if it has none. */
@@ -71,7 +71,7 @@ export function curtailment(lot: Committed, days: readonly Hours[], toleranceBps
   return { sameDayWh, likeDaysWh, likeDayCount, usedWh, deliveredWh: minus(lowerWh, usedWh), isFlagged };
 }
 
-/** Mining: the power that the site keeps ready for free GPUs that stood idle. */
+/** Mining: the power that the site reserves for unsold GPUs that stood idle. */
 export function idlePower(lot: Committed, freeGpuCount: bigint): Measurement {
   const [from, to] = [lot.meterAt(lot.fromAt), lot.meterAt(lot.untilAt)];
   const readyWh = (gpuSec: bigint) => (gpuSec * 3n * lot.tdpW) / (2n * HOUR_SEC);

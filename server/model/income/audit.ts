@@ -70,7 +70,7 @@ export function auditIncome({ events, filed, money, facilities, onDifference }: 
     for (const income of [lots.get(lotId)!, payees.get(payee)!]) income[`${category}Assets`] += assets;
   };
 
-  /** No event says in which token another holder of a lien keeps its books. If it is not this one, the operator is paid. */
+  /** No event says which token another lien holder uses. If it is not the settlement token, the operator is paid. */
   const payeeOf = (lotId: bigint, paid?: string) => {
     const { lienHolder, operator } = facts.lot(lotId);
     if (lienHolder === undefined) return operator;

@@ -37,12 +37,13 @@ export interface Facts {
   firstAt(lotId: bigint): bigint | undefined;
   /** The index of a model on a day, in dollars × 10^18; 0 if it is not fixed. */
   indexWad(modelId: string, dayAt: bigint): bigint;
-  /** The same in the settlement token; and the mean of the fixed days among the seven before a time's day. */
+  /** A day's index in the settlement token. */
   indexAssets(modelId: string, dayAt: bigint): bigint;
+  /** The mean index, in the settlement token, of the fixed days among the seven before a time's day. */
   weekAssets(modelId: string, at: bigint): bigint;
 }
 
-/** What an auditor of one kind of income tells about an event. */
+/** How the auditor of one kind of income reports what it finds in an event. */
 export interface Findings {
   /** Reports each field of `expected` that `found` has with another value. */
   compare<Fields extends object>(subject: string, expected: Fields, found: NoInfer<Fields>): void;

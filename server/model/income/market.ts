@@ -8,8 +8,8 @@ import { refundOf } from "../compute/refunds.ts";
 import { max, min } from "../waterfall.ts";
 import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 
-// Replays the compute market's sales, and settles every day and every refund again. It takes the sales from the events, and
-// nothing of what the contract made of them.
+// Replays the compute market's sales, and recomputes every day's settlement and every refund. Only the sales are taken
+// from the events, not the contract's results.
 
 type Hour = { -readonly [Field in keyof SoldHour]: SoldHour[Field] };
 
@@ -26,7 +26,7 @@ interface Series {
   owedWad: bigint;
 }
 
-/** A day's income belongs at the latest to this long after its end. */
+/** A day's income is dated no later than this long after the day's end. */
 const DUE_SEC = 4n * DAY_SEC;
 
 /** Returns a function that takes the next event. */
@@ -75,7 +75,7 @@ export function marketAuditor(facts: Facts, findings: Findings): (event: IncomeE
     findings.earn(lotId, "forward", expected.forwardAssets, nextAt + DAY_SEC + DUE_SEC);
   };
 
-  /** Hours that are taken back or voided count as not delivered. Whether a void bears the penalty is the event's word. */
+  /** Reclaimed or voided hours count as not delivered. Whether a void carries the penalty is taken from the event. */
   const ended = (args: ArgsOf<"compute", "SeriesEnded">, nowAt: bigint) => {
     const series = all.get(args.seriesId)!;
     const [fromIndex, untilIndex] = [indexOf(series, args.endAt), series.endIndex];

@@ -13,7 +13,7 @@ type Terms = ArgsOf<"leases", "Opened">["terms"];
 
 interface Lease {
   readonly terms: Terms;
-  /** Its early end. */
+  /** The time of its early end. */
   endAt?: bigint | undefined;
   readonly maintenance: Hours[];
 }

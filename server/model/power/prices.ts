@@ -23,7 +23,10 @@ const COLUMNS = {
 } as const;
 type Column = keyof typeof COLUMNS;
 
-/** The hours in a table of prices, for a site with so many GPUs. Refuses a table that is not one hour after another. */
+/**
+ * Reads the hours in a table of prices, for a site with `gpuCount` GPUs. Refuses a table whose hours are not
+ * consecutive.
+ */
 export function readPrices(bytes: Uint8Array, gpuCount: number): PricedHour[] {
   if (bytes.length > MAX_PRICES_BYTES)
     throw new FileFault(`the file has ${bytes.length} bytes; a table of prices may have ${MAX_PRICES_BYTES}`);

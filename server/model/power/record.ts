@@ -39,12 +39,12 @@ export function recordText(hours: readonly RecordedHour[]): string {
   return `{"version":1,"hours":[\n${hours.map((hour) => JSON.stringify(hour)).join(",\n")}\n]}\n`;
 }
 
-/** The advice that stands, by epoch: that for hours which have begun. Advice for later hours may still change. */
+/** The final advice, by epoch. Advice is final once its hour has begun; that for later hours may still change. */
 export function standingAdvice(record: readonly RecordedHour[], nowAt: number): Map<number, RecordedHour> {
   return new Map(record.filter(({ epoch }) => epoch * HOUR_SEC <= nowAt).map((hour) => [hour.epoch, hour]));
 }
 
-/** The record with the advice for these hours. Advice that stands is never rewritten. */
+/** Adds the advice for these hours to the record. Final advice is never rewritten. */
 export function withAdvice(
   record: readonly RecordedHour[],
   hours: readonly PricedHour[],

@@ -3,15 +3,15 @@ import { namesOf, type Board } from "../telemetry/boardNames.ts";
 import { identityAnchor } from "../telemetry/identity.ts";
 import type { Place, PublishedLot } from "./duplicates.ts";
 
-// Finds boards that two lots registered under different names. Only the names that operators publish show this, and they
-// can be false, so a find accuses neither lot. `doubledDevices` finds the boards that the chain can decide.
+// Finds boards that two lots registered under different names. Only the names that operators publish can show this, and
+// those may be false, so a match accuses neither lot. `doubledDevices` finds the duplicates that the chain can decide.
 
 /** A lot with all names of its boards, if they are published. */
 export interface NamedLot extends PublishedLot {
   readonly boards?: readonly Board[] | undefined;
 }
 
-/** Boards that two lots have by their names. The places are of the first such board. */
+/** The boards that two lots share by name. The places are those of the first shared board. */
 export interface SharedBoard {
   readonly places: readonly [Place, Place];
   /** A name that both boards have. */
@@ -31,7 +31,10 @@ interface Counted extends Pick<SharedBoard, "places" | "name"> {
   lastIndex: number;
 }
 
-/** Finds the boards that two lots share by a name which at least one of them did not register. One find for each pair. */
+/**
+ * Finds the boards that two lots share by a name which at least one of them did not register. Returns one result for
+ * each pair of lots.
+ */
 export function sharedBoards(lots: Iterable<NamedLot>): SharedBoard[] {
   const places = new Map<Hex, Named[]>();
   const found = new Map<string, Counted>(); // by the two lots

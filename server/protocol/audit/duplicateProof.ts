@@ -10,7 +10,10 @@ import { BPS } from "../units.ts";
 // The proof that a board is in two places, and what it would do. The contracts are asked who is at fault; nothing is
 // decided here. `rackbond prove` and the portal both show this before they send anything.
 
-/** The most roots of a lot that are searched for when a device came. Their proofs must fit into one transaction. */
+/**
+ * The most roots of a lot that are searched to find when a device was added. Their proofs must fit into one
+ * transaction.
+ */
 const STAY_COUNT = 400;
 
 /** The devices under an identity root; undefined if they are not published. */
@@ -64,7 +67,7 @@ export async function verdictOn(contracts: Contracts, [a, b]: readonly [Stay, St
   const plain = await answerOrRefusal(bonds.proveDuplicate.staticCall(a.at(-1)!, b.at(-1)!));
   if (!(plain instanceof Refusal))
     return { verb: "proveDuplicate", ...(await slashOf(contracts, plain.faultLotId, plain.takenAssets)) };
-  // If a lot was swapped since, the registry needs to be shown when the device came. Older ones cannot be shown that.
+  // If a lot was swapped since, the proof must show when the device was added. Older registries cannot accept that.
   const shown = await answerOrRefusal(answerOr(bonds.proveCopy.staticCall([...a], [...b]), plain));
   if (shown instanceof Refusal) return shown;
   return { verb: "proveCopy", ...(await slashOf(contracts, shown.faultLotId, shown.takenAssets)) };

@@ -83,7 +83,7 @@ export async function otherAttestedLots(read: ReadPath, lotId: bigint) {
   };
 }
 
-/** The boards that are registered twice by the same name: one find for each pair of lots. */
+/** The boards that are registered twice under the same name, with one result for each pair of lots. */
 export function doubledBoards(lots: readonly ServedLot[]): DoubledBoard[] {
   const firsts = new Map<string, BoardPlace>();
   const found = new Map<string, DoubledBoard>();

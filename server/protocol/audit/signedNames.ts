@@ -9,7 +9,7 @@ import { structDigest, typedStruct, type Domain } from "../typed.ts";
 import { parseU64 } from "../units.ts";
 
 // The published file with all names of a lot's boards. Its first line is the operator's signature, and the other lines
-// are the boards. The names are only the operator's word, and the signature shows whose word it is.
+// are the boards. The names are only the operator's claim, and the signature shows who made it.
 
 /** The first line of a published file. */
 export interface NamesSignature {
@@ -127,7 +127,7 @@ export async function* boardsOfLot(lines: Lines, identities: Lines): AsyncGenera
   }
 }
 
-/** A file with all names of a lot's boards, and whose word it is. */
+/** A file with all names of a lot's boards, and who signed it. */
 export interface ReadNames {
   readonly boards: readonly Board[];
   /** The account that signed the file; undefined if it has no signature. */

@@ -75,7 +75,7 @@ export function openBook(): Book {
   const orders = new Map<bigint, Order>();
   const listings = new Map<bigint, Listing>();
   const unassigned = new Map<bigint, Allocation>();
-  /** The access key of the order that was filled last. Its allocation is the next event but for a payment. */
+  /** The access key of the order that was filled last. Its allocation is the next event, apart from a payment. */
   let filled: { readonly allocationId: bigint; readonly accessKey: string } | undefined;
   const seriesOf = (rightId: bigint) => all.get(rightOf(rightId).seriesKey)!;
 

@@ -2,7 +2,7 @@ import { BPS, HOUR_SEC } from "../units.ts";
 
 // What limits a sale of the compute market: its hours, its floor and the seller's bond (docs/rules/compute.md).
 
-/** So many hours from the next one on are sold at the spot price. */
+/** The number of hours, from the next one on, that are sold at the spot price. */
 export const AHEAD_HOUR_COUNT = 168;
 
 // Cents in a dollar × Wh in a MWh.

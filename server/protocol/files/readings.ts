@@ -115,7 +115,7 @@ function clockOf(text: string): Moment | undefined {
   return { ms, hasSeconds: second !== undefined };
 }
 
-/** A spreadsheet keeps so many digits of a number. */
+/** The number of significant digits that a spreadsheet keeps. */
 const KEPT_DIGITS = 15;
 const SHORTEST_SERIAL = 6;
 

@@ -5,7 +5,10 @@ import { FileFault } from "./text.ts";
 // A table of numbers and times, in memory. Only the columns that its reader uses are kept.
 
 const SHOWN = 100;
-/** A day since 1927, and its time as a fraction: days since 1900, or on old Macs since 1904. So it has two meanings. */
+/**
+ * A spreadsheet's serial date: days since 1900 (since 1904 on old Macs, so it is ambiguous), with the time as a
+ * fraction. Five digits cover the days from 1927 on.
+ */
 const COUNTED_DAY = /^\d{5}(?:[.,]\d+)?$/;
 
 /** A table whose columns are read as text, numbers or times. */

@@ -52,7 +52,7 @@ export function readTable(bytes: Uint8Array, names: ColumnNames, take: TakeRow):
     }
     if (header !== undefined) {
       const row = trimmed(cells, header.length);
-      // Where two files were put together, the second one's header is no row.
+      // If two files were concatenated, the second one's header is not a row.
       const isHeader = row.length === header.length && row.every((cell, at) => cell === header![at]);
       return isHeader || take(row, line);
     }
@@ -158,7 +158,7 @@ function plainName(name: string): string {
     .replace(/[^\p{L}\p{N}]/gu, "");
 }
 
-/** The row without empty fields at its end, beyond so many fields. */
+/** Removes the empty fields at the end of a row, but keeps at least `count` fields. */
 function trimmed(cells: string[], count: number): string[] {
   let end = cells.length;
   while (end > count && cells[end - 1] === "") end--;

@@ -8,8 +8,9 @@ import { PRICINGS } from "../lease.ts";
 import { Refusal } from "../refusal.ts";
 import { BPS, DAY_SEC } from "../units.ts";
 
-// What a facility would advance on a lot. `Facility.draw` stops at the first thing that is wrong, and only answers its
-// sponsor after an offer. This names all of them, to anybody, before the lot is offered (contracts/facility/Raise.sol).
+// Computes what a facility would advance on a lot. `Facility.draw` stops at the first obstacle, and answers only its
+// sponsor after an offer. This lists all obstacles, for anybody, before the lot is offered
+// (contracts/facility/Raise.sol).
 
 /** The settings of a facility that only the event of its creation has. */
 export interface Lender {

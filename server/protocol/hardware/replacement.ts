@@ -30,7 +30,7 @@ export interface Replacement {
   readonly deviceIndex: number;
   /** All boards of the lot afterwards. */
   readonly boards: readonly Board[];
-  /** The new board is in the lot and the old one is not: an earlier attempt came that far. */
+  /** Whether an earlier attempt already made the replacement: the new board is in the lot and the old one is not. */
   readonly isDone: boolean;
 }
 

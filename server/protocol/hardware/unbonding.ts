@@ -7,7 +7,10 @@ export type Unbonding =
   | { readonly step: "Wait"; readonly untilAt: bigint }
   | { readonly step: "None" };
 
-/** Asks the bond contract how far an account is. The contract has no view of a stake, so its refusals tell. */
+/**
+ * Finds an account's next step in unbonding. The contract has no view for it, so this tries calls and reads their
+ * refusals.
+ */
 export async function nextUnbonding(
   { bonds }: Pick<Contracts, "bonds">,
   lotId: bigint,

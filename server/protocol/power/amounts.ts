@@ -3,15 +3,15 @@ import { EPOCH_SEC } from "../units.ts";
 // The amounts of docs/rules/power.md that are known before an event.
 
 const MWH_WH = 1_000_000n;
-/** Energy is typed and shown in kWh, which is Wh with so many decimals. */
+/** Energy is typed and shown in kWh, which is Wh with three decimals. */
 export const KWH_DECIMAL_COUNT = 3;
 
-/** What a lot earns for so much energy, rounded down. */
+/** What a lot earns for an amount of energy, rounded down. */
 export function earnedAssets(energyWh: bigint, mwhPriceAssets: bigint): bigint {
   return (energyWh * mwhPriceAssets) / MWH_WH;
 }
 
-/** What a payer puts into escrow for so much energy, rounded up. */
+/** What a payer puts into escrow for an amount of energy, rounded up. */
 export function escrowAssets(energyWh: bigint, mwhPriceAssets: bigint): bigint {
   return (energyWh * mwhPriceAssets + MWH_WH - 1n) / MWH_WH;
 }

@@ -2,7 +2,7 @@ import type { EpochDetail, LotDetail } from "../api/api.ts";
 import type { Hex } from "../bytes.ts";
 import { unpackMeter } from "../telemetry/meter.ts";
 
-// How far a lot is, in one line: "registered, not attested, 0 of 800 reporting".
+// A lot's status in one line: "registered, not attested, 0 of 800 reporting".
 
 /** The words in English. The portal has them in Japanese too. */
 export const LOT_STATUS_WORDS = {

@@ -11,9 +11,9 @@ export type TypedAmount =
   | { readonly kind: "none" };
 
 /**
- * Reads an amount with at most so many decimals. A text with two meanings has the one with a decimal point for people
- * whose language (`locale`) writes one. For others, and without a language, it is ambiguous. So is 240.000 for
- * everybody: hardly anyone who means 240 writes it like this.
+ * Reads an amount with at most `decimalCount` decimals. A text with two meanings is read with a decimal point if the
+ * language (`locale`) uses one; otherwise it is ambiguous. 240.000 is ambiguous for everybody, because hardly anyone
+ * who means 240 writes it like that.
  */
 export function amountIn(text: string, decimalCount: number, locale: string | undefined): TypedAmount {
   const { first, second } = decimalReadings(text);

@@ -13,7 +13,7 @@ export interface DatedPrice {
   readonly exitWad: bigint;
 }
 
-/** A stored price stands for a time up to so much later. */
+/** A stored price is used for times up to three days after it. */
 const NEAR_SEC = 3n * DAY_SEC;
 
 /** The price at a block; undefined if the vault is empty, or if a class in it has no valid value. */
