@@ -11,7 +11,7 @@ const gas = { name: "supply", unit: "gas" };
 
 describe("npm run bench", () => {
   describe("a row", () => {
-    it("stands beside its peer, which is the target unless there is another", () => {
+    it("shows its peer's value, which is the target unless another is given", () => {
       const peer = { name: "Morpho Blue", value: 80_000 };
       const beside = { ...gas, peer: "Morpho Blue", peerValue: 80_000 };
       expect(rowOf({ ...gas, value: 60_000, peer })).to.deep.equal({
@@ -30,13 +30,13 @@ describe("npm run bench", () => {
       });
     });
 
-    it("is met at its target, and missed one beyond", () => {
+    it("is met exactly at its target, and missed one unit beyond it", () => {
       const met = (value: number, isLeast: boolean) => rowOf({ ...gas, value, target: 70, isLeast }).met;
       expect([69, 70, 71].map((value) => met(value, false))).to.deep.equal([true, true, false]);
       expect([69, 70, 71].map((value) => met(value, true))).to.deep.equal([false, true, true]);
     });
 
-    it("without a peer says null, and needs a target", () => {
+    it("has a null peer if there is none, and then needs a target", () => {
       const row = rowOf({ ...gas, value: 1, target: 2 });
       expect(row).to.deep.equal({ ...gas, value: 1, peer: null, peerValue: null, ratio: null, target: 2, met: true });
       expect(JSON.parse(JSON.stringify(row))).to.deep.equal(row);

@@ -26,7 +26,7 @@ describe("chaos run", () => {
       expect(plan("7")).not.to.deep.equal(plan("8"));
     });
 
-    it("has every kind, and one oracle at a time that may say anything", () => {
+    it("has every kind of fault, and at most one arbitrarily faulty oracle at a time", () => {
       for (const seed of ["1", "2", "3"]) {
         const faults = plan(seed);
         const passing = FAULT_KINDS.filter((kind) => !FAULTS[kind].isArbitrary);
@@ -77,13 +77,13 @@ describe("chaos run", () => {
       }
     });
 
-    it("comes to the meters of the aggregation by another way", () => {
+    it("computes the same meters as the aggregation, by another method", () => {
       const { findings, readingCount, mustCount } = account(epochs, plain);
       expect(findings).to.deep.equal([]);
       expect(readingCount).to.equal(mustCount).and.to.be.greaterThan(60);
     });
 
-    it("finds a meter that is off by one, and one that a reading is missing of", () => {
+    it("finds a meter that is off by one, and a meter that lacks a reading", () => {
       const meters = (epoch: PublishedEpoch) => {
         const [lotId, meter] = [...epoch.meters][0]!;
         return new Map([...epoch.meters, [lotId, { ...meter, itEnergyWh: meter.itEnergyWh + 1n }]]);
@@ -93,7 +93,7 @@ describe("chaos run", () => {
       expect(rules(shorter, plain)).to.deep.equal(new Set(["meters", "complete"]));
     });
 
-    it("finds what nobody made, what was forged, and a node that stands twice", () => {
+    it("finds an invented reading, a forged one, and a node that appears twice", () => {
       const forged = [...made.values()].find(({ habit }) => habit === "forged")!;
       const entry = { reading: forged.reading, signature: forged.json.signature as Hex };
       const index = Number(forged.reading.epoch - first);
@@ -108,7 +108,7 @@ describe("chaos run", () => {
   });
 
   describe("wire", () => {
-    /** What comes back of "hello" through a wire, within a moment; undefined when nothing does. */
+    /** The echo of "hello" through a wire; undefined if none comes back in time. */
     const echo = async (mode: WireMode): Promise<string | undefined> => {
       const server = createServer((socket) => void socket.on("error", () => undefined).pipe(socket));
       server.listen(0, "127.0.0.1");

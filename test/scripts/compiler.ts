@@ -23,7 +23,7 @@ const INPUT: CompilerInput = {
 describe("the jobs of the compiler", () => {
   const { overrides } = config.solidity.profiles["default"]!;
 
-  it("are one for files with equal settings", () => {
+  it("are merged for files with equal settings", () => {
     expect(overrides["contracts/compute/Spot.sol"]).to.equal(overrides["contracts/registry/Registry.sol"]);
     expect(overrides["contracts/compute/Spot.sol"]).not.to.deep.equal(overrides["contracts/facility/Facility.sol"]);
   });

@@ -100,7 +100,7 @@ describe("command line of a run", () => {
       ["more power than a board can draw", "0,0,50\n50,1,641"],
       ["falling", "0,0,50\n50,1,40"],
     ] as const) {
-      it(`refuse quantiles that are ${name}, by the file and line`, () => {
+      it(`refuse quantiles that are ${name}, naming the file and line`, () => {
         const path = file("bad-q.csv", `percentile,kalos_sm_active_pct,kalos_a100_power_w\n${rows}\n`);
         expect(() => readOptions(["--quantiles", path])).to.throw(`${path}:3: kalos_`);
       });
@@ -143,7 +143,7 @@ describe("command line of a run", () => {
       "2026-07-01,l4,-1",
       "2026-07-01,l4,Infinity",
     ]) {
-      it(`refuse the price row ${row}, by the file and line`, () => {
+      it(`refuse the price row ${row}, naming the file and line`, () => {
         const path = file("bad-p.csv", `date,gpu,median\n${row}\n`);
         expect(() => readOptions(["--prices", path])).to.throw(`${path}:2: not a date, a GPU and a price: ${row}`);
       });
@@ -158,7 +158,7 @@ describe("command line of a run", () => {
   });
 
   describe("folder", () => {
-    it("is one run's at a time; what a dead owner left is taken over", () => {
+    it("belongs to one run at a time, and is taken over if its owner has died", () => {
       const path = join(folder, "data");
       mkdirSync(path);
       writeFileSync(join(path, "owner.pid"), "1");
@@ -174,7 +174,7 @@ describe("command line of a run", () => {
       }
     });
 
-    it("that was not asked for is gone at the end; a later process that got a dead chain's id is left alone", async () => {
+    it("is removed at the end if it was temporary; a process that reuses a dead chain's id is left alone", async () => {
       const dead = mkdtempSync(join(tmpdir(), "rackbond-run-"));
       writeFileSync(join(dead, "owner.pid"), "4194305");
       const other = spawn(process.execPath, ["-e", "setTimeout(() => {}, 60_000)"], { stdio: "ignore" });

@@ -39,7 +39,7 @@ const failures = (messages: Message[]) =>
 
 describe("prove", () => {
   describe("judge", () => {
-    it("takes what the checker calls safe, with a witness and the stated operations", () => {
+    it("accepts what the checker calls safe, if it has a witness and the stated operations", () => {
       expect(failures([SAFE, WITNESS, SUM])).to.deep.equal([]);
     });
 
@@ -56,7 +56,7 @@ describe("prove", () => {
       }
     });
 
-    it("fails a witness that the checker does not find, so that no proof is about nothing", () => {
+    it("fails a witness that the checker does not find, so that no proof is vacuous", () => {
       for (const said of [[], [{ ...WITNESS, code: "9576" }], [{ ...WITNESS, text: "might happen here" }]]) {
         expect(failures([SAFE, SUM, ...said])).to.include("possible: x is not zero");
       }
@@ -94,7 +94,7 @@ describe("prove", () => {
       }
     });
 
-    it("stand in docs/rules/formal-proofs.md, each and no other", () => {
+    it("are exactly those listed in docs/rules/formal-proofs.md", () => {
       const page = read("docs/", ".md").find(({ path }) => path === "docs/rules/formal-proofs.md")!.text;
       const rows = [...page.matchAll(/^\| `([A-Z]\w+)` +\| (.+?) +\|$/gm)].map(([, contract, property]) => [
         contract,

@@ -15,8 +15,8 @@ import { readPowerTrace, replayScrapes } from "../../world/replay.ts";
 import { ROOT } from "../architecture/project.ts";
 import { ENCODINGS } from "../server/protocol/files/encodings.ts";
 
-// Every kind of file that people hand in, saved again in every way in which editors, spreadsheets and Windows save it.
-// The result is that of the clean file, or a refusal that says what is wrong and what to do.
+// Saves every kind of input file in each way that editors, spreadsheets and Windows do. Each must give the same result
+// as the clean file, or a refusal that says what is wrong and what to do.
 
 const KEY =
   "0x6b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c2964fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5";
@@ -194,7 +194,7 @@ const WAYS: Readonly<Record<Kind["form"] | "any", readonly Way[]>> = {
   lines: [{ name: "with empty lines between its lines", write: (text) => text.replaceAll("\n", "\n\n") }],
 }; // prettier-ignore
 
-describe("files of people, saved again", () => {
+describe("input files, saved in other formats", () => {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-saved-"));
   after(() => rmSync(folder, { recursive: true, force: true }));
 

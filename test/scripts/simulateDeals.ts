@@ -14,12 +14,12 @@ import { ENCODINGS } from "../server/protocol/files/encodings.ts";
 
 const SIMULATE = join(import.meta.dirname, "../../simulate");
 
-/** A file's JSON, to be spoilt. */
+/** Reads a file's JSON, for a test to corrupt. */
 function jsonOf(folder: string, name: string): Record<string, never> {
   return JSON.parse(readFileSync(join(SIMULATE, folder, `${name}.json`), "utf8")) as Record<string, never>;
 }
 
-/** Sets a value by its path, through marks or not. */
+/** Sets a value by its path, whether or not it is wrapped in a mark. */
 function set(json: unknown, path: string, value: unknown): void {
   const keys = path.split("/").slice(1);
   let place = json as Record<string, unknown>;
@@ -48,7 +48,7 @@ describe("deals and scenarios of the simulation", () => {
       for (const name of SCENARIO_NAMES) expect(readScenario(name).content.name).to.equal(name);
     });
 
-    // Counts, kinds and zeros say nothing that could be wrong; every other number has to say where it comes from.
+    // Every number must name its source, except counts, kinds and zeros.
     for (const name of DEAL_NAMES) {
       it(`of ${name} mark every figure with its source`, () => {
         const unmarked: string[] = [];
@@ -97,7 +97,7 @@ describe("deals and scenarios of the simulation", () => {
       let senior = 0n;
       const enhancements = content.classes.map(({ target }) => {
         senior += assetsOf(target);
-        // What is not above or beside a class protects it, and the reserve of 1 %.
+        // A class is protected by everything junior to it, and by the reserve of 1 %.
         return Number(((pool - senior + assetsOf(content.reserve.initial)) * 10_000n) / pool) / 100;
       });
       expect(enhancements).to.deep.equal([28.9, 21.85, 16.15, 9.15, 5]);
@@ -113,7 +113,7 @@ describe("deals and scenarios of the simulation", () => {
       );
       const years = [986n, 4218n, 2833n, 1010n, 124n, 2000n];
       let rest = 11_171n;
-      // Rounded down: the unit that a share of 18 decimals loses.
+      // The result may be one unit lower, because a share of 18 decimals is rounded down.
       for (const [index, year] of years.entries()) expect(left[index]).to.be.oneOf([(rest -= year), rest - 1n]);
     });
   });

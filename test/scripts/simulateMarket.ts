@@ -141,7 +141,7 @@ describe("The simulation of the spot market", () => {
       return measurePath(hours, { gpuCount: 100, targetBps: 8_000, capAssets: 800n });
     };
 
-    it("let a price move as it likes in the first three days", () => {
+    it("ignore the price's movement in the first three days", () => {
       const path = measure(
         (hour) => (hour < 72 ? 600 : 300),
         (hour) => (hour < 48 ? 0 : 80),
@@ -151,7 +151,7 @@ describe("The simulation of the spot market", () => {
       expect(path).to.include({ withinBounds: true, reachedAfterHours: 71, largestStep: 0.5 });
     });
 
-    it("see a swing although the mean utilization is the target", () =>
+    it("detect a swing even if the mean utilization is on target", () =>
       expect(measure((hour) => (hour % 12 < 6 ? 270 : 330))).to.include({ settles: false, swing: 0.2 }));
 
     it("see a calm price that misses the target", () => {

@@ -125,7 +125,7 @@ function isNear(actual: number | null | undefined, expected: number, tolerance: 
 
 describe("what a simulation gives", () => {
   describe("yields", () => {
-    it("are the rate at which flows are worth nothing", () => {
+    it("are the rate at which the flows' present value is zero", () => {
       const flows = [
         { at: 0, assets: -1_000_000n },
         { at: YEAR_SEC, assets: 1_100_000n },
@@ -140,7 +140,7 @@ describe("what a simulation gives", () => {
       isNear(xirr(dated), 0.373362535, 1e-8);
     });
 
-    it("exist for tiny and huge ones, where Newton's method ends nowhere", () => {
+    it("are found for tiny and huge rates, where Newton's method fails", () => {
       const monthly = (assets: bigint, months: number) => [
         { at: 0, assets: -1000n },
         ...Array.from({ length: months }, (_, month) => ({ at: (month + 1) * 30 * DAY_SEC, assets })),
@@ -151,7 +151,7 @@ describe("what a simulation gives", () => {
       expect(xirr([])).to.equal(null);
     });
 
-    it("are the same by the month", () => {
+    it("are the same when computed from monthly flows", () => {
       const flows = Float64Array.from({ length: 61 }, (_, month) =>
         month === 0 ? -100 : month === 60 ? 100.75 : 0.75,
       );
@@ -227,7 +227,7 @@ describe("what a simulation gives", () => {
   });
 
   describe("pages and tables", () => {
-    it("are HTML with nothing from elsewhere, and words of a deal as words", () => {
+    it("are self-contained HTML, with the deal's texts escaped", () => {
       const html = htmlOf("t", resultOf(["a <b> happened"]), undefined);
       expect(html).to.not.match(/<script|https?:|\bsrc=|\bhref=|@import|url\(/);
       expect(html).to.contain("&#60;Deal&#62; &#38; Co").and.contain("a &#60;b&#62; happened");
@@ -303,7 +303,7 @@ describe("what a simulation gives", () => {
       expect((await run("8", 2)).classes[0]!.coverage).to.not.deep.equal(one.classes[0]!.coverage);
     });
 
-    it("without chance are the agreed deal: no loss, the coupon as yield, the level payment's cover", () => {
+    it("without randomness match the agreed deal: no loss, the coupon as yield, the level payment's cover", () => {
       const { classes, ...seen } = runPath(startOf(calm), randomOf(1));
       expect(classes[0]!.loss).to.equal(0);
       isNear(classes[0]!.yield, 1.01 ** 12 - 1, 1e-6);

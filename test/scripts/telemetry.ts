@@ -37,7 +37,7 @@ describe("telemetry of a run", () => {
     parseScrape(scrape(at) ?? "").samples;
 
   describe("generator", () => {
-    it("is a function of its seed: in any order, and another for another seed or host", () => {
+    it("depends only on its seed and host, not on the order of calls", () => {
       const times = [AT, AT + 1800, AT + 3600, AT + 40 * HOUR, AT + 7 * HOUR];
       const texts = times.map((at) => host().scrape(at));
       const again = host();
@@ -76,7 +76,7 @@ describe("telemetry of a run", () => {
       }
       const at = (values: number[], percent: number) =>
         values.toSorted((a, b) => a - b)[Math.floor((values.length * percent) / 100)]!;
-      // Within what two percentiles more or less would give: the sample is of about 6,000.
+      // The tolerance is two percentiles either way, because the sample has only about 6,000 values.
       const near = (points: readonly Quantile[], percent: number, scale: number): [number, number] => [
         quantile(points, percent - 2.5) * scale,
         quantile(points, percent + 2.5) * scale,
@@ -154,7 +154,7 @@ describe("telemetry of a run", () => {
       });
     });
 
-    it("serve hosts apart, by their Hostname, and by the file's name where there is none", () => {
+    it("are split into hosts by their Hostname, or by the file's name if there is none", () => {
       const two = recording("1", "1", ',Hostname="x"') + recording("1", "1", ',Hostname="y"');
       const hosts = replayScrapes([file("two.prom", two), file("bare.prom", recording("1", "1"))], AT);
       expect(hosts.map(({ hostname }) => hostname)).to.deep.equal(["x", "y", "bare.prom"]);
@@ -254,7 +254,7 @@ describe("telemetry of a run", () => {
       });
     } // prettier-ignore
 
-    it("never falls, and over whole rounds gives whole energies", () => {
+    it("never falls, and gives exact energies over whole repetitions", () => {
       const lines = Array.from({ length: 50 }, (_, n) => `${n * 777},${(n * 7919) % 3000}`);
       const trace = readPowerTrace(file("m.csv", `time_ms,watts\n${lines.join("\n")}\n`));
       const sec = fc.integer({ min: 0, max: 10_000_000 });

@@ -34,7 +34,7 @@ describe("portal: an amount that is typed", () => {
     expect(shown("1.234", "en-US", 0)).to.equal("none");
   });
 
-  it("is read as it was when the portal filled it in", () => {
+  it("is read back unchanged after the portal filled it in", () => {
     const amount = fc.oneof(fc.bigInt({ min: 0n, max: 10n ** 30n }), fc.integer({ min: 0, max: 999_999 }).map((n) => BigInt(n) * 1000n)); // prettier-ignore
     fc.assert(
       fc.property(amount, fc.constantFrom("en-US", "de-DE"), (units, locale) => {

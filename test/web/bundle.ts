@@ -53,7 +53,7 @@ describe("the portal's bundle", () => {
     expect(sizes.reduce((sum, size) => sum + size, 0)).to.be.within(50_000, FIRST_PAGE_CAP_BYTES);
   });
 
-  it("loads a page's code with the page, and what draws and what speaks to contracts when it is used", () => {
+  it("loads a page's code with the page, and the code for charts and contracts on first use", () => {
     const first = filesOf(["index.html"]);
     const pages = Object.keys(manifest).filter((name) => /^pages\/.*Page\.tsx$/.test(name));
     expect(pages).to.have.length.above(10);

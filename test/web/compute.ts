@@ -8,7 +8,7 @@ import { JAPANESE_COMPUTE_REFUSALS } from "../../web/words/computeRefusals.ts";
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
 
 describe("the compute market's forms", () => {
-  it("read a count only from digits, so that none is wrong by a thousand", () => {
+  it("read a count from digits only, so that no separator makes it wrong by a thousand", () => {
     expect(["8", " 1000 ", "１６"].map((text) => typedCount(text, 1, 4096))).to.deep.equal([8, 1000, 16]);
     for (const text of ["1.000", "1,000", "1 000", "1e3", "-1", "0", "4097", ""])
       expect(typedCount(text, 1, 4096), text).to.equal(undefined);

@@ -46,7 +46,7 @@ describe("portal: a dropped list of devices", () => {
     expect(whole.hosts).to.deep.include({ hostname: "a", point: { x, y }, keyHash: whole.hosts[0]!.keyHash });
   });
 
-  it("tells how far it is, and keeps a page's worth of faults", () => {
+  it("reports its progress, and keeps one page of faults", () => {
     const rows = Array.from({ length: 20_000 }, (_, index) => `SN-${100_000 + index},host-${index >> 3},`);
     const told: number[] = [];
     const list = readListFile(bytesOf(["serial,hostname,node_point", ...rows].join("\n")), none, (count) =>

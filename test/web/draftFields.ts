@@ -32,7 +32,7 @@ const made = (fields: Partial<DraftFields>): LeaseTermsJson => {
   return terms;
 };
 
-describe("portal: what a form says of a lease", () => {
+describe("portal: the form of a lease", () => {
   it("is the terms that the contract takes: percent as basis points, days as seconds, amounts exact", () => {
     const terms = made({ deposit: "0.000001", sla: [{ availability: "99.5", credit: "10" }], countries: "us, Canada" });
     expect(terms).to.deep.equal({

@@ -24,7 +24,7 @@ describe("portal: following a transaction that the wallet replaces", () => {
     let failure: "node" | "chain" | undefined;
     const wallet: Eip1193Provider = {
       async request({ method, params }) {
-        // Some nodes never show what a wallet sent: it went to a private pool, or was replaced before.
+        // Some nodes never show a transaction, because it went to a private pool or was replaced first.
         if (failure === "node") throw new RpcError(-32603, "the node is away");
         if (failure === "chain" && method === "eth_chainId") return "0x1";
         const isShown = !isHidden || method !== "eth_getTransactionByHash" || (params as string[])[0] === deployment;
@@ -45,7 +45,7 @@ describe("portal: following a transaction that the wallet replaces", () => {
       refused: coin.interface.encodeFunctionData("transfer", [other, 10n ** 30n]),
       mine: () => node.request({ method: "evm_mine" }),
       send: (request: TransactionRequest) => signer.sendTransaction({ gasLimit: 100_000n, ...request }),
-      /** What the wallet sends by itself. */
+      /** Sends a replacement, as the wallet does by itself. */
       async sendAgain(nonce: number, call: { to: string; data?: string; value?: string }, gwei = 50n): Promise<string> {
         const params = [{ from: owner, gas: "0x186a0", nonce: toBeHex(nonce), ...feesOf(gwei), ...call }];
         return (await node.request({ method: "eth_sendTransaction", params })) as string;

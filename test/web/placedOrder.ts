@@ -9,7 +9,7 @@ import { USD } from "../contracts/facility-world.ts";
 import { networkHelpers, stage } from "../contracts/exchange-world.ts";
 import { ROOT } from "../architecture/project.ts";
 
-// What the portal has a wallet sign on the trade page, against the contracts; the API is only listened to.
+// Checks what the trade page has a wallet sign against the contracts. Requests to the API are only recorded.
 
 /** What is used of web/pages/trade/tradeActions.ts, whose own types need a browser's. */
 interface TradeActions {
@@ -40,14 +40,14 @@ describe("an order placed in the portal", () => {
     rmSync(outDir, { recursive: true, force: true });
   });
 
-  it("to buy is signed for the principal repaid until its preview, to sell for any", async () => {
+  it("is bound to the principal repaid at its preview if it buys, and unbound if it sells", async () => {
     const s = await networkHelpers.loadFixture(stage);
     await s.pay(100_000n * USD);
     const repaidRay = await s.senior.principalPerShareRay();
     expect(repaidRay > 0n).to.equal(true);
     const [token, asset, exchange] = [s.selling.shareToken, s.selling.asset, await s.exchange.getAddress()];
     const said = String;
-    // Each word is its own name.
+    // Each text is its own key.
     const words = new Proxy<Record<string, unknown>>(
       { placeTitle: said, allow: said },
       {

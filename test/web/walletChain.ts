@@ -64,7 +64,7 @@ describe("portal: switching a wallet to the contracts' chain", () => {
     }
   });
 
-  it("says so if there is no address for strangers, and does not offer the API's own", async () => {
+  it("says so if there is no public RPC address, and does not offer the API's own", async () => {
     const served = [
       { rpcUrls: "https://node.example/secret-key" },
       { rpcUrls: "http://127.0.0.1:8545/secret-key" },

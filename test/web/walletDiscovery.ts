@@ -55,7 +55,7 @@ describe("portal: the wallets of a page", () => {
     expect(offered()).to.deep.equal(["fox"]);
   });
 
-  it("do not include what is no wallet", () => {
+  it("do not include objects that are not wallets", () => {
     const { open, offered } = pageWith({ isMetaMask: true });
     open();
     expect(offered()).to.deep.equal([]);

@@ -69,7 +69,7 @@ describe("portal: a wallet's failure, where the visitor clicked", () => {
     }
   });
 
-  it("is the error's own text if it is none of a wallet's", () => {
+  it("is the error's own text if it is not a wallet's error", () => {
     language = "en";
     expect(draw(new Error("the server cannot be reached; try again"))).to.include("the server cannot be reached");
     expect(draw({ message: "a plain object" })).to.include("a plain object");

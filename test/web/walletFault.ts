@@ -84,7 +84,7 @@ describe("portal: why a wallet does not send", () => {
     expect(failureOf(error).code).to.equal("Wallet_NoGas");
   });
 
-  it("leaves a contract's own words to the contract", async () => {
+  it("passes a contract's own error through unchanged", async () => {
     const { node } = await stage({});
     const reverted = refusing(3, "execution reverted: insufficient funds");
     const provider = new BrowserProvider({

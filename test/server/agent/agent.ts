@@ -40,7 +40,7 @@ describe("agent", () => {
       expect(isSignedBy(keyOf(POINT), readingHash(DOMAIN, reading), signed.signature as Hex)).to.equal(true);
     });
 
-    it("gives the reading of an epoch once, of no epoch before it, and none where nothing was seen", () => {
+    it("gives an epoch's reading only once, and none for an earlier or an unobserved epoch", () => {
       const { agent } = bench();
       expect(agent.close(EPOCH)).to.equal(undefined);
       agent.observe(scrapeOf({ energyMJ: 1n }), AT + 3600);
@@ -71,7 +71,7 @@ describe("agent", () => {
       expect(own.read(EPOCH).reading.devices[0]!.allocatedSec).to.equal(3600n);
     });
 
-    it("keeps the counter over a blank, and says what was dropped", () => {
+    it("keeps the counter across a blank value, and counts the drop", () => {
       const own = bench();
       own.agent.observe(scrapeOf({ energyMJ: 1000n, smActive: 1 }), AT + 3000);
       own.agent.observe(scrapeOf({ energyMJ: "9223372036854775794", smActive: "NaN" }), AT + 3300);
@@ -103,7 +103,7 @@ describe("agent", () => {
       expect(second.drops.counterResetCount).to.equal(0);
     });
 
-    it("a counter that jumps by more than a board can take, and back, is no energy and is counted", () => {
+    it("counts an impossible jump of the counter, and the jump back, as drops and not as energy", () => {
       const own = bench();
       const counters = [9000n, 9500n, 70_000_000n, 70_000_300n, 10_000n, 10_200n].map((mJ) => mJ + 9_000_000_000_000n);
       counters[2]! += 10n ** 15n;
@@ -115,7 +115,7 @@ describe("agent", () => {
       expect(drops).to.deep.include({ outOfRangeCount: 2, counterResetCount: 1 });
     });
 
-    it("a 32-bit counter that wraps counts from zero, as a restart: nothing is made up", () => {
+    it("treats a 32-bit counter that wraps as restarted, and invents no energy", () => {
       const own = bench();
       for (const [at, energyMJ] of [
         [3000, 4_294_967_000n],
@@ -127,7 +127,7 @@ describe("agent", () => {
       expect(own.read(EPOCH).reading.devices[0]!.energyEndMJ).to.equal(700n);
     });
 
-    it("times to the millisecond: the parts of an hour's scrapes are within the oracles' bounds, whole hours are whole", () => {
+    it("keeps partial hours within the oracles' bounds and whole hours whole, with times in milliseconds", () => {
       const own = bench();
       const step = (at: number) =>
         own.agent.observe(scrapeOf({ energyMJ: BigInt(Math.round(at * 100)), smActive: 1 }), AT + at);
@@ -148,7 +148,7 @@ describe("agent", () => {
       });
     });
 
-    it("allocated whole seconds are never ahead of the available ones, in a part of an hour either", () => {
+    it("never reports more allocated than available seconds, even in a partial hour", () => {
       const own = bench();
       for (const [at, pod] of [
         [3598, ""],
@@ -164,7 +164,7 @@ describe("agent", () => {
       checkReading(reading, EPOCH + 1n, LOT);
     });
 
-    it("a counter that restarts over the end of an hour restarts in the later one", () => {
+    it("puts a counter's restart across the end of an hour into the later hour", () => {
       const own = bench();
       own.agent.observe(scrapeOf({ energyMJ: 5000n }), AT + 3500);
       own.agent.observe(scrapeOf({ energyMJ: 40n }), AT + 3700);
@@ -183,7 +183,7 @@ describe("agent", () => {
       expect(own.read(EPOCH + 1n).reading.devices[0]).to.deep.include({ energyEndMJ: 40_000_000n });
     });
 
-    it("counts no time over a gap longer than the limit, and all of one as long", () => {
+    it("counts no time over a gap longer than the limit, and all of a gap exactly at the limit", () => {
       const own = bench({ maxGapSec: 600 });
       for (const at of [0, 600, 1201, 1801]) own.agent.observe(scrapeOf({ energyMJ: BigInt(at) }), AT + at);
       const { devices, drops } = own.read(EPOCH).reading;
@@ -212,7 +212,7 @@ describe("agent", () => {
       ]);
     });
 
-    it("of what is seen after its hour's close the energy goes to the next reading, and the time to none", () => {
+    it("adds the energy of a late scrape to the next reading, and its time to none", () => {
       const own = bench({ maxGapSec: 3600 });
       own.agent.observe(scrapeOf({ energyMJ: 0n }), AT + 1800);
       own.agent.observe(scrapeOf({ energyMJ: 10n }), AT + 2400);
@@ -222,7 +222,7 @@ describe("agent", () => {
       expect([availableSec, energyStartMJ, energyEndMJ]).to.deep.equal([600n, 10n, 25n]);
     });
 
-    it("repeated, older and foreign rows count as dropped and as nothing else", () => {
+    it("counts repeated, older and foreign rows only as dropped", () => {
       const own = bench();
       for (const at of [3000, 3300, 3300, 3100, 3600]) own.agent.observe(scrapeOf({ energyMJ: BigInt(at) }), AT + at);
       own.agent.observe(scrapeOf({ gpu: 5, energyMJ: 1n }), AT + 3600);
@@ -232,7 +232,7 @@ describe("agent", () => {
       expect(drops).to.deep.include({ duplicateCount: 1, outOfOrderCount: 1, unidentifiedCount: 1 });
     });
 
-    it("a wall meter goes with the boards from reading to reading; one that contradicts them is dropped", () => {
+    it("carries a wall meter from reading to reading, and drops one that contradicts the boards", () => {
       const own = bench({ maxGapSec: 3600 });
       const hour = (n: number, gpuMJ: bigint, wallMJ: bigint) => {
         own.agent.observe(scrapeOf({ energyMJ: gpuMJ }), AT + n * 3600, wallMJ);
@@ -264,7 +264,7 @@ describe("agent", () => {
       expect(own.agent.close(EPOCH)!.reading).to.deep.equal(other.agent.close(EPOCH)!.reading);
     });
 
-    it("refuses a time or a wall meter that is none, and counts nothing of it", async () => {
+    it("refuses an invalid time or wall meter, and counts nothing of the scrape", async () => {
       const own = bench();
       for (const at of [-1, 0]) {
         const refusal = await refusalOf(() => own.agent.observe(scrapeOf({ energyMJ: 1n }), at));
@@ -283,7 +283,7 @@ describe("agent", () => {
       const { reading, hash } = own.read(EPOCH);
       const agent = own.restart();
       expect(agent.close(EPOCH)).to.equal(undefined);
-      // The scrape of the close once more, then the next: it is late, and is counted as nothing else.
+      // Repeat the scrape of the close, then send the next. The repeat counts only as late.
       for (const at of [3600, 4200]) agent.observe(scrapeOf({ energyMJ: BigInt(at) }), AT + at);
       const next = own.read(EPOCH + 1n).reading;
       expect(next).to.deep.include({ sequenceIndex: 1n, prevReadingHash: hash });
@@ -307,7 +307,7 @@ describe("agent", () => {
 describe("node key", () => {
   const HASH = `0x${"ab".repeat(32)}` as const;
 
-  it("takes only the lower of the two signatures, of this key and this hash", async () => {
+  it("accepts only the low-s signature of this key and this hash", async () => {
     for (let i = 0; i < 8; i++) {
       const signature = signReading(KEY, HASH);
       expect(isSignedBy(keyOf(POINT), HASH, signature)).to.equal(true);

@@ -61,7 +61,7 @@ export function scrapeOf(...rows: Row[]): string {
 const root = mkdtempSync(join(tmpdir(), "rackbond-agents-"));
 process.once("exit", () => rmSync(root, { recursive: true, force: true }));
 
-/** A folder of its own, gone when the tests end. */
+/** Makes a temporary folder, which is removed when the tests end. */
 export function newFolder(): string {
   return mkdtempSync(join(root, "agent-"));
 }
@@ -75,7 +75,7 @@ export const NODE: NodeSettings = {
   maxGapSec: 600,
 };
 
-/** A node that is fed by hand. */
+/** A node that the test feeds with scrapes directly. */
 export interface Agent {
   observe: (text: string, atSec: number, wallEnergyMJ?: bigint) => void;
   close: (epoch: bigint) => SignedReadingJson | undefined;
@@ -85,7 +85,7 @@ export interface Agent {
 
 export interface Bench {
   agent: Agent;
-  /** The same node from its state after the newest reading; what it saw since is forgotten. */
+  /** Restarts the node from its state after the newest reading. Later observations are lost. */
   restart: () => Agent;
   /** Closes an epoch that must have a reading. */
   read: (epoch: bigint) => { reading: Reading; hash: string };
@@ -127,7 +127,7 @@ export function bench(options: Partial<NodeSettings> = {}): Bench {
   return own;
 }
 
-/** The refusal that work ends in. */
+/** Returns the refusal that `work` throws. */
 export async function refusalOf(work: () => unknown): Promise<Refusal> {
   try {
     await work();

@@ -53,7 +53,7 @@ describe("agent's watch over its boards", () => {
     expect([watch.fault(), watch.measuredCount()]).to.deep.equal([undefined, 2]);
   });
 
-  it("tells blank values and missing rows from repeated ones, and is well with one board", () => {
+  it("distinguishes blank values and missing rows from repeated ones, and is healthy with one measured board", () => {
     const { watch, lines, see } = watched();
     const blank = "9223372036854775794";
     see(1, both);
@@ -67,7 +67,7 @@ describe("agent's watch over its boards", () => {
     expect(other.lines[0]).to.match(new RegExp(`^${NAMES[1]}: no rows in the exporter's answer since`));
   });
 
-  it("is unwell at once if the exporter shows other boards, or none", () => {
+  it("is unhealthy at once if the exporter shows other boards, or none", () => {
     const { watch, see } = watched();
     expect(watch.fault()).to.equal(undefined); // nothing was read yet
     see(1, () => scrapeOf({ gpu: 5, energyMJ: 1n }));
@@ -76,7 +76,7 @@ describe("agent's watch over its boards", () => {
     expect(watch.fault()).to.contain("none of the 2 boards of this node is measured");
   });
 
-  it("says once what is measured by something else: SM activity by the engine, energy by power", () => {
+  it("logs once if it uses a substitute: engine time for SM activity, or power for energy", () => {
     const { lines, see } = watched();
     see(300, (index) =>
       both(index, { energyMJ: "9223372036854775794", powerW: `${400 + (index % 7)}.25` }).replaceAll(

@@ -110,7 +110,7 @@ describe("rackbond agent check", () => {
     );
   });
 
-  it("tries everything though something fails", async () => {
+  it("runs all checks even if one fails", async () => {
     const lines: string[] = [];
     const checks = [
       { what: "a", run: () => Promise.reject(new Error("no. Do this")) },

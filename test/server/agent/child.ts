@@ -1,5 +1,5 @@
-// An agent in a process of its own, which its test ends as it likes. Its hours pass quickly: the clock began at a time
-// and runs at a rate that the test says.
+// An agent in its own process, so that a test can kill it. The test sets its clock's start and rate, so that hours pass
+// quickly.
 import { runAgent } from "../../../server/agent/run.ts";
 import { agentSettings } from "./places.ts";
 

@@ -73,7 +73,7 @@ describe("rackbond agent", () => {
       1,
       `rackbond: the agent's folder ${env.RACKBOND_AGENT_DATA} is in use by process ${child.pid}; stop that process, or choose another folder with --data\n`,
     ]);
-    // The hour that is going on is not over: nothing is closed; an earlier one that the journal holds is.
+    // The current hour is not over, so it is not closed. An earlier hour in the journal would be.
     expect(oracle.taken.size).to.equal(0);
     expect(await end(child, "SIGTERM")).to.equal(0);
     expect(existsSync(join(folder, "data", "agent.lock"))).to.equal(false);

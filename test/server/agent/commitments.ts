@@ -45,7 +45,7 @@ describe("an agent in a committed hour", () => {
     expect(hourOf(() => ({ pod: "", smActive: 0.75 }))).to.include({ availableSec: 2700n, curtailedSec: 900n });
   });
 
-  it("leaves an outage an outage", () => {
+  it("still counts an outage as an outage", () => {
     const device = hourOf((step) => (step > 4 && step < 10 ? undefined : IDLE));
     expect(device).to.include({ availableSec: 0n, curtailedSec: 1800n });
   });

@@ -76,7 +76,7 @@ interface Sum {
   energyJ: number;
 }
 
-/** What a board did in the day, as far as anybody could see it. */
+/** What a board really did in the day, as far as it could be observed. */
 function sumOf(fault: Fault): Sum {
   const isUnseen = ["frozen", "blank", "absent"].includes(fault.kind);
   const isGap = isUnseen && fault.toSec - fault.fromSec > MAX_GAP_SEC;
@@ -124,7 +124,7 @@ describe("agent over a day with faults", () => {
   });
 
   for (const [gpu, fault] of FAULTS.entries())
-    it(`counts the truth of ${fault.name}`, () => {
+    it(`reports the true figures of ${fault.name}`, () => {
       const own = hours[gpu]!;
       const total = (pick: (hour: DeviceHour) => bigint) => Number(own.reduce((sum, hour) => sum + pick(hour), 0n));
       const sum = {

@@ -35,7 +35,7 @@ describe("agent's delivery to an oracle's own routes", () => {
   };
   const nameOf = (verdict: Verdict) => (verdict.kind === "rejected" ? verdict.code : verdict.kind);
 
-  it("knows what is taken, what never will be, and what is to be sent again", async () => {
+  it("distinguishes accepted readings, permanently refused ones, and those to send again", async () => {
     const other = bench.line(0, EPOCH, undefined, { itEnergyStartMJ: "0", itEnergyEndMJ: "3800000000" });
     expect(await deliver(bench.line(0), bench.line(0), forged(bench, 1))).to.deep.equal([
       "taken",

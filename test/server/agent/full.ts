@@ -14,8 +14,8 @@ import { AT, DOMAIN, EPOCH, KEY, NODE, newFolder, scrapeOf } from "./bench.ts";
 const MODULE = new URL("../../../server/agent/host.ts", import.meta.url).href;
 const LIMIT_KIB = 4;
 
-// Takes a scrape a second, in twos so that batches are torn in the middle, and says which were taken and why not. A file
-// of this process cannot grow beyond a limit, which a write meets as it meets the end of a disk: a part of it is written.
+// This program takes a scrape each second, two at a time so that batches can be torn, and prints which were accepted or
+// why not. Its files have a size limit, which acts like a full disk: a write succeeds only in part.
 const PROGRAM = `
   import { startAgentHost } from ${JSON.stringify(MODULE)};
   const { folder, texts, startMs, node } = JSON.parse(process.argv[1]);
@@ -30,7 +30,7 @@ const PROGRAM = `
 `;
 
 describe("agent on a full disk", () => {
-  it("refuses what the disk has no room for, keeps all it took and half of nothing, and goes on", async function () {
+  it("refuses what does not fit on the disk, keeps all that it accepted, stores no partial record, and goes on", async function () {
     if (process.platform === "win32") this.skip();
     const folder = newFolder();
     const startMs = (AT + 1000) * 1000;

@@ -22,7 +22,7 @@ describe("gateway", () => {
 
   const closed = () => readdirSync(join(folder, "spool")).filter((name) => name.endsWith(".ndjson")).length;
 
-  it("an hour stays open for a server that is behind the one which was seen after its end", async () => {
+  it("keeps an hour open for a second Prometheus server whose clock is behind", async () => {
     let nowMs = END_MS - 60_000;
     const gateway = await runGateway(
       {
@@ -74,7 +74,7 @@ describe("gateway", () => {
     }
   });
 
-  it("asks for a token before it listens where others than this machine can write", () => {
+  it("requires a token if other machines can reach its address", () => {
     const start = (host: string, token?: string) => () => requireToken({ listen: { host, port: 9465 }, token });
     for (const host of ["127.0.0.1", "127.0.0.2", "::1", "localhost"]) expect(start(host), host).to.not.throw();
     for (const host of ["0.0.0.0", "::", "", "192.0.2.1", "10.0.0.1", "gateway.example", "localhost.example"]) {
@@ -83,7 +83,7 @@ describe("gateway", () => {
     }
   });
 
-  it("records of many old hours are no more than a few open files", async () => {
+  it("keeps only a few files open, however many old hours have records", async () => {
     const journal = openJournal({ folder, maxBytes: 1e8 });
     const at = (epoch: number) => ({ hostname: "gpu-a", atMilliSec: BigInt(epoch * 3_600_000 + 1), text: LINE(1) });
     const records = Array.from({ length: 100 }, (_, epoch) => ({ ...at(epoch), wallEnergyMJ: undefined }));

@@ -159,7 +159,7 @@ describe("a day of a gateway", function () {
     });
   }
 
-  it("says what it could not use, each thing once", () => {
+  it("logs each thing that it could not use, once", () => {
     const { statuses, lines, metrics } = day;
     expect([...statuses.keys()]).to.deep.equal([400]); // each message has a series that is not valid
     const lateHour = new Date(at(9)).toISOString().slice(0, 16);

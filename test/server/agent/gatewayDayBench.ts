@@ -126,7 +126,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
       const isCut = hour >= 9 && hour < 12;
       if (!isCut) await write(gateway);
       nowMs = at(hour + 1, 1, 10);
-      // Nothing is here of the hours in which the servers were cut off.
+      // No samples arrived for the hours in which the servers were cut off.
       if (hour !== 10 && hour !== 11) await until(() => readings.length === nodes.length * (hour + 1), `hour ${hour}`);
     }
     const metrics = await (await fetch(`${gateway.url}/metrics`)).text();

@@ -7,7 +7,7 @@ import { checkFollows, checkReading } from "../../../server/protocol/telemetry/r
 import { AT, DOMAIN, EPOCH, LOT, bench, scrapeOf } from "./bench.ts";
 
 describe("agent on any history of scrapes", () => {
-  // Energy up to design power, on a board that restarts, blanks, gaps and falls silent as it likes.
+  // Random scrapes with energy up to design power, and with restarts, blanks and gaps.
   const step = fc.record({
     waitSec: fc.oneof(fc.integer({ min: 1, max: 900 }), fc.integer({ min: 1, max: 4 * 3600 })),
     wattShare: fc.float({ min: 0, max: 1, noNaN: true }),

@@ -17,11 +17,12 @@ const MS = (atSec: number) => BigInt(Math.round((AT + atSec) * 1000));
 interface Place {
   folder: string;
   host: AgentHost;
-  /** The same folder under a new process; the old one is not asked to end. */
+  /** Opens the same folder again as a new process would, without closing the old host. */
   restart: (options?: Partial<AgentHostOptions>) => AgentHost;
 }
 
-// A host that a test leaves behind, as a crash would, is closed at the end all the same: its files are this process's.
+// Hosts that a test abandons to simulate a crash. They are closed at the end, because their files are open in this
+// process.
 const left: AgentHost[] = [];
 
 function place(options: Partial<AgentHostOptions> = {}): Place {
@@ -62,7 +63,7 @@ describe("agent host", () => {
   });
 
   describe("closeEpoch", () => {
-    it("signs one reading, once; it is in the spool, for its owner only, and the journal of its hour is gone", async () => {
+    it("signs one reading once, spools it readable by its owner only, and deletes the hour's journal", async () => {
       const { host, folder } = place();
       await Promise.all([0, 600, 1200, 1800, 2400, 3000, 3500, 3600.5].map((at) => take(host, at)));
       const [signed, ...more] = await host.closeEpoch(EPOCH);
@@ -77,7 +78,7 @@ describe("agent host", () => {
         expect(statSync(join(folder, file)).mode & 0o777).to.equal(0o600);
     });
 
-    it("closes the hours of days off in order, one reading for each that was seen, chained", async () => {
+    it("closes the hours of several days in order, with one chained reading for each observed hour", async () => {
       const own = place();
       for (const hour of [0, 1, 30]) for (const at of [100, 300, 500]) await take(own.host, hour * 3600 + at);
       const signed = await own.restart().closeEpoch(EPOCH + 40n);
@@ -88,7 +89,7 @@ describe("agent host", () => {
       expect(await own.host.closeEpoch(EPOCH + 40n)).to.deep.equal([]);
     });
 
-    it("what comes after its hour's reading is counted in the next, on every board it names, and as nothing else", async () => {
+    it("counts a late scrape only as dropped, in the next reading, for every board that it names", async () => {
       const own = place();
       for (const at of [3000, 3300, 3700]) await take(own.host, at);
       await own.host.closeEpoch(EPOCH);
@@ -101,7 +102,7 @@ describe("agent host", () => {
       expect(devices[0]).to.deep.include({ droppedCount: 2, energyStartMJ: 600_000n, energyEndMJ: 1_300_000n });
     });
 
-    it("a scrape between the end and the first one after it, come after the close, is no restarted counter", async () => {
+    it("does not mistake a late scrape from just after the hour's end for a restarted counter", async () => {
       const own = place();
       for (const [at, energyMJ] of [
         [3000, 1_000_000n],
@@ -118,7 +119,7 @@ describe("agent host", () => {
       expect(readingOf(second!).devices[0]).to.deep.include({ energyStartMJ: 30_000n, energyEndMJ: 50_000n });
     });
 
-    it("counts the records of a host that is no longer its, and drops them", async () => {
+    it("counts and drops the records of a host that is no longer in its settings", async () => {
       const own = place();
       for (const at of [3300, 3600]) await take(own.host, at);
       const host = own.restart({ nodes: [{ ...NODE, hostname: "b", sign }] });
@@ -126,7 +127,7 @@ describe("agent host", () => {
       expect(host.status()).to.include({ orphanCount: 2, byteCount: 0 });
     });
 
-    it("of two values that one series has at one time the same one counts, whichever came first", async () => {
+    it("picks the same of two conflicting values of a series, whichever came first", async () => {
       const values = await Promise.all(
         [
           [0, 1],
@@ -185,7 +186,7 @@ describe("agent host", () => {
       expect(journalOf(own.folder)).to.deep.equal([]);
     });
 
-    it("when the readings cannot be written nothing is given out, and nothing is lost", async () => {
+    it("returns nothing and loses nothing if the readings cannot be written", async () => {
       const own = place();
       for (const at of [3000, 3300, 3600]) await take(own.host, at);
       const spool = join(own.folder, "spool");
@@ -199,7 +200,7 @@ describe("agent host", () => {
   });
 
   describe("take", () => {
-    it("refuses malformed text as a whole, a host that is not its, and a time that is none", async () => {
+    it("refuses malformed text as a whole, an unknown host, and an invalid time", async () => {
       const { host } = place();
       const broken = await refusalOf(() => host.take("a", MS(1), `${scrapeOf({ energyMJ: 1n })}<html>\n`));
       expect(broken).to.deep.include({ code: "Exposition_Malformed" });
@@ -220,11 +221,11 @@ describe("agent host", () => {
       await take(own.host, 4100);
     });
 
-    it("a disk that is full refuses whole batches and leaves no half of one", async function () {
+    it("refuses whole batches on a full disk, and leaves no partial batch", async function () {
       if (!existsSync("/dev/full")) this.skip();
       const own = place();
       await take(own.host, 3000);
-      // The next file of the journal is a door to a full disk.
+      // Make the journal's next file a link to a full device.
       const { symlinkSync } = await import("node:fs");
       const name = `${EPOCH + 1n}-000002.journal`;
       symlinkSync("/dev/full", join(own.folder, "journal", name));
@@ -266,7 +267,8 @@ describe("agent host", () => {
       const files = journalOf(own.folder).map((file) => [file, readFileSync(file)] as const);
       appendFileSync(join(own.folder, "spool", "readings-00000001.ndjson.new"), `{"reading":`);
       const [signed] = await own.restart().closeEpoch(EPOCH);
-      // Died between the state's new name and the end: the journal is there still, the readings have their old name.
+      // Simulate a crash after the state was renamed: the journal still exists, and the readings have their temporary
+      // name.
       for (const [file, bytes] of files) writeFileSync(file, bytes);
       const readings = join(own.folder, "spool", "readings-00000001.ndjson");
       writeFileSync(`${readings}.new`, readFileSync(readings));
@@ -289,7 +291,7 @@ describe("agent host", () => {
       ["of other fields", `{"version":1,"closeIndex":1,"dropped":[],"nodes":[["3n",{"accumulators":[]}]]}`],
       ["with a float", `{"version":1,"closeIndex":1.5,"dropped":[],"nodes":[]}`],
     ] as const) {
-      it(`refuses a state that is ${name}, by its file's name`, () => {
+      it(`refuses a state that is ${name}, and names its file`, () => {
         const own = place();
         const file = join(own.folder, "spool", "state.json");
         writeFileSync(file, text);

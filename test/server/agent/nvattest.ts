@@ -15,7 +15,7 @@ export function collected(gpus: readonly TestGpu[], nonce: string): NvattestOutp
   return { result_code: 0, result_message: "Ok", evidences: gpus.map((gpu) => gpu.evidence(nonce)) };
 }
 
-/** A program that takes nvattest's arguments and prints what the test answers. It fails if that is a failure. */
+/** A fake nvattest, which prints what the test's `answer` returns, and fails if that is a failure. */
 export async function startNvattest(folder: string, answer: (nonce: string) => NvattestOutput) {
   const served = await serve((request, response) => {
     response.end(JSON.stringify(answer((request.url ?? "").slice(1))));

@@ -53,7 +53,7 @@ describe("scrapes of two Prometheus servers", () => {
       { offsetMs: 3000, intervalMs: 60_000, aheadMs: 2000 },
     ],
   ] as [string, Server, Server][]) {
-    it(`are those of one of them: ${name}`, () => {
+    it(`are reduced to those of one server: ${name}`, () => {
       const [one, other] = [scrapesOf(a), scrapesOf(b)];
       const chosen = choose(one, other);
       expect(
@@ -62,7 +62,7 @@ describe("scrapes of two Prometheus servers", () => {
     });
   }
 
-  it("change to the other one while a server is away, and lose no energy", () => {
+  it("switch to the other server while one is away, and lose no energy", () => {
     const isAway = (atMs: number) => atMs > START_MS + 600_000 && atMs < START_MS + 1_800_000;
     const one = scrapesOf({ offsetMs: 1000, isUp: (atMs) => !isAway(atMs) });
     const other = scrapesOf({ offsetMs: 6000, aheadMs: -3000, isUp: (atMs) => atMs < START_MS + 2_400_000 });

@@ -74,13 +74,13 @@ describe("open hours of a gateway", () => {
     expect(due(hours, at(265))).to.deep.equal({ b: 0 });
   });
 
-  it("are closed in time after a short stop over their end", () => {
+  it("are closed in time after a short stop across their end", () => {
     const hours = open({ before: new Map([["a", new Set([HOUR])]]), startMs: at(60, 50) });
     expect(due(hours, at(61, 14))).to.deep.equal({});
     expect(due(hours, at(61, 15))).to.deep.equal({ a: 0 });
   });
 
-  it("are closed at the latest before the oracles stop to accept them", () => {
+  it("are closed before the oracles stop accepting them", () => {
     const hours = open({ before: new Map([["a", new Set([HOUR])]]), startMs: at(200), maxDelaySec: 7200 * 3 });
     expect(due(hours, at(60 + 349, 59))).to.deep.equal({});
     expect(due(hours, at(60 + 350))).to.deep.equal({ a: 0 });

@@ -8,7 +8,7 @@ import { signReading } from "../../../server/attestation/nodekey.ts";
 import { parseReading, readingHash, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { AT, DOMAIN, KEY, NODE, UUIDS } from "./bench.ts";
 
-/** A server on loopback, with the place it is at. */
+/** A server on loopback, with its address. */
 export interface Served {
   url: string;
   close: () => Promise<void>;
@@ -29,7 +29,7 @@ export async function serve(answer: (request: IncomingMessage, response: ServerR
 /** Milliwatts of the exporter's boards. */
 export const BOARD_MW = [700_000n, 300_000n];
 
-/** What the boards' counters say at a time, in mJ: they began long before. */
+/** A board's energy counter at a time, in mJ. It started long before the test. */
 export function counterMJ(gpu: number, nowMs: number): bigint {
   return 5_000_000_000n + (BOARD_MW[gpu]! * BigInt(Math.floor(nowMs - AT * 1000))) / 1000n;
 }
@@ -43,7 +43,7 @@ export function exporterText(nowMs: number): string {
   ).join("");
 }
 
-/** What an oracle answers to a message of readings; undefined: it takes them and says nothing. */
+/** An oracle's answer to a message of readings. Undefined means that it accepts them but never answers. */
 export type Answer = { status: number; headers?: Record<string, string>; body?: unknown } | undefined;
 
 export interface FakeOracle extends Served {
@@ -55,7 +55,7 @@ export interface FakeOracle extends Served {
   messageCount: number;
 }
 
-/** An oracle that keeps what it is given; `before` may answer in its stead, or let it take and then hang up. */
+/** A fake oracle that stores what it gets. `before` may answer in its place, or let it store and then hang up. */
 export async function startOracle(
   before: (messageIndex: number, readings: readonly SignedReadingJson[], path: string) => Answer | "take" | "hangUp",
   dateMs: () => number = () => Date.now(),
@@ -129,7 +129,7 @@ export async function until(holds: () => boolean | Promise<boolean>, what: strin
   throw new Error(`it did not come: ${what}`);
 }
 
-/** Ends a process and waits for it; its exit code. */
+/** Signals a process, waits for its end, and returns its exit code. */
 export async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<number | null> {
   if (child.exitCode === null && child.signalCode === null) {
     child.kill(signal);

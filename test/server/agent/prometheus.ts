@@ -40,8 +40,8 @@ const SCRAPES = 9;
 const HOUR_MS = 3_600_000;
 const TOKEN = "a-token-of-the-test";
 
-// Prometheus stamps samples with the wall clock, so the epoch is the hour that it is; what follows, the gateway's clock
-// and the chain's, then jumps to the hour's end.
+// Prometheus stamps samples with the wall clock, so the test uses the current hour as its epoch. The gateway's clock
+// and the chain's then jump to the end of that hour.
 describe("a stock Prometheus server", function () {
   const closing: (() => Promise<void> | void)[] = [];
   let world: RunningWorld;
@@ -181,7 +181,7 @@ describe("a stock Prometheus server", function () {
     return readings.flatMap(({ devices }) => devices).find((device) => device.deviceId === deviceId)!;
   };
 
-  it("is summed up board by board as its own samples say, traps and all", () => {
+  it("gives each board the sums of its own samples, despite the exporters' faults", () => {
     expect(readings).to.have.length(6);
     const all = lots.flat().flatMap(({ uuids }) => uuids);
     expect(sums.size).to.equal(all.length);
@@ -195,7 +195,7 @@ describe("a stock Prometheus server", function () {
     }
   });
 
-  it("had the traps in it, and says what was dropped", () => {
+  it("met the exporters' faults, and reports what was dropped", () => {
     const [h100, l40s, , t4] = lots[0]!;
     const [risen, restarted] = lots[1]!;
     const sumOf = (target: Target) => sums.get(target.uuids[0]!)!;
@@ -211,7 +211,7 @@ describe("a stock Prometheus server", function () {
     expect(dropsOf(restarted!).migRepeatCount).to.be.greaterThan(6 * (SCRAPES - 1));
   });
 
-  it("stands in the meters on-chain, to the watt-hour", async () => {
+  it("is recorded in the meters on-chain, to the watt-hour", async () => {
     const { telemetry } = program.contracts;
     const [event] = await telemetry.queryFilter(telemetry.filters.Submitted(epoch));
     const { meters, devicesReportingCount } = reportFrom(event!.args.report);

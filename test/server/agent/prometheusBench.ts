@@ -9,7 +9,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "../../../server/base/freePort.ts";
 import type { RawSeries } from "./prometheusSum.ts";
 
-// A stock Prometheus server, and exporters that serve recorded texts to it: as they are, and with the traps of real ones.
+// A stock Prometheus server, and exporters that serve it recorded texts, either unchanged or with real exporters'
+// faults.
 
 const RECORDINGS = new URL("../../../../shared/data/dcgm/", import.meta.url);
 const BINARY = ["/usr/bin/prometheus", "/usr/local/bin/prometheus"].find((file) => existsSync(file)) ?? "prometheus";
@@ -39,8 +40,8 @@ export function unchanged(file: string): Target {
 const RISE_MJ = 2_000_000n; // at each scrape: a second of 2 kW
 
 /**
- * A recording of one board under another name, with what real exporters do to it: the energy counter rises, is blank once
- * (a sentinel), ends in `_total`; activity is NaN, utilisation all ones; one scrape fails.
+ * A recorded board under another name, with real exporters' faults. Its energy counter ends in `_total`, rises, and is
+ * blank once (a sentinel value). Activity is NaN, utilisation has all bits set, and one scrape fails.
  */
 export function moving(file: string): Target {
   const text = renamed(recording(file), "moving");
@@ -61,7 +62,7 @@ export function moving(file: string): Target {
   };
 }
 
-/** Another: the driver is loaded anew, so the counter begins again; and rows of two MIG instances repeat the board's. */
+/** A recorded board whose driver is reloaded, so that its counter restarts. Two MIG instances repeat its rows. */
 export function restarting(file: string): Target {
   const text = renamed(recording(file), "restarting");
   const { uuids, hostname } = namesIn(text);

@@ -1,4 +1,4 @@
-// What boards did, straight from the samples that Prometheus kept: nothing of the server is used here.
+// Sums up each board directly from the samples that Prometheus stored, without any of the server's code.
 
 /** A series as Prometheus's range query answers it. */
 export interface RawSeries {

@@ -23,7 +23,7 @@ const none = { taken: 0, unknownMetric: 0, unknownHost: 0, stale: 0, badTime: 0,
 
 describe("remote write", () => {
   describe("snappy", () => {
-    it("comes back as it was, whatever it was", () => {
+    it("decompresses any compressed bytes to the original", () => {
       const texts = fc.array(fc.constantFrom("abc", "DCGM_FI_DEV_", "\u0000", "xy".repeat(40)), { maxLength: 60 });
       fc.assert(
         fc.property(
@@ -40,7 +40,7 @@ describe("remote write", () => {
       expect(uncompress(compressed(long), 200_000).equals(long)).to.equal(true);
     });
 
-    it("refuses a bomb before anything is made, and one that lies about its length", async () => {
+    it("refuses a decompression bomb before allocating, and a block that lies about its length", async () => {
       const bomb = compressed(Buffer.alloc(1_000_000));
       expect((await refusalOf(() => uncompress(bomb, 999_999))).code).to.equal("Snappy_TooLarge");
       const huge = Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0x0f, 0, 1]);
@@ -65,7 +65,7 @@ describe("remote write", () => {
         expect((await refusalOf(() => uncompress(Uint8Array.from(bytes), 1e6))).code).to.equal("Snappy_Malformed");
       });
 
-    it("ends on any bytes, with bytes or a refusal", () => {
+    it("terminates on any input, with bytes or a refusal", () => {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
           try {
@@ -80,7 +80,7 @@ describe("remote write", () => {
   });
 
   describe("a message", () => {
-    it("is one text for each host and time, every digit of it", () => {
+    it("becomes one text for each host and time, with every digit kept", () => {
       const written = read(
         series(
           ENERGY,
@@ -108,7 +108,7 @@ describe("remote write", () => {
       expect(samples[0]).to.include({ uuid: "GPU-1", energyMJ: 5551899580n, powerMilliW: 68_244n });
     });
 
-    it("counts what is not known, has ended or has no time, and hands on nothing of it", () => {
+    it("counts samples that are unknown, stale or without a time, and passes none of them on", () => {
       const written = read(
         series("DCGM_FI_DEV_GPU_UTIL", [
           [4294967295, AT],
@@ -163,7 +163,7 @@ describe("remote write", () => {
       expect(workload(unknown, true)).to.equal("");
     });
 
-    it("is refused as a whole where it is no WriteRequest", async () => {
+    it("is refused as a whole if it is not a WriteRequest", async () => {
       const good = writeRequest([series(ENERGY, [[1, AT]])]);
       const bad: Uint8Array[] = [
         good.subarray(0, 40),
@@ -181,7 +181,7 @@ describe("remote write", () => {
       ["1.0", writeRequest, "prometheus.WriteRequest"],
       ["2.0", writeRequestV2, "io.prometheus.write.v2.Request"],
     ] as const) {
-      it(`${version}: one bad series never costs the others`, () => {
+      it(`${version}: one bad series does not affect the others`, () => {
         const many = Object.fromEntries(Array.from({ length: 300 }, (_, n) => [`label_${n}`, "x".repeat(50)]));
         const good = [series(ENERGY, [[5, AT]], many), series("DCGM_FI_DEV_POWER_USAGE", [[6, AT]], { extra: "é" })];
         const bad = [
@@ -199,7 +199,7 @@ describe("remote write", () => {
       });
     }
 
-    it("2.0: reads the same as 1.0 says, and leaves out a series whose labels are not in the table", () => {
+    it("2.0: reads the same as 1.0, and leaves out a series whose labels are not in the table", () => {
       const all = [
         series(ENERGY, [
           [5551899580, AT],
@@ -224,7 +224,7 @@ describe("remote write", () => {
       expect(readV2(bytes).counts).to.deep.equal({ ...none, taken: 1, invalid: 2 });
     });
 
-    it("is refused where it is the other version's", async () => {
+    it("is refused if it is of the other version", async () => {
       const one = [series(ENERGY, [[1, AT]])];
       const asFirst = await refusalOf(() => readWrite(writeRequestV2(one), HOSTS, LABELS));
       const asSecond = await refusalOf(() =>
@@ -233,7 +233,7 @@ describe("remote write", () => {
       expect([asFirst.code, asSecond.code]).to.deep.equal(Array(2).fill("RemoteWrite_OtherMessage"));
     });
 
-    it("is no larger as text than it says: what does not count is left out, and the rest has a bound", () => {
+    it("stays bounded as text: unused samples are left out, and the rest has a size limit", () => {
       const samples = Array.from({ length: 10_000 }, (_, n): [number, number] => [n, AT + n]);
       const idle = Array.from({ length: 60 }, (_, n): [string, string] => [`l${n}`, "x".repeat(4000)]);
       const { scrapes, counts } = read(series(ENERGY, samples, Object.fromEntries(idle)));
@@ -244,7 +244,7 @@ describe("remote write", () => {
       expect(long.counts.invalid).to.be.greaterThan(1000);
     });
 
-    it("samples of hours that are closed count for nothing", () => {
+    it("ignores samples of closed hours", () => {
       const bytes = writeRequest([
         series(ENERGY, [
           [1, AT - 1],
@@ -256,7 +256,7 @@ describe("remote write", () => {
       expect(scrapes.map(({ atMilliSec }) => atMilliSec)).to.deep.equal([BigInt(AT)]);
     });
 
-    it("ends on any bytes, and a message of empty series takes no room", () => {
+    it("terminates on any input, and needs no memory for a message of empty series", () => {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
           for (const message of ["prometheus.WriteRequest", "io.prometheus.write.v2.Request"] as const) {
@@ -390,7 +390,7 @@ describe("remote write", () => {
       expect([receiver.unknownHostCount(), receiver.counts().unknownHost]).to.deep.equal([2, 3]);
     });
 
-    it("answers 4xx to what can never be taken, so that Prometheus lets it go", async () => {
+    it("answers 4xx to what can never be accepted, so that Prometheus does not retry it", async () => {
       const receiver = await start();
       const { "content-encoding": _, ...plain } = headers;
       const rows: [number, Uint8Array, Record<string, string>][] = [
@@ -418,7 +418,7 @@ describe("remote write", () => {
       expect((await write(receiver, good())).status).to.equal(204);
     });
 
-    it("a scrape that can never be taken holds up no other", async () => {
+    it("does not let an unacceptable scrape hold up others", async () => {
       const receiver = await start();
       const ahead = series(ENERGY, [[1, AT + 700_000]], { Hostname: "gpu-b" });
       const body = compressed(writeRequest([ahead, series(ENERGY, [[5, AT]])]));
@@ -431,7 +431,7 @@ describe("remote write", () => {
       expect(receiver.counts()).to.include({ refusedScrapes: 1, refusedSamples: 1, taken: 1 });
     });
 
-    it("takes a pushed text, of the time that is said or of now", async () => {
+    it("accepts a pushed text, with the given time or the current one", async () => {
       const receiver = await start({ isOpen: (_, atMilliSec) => atMilliSec >= AT });
       const push = (path: string, body: string, type = "text/plain") =>
         fetch(`${receiver.url}/api/v1/exposition/${path}`, {

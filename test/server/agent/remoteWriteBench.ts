@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 
 import protobuf from "protobufjs";
 
-// What Prometheus sends, written with another's hands: protobufjs by the published schema, and snappyjs.
+// Encodes what Prometheus sends with independent libraries: protobufjs with the published schema, and snappyjs.
 
 const SCHEMA = `syntax = "proto3"; package prometheus;
 message Label { string name = 1; string value = 2; }
@@ -30,7 +30,7 @@ export interface WrittenSeries {
   histogramCount?: number;
 }
 
-/** Stands for the NaN that says a series has ended, whose bits no number of ours can have. */
+/** A placeholder for the special NaN that marks a stale series, whose bits a JavaScript number cannot hold. */
 export const STALE = 1.5e-300;
 const STALE_BITS = 0x7ff0000000000002n;
 

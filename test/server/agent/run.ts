@@ -28,7 +28,7 @@ import {
 const HOUR_MS = 3_600_000;
 const closing: (() => Promise<unknown>)[] = [];
 
-/** A clock that passes an hour in some milliseconds, and that can be set. */
+/** A clock that can be set, and on which an hour passes in milliseconds. */
 function clockAt(originMs: number, rate: number): AgentClock & { set: (nowMs: number) => void } {
   let [fromMs, startMs] = [originMs, Date.now()];
   return {
@@ -59,7 +59,7 @@ async function run(changed: Partial<AgentSettings>, clock: AgentClock, folder = 
 
 const fetchText = async (url: string) => await (await fetch(url)).text();
 
-/** The readings that came, in order, after every check an oracle makes and the sums of the energies. */
+/** Returns the delivered readings in order, after running every check of an oracle and checking the energy sums. */
 function checkedReadings({ taken, faults }: FakeOracle) {
   expect(faults).to.deep.equal([]);
   const epochs = [...taken.keys()].sort((a, b) => Number(a - b));
@@ -81,7 +81,7 @@ describe("running agent", () => {
     for (const close of closing.splice(0).reverse()) await close();
   });
 
-  it("killed at any moment, every epoch arrives once, signed once, and the energies are the counters'", async function () {
+  it("delivers every epoch once, signed once and with the counters' energies, whenever it is killed", async function () {
     const folder = newFolder();
     const [startMs, originMs, rate] = [Date.now(), AT * 1000 + 1_000_000, 5_000];
     const clock = { nowMs: () => Math.floor(originMs + (Date.now() - startMs) * rate) };
@@ -119,8 +119,8 @@ describe("running agent", () => {
       expect(epochs.length).to.be.greaterThan(5);
       for (const gpu of [0, 1]) {
         const hours = readings.map(({ devices }) => devices[gpu]!);
-        // What the counter said at the end of each hour, less what it said at first: no drift over all of them. A scrape
-        // is a few milliseconds under way, in which this clock passes a minute or two.
+        // The reported energy must not drift from the counter's growth over the hours. There is some tolerance, because
+        // a scrape takes a few milliseconds, which is a minute or two on this clock.
         const strays = hours.map(
           ({ energyEndMJ }, i) => energyEndMJ - counterMJ(gpu, Number(epochs[i]! + 1n) * HOUR_MS),
         );
@@ -133,7 +133,7 @@ describe("running agent", () => {
     }
   });
 
-  it("says what it does: scrapes, drops, ages, unsent readings; and whether it is well", async () => {
+  it("reports its scrapes, drops, ages and unsent readings, and whether it is healthy", async () => {
     const clock = clockAt(AT * 1000 + 1, 10_000);
     let isDown = false;
     const exporter = await serve((_, response) => {
@@ -162,7 +162,7 @@ describe("running agent", () => {
     expect((await fetch(`${running.metricsUrl}/metrics`, { method: "POST" })).status).to.equal(405);
   });
 
-  it("a clock that goes back is waited out and counted: no energy twice; one far ahead of the oracles closes nothing", async () => {
+  it("waits out a clock that goes back and counts no energy twice; closes nothing by a clock far ahead of the oracles", async () => {
     const clock = clockAt(AT * 1000 + 1, 5_000);
     const exporter = await exporterAt(clockAt(AT * 1000 + 1, 5_000)); // whose counters go on
     const oracle = await oracleAt(clock);
@@ -187,7 +187,7 @@ describe("running agent", () => {
     expect(readdirSync(join(other.folder, "journal"))).to.not.deep.equal([]);
   });
 
-  it("takes nothing from an exporter that redirects, is endless or is not one, and goes on", async () => {
+  it("accepts nothing from an exporter that redirects, never ends or is not an exporter, and goes on", async () => {
     const clock = clockAt(AT * 1000 + 1, 1000);
     let mode = "redirect";
     const target = await serve((_, response) => response.end(exporterText(clock.nowMs())));

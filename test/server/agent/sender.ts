@@ -58,7 +58,7 @@ describe("agent sender", () => {
     for (const close of closing.splice(0).reverse()) await close();
   });
 
-  it("brings every reading to every oracle, oldest first, in batches, and lets go of what all have", async () => {
+  it("sends every reading to every oracle, oldest first and in batches, and deletes those that all have", async () => {
     const readings = readingsOf(8);
     const place = await spoolOf(readings.slice(0, 5), readings.slice(5, 6));
     const [one, two] = [await oracleWith(() => "take"), await oracleWith(() => "take")];
@@ -95,7 +95,7 @@ describe("agent sender", () => {
     expect([up.came.length, down.came.length]).to.deep.equal([4, 4]);
   });
 
-  it("an answer that is lost is asked for again: the same bytes, and no reading twice for it", async () => {
+  it("sends the same bytes again if an answer is lost, and delivers no reading twice", async () => {
     const place = await spoolOf(readingsOf(5));
     const oracle = await oracleWith((index) => (index < 2 ? "hangUp" : "take"));
     const { sender } = send(place, [oracle.url]);
@@ -105,7 +105,7 @@ describe("agent sender", () => {
     expect(oracle.came.length).to.be.greaterThan(5);
   });
 
-  it("what an oracle has answered for is on the disk before the next is sent: a crash sends none of it again", async () => {
+  it("stores an oracle's progress before the next message, so that a crash resends nothing that was answered", async () => {
     const place = await spoolOf(readingsOf(5));
     const oracle = await oracleWith((index) => (index === 1 ? problem(503, "Server_Busy") : "take"));
     const first = send(place, [oracle.url], { backoffMs: [60_000, 60_000] });
@@ -119,7 +119,7 @@ describe("agent sender", () => {
     expect(epochsOf(oracle.came)).to.deep.equal([0, 1, 2, 3, 4]);
   });
 
-  it("what an oracle will never take is set aside with the reason, for that oracle only, and the rest goes on", async () => {
+  it("sets a permanently refused reading aside with its reason, for that oracle only, and goes on", async () => {
     const place = await spoolOf(readingsOf(5));
     const strict = await oracleWith((_, readings) => ({
       status: 200,
@@ -154,7 +154,7 @@ describe("agent sender", () => {
     expect(kept[0]!.signature).to.match(/^0x[0-9a-f]{128}$/);
   });
 
-  it("of a batch that is too large halves are sent, and a reading that is told to wait waits with those behind it", async () => {
+  it("halves a batch that is too large, and holds back a deferred reading and those after it", async () => {
     const place = await spoolOf(readingsOf(6));
     let hasWaited = false;
     const oracle = await oracleWith((_, readings) => {
@@ -204,7 +204,7 @@ describe("agent sender", () => {
     await sender.stop(); // which does not wait for it
   });
 
-  it("what an oracle's clock holds for early, or its limits for too often, is sent again until it is taken", async () => {
+  it("resends a reading that an oracle refuses as too early or too frequent, until it is accepted", async () => {
     const place = await spoolOf(readingsOf(3));
     const codes = ["Reading_TooEarly", "Reading_TooOften", "Reading_TooEarly"];
     const oracle = await oracleWith((index, readings) => {
@@ -225,7 +225,7 @@ describe("agent sender", () => {
     ["no JSON", { status: 200, body: 7 }],
     ["an unknown route", { status: 404, body: { code: "Route_Unknown" } }],
   ] as const) {
-    it(`takes ${name} for a failure, and loses nothing by it`, async () => {
+    it(`treats ${name} as a failure, and loses nothing`, async () => {
       const place = await spoolOf(readingsOf(2));
       const oracle = await oracleWith((index) => (index < 3 ? answer : "take"));
       const { sender, events } = send(place, [oracle.url]);
@@ -235,7 +235,7 @@ describe("agent sender", () => {
     });
   }
 
-  it("an answer without end is cut off, and one that never comes is waited for no longer than is set", async () => {
+  it("cuts off an endless answer, and stops waiting for a missing one at the time limit", async () => {
     const place = await spoolOf(readingsOf(1));
     let isEndless = true;
     const endless = await serve((_, response) => {
@@ -257,7 +257,7 @@ describe("agent sender", () => {
     expect(reasons.at(-1)).to.contain("no complete answer within 500 ms");
   });
 
-  it("refuses an oracle that is not https, but on this machine, and one with a password in its address", async () => {
+  it("refuses an oracle without https unless it is on this machine, and one with a password in its address", async () => {
     const place = await spoolOf();
     for (const url of ["http://10.0.0.1/", "ftp://127.0.0.1/", "https://a:b@oracle.example/", "no"])
       expect(() => send(place, [url])).to.throw(/an oracle's address/);

@@ -72,7 +72,7 @@ describe("agent's sources", () => {
   });
 
   describe("an exporter", () => {
-    it("gets the login or token of the moment, and a refusal says what to check", async () => {
+    it("gets the current login or token, and a refusal says what to check", async () => {
       let expected = "Basic YWdlbnQ6cGFzcw==";
       const { url, close } = await serve(({ headers }, response) =>
         response.writeHead(headers.authorization === expected ? 200 : 401).end("a 1\n"),

@@ -12,10 +12,11 @@ import { KEY } from "./bench.ts";
 import { MAX_GAP_MS, at, playDay, type WritingServer } from "./gatewayDayBench.ts";
 import type { WrittenSeries } from "./remoteWriteBench.ts";
 
-// One day with every fault at once: two Prometheus servers of one pair, whose clocks are 2 s apart, write for a host on
-// which every board has another fault. The second server scrapes a second after the first, by its clock a second before. The gateway is away over whole hours, the servers cannot reach it for a time, and
-// both servers are down for a time. The readings must say what the boards really did, which is summed up here second by
-// second from the curves of their power and activity. Nothing of the agent's code is used for that.
+// One day with every fault at once. A pair of Prometheus servers, whose clocks are 2 s apart, write for a host on which
+// every board has a different fault. The second server scrapes a second after the first, but its clock says a second
+// before. The gateway is down for whole hours, the servers cannot reach it for a time, and both servers are down for a
+// time. The readings must match what the boards really did. That is summed up here second by second from their power
+// and activity, without any of the agent's code.
 
 const HOUR = 3600;
 const DAY = 24 * HOUR;
@@ -41,11 +42,11 @@ const NEVER: Span = [DAY, DAY];
 interface Board {
   readonly name: string;
   readonly kind: "sound" | "frozen" | "blank" | "restarted" | "sliced" | "slow" | "uncounted";
-  /** When the fault is there. */
+  /** When the fault is active. */
   readonly fault: Span;
-  /** When nobody sees the board because of it. */
+  /** When the fault hides the board. */
   readonly unseen?: Span;
-  /** When it uses energy that no reading can have: a gap's energy before the hour in which the gap ends. */
+  /** When the board uses energy that no reading can contain: in a gap, before the hour in which the gap ends. */
   readonly lost?: Span;
   readonly flag?: number;
 }

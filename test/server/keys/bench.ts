@@ -18,7 +18,7 @@ export const ADDRESS = computeAddress(KEY.publicKey);
 /** A folder of secrets for the tests of one file. */
 export interface KeyFolder {
   readonly path: string;
-  /** Writes a file, for its owner only unless a mode is given; its path. */
+  /** Writes a file, by default readable by its owner only, and returns its path. */
   write(name: string, content: string | Uint8Array, mode?: number): string;
   /** A keystore of KEY under PASSWORD, cheap to open. */
   keystore(name?: string): Promise<string>;
@@ -44,7 +44,7 @@ export function keyFolder(): KeyFolder {
   };
 }
 
-/** The failure that the work ends with; any other end fails the test. */
+/** Returns the failure that `work` throws. Any other outcome fails the test. */
 export async function failureOf(work: () => unknown): Promise<Failure> {
   try {
     await work();

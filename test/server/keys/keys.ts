@@ -23,7 +23,7 @@ describe("keys", () => {
   });
   after(() => folder.remove());
 
-  /** What opening ends with; the message holds neither the key nor the password. */
+  /** Returns the error of opening a key, and checks that its message contains neither the key nor the password. */
   const refusal = async (uri: string, rules: typeof DEVELOPMENT & { passwordFile?: string } = DEVELOPMENT) => {
     const { code, message, stack, cause } = await failureOf(() => openSigner(uri, rules));
     for (const secret of [PASSWORD, KEY.privateKey.slice(2)])
@@ -41,11 +41,11 @@ describe("keys", () => {
       }
     });
 
-    it("is refused in production mode, without a word of the key", async () => {
+    it("is refused in production mode, without revealing the key", async () => {
       expect(await refusal(`plain:${KEY.privateKey}`, PRODUCTION)).to.contain("Config_PlainKey");
     });
 
-    it("refuses what is no key, without repeating it", async () => {
+    it("refuses a text that is not a key, without repeating it", async () => {
       const order = "0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141";
       for (const text of [KEY.privateKey.slice(2), `${KEY.privateKey}0`, `0x${"0".repeat(64)}`, order, "0xzz"])
         expect(await refusal(`plain:${text}`)).to.match(/^Config_Key/);

@@ -35,7 +35,7 @@ describe("marked signer", () => {
   });
 
   describe("signReport", () => {
-    it("writes the mark before the signature leaves, and signs what stands at the mark again", async () => {
+    it("writes the mark before it returns a signature, and signs the marked report again", async () => {
       const marked = open();
       expect(marked.mark()).to.equal(undefined);
       const first = await marked.signReport(at(1n, 5n, 0));
@@ -62,7 +62,7 @@ describe("marked signer", () => {
       await watching.close();
     });
 
-    it("goes by configuration, then epoch, then kind; refuses below, and at the mark another digest", async () => {
+    it("orders by configuration, epoch and kind; refuses anything below the mark, and another digest at it", async () => {
       const rising = [at(1n, 5n, 0), at(1n, 5n, 1), at(1n, 6n, 0), at(2n, 1n, 0), at(2n, 1n, 1)];
       const marked = open();
       for (const [place, signing] of rising.entries()) {
@@ -77,7 +77,7 @@ describe("marked signer", () => {
       await marked.close();
     });
 
-    it("after the loss of the database: a new process stands above the mark of the old one", async () => {
+    it("keeps the old process's mark in a new process, even if the database is lost", async () => {
       const before = open();
       await before.signReport(at(3n, 7n, 0));
       await before.close();
@@ -89,7 +89,7 @@ describe("marked signer", () => {
       await after.close();
     });
 
-    it("of two at once for one instance, one is signed", async () => {
+    it("signs only one of two concurrent requests for the same instance", async () => {
       const marked = open();
       const outcomes = await Promise.allSettled([1, 2, 3, 4].map((byte) => marked.signReport(at(1n, 5n, 0, byte))));
       expect(outcomes.filter(({ status }) => status === "fulfilled")).to.have.length(1);
@@ -163,7 +163,7 @@ describe("marked signer", () => {
       await open().close(); // the refused one let go of the lock
     });
 
-    it("is for its owner's eyes, and leaves nothing beside it when it is closed", async () => {
+    it("is readable by its owner only, and leaves no lock behind when it is closed", async () => {
       await write();
       expect(readdirSync(join(file, "..")).sort()).to.deep.equal(["mark", "mark.made"]);
       expect(statSync(file).mode & 0o777).to.equal(0o600);
@@ -202,7 +202,7 @@ describe("marked signer", () => {
       ]),
     );
 
-    it("moves no mark, and never signs what the contract takes for a report or a skip", async () => {
+    it("does not move the mark, and never signs what the contract would accept as a report or a skip", async () => {
       const marked = open(domainSeparator(domain));
       const message = structPreimage(struct, { ...domain, name: "Rackbond Consensus" }, value);
       expect(signerOf(message, await marked.signMessage(message))).to.equal(ADDRESS);
@@ -223,7 +223,7 @@ describe("marked signer", () => {
     });
   });
 
-  it("closes the key with itself", async () => {
+  it("closes the key when it is closed", async () => {
     let isClosed = false;
     const marked = markedSigner(
       {

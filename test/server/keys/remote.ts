@@ -156,7 +156,7 @@ describe("keys elsewhere", () => {
       expect(await refusal(() => signer.sign(PREIMAGE))).to.contain("status 307");
     });
 
-    it("refuses an address that is not listed, a list that is none, and no address", async () => {
+    it("refuses an unlisted address, a malformed list, and a missing address", async () => {
       expect(await refusal(() => open(`address=${new Wallet(`0x${"13".repeat(32)}`).address}`))).to.match(
         /^Key_NotFound/,
       );
@@ -170,14 +170,14 @@ describe("keys elsewhere", () => {
       expect(await refusal(() => open("address=0x12"))).to.match(/^Config_Key/);
     });
 
-    it("is https but on loopback, and holds no password in its URL", async () => {
+    it("requires https except on loopback, and allows no password in its URL", async () => {
       for (const at of ["http://signer.example:9000", "http://10.0.0.1", "http://127.0.0.1.example"])
         expect(await refusal(() => open(undefined, at))).to.match(/^Url_NotSecure/);
       expect(await refusal(() => open(undefined, `http://u:${TOKEN}@127.0.0.1`))).to.match(/^Url_Bad/);
       expect(await refusal(() => open(undefined, "nonsense"))).to.match(/^Url_Bad/);
     });
 
-    it("sends the token of its file, which only its owner may read, and tells it to nobody", async () => {
+    it("sends the token from a file that only its owner may read, and never prints it", async () => {
       const file = folder.write("token", `${TOKEN}\n`);
       const signer = await open(`address=${ADDRESS}&token-file=${file}`);
       await signer.sign(PREIMAGE);
@@ -198,7 +198,7 @@ describe("keys elsewhere", () => {
       const bytes = [...Buffer.from(hex.slice(2).replace(/^(00)+/, ""), "hex")];
       return bytes[0]! >= 128 ? [0, ...bytes] : bytes;
     };
-    /** As a service answers: DER, and s as it comes. */
+    /** Encodes a signature as a service does: in DER, with s high or low. */
     const der = (r: string, s: string) => {
       const [a, b] = [word(r), word(s)];
       return Uint8Array.from([48, a.length + b.length + 4, 2, a.length, ...a, 2, b.length, ...b]);
@@ -233,7 +233,7 @@ describe("keys elsewhere", () => {
       }
     });
 
-    it("refuses DER that is not the one form, and values out of range", async () => {
+    it("refuses DER that is not canonical, and values out of range", async () => {
       const good = der(`0x${"7f".repeat(32)}`, `0x${"01".repeat(32)}`);
       parseEcdsa(good, SECP256K1_ORDER, "it");
       const bad = [
@@ -273,7 +273,7 @@ describe("keys elsewhere", () => {
       expect(failure.code).to.equal("Key_WrongSignature");
     });
 
-    it("opens as module:FILE, and says nothing of what the module throws", async () => {
+    it("opens as module:FILE, and hides the messages of the module's errors", async () => {
       const source = (body: string) => `export default async () => { ${body} }`;
       const good = `const { SigningKey } = await import(${JSON.stringify(import.meta.resolve("ethers"))});
         const key = new SigningKey("${KEY.privateKey}");

@@ -172,7 +172,7 @@ describe("secrets", function () {
       expect(keyMaterialIn(bad)).to.have.length(Object.keys(bad).length);
     });
 
-    it("lets pass what is no key", () => {
+    it("allows values that are not keys", () => {
       const good = {
         PATH: "/usr/bin",
         IMAGE_DIGEST: `sha256:${"ab".repeat(32)}`,

@@ -61,7 +61,7 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
     expect(`${message} ${stack}`).not.to.contain(PIN);
     return `${code}: ${message}`;
   };
-  /** The module as another user of it in this process sees it: what it does to sessions happens to all. */
+  /** A second handle on the module in this process. Closing sessions through it affects every user. */
   const module = () => {
     const library = createRequire(import.meta.url)("pkcs11js") as typeof Pkcs11;
     const api = new library.PKCS11();
@@ -98,7 +98,7 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
   });
 
   describe("a lost session", () => {
-    it("is logged in again: closed by the token, logged out, module ended by someone else", async () => {
+    it("is opened again after the token closed it, after a logout, and after someone else ended the module", async () => {
       const signer = await openSigner(uri("token=oracle;object=report"), PRODUCTION);
       const faults = [
         () => module().api.C_CloseAllSessions(module().slot),
@@ -117,7 +117,7 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
       await signer.close();
     });
 
-    it("with a PIN that is refused now is not tried again and again: a token locks itself", async () => {
+    it("does not retry a PIN that is now refused, because the token would lock", async () => {
       const pin = folder.write("changing", PIN);
       const signer = await openSigner(uri("token=oracle;object=report", pin), PRODUCTION);
       writeFileSync(pin, "000000");
@@ -200,7 +200,7 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
       expect(await refusal(`pkcs11:token=oracle;object=report?module-path=${MODULE}`)).to.contain("pin-source");
     });
 
-    it("a module that is none, and a URI without a token, a key or a module", async () => {
+    it("an invalid module, and a URI without a token, a key or a module", async () => {
       const bad = folder.write("no.so", "no library");
       expect(await refusal(`pkcs11:token=a;object=b?module-path=${bad}&pin-source=file:${pinFile}`)).to.match(
         /^Key_NoModule/,

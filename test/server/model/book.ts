@@ -75,7 +75,7 @@ describe("plan of fills", () => {
     expect(planOf(asks, 60n, (WAD * 102n) / 100n - 1n, 0n, BOB).missingShares).to.equal(20n);
   });
 
-  it("takes the fee off what a seller gets, not onto what a buyer pays", () => {
+  it("takes the fee from the seller's proceeds, and does not add it to the buyer's price", () => {
     const bids = bookOf([offer({ isSell: false, shares: 10_000n, assets: 10_000n })]).bids;
     expect(planOf(bids, 10_000n, null, 100n, BOB).totalAssets).to.equal(9_900n);
     const sells = bookOf([offer({ shares: 10_000n, assets: 10_000n })]).asks;
@@ -95,7 +95,7 @@ describe("plan of fills", () => {
 describe("order of a draft", () => {
   const draft = { ...offer({}).order, priceWad: WAD, maxAccruedWad: 0n };
 
-  it("never asks less than its price nor pays more: the whole, and each part", () => {
+  it("never sells below its price or buys above it, in whole or in part", () => {
     const size = fc.bigInt(1n, 10n ** 15n);
     fc.assert(
       fc.property(size, fc.bigInt(1n, 10n ** 19n), fc.boolean(), fc.bigInt(1n, 100n), (shares, atWad, isSell, part) => {
@@ -124,7 +124,7 @@ describe("order of a draft", () => {
     );
   });
 
-  it("lets interest up to its most per share, or none", () => {
+  it("allows accrued interest up to its limit per share, or none", () => {
     expect(orderOf(draft).maxAccruedAssets).to.equal(0n);
     expect(orderOf({ ...draft, maxAccruedWad: WAD / 3n }).maxAccruedAssets).to.equal(34n);
   });

@@ -91,7 +91,7 @@ describe("the model of a power commitment", () => {
     meterAt: (at: bigint) => meterOf(hours)(at / HOUR_SEC),
   });
 
-  it("takes ten days of the same kind by the site's clock, but for those of the same payer", () => {
+  it("takes ten days of the same kind by the site's clock, except those with an event of the same payer", () => {
     const fromAt = BigInt(Date.UTC(2026, 7, 18, 2) / 1000); // Tuesday in UTC, Monday evening in Texas
     const event = { fromAt, untilAt: fromAt + HOUR_SEC };
     const taken = [{ fromAt: fromAt - 4n * DAY_SEC, untilAt: fromAt - 4n * DAY_SEC + HOUR_SEC }];

@@ -87,7 +87,7 @@ describe("model of a deal: facility", () => {
       });
     }
 
-    it("traps all excess, and lets it go once cured", () => {
+    it("traps all excess cash, and releases it after the cure", () => {
       const facility = performing();
       expect(paidBy(facility, 498_799n)).to.include({ Trap0: 218_799n, FeeExcess0: 0n, Residual2: 0n });
       expect(facility.trappedAssets).to.equal(218_799n);
@@ -118,7 +118,7 @@ describe("model of a deal: facility", () => {
       expect(paidBy(facility, 500_000n)).to.include({ Principal0: 250_000n, Turbo0: 220_000n, Residual2: 0n });
     });
 
-    it("charges the margin that was shown, else the table's last", () => {
+    it("charges the declared margin, or else the table's last", () => {
       const ratchet = [
         { maxPueE4: 12_000n, marginBps: 0n },
         { maxPueE4: 15_000n, marginBps: 120n },
@@ -153,7 +153,7 @@ describe("model of a deal: facility", () => {
       expect(facility.state).to.equal("EarlyAmortisation");
     });
 
-    it("interest missed too long by the most senior class is a default", () => {
+    it("is a default if the most senior class misses its interest for too long", () => {
       const facility = performing({ initialReserveAssets: 0n }, 0n);
       paidBy(facility, 0n);
       const lateAt = at("2027-01-31") + 101n;
@@ -163,7 +163,7 @@ describe("model of a deal: facility", () => {
       expect(facility.state).to.equal("Enforcement");
     });
 
-    it("so is principal after the term", () => {
+    it("is a default if principal is outstanding too long after the term", () => {
       const classes = dealTerms().classes.map((terms) => ({ ...terms, termMonthCount: 1, scheduledWad: [0n] }));
       const facility = performing({ classes });
       paidBy(facility, 400_000n);

@@ -36,14 +36,14 @@ describe("what shares cost", () => {
     return basis;
   };
 
-  it("goes with the oldest first, or with all alike", () => {
+  it("leaves with the oldest shares first, or evenly from all", () => {
     const fifo = twice("fifo");
     expect([dispose(fifo, 150n), costOf(fifo)]).to.deep.equal([140n, 40n]);
     const average = twice("average");
     expect([dispose(average, 150n), costOf(average)]).to.deep.equal([135n, 45n]);
   });
 
-  it("comes back with principal to each share alike, never more than there is", () => {
+  it("falls evenly per share with repaid principal, and never below zero", () => {
     const basis = twice("fifo");
     expect(giveBack(basis, 20n)).to.equal(20n);
     expect(basis.parcels.map(({ costAssets }) => costAssets)).to.deep.equal([90n, 70n]);
@@ -51,13 +51,13 @@ describe("what shares cost", () => {
     expect(costOf(basis)).to.equal(0n);
   });
 
-  it("is lost with its part of what is written off", () => {
+  it("is lost in proportion to a write-off", () => {
     const basis = twice("fifo");
     expect(writeOff(basis, 50n, 200n)).to.equal(45n);
     expect(writeOff(basis, 150n, 150n)).to.equal(135n);
   });
 
-  it("is never more or less than what came, went and is left", () => {
+  it("is conserved: what was added equals what was removed plus what is left", () => {
     const step = fc.record({ isIn: fc.boolean(), shares: fc.bigInt(1n, 10n ** 12n), cost: fc.bigInt(0n, 10n ** 12n) });
     const steps = fc.array(step, { maxLength: 30 });
     fc.assert(
@@ -133,7 +133,7 @@ describe("an account's shares of a class", () => {
     expect([holding.heldShares, holding.postedShares, costIn(holding)]).to.deep.equal([60n, 40n, 60n]);
   });
 
-  it("have no yearly rate in their first week, nor one beyond what is looked for", () => {
+  it("have no yearly rate in their first week, or beyond the searched range", () => {
     const young = openHolding("fifo");
     bring(young, 0n, 100n, flat(100n));
     const ageAt = (days: bigint) => days * 86_400n;

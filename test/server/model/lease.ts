@@ -44,7 +44,7 @@ describe("model of a deal: leases", () => {
       expect(rate(undefined)).to.equal(1_500_000n);
     });
 
-    it("credits by availability, in which curtailed time is neither", () => {
+    it("credits by availability, in which curtailed time counts neither as up nor as down", () => {
       const due = (changes: Partial<LeaseMeter>) => dueOf(leaseTerms(), meter(changes));
       expect(due({ availableGpuSec: (ALL * 99n) / 100n })).to.equal(1_000_000n);
       expect(due({ availableGpuSec: (ALL * 99n) / 100n - 1n })).to.equal(900_000n);
@@ -75,7 +75,7 @@ describe("model of a deal: leases", () => {
       expect(dueOf(leaseTerms({ efficiency: perHour }), used)).to.equal(999_950n);
     });
 
-    it("gives what the vectors of the invoice give", () => {
+    it("matches the invoice's vectors", () => {
       type Printed = Record<string, string | number | boolean>;
       const vectors = JSON.parse(readFileSync("test/vectors/invoice.json", "utf8")) as {
         name: string;

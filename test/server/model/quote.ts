@@ -57,7 +57,7 @@ describe("the health of a loan after coming payment dates", () => {
 });
 
 describe("the day on which the vault pays a queue", () => {
-  it("is the earliest if it has the cash, else the payment date that brings enough", () => {
+  it("is the earliest day if it has the cash, or else the payment date that brings enough", () => {
     const cash = { cashAssets: 100n, inflows: [50n, 80n].map((dueAt) => ({ dueAt, assets: 30n })) };
     const days = [100n, 101n, 160n, 161n].map((needed) => paidInFullAt(cash, needed, 7n));
     expect(days).to.deep.equal([7n, 50n, 80n, null]);

@@ -23,14 +23,14 @@ describe("model of a deal: parts", () => {
     const first = { fromAt: at("2026-12-15"), untilAt: at("2027-01-31"), isFirst: true };
     const second = { fromAt: at("2027-01-31"), untilAt: at("2027-02-28"), isFirst: false };
 
-    it("of a stub goes by the bond basis, of a month by 30 days, by actual/360 by the second", () => {
+    it("counts a stub by the bond basis, a month as 30 days, and actual/360 by the second", () => {
       expect(periodInterest(360_000n, 1_000n, "Thirty360", first)).to.equal(4_600n);
       expect(periodInterest(360_000n, 1_000n, "Actual360", first)).to.equal(4_700n);
       expect(periodInterest(360_000n, 1_000n, "Thirty360", second)).to.equal(3_000n);
       expect(periodInterest(360_000n, 1_000n, "Actual360", second)).to.equal(2_800n);
     });
 
-    it("accrues a month by the second, whatever its days, and on from a date that is late", () => {
+    it("accrues a month by the second, whatever its length, and continues past a late date", () => {
       const accrued = (iso: string) => accruedInterest(360_000n, 1_000n, "Thirty360", second, at(iso));
       expect(accrued("2027-02-15")).to.equal(1_607n);
       expect(accrued("2027-02-27")).to.equal(2_892n);
@@ -87,7 +87,7 @@ describe("model of a deal: parts", () => {
   });
 
   describe("shares", () => {
-    it("carry what does not divide, and never pay out more than came in", () => {
+    it("carry remainders forward, and never pay out more than came in", () => {
       const book = openShares();
       mint(book, "alice", 1n);
       mint(book, "bob", 2n);

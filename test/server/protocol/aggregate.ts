@@ -109,7 +109,7 @@ describe("protocol aggregate", () => {
         );
         expect(result.meters.map(unpackMeter)).to.deep.equal(step.meters.map(({ meter }) => numbers(meter)));
       });
-      it(`epoch ${step.epoch}: the roots and counts are those`, () => {
+      it(`epoch ${step.epoch}: the roots and counts match`, () => {
         expect(result.readingsRoot).to.equal(step.readingsRoot);
         expect(stateLine(result.state)).to.equal(step.stateLine);
         expect(result.dataHash).to.equal(step.dataHash);
@@ -236,7 +236,7 @@ describe("protocol aggregate", () => {
       const verified = hour(2n, device);
       return { ...verified, reading: { ...verified.reading, nodeId } };
     };
-    it("an epoch that was already summed up", () => {
+    it("an epoch that was already aggregated", () => {
       expect(run(1n, [one], [])).to.throw(Refusal, "Aggregate_NotLater");
       expect(run(0n, [one], [])).to.throw(Refusal, "Aggregate_NotLater");
     });
@@ -260,7 +260,7 @@ describe("protocol aggregate", () => {
       expect(run(2n, [one], [other(1n, {}), other(2n, {})])).to.throw(Refusal, "Aggregate_DeviceTwice");
       expect(run(2n, [one], [other(1n, { deviceIndex: 1 })])).to.throw(Refusal, "Aggregate_IndexBeyondLot");
     });
-    it("a lot that vanished, changed or stands twice", () => {
+    it("a lot that vanished, changed or appears twice", () => {
       expect(run(2n, [], [])).to.throw(Refusal, "Aggregate_LotMissing");
       expect(run(2n, [{ ...one, gpuCount: 2n }], [])).to.throw(Refusal, "Aggregate_LotChanged");
       expect(run(2n, [one, one], [])).to.throw(Refusal, "Aggregate_LotTwice");

@@ -37,7 +37,7 @@ describe("vendor attestation", () => {
   const refusal = async (bundle: unknown, rules = RULES) => (await refusalOf(() => verify(bundle, rules))).message;
   const second = { ...DEVICE, ueid: "501858311570236547493498289839486179865867984732", iat: NOW - 50 };
 
-  it("is of the lot's registered model: by its chip, or by the one that the auditor names", async () => {
+  it("must be of the lot's registered model, by its chip or by the chip that the auditor names", async () => {
     const attested = await verify(await service.bundle([DEVICE]));
     for (const name of ["NVIDIA H100 80GB HBM3", "NVIDIA H200", "NVIDIA GH200 480GB"]) requireModel(attested, name);
     const refused = async (name: string, chip?: string) =>
@@ -80,7 +80,7 @@ describe("vendor attestation", () => {
     expect(await refusal(await service.bundle([device], overall))).to.contain('unexpected "iss" claim value');
   });
 
-  it("takes claims of version 3.0 in the file that nvattest writes, and says it where that has no tokens", async () => {
+  it("accepts claims of version 3.0 in nvattest's file, and says so if that file has no tokens", async () => {
     const written = {
       result_code: 0,
       result_message: "Ok",
@@ -115,7 +115,7 @@ describe("vendor attestation", () => {
   });
 
   describe("refuses a token", () => {
-    /** The refusal of a bundle whose first board's, and then whose overall token is changed so. */
+    /** The refusals of two bundles with this change: one in the first board's token, and one in the overall token. */
     const changed = async (change: Record<string, unknown>) => {
       const own = await refusal(await service.bundle([{ ...DEVICE, ...change }]));
       const overall = await refusal(await service.bundle([DEVICE], { ...OVERALL, ...change }));
@@ -139,13 +139,13 @@ describe("vendor attestation", () => {
         for (const message of await changed(change)) expect(message).to.match(expected);
       });
 
-    it("at the edges of its time by a second only", async () => {
+    it("that is one second outside its validity", async () => {
       await verify(await service.bundle([{ ...DEVICE, exp: NOW - 59 }]));
       await verify(await service.bundle([{ ...DEVICE, nbf: NOW + 60, iat: NOW + 60 }]));
       expect(await refusal(await service.bundle([{ ...DEVICE, exp: NOW - 60 }]))).to.contain('"exp"');
     });
 
-    it("of a key that is not in the set, of a key with its name, and without the name of its key", async () => {
+    it("signed by an unknown key, by another key under a known name, or without a key name", async () => {
       const stranger = await attestationService("nras-2");
       expect(await refusal(await stranger.bundle([DEVICE]))).to.contain("ERR_JWKS_NO_MATCHING_KEY");
       const impostor = await attestationService("nras-1");
@@ -170,7 +170,7 @@ describe("vendor attestation", () => {
         expect(await refusal([["JWT", token], tokens])).to.match(/ERR_JOSE_ALG_NOT_ALLOWED|ERR_JOSE_NOT_SUPPORTED/);
     });
 
-    it("that is none", async () => {
+    it("that is malformed", async () => {
       const tokens = (await service.bundle([DEVICE]))[1];
       for (const text of ["", "a.b.c", "e30.e30", "x".repeat(100)])
         expect(await refusal([["JWT", text], tokens]), text).to.match(/Attestation_BadToken/);
@@ -178,7 +178,7 @@ describe("vendor attestation", () => {
   });
 
   describe("refuses a board", () => {
-    it("for each check that is missing, false, or true in words only", async () => {
+    it("for each check that is missing, false, or true only as a text", async () => {
       for (const [claim, value] of Object.entries(DEVICE)) {
         if (!claim.startsWith("x-nvidia-") && !["measres", "secboot", "dbgstat"].includes(claim)) continue;
         for (const other of [undefined, false, String(value) === "success" ? "fail" : String(value) + "?", 1, null]) {
@@ -188,7 +188,7 @@ describe("vendor attestation", () => {
       }
     });
 
-    it("for a check that came later and failed, and where the overall result is not true", async () => {
+    it("for an unknown check that failed, and if the overall result is not true", async () => {
       expect(await refusal(await service.bundle([{ ...DEVICE, "x-nvidia-gpu-new-check": false }]))).to.contain(
         "gpu-new-check",
       );
@@ -288,7 +288,7 @@ describe("vendor attestation", () => {
       ueids.map((ueid, i) => ({ ueid, anchor: identityAnchor(ueid), model: "", madeAt: BigInt(100 - i) }));
     const named = (...names: string[]) => names.map((name) => ({ name, nodeId: 1n }));
 
-    it("is each device once, and as old as the oldest token", () => {
+    it("covers each device once, and is as old as the oldest token", () => {
       expect(evidenceMadeAt(named("SERIAL-1", "SERIAL-2"), attested("SERIAL-2", "serial-1"))).to.equal(99n);
     });
 

@@ -78,7 +78,7 @@ export interface Service {
   ): Promise<[[string, string], Record<string, string>]>;
 }
 
-/** A service with a key of its own, that signs what it is told. */
+/** A fake attestation service with its own key, which signs any claims. */
 export async function attestationService(kid = "nras-1", alg = "ES384"): Promise<Service> {
   const { privateKey, publicKey } = await generateKeyPair(alg, { extractable: true });
   const jwks = { keys: [{ ...(await exportJWK(publicKey)), kid, alg, use: "sig" }] };

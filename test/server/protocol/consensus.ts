@@ -9,7 +9,7 @@ import { runNetwork, type Liar, type NetworkOptions, type Outcome } from "./netw
 const A: Hex = `0x${"a".repeat(64)}`;
 const B: Hex = `0x${"b".repeat(64)}`;
 
-/** Simulated networks; what holds in each of them is agreement, validity, one vote a step, and an end. */
+/** Random networks. Each must show agreement, validity, one vote per step, and termination. */
 const network: fc.Arbitrary<NetworkOptions> = fc
   .record({
     seed: fc.integer({ min: 1, max: 0x7fff_ffff }),
@@ -33,7 +33,7 @@ function faultsOf({ decisions, undecided, proposedByHonest, doubleVotes }: Outco
 }
 
 describe("consensus", function () {
-  it("agrees on one valid value, and ends once the network is in time, whatever f of 4 or 7 oracles do", () => {
+  it("agrees on one valid value, and ends once the network is synchronous, whatever f of 4 or 7 oracles do", () => {
     fc.assert(
       fc.property(network, (options) => {
         expect(faultsOf(runNetwork(options))).to.deep.equal([]);
@@ -42,7 +42,7 @@ describe("consensus", function () {
     );
   });
 
-  it("sees a second vote in the same networks where an oracle restarts without what it had said", () => {
+  it("shows a double vote in the same networks if an oracle restarts without its stored messages", () => {
     const forgetful = (options: Parameters<typeof startConsensus>[0]) => startConsensus(options);
     const faults = new Set<string>();
     for (let seed = 1; seed <= 20; seed++) {
@@ -96,7 +96,7 @@ describe("consensus", function () {
       expect(said(locked().receive([proposal(1, A)]))).to.deep.equal(["prevote 1 a"]);
     });
 
-    it("lets go of its lock for a value that had a quorum later, and for none that had it earlier", () => {
+    it("releases its lock for a value with a later quorum, but not for one with an earlier quorum", () => {
       const later = locked();
       later.receive(votes("prevote", 1, B, 0, 1, 2));
       later.expire("propose", 1);
@@ -110,7 +110,7 @@ describe("consensus", function () {
       expect(said(earlier.expire("propose", 1))).to.deep.equal(["prevote 1 nil"]);
     });
 
-    it("counts a whole quorum though one of its signers told us something else first", () => {
+    it("counts a whole quorum even if one of its signers sent another vote first", () => {
       const one = machine();
       one.start();
       one.judge(A, "valid");
@@ -130,7 +130,7 @@ describe("consensus", function () {
       expect(said(outvoted)).to.deep.equal(["precommit 0 a"]);
     });
 
-    it("takes no proposal of another than the round's proposer, and no vote of a stranger", () => {
+    it("accepts proposals only from the round's proposer, and no vote from a stranger", () => {
       const one = machine();
       one.start();
       one.judge(A, "valid");
@@ -139,7 +139,7 @@ describe("consensus", function () {
       expect(one.decision).to.equal(undefined);
     });
 
-    it("keeps what it said before a restart, and says nothing else in its place", () => {
+    it("remembers its messages across a restart, and never contradicts them", () => {
       const before = votes("prevote", 0, A, 3).concat(votes("precommit", 0, A, 3));
       const again = startConsensus(
         { faultyCount: 1, selfIndex: 3, firstProposerIndex: 0 },
@@ -152,7 +152,7 @@ describe("consensus", function () {
       expect(said(again.receive([proposal(1, B)]))).to.deep.equal(["prevote 1 nil"]);
     });
 
-    it("keeps little of a signer that speaks of a million rounds", () => {
+    it("keeps bounded state for a signer that sends messages of a million rounds", () => {
       const one = machine();
       one.start();
       for (let round = 2; round < 3_000; round++) one.receive(votes("prevote", round, A, 1));

@@ -10,8 +10,9 @@ import {
 } from "../../../server/protocol/telemetry/consensus.ts";
 import type { Message, Vote } from "../../../server/protocol/telemetry/rounds.ts";
 
-// Four machines, one of them a liar, in virtual time: messages are lost, late, doubled and out of order, machines are
-// killed at any point and come back with what they had made durable. Until the storm is over only safety is asked for.
+// Four consensus machines, one of them a liar, in virtual time. Messages are lost, delayed, duplicated and reordered,
+// and machines are killed at any point and restart from their durable state. Only safety is required until the storm
+// ends.
 
 const MACHINES = 4;
 const ROUND_MS = 100;
@@ -21,16 +22,19 @@ const CALM_MS = 60_000;
 
 interface Machine {
   core: Consensus | undefined;
-  /** What a restart finds. */
+  /** The messages that survive a restart. */
   durable: { message: Message; quorum: readonly Vote[] }[];
   decided: Hex | undefined;
-  /** Tells timers and answers of an earlier life apart. */
+  /** Counts restarts, so that timers and answers from before one can be ignored. */
   life: number;
 }
 
 const valueOf = (number: number): Hex => `0x${number.toString(16).padStart(64, "0")}`;
 
-/** Values below 0x8000 are false, and below 0x9000 the liar's; of the true ones some leave out what a machine holds. */
+/**
+ * Values below 0x8000 are invalid, and those below 0x9000 are the liar's. Some valid ones omit a reading that a machine
+ * holds.
+ */
 function verdictOf(index: number, value: Hex): Verdict {
   const number = Number(BigInt(value));
   if (number < 0x8000) return "invalid";
@@ -120,7 +124,7 @@ function playStorm(seed: string, isLiarLoud: boolean) {
       } else {
         machine.decided ??= output.value;
         expect(machine.decided, "a decision that changed").to.equal(output.value);
-        // Before it told anybody, and before it wrote it down.
+        // The machine dies before it has stored or sent the message.
         if (isStorm() && dice.chance(0.7)) {
           kill(index);
           return;
@@ -141,7 +145,7 @@ function playStorm(seed: string, isLiarLoud: boolean) {
     if (core !== undefined) toAll(index, [...core.messages(), ...durable.slice(-3).map(({ message }) => message)]);
     after(AGAIN_MS, () => repeat(index));
   };
-  // It follows the others' rounds, and gives each of them what may part them.
+  // The liar follows the others' rounds, and sends each of them messages that might split them.
   const lie = () => {
     const rounds = honest.map((index) => machines[index]!.core?.round ?? 0);
     for (const [at, to] of honest.entries()) {
@@ -165,7 +169,10 @@ function playStorm(seed: string, isLiarLoud: boolean) {
   return { nowMs, honest, decisions: honest.map((index) => machines[index]!.decided) };
 }
 
-/** Anything that a signer can say in a round: of others' values, of its own true and false ones, of none. */
+/**
+ * Random messages that a signer could send in a round: for others' values, for its own valid or invalid ones, or for
+ * nil.
+ */
 function lieOf(dice: Dice, signerIndex: number, round: number, named: readonly Hex[]): Message[] {
   const own = valueOf(0x8000 + dice.between(1, 4));
   const value = dice.pick([valueOf(dice.between(1, 3)), own, own, ...named.slice(-3), ...named.slice(-3)]);
@@ -189,7 +196,7 @@ describe("consensus in a storm", function () {
         expect(first, where).not.to.equal(undefined);
         const verdicts = honest.map((index) => verdictOf(index, first!));
         expect(verdicts, where).not.to.include("invalid");
-        // What f+1 honest ones miss something in has no quorum.
+        // A value that f+1 honest oracles find incomplete cannot have a quorum.
         expect(verdicts.filter((verdict) => verdict === "omits").length, where).to.be.lessThan(2);
       }
     });

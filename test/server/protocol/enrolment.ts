@@ -23,7 +23,7 @@ const REGISTRY = `0x${"Ab".repeat(20)}`;
 const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, "0")}`;
 
 describe("protocol: the point of a node key", () => {
-  it("is found on the curve exactly where Node's crypto finds it", () => {
+  it("is on the curve exactly if Node's crypto says so", () => {
     for (let at = 0; at < 8; at++) {
       const { x, y } = nodeKeyOf("point", String(at));
       expect(isOnCurve({ x, y })).to.equal(true);
@@ -37,7 +37,7 @@ describe("protocol: the point of a node key", () => {
   });
 
   it("is refused where a coordinate is not below the field's prime, though the equation holds", () => {
-    // x = 5 is on the curve: the same x plus the prime is another number for it.
+    // x = 5 is on the curve, and x plus the prime would satisfy the equation too.
     const y = word(0x459243b9aa581806fe913bce99817ade11ca503c64d9a3c533415c083248fbccn);
     expect(isOnCurve({ x: word(5n), y })).to.equal(true);
     expect(isOnCurve({ x: word(5n + P), y })).to.equal(false);
@@ -92,7 +92,7 @@ describe("protocol: a list on its way into the registry", () => {
     }),
   });
 
-  it("registers what is not known, in portions, and gives every board the node that its host became", () => {
+  it("registers unknown hosts in batches, and gives every board its host's node id", () => {
     const { keyHash } = list.hosts[1]!;
     const nodeIds = nodeIdsOf(list, new Map([[keyHash, { nodeId: 7n, isRevoked: false }]]));
     expect(nodeIds).to.deep.equal([0n, 7n, 0n]);
@@ -100,7 +100,7 @@ describe("protocol: a list on its way into the registry", () => {
     expect(missingPlaces(nodeIds, 400)).to.deep.equal([[0, 2]]);
     expect(missingPlaces([1n, 2n, 3n], 400)).to.deep.equal([]);
     expect(pointsOf(list, [2])).to.deep.equal([{ x: keyOf("c").x, y: keyOf("c").y }]);
-    // Logs come in whatever order, and of whatever contract.
+    // Logs may come in any order and from any contract.
     takeNodeIds(nodeIds, list, [0, 2], receiptOf([["c", 12n], ["a", 11n]]), REGISTRY.toLowerCase()); // prettier-ignore
     expect(nodeIds).to.deep.equal([11n, 7n, 12n]);
     const devices = [...listedDevices(list, nodeIds)];
@@ -124,7 +124,7 @@ describe("protocol: a list on its way into the registry", () => {
     expect(() => takeNodeIds([0n], list, [0], foreign, REGISTRY)).to.throw("Enrol_NotAnnounced: hostname a");
   });
 
-  it("says of a lot what the registry asks", () => {
+  it("gives the arguments with which the registry registers a lot", () => {
     const terms = { siteId: 4n, modelId: word(1n), costAssets: 10n, commissionedAt: 20n };
     const call = INTERFACES.registry.encodeFunctionData("registerLot", [...lotArguments(terms, list)]);
     expect([...INTERFACES.registry.decodeFunctionData("registerLot", call)]).to.deep.equal([

@@ -161,7 +161,7 @@ describe("protocol exposition", () => {
         for (const target of targets.slice(0, 3))
           expect(readScrape(scraped(idle, target, isHonored)).samples[0]!.workload, target.pod).to.equal("");
       });
-    it("takes a workload for one, though its name has an exporter's word in it", () => {
+    it("recognises a workload even if its name contains an exporter's name", () => {
       const job = { ...busy, pod: "onnx-exporter-7" };
       expect(readScrape(scraped(job, {}, true)).samples[0]!.workload).to.equal("onnx-exporter-7");
     });
@@ -392,7 +392,7 @@ describe("protocol exposition", () => {
         expect(drops).to.deep.equal(noDrops());
       });
     }
-    it("no file is left out", function () {
+    it("covers every recorded file", function () {
       needs(this, existsSync(folder), RECORDINGS);
       const present = readdirSync(folder).filter((name) => name.endsWith(".prom"));
       expect(present.sort()).to.deep.equal(files.map(([file]) => file).sort());
@@ -446,7 +446,7 @@ describe("protocol accumulator", () => {
     expect(accumulator.flagsBitmap & FLAG_COUNTER_RESET).to.equal(FLAG_COUNTER_RESET);
     expect(closeEpoch(accumulator)).to.deep.equal({ ...accumulator, flagsBitmap: 0 });
   });
-  it("keeps a counter over a scrape that lost it", () => {
+  it("keeps a counter across a scrape that lacks it", () => {
     const { accumulator } = feed([
       [0n, { energyMJ: 500n, powerMilliW: 100n }],
       [1000n, { powerMilliW: 100n }],
@@ -463,7 +463,7 @@ describe("protocol accumulator", () => {
     expect(accumulator.energyMJ).to.equal(4_000_000n);
     expect(accumulator.flagsBitmap).to.equal(FLAG_ENERGY_INTEGRATED | FLAG_SM_UNKNOWN);
   });
-  it("integrates nothing over a gap, and sees no time", () => {
+  it("counts neither energy nor time over a gap", () => {
     const at = (span: bigint) =>
       feed([
         [0n, { powerMilliW: 1000n }],
@@ -514,7 +514,7 @@ describe("protocol accumulator", () => {
       }),
     );
   });
-  it("refuses a gap that is no time", () => {
+  it("refuses a gap limit that is not a positive time", () => {
     expect(() => addSample(newAccumulator(), sample({}), 0n, 0n)).to.throw(Refusal, "Accumulator_BadGap");
   });
 });

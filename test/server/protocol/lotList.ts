@@ -10,12 +10,12 @@ describe("protocol list of lots", () => {
   };
   const idsOf = (lots: Candidate[], at: bigint) => lotList(lots, at).map(({ lotId }) => Number(lotId));
 
-  it("is not filled by whoever registers lots: only by those that an auditor attested", () => {
+  it("is filled only by attested lots, not by merely registered ones", () => {
     const strangers = Array.from({ length: 3 * MAX_LOT_COUNT }, (_, index) => lot(index + 2));
     expect(idsOf([...strangers, lot(9999, HOUR), lot(1, HOUR)], HOUR)).to.deep.equal([1, 9999]);
   });
 
-  it("lets nobody go who is live, whoever comes; a place is free once a lot is long retired", () => {
+  it("never drops a live lot for a new one, and frees a place once a lot is long retired", () => {
     const early = Array.from({ length: MAX_LOT_COUNT }, (_, index) => lot(index + 100, HOUR));
     const late = [lot(1, 2n * HOUR), lot(2, 2n * HOUR), lot(3, 3n * HOUR)];
     expect(idsOf([...late, ...early], 3n * HOUR)).to.deep.equal(early.map(({ lotId }) => Number(lotId)));

@@ -31,7 +31,7 @@ const anyMeter = fc.record(
 describe("protocol meter", () => {
   describe("given the shared vectors", () => {
     for (const { name, meter, words, ratios } of vectors) {
-      it(`${name}: has those words and ratios`, () => {
+      it(`${name}: has the expected words and ratios`, () => {
         const counters = numbers(meter) as unknown as Meter;
         expect(packMeter(7n, 700n, counters)).to.deep.equal({ lotId: 7n, tdpW: 700n, ...words });
         expect(unpackMeter(words)).to.deep.equal(counters);
@@ -47,7 +47,7 @@ describe("protocol meter", () => {
       }),
     );
   });
-  it("adds and subtracts to the same, the counts being the later ones", () => {
+  it("subtracts what it added, with the counts of the later meter", () => {
     const small = anyMeter.map((meter) => {
       const halves = COUNTERS.map((counter) => [counter, meter[counter] >> 1n]);
       return { ...meter, ...(Object.fromEntries(halves) as Partial<Meter>) };

@@ -24,13 +24,13 @@ export interface NetworkOptions {
   readonly syncAtMs: number;
   readonly lossPercent: number;
   readonly restartCount: number;
-  /** Honest oracles that miss a reading in every value but their own. */
+  /** The number of honest oracles that find a reading missing in every value but their own. */
   readonly objectorCount: number;
   readonly start?: (options: ConsensusOptions, restored?: Restored) => Consensus;
 }
 
 export interface Outcome {
-  /** By honest oracle: what it decided, at every life of it. */
+  /** For each honest oracle, the values that it decided, across all its restarts. */
   readonly decisions: ReadonlyMap<number, ReadonlySet<Hex>>;
   readonly undecided: readonly number[];
   readonly proposedByHonest: ReadonlySet<Hex>;
@@ -132,7 +132,7 @@ export function runNetwork(options: NetworkOptions): Outcome {
     at(GOSSIP_MS * (0.8 + random() * 0.4), () => gossip(index));
   };
 
-  // A liar sees everything, signs whatever suits it, and says something else to everybody.
+  // A liar sees every message, signs anything, and sends each oracle something different.
   const lie = (index: number, messages: readonly Message[]) => {
     const kind = liars[index]!;
     if (kind === "silent") return;

@@ -49,7 +49,7 @@ const readings: fc.Arbitrary<Reading> = fc
 const sample = (): Reading => fc.sample(readings, { numRuns: 1, seed: 5 })[0]!;
 
 describe("packed readings", () => {
-  it("come back as they were, to the last digit", () => {
+  it("unpack to the original, to the last digit", () => {
     fc.assert(
       fc.property(readings, (reading) => {
         const bytes = packReading(reading);
@@ -62,14 +62,14 @@ describe("packed readings", () => {
     );
   });
 
-  it("are read beside the JSON text of an earlier program", () => {
+  it("are read as well as the JSON text that earlier versions stored", () => {
     const reading = sample();
     const text = Buffer.from(JSON.stringify(readingJson(reading)));
     expect(readingOfBody(text)).to.deep.equal(reading);
     expect(readingJson(readingOfBody(packReading(reading)))).to.deep.equal(readingJson(reading));
   });
 
-  it("refuse what would not come back, and bytes that are none", async () => {
+  it("refuse values that packing would change, and malformed bytes", async () => {
     const reading = sample();
     const [device] = reading.devices;
     const faulty: [string, () => unknown][] = [

@@ -14,7 +14,7 @@ describe("the name of an account", () => {
     for (const name of names) expect(shownName(name)).to.equal(name);
   });
 
-  it("loses what cannot be seen, what turns the text around, and what piles up", () => {
+  it("loses invisible characters, direction marks and stacked accents", () => {
     expect(shownName("De\u200bmo\u202e \n Oper\u2066ator\u3164")).to.equal("Demo Operator");
     expect(shownName("Ｄｅｍｏ")).to.equal("Demo");
     expect(shownName(`x${"\u0301".repeat(30)}`)).to.equal("x\u0301\u0301");
@@ -26,7 +26,7 @@ describe("the name of an account", () => {
       expect(shownName(name), name).to.equal(undefined);
   });
 
-  it("has a website only with https, and with a host that shows its disguise", () => {
+  it("has a website only with https, and shows a look-alike host in ASCII", () => {
     expect(shownWebsite("https://ex\u0430mple.test")).to.match(/^https:\/\/xn--/);
     for (const given of ["javascript:alert(1)", "http://example.test", "https://bank.test@example.test", "example"])
       expect(shownWebsite(given), given).to.equal(undefined);

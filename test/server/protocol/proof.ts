@@ -68,7 +68,7 @@ function signed(nodeId: bigint, lotId: bigint, indexes: readonly number[]): Veri
 }
 
 describe("protocol proofs", () => {
-  // Nodes out of the order of their devices; lot 4 is silent, and some devices of the others.
+  // The nodes are not in the order of their devices. Lot 4 does not report, nor do some devices of the other lots.
   const lots: Lot[] = [2n, 4n, 7n].map((lotId) => ({ lotId, gpuCount: 20n, tdpW: 700n, site }));
   const verified = [
     signed(9n, 2n, [0, 5, 6]),
@@ -133,7 +133,7 @@ describe("protocol proofs", () => {
       expect(deviceProofIn(index, placed, keccakText("no device"))).to.equal(undefined);
     });
 
-    it("fails when anything in it is another", () => {
+    it("fails if any part of it is changed", () => {
       const proof = deviceProofIn(index, placed, anchorOf(2n, 3))!;
       const other = deviceProofIn(index, placed, anchorOf(7n, 4))!;
       const { leaf, signed: source } = proof;
@@ -168,7 +168,7 @@ describe("protocol proofs", () => {
       ).to.equal("Proof_WrongPath");
     });
 
-    it("an inner node is no leaf, a leaf no other tree's", () => {
+    it("accepts neither an inner node as a leaf, nor a leaf of another tree", () => {
       const { tree } = index;
       const node = tree.nodes.subarray(32, 64);
       const sibling = hexOf(tree.nodes.subarray(64, 96));
@@ -196,7 +196,7 @@ describe("protocol proofs", () => {
       }
     });
 
-    it("verifies in an epoch without a leaf, and there alone without neighbours", async () => {
+    it("verifies without neighbours only in an epoch that has no leaves", async () => {
       const silent = aggregate(EPOCH, initialState(EPOCH), lots, []);
       const proof = absenceProofIn(await indexOf(silent, []), placedOf(silent), 2n, 0)!;
       expect([proof.below, proof.above, proof.leafCount, proof.root]).to.deep.equal([null, null, 0, ZERO_BYTES32]);
@@ -339,7 +339,7 @@ describe("protocol proofs", () => {
       expect(verifyRange(root, 1, 1, new Uint8Array(32), [])).to.equal(false);
       expect(verifyRange(root, 1, -1, new Uint8Array(32), [])).to.equal(false);
       expect(verifyRange(root, 1, 0, new Uint8Array(31), [])).to.equal(false);
-      // Beyond the last leaf stand the inner nodes.
+      // The inner nodes follow the last leaf, and must not pass as leaves.
       expect(verifyRange(root, 2, 2, bytesOf(root), [])).to.equal(false);
       expect(code(() => rangeProofOf(buildTree(new Uint8Array(64)), 1, 2))).to.equal("Tree_NoRange");
       expect(code(() => rangeProofOf(buildTree(new Uint8Array(0)), 0, 0))).to.equal("Tree_NoRange");

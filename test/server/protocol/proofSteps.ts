@@ -171,7 +171,7 @@ describe("an hour's proof, step by step", () => {
     ]);
   });
 
-  it("reads a file with where its contracts are, one without, and refuses what is neither", () => {
+  it("reads a file with or without its contracts' addresses, and refuses anything else", () => {
     const origin = { chainId: 31_337, telemetry: `0x${"42".repeat(20)}`, registry: `0x${"43".repeat(20)}` };
     const text = proofFileText(origin, proof);
     expect(readProofFile(text)).to.deep.equal({ origin, proof });
@@ -181,7 +181,7 @@ describe("an hour's proof, step by step", () => {
     expect(() => readProofFile(other)).to.throw("Proof_OtherFile");
   });
 
-  it("leaves open what nobody told, and never calls that proven", async () => {
+  it("leaves a step open if its evidence is missing, and never calls that proven", async () => {
     const states = async (on: ProofEvidence) => {
       const { steps, verdict } = await proveHour(proof, on);
       return { verdict, open: steps.filter(({ state }) => state === "open").map(({ name }) => name) };

@@ -71,7 +71,7 @@ describe("protocol publication", () => {
 
   before(() => {
     const [step] = vectors.steps;
-    // The vectors' hashes are of no domain: these are of one.
+    // The vectors' hashes have no domain, so they are computed again with one.
     verified = step!.verified.map(({ reading: json, signature }) => {
       const reading = parseReading(json);
       return { reading, signature, readingHash: readingHash(domain, reading) };
@@ -99,7 +99,7 @@ describe("protocol publication", () => {
       expect((await check(alone, silent.dataHash)).state).to.deep.equal(silent.state);
     });
 
-    it("is refused under its hash when a byte, a reading, a signature, the state or the domain is another", async () => {
+    it("is refused under its hash if a byte, a reading, a signature, the state or the domain differs", async () => {
       const flipped = (line: string) => line.replace(/"availableSec":"\d+"/, '"availableSec":"1"');
       const cases: [string, string[]][] = [
         ["a reading", [lines[0]!, flipped(lines[1]!), ...lines.slice(2)]],
@@ -152,7 +152,7 @@ describe("protocol publication", () => {
       expect(await within(deviceCount - 1)).to.equal("ReadingSet_TooLarge");
     });
 
-    it("is read one by one: what comes after a bad line is never asked for", async () => {
+    it("is read lazily: nothing after a bad line is requested", async () => {
       let asked = 0;
       const endless = (function* () {
         for (;;) yield lines[Math.min(asked++, 2)]!;
@@ -230,7 +230,7 @@ describe("protocol publication", () => {
       expect([factorsOf(parsed, 9n), factorsOf(parsed, 8n)]).to.deep.equal([other, site]);
       expect(methodologyText(parsed)).to.equal(text);
     });
-    it("in another spelling, or with factors that cannot be, is refused", async () => {
+    it("in another spelling, or with impossible factors, is refused", async () => {
       const code = (changed: string) => refusal(() => parseMethodology(changed));
       expect(await code(text.replace(":", ": "))).to.equal("Methodology_NotCanonical");
       expect(await code(text.replace('"9"', '"99"'))).to.equal("Methodology_NotCanonical");

@@ -40,12 +40,12 @@ const base64url = (hex: Hex): string => Buffer.from(bytesOf(hex)).toString("base
 describe("protocol reading", () => {
   describe("given the shared vectors", () => {
     const { domain, separator, typeString, nodeKey, readings } = vectors;
-    it("has that domain and type", () => {
+    it("has the expected domain and type", () => {
       expect(readingDomain(BigInt(domain.chainId), domain.verifyingContract)).to.equal(separator);
       expect(READING_TYPE).to.equal(typeString);
     });
     for (const { name, reading, hash, signature } of readings) {
-      it(`${name}: has that hash, and the node's key signed it`, () => {
+      it(`${name}: has the expected hash, and the node's key signed it`, () => {
         expect(readingHash(separator, parseReading(reading))).to.equal(hash);
         parseNodeSignature(signature);
         const jwk = { kty: "EC", crv: "P-256", x: base64url(nodeKey.x), y: base64url(nodeKey.y) };
@@ -126,7 +126,7 @@ describe("protocol reading", () => {
     it("a counter beyond 64 bits", () => {
       expect(() => parseReading({ ...first(), nodeId: "18446744073709551616" })).to.throw(Refusal, "Number_NotU64");
     });
-    it("half an IT energy", () => {
+    it("an IT energy with only one of its two values", () => {
       expect(() => parseReading({ ...first(), itEnergyStartMJ: "1" })).to.throw(Refusal, "Reading_HalfItEnergy");
     });
   });
@@ -267,7 +267,7 @@ describe("protocol reading", () => {
         expect(() => lowerS(text as Hex)).to.throw(Refusal, "Signature_Malformed");
       }
     });
-    it("lowering never leaves the upper half", () => {
+    it("are never in the upper half after lowering", () => {
       fc.assert(
         fc.property(fc.bigInt(1n, P256_ORDER - 1n), (s) => {
           expect(parseNodeSignature(lowerS(of(1n, s))).s <= P256_ORDER >> 1n).to.equal(true);

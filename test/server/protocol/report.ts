@@ -40,7 +40,7 @@ describe("protocol report", () => {
   describe("given the shared vectors", () => {
     const domain = { ...vectors.domain, chainId: BigInt(vectors.domain.chainId) };
     for (const { report: texts, reportHash, digest, metersHash, submittedAt, commitment } of vectors.reports) {
-      it(`a report of ${texts.meterWords.length / 4} lots has that hash, digest and commitment`, () => {
+      it(`a report of ${texts.meterWords.length / 4} lots has the expected hash, digest and commitment`, () => {
         const report = reportFrom(texts);
         expect(meterWordsOf(report.meters)).to.deep.equal(texts.meterWords);
         expect(reportHashOf(struct, report)).to.equal(reportHash);
@@ -50,7 +50,7 @@ describe("protocol report", () => {
         expect(commitmentOf(filing)).to.equal(commitment);
       });
     }
-    it("a configuration has that digest, and each part of it counts", () => {
+    it("a configuration has the expected digest, which depends on each of its parts", () => {
       const { configCount, signers, faultyCount, digest } = vectors.config;
       const { chainId, verifyingContract } = domain;
       const of = (chain: bigint, address: string, count: bigint, oracles: string[], faulty: number) =>
@@ -138,7 +138,7 @@ describe("protocol quorum", () => {
     const justAbove = toBeHex((ORDER >> 1n) + 1n, 32).slice(2);
     expect(() => packSignatures(digest, signers, 2, [`${r}${justAbove}`])).to.throw(Refusal, "Signature_HighS");
   });
-  it("refuses what is no signature", () => {
+  it("refuses a malformed signature", () => {
     for (const text of ["0x", sign(0).serialized.slice(0, -2), "11".repeat(64), `0x${"00".repeat(65)}`]) {
       expect(() => packSignatures(digest, signers, 2, [text]), text).to.throw(Refusal);
     }

@@ -20,7 +20,7 @@ const someLeaves = (count: number): Hex[] => Array.from({ length: count }, (_, i
 describe("protocol tree", () => {
   describe("given the shared vectors", () => {
     for (const { leaves, root, proofs } of vectors) {
-      it(`${leaves.length} leaves have that root and those proofs`, () => {
+      it(`${leaves.length} leaves have the expected root and proofs`, () => {
         const tree = buildTree(sideBySide(leaves));
         expect(rootOf(tree)).to.equal(root);
         expect(leaves.map((_, i) => proofOf(tree, i))).to.deep.equal(proofs);

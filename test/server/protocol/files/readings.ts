@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { decimalReadings, momentReadings, serialOf } from "../../../../server/protocol/files/readings.ts";
 
-describe("files of people: what a text means", () => {
+describe("input files: the meanings of a text", () => {
   for (const [text, first, second] of [
     ["1234", "1234", "1234"],
     ["-1234.5", "-1234.5", undefined],

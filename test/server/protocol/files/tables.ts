@@ -28,7 +28,7 @@ const faultOf = (work: () => unknown) => {
   return "read";
 };
 
-describe("files of people: tables", () => {
+describe("input files: tables", () => {
   const text = `${ROWS.map((row) => row.join(",")).join("\n")}\n`;
 
   for (const [name, write] of ENCODINGS) {
@@ -82,7 +82,7 @@ describe("files of people: tables", () => {
   });
 
   describe("of numbers and times", () => {
-    it("have a decimal comma where the separator is another, and the column decides what one field leaves open", () => {
+    it("have a decimal comma if the separator is not a comma, and the column resolves an ambiguous field", () => {
       expect(recordsOf("day;price\n1;3,27\n2;1.234\n3;1.234,5\n").numbers("price")).to.deep.equal([3.27, 1234, 1234.5]);
       expect(recordsOf("day;price\n1;3.27\n2;1.234\n").numbers("price")).to.deep.equal([3.27, 1.234]);
       expect(recordsOf("day,price\n1,2.345\n").numbers("price")).to.deep.equal([2.345]);
@@ -90,7 +90,7 @@ describe("files of people: tables", () => {
       expect(recordsOf('day,price\n1,"1,234"\n2,7.5\n').numbers("price")).to.deep.equal([1234, 7.5]);
     });
 
-    it("are refused where nothing decides, with both meanings", () => {
+    it("are refused, with both meanings, if nothing resolves them", () => {
       const remedy = "write it without marks between thousands, or with another zero at its end";
       expect(faultOf(() => recordsOf("day;price\n1;5\n2;1.234\n").numbers("price"))).to.equal(`a.csv:3: 1.234 can mean 1.234 or 1234; ${remedy}`); // prettier-ignore
       expect(faultOf(() => recordsOf('day,price\n1,"1,234"\n').numbers("price"))).to.equal(`a.csv:2: 1,234 can mean 1234 or 1.234; ${remedy}`); // prettier-ignore
@@ -115,7 +115,7 @@ describe("files of people: tables", () => {
   });
 });
 
-describe("files of people: JSON", () => {
+describe("input files: JSON", () => {
   for (const [name, write] of ENCODINGS) {
     it(`is read in ${name}`, () => expect(jsonOf(write('{"title": "Zürich"}'))).to.deep.equal({ title: "Zürich" }));
   }
