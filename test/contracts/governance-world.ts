@@ -1,7 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-
 import {
   FunctionFragment,
   id,
@@ -13,14 +9,13 @@ import {
   type Wallet,
 } from "ethers";
 
-import { connectChain } from "../../server/chain/provider.ts";
 import { contractsAt, explainRevert, INTERFACES, send } from "../../server/protocol/contracts.ts";
 import { gpuModel } from "../../world/catalogue.ts";
-import { startChain } from "../../world/chain.ts";
 import { generateHost } from "../../world/exporter.ts";
 import { CONTRACT_ROLES, type Office, type Restriction } from "../../server/deploy/governance.ts";
 import { governedTargets } from "../../server/deploy/handover.ts";
-import { buildWorld, type World } from "../../world/world.ts";
+import type { World } from "../../world/world.ts";
+import { startLeased } from "../worlds/leased.ts";
 
 // The system as `npm start` deploys, seeds and hands it over, on a chain whose clock the tests drive.
 
@@ -30,7 +25,6 @@ const START_AT = Date.UTC(2026, 0, 1) / 1000;
 export type Deployed = Awaited<ReturnType<typeof startDeployed>>;
 
 export async function startDeployed() {
-  const folder = mkdtempSync(join(tmpdir(), "rackbond-governance-"));
   const model = gpuModel("H100");
   const host = generateHost({
     seed: "governance",
@@ -41,13 +35,9 @@ export async function startDeployed() {
     startAt: START_AT,
   });
   const genesisAt = START_AT - 2 * DAY_SEC;
-  const chain = await startChain({ genesisAt, port: 0, folder, isKept: false });
-  const provider = await connectChain(chain.url, chain.chainId);
-  const world = await buildWorld({
+  const { world, provider, stop } = await startLeased({
     seed: "governance",
-    provider,
     fleet: [{ model, hosts: [host], gpuCount: 1 }],
-    folder,
     genesisAt,
     startAt: START_AT,
     firstPaymentAt: Date.UTC(2026, 1, 3) / 1000,
@@ -104,11 +94,7 @@ export async function startDeployed() {
       const event = INTERFACES.authority.parseLog(receipt.logs[0]!)!;
       return Number(event.args.schedule);
     },
-    async stop() {
-      provider.destroy();
-      await chain.stop();
-      rmSync(folder, { recursive: true, force: true });
-    },
+    stop,
   };
 }
 

@@ -1,4 +1,3 @@
-import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -9,6 +8,7 @@ import { startJob, type Job } from "../../world/job.ts";
 import { readOptions } from "../../world/options.ts";
 import { ROOT } from "../architecture/project.ts";
 import { keyFolder } from "../server/keys/bench.ts";
+import { runShell } from "../worlds/commands.ts";
 
 // The guide for auditors, followed word for word by a newcomer to the main job, with a key of its own.
 
@@ -56,18 +56,10 @@ describe("the guide for auditors", function () {
     for (const command of COMMANDS) {
       await job.program.follow();
       const following = setInterval(() => void job.program.follow(), 500);
-      const line = command.replace(
-        "npm run rackbond --",
-        `"${process.execPath}" "${join(ROOT, "server/cli/rackbond.ts")}"`,
-      );
-      const failure = await new Promise<string | undefined>((done) => {
-        execFile("bash", ["-euo", "pipefail", "-c", line], { cwd: folder.path, env }, (error, out, said) => {
-          printed += out;
-          done(error === null ? undefined : `${out}${said}`);
-        });
-      });
+      const { code, out, said } = await runShell(folder.path, env, command);
+      printed += out;
       clearInterval(following);
-      expect(failure, command).to.equal(undefined);
+      expect(code, `${command}\n${out}${said}`).to.equal(0);
     }
     expect(await registry.evidenceClass(env["LOT"]!)).to.equal(1n);
     expect(printed).to.contain(`registered in lot ${env["LOT"]}, index 0`).and.to.contain("\nproven: lot");

@@ -1,12 +1,11 @@
-import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect } from "chai";
 import { readSheet } from "read-excel-file/node";
 
 import { theStage } from "./stage.ts";
+import { runShell } from "../worlds/commands.ts";
 
 // The guide for investors, followed to the letter: it begins in a browser, and goes on in one shell.
 
@@ -22,14 +21,10 @@ describe("the guide for investors", function () {
 
   /** Runs lines in a shell that has the variables of the lines before, and returns what they print. */
   const shell = async (lines: string): Promise<string> => {
-    const script = [
-      "set -a; [ ! -f variables ] || . ./variables",
-      `npm() { shift 3; "${process.execPath}" "${join(ROOT, "server/cli/rackbond.ts")}" "$@"; }`,
-      lines,
-      "export -p > variables",
-    ].join("\n");
-    const options = { cwd: folder, env: { PATH: process.env["PATH"] } };
-    return (await promisify(execFile)("bash", ["-euo", "pipefail", "-c", script], options)).stdout;
+    const script = ["set -a; [ ! -f variables ] || . ./variables", lines, "export -p > variables"].join("\n");
+    const { code, out, said } = await runShell(folder, {}, script);
+    expect(code, `${lines}\n${said}`).to.equal(0);
+    return out;
   };
 
   it("takes a newcomer from the first page to a tax file", async () => {

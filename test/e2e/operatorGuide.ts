@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,12 +16,12 @@ import type { NodeRecord } from "../../server/protocol/api/registry.ts";
 import { contractTerms } from "../../server/protocol/leaseTerms.ts";
 import { answerOrRefusal } from "../../server/protocol/contracts.ts";
 import { blocks } from "../docs/markdown.ts";
+import { runShell } from "../worlds/commands.ts";
 
 // The guide for operators, followed word for word in one shell against the main job's demo. Then what the guide leaves to
 // the other parties, and what goes wrong.
 
 const ROOT = join(import.meta.dirname, "../..");
-const PROGRAM = join(ROOT, "server/cli/rackbond.ts");
 const UNITS = 10n ** 6n;
 const MODEL = "NVIDIA H100 80GB HBM3";
 const FOLLOW_MS = 200;
@@ -48,23 +47,15 @@ describe("the guide for operators", function () {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Runs lines in the reader's shell. `npm run rackbond --` is the program itself, which saves npm's start. */
+  /** Runs lines in the reader's shell. */
   async function run(lines: string, by?: Wallet) {
     const script = [
-      `npm() { shift 3; "${process.execPath}" "${PROGRAM}" "$@"; }`,
+      "set -a",
       lines.replace("http://127.0.0.1:3000", job.program.apiUrl).replace("http://127.0.0.1:8545", job.chainUrl),
       "env -0 > shell.env",
     ].join("\n");
     const env = by === undefined ? shell : { ...shell, RACKBOND_GAS_KEY: `plain:${by.privateKey}` };
-    const child = spawn("bash", ["-aeuo", "pipefail", "-c", script], {
-      cwd: folder,
-      env,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    let [out, said] = ["", ""];
-    child.stdout.on("data", (chunk: Buffer) => (out += chunk.toString()));
-    child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
+    const { code, out, said } = await runShell(folder, env, script);
     if (code === 0 && by === undefined) {
       const pairs = readFileSync(join(folder, "shell.env"), "utf8").split("\0");
       const kept = pairs.map((pair) => /^([A-Z]\w*)=([^]*)$/.exec(pair)).filter((found) => found !== null);

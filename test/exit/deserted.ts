@@ -1,29 +1,27 @@
-import { execFile, execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 
 import { expect } from "chai";
 import type { Wallet } from "ethers";
 
-import { makePackage } from "../../scripts/packages/make.ts";
 import { gpuModel } from "../../world/catalogue.ts";
-import { startChain } from "../../world/chain.ts";
 import { generateHost } from "../../world/exporter.ts";
 import { createdIn, facilitySettings } from "../../world/facility.ts";
 import { fixDay } from "../../world/quotes.ts";
 import { fund } from "../../world/seed.ts";
-import { buildWorld } from "../../world/world.ts";
-import { connectChain } from "../../server/chain/provider.ts";
 import type { Closing } from "../../server/base/closing.ts";
 import { contractsAt, send, sendAppraisal } from "../../server/protocol/contracts.ts";
 import { at, DAY, USD } from "../contracts/facility-world.ts";
 import { idle, later, Pen } from "../contracts/reports.ts";
 import { installedNodes } from "../packages/firstReading.ts";
+import { runHere } from "../worlds/commands.ts";
+import { startLeased } from "../worlds/leased.ts";
+import { installedPackage } from "../worlds/packages.ts";
 
 // A chain without any server of the platform. The oracles' last report is that of the last hour of January. An investor
 // has a loan. All that is left is the deployment file, a free provider, and the installed package rackbond-exit.
@@ -34,33 +32,23 @@ export const PAYMENT_AT = at("2026-02-02") + 3600;
 export type Deserted = Awaited<ReturnType<typeof desertedWorld>>;
 
 export async function desertedWorld(closing: Closing) {
-  const folder = mkdtempSync(join(tmpdir(), "rackbond-exit-"));
-  closing.add(() => rmSync(folder, { recursive: true, force: true }));
-  const made = await makePackage("exit", join(folder, "made"));
-  execFileSync("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", folder, made.archive]);
-  const installed = join(folder, "node_modules", "rackbond-exit", "rackbond-exit");
+  const made = await installedPackage("exit");
+  const installed = join(made.modules, "rackbond-exit", "rackbond-exit");
 
-  const genesisAt = START_AT - 2 * DAY;
-  const chain = await startChain({ genesisAt, port: 0, folder, isKept: false });
-  closing.add(() => chain.stop());
-  const provider = await connectChain(chain.url, chain.chainId);
-  closing.add(() => provider.destroy());
-  await provider.send("anvil_setBlockTimestampInterval", [1]);
   const model = gpuModel("H100");
   const host = { seed: "exit", hostIndex: 0, gpuCount: 1, modelName: model.name, tdpW: model.tdpW, startAt: START_AT };
   const fleet = [0, 1].map((hostIndex) => ({ model, hosts: [generateHost({ ...host, hostIndex })], gpuCount: 1 }));
   const startEpoch = BigInt(GONE_AT / 3600 - 1);
-  const world = await buildWorld({
+  const { world, folder, chain, provider, stop } = await startLeased({
     seed: "exit",
-    provider,
     fleet,
-    folder,
-    genesisAt,
+    genesisAt: START_AT - 2 * DAY,
     startAt: START_AT,
     firstPaymentAt: PAYMENT_AT,
     callableAt: GONE_AT,
     startEpoch,
   });
+  closing.add(stop);
   const { cast, deployment } = world;
   const { addresses } = deployment;
   const { identities: _, ...published } = deployment;
@@ -96,16 +84,17 @@ export async function desertedWorld(closing: Closing) {
 
   const free = await freeProvider(chain.url, closing);
   const oldestNode = [...installedNodes()].sort()[0]?.[1] ?? process.execPath;
-  const start = ([node, ...args]: string[], by: Wallet) => {
-    const env = {
-      RACKBOND_DEPLOYMENT: "deployment.json",
-      RACKBOND_RPC_URL: free.url,
-      RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
-    };
-    return new Promise<{ code: unknown; out: string; said: string }>((resolve) => {
-      execFile(node!, args, { cwd: folder, env }, (error, out, said) => resolve({ code: error?.code ?? 0, out, said }));
+  const variablesOf = (by: Wallet) => ({
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: free.url,
+    RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+  });
+  const runInstalled = (args: string[], by: Wallet) =>
+    new Promise<{ code: unknown; out: string; said: string }>((resolve) => {
+      execFile(oldestNode, [`${installed}.cjs`, ...args], { cwd: folder, env: variablesOf(by) }, (error, out, said) =>
+        resolve({ code: error?.code ?? 0, out, said }),
+      );
     });
-  };
   return {
     ...world,
     folder,
@@ -122,14 +111,13 @@ export async function desertedWorld(closing: Closing) {
     page: `${installed}.html`,
     /** Runs the installed program, and returns all that it printed. */
     async exit(by: Wallet, line: string, expectedCode = 0) {
-      const { code, out, said } = await start([oldestNode, `${installed}.cjs`, ...line.split(" ")], by);
+      const { code, out, said } = await runInstalled(line.split(" "), by);
       expect(code, out + said).to.equal(expectedCode);
       return out + said;
     },
     /** Runs a command of the whole program, and returns its result. */
     async rackbond(by: Wallet, line: string) {
-      const program = join(import.meta.dirname, "../../server/cli/rackbond.ts");
-      const { code, out, said } = await start([process.execPath, program, ...line.split(" "), "--json"], by);
+      const { code, out, said } = await runHere(folder, variablesOf(by), [...line.split(" "), "--json"]);
       expect(code, said).to.equal(0);
       return JSON.parse(out) as Record<string, string>;
     },

@@ -167,7 +167,7 @@ describe("leaving with all servers gone", function () {
       return (await page.locator("#steps button").count()) > 0;
     };
 
-    await page.setInputFiles("#file", join(w.folder, "package.json"));
+    await page.setInputFiles("#file", join(w.made.modules, "..", "package.json"));
     await page.getByText("is no deployment file").waitFor();
     await page.setInputFiles("#file", join(w.folder, "deployment.json"));
     await page.getByText("Look at only one").click();

@@ -1,7 +1,5 @@
-import { execFile } from "node:child_process";
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 
 import { expect } from "chai";
 import { ZeroHash } from "ethers";
@@ -11,7 +9,7 @@ import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../server/store/backup.ts";
-import { PROGRAM } from "../worlds/commands.ts";
+import { PROGRAM, runHere } from "../worlds/commands.ts";
 import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../server/stage.ts";
 import { startService, untilReady } from "./service.ts";
 
@@ -31,8 +29,9 @@ describe("rackbond backup", function () {
     },
   });
   const run = async (data: string, line: string): Promise<unknown> => {
-    const args = [PROGRAM, ...line.split(" "), "--json"];
-    return JSON.parse((await promisify(execFile)(process.execPath, args, optionsOf(data))).stdout);
+    const { code, out, said } = await runHere(stage.folder, optionsOf(data).env, [...line.split(" "), "--json"]);
+    if (code !== 0) throw new Error(said);
+    return JSON.parse(out);
   };
   const keyIn = (data: string) =>
     markedSigner(memorySigner(stage.world.cast.oracles[0]!.signingKey), at(data, "report.mark"));

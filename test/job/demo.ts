@@ -1,8 +1,6 @@
-import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 
 import { expect } from "chai";
 import { id, Wallet } from "ethers";
@@ -28,6 +26,7 @@ import { identityLines, identityRootOf } from "../../server/protocol/telemetry/i
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { generateHost } from "../../world/exporter.ts";
 import { ROOT } from "../architecture/project.ts";
+import { runShell } from "../worlds/commands.ts";
 
 // The main job as `npm start` runs it, under a wall clock that the test sets. Its world began two hours ago.
 
@@ -240,10 +239,7 @@ describe("the main job at today's date", function () {
       const printed: string[] = [];
       const blocks = [...GUIDE.matchAll(/^```sh follow (\w+)\n([^]*?)^```/gm)];
       for (const [, who, block] of [...blocks, blocks.at(-1)!]) {
-        const script = block!.replaceAll("npm run rackbond --", `"$NODE" "${join(ROOT, "server/cli/rackbond.ts")}"`);
         const env = {
-          PATH: process.env["PATH"],
-          NODE: process.execPath,
           API: job.program.apiUrl,
           HOLDER: holder().address,
           FACILITY: (await job.demo!.state()).raising,
@@ -251,7 +247,9 @@ describe("the main job at today's date", function () {
           RACKBOND_RPC_URL: job.chainUrl,
           RACKBOND_GAS_KEY: `plain:${keys[who!]!.privateKey}`,
         };
-        printed.push((await promisify(execFile)("bash", ["-euc", script], { cwd: folder, env })).stdout);
+        const { code, out, said } = await runShell(folder, env, block!);
+        expect(code, said).to.equal(0);
+        printed.push(out);
         await job.program.follow();
       }
       expect(printed[0]).to.include("may not receive shares");

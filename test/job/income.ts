@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -26,10 +25,10 @@ import {
   type Doing,
   type MarketStage,
 } from "../server/keeper/marketStage.ts";
+import { runHere } from "../worlds/commands.ts";
 
 // Two days in which one facility earns in every way there is. People only sell, buy and commit; the keeper does the rest.
 
-const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
 const CENT = USD / 100n;
 
 /** By the rules, for the pledged lot. An ordinary GPU-hour takes 840 Wh at the wall, and is idle for a quarter. */
@@ -193,8 +192,7 @@ describe("the income of a facility", function () {
 
   it("is printed by `rackbond audit`", async () => {
     const args = ["audit", "--deployment", "deployment.json", "--rpc", s.rpcUrl, "--income-only"];
-    const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: s.folder, stdio: ["ignore", "pipe", "ignore"] });
-    const [out, [code]] = await Promise.all([text(child.stdout), once(child, "close") as Promise<[number]>]);
+    const { code, out } = await runHere(s.folder, {}, args);
     expect(code).to.equal(0);
     expect(out).to.contain(
       `income for ${s.facility}: lease 12000, spot 38, forward 344.999999, demand response 33.6, energy sale 2.688, mining 0.336\n`,

@@ -35,7 +35,7 @@ export function startService(program: string, args: readonly string[], options: 
 /** Waits until a server is ready. On a busy machine it refuses requests for a moment after its start. */
 export async function untilReady(url: string): Promise<void> {
   for (let count = 0; !(await fetch(`${url}/ready`)).ok; count++) {
-    if (count === 120) throw new Error(`${url} is not ready`);
-    await sleep(500);
+    if (count === 600) throw new Error(`${url} is not ready`);
+    await sleep(100);
   }
 }

@@ -5,8 +5,8 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { makePackage, type MadePackage } from "../../scripts/packages/make.ts";
 import { firstReading, installedNodes } from "./firstReading.ts";
+import { installedPackage, type InstalledPackage } from "../worlds/packages.ts";
 
 /** What a GPU host must not get: databases, chains, compilers and browser code. */
 const FORBIDDEN =
@@ -18,15 +18,12 @@ const MAX_ARCHIVE_BYTES = 1_000_000;
 
 describe("the package rackbond-agent", () => {
   let folder: string;
-  let made: MadePackage;
-  const installed = () => join(folder, "host", "node_modules", "rackbond-agent", "rackbond-agent.cjs");
+  let made: InstalledPackage;
+  const installed = () => join(made.modules, "rackbond-agent", "rackbond-agent.cjs");
 
   before(async function () {
     folder = mkdtempSync(join(tmpdir(), "rackbond-package-"));
-    made = await makePackage("agent", join(folder, "made"));
-    // Without a registry: the package depends on nothing else.
-    const npm = ["install", "--offline", "--no-audit", "--no-fund", "--prefix", join(folder, "host"), made.archive];
-    execFileSync("npm", npm, { stdio: "pipe" });
+    made = await installedPackage("agent");
   });
 
   after(() => rmSync(folder, { recursive: true, force: true }));
@@ -46,7 +43,7 @@ describe("the package rackbond-agent", () => {
 
   it("has the version of the project", () => {
     const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
-    const bin = join(folder, "host", "node_modules", ".bin", "rackbond-agent");
+    const bin = join(made.modules, ".bin", "rackbond-agent");
     expect(execFileSync(bin, ["--version"], { encoding: "utf8" })).to.equal(`${version}\n`);
   });
 

@@ -4,12 +4,10 @@ import { Command } from "commander";
 import { expect } from "chai";
 import { Wallet, getCreateAddress, id, parseUnits } from "ethers";
 import { withRun } from "../../../server/cli/deploy/run.ts";
-import { program } from "../../../server/cli/program.ts";
 import { compareCode } from "../../../server/deploy/compare.ts";
 import { costOf } from "../../../server/deploy/cost.ts";
 import { OFFICES, ROLES } from "../../../server/deploy/governance.ts";
 import { BONDS, amountIn } from "../../../server/deploy/parameters.ts";
-import { messageOf } from "../../../server/base/failure.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { parseDeployment } from "../../../server/protocol/deployment.ts";
 import { parseMethodology } from "../../../server/protocol/telemetry/methodology.ts";
@@ -30,24 +28,11 @@ describe("rackbond deploy", function () {
   });
   after(() => stage.stop());
 
-  /** What a refused command says. It runs in this process, which is quicker than one of its own. */
+  /** What a refused command says. */
   async function refusalOf(args: readonly string[], stateFile = "rackbond-deployment.json"): Promise<string> {
-    const place = ["--rpc", stage.chain.url, "--deployment", file("deployment.json"), "--state", file(stateFile)];
-    process.env["RACKBOND_GAS_KEY"] = `plain:${DEPLOYER.privateKey}`;
-    const command = await program();
-    const throwing = (one: Command): void => {
-      one.exitOverride().configureOutput({ writeErr: () => undefined });
-      one.commands.forEach(throwing);
-    };
-    throwing(command);
-    try {
-      await command.parseAsync([...args, ...place], { from: "user" });
-    } catch (error) {
-      return messageOf(error);
-    } finally {
-      delete process.env["RACKBOND_GAS_KEY"];
-    }
-    throw new Error("the command was not refused");
+    const { code, said } = await stage.run([...args, "--state", stateFile]);
+    expect(code, said).to.be.above(0);
+    return said;
   }
 
   it("refuses what cannot work, and writes and sends nothing", async () => {

@@ -1,11 +1,9 @@
 import { expect } from "chai";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SigningKey, ZeroAddress, concat, id, parseEther, type JsonRpcProvider, type Wallet } from "ethers";
-import { castOf, nodeKeyOf } from "../../../world/cast.ts";
-import { startChain, type LocalChain } from "../../../world/chain.ts";
-import { deploy } from "../../../server/deploy/deploy.ts";
+import { SigningKey, ZeroAddress, concat, id, type JsonRpcProvider, type Wallet } from "ethers";
+import { nodeKeyOf } from "../../../world/cast.ts";
+import type { LocalChain } from "../../../world/chain.ts";
 import { fund } from "../../../world/seed.ts";
 import { buildApp } from "../../../server/api/app.ts";
 import { devicesOf } from "../../../server/cli/agent/command.ts";
@@ -16,7 +14,6 @@ import { loadConfig } from "../../../server/base/config.ts";
 import { GasSigner } from "../../../server/keys/gasSigner.ts";
 import { memorySigner } from "../../../server/keys/signer.ts";
 import { feeRulesOf } from "../../../server/chain/fees.ts";
-import { connectChain } from "../../../server/chain/provider.ts";
 import { openFiles, type Files } from "../../../server/store/files.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send, type Contracts } from "../../../server/protocol/contracts.ts";
@@ -26,6 +23,7 @@ import { sampleSources } from "../api/sample.ts";
 import { makePicky } from "../picky.ts";
 import { testConfig } from "../testConfig.ts";
 import { runHere } from "../../worlds/commands.ts";
+import { startDeployed } from "../../worlds/deployed.ts";
 
 const MODEL = "H100 SXM";
 const GWEI = 10n ** 9n;
@@ -49,24 +47,16 @@ describe("rackbond operator", () => {
   let contracts: Contracts;
   let files: Files;
   let snapshot: string;
+  let stop: () => Promise<void>;
   /** Further settings. */
   let given: Record<string, string> = {};
 
   before(async () => {
-    folder = mkdtempSync(join(tmpdir(), "rackbond-operator-"));
-    chain = await startChain({ genesisAt: Date.UTC(2026, 0, 1) / 1000, port: 0, folder, isKept: false });
-    provider = await connectChain(chain.url, chain.chainId);
-    const cast = castOf("operator", 1);
-    operator = cast.operator.connect(provider);
-    for (const { address } of [cast.admin, operator]) {
-      await provider.send("hardhat_setBalance", [address, `0x${parseEther("1000").toString(16)}`]);
-    }
-    const admin = cast.admin.connect(provider);
-    const oracles = cast.oracles.map(({ address }) => address);
-    const addresses = await deploy({ admin, auditor: cast.auditor.address, oracles, startEpoch: 490_000n });
-    const place = { id: "00000000-0000-0000-0000-000000000000", chainId: chain.chainId, startBlock: 0 };
-    deployment = { ...place, addresses, facilities: [], indexFeeds: [], identities: [] };
-    writeFileSync(join(folder, "deployment.json"), JSON.stringify(deployment));
+    const world = await startDeployed();
+    ({ folder, chain, provider, deployment, stop } = world);
+    const { addresses } = deployment;
+    operator = world.cast.operator.connect(provider);
+    const admin = world.cast.admin.connect(provider);
     contracts = contractsAt(addresses, operator);
     await send(contractsAt(addresses, admin).registry.addModel(MODEL, 700));
     await send(contracts.registry.registerSite("0x5553", id("ERCOT")));
@@ -78,11 +68,7 @@ describe("rackbond operator", () => {
     snapshot = (await provider.send("evm_snapshot", [])) as string;
     rmSync(join(folder, "state.json"), { force: true });
   });
-  after(async () => {
-    provider.destroy();
-    await chain.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  after(() => stop());
 
   const run = (verb: string, ...args: string[]) => runBare(verb, "--state", "state.json", ...args);
   async function runBare(verb: string, ...args: string[]) {
@@ -163,6 +149,7 @@ describe("rackbond operator", () => {
       expect(block.prefetchedTransactions.map(({ maxFeePerGas }) => maxFeePerGas)).to.deep.equal([2n * GWEI]);
     } finally {
       given = {};
+      await baseFee(1n); // going back to a snapshot does not restore it, and the next transaction would wait a minute
     }
   });
 

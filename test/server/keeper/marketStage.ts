@@ -1,18 +1,10 @@
-import { randomUUID } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-
-import { MaxUint256, ZeroHash, encodeBytes32String, id, type Wallet } from "ethers";
+import { MaxUint256, ZeroHash, encodeBytes32String, id, type JsonRpcProvider, type Wallet } from "ethers";
 
 import { castOf } from "../../../world/cast.ts";
 import { gpuModel } from "../../../world/catalogue.ts";
-import { startChain } from "../../../world/chain.ts";
 import { COUNTRY, createdIn, facilitySettings } from "../../../world/facility.ts";
 import { signQuotes } from "../../../world/quotes.ts";
 import { admit } from "../../../world/seed.ts";
-import { connectChain } from "../../../server/chain/provider.ts";
-import { deploy } from "../../../server/deploy/deploy.ts";
 import { startKeeper, type KeeperOptions } from "../../../server/keeper/keeper.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
@@ -22,10 +14,12 @@ import { waitText } from "../../../server/protocol/waits.ts";
 import { Leases__factory } from "../../../types/factories/lease/Leases__factory.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import { Pen, idle, later, type Reading } from "../../contracts/reports.ts";
+import { startCopy, type Site } from "../../worlds/chain.ts";
+import { deployOn } from "../../worlds/deployed.ts";
 
-// The contracts as a deployment makes them, on a local chain, with three lots of 8 GPUs. A facility holds the first two.
-// The first is leased until 3 January 2026, the others have no lease. The tests sign the oracles' reports, from
-// 1 January on. It is two days before that.
+// The world "with a compute market": three lots of 8 GPUs, of which a facility holds the first two. The first is leased
+// until 3 January 2026, the others have no lease. The tests sign the oracles' reports, from 1 January on. The chain's
+// clock stands 60 hours before that.
 
 export const USD = 10n ** 6n;
 export const [LEASED, PLEDGED, FREE] = [1n, 2n, 3n];
@@ -53,34 +47,17 @@ export const outage =
     return { ...up, gpuCount: 8n, curtailedGpuSec };
   };
 
-export async function startMarket() {
-  const folder = mkdtempSync(join(tmpdir(), "rackbond-market-"));
-  const chain = await startChain({ genesisAt: GENESIS_AT, port: 0, folder, isKept: false });
-  const provider = await connectChain(chain.url, chain.chainId);
-  await provider.send("anvil_setBlockTimestampInterval", [1]);
-  const cast = castOf("market", 1);
-  const { admin, operator, sponsor, equity, auditor } = cast;
-  const [alice, bob] = cast.investors as [Wallet, Wallet];
-  const lessee = cast.lessees[0]!;
-  const payers = [admin, operator, sponsor, equity, auditor, alice, bob, lessee, cast.keeper, cast.saver];
-  for (const { address } of payers) await provider.send("anvil_setBalance", [address, `0x${"f".repeat(20)}`]);
-  const oracles = cast.oracles.toSorted((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
-  const addresses = await deploy({
-    admin: admin.connect(provider),
-    auditor: auditor.address,
-    oracles: oracles.map(({ address }) => address),
-    startEpoch: BigInt(START_AT / 3600),
-  });
-  const as = (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider));
-  const coinOf = (wallet: Wallet) => TestStable__factory.connect(addresses.asset, wallet.connect(provider));
-  const marketOf = (wallet: Wallet) => as(wallet).compute!;
-  const contracts = as(cast.keeper);
-  const nowAt = async () => (await provider.getBlock("latest"))!.timestamp;
-  const reach = async (at: number) => {
-    if (at <= (await nowAt())) return;
-    await provider.send("evm_setNextBlockTimestamp", [at]);
-    await provider.send("evm_mine", []);
-  };
+const CAST = castOf("market", 1);
+
+async function build(site: Site): Promise<Deployment> {
+  const { provider } = site;
+  const { admin, operator, sponsor, equity, auditor } = CAST;
+  const [alice, bob] = CAST.investors as [Wallet, Wallet];
+  const lessee = CAST.lessees[0]!;
+  const deployed = await deployOn(site, CAST, START_AT);
+  const { addresses } = deployed;
+  const { as, coinOf } = signersOn(provider, deployed);
+  const contracts = as(CAST.keeper);
 
   await send(as(admin).registry.addModel(MODEL.name, MODEL.tdpW));
   await send(as(operator).registry.registerSite(COUNTRY, encodeBytes32String("US-ERCOT")));
@@ -88,11 +65,11 @@ export async function startMarket() {
     await send(as(operator).registry.registerLot(1, id(MODEL.name), 8, LOT_COST, GENESIS_AT, id(`lot ${lotId}`)));
     await send(as(auditor).registry.attest(lotId, 3, hour(24 * 365), id("inventory")));
   }
-  for (const { address } of cast.publishers) await send(as(admin).computeIndex.listPublisher(address, true));
-  await admit({ cast, genesisAt: GENESIS_AT, provider, addresses }, as(admin));
+  for (const { address } of CAST.publishers) await send(as(admin).computeIndex.listPublisher(address, true));
+  await admit({ cast: CAST, genesisAt: GENESIS_AT, provider, addresses }, as(admin));
   const offering = { name: "Rackbond One", symbol: "RB1", seniorAssets: LOT_COST, costAssets: 2n * LOT_COST };
   const dates = { raiseUntilAt: LEASE_AT, firstPaymentAt: PAYMENT_AT };
-  const settings = facilitySettings(addresses, cast, { ...offering, ...dates });
+  const settings = facilitySettings(addresses, CAST, { ...offering, ...dates });
   const { facility, classTokens } = createdIn(await send(as(admin).facilities.create(settings)));
   for (const wallet of [operator, equity, alice, bob, lessee]) await send(coinOf(wallet).mint(wallet, 10n ** 6n * USD));
   for (const [classIndex, wallet] of [alice, equity].entries()) {
@@ -129,17 +106,43 @@ export async function startMarket() {
   await send(coinOf(lessee).approve(addresses.leases, RENT));
   await send(as(operator).leases.open(lease, signature));
   for (const wallet of [operator, alice, bob]) await send(coinOf(wallet).approve(addresses.compute!, MaxUint256));
-  await reach(hour(-60));
+  await provider.send("evm_setNextBlockTimestamp", [hour(-60)]);
+  await provider.send("evm_mine", []);
+  return { ...deployed, facilities: [{ address: facility, classTokens, prices: [], markets: [] }] };
+}
 
-  const deployment: Deployment = {
-    id: randomUUID(),
-    chainId: chain.chainId,
-    startBlock: 0,
-    addresses,
-    facilities: [{ address: facility, classTokens, prices: [], markets: [] }],
-    indexFeeds: [],
-    identities: [],
+/** The contracts and the stablecoin, as a wallet calls them. */
+function signersOn(provider: JsonRpcProvider, { addresses }: Deployment) {
+  return {
+    as: (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider)),
+    coinOf: (wallet: Wallet) => TestStable__factory.connect(addresses.asset, wallet.connect(provider)),
   };
+}
+
+/** Starts a copy of the world. */
+export async function startMarket() {
+  const {
+    folder,
+    chain,
+    provider,
+    stop,
+    facts: deployment,
+  } = await startCopy({ name: "market", genesisAt: GENESIS_AT, build });
+  const { addresses } = deployment;
+  const facility = deployment.facilities[0]!.address;
+  const { operator } = CAST;
+  const [alice, bob] = CAST.investors as [Wallet, Wallet];
+  const oracles = CAST.oracles.toSorted((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
+  const { as, coinOf } = signersOn(provider, deployment);
+  const marketOf = (wallet: Wallet) => as(wallet).compute!;
+  const contracts = as(CAST.keeper);
+  const nowAt = async () => (await provider.getBlock("latest"))!.timestamp;
+  const reach = async (at: number) => {
+    if (at <= (await nowAt())) return;
+    await provider.send("evm_setNextBlockTimestamp", [at]);
+    await provider.send("evm_mine", []);
+  };
+
   const terms = {
     lotId: PLEDGED,
     seller: operator.address,
@@ -186,7 +189,7 @@ export async function startMarket() {
     rpcUrl: chain.url,
     provider,
     deployment,
-    cast,
+    cast: CAST,
     alice,
     bob,
     facility,
@@ -233,7 +236,7 @@ export async function startMarket() {
     /** Fixes the index of a day that is over, counted from 1 January. */
     async fix(day: number, assets: bigint) {
       const quoted = { modelId: id(MODEL.name), dayAt: hour(24 * day), rateWad: assets * 10n ** 12n };
-      await send(contracts.computeIndex.fix(...(await signQuotes(contracts.computeIndex, cast.publishers, quoted))));
+      await send(contracts.computeIndex.fix(...(await signQuotes(contracts.computeIndex, CAST.publishers, quoted))));
     },
     /** Starts a keeper. Its turn tells what it did and what waits, but for the facility's value. */
     keeper(options?: KeeperOptions) {
@@ -247,11 +250,7 @@ export async function startMarket() {
         };
       };
     },
-    async stop() {
-      provider.destroy();
-      await chain.stop();
-      rmSync(folder, { recursive: true, force: true });
-    },
+    stop,
   };
 }
 

@@ -1,6 +1,3 @@
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect } from "chai";
 import { toBeHex } from "ethers";
 import { buildApp, listen } from "../../../server/api/app.ts";
@@ -15,8 +12,8 @@ import { ADDRESS, sampleSources } from "../api/sample.ts";
 import { sampleCapital } from "../api/sampleCapital.ts";
 import { testConfig } from "../testConfig.ts";
 import { openDoubles } from "./doubles.ts";
+import { runHere } from "../../worlds/commands.ts";
 
-const PROGRAM = join(import.meta.dirname, "../../../server/cli/rackbond.ts");
 const sample = sampleSources();
 const textsOf = (notices: readonly { severity: string; text: string }[]) =>
   notices.map(({ severity, text }) => `${severity}: ${text}`);
@@ -191,11 +188,12 @@ describe("notify: what is told", () => {
         account: ADDRESS,
         recipients: [{ webhook: hook.url, secretFile: "secret" }],
       });
-      const notify = (flag: string) =>
-        promisify(execFile)(process.execPath, [PROGRAM, "notify", "--config", "notify.json", flag], {
-          cwd: doubles.folder,
-        });
-      expect((await notify("--dry-run")).stdout).to.include("warning NodeMissing: Node 7");
+      const notify = async (flag: string) => {
+        const { code, out, said } = await runHere(doubles.folder, {}, ["notify", "--config", "notify.json", flag]);
+        expect(code, said).to.equal(0);
+        return out;
+      };
+      expect(await notify("--dry-run")).to.include("warning NodeMissing: Node 7");
       for (const flag of ["--test", "--once", "--once"]) await notify(flag);
       expect(hook.got.map(({ body }) => /This is a test|Node 7/.exec(body)?.[0])).to.deep.equal([
         "This is a test",
