@@ -73,7 +73,7 @@ async function main(): Promise<void> {
   const given = readCommand(process.argv.slice(2));
   const folder = given.data === undefined ? mkdtempSync(join(tmpdir(), "rackbond-chaos-")) : resolve(given.data);
   const startedMs = Date.now();
-  const say = (text: string) =>
+  const log = (text: string) =>
     process.stderr.write(`${((Date.now() - startedMs) / 1000).toFixed(1).padStart(6)} s  ${text}\n`);
   let isClean = false;
   // A signal that ends the run also ends the processes that the run started.
@@ -86,7 +86,7 @@ async function main(): Promise<void> {
         epochCount: given.epochs,
         kinds: given.faults,
         folder,
-        say,
+        log,
         signal: abort.signal,
         lotCount: LOTS,
         nodesPerLot: given.nodes,
@@ -105,7 +105,7 @@ async function main(): Promise<void> {
     console.log(given.json ? JSON.stringify(result) : tableOf(result));
   } finally {
     if (isClean && !given.keep && given.data === undefined) rmSync(folder, { recursive: true, force: true });
-    else say(`the files of this run are kept in ${folder}`);
+    else log(`the files of this run are kept in ${folder}`);
     process.exitCode = isClean ? 0 : 1;
   }
 }

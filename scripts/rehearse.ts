@@ -84,17 +84,17 @@ const given = new Command("npm run rehearse --")
   .parse()
   .opts<Given>();
 const folder = mkdtempSync(join(tmpdir(), "rackbond-rehearsal-"));
-const say = (text: string) => process.stderr.write(`${process.uptime().toFixed(0).padStart(5)} s  ${text}\n`);
+const log = (text: string) => process.stderr.write(`${process.uptime().toFixed(0).padStart(5)} s  ${text}\n`);
 const abort = new AbortController();
 void toldToEnd().then(() => abort.abort());
 const closing = openClosing();
 const fail = (error: unknown) => {
-  say(abort.signal.aborted ? "stopped" : messageOf(error));
+  log(abort.signal.aborted ? "stopped" : messageOf(error));
   process.exitCode = 1;
 };
 try {
-  say(`the logs are in ${folder}`);
-  const stage = await setStage({ shape: SHAPES[given.chain], folder, signal: abort.signal, say }, closing);
+  log(`the logs are in ${folder}`);
+  const stage = await setStage({ shape: SHAPES[given.chain], folder, signal: abort.signal, log }, closing);
   const result = await rehearse(given, stage, closing);
   console.log(given.json ? JSON.stringify(result) : summaryText(result));
   for (const [name, { credits }] of Object.entries(result.aDay ?? {}))

@@ -14,7 +14,7 @@ export interface FaultContext {
   readonly oracles: Oracles;
   readonly pace: Pace;
   readonly dice: Dice;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 type Heal = () => Promise<void> | void;
@@ -24,7 +24,7 @@ const ORACLES = [0, 1, 2, 3] as const;
 
 /** Starts a fault; returns the function that ends it. */
 export async function inflict(context: FaultContext, fault: PlannedFault): Promise<Heal> {
-  const { oracles, pace, say } = context;
+  const { oracles, pace, log } = context;
   const { kind, victims, size } = fault;
   const [victim = 0] = victims;
   const setAll = (wires: readonly (Wire | undefined)[], mode: WireMode) => wires.forEach((wire) => wire?.set(mode));
@@ -81,7 +81,7 @@ export async function inflict(context: FaultContext, fault: PlannedFault): Promi
     case "reorg":
     case "reorgReplay": {
       const done = pace.reorg(size, kind === "reorgReplay", fault.beatCount - 2).then((count) => {
-        say(`  ${size} blocks replaced, ${count} transactions were in them`);
+        log(`  ${size} blocks replaced, ${count} transactions were in them`);
       });
       return () => done;
     }
@@ -91,7 +91,7 @@ export async function inflict(context: FaultContext, fault: PlannedFault): Promi
       return await replaced(oracles, victim, { script: LIAR });
     case "rows":
       await oracles.signal(victim, "SIGKILL");
-      say(`  ${await alterRows(context, victim)}`);
+      log(`  ${await alterRows(context, victim)}`);
       oracles.start(victim);
       return () => loseDatabase(context, victim);
     case "lost":
@@ -99,7 +99,7 @@ export async function inflict(context: FaultContext, fault: PlannedFault): Promi
       return () => undefined;
     case "files":
       await oracles.signal(victim, "SIGKILL");
-      say(`  ${corruptFiles(oracles.folders[victim]!, context.dice)} files changed`);
+      log(`  ${corruptFiles(oracles.folders[victim]!, context.dice)} files changed`);
       oracles.start(victim);
       return () => loseDatabase(context, victim);
   }

@@ -26,7 +26,7 @@ export interface ChaosOptions {
   readonly lotCount: number;
   readonly nodesPerLot: number;
   readonly folder: string;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
   /** Ends the run early. */
   readonly signal: AbortSignal;
 }
@@ -80,7 +80,7 @@ const SETTINGS = {
 
 /** Plays the whole run and passes the outcome to `judge`; then everything is stopped. */
 export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Aftermath) => Promise<T>): Promise<T> {
-  const { seed, epochCount, kinds, folder, say } = options;
+  const { seed, epochCount, kinds, folder, log } = options;
   const closing = openClosing();
   try {
     const fleet = simulateFleet(seed, options.lotCount, options.nodesPerLot);
@@ -100,7 +100,7 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
     closing.add(() => oracles.close());
     for (const oracle of oracles.urls.keys()) oracles.start(oracle);
     await Promise.all(oracles.urls.map(untilAnswering));
-    say(`four oracles are running; chain ${chain.url}, ${fleet.flatMap(({ nodes }) => nodes).length} nodes`);
+    log(`four oracles are running; chain ${chain.url}, ${fleet.flatMap(({ nodes }) => nodes).length} nodes`);
 
     const pace = await startPace({ chain, blockMs: BLOCK_MS, blockSec: BLOCK_SEC });
     closing.add(() => pace.stop());
@@ -110,7 +110,7 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
     const plan = planFaults({ seed, kinds, epochCount, beatsPerEpoch: BEATS_PER_EPOCH });
     const played = await play(
       { options, plan, fleet, domain, feeder, ground, provider, startEpoch },
-      { ground, oracles, pace, dice, say },
+      { ground, oracles, pace, dice, log },
     );
     const left = {
       ground,
@@ -159,7 +159,7 @@ async function play(
   context: FaultContext,
 ): Promise<Pick<Aftermath, "made" | "faultPeriods" | "isSettled">> {
   const { options, plan, fleet, domain, feeder, ground, provider, startEpoch } = game;
-  const { pace, oracles, say } = context;
+  const { pace, oracles, log } = context;
   const { telemetry } = contractsAt(ground.deployment.addresses, provider);
   const made = new Map<Hex, Made>();
   const faultPeriods: FaultPeriod[] = [];
@@ -188,7 +188,7 @@ async function play(
     }
     while (pending[0] !== undefined && pending[0].atBeat <= beat) {
       const fault = pending.shift()!;
-      say(
+      log(
         `block ${String(beat).padStart(4)} · epoch ${nextEpoch - 1n} · ${faultText(fault)}: ${FAULTS[fault.kind].does}`,
       );
       const period: FaultPeriod = { fault, fromAt: pace.nowAt(), untilAt: Infinity };
@@ -204,7 +204,7 @@ async function play(
     await tick();
     if (head !== before || pending.length + healing.length !== faultCount) movedMs = Date.now();
     if (Date.now() - movedMs > STALL_MS) {
-      say(`the run does not continue: epoch ${head} is on the chain, but readings were sent up to ${nextEpoch - 1n}`);
+      log(`the run does not continue: epoch ${head} is on the chain, but readings were sent up to ${nextEpoch - 1n}`);
       return { made, faultPeriods, isSettled: false };
     }
     await sleep(BLOCK_MS / 4);
@@ -214,7 +214,7 @@ async function play(
   const lastAt = Number(epochEndAt(endEpoch - 1n));
   await pace.until(lastAt);
   pace.hold(lastAt + GRACE_SEC + 10 * BLOCK_SEC);
-  say(`all faults have ended; epoch ${head} of ${endEpoch - 1n} is on the chain`);
+  log(`all faults have ended; epoch ${head} of ${endEpoch - 1n} is on the chain`);
   let untilMs = Date.now() + SETTLE_MS;
   while (Date.now() < untilMs) {
     await sleep(250);

@@ -45,7 +45,7 @@ export async function countRequests(
   minuteCount: number,
   closing: Closing,
 ): Promise<{ usage: Record<string, Usage>; allocatedSec: bigint }> {
-  const { network, shape, signal, say } = opened;
+  const { network, shape, signal, log } = opened;
   const epoch = BigInt(opened.startAt) / EPOCH_SEC;
   const endAt = Number(epochEndAt(epoch));
   await network.mineUpTo(endAt - WARM_SEC);
@@ -76,12 +76,12 @@ export async function countRequests(
     return [...services.accounts.values()].map(({ calls }) => calls.splice(0));
   };
   await callsUntil(endAt);
-  say(`counting ${minuteCount} minutes with a report`);
+  log(`counting ${minuteCount} minutes with a report`);
   const allocatedSec = await deliver(opened, services, epoch);
   const report = await callsUntil(endAt + 60 * minuteCount);
   if ((await opened.as(opened.cast.admin).telemetry.lastEpoch()) !== epoch)
     throw new Error(`epoch ${epoch} was not reported in ${minuteCount} minutes`);
-  say(`counting ${minuteCount} quiet minutes`);
+  log(`counting ${minuteCount} quiet minutes`);
   const quiet = await callsUntil(endAt + 120 * minuteCount);
   const usage = Object.fromEntries(
     [...services.accounts.keys()].map((name, index) => [name, usageOf(report[index]!, quiet[index]!, minuteCount)]),

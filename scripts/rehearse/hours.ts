@@ -62,7 +62,7 @@ export async function passHours(
   fromHour: number,
   hourCount: number,
 ): Promise<bigint[]> {
-  const { network, until, say } = opened;
+  const { network, until, log } = opened;
   const firstEpoch = BigInt(opened.startAt) / EPOCH_SEC;
   const { onSent } = network;
   let sentEpoch = firstEpoch + BigInt(fromHour) - 1n;
@@ -87,7 +87,7 @@ export async function passHours(
     await mine(Number(epochEndAt(epoch)));
     await until(`an oracle sends the report of epoch ${epoch - 1n}`, () => sentEpoch >= epoch - 1n, 20);
     allocatedSecs.push(await deliver(opened, services, epoch));
-    if (hour % 24 === 0) say(`${hour} of ${hourCount} hours`);
+    if (hour % 24 === 0) log(`${hour} of ${hourCount} hours`);
   }
   network.onSent = onSent;
   await mine();

@@ -26,7 +26,7 @@ export interface StageOptions {
   readonly shape: Shape;
   readonly folder: string;
   readonly signal: AbortSignal;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 /** What there is before anything is deployed: a chain, databases, new keys and one GPU host. */
@@ -52,7 +52,7 @@ export interface Stage extends StageOptions {
 }
 
 export async function setStage(options: StageOptions, closing: Closing): Promise<Stage> {
-  const { shape, folder, signal, say } = options;
+  const { shape, folder, signal, log } = options;
   const genesisAt = Math.floor(Date.now() / 1_000);
   const soon = new Date((genesisAt + 2 * DAY_SEC) * 1_000);
   const network = await startNetwork(shape, folder, genesisAt, closing);
@@ -95,7 +95,7 @@ export async function setStage(options: StageOptions, closing: Closing): Promise
     host: simulateFleet(randomUUID(), 1, 1)[0]!.nodes[0]!,
     startAt: Date.UTC(soon.getUTCFullYear(), soon.getUTCMonth() + 1) / 1_000,
     async run(wallet, verbs, flags = {}) {
-      say(`rackbond ${verbs}`);
+      log(`rackbond ${verbs}`);
       const args = Object.entries(flags).map(([name, value]) => (value === true ? `--${name}` : `--${name}=${value}`));
       const own = { ...env, RACKBOND_GAS_KEY: keyOf(wallet) };
       await promisify(execFile)(process.execPath, [PROGRAM, ...verbs.split(" "), ...args], {

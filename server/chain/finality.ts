@@ -15,7 +15,7 @@ export interface Finality {
   readonly finalTag?: FinalTag | undefined;
 }
 
-/** By default a block is final after the blocks of `REPLACED_MS`, and after no fewer than `LEAST_COUNT`. */
+/** On a fast chain, the blocks of `REPLACED_MS` make a block final by default, but never fewer than `LEAST_COUNT`. */
 const REPLACED_MS = 150_000;
 const LEAST_COUNT = 12;
 const SLOW_MS = 6_000;

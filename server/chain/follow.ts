@@ -272,7 +272,7 @@ export function startFollower(options: FollowOptions): Follower {
    * Reads blocks a second time. The first answer may have come from a node that was very late. If an event is missing, its
    * block and all later ones are forgotten, and read again.
    */
-  const lookAgain = async (target: Header, before: BlockRow): Promise<void> => {
+  const reread = async (target: Header, before: BlockRow): Promise<void> => {
     if (again === undefined || target.time < again.dueAt || target.number <= before.number) return;
     const oldest = blockBefore(target, AGAIN_MINUTES, before);
     const to = again.to < oldest ? again.to : oldest;
@@ -328,7 +328,7 @@ export function startFollower(options: FollowOptions): Follower {
         const before: BlockRow = head;
         head = await readTo(head, target.number - left);
         if (head !== undefined) noteRange(before, head, target);
-        if (head !== undefined && everyMs !== undefined) await lookAgain(target, before);
+        if (head !== undefined && everyMs !== undefined) await reread(target, before);
       }
       // A periodic turn skips this check, because the next turn will notice any re-org.
       const isStill = everyMs !== undefined || (await headerAt(head?.number ?? 0n))?.hash === head?.hash;

@@ -12,7 +12,7 @@ export interface LogFilter {
 
 const BITS = 2_048;
 /** With this many bits set, one of thirty addresses matches by chance in one block of twenty. */
-const TELLING_BITS = BITS / 8;
+const INFORMATIVE_BITS = BITS / 8;
 
 function has(bloom: Uint8Array, item: string): boolean {
   const hash = keccak256(bytesOf(item.toLowerCase()));
@@ -34,7 +34,7 @@ export function mayHold(logsBloom: Hex, { address, topics = [] }: LogFilter): bo
 export function isInformative(logsBloom: Hex): boolean {
   let count = 0;
   for (let byte of bytesOf(logsBloom)) for (; byte > 0; byte &= byte - 1) count += 1;
-  return count > 0 && count <= TELLING_BITS;
+  return count > 0 && count <= INFORMATIVE_BITS;
 }
 
 /** Whether a log is one of those that are wanted. */

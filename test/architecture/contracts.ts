@@ -33,7 +33,7 @@ describe("contracts", () => {
       expect(valueOf("contracts/facility/FacilityBook.sol", "MAX_DELAY_SEC")).to.equal(waitSec);
     });
 
-    it("fails against the direction, on an implementation, a mock, a folder without a row, a root file's import", () => {
+    it("fails on an import against the direction, of an implementation or a mock, from an unlisted folder, or in a root file", () => {
       const bad: [string, string][] = [
         ["contracts/lease/A.sol", "../facility/IFacility.sol"],
         ["contracts/registry/A.sol", "../telemetry/ITelemetry.sol"],
@@ -95,7 +95,7 @@ describe("contracts", () => {
     it("inherits two levels at most, from OpenZeppelin and interfaces", () =>
       expect(rules.deepInheritance(released)).to.deep.equal([]));
 
-    it("fails on a base of its own, once for the base and once for a third level", () => {
+    it("fails on a base contract of our own, once for the base and once for a third level", () => {
       expect(rules.deepInheritance(sample("contract A is ERC20, IA {}"))).to.deep.equal([]);
       expect(rules.deepInheritance(sample("contract A {} contract B is A {}"))).to.have.length(1);
       expect(rules.deepInheritance(sample("contract A is ERC20 {} contract B is A {}"))).to.have.length(2);
@@ -163,7 +163,7 @@ describe("contracts", () => {
       expect(findings.flat()).to.deep.equal([]);
     });
 
-    it("knows a unit from a word that ends alike", () => {
+    it("tells a unit from a word that merely ends like one", () => {
       for (const name of [
         "rentAssets",
         "pueE4",
@@ -195,7 +195,7 @@ describe("contracts", () => {
       for (const item of bad) expect(unitless("A", [item]), item.name).to.have.length(1);
     });
 
-    it("lets ids, enums, what is no integer and a standard's own members pass", () => {
+    it("exempts ids, enums, non-integers and the members of standards", () => {
       const good: AbiItem[] = [
         { type: "function", name: "lot", inputs: [{ name: "", type: "uint64", internalType: "LotId" }], outputs: [] },
         { type: "function", name: "state", outputs: [{ name: "", type: "uint8", internalType: "enum A.State" }] },

@@ -11,7 +11,7 @@ describe("files", () => {
   describe("names", () => {
     it("say what is inside", () => expect(rules.bannedNames(paths)).to.deep.equal([]));
 
-    it("fails on a name for anything", () => {
+    it("fails on a generic name", () => {
       const bad = ["server/utils/time.ts", "scripts/helpers.ts", "contracts/common/A.sol", "web/index.tsx", "misc.md"];
       expect(rules.bannedNames([...bad, "server/protocol/units.ts"])).to.have.length(bad.length);
     });
@@ -34,7 +34,7 @@ describe("files", () => {
   });
 
   describe("git", () => {
-    it("holds what was written: nothing built, recorded or secret", () =>
+    it("holds only sources: nothing built, recorded or secret", () =>
       expect(rules.strayFiles(paths.map((path) => ({ path, bytes: bytesOf(path) })))).to.deep.equal([]));
 
     it("fails on artefacts, data, secrets and big files", () => {
@@ -54,7 +54,7 @@ describe("files", () => {
       expect(rules.machinePaths([{ path: "a.md", text: sample }])).to.have.length(2);
     });
 
-    it("puts nothing off", () => {
+    it("has no comment that puts work off", () => {
       const own = "test/architecture/rules/files.ts"; // the list of the words
       expect(rules.putOff(text.filter(({ path }) => path !== own && path !== "package-lock.json"))).to.deep.equal([]);
     });

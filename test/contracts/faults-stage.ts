@@ -36,13 +36,13 @@ function wordsOf(bytes: Uint8Array): [Hex, Hex, Hex, Hex] {
   return [word(0), word(1), word(2), word(3)];
 }
 
-/** A device-hour leaf among others, as they stand in the list. */
+/** A device-hour leaf with its proof, in a tree of `leaves`. */
 export function leafCall(leaf: DeviceLeaf, leaves: readonly DeviceLeaf[] = [leaf]) {
   const tree = buildTree(leafHashes(leaves, deviceLeafHash));
   return { words: wordsOf(deviceLeafBytes(leaf)), proof: proofOf(tree, leaves.indexOf(leaf)) };
 }
 
-/** The one reading of a set. */
+/** The proof of a reading that is the only one in its set. */
 export function readingProof(leaf: ReadingLeaf, { report, state }: FiledStatement) {
   const tree = dataTreeOf(report.epoch, leafHashes([leaf], readingLeafHash), stateLine(state));
   return { words: wordsOf(readingLeafBytes(leaf)), proof: proofOf(tree, 0) };

@@ -284,7 +284,7 @@ export class LeaseHistory {
 
   private purchase({ lease, leaseId }: OneLease): void {
     const { player, random, world } = this;
-    // The lien is the payee's.
+    // The payee holds the lien, so it sets the least price.
     const leastAssets = random.chance(0.6) ? 0n : lease.terms.exit.purchaseAssets + random.big(-1, 1);
     const holder = world.stage.actors[FIRST_PAYEE + PAYEES.findIndex((name) => name === lease.payee)];
     player.tell(ANYONE, { target: holder, interface: world.actorCalls }, "setLeast", [max(leastAssets, 0n)]);

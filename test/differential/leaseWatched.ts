@@ -85,7 +85,7 @@ export function watchedLease(world: LeaseWorld, lease: model.Lease, leaseId: num
   const calls: Interface = world.leases.interface;
   const target = world.addresses.leases;
   const named = (text: string) => `lease ${leaseId} ${text}`;
-  // After the offset of the terms.
+  // The status begins after one word, the offset of the terms.
   const status = (text: string, word: number, modelled: () => bigint) =>
     valueOf(named(text), target, calls, "lease", [leaseId], modelled, word + 1);
   return [

@@ -68,7 +68,7 @@ describe("Differential: replay", () => {
     for (const [name, count] of Object.entries(seen)) expect(count, name).to.be.greaterThan(0);
   });
 
-  it("is of a facility from its creation on", () => {
+  it("must begin with the facility's creation", () => {
     expect(() => replay([])).to.throw("Replay_NoCreation");
   });
 });

@@ -73,7 +73,7 @@ async function callable() {
 }
 
 describe("Findings: the premium of a call", () => {
-  it("is not for who enters the vault just before it and leaves after it", async () => {
+  it("does not go to a depositor who enters just before the call and leaves after it", async () => {
     const w = await callable();
     const { vault, valuation, facility, tokens, networkHelpers, unit, bob, carol } = w;
     await w.value();

@@ -173,7 +173,7 @@ describe("findings: directory and judging", () => {
       ["revoked", [at("AttestationVoided", { lotId: "1", level: "1" }, 9n)], "Reading_LotNotInForce"],
     ];
     for (const [name, events, code] of cases) {
-      // An end of an epoch before those events: from then on the lot is reported.
+      // The events are moved before the epoch's end. The lot stays in the reports in each case.
       const { registry } = registryOf([...base, ...events.map((one) => ({ ...one, time: END - 60n + one.time }))]);
       const directory = await registry.at(END);
       expect(refusalOf(directory, registry, signed(2n, 1n, [1, "2"])), name).to.equal(code);
@@ -244,7 +244,7 @@ describe("findings: directory and judging", () => {
     }
   });
 
-  it("a lot of a lower number that names another's node, or one's own retired lot, takes no node away", async () => {
+  it("a lower-numbered lot that names another's node, or an own retired lot, takes no node away", async () => {
     const theirs = [board("9", 1n)];
     await publish(ours);
     await publish(theirs);
@@ -298,7 +298,7 @@ describe("findings: directory and judging", () => {
     ]);
   });
 
-  it("a junk lot costs no queries: files are wanted of lots in force only, and those not every time", async () => {
+  it("a junk lot costs no queries: files are fetched only for lots in force, and not every time", async () => {
     await publish(ours);
     const base = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)];
     const junk = registryOf([...base, lot(2, 1, [board("7", 2n)])]);
@@ -373,7 +373,7 @@ describe("findings: directory and judging", () => {
     expect(published.map(({ reading }) => reading.nodeId)).to.deep.equal([1n, 3n]);
     expect(report.devicesReportingCount).to.equal(2n);
     expect(await drafts.judge(report, head, ZERO_BYTES32)).to.deep.equal({ verdict: "valid" });
-    // The lower node is the one that counts; and what nothing in the set repeats is missed as before.
+    // The lower node counts. Leaving out a reading that nothing in the set repeats is still an omission.
     for (const [nodeIds, omitted] of [[[2n, 3n], 1n] as const, [[1n], 3n] as const]) {
       const some = held.filter(({ reading }) => (nodeIds as readonly bigint[]).includes(reading.nodeId));
       const other = startDrafts({

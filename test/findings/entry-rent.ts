@@ -9,7 +9,7 @@ import { RECEIVABLES_BPS } from "../contracts/capital-values.ts";
 
 describe("Findings: rent that no entry value counted", () => {
   for (const when of ["is invoiced", "is paid"] as const) {
-    it(`who enters the vault before a month's rent ${when} and leaves after it gains nothing`, async () => {
+    it(`entering the vault before a month's rent ${when} and leaving after it gains nothing`, async () => {
       const w = await capitalFixture();
       const { valuation, deal1, dave, bob, erin, mallory, vault, leases, networkHelpers, buy } = w;
       // The haircut of the best evidence, as deployed.

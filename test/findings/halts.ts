@@ -68,7 +68,7 @@ describe("Findings: halts", () => {
     });
   });
 
-  describe("a halt was burned beforehand", () => {
+  describe("a halt could be used up beforehand", () => {
     it("by the same two reports with one signer's signatures", async () => {
       const second = await at.liars.report([at.reading()], another);
       const filed = await at.liars.file([at.reading()]);
@@ -118,7 +118,7 @@ describe("Findings: halts", () => {
     });
   });
 
-  describe("what money had moved on was taken back", () => {
+  describe("reports on which money had been paid were rolled back", () => {
     const recorded = async () => {
       const filed = await at.liars.file([at.reading({ curtailedSec: 1n })]);
       const { epoch } = filed.report;

@@ -41,7 +41,7 @@ describe("Findings: a loan on collateral that is known to be worth nothing", () 
     ["a single share", 1n, 0n],
     ["a part of the debt", 0n, 1n],
   ] as const) {
-    it(`is written off whole by who asks for ${ask}: all lenders lose alike, who leaves first too`, async () => {
+    it(`is written off whole by a liquidation that asks for ${ask}: all lenders lose alike, even the first to leave`, async () => {
       const w = await networkHelpers.loadFixture(indebted);
       const { markets, params, id, share, loan, oracle, borrower, liquidator, lender, stranger } = w;
       await oracle.set(0, true);
@@ -78,7 +78,7 @@ describe("Findings: a loan on collateral that is known to be worth nothing", () 
     }
   });
 
-  it("is not written off by who may not hold what it gets", async () => {
+  it("is not written off by a liquidator who may not hold the collateral", async () => {
     const { markets, params, share, oracle, borrower, liquidator } = await networkHelpers.loadFixture(indebted);
     await oracle.set(0, true);
     await share.setBarred(liquidator, true);
@@ -92,7 +92,7 @@ describe("Findings: a loan on collateral that is known to be worth nothing", () 
 describe("Findings: income beside a debt", () => {
   for (const price of [0n, PAR / 10n]) {
     const at = price === 0n ? "nothing" : "a tenth";
-    it(`that is all of it repays it, and the collateral stays the borrower's: at ${at}`, async () => {
+    it(`that covers the debt repays it, and the collateral stays the borrower's: at ${at}`, async () => {
       const w = await networkHelpers.loadFixture(indebted);
       const { markets, params, id, loan, oracle, borrower, liquidator, lender, stranger } = w;
       await w.earn(usd(900));
@@ -107,7 +107,7 @@ describe("Findings: income beside a debt", () => {
       for (const account of [lender, stranger]) expect(await w.leave(account)).to.be.at.least(usd(1000) - 1n);
     });
 
-    it(`that is a part of it is taken before the lenders lose anything: at ${at}`, async () => {
+    it(`that covers part of the debt is used before the lenders lose anything: at ${at}`, async () => {
       const w = await networkHelpers.loadFixture(indebted);
       const { markets, params, id, oracle, borrower, liquidator } = w;
       await w.earn(usd(300));
@@ -126,7 +126,7 @@ describe("Findings: income beside a debt", () => {
     });
   }
 
-  it("that the payer cannot pay now stops no liquidation, and so much of the debt waits for it", async () => {
+  it("that the payer cannot pay now stops no liquidation, and that much of the debt waits for it", async () => {
     const w = await networkHelpers.loadFixture(indebted);
     const { markets, params, id, loan, share, oracle, borrower, liquidator, lender, stranger, keeper } = w;
     await w.earn(usd(900));
@@ -145,7 +145,7 @@ describe("Findings: income beside a debt", () => {
 });
 
 describe("Findings: a repayment in full", () => {
-  it("is not stopped by who repays a share of the debt just before it", async () => {
+  it("is not blocked by somebody who repays one share of the debt just before it", async () => {
     const { markets, params, id, borrower, stranger } = await networkHelpers.loadFixture(indebted);
     const { borrowShares } = await markets.position(id, borrower);
     await markets.connect(stranger).repay(params, 0, 1, borrower, "0x");

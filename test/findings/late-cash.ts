@@ -5,7 +5,7 @@ import { createWorld, DAY } from "../contracts/facility-world.ts";
 // two sums once cancelled out, and the books lost track of which date either belonged to.
 
 describe("Finding: cash of a late date that no date paid out", () => {
-  it("pays a date what belongs to it, whatever an earlier one took of a later one's", async () => {
+  it("pays a date its own money, whatever an earlier date took from a later one", async () => {
     const w = await createWorld({ reserveTargetAssets: 0n });
     await w.perform();
     const { facility, networkHelpers, unit } = w;

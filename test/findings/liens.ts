@@ -45,7 +45,7 @@ describe("A lien nobody asked for", () => {
     expect(await facility.receivableAssets()).to.equal(0n);
   });
 
-  it("is not come by as the lot's operator either: a facility refuses the rent of a lot it did not take", async () => {
+  it("cannot come about by making the facility the operator either: it refuses the rent of a lot that it did not take", async () => {
     const { own, let3, mallory, leases, facility } = await strangersLot();
     const leaseId = await let3(mallory.address);
     await own.passLot(LOT_3, facility);
@@ -133,7 +133,7 @@ describe("A lot that is let when it is pledged", () => {
 });
 
 describe("A lot that its operator sold to its lessee", () => {
-  it("is told to be handed over once it is: the operator of a lot without a lien passes it itself", async () => {
+  it("can be declared handed over only once it is: the operator of a lot without a lien passes it itself", async () => {
     const w = await enforcementWorld();
     const { leases, registry, sponsor, alice } = w;
     const exit = { ...NO_CLAUSES.exit, purchaseAssets: 1n };
@@ -155,7 +155,7 @@ describe("A lot that its operator sold to its lessee", () => {
 });
 
 describe("A redemption for nothing", () => {
-  it("draws something, else the new facility could be called off with the liens in its hands", async () => {
+  it("must draw something, or the new facility could be cancelled while it holds the liens", async () => {
     const w = await enforcementWorld();
     const { unit, sponsor, registry, networkHelpers } = w;
     const classes = w.dealSettings.classes.map(({ terms, ...names }) => ({

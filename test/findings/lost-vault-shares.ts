@@ -50,7 +50,7 @@ describe("Findings: a lost wallet with shares of the vault", () => {
     w = await renewed();
   });
 
-  it("a frozen one takes nothing out of a market, to nobody", async () => {
+  it("a frozen one can take nothing out of a market, to any receiver", async () => {
     const { markets, params, gate, alice, bob, shares } = w;
     await gate.freeze(alice.address, true);
     for (const to of [alice, bob]) {
@@ -109,7 +109,7 @@ describe("Findings: a lost wallet with shares of the vault", () => {
     await vault.connect(alice).cancelRedeemRequest(1, alice);
   });
 
-  it("what it asked back is its owner's, not the next thief's, where the wallet after it is lost too", async () => {
+  it("its redemption request goes to its owner, not to the next thief, if the next wallet is lost too", async () => {
     const { vault, token, gate, asset, admit, alice, carol, mallory, shares, networkHelpers } = w;
     await admit(mallory.address); // the owner's third wallet
     await token.recover(alice.address, carol.address);

@@ -54,7 +54,7 @@ describe("Findings: offers without bounds", () => {
     store.transaction((tx) => insertOrder(tx, id(name) as Hex, signed(expiresAt), at));
   const orderCount = async () => Number((await store.db.query("select place from orders")).rowCount);
 
-  it("a maker has two hundred at most, also when they come at once, and those expired for a week go", async () => {
+  it("a maker has at most two hundred, even if they come at once, and those expired for a week are removed", async () => {
     const all = await Promise.allSettled(Array.from({ length: 203 }, (_, index) => put(`${index}`, AT + DAY)));
     const refused = all.flatMap((one) => (one.status === "rejected" ? [(one.reason as { code: string }).code] : []));
     expect(refused).to.deep.equal(["Order_TooMany", "Order_TooMany", "Order_TooMany"]);

@@ -5,7 +5,7 @@ import { playOnce } from "../coalition/coalition.ts";
 // lots, which voided their evidence and made the class worthless a day later. A friend then liquidated the loan for
 // nothing and kept the shares, which were as good as before.
 
-describe("Finding: an operator that swapped boards freed a friend of its debt and of nothing else", () => {
+describe("Finding: an operator swapped boards to free a friend of its debt and let it keep its collateral", () => {
   it("leaves the lenders their loan", async () => {
     const found = await playOnce([
       ["post", "trader", "all"],

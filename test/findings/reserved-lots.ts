@@ -8,7 +8,7 @@ import { DAY } from "../contracts/facility-world.ts";
 // seniors' last payment the lot cost two units.
 
 describe("Finding: a lot cost nothing from the second on in which the seniors were whole", () => {
-  it("is kept half a year from then on for a price that it is worth", async () => {
+  it("is sold for no less than it is worth for half a year from then on", async () => {
     const w = await enforcementWorld();
     const { facility, leases, networkHelpers, unit } = w;
     await w.perform();

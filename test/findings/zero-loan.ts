@@ -5,7 +5,7 @@ import { deployWorld, networkHelpers, usd } from "../contracts/markets-world.ts"
 // field.
 
 describe("Findings: a loan of nothing", () => {
-  it("shares of debt that are worth no unit are not lent", async () => {
+  it("debt shares that are worth less than one unit cannot be borrowed", async () => {
     const { markets, params, lender, borrower } = await networkHelpers.loadFixture(deployWorld);
     await markets.connect(lender).supply(params, usd(10_000), 0, lender, "0x");
     await markets.connect(borrower).supplyCollateral(params, usd(1), borrower, "0x");

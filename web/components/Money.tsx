@@ -29,11 +29,11 @@ interface MoneyProps {
 }
 
 /** An amount in the token of this part of the page. */
-export function Money({ assets, ...look }: MoneyProps) {
+export function Money({ assets, ...appearance }: MoneyProps) {
   const { decimalCount, unit } = useMoney();
   return assets === null ? (
     <span>—</span>
   ) : (
-    <Amount assets={assets} decimalCount={decimalCount} unit={unit} {...look} />
+    <Amount assets={assets} decimalCount={decimalCount} unit={unit} {...appearance} />
   );
 }

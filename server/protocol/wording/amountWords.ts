@@ -57,9 +57,9 @@ function belowMyriad(count: number, isBeforeUnit: boolean): string {
 }
 
 /** The words of each group of digits that is not zero, the largest first. */
-function spelled(whole: bigint, size: bigint, say: (group: number, place: number) => string): string[] {
+function spelled(whole: bigint, size: bigint, wordsOf: (group: number, place: number) => string): string[] {
   const groups: string[] = [];
   for (let [rest, place] = [whole, 0]; rest > 0n; rest /= size, place++)
-    if (rest % size !== 0n) groups.unshift(say(Number(rest % size), place));
+    if (rest % size !== 0n) groups.unshift(wordsOf(Number(rest % size), place));
   return groups;
 }

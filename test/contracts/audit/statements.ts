@@ -61,7 +61,7 @@ describe("AuditStatements", () => {
       .to.be.revertedWithCustomError(s.statements, `AuditStatements_${error}`)
       .withArgs(...args);
 
-  it("the type is the ABI's, the hash the core's, the opinions the contract's", async () => {
+  it("the type matches the ABI, the hash the protocol's code, and the opinions the contract's enum", async () => {
     const { statements, statement, hash, domain } = s;
     expect(await statements.STATEMENT_TYPEHASH()).to.equal(STATEMENT.typeHash);
     expect(domain).to.include({ name: "Rackbond Audit Statements", version: "1" });
@@ -72,7 +72,7 @@ describe("AuditStatements", () => {
   });
 
   describe("record", () => {
-    it("by anyone of what an auditor signed: once", async () => {
+    it("accepts a statement that an auditor signed, from anyone, once", async () => {
       const { statements, statement, hash, auditor } = s;
       await expect(await record())
         .to.emit(statements, "Recorded")
@@ -81,7 +81,7 @@ describe("AuditStatements", () => {
       await refused(record(), "WrongState", hash, RECORDED);
     });
 
-    it("not with another's signature, of another statement, chain or contract", async () => {
+    it("refuses a signature by another account, or for another statement, chain or contract", async () => {
       const { statement, hash, auditor, other, sign, domain } = s;
       const wrong = [
         await sign(statement, other),
@@ -93,7 +93,7 @@ describe("AuditStatements", () => {
       for (const signature of wrong) await refused(record(statement, signature), "BadSignature", hash, auditor.address);
     });
 
-    it("not of who is no auditor, or is none any more; what was recorded stays", async () => {
+    it("refuses a signer that is not, or no longer, an auditor; earlier records stay", async () => {
       const { authority, statements, statement, auditor, other, sign, hash } = s;
       const foreign = { ...statement, auditor: other.address };
       await refused(record(foreign, await sign(foreign, other)), "NotAuditor", other.address);
@@ -104,7 +104,7 @@ describe("AuditStatements", () => {
       expect(await statements.stateOf(hash)).to.equal(RECORDED);
     });
 
-    it("of a contract wallet that stands by it (ERC-1271), of no other", async () => {
+    it("accepts a contract wallet only if it confirms the signature (ERC-1271)", async () => {
       const { authority, domain, statement, statements } = s;
       const wallet = await ethers.deployContract("MockWallet");
       const own = { ...statement, auditor: await wallet.getAddress() };
@@ -116,7 +116,7 @@ describe("AuditStatements", () => {
       expect(await statements.stateOf(hash)).to.equal(RECORDED);
     });
 
-    it("not of hours in the wrong order, not over when it was signed, or of a signature of the future", async () => {
+    it("refuses hours in the wrong order, hours that were not over at signing, and a signing time in the future", async () => {
       const { statement } = s;
       const { fromEpoch, toEpoch } = statement;
       await refused(record({ ...statement, toEpoch: fromEpoch - 1n }), "BadEpochs", fromEpoch, fromEpoch - 1n);
@@ -138,7 +138,7 @@ describe("AuditStatements", () => {
   });
 
   describe("withdraw", () => {
-    it("by its auditor alone, with the role or without, once and for good", async () => {
+    it("is open only to the statement's auditor, with or without the role, once and for good", async () => {
       const { authority, statements, statement, auditor, stranger, hash } = s;
       await record();
       await refused(statements.connect(stranger).withdraw(statement, REASON), "NotAuditor", stranger.address);
@@ -152,7 +152,7 @@ describe("AuditStatements", () => {
       await refused(record(), "WrongState", hash, WITHDRAWN);
     });
 
-    it("of what nobody recorded yet: it cannot be recorded then", async () => {
+    it("of an unrecorded statement prevents it from being recorded later", async () => {
       const { statements, statement, auditor, hash } = s;
       expect(await statements.stateOf(hash)).to.equal(NONE);
       await statements.connect(auditor).withdraw(statement, REASON);

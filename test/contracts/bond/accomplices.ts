@@ -56,7 +56,7 @@ describe("Bonds: an operator and its accomplices", () => {
     const before = boards("S-000001", "S-000002");
     const after = boards("S-000001", "S-000009");
 
-    it("are the lien's as long as it stands: the lot that they are pledged in again is at fault, however much later", async () => {
+    it("stay bound while the lien lasts: a lot that pledges them again is at fault, however much later", async () => {
       const first = await lotOf(w.operator, before, 2);
       await pledge(w.operator, first, w.injured);
       await w.registry.connect(w.operator).swapDevices(first, identityRootOf(after));
@@ -73,7 +73,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect(await left(bondId)).to.equal(0n);
     });
 
-    it("are bound for 30 days after the lien's end where they were taken in before it, and free where later", async () => {
+    it("stay bound for 30 days after the lien ends if another lot took them in before that, and are free otherwise", async () => {
       const first = await lotOf(w.operator, before, 2);
       await pledge(w.operator, first, w.injured);
       await w.registry.connect(w.operator).swapDevices(first, identityRootOf(after));
@@ -96,7 +96,7 @@ describe("Bonds: an operator and its accomplices", () => {
       await expect(prove(during)).to.be.revertedWithCustomError(w.registry, "Registry_BadProof");
     });
 
-    it("leave their lot innocent, whatever is attested of them elsewhere: broken boards are replaced every day", async () => {
+    it("do not put their old lot at fault, whatever is attested elsewhere, because boards are replaced every day", async () => {
       const first = await lotOf(w.operator, before, 1);
       const bondId = await postTo(w.operator, first);
       await pledge(w.operator, first, w.injured);
@@ -197,7 +197,7 @@ describe("Bonds: an operator and its accomplices", () => {
       }
     });
 
-    it("leaves the seller to answer for the copy that it sold, and not the buyer", async () => {
+    it("holds the seller liable for a copy that it sold, and not the buyer", async () => {
       const original = await lotOf(w.insurer, others, 2);
       const copied = boards("S-000001", "S-000007");
       const lotId = await lotOf(w.operator, copied, 2);
@@ -212,7 +212,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect(await w.bonds.claimableAssets(w.injured)).to.equal((LOT_BOND * 9n) / 10n);
     });
 
-    it("leaves the seller to answer too where only the vendor had attested the original", async () => {
+    it("holds the seller liable also if only the vendor had attested the original", async () => {
       const original = await lotOf(w.insurer, others, 0);
       await w.registry.renew(original, 2, FAR_AT, id("vendor's tokens"));
       const copied = boards("S-000001", "S-000007");
@@ -223,7 +223,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect([await w.registry.isFrozen(lotId), await left(sellers)]).to.deep.equal([true, 0n]);
     });
 
-    it("is found among thousands that an operator made to itself", async () => {
+    it("is found among thousands of sales that an operator made to itself", async () => {
       const original = await lotOf(w.insurer, others, 2);
       const lotId = await lotOf(w.operator, boards("S-000007"), 2);
       const own = w.registry.connect(w.operator);
@@ -236,7 +236,9 @@ describe("Bonds: an operator and its accomplices", () => {
 
   describe("a cover", () => {
     const copied = boards("S-000001", "S-000008");
-    /** A copy that an insurer covers with 500,000 units, proven with `holder` as its creditor; gives what that one is paid. */
+    /**
+     * Registers a copy with a cover of 500,000, and proves it with `holder` as its creditor. Returns what that is paid.
+     */
     const paidTo = async (
       holder: HardhatEthersSigner,
       give: (lotId: bigint, expiresAt: number) => Promise<unknown>,
@@ -254,7 +256,7 @@ describe("Bonds: an operator and its accomplices", () => {
       return await w.bonds.claimableAssets(holder);
     };
 
-    it("that was given while nobody had a lien pays whom it names, and nobody who came by the lien instead", async () => {
+    it("that was given without a lien pays the creditor that it names, and not whoever takes the lien later", async () => {
       const insurer = w.bonds.connect(w.insurer);
       const snapshot = await networkHelpers.takeSnapshot();
       expect(await paidTo(w.injured, (lotId, at) => insurer.giveCoverTo(lotId, 500_000n, at, w.injured))).to.equal(
@@ -267,7 +269,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect(await paidTo(w.stranger, (lotId, at) => insurer.giveCover(lotId, 500_000n, at))).to.equal(0n);
     });
 
-    it("names who holds the lien, and says so; it refuses nobody", async () => {
+    it("names the current lien holder in its event, and refuses the zero address", async () => {
       const insurer = w.bonds.connect(w.insurer);
       await w.pledge(1, w.injured);
       await expect(insurer.giveCover(1, 1n, FAR_AT))

@@ -31,13 +31,13 @@ describe("Bonds", () => {
       await deploy({ unbondingSec: windowsSec + 1n });
     });
 
-    it("refuses an unbonding time that is longer than a lot answers for its former devices", async () => {
+    it("refuses an unbonding time longer than a lot is liable for its former devices", async () => {
       const formerSec = await w.registry.formerRootSec();
       await refused(deploy({ unbondingSec: formerSec + 1n }), "Bonds_UnbondingTooLong", formerSec + 1n, formerSec);
       await deploy({ unbondingSec: formerSec });
     });
 
-    it("tells its settings", async () => {
+    it("returns its settings", async () => {
       const addresses = await Promise.all([w.coin, w.registry, w.windows, w.treasury].map((one) => one.getAddress()));
       await expect(w.bonds.deploymentTransaction())
         .to.emit(w.bonds, "Opened")
@@ -78,7 +78,7 @@ describe("Bonds", () => {
       expect(await w.bonds.ledgerAssets()).to.equal(1005n);
     });
 
-    it("refuses nothing, the bond of a lot or signer that is none, and what is no bond's id", async () => {
+    it("refuses a zero amount, an unknown lot or signer, and an invalid bond id", async () => {
       await refused(operator().post(w.lotBond, 0n), "Bonds_NoAmount");
       await expect(operator().post(await w.bonds.lotBondId(3), 1n))
         .to.be.revertedWithCustomError(w.registry, "Registry_UnknownLot")
@@ -98,7 +98,7 @@ describe("Bonds", () => {
   describe("startUnbonding, cancelUnbonding and withdraw", () => {
     beforeEach(() => operator().post(w.lotBond, 1000n));
 
-    it("pays what was asked for once it has waited, to the second, wherever the owner says", async () => {
+    it("pays the requested amount after its wait, to the second, to the receiver that the owner names", async () => {
       const unbondsAt = (await nextAt()) + UNBONDING_SEC;
       await expect(operator().startUnbonding(w.lotBond, 400n))
         .to.emit(w.bonds, "UnbondingStarted")
@@ -121,7 +121,7 @@ describe("Bonds", () => {
       );
     });
 
-    it("makes what was asked for before wait anew, and takes it back whole", async () => {
+    it("restarts the wait on a further request, and cancels all of it at once", async () => {
       await operator().startUnbonding(w.lotBond, 400n);
       await networkHelpers.time.increase(UNBONDING_SEC - 1n);
       await operator().startUnbonding(w.lotBond, 1n);
@@ -142,7 +142,7 @@ describe("Bonds", () => {
       );
     });
 
-    it("refuses nothing, more than the stake, and what is another's", async () => {
+    it("refuses a zero amount, more than the stake, and another's stake", async () => {
       await refused(operator().startUnbonding(w.lotBond, 0n), "Bonds_NoAmount");
       await refused(
         operator().startUnbonding(w.lotBond, 1001n),
@@ -172,7 +172,7 @@ describe("Bonds", () => {
       await operator().startUnbonding(w.lotBond, 999n);
     });
 
-    it("pays nothing that a lien taken, or a rotation, since has come to need, until what stands is enough", async () => {
+    it("pays nothing that a later lien or rotation requires, until the remaining stake is enough", async () => {
       await w.bonds.connect(w.stranger).post(w.lotBond, LOT_BOND - 1n);
       await operator().startUnbonding(w.lotBond, 1000n);
       await w.pledge();
@@ -241,7 +241,7 @@ describe("Bonds", () => {
       expect(await w.bonds.claimableAssets(w.treasury)).to.equal(1000n);
     });
 
-    it("takes once a fault, of each bond", async () => {
+    it("slashes each bond once for each fault", async () => {
       await w.slash(100n);
       await refused(w.slash(100n), "Bonds_AlreadySlashed", w.lotBond, FAULT);
       await w.slash(100n, { faultId: id("another") });
@@ -250,7 +250,7 @@ describe("Bonds", () => {
       expect(await w.bonds.slashableAssets(w.lotBond)).to.equal(800n);
     });
 
-    it("takes from what is unbonding too, in equal parts, though its time has come", async () => {
+    it("also takes from unbonding stakes, in proportion, even if their wait is over", async () => {
       await w.bonds.connect(w.stranger).post(w.lotBond, 1000n);
       await operator().startUnbonding(w.lotBond, 1000n);
       await networkHelpers.time.increase(UNBONDING_SEC * 2n);
@@ -261,7 +261,7 @@ describe("Bonds", () => {
       expect(await w.bonds.slashableAssets(w.lotBond)).to.equal(750n);
     });
 
-    it("takes at most what is there; who posts afterwards owes nothing for what went before", async () => {
+    it("takes at most what the bond holds; a later stake owes nothing for it", async () => {
       await operator().startUnbonding(w.lotBond, 400n);
       expect(await w.bonds.connect(w.court).slash.staticCall(w.lotBond, FAULT, 5000n, ...zeros(), 0, 0)).to.equal(
         1000n,
@@ -284,7 +284,7 @@ describe("Bonds", () => {
       expect(await w.bonds.ledgerAssets()).to.equal(await w.coin.balanceOf(w.bonds));
     });
 
-    it("rounding is never to the advantage of who comes or goes after a slash", async () => {
+    it("never rounds in favour of a stake that is posted or withdrawn after a slash", async () => {
       await w.slash(1n);
       for (let i = 0; i < 20; i++) await w.bonds.connect(w.stranger).post(w.lotBond, 1n);
       const [worth] = await stakeOf(w.stranger);
@@ -305,7 +305,7 @@ describe("Bonds", () => {
       expect(await w.bonds.slashableAssets(w.lotBond)).to.equal(1000n);
     });
 
-    it("names the injured: who holds the lien, else the treasury", async () => {
+    it("pays the lien holder as the injured party, or else the treasury", async () => {
       expect(await w.bonds.injuredOf(1)).to.equal(w.treasury.address);
       await w.pledge();
       expect(await w.bonds.injuredOf(1)).to.equal(w.injured.address);

@@ -105,7 +105,7 @@ describe("Bonds: cover", () => {
     await refused(w.bonds.meetLoss(metId, 9), "Bonds_NoLoss", metId);
   });
 
-  it("is the insurer's again after it has expired and the unbonding time has passed, to the second", async () => {
+  it("returns to the insurer once it has expired and the unbonding time has passed, to the second", async () => {
     await give(70n);
     const untilAt = expiresAt + UNBONDING_SEC;
     const own = w.bonds.connect(w.insurer);
@@ -123,7 +123,7 @@ describe("Bonds: cover", () => {
     await expect(own.endCover(1, 1, w.insurer)).to.revert(ethers);
   });
 
-  it("refuses nothing, a time that is now, and a lot that is not there", async () => {
+  it("refuses a zero amount, an expiry that is now, and an unknown lot", async () => {
     const at = BigInt(await networkHelpers.time.latest()) + 100n;
     await refused(give(0n), "Bonds_NoAmount");
     await networkHelpers.time.setNextBlockTimestamp(at);

@@ -64,7 +64,7 @@ describe("Disputes: rounding", () => {
     expect(await disputes.claimableAssets(stranger)).to.equal(9513n);
   });
 
-  it("tells as burned what the bonds burn of an operator's odd bond", async () => {
+  it("reports as burned exactly what Bonds burns of an operator's odd bond", async () => {
     const { disputes, dispute, bonds, stranger, treasury } = world;
     await dispute();
     await networkHelpers.time.increase(HOUR_SEC);

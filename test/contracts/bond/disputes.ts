@@ -15,7 +15,7 @@ const ARBITER_ROLE = 13n;
 const [OPEN, ANSWERED, DISPUTER_WON, OPERATOR_WON, UNDECIDED] = [1n, 2n, 3n, 4n, 5n];
 
 async function deployed() {
-  // Among the chain's snapshots: the tests of faults stand on the same one, whatever time it is here by then.
+  // Load this as a fixture: the tests of faults share its snapshot, whatever the time is by then.
   const world = await networkHelpers.loadFixture(deployFaults);
   const { admin, registry, telemetry, bonds, coin, manager, oracles, operator, stranger } = world;
   const [arbiter, injured] = (await ethers.getSigners()).slice(6);
@@ -85,7 +85,7 @@ describe("Disputes", () => {
     return { here, there };
   };
 
-  it("takes the disputer's bond, and says whom it is with, over what and until when", async () => {
+  it("takes the disputer's bond, and emits the opponent, the subject and the deadline", async () => {
     const at = BigInt(await networkHelpers.time.latest()) + 1n;
     await expect(dispute())
       .to.emit(world.disputes, "Disputed")
@@ -95,7 +95,7 @@ describe("Disputes", () => {
     expect(await claims()).to.deep.equal({ here: [0n, 0n, 0n, 0n], there: [0n, 0n, 0n, 0n] });
   });
 
-  it("refuses what is no filing of the chain, and an epoch from the second on that it is Final", async () => {
+  it("refuses a filing that is not on the chain, and an epoch from the second in which it is Final", async () => {
     for (const change of [{ epoch: world.epoch + 1n }, { submittedAt: world.filing.submittedAt - 1n }]) {
       await expect(dispute(world.stranger, change)).to.be.revertedWithCustomError(world.disputes, "Disputes_NotFiled");
     }
@@ -128,7 +128,7 @@ describe("Disputes", () => {
     expect(await world.bonds.burnedAssets()).to.equal(2_000n);
   });
 
-  it("is with who operated the lot in that hour, and about its bond: a buyer neither answers for it nor loses it", async () => {
+  it("is against the lot's operator of that hour and its bond: a later buyer neither answers nor loses", async () => {
     const { registry, bonds, disputes, operator, injured, stranger, admin, epoch } = world;
     await registry.connect(injured).passLot(1, stranger);
     const buyersBond = await bonds.lotBondId(1);
@@ -143,7 +143,7 @@ describe("Disputes", () => {
     expect([await bondLeft(), await bonds.slashableAssets(buyersBond)]).to.deep.equal([LOT_BOND - STAKE, LOT_BOND]);
   });
 
-  it("a late answer, or another's, is none", async () => {
+  it("refuses a late answer, and one from another account", async () => {
     await dispute();
     await expect(answer(world.stranger)).to.be.revertedWithCustomError(world.disputes, "Disputes_NotOperator");
     const { deadlineAt } = await world.disputes.disputes(1);
@@ -153,7 +153,7 @@ describe("Disputes", () => {
       .withArgs(1, deadlineAt, deadlineAt);
   });
 
-  it("the right answer: the disputer's bond is the loser's, and the lot's is whole", async () => {
+  it("a ruling for the operator takes the disputer's bond and leaves the lot's bond whole", async () => {
     await dispute();
     await expect(rule(false)).to.be.revertedWithCustomError(world.disputes, "Disputes_WrongState");
     const at = BigInt(await networkHelpers.time.latest()) + 10n;
@@ -204,7 +204,7 @@ describe("Disputes", () => {
     expect(await world.disputes.burnedAssets()).to.equal(500n);
   });
 
-  it("what an epoch says of a lot is lost once, however many dispute it and however silent the operator is", async () => {
+  it("an operator loses only once for a lot and epoch, however many dispute it and even if it never answers", async () => {
     for (let disputeId = 1; disputeId <= 6; disputeId++) await dispute();
     await networkHelpers.time.increase(ANSWER_SEC);
     for (let disputeId = 1; disputeId <= 6; disputeId++) await world.disputes.close(disputeId);
@@ -214,7 +214,7 @@ describe("Disputes", () => {
     expect(await world.bonds.claimableAssets(world.stranger)).to.equal(STAKE / 2n);
   });
 
-  it("refuses a lot that the filing says nothing of, and a place that is another's or none", async () => {
+  it("refuses a lot that is not in the filing, and a position that is another lot's or does not exist", async () => {
     for (const change of [{ lotId: 2n }, { meterIndex: 1n }, { meterIndex: 2n ** 256n - 1n }]) {
       const { lotId, meterIndex } = { lotId: 1n, meterIndex: 0n, ...change };
       await expect(dispute(world.stranger, change))
@@ -223,7 +223,7 @@ describe("Disputes", () => {
     }
   });
 
-  it("who is injured is paid without asking, by anyone: a facility asks nobody", async () => {
+  it("anyone can have the injured party paid, because a facility cannot claim by itself", async () => {
     const { disputes, coin, injured, admin } = world;
     await dispute();
     await answer();
@@ -250,7 +250,7 @@ describe("Disputes", () => {
     ["silent", true],
     ["ruled for", false],
   ] as const) {
-    it(`who disputes itself ends with less (${how})`, async () => {
+    it(`an operator that disputes itself ends with less (${how})`, async () => {
       const wealth = async () => {
         const { coin, operator, bonds, disputes } = world;
         const claimable = (await bonds.claimableAssets(operator)) + (await disputes.claimableAssets(operator));
@@ -292,7 +292,7 @@ describe("Disputes", () => {
     }
   });
 
-  it("a bond that holds less than is at stake gives what it has, and not what is not there", async () => {
+  it("a bond that holds less than is at stake pays only what it has", async () => {
     await slashOutside(LOT_BOND - 4_000n);
     await dispute();
     await networkHelpers.time.increase(ANSWER_SEC);
@@ -312,7 +312,7 @@ describe("Disputes", () => {
     await deploy(unbondingSec - windowsSec - 1n);
   });
 
-  it("may burn all that the winner does not get, and tells its settings", async () => {
+  it("may burn all that the winner does not get, and returns its settings", async () => {
     const { admin, manager, settings, coin, registry, telemetry, bonds } = world;
     const disputes = await new Disputes__factory(admin).deploy(manager, { ...settings, burnBps: 5000 });
     const addresses = await Promise.all([coin, registry, telemetry, bonds].map((one) => one.getAddress()));

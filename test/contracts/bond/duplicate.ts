@@ -143,7 +143,7 @@ describe("Bonds: a doubled pledge", () => {
       return [a!, b!] as const;
     };
 
-    it("slashes once what was proven at the registry, for whom the proof named", async () => {
+    it("slashes once for a duplicate proven at the registry, and pays the bounty as the proof named it", async () => {
       await w.registry.connect(w.insurer).proveDuplicate(...(await leaves()), w.prover);
       await w.bonds.connect(w.signer).slashDuplicate(4);
       expect(await w.bonds.claimableAssets(w.prover)).to.be.greaterThan(0n);
@@ -155,7 +155,7 @@ describe("Bonds: a doubled pledge", () => {
       expect(await w.bonds.slashableAssets(w.bondId)).to.equal(100n);
     });
 
-    it("pays who held the lien when it was proven, though it has let the lot go since; else the treasury", async () => {
+    it("pays whoever held the lien at the time of the proof, even after releasing it; otherwise the treasury", async () => {
       await w.registry.proveDuplicate(...(await leaves()), w.prover);
       await w.registry.connect(w.injured).releaseLien(4);
       await w.bonds.slashDuplicate(4);

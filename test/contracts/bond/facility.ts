@@ -5,7 +5,7 @@ import { createWorld } from "../facility-world.ts";
 import { deployRegistry, MODEL } from "../reports.ts";
 
 describe("Bonds and a facility", () => {
-  it("a facility that is injured is paid without asking, and its sync makes collections of it", async () => {
+  it("an injured facility is paid without claiming, and its sync books the money as collections", async () => {
     const w = await createWorld();
     await w.perform();
     const { registry, manager, admin, operator, stranger } = await deployRegistry(w.ethers);

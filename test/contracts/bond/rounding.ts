@@ -4,7 +4,7 @@ import * as world from "../bonds-world.ts";
 const { ethers, networkHelpers } = world;
 
 describe("Bonds: rounding", () => {
-  it("who posts or withdraws gets no part of a unit, and gives up the next whole share", async () => {
+  it("posting rounds the shares down, and withdrawing rounds them up", async () => {
     const { bonds, coin, lotBond, operator, stranger, slash } = await networkHelpers.loadFixture(world.deployBonds);
     const [own, other] = [bonds.connect(operator), bonds.connect(stranger)];
     const stakeOf = async (owner: typeof operator) => (await bonds.stakeOf(lotBond, owner)).slice(0, 2);

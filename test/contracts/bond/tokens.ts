@@ -126,7 +126,7 @@ describe("Bonds and tokens", () => {
     }
   });
 
-  it("what is read in the middle of a transfer is what is true after it", async () => {
+  it("a view that is read during a transfer returns the state after it", async () => {
     const { payOut } = await ways();
     const read = w.bonds.interface.encodeFunctionData("ledgerAssets");
     await w.coin.setHook(w.bonds, read);

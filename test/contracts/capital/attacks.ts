@@ -59,7 +59,7 @@ describe("Capital, attacked", () => {
       await markets.connect(bob).repay(residual.params, UNIT, 0, dave, "0x");
     });
 
-    it("who may not hold the class cannot seize it", async () => {
+    it("an account that may not hold the class cannot seize it", async () => {
       const { gate, provider, markets, residual, dave, mallory, erin, deal1 } = w;
       await gate.connect(provider).revoke(erin);
       for (const by of [mallory, erin]) {
@@ -69,7 +69,7 @@ describe("Capital, attacked", () => {
       }
     });
 
-    it("a borrower whose credential expired repays, adds, is liquidated, and gets its shares out never again", async () => {
+    it("a borrower whose credential expired can repay, add collateral and be liquidated, but cannot take its shares back", async () => {
       const { gate, provider, markets, residual, dave, erin, alice, deal1 } = w;
       await gate.connect(provider).revoke(dave);
       const own = markets.connect(dave);
@@ -87,7 +87,7 @@ describe("Capital, attacked", () => {
   });
 
   describe("transfer limits", () => {
-    it("no path brings shares of a class to who may not hold them", async () => {
+    it("no path gives shares of a class to an account that may not hold them", async () => {
       const { markets, senior, exchange, order, alice, mallory, deal1, vault, bob } = w;
       const token = deal1.tokens[A]!;
       const cannot = "ERC7943CannotReceive";
@@ -130,7 +130,7 @@ describe("Capital, attacked", () => {
       expect(await leave(carol)).to.be.above(99_000n * UNIT);
     });
 
-    it("a vault holder that was frozen in the queue takes nothing out, to nobody; once it is free it does", async () => {
+    it("a vault holder that was frozen in the queue can withdraw to nobody until it is unfrozen", async () => {
       const { vault, vaultGate, carol, bob } = w;
       await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
       await w.refresh(2);
@@ -157,7 +157,7 @@ describe("Capital, attacked", () => {
       await buy(dave, deal1.tokens[R]!, shares, (shares * entryAssets * 99n) / (20_000_000n * UNIT));
     });
 
-    it("who enters the second before a payment date and leaves after it gains nothing", async () => {
+    it("entering a second before a payment date and leaving after it gains nothing", async () => {
       const { asset, vault, erin, deal1, mallory } = w;
       await asset.connect(mallory).transfer(deal1.facility, 60_000n * UNIT);
       await deal1.facility.sync();
@@ -174,7 +174,7 @@ describe("Capital, attacked", () => {
       ["rent that a lessee who was never rated prepaid", 0n, 1n],
       ["rent that a lessee who was never rated still owes", 0n, 0n],
     ] as const) {
-      it(`who enters the second before ${what}, and leaves after it, gains nothing`, async () => {
+      it(`entering a second before ${what}, and leaving after it, gains nothing`, async () => {
         const { vault, erin, mallory, leases, deal1, networkHelpers } = w;
         if (firm > 0n) await w.rate(mallory.address);
         const exit = { minPeriodCount: firm, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
@@ -302,7 +302,7 @@ describe("Capital, attacked", () => {
       expect((await markets.position(senior.id, w.alice)).borrowShares).to.be.above(0n);
     });
 
-    it("bad debt is the suppliers' in the liquidation that leaves no collateral, and nobody else's", async () => {
+    it("the suppliers alone bear bad debt, in the liquidation that takes the last collateral", async () => {
       const { markets, residual, senior, dave, erin, vault } = w;
       await w.indebt();
       await w.reprice(182);

@@ -13,9 +13,9 @@ import { openVault } from "../capital-vault.ts";
 const seeds = (process.env["CAPITAL_SEEDS"] ?? "1").split(",").map(Number);
 const stepCount = Number(process.env["CAPITAL_STEPS"] ?? 150);
 
-describe("Capital, everybody doing anything", () => {
+describe("Capital, in random histories", () => {
   for (const seed of seeds) {
-    it(`seed ${seed}: contracts hold what they owe, no round trip pays, nobody is unhealthy by its own verb`, async function () {
+    it(`seed ${seed}: contracts hold what they owe, no round trip pays, nobody makes its own position unhealthy`, async function () {
       this.timeout(3_600_000);
       const stage = await capitalStage();
       const credit = await openMarkets(stage);

@@ -39,7 +39,7 @@ async function traveller(w: CapitalFixture) {
   return { trips, self, token, leg, has };
 }
 
-describe("Capital, there and back", () => {
+describe("Capital, round trips", () => {
   let w: CapitalFixture;
   let t: Awaited<ReturnType<typeof traveller>>;
   let snapshot: Awaited<ReturnType<CapitalFixture["networkHelpers"]["takeSnapshot"]>>;
@@ -122,7 +122,7 @@ describe("Capital, there and back", () => {
     return params;
   };
 
-  it("a vault share as collateral: gifts to the vault, to its classes and to itself lend nobody more", async () => {
+  it("a vault share as collateral: donations to the vault, to its classes or of its shares raise no borrowing limit", async () => {
     const { markets, vault, asset, bob, mallory, deal1, alice } = w;
     const params = await pledgeShares();
     const shares = await vault.balanceOf(bob);
@@ -138,10 +138,10 @@ describe("Capital, there and back", () => {
     await markets.connect(bob).borrow(params, most - UNIT, 0, bob, bob);
   });
 
-  it("whoever is alone in a vault cannot lift its share by giving: it loses what it gives", async () => {
+  it("the only holder of a vault cannot raise its share price by a donation, and loses the donation", async () => {
     const { vault, bob, carol, erin, asset, deal1, networkHelpers } = w;
     for (const who of [bob, carol]) await vault.connect(who).requestRedeem(await vault.balanceOf(who), who, who);
-    // All cash goes to them; what is left is classes and a batch that waits.
+    // The fill takes all the cash. What remains is the vault's classes and a batch that still waits.
     await w.refresh(2);
     await vault.fulfil();
     const before = await vault.convertToAssets(10n ** 12n);
@@ -166,13 +166,13 @@ describe("Capital, there and back", () => {
       markets,
       "Market_NotEnoughLiquidity",
     );
-    // The second facility's residual has all its worth in few shares: its price is still per whole share of a supply.
+    // The second facility's residual class has all its value in few shares. Its price is still per whole share.
     const { exitAssets } = await valuation.classValue(deal2.facility, 1);
     expect(await valuation.classPriceWad(deal2.facility, 1)).to.equal((exitAssets * 10n ** 18n) / PARTS[1]![1]!);
     expect([await kinked.getAddress(), await asset.getAddress(), dave.address]).to.have.length(3);
   });
 
-  it("a circle of pledges: shares of a vault that holds the class they were bought with carry no more than exit", async () => {
+  it("a circle of pledges: vault shares backed by the class that was borrowed against carry no more than their exit value", async () => {
     const { markets, vault, alice, asset, deal1, senior, order, allocator } = w;
     const params = await pledgeShares();
     const token = deal1.tokens[A]!;

@@ -42,7 +42,7 @@ describe("Gate: classes", () => {
       expect((await passage(contract))[2]).to.equal(BigInt(REG_D_SEC));
     });
 
-    it("who never had a credential is free; who had one that lapsed is not", async () => {
+    it("an account that never had a credential is not locked up; one whose credential lapsed is", async () => {
       await w.gate.ruleClass(token, rules);
       expect(await passage(w.alice.address)).to.deep.equal([true, false, 0n, 99n]);
       await w.present();
@@ -50,21 +50,21 @@ describe("Gate: classes", () => {
       expect(await passage(w.alice.address)).to.deep.equal([true, false, BigInt(REG_D_SEC), 99n]);
     });
 
-    it("from the free category on holders are free, below it not", async () => {
+    it("holders of the free category or above are not locked up; those below are", async () => {
       await w.gate.ruleClass(token, { ...rules, freeCategory: PROFESSIONAL });
       expect(await lockUpSec(US, RETAIL)).to.equal(REG_D_SEC);
       expect(await lockUpSec(US, PROFESSIONAL)).to.equal(0);
       expect(await lockUpSec(FR, INSTITUTIONAL)).to.equal(0);
     });
 
-    it("at home holders are locked up as at home, of every category when none is free", async () => {
+    it("holders in the home country have the home lock-up, in every category if none is free", async () => {
       await w.gate.ruleClass(token, rules);
       for (const category of [RETAIL, PROFESSIONAL, INSTITUTIONAL]) {
         expect(await lockUpSec(US, category)).to.equal(REG_D_SEC);
       }
     });
 
-    it("anywhere else as abroad, with or without one at home", async () => {
+    it("holders elsewhere have the foreign lock-up, whether or not there is one at home", async () => {
       await w.gate.ruleClass(token, rules);
       expect(await lockUpSec(FR, RETAIL)).to.equal(REG_S_SEC);
       await w.gate.ruleClass(token, { ...rules, homeLockUpSec: 0 });
@@ -101,12 +101,12 @@ describe("Gate: classes", () => {
   });
 
   describe("ruleClass", () => {
-    it("sets all of it at once and says so", async () => {
+    it("sets all rules at once and emits them", async () => {
       await expect(w.gate.ruleClass(token, rules)).to.emit(w.gate, "ClassRuled").withArgs(token, Object.values(rules));
       expect(await w.gate.rulesOf(token)).to.deep.equal([99n, US, BigInt(REG_D_SEC), BigInt(REG_S_SEC), BigInt(NONE)]);
     });
 
-    it("refuses a home that is no country", async () => {
+    it("refuses an invalid home country", async () => {
       await expect(w.gate.ruleClass(token, { ...rules, homeCountry: "0x0000" }))
         .to.be.revertedWithCustomError(w.gate, "Gate_BadCountry")
         .withArgs("0x0000");

@@ -99,7 +99,7 @@ describe("Gate", () => {
   });
 
   describe("present", () => {
-    it("records the credential and says all of it", async () => {
+    it("records the credential and emits all of it", async () => {
       await expect(w.present())
         .to.emit(w.gate, "Presented")
         .withArgs(w.alice.address, w.provider.address, US, PROFESSIONAL, w.now, w.now + YEAR);
@@ -157,7 +157,7 @@ describe("Gate", () => {
       }
     });
 
-    it("refuses a credential from the future, an expired one, no category and a country that is none", async () => {
+    it("refuses a credential from the future, an expired one, a missing category and an invalid country", async () => {
       const [issuedAt, expiresAt] = [w.now + 1000, w.now - 1];
       await expect(w.present({ issuedAt })).to.be.revertedWithCustomError(w.gate, "Gate_CredentialFromFuture");
       await expect(w.present({ issuedAt: w.now - 2, expiresAt })).to.be.revertedWithCustomError(
@@ -215,7 +215,7 @@ describe("Gate", () => {
       }
     });
 
-    it("refuses to list an account without code, or to block what is no country", async () => {
+    it("refuses to list an account without code, or to block an invalid country", async () => {
       await expect(w.gate.listHolder(w.alice.address, true))
         .to.be.revertedWithCustomError(w.gate, "Gate_NoCode")
         .withArgs(w.alice.address);

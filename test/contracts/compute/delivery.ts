@@ -32,7 +32,7 @@ describe("ComputeMarket: delivery", () => {
     return refundOf(rightId);
   };
 
-  it("pays for a whole day, used or not, by its midnights alone, and needs no meter without sales", async () => {
+  it("pays for a whole day, used or not, from its two midnight meters, and needs no meter without sales", async () => {
     const { seriesId, rightId } = await sold();
     await s.refuses(s.market.settle(seriesId, 1), "TooEarly").withArgs(hour(24));
     await s.record([0, 24]);
@@ -46,7 +46,7 @@ describe("ComputeMarket: delivery", () => {
     expect(await s.asset.balanceOf(s.market)).to.equal(0);
   });
 
-  it("refunds an outage to who held that hour, and to nobody else", async () => {
+  it("refunds an outage only to the holders of that hour", async () => {
     const { seriesId, rightId } = await sold();
     await s.market.connect(s.alice).split(rightId, 1, hour(9));
     const outages = { 9: { down: ALL }, 15: { down: ALL } };
@@ -85,7 +85,7 @@ describe("ComputeMarket: delivery", () => {
     expect(await refundAfter({ 3: { down: 6_912 } })).to.deep.equal([480_000n, 0n, 0n]);
   });
 
-  it("takes it a second below", async () => {
+  it("takes the penalty one second below the floor", async () => {
     expect(await refundAfter({ 3: { down: 6_913 } })).to.deep.equal([480_070n, 0n, 48_006n]);
   });
 
@@ -126,7 +126,7 @@ describe("ComputeMarket: delivery", () => {
     expect(await refundAfter({ 3: { down: ALL } })).to.deep.equal([PRICE, 0n, 0n]);
   });
 
-  it("… or for hours after their last report", async () => {
+  it("charges neither side for hours after the oracles' last report", async () => {
     await s.meters.setReportedUntil(hour(9));
     expect(await refundAfter({ 8: { down: ALL }, 9: { down: ALL } })).to.deep.equal([2n * PRICE, 0n, PRICE / 10n]);
   });

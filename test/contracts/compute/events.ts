@@ -15,7 +15,7 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
       .to.emit(s.market, name)
       .withArgs(...args);
 
-  it("tell a series, its floor, its bond and its notices", async () => {
+  it("describe a series, its floor, its bond and its notices", async () => {
     const seriesId = await s.market.seriesIdOf(s.terms);
     const issued = s.seller.issue(s.terms, floorOf(USD), BOND);
     await tells(issued, "SeriesIssued", seriesId, LOT_1, listOf(s.terms), 384);
@@ -48,7 +48,7 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     });
   });
 
-  it("tell a right from its purchase to its refund", async () => {
+  it("describe a right from its purchase to its refund", async () => {
     const [alice, bob] = [s.market.connect(s.alice), s.market.connect(s.bob)];
     const seriesId = await s.issue();
     const [rightId, earlyId] = [partOf(seriesId, 2, 12, PRICE), partOf(seriesId, 2, 7, PRICE)];
@@ -73,7 +73,7 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     await tells(bob.collect(s.carol), "PaymentCollected", s.bob, s.carol, 2_200_000n);
   });
 
-  it("tell an order and its end", async () => {
+  it("describe an order and its end", async () => {
     const alice = s.market.connect(s.alice);
     const seriesId = await s.issue();
     const terms = { seriesId, gpuCount: 4, hourCount: 2, maxPriceAssets: PRICE, expiresAt: hour(9), isAllOrNone: true };
@@ -81,7 +81,7 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     await tells(alice.closeOrder(1), "OrderClosed", 1, 8n * PRICE);
   });
 
-  it("tell each bid, what it won and what went back", async () => {
+  it("describe each bid, what it won and what was returned", async () => {
     const seriesId = await s.issue(AUCTIONED);
     await tells(s.market.connect(s.alice).bid(seriesId, 4, 3n * USD), "BidPlaced", seriesId, s.alice, 4, 3n * USD);
     await s.market.connect(s.bob).bid(seriesId, 3, PRICE);

@@ -126,7 +126,7 @@ describe("ComputeMarket: income", () => {
       await s.fix(-5, PRICE);
     });
 
-    it("count by who paid and how many they are, at the index at most, while the ratings last", async () => {
+    it("count by their buyers and the number of those, at most at the index, while the ratings last", async () => {
       const seriesId = await auctioned([s.alice, s.bob, s.mallory], 3n * USD);
       for (const [buyer, assets] of [
         [s.alice, 1_333_333n],

@@ -143,7 +143,7 @@ describe("Power", () => {
       expect(await s.gainOf(s.alice, announce)).to.equal(-2n);
     });
 
-    it("refuses other callers, hours that are not whole or to come, and prices above the cap", async () => {
+    it("refuses other callers, hours that are not whole or not in the future, and prices above the cap", async () => {
       const terms = eventOf(await joined());
       await refuses(operator().announce(terms, ""), "NotAllowed");
       await s.time.setNextBlockTimestamp(hour(0));
@@ -202,7 +202,7 @@ describe("Power", () => {
       await refuses(operator().commit(await announced(1n, FROM + 4), LOT_1, 1), "HoursNotAllowed");
     });
 
-    it("sells no hour of a lot twice, whoever pays and for what", async () => {
+    it("sells no hour of a lot twice, to any payer or programme", async () => {
       await committed();
       await refuses(operator().commit(1, LOT_1, 1), "HourTaken");
       const other = await joined({ kind: ENERGY_SALE }, s.bob);
@@ -365,7 +365,7 @@ describe("Power", () => {
         .withArgs(1, s.bob, 50n * USD);
     });
 
-    it("waits for the hours after the event, and knows no other commitment", async () => {
+    it("waits for the hours after the event, and refuses an unknown commitment", async () => {
       const commitmentId = await committed();
       await s.reach(hour(FROM + 4));
       await refuses(s.power.settle(commitmentId), "TooEarly").withArgs(hour(FROM + 5));

@@ -31,13 +31,13 @@ describe("ComputeMarket: rights", () => {
     expect(await s.market.balanceOf(s.bob, rightId)).to.equal(20);
   });
 
-  it("are held by nobody under an id without hours", async () => {
+  it("have no balance under an id without hours", async () => {
     const emptyId = partOf(rightId, 5, 5);
     await s.refuses(s.market.refundRight(s.alice, emptyId), "NothingHeld");
     await lacks(alice.allocate(emptyId, 1, "")).withArgs(s.alice, 0, 1, emptyId);
   });
 
-  it("are split by their holder, inside, at an hour that has not begun", async () => {
+  it("can be split by their holder, at an inner hour that has not begun", async () => {
     for (const index of [2, 12]) await s.refuses(alice.split(rightId, 1, hour(index)), "BadHour");
     await lacks(bob.split(rightId, 1, hour(5)));
     await s.refuses(bob.split(rightId, 0, hour(5)), "BadGpuCount");
@@ -64,7 +64,7 @@ describe("ComputeMarket: rights", () => {
     await s.refuses(bob.buyListed(1, 1, 3n * USD), "BadGpuCount");
   });
 
-  it("are not resold once they lack their lot, were taken back or have begun", async () => {
+  it("are not resold once their lot no longer backs them, or they were reclaimed or have begun", async () => {
     await s.seller.reclaim(seriesId, hour(12));
     await alice.list(rightId, 1, USD);
     await s.registry.revokeAttestation(LOT_1, 2);

@@ -80,7 +80,7 @@ describe("ComputeMarket: sales", () => {
       expect(await s.buy(s.alice, seriesId, 1, 2, 1)).to.equal(partOf(seriesId, 1, 2, 1_940_000n));
     });
 
-    it("does not depend on who touches the series when", async () => {
+    it("does not depend on who calls the series, or when", async () => {
       const touched = await s.issue({ ...MOVING, gpuCount: 4 });
       const left = await s.issue({ ...MOVING, gpuCount: 4, firstDeviceIndex: 4 });
       for (const seriesId of [touched, left]) await s.buy(s.alice, seriesId, 2, 7, 4);

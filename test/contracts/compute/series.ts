@@ -106,7 +106,7 @@ describe("ComputeMarket: series", () => {
       await s.refuses(s.issue(AUCTIONED), "BadForward");
     });
 
-    it("wants every level of evidence to last to the window's end", async () => {
+    it("requires every level of evidence to last to the window's end", async () => {
       for (const level of [1, 2]) {
         await s.registry.renew(LOT_1, level, hour(48) - 1, id("report"));
         await s.refuses(s.issue(), "EvidenceExpires").withArgs(LOT_1, level, hour(48) - 1, hour(48));
@@ -196,7 +196,7 @@ describe("ComputeMarket: series", () => {
       await s.issue(AUCTIONED, floorOf(USD), 864n * USD);
     });
 
-    it("is the seller's alone, like the floor and the notices", async () => {
+    it("is managed by the seller alone, like the floor and the notices", async () => {
       const seriesId = await s.issue();
       const other = s.market.connect(s.mallory);
       await s.refuses(other.withdrawBond(seriesId, 1, s.mallory), "NotAllowed");

@@ -119,7 +119,7 @@ describe("AdaptiveRate", () => {
     expect(await rate(45n)).to.equal((START * 5n) / 8n / 10n ** 9n);
   });
 
-  it("moves as the page says, over any utilization and time", async () => {
+  it("follows the documented formulas, over any utilization and time", async () => {
     const { accrue } = await networkHelpers.loadFixture(deployModel);
     const random = new Random(5);
     for (let i = 0; i < 120; i++) {
@@ -133,7 +133,7 @@ describe("AdaptiveRate", () => {
     }
   });
 
-  it("comes to the same however often it is moved on the way", async () => {
+  it("reaches the same rate however often it is updated on the way", async () => {
     const { accrue } = await networkHelpers.loadFixture(deployModel);
     const taken = await networkHelpers.takeSnapshot();
     const whole = await accrue(95n, 100n, 96n * 900n);
@@ -169,7 +169,7 @@ describe("AdaptiveRate", () => {
     expect((await accrue(TARGET + 1n, WAD, 1n)).end).to.be.at.least(START);
   });
 
-  it("moves for the markets contract alone; anyone may look", async () => {
+  it("is updated only by the markets contract; anyone may read it", async () => {
     const { model, params, totals, accrue, stranger } = await networkHelpers.loadFixture(deployModel);
     await expect(model.connect(stranger).borrowRate(params, totals(1n, 1n)))
       .to.be.revertedWithCustomError(model, "AdaptiveRate_NotMarkets")
@@ -196,7 +196,7 @@ describe("AdaptiveRate", () => {
       return { ...world, model, market, marketId: idOf(market) };
     }
 
-    it("charges the rate that its view showed, and moves from market to market alone", async () => {
+    it("charges the rate that its view showed, and adapts for each market separately", async () => {
       const { markets, model, market, marketId, borrower } = await networkHelpers.loadFixture(deployAdaptive);
       await markets.connect(borrower).borrow(market, usd(1000), 0, borrower, borrower);
       const taken = await networkHelpers.takeSnapshot();

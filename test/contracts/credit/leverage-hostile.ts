@@ -7,7 +7,7 @@ import { OWN, stage, STEPS, STEPS_BACK, type Stage } from "../leverage-world.ts"
 
 const NOTHING = [0n, 0n, 0n, 0n, 0n, 0n];
 
-describe("Leverage among the hostile", () => {
+describe("Leverage with hostile parties and tokens", () => {
   let s: Stage;
   beforeEach(async () => {
     s = await networkHelpers.loadFixture(stage);
@@ -27,7 +27,7 @@ describe("Leverage among the hostile", () => {
   }
 
   describe("who may hold", () => {
-    it("an account that may not hold the class has none posted for it", async () => {
+    it("posts no shares for an account that may not hold the class", async () => {
       const { markets, mallory } = s;
       await refused(() => s.up({ by: mallory }), markets, "Market_MayNotHold", s.id, mallory.address);
     });
@@ -52,7 +52,7 @@ describe("Leverage among the hostile", () => {
     });
   });
 
-  describe("refused in the middle: nothing has happened", () => {
+  describe("a refusal in the middle changes nothing", () => {
     it("without a price no loan is taken; a purchase by own money alone goes on", async () => {
       await s.oracle.setStale(true);
       await refused(() => s.up(), s.oracle, "MockSeams_Stale");
@@ -134,7 +134,7 @@ describe("Leverage among the hostile", () => {
   });
 
   describe("money that is not the caller's", () => {
-    it("what somebody sent to the helper stays there, up and down, and pays for nobody", async () => {
+    it("money that somebody sent to the helper stays there, and is spent for nobody", async () => {
       const { alice, asset, senior, leverage } = s;
       await asset.connect(alice).transfer(leverage, 5000n * USD);
       await senior.connect(alice).transfer(leverage, 5000n * USD);
@@ -147,7 +147,7 @@ describe("Leverage among the hostile", () => {
       await refused(() => s.up({ own: bounds, steps: [OWN] }), s.markets, "Market_Unhealthy");
     });
 
-    it("of many round trips the account has no more than before, and the helper nothing", async () => {
+    it("many round trips leave the account no richer, and the helper empty", async () => {
       const wealth = async () => {
         const { postedShares, owedAssets } = await s.positionOf();
         return (await s.asset.balanceOf(s.carol)) + (await s.senior.balanceOf(s.carol)) + postedShares - owedAssets;
@@ -195,7 +195,7 @@ describe("Leverage among the hostile", () => {
       }
     });
 
-    it("a maker that is a contract: taken while it stands by its order, refused once it does not", async () => {
+    it("accepts a maker that is a contract only while it confirms its order", async () => {
       const { senior, alice, exchange } = s;
       const wallet = await ethers.deployContract("MockWallet");
       await s.gate.listHolder(wallet, true);
@@ -238,7 +238,7 @@ describe("Leverage among the hostile", () => {
       await refused(() => s.up(), asset, "Coin_Paused");
     });
 
-    it("an account that the stablecoin blocks takes its debt down all the same", async () => {
+    it("an account that the stablecoin blocks can still reduce its debt", async () => {
       await s.up();
       await s.asset.setBlacklisted(s.carol, true);
       await s.down({ steps: STEPS_BACK.slice(0, 2) });

@@ -20,7 +20,7 @@ describe("Leverage", () => {
       .withArgs(...args);
 
   describe("up", () => {
-    it("own money buys three times its shares in rounds; the helper holds nothing afterwards", async () => {
+    it("own money buys three times as many shares, in rounds; the helper holds nothing afterwards", async () => {
       const { leverage, alice, carol, senior, asset, markets } = s;
       const call = await s.up();
       await expect(call).to.emit(leverage, "Leveraged").withArgs(s.id, carol.address, TRIPLE, DEBT, 0n);
@@ -74,7 +74,7 @@ describe("Leverage", () => {
       await bounds(TRIPLE, DEBT);
     });
 
-    it("accrued interest that rose in between meets the bound on what is borrowed", async () => {
+    it("accrued interest that rose meanwhile is caught by the bound on borrowing", async () => {
       const steps = [800n * USD, 500n * USD];
       const asked = { steps, own: { maxBorrowedAssets: 300n * USD } };
       await s.up(asked);
@@ -158,7 +158,7 @@ describe("Leverage", () => {
       expect((await s.positionOf()).postedShares).to.equal(0n);
     });
 
-    it("a stranger that repays some of the debt first leaves more over, and stops nothing", async () => {
+    it("a stranger's earlier repayment only leaves more over, and blocks nothing", async () => {
       const { markets, bob, carol } = s;
       await markets.connect(bob).repay(s.params, 1900n * USD, 0, carol, "0x");
       await s.down({ steps: [490n * USD] });
@@ -189,13 +189,13 @@ describe("Leverage", () => {
       await s.leverage.connect(s.carol).deleverage(s.unwind, await s.fillsOf(s.buying, STEPS_BACK), [again]);
     });
 
-    it("an authorization that somebody brought first stands, and the call completes", async () => {
+    it("an authorization that somebody submitted first stays valid, and the call completes", async () => {
       const consent = await s.consent();
       await s.markets.connect(s.mallory).setAuthorizationWithSig(consent.authorization, consent.signature);
       await withConsents([consent]);
     });
 
-    it("one that is wrong, expired or for somebody else is passed over: what stands decides", async () => {
+    it("a wrong, expired or foreign authorization is skipped: the existing one decides", async () => {
       const { markets, dave } = s;
       for (const consent of [
         await s.consent({ nonce: 7n }),
@@ -203,7 +203,7 @@ describe("Leverage", () => {
         { ...(await s.consent()), signature: (await s.consent({ deadline: 9n ** 12n })).signature },
       ])
         await expect(withConsents([consent])).to.be.revertedWithCustomError(markets, "Market_NotAuthorized");
-      // Another's authorization moves only the caller's own position.
+      // Carol's authorization does not let Dave move her position: a call changes only the caller's own.
       const fills = await s.fillsOf(s.selling, STEPS);
       await s.leverage.connect(dave).leverage({ ...s.build, ownAssets: 0n }, [], [await s.consent()], []);
       expect(await stands()).to.equal(true);

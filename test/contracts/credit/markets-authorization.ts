@@ -66,7 +66,7 @@ describe("Markets authorizations", () => {
     expect(await markets.position(id, stranger)).to.deep.equal([0n, 0n, 0n]);
   });
 
-  it("show in the events: each names the caller, the owner and who receives", async () => {
+  it("show in the events, which name the caller, the owner and the receiver", async () => {
     const { markets, params, id, borrower, stranger, keeper } = await networkHelpers.loadFixture(deployWorld);
     await markets.connect(borrower).setAuthorization(stranger, true);
     const other = markets.connect(stranger);
@@ -91,7 +91,7 @@ describe("Markets authorizations", () => {
       expect(await markets.AUTHORIZATION_TYPEHASH()).to.equal(ethers.id(text));
     });
 
-    it("works whoever brings it, and stands when it is brought again", async () => {
+    it("works whoever submits it, and stays valid if it is submitted again", async () => {
       const { markets, params, borrower, stranger, keeper, message, sign } = await networkHelpers.loadFixture(signed);
       const signature = parts(await sign());
       const brought = await markets.connect(keeper).setAuthorizationWithSig(message, signature);
@@ -128,7 +128,7 @@ describe("Markets authorizations", () => {
       await markets.setAuthorizationWithSig(message, parts(good));
     });
 
-    it("holds to its deadline's second, and takes back as it gives", async () => {
+    it("is valid up to the second of its deadline, and can revoke as well as grant", async () => {
       const { markets, message, sign, borrower, stranger } = await networkHelpers.loadFixture(signed);
       await networkHelpers.time.setNextBlockTimestamp(message.deadline);
       await markets.setAuthorizationWithSig(message, parts(await sign()));

@@ -87,7 +87,7 @@ describe("Markets: the flag, and the bonus that rises from it", () => {
     expect(await markets.liquidationBonusWad(params, borrower)).to.equal(FULL_BONUS / 5n);
   });
 
-  it("anyone flags what is unhealthy: once, and nothing else", async () => {
+  it("anyone can flag an unhealthy position, once, and no other", async () => {
     const { markets, params, id, keeper, borrower, stranger, seams } = await networkHelpers.loadFixture(deployFallen);
     const flag = (account: { address: string }) => markets.connect(keeper).flag(params, account.address);
     await expect(flag(stranger)).to.be.revertedWithCustomError(markets, "Market_Healthy");
@@ -244,7 +244,7 @@ describe("Markets: the flag, and the bonus that rises from it", () => {
     }
   });
 
-  it("more collateral than its bits hold is refused, naming how much more would go in", async () => {
+  it("more collateral than its field can hold is refused, and the error says how much would fit", async () => {
     const { markets, params, borrower } = await networkHelpers.loadFixture(deployWorld);
     const plain = await ethers.deployContract("TestStable");
     const market = { ...params, collateralToken: await plain.getAddress() };

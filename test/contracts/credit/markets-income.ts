@@ -132,7 +132,7 @@ describe("Income of posted collateral", () => {
     expect(await loan.balanceOf(markets)).to.equal((await markets.incomeBook(params.collateralToken)).cashAssets);
   });
 
-  it("an indebted owner takes it out while healthy, and only then", async () => {
+  it("an owner with debt can take it out only while healthy", async () => {
     const world = await networkHelpers.loadFixture(deployIndebted);
     const { markets, params, borrower, seams } = world;
     await pay(world, SUPPLY / 10n);
@@ -145,7 +145,7 @@ describe("Income of posted collateral", () => {
     await markets.connect(borrower).claimIncome(params, borrower, borrower);
   });
 
-  it("is paid to nobody but the owner and whom the owner authorized", async () => {
+  it("is paid only to the owner and to those that the owner authorized", async () => {
     const world = await networkHelpers.loadFixture(deployIndebted);
     const { markets, params, borrower, stranger, loan } = world;
     await pay(world, SUPPLY / 10n);
@@ -217,7 +217,7 @@ describe("Income of posted collateral", () => {
     });
   });
 
-  it("is posted for oneself, or for who may receive the shares now; for nobody else", async () => {
+  it("is posted only for oneself, or for an account that may receive the shares now", async () => {
     const { markets, params, id, share, borrower, stranger } = await networkHelpers.loadFixture(deployIndebted);
     const post = (from: typeof borrower, onBehalf: typeof borrower) =>
       markets.connect(from).supplyCollateral(params, 1, onBehalf, "0x");
@@ -315,7 +315,7 @@ describe("Income of posted collateral", () => {
     );
   });
 
-  it("a payer that cannot pay delays the loss of lenders by no more than what it owes", async () => {
+  it("a payer that cannot pay defers the lenders' loss by no more than what it owes", async () => {
     const world = await networkHelpers.loadFixture(deployIndebted);
     const { markets, params, id, borrower, liquidator, loan, share, seams } = world;
     await pay(world, SUPPLY / 10n);

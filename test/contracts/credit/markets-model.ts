@@ -145,7 +145,7 @@ describe("model of a market", () => {
     });
   }
 
-  it("says at which price a position can be liquidated: there it cannot, a unit under it can", async () => {
+  it("gives the exact liquidation price: healthy at it, and liquidatable one unit below", async () => {
     const s = await networkHelpers.loadFixture(stage);
     await networkHelpers.time.increase(YEAR_SEC);
     const { totals, position, terms } = await s.next();

@@ -111,7 +111,7 @@ describe("Markets: what works when", () => {
     });
   }
 
-  it("a pause is of one market, told in an event, and ends when it is resumed", async () => {
+  it("a pause concerns one market, emits an event, and ends when the market is resumed", async () => {
     const { markets, params, id, borrower } = await networkHelpers.loadFixture(deployPair);
     await markets.enableLltv(WAD / 2n);
     const other = { ...params, lltv: WAD / 2n };
@@ -127,7 +127,7 @@ describe("Markets: what works when", () => {
     await markets.connect(borrower).borrow(params, 1, 0, borrower, borrower);
   });
 
-  it("pausing and resuming are their roles' alone, on a market that is there", async () => {
+  it("only their roles can pause and resume, and only an existing market", async () => {
     const { markets, params, stranger } = await networkHelpers.loadFixture(deployPair);
     for (const verb of ["pauseBorrowing", "resumeBorrowing"] as const) {
       await expect(markets.connect(stranger)[verb](params)).to.be.revertedWithCustomError(

@@ -173,14 +173,14 @@ describe("Markets: a liquidation repays up and seizes down", () => {
     await expectLiquidation(odd, [0n, shares], assetsFor(shares), shares, seizedFor(shares, price), 0n, 0n);
   });
 
-  it("so too where more collateral was asked for than the debt is worth", async () => {
+  it("the same holds if more collateral was asked for than the debt is worth", async () => {
     const odd = await networkHelpers.loadFixture(deployOdd);
     await odd.setCost(119n, 1009n);
     const shares = 401n * MILLION;
     await expectLiquidation(odd, [10_009n, 0n], assetsFor(shares), shares, seizedFor(shares, price), 0n, 0n);
   });
 
-  it("all collateral for a part of the debt costs what is rounded up; so is the loss of the rest", async () => {
+  it("taking all collateral for a part of the debt rounds the cost up, and the loss of the rest too", async () => {
     const odd = await networkHelpers.loadFixture(deployOdd);
     await odd.setCost(494n, 10_009n);
     const shares = sharesFor(495n);

@@ -14,7 +14,7 @@ import {
 
 describe("Markets", () => {
   describe("createMarket", () => {
-    it("opens a market under the hash of its parameters, and tells all of it in an event", async () => {
+    it("opens a market under the hash of its parameters, and emits all of them", async () => {
       const { markets, params, id } = await networkHelpers.loadFixture(deployWorld);
       expect(await markets.idToMarketParams(id)).to.deep.equal(Object.values(params));
       const [event] = await markets.queryFilter(markets.filters.CreateMarket());
@@ -74,7 +74,7 @@ describe("Markets", () => {
       }
     });
 
-    it("tells of each LLTV and each rate model that it allows", async () => {
+    it("emits each LLTV and each rate model that it allows", async () => {
       const { markets } = await networkHelpers.loadFixture(deployWorld);
       const steep = await ethers.deployContract("KinkedRate", [0n, 0n, WAD, WAD / 2n]);
       await expect(markets.enableLltv(LLTV + 1n))
@@ -175,7 +175,7 @@ describe("Markets", () => {
   });
 
   describe("withdraw", () => {
-    it("tells who took how much of whose loan, and who got it", async () => {
+    it("emits the caller, the amount, the owner and the receiver", async () => {
       const { markets, params, id, lender, keeper, stranger } = await networkHelpers.loadFixture(deployWorld);
       await markets.connect(lender).supply(params, usd(100), 0, lender, "0x");
       await markets.connect(lender).setAuthorization(keeper, true);
@@ -300,7 +300,7 @@ describe("Markets", () => {
       expect((await markets.market(id)).totalSupplyAssets).to.equal(0n);
     });
 
-    it("a rate model gone mad is held to 10,000 % a year, and locks nothing", async () => {
+    it("a faulty rate model is capped at 10,000 % a year, and locks nothing", async () => {
       const { markets, params, lender, borrower } = await networkHelpers.loadFixture(deployWorld);
       const mad = await ethers.deployContract("MockRate");
       await markets.enableIrm(mad);

@@ -100,7 +100,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
         );
     });
 
-    it("is filled up to its number: at it, not a part of 10²⁷ above", async () => {
+    it("is filled at exactly its repayment limit, and not 10⁻²⁷ above it", async () => {
       const repaidRay = await repay();
       await refused(buying, await s.bind(buying, repaidRay - 1n), STATUS.Repaid);
       await s.fill(buying, {}, await s.bind(buying, repaidRay));
@@ -113,8 +113,8 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
     });
   });
 
-  describe("the number is signed", () => {
-    it("stripped, changed, cut or put to a plain signature: not its maker's", async () => {
+  describe("the limit is signed", () => {
+    it("a limit that is stripped, changed, cut or added to a plain signature makes the signature invalid", async () => {
       const signature = await s.bind(buying, 0n);
       const plain = await s.sign(buying);
       const repaidRay = await repay();
@@ -133,7 +133,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
       await refused(buying, signature, STATUS.Repaid);
     });
 
-    it("and so is each field of the order", async () => {
+    it("a change to any field of the order makes the signature invalid", async () => {
       const signature = await s.bind(buying, 0n);
       const changes: Partial<Order>[] = [
         { maker: s.bob.address },
@@ -153,7 +153,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
       for (const change of changes) await refused({ ...buying, ...change }, signature, STATUS.BadSignature);
     });
 
-    it("by a wallet (ERC-1271): it is asked for the bound digest, and no other number passes", async () => {
+    it("a wallet (ERC-1271) is asked for the bound digest, and no other limit passes", async () => {
       const { exchange, asset, senior } = s;
       const wallet = await ethers.deployContract("MockWallet");
       const maker = await wallet.getAddress();
@@ -180,7 +180,7 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
     });
   });
 
-  it("a token that does not say what it repaid: its bound orders are refused, its plain ones filled", async () => {
+  it("for a token that does not report repaid principal, bound orders are refused and plain ones filled", async () => {
     const { alice, carol, exchange } = s;
     const coin = await ethers.deployContract("MockCoin", [6]);
     await coin.mint(alice, SHARES);

@@ -163,7 +163,7 @@ describe("ShareExchange", () => {
   });
 
   describe("cancel", () => {
-    it("is the maker's alone, ends what is left of an order, and of no other", async () => {
+    it("is open only to the maker, and ends the rest of that order alone", async () => {
       const { exchange, selling, alice, carol } = s;
       const other = { ...selling, salt: ethers.id("other") };
       await s.fill(selling, { shares: 1n });

@@ -29,7 +29,7 @@ describe("ShareExchange: who may hold and send", () => {
       await s.fill(selling, { by: mallory, to: carol.address });
     });
 
-    it("nor to the exchange, to nobody or by way of it", async () => {
+    it("nor to the exchange, to the zero address, or through the exchange", async () => {
       const { exchange, selling, buying } = s;
       for (const order of [selling, buying]) {
         for (const to of [ethers.ZeroAddress, await exchange.getAddress()]) {
@@ -64,7 +64,7 @@ describe("ShareExchange: who may hold and send", () => {
   });
 
   describe("an account that is frozen", () => {
-    it("neither sells nor buys; others' orders go on; its own is good again after", async () => {
+    it("neither sells nor buys; others' orders go on, and its own are valid again once it is unfrozen", async () => {
       const { gate, selling, alice, bob, mallory, carol } = s;
       await gate.freeze(alice.address, true);
       await barred(s.fill(selling), "ERC7943CannotSend", alice.address);
@@ -119,7 +119,7 @@ describe("ShareExchange: who may hold and send", () => {
     });
   });
 
-  describe("the gate and the facility as they may", () => {
+  describe("whatever the gate and the facility do", () => {
     it("no fee, no recipient and no role stops a fill that its maker allows, nor any cancellation", async () => {
       const { exchange, selling, alice, mallory, manager } = s;
       const stranger = exchange.connect(mallory);
@@ -170,7 +170,7 @@ describe("ShareExchange: who may hold and send", () => {
   });
 
   describe("statusOf", () => {
-    it("says how many shares can be filled: open, had, approved, paid for", async () => {
+    it("says how many shares can be filled, limited by the open amount, the balance, the allowance and the money", async () => {
       const { exchange, asset, senior, selling, buying, alice, carol } = s;
       const { Open, MakerShort, OtherTaker } = STATUS;
       const nobody = ethers.ZeroAddress;

@@ -87,7 +87,7 @@ describe("ShareExchange: income and accrued interest", () => {
       }
     });
 
-    it("is paid beside the price: a month less a day of it on the last day, of seconds right after the date", async () => {
+    it("is paid on top of the price: almost a month's on the last day, a few seconds' just after the date", async () => {
       const { facility, selling, alice, carol } = s;
       await firstDate();
       const paidAt = await networkHelpers.time.latest();
@@ -110,7 +110,7 @@ describe("ShareExchange: income and accrued interest", () => {
       expect(got - PRICE / 2n).to.be.within(due - 1n, due + 1n);
     });
 
-    it("not by a flat order, nor by the residual class, which is owed none", async () => {
+    it("is not paid on a flat order, nor for the residual class, which is owed none", async () => {
       const { selling, residual, bob } = s;
       await firstDate();
       await networkHelpers.time.increase(20 * DAY);

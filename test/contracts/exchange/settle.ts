@@ -93,7 +93,7 @@ describe("ShareExchange: orders that match", () => {
       }
     });
 
-    it("each order's taker is the other's maker, whoever sends it; each must stand", async () => {
+    it("treats each order's maker as the other's taker, whoever sends it; both orders must be valid", async () => {
       const { exchange, selling, buying, alice, carol, bob, mallory } = s;
       const toMallory = { ...selling, taker: mallory.address };
       const toBob = { ...buying, taker: bob.address };
@@ -146,7 +146,7 @@ describe("ShareExchange: orders that match", () => {
         }),
       );
 
-    it("settles each and tells how many", async () => {
+    it("settles each and returns how many", async () => {
       const matches = await three();
       expect(await s.exchange.settleMany.staticCall(matches, 0)).to.equal(3n);
       await expect(s.exchange.connect(s.mallory).settleMany(matches, 0)).to.changeTokenBalances(
@@ -158,7 +158,7 @@ describe("ShareExchange: orders that match", () => {
       expect(await s.exchange.settleMany.staticCall([], 0)).to.equal(0n);
     });
 
-    it("skips one that is refused, whole, and tells why", async () => {
+    it("skips a refused match entirely, and emits the reason", async () => {
       const { exchange, alice, carol, senior, asset } = s;
       const matches = await three({ assets: 1n });
       const spoilt = matches[1]!;
@@ -176,7 +176,7 @@ describe("ShareExchange: orders that match", () => {
       expect(await exchange.filledShares(s.hash(spoilt.buy))).to.equal(0n);
     });
 
-    it("one more than may be skipped: nothing is settled, and it says which and why", async () => {
+    it("settles nothing if one more is refused than may be skipped, and says which and why", async () => {
       const { exchange } = s;
       const matches = await three({ expiresAt: 1n });
       const reason = exchange.interface.encodeErrorResult("ShareExchange_NotFillable", [
@@ -212,7 +212,7 @@ describe("ShareExchange: orders that match", () => {
     });
   });
 
-  it("what is shown beforehand is what is paid, at any part and any fee", async () => {
+  it("the quote equals the payment, for any part and any fee", async () => {
     const { exchange, selling } = s;
     await s.accrue(7n * USD);
     for (const [feeBps, shares] of [

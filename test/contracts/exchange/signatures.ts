@@ -50,7 +50,7 @@ describe("ShareExchange: signatures", () => {
   };
 
   describe("of an order", () => {
-    it("the type is the ABI's, the domain the contract's, the hash the core's", async () => {
+    it("the type matches the ABI, the domain the contract, and the hash the protocol's code", async () => {
       const { exchange, selling, domain } = s;
       expect(await exchange.ORDER_TYPEHASH()).to.equal(ORDER.typeHash);
       expect(domain).to.include({ name: "Rackbond Exchange", version: "1" });
@@ -194,7 +194,7 @@ describe("ShareExchange: signatures", () => {
       await expect(s.fill(buy, {}, "0x")).to.changeTokenBalance(ethers, s.senior, wallet, SHARES);
     });
 
-    it("while it is asked, nothing is counted that was not moved, and nothing can be moved", async () => {
+    it("while it is asked, it sees no fill counted that has not moved, and can move nothing", async () => {
       const { exchange } = s;
       const { wallet, order } = await walletOrder();
       await wallet.accept(s.hash(order));
@@ -240,7 +240,7 @@ describe("ShareExchange: signatures", () => {
       }
     });
 
-    it("a permit that somebody brought first: the fill completes", async () => {
+    it("a permit that somebody submitted first does not stop the fill", async () => {
       const { exchange, alice, mallory, senior } = s;
       await senior.connect(alice).approve(exchange, 0);
       const permit = await permitOf(alice, SHARES);
@@ -251,7 +251,7 @@ describe("ShareExchange: signatures", () => {
       expect(await senior.balanceOf(s.carol)).to.equal(SHARES);
     });
 
-    it("a permit of another moves nothing of that other's", async () => {
+    it("another account's permit moves none of that account's tokens", async () => {
       const { exchange, alice, mallory, senior } = s;
       await senior.connect(alice).approve(exchange, 0);
       await senior.connect(mallory).approve(exchange, 0);

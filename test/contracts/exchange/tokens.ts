@@ -75,7 +75,7 @@ describe("ShareExchange: hostile tokens", () => {
       await untouched(token, sell);
     });
 
-    it("that returns false for a revert is refused", async () => {
+    it("that returns false instead of reverting is refused", async () => {
       const { token, sell, buy } = await inToken("MockCoin", [6]);
       await token.setReturns(false, true);
       for (const order of [sell, buy]) {
@@ -96,7 +96,7 @@ describe("ShareExchange: hostile tokens", () => {
       await expect(s.fill(buy)).to.be.revertedWithCustomError(token, "Coin_Blacklisted").withArgs(s.alice.address);
       await untouched(token, sell, buy);
       await s.fill(s.selling, { shares: USD });
-      // To another account of the seller's, who is its own taker, the same order is good.
+      // The same order can be filled if the seller names another receiver.
       await s.fill(buy, { to: s.bob.address });
       expect(await token.balanceOf(s.bob)).to.equal(11n * PRICE);
     });
@@ -119,7 +119,7 @@ describe("ShareExchange: hostile tokens", () => {
       expect(await s.exchange.filledShares(s.hash(sell))).to.equal(0n);
     });
 
-    it("the treasury that is blacklisted has no fee and stops no fill: the seller has it", async () => {
+    it("a blacklisted treasury gets no fee and stops no fill: the seller keeps the fee", async () => {
       const { token, sell } = await inToken("MockCoin", [6]);
       await s.exchange.setFee(10);
       await token.setBlacklisted(s.treasury, true);

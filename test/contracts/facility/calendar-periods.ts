@@ -49,7 +49,7 @@ describe("calendar of the periods", () => {
   });
 
   describe("dates", () => {
-    it("both sides of every month's end are JavaScript's, 2000 to 2101 and around the centuries", async () => {
+    it("both sides of every month's end match JavaScript's calendar, 2000 to 2101 and around the centuries", async () => {
       for (const [year, month] of MONTHS) {
         const last = lastDay(year, month);
         expect(await math.monthDays(year, month), `${year}-${month}`).to.equal(last);

@@ -23,7 +23,7 @@ describe("Facilities", () => {
   });
 
   describe("create", () => {
-    it("makes a facility and its tokens, bound to each other, and says all settings", async () => {
+    it("makes a facility and its tokens, bound to each other, and emits all settings", async () => {
       const [created] = await w.facilities.queryFilter(w.facilities.filters.FacilityCreated());
       expect(created?.args.facility).to.equal(w.target);
       expect(created?.args.classTokens).to.deep.equal([await w.senior.getAddress(), await w.residual.getAddress()]);
@@ -105,7 +105,7 @@ describe("Facilities", () => {
       }
     });
 
-    it("refuses class terms that cannot stand, naming the class", async () => {
+    it("refuses invalid class terms, naming the class", async () => {
       const [senior, residual] = w.settings.classes;
       if (!senior || !residual) throw new Error("a world has two classes");
       const asSenior = (terms: object) => [{ ...senior, terms: { ...senior.terms, ...terms } }, residual];
@@ -233,7 +233,7 @@ describe("Facilities", () => {
           .withArgs(rowIndex);
     });
 
-    it("refuses an auction from nothing, to above its start, or in no time", async () => {
+    it("refuses an auction that starts at zero, has its floor above its start, or has no duration", async () => {
       for (const changed of [{ startBps: 0 }, { floorBps: 10_001 }, { durationSec: 0 }])
         await expect(w.create({ auction: { ...w.settings.auction, ...changed } })).to.be.revertedWithCustomError(
           w.facilities,

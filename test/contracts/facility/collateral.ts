@@ -35,11 +35,11 @@ describe("Facility: the least price of a lot", () => {
   const least = (lotId: bigint) => w.facility.releaseAssets(lotId, w.asset);
   const optionAt = async (lotId: bigint, price: bigint) =>
     openLease(w, w.mallory, { lotId, exit: { ...NO_CLAUSES.exit, purchaseAssets: price * w.unit } });
-  /** 600,000 and 400,000 were drawn; the seniors are owed 800,000 of it. */
+  /** Sets a lot's exit and entry value. 600,000 and 400,000 were drawn, and the seniors are owed 800,000 of it. */
   const worth = async (lotId: bigint, exit: bigint, entry: bigint) =>
     w.appraisal.setLotAssets(lotId, exit * w.unit, entry * w.unit);
 
-  it("is what the other does not carry: the seniors by its exit value, all classes by its entry value", async () => {
+  it("is what the other lot does not cover: the seniors at its exit value, all classes at its entry value", async () => {
     for (const [exit, entry, price] of [
       [0n, 0n, 600_000n], // nobody knows: by what was drawn
       [450_000n, 500_000n, 500_000n],
@@ -55,7 +55,7 @@ describe("Facility: the least price of a lot", () => {
     expect(await least(LOT_1), "a lot that is worth less than its auction's floor").to.equal(100_000n * w.unit);
   });
 
-  it("is no more than the lot is worth for the residual class's sake, and all that the seniors lack for theirs", async () => {
+  it("covers all that the seniors lack, and for the residual class at most the lot's worth", async () => {
     await worth(LOT_2, 450_000n, 500_000n);
     await worth(LOT_1, 400_000n, 420_000n);
     expect(await least(LOT_1)).to.equal(420_000n * w.unit);
@@ -98,7 +98,7 @@ describe("Facility: the least price of a lot", () => {
     expect([await least(LOT_1), await least(LOT_2)]).to.deep.equal([0n, 0n]);
   });
 
-  it("is asked with enough gas: an answer that ran out of it does not count as none", async () => {
+  it("needs enough gas: a query that ran out of gas does not count as no least price", async () => {
     const leaseId = await optionAt(LOT_1, 1n);
     await w.networkHelpers.time.increase(DAY);
     const { purchase } = w.leases.connect(w.mallory);
@@ -111,7 +111,7 @@ describe("Facility: the least price of a lot", () => {
     }
   });
 
-  it("is no number that a user's clauses can break", async () => {
+  it("cannot be broken by extreme numbers in a lease's clauses", async () => {
     const most = 2n ** 128n - 1n;
     const exit = { ...NO_CLAUSES.exit, purchaseAssets: most, terminationFeeAssets: most };
     const leaseId = await openLease(w, w.mallory, { exit, baseRentAssets: most, periodCount: 240 });
@@ -147,7 +147,7 @@ describe("Facility: the least price of a lot, where there is no appraisal", () =
 
   const least = (lotId: bigint) => w.facility.releaseAssets(lotId, w.asset);
 
-  it("goes by what was drawn: of all classes' principal, or of the seniors' claim once that is more", async () => {
+  it("follows the draws: the lot's share of all principal, or of the seniors' claim once that is more", async () => {
     expect(await least(LOT_1)).to.equal(600_000n * w.unit);
     // Nine months of 100 % on 700,000.
     await w.networkHelpers.time.increaseTo(at("2027-09-30"));

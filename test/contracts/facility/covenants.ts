@@ -293,12 +293,12 @@ describe("Facility: covenants", () => {
       await refuses(w.facility.declareAmortisation(COUNTRY, 8), "Facility_NoBreach", COUNTRY, 8);
     });
 
-    it("refuses triggers that have their own way", async () => {
+    it("refuses triggers that have a function of their own", async () => {
       for (const trigger of [DSCR, INTEREST_DEFAULT, 5])
         await refuses(w.facility.declareAmortisation(trigger, 0), "Facility_NotCovenanted", trigger);
     });
 
-    it("a cure comes too late for the state, and closes the breach all the same", async () => {
+    it("a late cure does not restore the state, but still closes the breach", async () => {
       await w.pledges.setCountry(LOT, DE);
       await w.facility.declareCountry(LOT);
       await w.networkHelpers.time.increase(CURE);

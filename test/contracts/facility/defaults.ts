@@ -40,7 +40,7 @@ describe("Facility: defaults and margin", () => {
   describe("declareInterestDefault", () => {
     const declare = () => w.facility.connect(w.mallory).declareInterestDefault(SENIOR_CLASS);
 
-    it("refuses to the second that the cure ends at, and takes the next; for good", async () => {
+    it("is refused up to the cure's last second, accepted in the next, and final", async () => {
       await w.pay(INTEREST_SHORT);
       expect(await missedAt()).to.equal(FIRST_PAYMENT_AT);
       const untilAt = FIRST_PAYMENT_AT + CURE;

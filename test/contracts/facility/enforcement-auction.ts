@@ -149,7 +149,7 @@ describe("Facility: the sale of lots in enforcement", () => {
   });
 
   describe("buy", () => {
-    it("one bid gets the lot, free of the lien, for the price of its second; the proceeds are no rent", async () => {
+    it("one bid gets the lot, free of the lien, at the current price; the proceeds are not rent", async () => {
       await w.enforce();
       const startedAt = await up();
       await nextAt(startedAt + duration / 4n);
@@ -167,7 +167,7 @@ describe("Facility: the sale of lots in enforcement", () => {
       expect(await w.facility.feesPaidAssets()).to.equal(1000n * w.unit);
     });
 
-    it("refuses a bid below the price, be it by one unit or dust; at the price it stands", async () => {
+    it("refuses a bid below the price, even by one unit, and accepts one at the price", async () => {
       await w.enforce();
       const startedAt = await up();
       const priceAt = (elapsed: bigint) => start - ((start - floor) * elapsed) / duration;

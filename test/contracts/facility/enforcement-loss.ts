@@ -140,7 +140,8 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
       await w.facility.startAuction(LOT_2);
       await w.networkHelpers.time.increase(AUCTION.durationSec);
       await w.facility.connect(w.bob).buy(LOT_2, 200_000n * w.unit);
-      // The surplus of a second over the start is the auction's fall; both sales are all the cash there is.
+      // The two sales are all the cash there is. The first fetched slightly less than its start, since the price had
+      // fallen.
       const cash = await w.facility.collectionsAssets();
       expect(cash).to.be.within(start + 200_000n * w.unit - 1_000_000n, start + 200_000n * w.unit);
       const closedAt = (await w.networkHelpers.time.latest()) + 100;
@@ -197,7 +198,7 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
       await expect(close()).to.be.revertedWithCustomError(w.facility, "Facility_LotsPledged").withArgs(1n);
     });
 
-    it("refuses while a payment date waits: its interest is not that of another day", async () => {
+    it("refuses while a payment date waits to be run, because its interest belongs to its own day", async () => {
       await w.enforce();
       await sell(LOT_1, LOT_2);
       const dueAt = await w.facility.nextPaymentAt();
@@ -207,7 +208,7 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
       await close();
     });
 
-    it("waits for rent that is owed, a year after the last lot left and no longer; what can be collected it collects", async () => {
+    it("waits for owed rent until a year after the last lot left, and collects what it can", async () => {
       await w.perform();
       const leaseId = await openLease(w, w.lessee);
       await settle(w, leaseId, 0n);

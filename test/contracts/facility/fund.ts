@@ -46,7 +46,7 @@ describe("Facility: funding", () => {
         .withArgs(w.sponsor.address);
     });
 
-    it("gives nothing, not even more of what is pledged, on a frozen lot, however little evidence it asks for", async () => {
+    it("gives nothing on a frozen lot, not even on a pledged one, however little evidence it requires", async () => {
       await draw(1n);
       await w.pledges.setFrozen(LOT, true);
       await expect(draw(1n)).to.be.revertedWithCustomError(w.facility, "Facility_LotFrozen").withArgs(LOT);
@@ -65,7 +65,7 @@ describe("Facility: funding", () => {
       await expect(draw(1n)).to.be.revertedWithCustomError(w.facility, "Facility_OverAdvance").withArgs(LOT, 801, 720);
     });
 
-    it("refuses more than escrow, nothing, and everyone but the sponsor", async () => {
+    it("refuses more than escrow, a zero amount, and everyone but the sponsor", async () => {
       await w.offerLot(LOT, 10_000_000n * w.unit, 3);
       await expect(draw(1_000_000n * w.unit + 1n))
         .to.be.revertedWithCustomError(w.facility, "Facility_OverEscrow")
@@ -110,7 +110,7 @@ describe("Facility: funding", () => {
       expect(await w.facility.state()).to.equal(PERFORMING);
     });
 
-    it("is the sponsor's while escrow is left, from the first payment date anyone's", async () => {
+    it("is open only to the sponsor while escrow is left, and to anyone from the first payment date on", async () => {
       await draw(1n);
       await expect(w.facility.connect(w.mallory).startPerforming())
         .to.be.revertedWithCustomError(w.facility, "Facility_CannotPerform")

@@ -134,7 +134,7 @@ describe("Facility: the gas of a payment date", () => {
     process.stdout.write(`      gas of each date: ${few.join(", ")}\n`);
   }).timeout(600_000);
 
-  it("is bounded where a deal has the most of everything: 8 classes, 8 fees, 40 steps", async () => {
+  it("is bounded for the largest deal: 8 classes, 8 fees, 40 steps", async () => {
     const w = await createWorld({ change: most });
     await w.admit(w.sponsor.address);
     const { facility, target } = w;

@@ -6,7 +6,7 @@ import { FACILITY_VERBS } from "../hostile-stage.ts";
 describeOverHostileTokens("Facility", FACILITY_VERBS, moneyVerbs);
 
 describe("Facility: one party that the token froze", () => {
-  it("holds up nobody: dates are run, the others are paid, and what is its own waits", async () => {
+  it("holds up nobody: dates are run, the others are paid, and its own money waits", async () => {
     const w = await enforcementWorld();
     const { asset, facility, tokens, alice, bob, carol, lessee, sponsor, unit } = w;
     await w.perform();

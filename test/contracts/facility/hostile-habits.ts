@@ -102,7 +102,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
     expect(await ready.books()).to.deep.equal(plain);
   });
 
-  it("a fee on transfer is refused on the way in; on the way out it is the receiver's affair", async () => {
+  it("a fee on transfer is refused on the way in; on the way out the receiver bears it", async () => {
     const before = await ready.books();
     const plain = await plainly();
     await w.asset.setFee(100);
@@ -116,7 +116,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
     await isBacked();
   });
 
-  it("a rebase up is nobody's until it is booked", async () => {
+  it("a rebase up belongs to nobody until it is booked", async () => {
     if (verb.name === "sync") return;
     const plain = await plainly();
     await w.asset.mint(ready.place, 1_000n);
@@ -126,7 +126,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
     expect(await w.asset.balanceOf(ready.place)).to.be.at.least(after.ledger + 1_000n);
   });
 
-  it("a rebase down is short for who is paid last, and stops nobody else", async () => {
+  it("a rebase down shorts only whoever is paid last", async () => {
     const { ledger } = await ready.books();
     const paid = ledger - (await plainly()).ledger;
     const held = await w.asset.balanceOf(ready.place);
@@ -142,7 +142,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
 
   if (isNothing) return;
 
-  it("a token that calls back finds every money verb closed, and the verb does what it does once", async () => {
+  it("a token that calls back finds every money verb closed, and the verb takes effect once", async () => {
     const plain = await plainly();
     for (const data of doors(w)) {
       await w.asset.setHook(ready.place, data);

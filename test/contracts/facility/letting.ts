@@ -160,7 +160,7 @@ describe("Facility: rules for lettings", () => {
 });
 
 describe("Facilities: units", () => {
-  it("are those of the first facility: a cost in others would carry any draw", async () => {
+  it("must match those of the first facility, or a cost in other units would carry any draw", async () => {
     const w = await enforcementWorld();
     const coin = await w.ethers.deployContract("MockCoin", [18]);
     const now = await w.networkHelpers.time.latest();

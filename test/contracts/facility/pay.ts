@@ -31,7 +31,7 @@ describe("Facility: paying", () => {
       await w.perform();
     });
 
-    it("pays the steps in order and says each, with totals", async () => {
+    it("pays the steps in order and emits each, with totals", async () => {
       await w.toDate(0);
       await w.payRent(100_000n * w.unit);
       const principal = LEVEL - INTEREST_1;
@@ -169,7 +169,7 @@ describe("Facility: paying", () => {
   });
 
   describe("a late date", () => {
-    it("gives back, of what an earlier one took of later money, as much as it has itself above its dues", async () => {
+    it("gives back what an earlier date took from later money, as far as it has more than its own dues", async () => {
       w = await createWorld({ reserveTargetAssets: 0n });
       await w.perform();
       const [taken, above, later] = [LEVEL + FEE, 10_000n * w.unit, 200_000n * w.unit];

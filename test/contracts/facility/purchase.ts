@@ -66,7 +66,7 @@ describe("Facility: a lot that its lessee buys", () => {
     expect(await w.facility.receivableAssets()).to.be.within(1n, RENT);
   });
 
-  it("is not sold below what the other does not carry of all that is owed; in no token that is not the facility's", async () => {
+  it("is not sold below the debt that the other lot does not cover, nor in another token than the facility's", async () => {
     const { facility, leases, networkHelpers } = w;
     // 600,000 of a million were drawn on the first lot, and nobody knows what the other is worth.
     expect(await facility.releaseAssets(LOT_1, w.asset)).to.equal(600_000n * w.unit);
@@ -179,7 +179,7 @@ describe("Leases: handing over a lot that was bought", () => {
     return w;
   };
 
-  it("is the payee's to tell, once, of a lot that was bought", async () => {
+  it("can be confirmed only by the payee, once, and only for a lot that was bought", async () => {
     const w = await buy();
     for (const other of [w.sponsor, w.alice, w.mallory]) {
       await expect(w.leases.connect(other).handOver(w.leaseId))

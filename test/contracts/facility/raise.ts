@@ -47,7 +47,7 @@ describe("Facility: raising", () => {
       await w.facility.connect(w.bob).subscribe(SENIOR_CLASS, w.unit);
     });
 
-    it("refuses a buyer without a credential, nothing, and an unknown class", async () => {
+    it("refuses a buyer without a credential, a zero amount, and an unknown class", async () => {
       await expect(w.facility.connect(w.mallory).subscribe(SENIOR_CLASS, 1))
         .to.be.revertedWithCustomError(w.senior, "ERC7943CannotReceive")
         .withArgs(w.mallory.address);
@@ -203,7 +203,7 @@ describe("Facility: raising", () => {
       expect(await w.asset.balanceOf(w.target)).to.equal(0);
     });
 
-    it("follows the shares: who bought them gets the refund", async () => {
+    it("follows the shares: their current holder gets the refund", async () => {
       await failed();
       await w.senior.connect(w.alice).transfer(w.bob.address, 100n * w.unit);
       const refund = w.facility.connect(w.bob).refund(w.bob.address);

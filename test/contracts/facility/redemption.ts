@@ -50,7 +50,7 @@ async function refinancingWorld() {
   await setHardware(0n);
   const next = await raiseNext();
   const nextAt = (timeAt: number | bigint) => w.networkHelpers.time.setNextBlockTimestamp(timeAt);
-  /** The call price of each class on 15 February: 15 of the 28 days that a month's interest on what the first date left takes. */
+  /** Each class's call price on 15 February: its principal, the premium, and interest for 15 of the month's 28 days. */
   const prices = [A, B].map((i) => {
     const principal = outstanding[i]!;
     const { couponBps, callPremiumBps } = dealSettings.classes[i]!.terms;
@@ -204,7 +204,7 @@ describe("Facility: redemption by a new facility", () => {
       expect(await w.tokens[R]!.lossPerShareRay()).to.be.above(0n);
     });
 
-    it("pays what the lots are worth as they are let, beyond the hardware: contracted rent is not had for nothing", async () => {
+    it("pays the lots' value as let, beyond the hardware, so contracted rent is paid for too", async () => {
       const worth = w.claims + 100_000n * w.unit;
       const computedAt = await w.networkHelpers.time.latest();
       await w.deposit(5_000n * w.unit); // cash of its own, which it keeps
@@ -302,7 +302,7 @@ describe("Facility: redemption by a new facility", () => {
       );
     });
 
-    it("a facility of another factory, from either side, and a caller that is none", async () => {
+    it("a facility of another factory, on either side, and a caller that is not a facility", async () => {
       const foreign = await w.foreignFacility();
       await refused(redeemAs(foreign, [LOT_1, LOT_2], w.claims), "Facility_Foreign", await foreign.getAddress());
       await refused(
@@ -344,7 +344,7 @@ describe("Facility: redemption by a new facility", () => {
       await w.refinance(900_000n * w.unit);
     });
 
-    it("before it may be called, and where it never may; at the second it may", async () => {
+    it("before the call date, or if it is never callable; it works from that second on", async () => {
       const early = await refinancingWorld();
       await early.nextAt(CALLABLE_AT - 1);
       await expect(early.refinance(early.claims))

@@ -95,7 +95,7 @@ describe("Facility: rounding", () => {
       expect(paid.get(`${FEE}.0`)?.due).to.equal(500_001_300n);
     });
 
-    it("what a lot without a known value carries of another's least price is rounded down", async () => {
+    it("the share of a least price that an unappraised lot carries is rounded down", async () => {
       await w.facility.connect(w.sponsor).startPerforming();
       await w.pay(0n);
       // All that was drawn is outstanding, and a month's interest of 5,000 is due, with that of the seconds before
@@ -136,7 +136,7 @@ describe("Facility: rounding", () => {
       .withArgs(LOT, 6, 7);
   });
 
-  it("the part of a sequential class that stays, as of the class above, is rounded up; none stays on its last date", async () => {
+  it("what stays of a sequential class, in proportion to the class above, is rounded up; nothing stays on its last date", async () => {
     const steps = [
       [FEE, 0],
       [INTEREST, 0],
@@ -175,7 +175,7 @@ describe("Facility: rounding", () => {
     await w.facility.connect(w.sponsor).draw(LOT, 1_000_000n * w.unit);
     await w.facility.connect(w.sponsor).startPerforming();
     const paid = await w.pay(0n);
-    // 133,333,333,333 of 400,000 stays of the first class: of the second 99,999,999,999.75
+    // 133,333,333,333 of the first class's 400,000 stays. The same share of the second class is 99,999,999,999.75.
     expect(paid.get(`${PRINCIPAL}.0`)?.due).to.equal(266_666_666_667n);
     expect(paid.get(`${PRINCIPAL}.1`)?.due).to.equal(200_000_000_000n);
     // A tenth of the first class stays beyond the second's term.

@@ -92,7 +92,7 @@ describe("Facility: settlement tokens", () => {
       expect(await w.asset.hookSucceeded()).to.equal(false);
     });
 
-    it("reads no share of money that is already on its way out", async () => {
+    it("sees no money counted that is already on its way out", async () => {
       const { w } = await inside();
       const ledger = await w.facility.ledgerAssets();
       await w.asset.setHook(w.target, w.facility.interface.encodeFunctionData("ledgerAssets"));

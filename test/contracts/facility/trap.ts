@@ -151,7 +151,7 @@ describe("Facility: debt service cover", () => {
       await w.facility.requireLet(LOT, w.asset);
     });
 
-    it("no debt service passes", async () => {
+    it("a date without debt service passes", async () => {
       for (let n = 0; n < 6; n++) await w.pay(500_000n * w.unit);
       expect(await w.facility.owedAssets(SENIOR_CLASS)).to.equal(0);
       await w.pay(0n);
@@ -170,7 +170,7 @@ describe("Facility: debt service cover", () => {
       expect(last.get(`${RESIDUAL}.1`)?.paid).to.be.greaterThan(0);
     });
 
-    it("says what it counted", async () => {
+    it("emits what it counted", async () => {
       await w.toDate(0);
       await w.payRent(AT_TRAP - 1n);
       await expect(w.facility.distribute())

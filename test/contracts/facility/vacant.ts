@@ -29,7 +29,7 @@ describe("Facility: a lot whose lessee defaulted", () => {
     w = await renewed();
   });
 
-  it("is let again from the lease's end on, before its last meter is there; the rent of that hour is owed on", async () => {
+  it("can be let again from the lease's end, before its last meter is recorded; that hour's rent stays owed", async () => {
     const { leases, leaseId } = w;
     await expect(openLease(w, w.alice)).to.be.revertedWithCustomError(leases, "Lease_LotLeased");
     await w.networkHelpers.time.increase(3600);
@@ -40,7 +40,7 @@ describe("Facility: a lot whose lessee defaulted", () => {
     expect((await leases.receivable(leaseId, 1n)).assets).to.be.above(0n);
   });
 
-  it("may be sold 60 days after somebody showed it, for no less than it is worth; the price repays the seniors", async () => {
+  it("may be sold 60 days after it was declared vacant, for no less than it is worth; the price repays the seniors", async () => {
     const { facility, leaseId, unit } = w;
     await expect(facility.startAuction(LOT_1)).to.be.revertedWithCustomError(facility, "Facility_SeniorsOwed");
     const shown = await facility.connect(w.bob).declareVacant(LOT_1, leaseId);
@@ -97,7 +97,7 @@ describe("Facility: a lot whose lessee defaulted", () => {
 });
 
 describe("Facility: the residual class's lots, once the seniors are whole", () => {
-  it("are not sold for a unit to who waits long enough, but after half a year for less week by week", async () => {
+  it("are not sold for a unit to a patient buyer, but get cheaper week by week after half a year", async () => {
     const w = await enforcementWorld();
     const { unit, sponsor, registry, networkHelpers } = w;
     const classes = w.dealSettings.classes.map(({ terms, ...names }) => ({
@@ -133,7 +133,7 @@ describe("Facility: the residual class's lots, once the seniors are whole", () =
 });
 
 describe("Facility: a lot that is sold in enforcement with its lease", () => {
-  it("is free of what the lessee might have chosen: to buy it, and to prolong the lease for next to nothing", async () => {
+  it("is free of the lessee's options to buy it and to renew the lease for next to nothing", async () => {
     const w = await enforcementWorld();
     await w.perform();
     const exit = { ...NO_CLAUSES.exit, purchaseAssets: 1n, renewalPeriodCount: 200n, renewalRentBps: 1n };

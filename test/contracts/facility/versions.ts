@@ -68,7 +68,7 @@ describe("a new version of the facilities", () => {
       .withArgs(mallory.address);
   });
 
-  it("takes no lot, even at the full price, unless the sponsor names it and stands by that", async () => {
+  it("takes no lot, even at the full price, unless the sponsor has named it and not withdrawn that", async () => {
     const { facilities, facility, next, asset, rogue, mallory, seize, name, reach } = await fresh();
     await reach("2027-02-15");
     await asset.connect(rogue).approve(facility, MaxUint256);
@@ -85,7 +85,7 @@ describe("a new version of the facilities", () => {
   });
 
   describe("if sponsor, operator, lessee, majority holder and author of the version are one person", () => {
-    it("the lots leave neither early, nor unpaid, nor for less, nor on an old value", async () => {
+    it("the lots cannot leave early, unpaid, for less, or at an old value", async () => {
       const { ethers, facility, asset, rogue, seize, name, reach } = await fresh();
       await name();
       await expect(seize()).to.be.revertedWithCustomError(facility, "Facility_NotCallable");

@@ -133,7 +133,7 @@ describe("Waterfall, its three lists", () => {
     await math.check(GOOD.Enforcement.map(step), 2, 2, 2, false);
   });
 
-  it("takes of all orders of a list those of the rules and no other", async () => {
+  it("accepts exactly those orders of a list that the rules allow", async () => {
     const middle: Record<List, Line[]> = {
       Performing: ["Interest 0", "Interest 1", "Reserve 0", "Principal 0", "Principal 1", "Trap 0"],
       Amortisation: ["Interest 0", "Interest 1", "Principal 0", "Principal 1", "FeeExcess 0"],
@@ -155,7 +155,7 @@ describe("Waterfall, its three lists", () => {
     }
   });
 
-  it("takes of lists with steps moved, changed, doubled and left out those of the rules and no other", async () => {
+  it("accepts exactly those lists with moved, changed, doubled or missing steps that the rules allow", async () => {
     const seen = { taken: 0, refused: 0 };
     const change = fc.record({
       verb: fc.constantFrom("move", "drop", "double", "change", "none"),

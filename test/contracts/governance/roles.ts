@@ -103,7 +103,7 @@ describe("Governance", function () {
       }
     });
 
-    it("makes what is done to a contract's roles wait even for an administrator without a delay", async () => {
+    it("delays changes to a contract's roles, even for an administrator without a delay", async () => {
       await d.aside(async () => {
         await d.advanceTo((await d.nowAt()) + 5 * 86_400 + 60);
         for (const { target } of d.targets)
@@ -135,7 +135,7 @@ describe("Governance", function () {
         });
 
         if (delaySec === 0) {
-          it("is its role's, at once", async () => {
+          it("is open to its role at once", async () => {
             const { data, refusal } = callOf(restriction, samples);
             for (const holder of d.holdersOf(restriction))
               expect(await d.outcome(holder, d.targetOf(restriction), data)).to.equal(refusal);
@@ -143,7 +143,7 @@ describe("Governance", function () {
           return;
         }
 
-        it("is its role's after its delay, and neither before, nor cancelled, nor a week later", async () => {
+        it("is open to its role after the delay: not before, not if cancelled, and not a week later", async () => {
           await d.aside(async () => {
             const { authority } = d.deployment.addresses;
             const target = d.targetOf(restriction);
@@ -194,7 +194,7 @@ describe("Governance", function () {
     for (const role of OFFICES) {
       const own = RESTRICTIONS.filter((one) => one.role === role);
       if (own.length === 0) continue;
-      it(`${role}: taken away, it does nothing any more, not even what it announced`, async () => {
+      it(`${role}: once revoked, can do nothing, not even execute what it scheduled`, async () => {
         await d.aside(async () => {
           const wallet = d.cast.offices[role];
           const { authority } = d.deployment.addresses;

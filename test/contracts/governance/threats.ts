@@ -29,7 +29,7 @@ describe("the threats of offices", function () {
   });
   after(() => d.stop());
 
-  it("are told for every role that there is, once", () => {
+  it("are described once for every role", () => {
     expect(rows.map(({ role }) => role)).to.deep.equal(Object.keys(ROLES));
   });
 

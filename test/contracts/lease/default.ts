@@ -149,7 +149,7 @@ describe("Leases: default", () => {
       const tx = leases.declareDefault(1, 2);
       await expect(tx).to.emit(leases, "Defaulted").withArgs(1, 2, 0, 3, DEPOSIT, DEPOSIT);
       await expect(tx).to.not.emit(leases, "FeeInvoiced");
-      // Late: refused once all is paid, and the lessee has what was left.
+      // Once everything is paid and the rest refunded, a second default is refused.
       for (const periodIndex of [0, 1, 2]) await leases.connect(lessee).pay(1, periodIndex, 2n * BASE);
       await leases.refund(1);
       await expect(leases.declareDefault(1, 1)).to.be.revertedWithCustomError(leases, "Lease_InDefault");

@@ -39,7 +39,7 @@ const endOf = async ({ leases }: Awaited<ReturnType<typeof stage>>) => {
 
 describe("Leases: early end, purchase, renewal", () => {
   describe("terminate", () => {
-    // Notice to the second, and the end of the hour that the end of the notice is in.
+    // The lease ends with the hour in which the notice period ends. Notice is counted to the second.
     const march = ENDS[1];
     for (const [noticeAt, endAt] of [
       [march + 5 * DAY_SEC, march + 8 * DAY_SEC + 3600],
@@ -81,7 +81,7 @@ describe("Leases: early end, purchase, renewal", () => {
       expect(await endOf(later)).to.deep.equal([ENDS[2] + 3600, 3, 3]);
     });
 
-    it("before the start, where the terms allow it: no period, the fee for all, the lot free at once", async () => {
+    it("before the start, if the terms allow it: no rent, the fee for all periods, and the lot is free at once", async () => {
       const world = await leasedStage({ exit: { ...exit, minPeriodCount: 0n, noticeSec: 0n } });
       const { leases, lessee } = world;
       await leases.connect(lessee).prepay(1, FEE);
@@ -115,7 +115,7 @@ describe("Leases: early end, purchase, renewal", () => {
       expect(await leases.periodAt(1, 2)).to.deep.equal([ENDS[2], ENDS[3]]);
     });
 
-    it("refuses all but the lessee, an end that is none, a second notice, a broken lease and an unknown one", async () => {
+    it("refuses all but the lessee, an end that is not early, a second notice, a defaulted lease and an unknown one", async () => {
       const { leases, lessee, operator } = await settled(1, clauses);
       await expect(leases.connect(operator).terminate(1))
         .to.be.revertedWithCustomError(leases, "Lease_NotLessee")
@@ -173,7 +173,7 @@ describe("Leases: early end, purchase, renewal", () => {
       const terms = { ...world.terms, startAt: ENDS[2], payee: lessee.address, lessee: operator.address };
       await leases.connect(lessee).open(terms, await world.sign(terms, operator));
       expect(await leases.leaseOf(LOT_ID)).to.equal(2);
-      // Who lets it has it.
+      // The lessee could let the lot, so it owns it, and the price is released to the payee.
       expect(await leases.collectableAssets(payee, coin)).to.equal(BASE + PRICE);
       expect(await leases.heldAssets(payee, coin)).to.equal(0n);
     });

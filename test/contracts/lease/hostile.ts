@@ -150,7 +150,7 @@ describe("Leases: hostile tokens and parties", () => {
       });
     }
 
-    it("that rebases down is short for the last to collect, in that token alone", async () => {
+    it("that rebases down shorts only the last to collect, and only in that token", async () => {
       const world = await busyStage(5n);
       const { leases, coin, payee } = world;
       await coin.burn(leases, 6n);

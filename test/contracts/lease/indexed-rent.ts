@@ -110,7 +110,7 @@ describe("Leases: index and efficiency", () => {
       });
     }
 
-    it("nor by a source that is no contract", async () => {
+    it("is not held up by a source without code", async () => {
       const world = await stage();
       await world.open({ ...LINKED_CLAUSES, sla: [] });
       await world.record(ENDS[0], {});

@@ -65,7 +65,7 @@ describe("Leases: late rent", () => {
       expect(await leases.receivable(1, 0)).to.deep.equal([BASE / 2n, dueAt, DAILY]);
     });
 
-    it("a payment before the due time moves the count nowhere", async () => {
+    it("a payment before the due time does not move the start of the count", async () => {
       const { leases, lessee, dueAt } = await lateStage();
       await time.setNextBlockTimestamp(dueAt - 5);
       await leases.connect(lessee).pay(1, 0, BASE / 2n);
@@ -92,7 +92,7 @@ describe("Leases: late rent", () => {
       expect(await leases.ageing(payee, coin)).to.deep.equal([0n, 0n, 0n, 0n, 0n]);
     });
 
-    it("tells what is not due from what is so many weeks old, at every edge", async () => {
+    it("separates what is not due from each age in weeks, at every edge", async () => {
       const { leases, coin, payee } = await settled(1);
       const { dueAt } = await leases.receivable(1, 0);
       const weekAt = Number(dueAt) - (Number(dueAt) % WEEK_SEC); // the start of the week it falls due in
@@ -112,7 +112,7 @@ describe("Leases: late rent", () => {
       expect(await age(weekAt + 300 * WEEK_SEC)).to.equal(4);
     });
 
-    it("sees a due time as far ahead as terms may set it", async () => {
+    it("handles a due time as far ahead as terms may set it", async () => {
       const { leases, coin, payee } = await settled(1, { payment: { ...payment, dueSec: BigInt(91 * DAY_SEC) } });
       expect(await leases.ageing(payee, coin)).to.deep.equal([BASE, 0n, 0n, 0n, 0n]);
     });

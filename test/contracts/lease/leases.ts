@@ -63,7 +63,7 @@ describe("Leases: opening", () => {
         });
       });
 
-      it("counts on: the next lot's lease is 2", async () => {
+      it("numbers leases in order: the next lot's lease is 2", async () => {
         const { leases, payee, lots, addLot, open } = await leasedStage();
         await addLot(OTHER_LOT_ID);
         await lots.connect(payee).takeLien(OTHER_LOT_ID);
@@ -155,7 +155,7 @@ describe("Leases: opening", () => {
   });
 
   describe("the lessee's acceptance", () => {
-    it("is signed over types that the ABI tells: the type hashes have not drifted", async () => {
+    it("is signed over the types in the ABI: the type hashes have not drifted", async () => {
       await stage();
       const encoder = ethers.TypedDataEncoder.from(TERMS_TYPES);
       expect(encoder.primaryType).to.equal("Terms");
@@ -275,7 +275,7 @@ describe("Leases: opening", () => {
       expect(await leases.leaseCount()).to.equal(1);
     });
 
-    it("signed terms that nobody opened die with the day they start on", async () => {
+    it("expires after the start day if nobody opened the lease", async () => {
       const { leases, open } = await stage();
       await time.setNextBlockTimestamp(ENDS[0] + 86_400);
       await expect(open())

@@ -49,7 +49,7 @@ async function maintained(agreedCount = 48, changed: Partial<Terms> = {}) {
 
 describe("Leases: announced maintenance", () => {
   describe("agree", () => {
-    it("is the lessee's alone", async () => {
+    it("is open only to the lessee", async () => {
       const { maintenance, operator, payee, lessee, leases, lots, meters, refuses } = await maintained(0);
       for (const other of [operator, payee])
         await refuses(maintenance.connect(other).agree(1, 1), "NotLessee", 1, other);

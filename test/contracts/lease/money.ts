@@ -28,7 +28,7 @@ describe("Leases: money", () => {
       expect(await coin.balanceOf(stranger)).to.equal(100n * BASE - 7n);
     });
 
-    it("refuses nothing, an unknown lease and an ended one", async () => {
+    it("refuses a zero amount, an unknown lease and an ended one", async () => {
       const { leases } = await settled(3);
       await expect(leases.prepay(2, 1n)).to.be.revertedWithCustomError(leases, "Lease_Unknown").withArgs(2);
       await expect(leases.prepay(1, 1n)).to.be.revertedWithCustomError(leases, "Lease_Ended").withArgs(1);
@@ -88,7 +88,7 @@ describe("Leases: money", () => {
       });
     });
 
-    it("a lessee that stops paying keeps owing every period, and the payee what was paid", async () => {
+    it("a lessee that stops paying still owes every period, and the payee keeps what was paid", async () => {
       const world = await leasedStage();
       const { leases, lessee } = world;
       await leases.connect(lessee).prepay(1, BASE + 1n);
@@ -104,7 +104,7 @@ describe("Leases: money", () => {
       });
     });
 
-    it("refuses nothing, a period the lease does not have and an unknown lease", async () => {
+    it("refuses a zero amount, a period the lease does not have and an unknown lease", async () => {
       const { leases } = await settled(1);
       await expect(leases.pay(1, 0, 0n))
         .to.be.revertedWithCustomError(leases, "Lease_ZeroAssets")
@@ -236,7 +236,7 @@ describe("Leases: money", () => {
   });
 
   describe("views of an unknown lease or period", () => {
-    it("refuse, but for payeeOf and leaseOf, which are zero", async () => {
+    it("refuse, except payeeOf and leaseOf, which return zero", async () => {
       const { leases } = await leasedStage();
       for (const call of [leases.lease(0), leases.periodAt(0, 0), leases.receivable(0, 0)]) {
         await expect(call).to.be.revertedWithCustomError(leases, "Lease_Unknown").withArgs(0);

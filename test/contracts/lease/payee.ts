@@ -16,7 +16,7 @@ const revenueOf = async ({ leases, coin }: World, payee: Signer) => [...(await l
 
 describe("Leases: payees", () => {
   describe("assign", () => {
-    it("hands the invoices to come on; what was invoiced before stays the payee's", async () => {
+    it("passes future invoices to the new payee; earlier ones stay with the old", async () => {
       const world = await passedStage();
       const { leases, coin, lessee, payee, stranger } = world;
       await expect(leases.connect(payee).assign(1, stranger)).to.emit(leases, "Assigned").withArgs(1, payee, stranger);
@@ -47,7 +47,7 @@ describe("Leases: payees", () => {
       }
     });
 
-    it("is the payee's alone, and only to the lot's lien holder, or its operator where there is no lien", async () => {
+    it("is open only to the payee, and only in favour of the lot's lien holder, or of its operator if there is no lien", async () => {
       const { leases, lots, operator, lessee, payee, stranger } = await passedStage();
       await expect(leases.connect(stranger).assign(1, stranger))
         .to.be.revertedWithCustomError(leases, "Lease_NotPayee")
@@ -76,7 +76,7 @@ describe("Leases: payees", () => {
       expect(await revenueOf(world, payee)).to.deep.equal([BASE + 5n, 0n]);
     });
 
-    it("is a related party's from the first payment where the terms say so, for a new payee too", async () => {
+    it("counts as a related party's from the first payment if the terms say so, also for a new payee", async () => {
       const world = await passedStage();
       const { leases, lots, payee, stranger, lessee, record, addLot, open } = world;
       await addLot(8n);
@@ -94,7 +94,7 @@ describe("Leases: payees", () => {
   });
 
   describe("markRelated", () => {
-    it("counts what the lease paid the caller and will pay it, once, and nobody else's", async () => {
+    it("marks the lease's past and future payments to the caller, once, and nobody else's", async () => {
       const world = await passedStage();
       const { leases, lessee, payee, stranger } = world;
       await leases.connect(lessee).pay(1, 0, 11n);

@@ -27,7 +27,7 @@ describe("Leases: rounding", () => {
     ] as const) {
       it(`rent that is paid ${what}`, async () => {
         const takingsAfter = await paidAt(timeAt);
-        // Asked for what came after the day before, and after that day.
+        // Ask for the takings after the previous day, and after that day.
         for (const [afterAt, assets] of [
           [dayAt - 1, BASE],
           [dayAt, 0n],

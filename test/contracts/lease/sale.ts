@@ -75,7 +75,7 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     expect(await collectable(w.alice.address)).to.equal(price);
   });
 
-  it("is the payee's 30 days later where the lot is the lessee's, though nobody told", async () => {
+  it("goes to the payee after 30 days if the lessee has the lot, even without a confirmation", async () => {
     const leaseId = await letTo(w.sponsor.address);
     await buy(leaseId);
     await w.registry.connect(w.sponsor).passLot(LOT_1, w.alice);
@@ -84,7 +84,7 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     expect([await collectable(w.alice.address), await collectable(w.sponsor.address)]).to.deep.equal([0n, price]);
   });
 
-  it("is the payee's with the lot where that goes by way of the leases: the lessee cannot pass it on before", async () => {
+  it("goes to the payee together with the lot if that passes through the leases; the lessee cannot pass it on before", async () => {
     const leaseId = await letTo(w.sponsor.address);
     await buy(leaseId);
     await w.registry.connect(w.sponsor).passLot(LOT_1, w.leases);
@@ -109,7 +109,7 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     expect(await collectable(address)).to.equal(price);
   });
 
-  it("waits where the operator gave the lien, after the lessee had signed, to a contract that only says it has a least price", async () => {
+  it("waits if, after the lessee signed, the operator gave the lien to a contract that only claims to have a least price", async () => {
     const leaseId = await letTo(w.sponsor.address);
     const accomplice = await (await w.ethers.deployContract("MockActor")).getAddress();
     const signer = await lienOf(accomplice);
@@ -154,7 +154,7 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
 });
 
 describe("Leases: terms that a lessee withdraws", () => {
-  it("open no lease any more; nobody else withdraws them, and nobody those of a lease", async () => {
+  it("can no longer open a lease; only the lessee can withdraw them, and not once a lease is open", async () => {
     const w = await enforcementWorld();
     const { leases, alice, sponsor, mallory } = w;
     const payee = sponsor.address;

@@ -204,7 +204,7 @@ describe("Leases: terms", () => {
       expect(assetDecimalCount).to.equal(18);
     });
 
-    it("refuses a payee that uses up all that it is given instead of answering", async () => {
+    it("refuses a payee that uses up all its gas instead of answering", async () => {
       const { leases, payee, open } = await stage();
       await networkHelpers.setCode(payee.address, "0xfe"); // the invalid instruction
       await expect(open()).to.be.revertedWithCustomError(leases, "Lease_NoAnswer").withArgs(payee);
@@ -249,7 +249,7 @@ describe("Leases: terms", () => {
       expect((await leases.lease(1)).terms.countries).to.deep.equal(["0x4445"]);
     });
 
-    it("names the payee, a retired lot and a token that is too fine before they are sent", async () => {
+    it("names a wrong payee, a retired lot and a token with too many decimals before the terms are sent", async () => {
       const { terms, lessee } = await stage();
       const codesOf = (changed: Partial<Terms>, place: Partial<typeof PLACE & { payee: string }>) =>
         termsFaults(jsonOf({ ...terms, ...changed }), { ...PLACE, payee: terms.payee, ...place }).map(

@@ -125,7 +125,7 @@ describe("Registry: duplicates", () => {
         .withArgs(3, 3, identityAnchor("S-000006"), world.prover.address, ZeroAddress);
     });
 
-    it("nobody, while no lot was even inventoried: anyone can copy serials into a lot of his own", async () => {
+    it("nobody, while neither lot has an inventory, because anyone can copy serials into a lot", async () => {
       await refused(first(), second(), "Registry_Unattested", 1, 2);
       await registry.renew(1, 2, FAR_AT, ZeroHash);
       await refused(first(), second(), "Registry_Unattested", 1, 2);
@@ -139,7 +139,7 @@ describe("Registry: duplicates", () => {
       await registry.connect(world.rival).offerLien(2, world.creditor);
     });
 
-    it("keeps its lien, which is told; gives no new one; cannot be frozen twice, nor put another at fault", async () => {
+    it("keeps its lien, gives no new one, cannot be frozen twice, and cannot put another lot at fault", async () => {
       await registry.connect(world.creditor).takeLien(2);
       const sent = await (await prove(first(), second())).wait();
       const { timestamp } = (await ethers.provider.getBlock(sent!.blockNumber))!;
@@ -233,7 +233,7 @@ describe("Registry: duplicates", () => {
       await prove({ lotId: 4n, deviceIndex: 0, anchor: BOARD, nodeKeyHash: NODE, proof: [] }, second());
     });
 
-    it("what stood in a tree longer ago than a lot answers for it, and what never stood in both at one time", async () => {
+    it("a board that left a lot before its time of liability, and one that was never in both lots at once", async () => {
       await swap(1, world.operator, devices("S-000001", "S-000002", "S-000012"));
       const endedAt = BigInt(await networkHelpers.time.latest());
       await registry.connect(world.rival).retireLot(2);
@@ -257,7 +257,7 @@ describe("Registry: duplicates", () => {
   describe("after a swap", () => {
     const clean = devices("S-000004", "S-000020", "S-000005", "S-000010", "S-000011");
 
-    it("a liar that swaps, twice, or retires its lot while the proof is on its way is at fault all the same", async () => {
+    it("a liar is still at fault if it swaps twice or retires its lot while the proof is pending", async () => {
       const snapshot = await networkHelpers.takeSnapshot();
       const dodges: (() => Promise<unknown>)[] = [
         () => swap(2, world.rival, clean),
@@ -275,7 +275,7 @@ describe("Registry: duplicates", () => {
       }
     });
 
-    it("what was proven of a root that is gone lets the lot be unfrozen, and is proven once", async () => {
+    it("a duplicate in a replaced root can be proven once, and lets the lot be unfrozen", async () => {
       for (const lotId of [1, 2]) await registry.attest(lotId, 2, FAR_AT, ZeroHash);
       await swap(2, world.rival, clean);
       await prove(first(), second());
@@ -298,7 +298,7 @@ describe("Registry: duplicates", () => {
         .withArgs(2, 1, BOARD, world.prover.address, ZeroAddress);
     });
 
-    it("who swaps another's board in is at fault at once where it would have been before, else once that is shown", async () => {
+    it("a lot that swaps in another's board is at fault at once if it would have been before, or else once the swap is shown", async () => {
       const taken = devices("S-000003", "S-000006", "S-000007");
       await registry.attest(2, 2, FAR_AT, ZeroHash);
       await swap(3, world.operator, taken);
@@ -318,7 +318,7 @@ describe("Registry: duplicates", () => {
   });
 
   describe("one board, one anchor", () => {
-    it("however the serial is written; a look-alike is no name", () => {
+    it("however the serial is written; a look-alike is refused", () => {
       for (const name of ["s-000003", " S-000003 ", "\uff33-000003", "S-00000\uff13"]) {
         expect(identityAnchor(name), name).to.equal(BOARD);
       }

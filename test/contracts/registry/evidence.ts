@@ -83,7 +83,7 @@ describe("Registry: evidence", () => {
       expect(await registry.levelExpiresAt(1, 2)).to.equal(FAR_AT);
     });
 
-    it("refuses a level that is none, an expiry that is now, and a lot that is not there", async () => {
+    it("refuses an invalid level, an expiry that is now, and an unknown lot", async () => {
       const at = (await now()) + 100n;
       for (const level of [0, 5, 255]) {
         const badLevel = async (call: Promise<unknown>, named: number) =>

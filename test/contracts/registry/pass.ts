@@ -22,7 +22,7 @@ async function deployed() {
   return { ...world, creditor: creditor!, buyer: buyer! };
 }
 
-describe("Registry: what moves and is sold", () => {
+describe("Registry: liens and lots that change hands", () => {
   let world: Awaited<ReturnType<typeof deployed>>;
   let registry: Awaited<ReturnType<typeof deployed>>["registry"];
 
@@ -71,7 +71,7 @@ describe("Registry: what moves and is sold", () => {
       expect(await registry.lienHolder(1)).to.equal(ZeroAddress);
     });
 
-    it("is taken by nobody else: not by the holder before, and until then the offer is the operator's again", async () => {
+    it("cannot be taken by anyone else, not even the former holder; until it is taken the operator may change the offer", async () => {
       const { operator, stranger, creditor } = world;
       await asCreditor().passLien(1, stranger);
       await expect(asCreditor().takeLien(1))
@@ -127,7 +127,7 @@ describe("Registry: what moves and is sold", () => {
 
     it("refuses anyone but the holder, and selling to nobody", () => refusesAllButTheHolder("passLot"));
 
-    it("is the operator's of a lot without a lien, held or offered; of no other lot", async () => {
+    it("is open to the operator only if no lien is held or offered", async () => {
       const { operator, creditor, buyer, admin } = world;
       for (const other of [creditor, buyer, admin]) {
         await expect(registry.connect(other).passLot(2, other))

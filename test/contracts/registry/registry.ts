@@ -89,7 +89,7 @@ describe("Registry", () => {
         .withArgs(world.operator.address, BASE_HASH);
     });
 
-    it("registers an operator's key once, at any of its sites, revoked or not; another's takes nothing from it", async () => {
+    it("registers a key once for each operator, at any of its sites, revoked or not; another operator does not affect that", async () => {
       await asStranger().registerSite("0x5a41", id("zone"));
       await asOperator().registerSite("0x5553", id("zone"));
       await asStranger().registerNodes(2, [NEGATED]);

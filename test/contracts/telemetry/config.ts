@@ -143,7 +143,7 @@ describe("Telemetry: configurations", () => {
           .withArgs(endAt() + 900n, endAt() + 900n);
       });
 
-      it("still knows every configuration there was, and no other", async () => {
+      it("still knows every past configuration, and no other", async () => {
         const digests = [await world.telemetry.configDigest()];
         await set(endAt() + 800n);
         digests.push(await world.telemetry.configDigest());

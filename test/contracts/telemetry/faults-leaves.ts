@@ -26,17 +26,17 @@ describe("Faults: leaves", () => {
       signed(at.world, at.liars.pen.epoch, devices, { nodeId: 2n, lotId: 2n, ...more }),
     ];
 
-    it("costs: a device of a lot in two places", async () => {
+    it("slashes for a device that appears twice in a lot", async () => {
       const filed = await at.liars.file(two([hourOf(1, { deviceId: keccakText("board 3") })], { lotId: 1n }));
       await at.costs(at.found(filed).find(({ verb }) => verb === "proveDoubled"));
     });
 
-    it("costs: a place in a lot twice", async () => {
+    it("slashes for an index that appears twice in a lot", async () => {
       const filed = await at.liars.file(two([hourOf(3, { deviceId: keccakText("other") })], { lotId: 1n }));
       await at.costs(at.found(filed).find(({ verb }) => verb === "proveDoubled"));
     });
 
-    it("costs: a leafIndex twice, or leaves out of order; in either order", async () => {
+    it("slashes for a repeated leafIndex, or for leaves out of order, in either order of the proofs", async () => {
       const epoch = at.liars.pen.epoch;
       const [a, b] = deviceLeavesOf(epoch, [at.reading()]) as [DeviceLeaf, DeviceLeaf];
       for (const leaves of [
@@ -61,7 +61,7 @@ describe("Faults: leaves", () => {
       }
     });
 
-    it("is none: a leaf shown twice, a device in two lots, any two of an honest report, in either order", async () => {
+    it("is no fault: a leaf shown twice, a device in two lots, or any two leaves of an honest report", async () => {
       const filed = await at.liars.file(two([hourOf(1, { deviceId: hourOf(0).deviceId })]));
       expect(at.found(filed)).to.deep.equal([]);
       const leaves = deviceLeavesOf(filed.report.epoch, filed.readings);
@@ -99,13 +99,13 @@ describe("Faults: leaves", () => {
       ] as const;
     };
 
-    it("costs the signers of the later report", async () => {
+    it("slashes the signers of the later report", async () => {
       const [first, second] = await hours(1_999_999n);
       const proof = at.found(second, [first]).find(({ verb }) => verb === "proveFallenCounter");
       await at.costs(proof);
     });
 
-    it("is none: a counter that goes on where it stood", async () => {
+    it("is no fault: a counter that continues where it stood", async () => {
       const [first, second] = await hours(2_000_000n);
       expect(at.found(second, [first]).map(({ verb }) => verb)).not.to.include("proveFallenCounter");
       await expect(at.world.faults.proveFallenCounter(...call(first, second)))
@@ -113,7 +113,7 @@ describe("Faults: leaves", () => {
         .withArgs(2_000_000n, 2_000_000n);
     });
 
-    it("is none: of another node or another device", async () => {
+    it("is no fault: a counter of another node or another device", async () => {
       const [first, second] = await hours(0n, { nodeId: 2n });
       await expect(at.world.faults.proveFallenCounter(...call(first, second))).to.be.revertedWithCustomError(
         at.world.faults,
@@ -128,7 +128,7 @@ describe("Faults: leaves", () => {
       );
     });
 
-    it("is none: two hours on, unless it is the node's next reading; nor backwards", async () => {
+    it("is no fault: two hours later, unless it is the node's next reading; or in reverse order", async () => {
       const first = await at.liars.file([at.reading()]);
       await at.liars.file([]);
       const change = { energyStartMJ: 0n, energyEndMJ: 1n };
@@ -146,7 +146,7 @@ describe("Faults: leaves", () => {
       await expect(at.world.faults.proveFallenCounter(...call(second, next))).to.emit(at.world.telemetry, "Halted");
     });
 
-    it("is none: between two readings of one epoch", async () => {
+    it("is no fault: between two readings of one epoch", async () => {
       const filed = await at.liars.file([at.reading(), at.reading({}, { lotId: 2n, sequenceIndex: 1n })]);
       const leaves = deviceLeavesOf(filed.report.epoch, filed.readings);
       const statement = statementCall(filed);
@@ -159,7 +159,7 @@ describe("Faults: leaves", () => {
         .withArgs(filed.report.epoch, filed.report.epoch);
     });
 
-    it("costs with 72 epochs between the node's two readings, and is none with 73", async () => {
+    it("slashes with 72 epochs between the node's two readings, but not with 73", async () => {
       const forgotten = await at.liars.file([at.reading({}, { sequenceIndex: 0n })]);
       const known = await at.liars.file([at.reading({}, { sequenceIndex: 0n })]);
       for (let i = 0; i < 72; i++) await at.liars.pen.fileSkip();
@@ -172,7 +172,7 @@ describe("Faults: leaves", () => {
         .withArgs(next.report.epoch);
     });
 
-    it("is none: after a report that is not on-chain: whoever makes one up could frame honest oracles", async () => {
+    it("is no fault after a report that is not on-chain, or an invented report could frame honest oracles", async () => {
       const madeUp = await at.liars.report([at.reading({ energyEndMJ: 3_000_000n })]);
       const [first, second] = await hours(2_000_000n);
       const before = { ...(await at.liars.sign(madeUp)), submittedAt: first.submittedAt };
@@ -182,7 +182,7 @@ describe("Faults: leaves", () => {
       expect(await at.bonds()).to.deep.equal(Array(4).fill(5n * ORACLE_BOND));
     });
 
-    it("is none: of what was rolled back, before or after", async () => {
+    it("is no fault if either report was rolled back", async () => {
       const [first, second] = await hours(0n);
       const doubled = twoReports(
         at.config,
@@ -203,11 +203,11 @@ describe("Faults: leaves", () => {
       return at.found(filed).find(({ verb }) => verb === "proveFalseSignature");
     };
 
-    it("costs: of another node's key", async () => {
+    it("slashes for a signature by another node's key", async () => {
       await at.costs(await provable({ key: at.world.keys[1]! }));
     });
 
-    it("costs: over nothing, or with s in the upper half", async () => {
+    it("slashes for a made-up signature, or one with s in the upper half", async () => {
       await at.costs(await provable({ signature: `0x${"11".repeat(64)}` }));
       await at.again();
       const { signature } = at.reading();
@@ -217,14 +217,14 @@ describe("Faults: leaves", () => {
       );
     });
 
-    it("costs: of a node that does not exist", async () => {
+    it("slashes for a node that does not exist", async () => {
       for (const nodeId of [0n, 3n]) {
         await at.again();
         await at.costs(await provable({ nodeId, key: at.world.keys[0]! }));
       }
     });
 
-    it("is none: what a node signed, though it was revoked since; nor under another key", async () => {
+    it("is no fault: a node's real signature, even if it was revoked since or is checked under another key", async () => {
       const filed = await at.liars.file([at.reading()]);
       const { publicX, publicY } = at.world.points[0]!;
       await at.world.registry.connect(at.world.operator).revokeNode(nodeKeyHash(publicX, publicY));
@@ -255,7 +255,7 @@ describe("Faults: leaves", () => {
       ).to.be.revertedWithCustomError(at.world.faults, "Faults_NotNodeKey");
     });
 
-    it("is none: what the newest node signed", async () => {
+    it("is no fault: a real signature of the newest node", async () => {
       const filed = await at.liars.file([at.reading({}, { nodeId: 2n })]);
       const { reading, readingHash, signature } = filed.readings[0]!;
       const proof = readingProof({ ...reading, leafIndex: 0, readingHash, signature }, filed);
@@ -266,7 +266,7 @@ describe("Faults: leaves", () => {
         .withArgs(2);
     });
 
-    it("is none: the state's leaf, or a device's hour", async () => {
+    it("is no fault: the state's leaf, or a device's hour", async () => {
       const filed = await at.liars.file([at.reading()]);
       const [leaf, second] = deviceLeavesOf(filed.report.epoch, filed.readings) as [DeviceLeaf, DeviceLeaf];
       const [x, y] = [at.world.points[0]!.publicX, at.world.points[0]!.publicY];

@@ -167,7 +167,7 @@ describe("outside, with public data only", () => {
     expect(await world.telemetry.haltedFromEpoch()).to.equal(epoch);
   });
 
-  it("honest hours hold no fault", async () => {
+  it("honest hours show no fault", async () => {
     await file(hour(0n));
     await file(hour(500_000n), signed(world, liars.pen.epoch, [hourOf(2)], { nodeId: 2n, lotId: 2n }));
     await file();

@@ -26,19 +26,19 @@ describe("Faults: reports and hours", () => {
       return [await at.liars.sign(a, byA), await at.liars.sign(b, byB)] as const;
     };
 
-    it("cost a quorum that signed both, and halt", async () => {
+    it("slash a quorum that signed both, and halt the telemetry", async () => {
       const [a, b] = await pair();
       await at.costs(twoReports(at.config, a, b));
     });
 
-    it("cost a quorum and halt too where only the second of them is on-chain", async () => {
+    it("slash a quorum and halt also if only the second report is on-chain", async () => {
       const other = await at.liars.sign(await at.liars.report([at.reading()], { dataHash: hashOf("another") }));
       const filed = await at.liars.file([at.reading()]);
       const args = [at.config, statementCall(other), statementCall(filed)] as const;
       await at.costs({ verb: "proveTwoReports", epoch: filed.report.epoch, says: "", args: [...args] });
     });
 
-    it("cost a single signer, and stop nothing: one faulty oracle halts no telemetry", async () => {
+    it("slash a single signer without a halt, so that one faulty oracle cannot stop the telemetry", async () => {
       const [a, b] = await pair([1], [0, 1, 3]);
       const proven = at.prove(twoReports(at.config, a, b)!);
       await expect(proven).not.to.emit(at.world.telemetry, "Halted");
@@ -51,7 +51,7 @@ describe("Faults: reports and hours", () => {
       expect(await at.world.telemetry.haltedFromEpoch()).to.equal(0);
     });
 
-    it("cost a signer once, and the others when they are shown to have signed too", async () => {
+    it("slash each signer once, and the others when they are shown to have signed too", async () => {
       const [a, b] = await pair([1], [1]);
       await at.prove(twoReports(at.config, a, b)!);
       const [c, d] = await pair([0, 1, 2], [1, 2, 3]);
@@ -63,7 +63,7 @@ describe("Faults: reports and hours", () => {
       );
     });
 
-    it("are none: one report twice, its signatures in another set", async () => {
+    it("are no fault: the same report twice, with different signers", async () => {
       const made = await at.liars.report([at.reading()]);
       const [a, b] = [await at.liars.sign(made, [0, 1, 2]), await at.liars.sign(made, [1, 2, 3])];
       expect(twoReports(at.config, a, b)).to.equal(undefined);
@@ -72,7 +72,7 @@ describe("Faults: reports and hours", () => {
       ).to.be.revertedWithCustomError(at.world.faults, "Faults_SameReport");
     });
 
-    it("are none: of two epochs, or of two configurations", async () => {
+    it("are no fault: of two epochs, or of two configurations", async () => {
       const a = await at.liars.file([at.reading()]);
       const b = await at.liars.sign(await at.liars.report([at.reading()]));
       await expect(
@@ -87,7 +87,7 @@ describe("Faults: reports and hours", () => {
       }
     });
 
-    it("are none: a skip after a report, whose signature is over something else", async () => {
+    it("are no fault: a skip after a report, whose signature covers something else", async () => {
       const a = await at.liars.sign(await at.liars.report([at.reading()]));
       const notice = await at.liars.pen.notice();
       const [signerBitmap, signatures] = await at.liars.pen.sign(notice);
@@ -102,7 +102,7 @@ describe("Faults: reports and hours", () => {
       ).to.be.revertedWithCustomError(at.world.faults, "Faults_BadSignature");
     });
 
-    it("are none without a common signer, or with a signature too few or too many", async () => {
+    it("are no fault without a common signer, or with a signature too few or too many", async () => {
       const [a, b] = await pair([0, 1], [2, 3]);
       const send = (x: FiledStatement, y: FiledStatement) =>
         at.world.faults.proveTwoReports(at.config, statementCall(x), statementCall(y), at.world.prover);
@@ -117,7 +117,7 @@ describe("Faults: reports and hours", () => {
       await reject({ signerBitmap: 0n, signatures: "0x" }, "Faults_NoCommonSigner");
     });
 
-    it("are none under signers of one's own choice", async () => {
+    it("are no fault under a set of signers that the prover chose", async () => {
       at.liars.pen.oracles = oracleWallets(1, "mine");
       const [a, b] = await pair();
       const mine = { ...at.config, oracles: at.liars.pen.oracles.map(({ address }) => address) };
@@ -152,14 +152,14 @@ describe("Faults: reports and hours", () => {
       "more work than counts": { workUnits: (1n << 24n) + 1n },
       "an index beyond the lot": { deviceIndex: 8 },
     })) {
-      it(`costs: ${what}`, async () => {
+      it(`slashes for ${what}`, async () => {
         const [proof] = at.found(await at.liars.file([at.reading(change)]));
         expect(proof!.verb).to.equal("proveFalseLeaf");
         await at.costs(proof);
       });
     }
 
-    it("costs: another epoch, no lot of the report, a leafIndex beyond the count, another kind, an unknown flag", async () => {
+    it("slashes for another epoch, a lot outside the report, a leafIndex beyond the count, another kind, an unknown flag", async () => {
       const [leaf] = deviceLeavesOf(at.liars.pen.epoch, [at.reading()]) as [DeviceLeaf];
       const changes = [{ epoch: leaf.epoch + 1n }, { lotId: 3n }, { leafIndex: 1 }];
       for (const [round, change] of changes.entries()) {
@@ -184,7 +184,7 @@ describe("Faults: reports and hours", () => {
       });
     });
 
-    it("costs: a lot whose line in the report breaks off before the number of its GPUs", async () => {
+    it("slashes for a lot whose line in the report ends before its number of GPUs", async () => {
       const made = await at.liars.sign(await at.liars.report([at.reading({}, { lotId: 2n })]));
       const leaves = deviceLeavesOf(made.report.epoch, made.readings);
       const whole = statementCall(made);
@@ -199,7 +199,7 @@ describe("Faults: reports and hours", () => {
       });
     });
 
-    it("is none: any hour at its bounds", async () => {
+    it("is no fault: any hour at its bounds", async () => {
       const [leaf] = deviceLeavesOf(at.liars.pen.epoch, [at.reading()]) as [DeviceLeaf];
       const edges = {
         energyStartMJ: MAX_U64 - (700n * 16n * 3_600_000n) / 10n,
@@ -229,7 +229,7 @@ describe("Faults: reports and hours", () => {
       }
     });
 
-    it("is none: what is no leaf of the tree, an inner node among it", async () => {
+    it("is no fault: anything that is not a leaf of the tree, such as an inner node", async () => {
       const filed = await at.liars.file([at.reading()]);
       const [leaf] = deviceLeavesOf(filed.report.epoch, filed.readings) as [DeviceLeaf];
       const wrong = leafCall({ ...leaf, lotId: 3n });
@@ -240,14 +240,14 @@ describe("Faults: reports and hours", () => {
       }
     });
 
-    it("is none of 2f signers: a report without a quorum is no report", async () => {
+    it("is no fault with 2f signers, because a report needs a quorum", async () => {
       const made = await at.liars.report([at.reading({ curtailedSec: 1n })]);
       const [proof] = at.found(await at.liars.sign(made, [0, 2]));
       await expect(at.prove(proof!)).to.be.revertedWithCustomError(at.world.faults, "Faults_NoQuorum").withArgs(2, 3);
     });
   });
 
-  it("a fault of a configuration's epoch that was rolled back still costs, and halts no more", async () => {
+  it("a fault in an epoch that was rolled back still slashes, but no longer halts", async () => {
     const filed = await at.liars.file([at.reading({ curtailedSec: 1n }, { key: at.world.keys[1]! })]);
     const [leaf, signature] = at.found(filed) as [FaultProof, FaultProof];
     await at.prove(leaf);

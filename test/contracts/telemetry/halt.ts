@@ -89,7 +89,7 @@ describe("Telemetry: halt and resolution", () => {
     expect([await telemetry.lastEpoch(), await telemetry.reportedUntilAt()]).to.deep.equal([START_EPOCH - 1n, 0n]);
   });
 
-  it("upheld: everything stands, and what was due meanwhile is late from the resolution on", async () => {
+  it("upheld: everything stays, and the deadlines of what was due meanwhile count from the resolution", async () => {
     const { telemetry } = world;
     await hours(1, 1);
     const digest = await telemetry.configDigest();
@@ -185,7 +185,7 @@ describe("Telemetry: halt and resolution", () => {
     expect((await telemetry.meterAt(1, START_EPOCH + 2n)).availableGpuSec).to.equal(57_600n);
   });
 
-  it("a skipped epoch that was rolled back is one no more, nor does it keep the report's meters silent", async () => {
+  it("a skipped epoch that was rolled back no longer counts as skipped, and does not hide the new report's meters", async () => {
     const { telemetry } = world;
     await hours(1);
     await pen.fileSkip();
@@ -227,7 +227,7 @@ describe("Telemetry: halt and resolution", () => {
     expect(await telemetry.firstEpoch(2)).to.equal(START_EPOCH + 3n);
     await final();
     await record(2, filing);
-    // The report of that epoch does not name it: it had counted nothing.
+    // The report of that epoch does not name the lot, so its meter is empty.
     expect((await telemetry.meterAt(2, START_EPOCH + 2n)).gpuCount).to.equal(0n);
   });
 

@@ -225,7 +225,7 @@ describe("Telemetry: what a meter may say", () => {
       await refuses([two, one], "Telemetry_LotMissing", [1, pen.epoch]);
     });
 
-    it("refuses a lot that nobody registered, in the registry's words", async () => {
+    it("refuses an unregistered lot, with the registry's error", async () => {
       await pen.reach();
       await expect(pen.send(await pen.report([later(idle(5n))])))
         .to.be.revertedWithCustomError(world.registry, "Registry_UnknownLot")

@@ -82,7 +82,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
         }
       });
 
-      it("refuses an epoch that was passed, even with new words", async () => {
+      it("refuses a past epoch, even with new meters", async () => {
         await pen.file(first);
         await pen.file(second);
         const old = await pen.report(first, { epoch: START_EPOCH });
@@ -177,7 +177,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
   describe("skip", () => {
     const reason = "two data centres dark";
 
-    it("moves on, stores the meters of before under its own hash, and says why", async () => {
+    it("advances the epoch, stores the previous meters under its own hash, and emits the reason", async () => {
       await pen.file(first);
       const reportedUntilAt = await world.telemetry.reportedUntilAt();
       const { tx, filing, epoch, notice } = await pen.fileSkip(reason);

@@ -168,7 +168,7 @@ describe("Protocol", () => {
       return domainOf({ fields, name, version, chainId, verifyingContract, salt, extensions });
     };
 
-    it("its type hash, domain, configuration and digests are the core's", async () => {
+    it("its type hash, domain, configuration and digests match the protocol's code", async () => {
       const [admin] = await ethers.getSigners();
       const deployer = (await ethers.getSigners())[digests.deployerIndex]!;
       const authority = await ethers.deployContract("Authority", [admin!.address]);

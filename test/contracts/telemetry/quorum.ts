@@ -117,7 +117,7 @@ describe("Telemetry: who may write", () => {
     });
 
     context("given the wrong signers", () => {
-      it("cannot name one signer twice; a doubled signature answers for nobody else", async () => {
+      it("cannot name one signer twice; a repeated signature does not count for another signer", async () => {
         const report = await pen.report(readings);
         const [, signatures] = await pen.sign(report, [0, 1, 1]);
         await expect(world.telemetry.submit(reportCall(report), filingCall(pen.prior), 0b111, signatures))

@@ -123,7 +123,7 @@ describe("Telemetry: what contracts may read", () => {
         }
       });
 
-      it("opens the word before the first epoch to nothing: it holds no meter", async () => {
+      it("records nothing for the entry before the first epoch, which holds no meter", async () => {
         const genesis: Filing = { reportHash: ZERO_HASH, submittedAt: 0n, meters: [] };
         await expect(world.telemetry.record(START_EPOCH - 1n, filingCall(genesis), [])).not.to.emit(
           world.telemetry,

@@ -27,7 +27,7 @@ describe("Telemetry: retired lots", () => {
     for (const lotId of lotIds) await world.registry.connect(world.operator).retireLot(lotId);
   };
 
-  it("may go from the list, wherever they stand in it; live ones never", async () => {
+  it("may be dropped from the list, at any position; live ones never", async () => {
     await retire(1n, 2n, 4n);
     await pen.reach();
     await expect(pen.send(await pen.report(without(1n, 2n, 3n, 4n))))
@@ -38,7 +38,7 @@ describe("Telemetry: retired lots", () => {
     expect(await world.telemetry.lastEpoch()).to.equal(pen.epoch - 1n);
   });
 
-  it("have the meter of their end for ever, once that is recorded: their leases are settled by it", async () => {
+  it("keep their last meter for ever once it is recorded, and their leases are settled by it", async () => {
     const { telemetry } = world;
     await retire(1n);
     const ended = await pen.file(lots);
@@ -56,7 +56,7 @@ describe("Telemetry: retired lots", () => {
     );
   });
 
-  it("have no end before they are retired: nobody stops the meter of a live lot", async () => {
+  it("have no last meter before they are retired, so nobody can stop a live lot's meter", async () => {
     const { telemetry, registry } = world;
     const before = await pen.file(lots);
     await retire(2n);

@@ -43,7 +43,7 @@ describe("Valuation: what a facility asks", () => {
     world.meters.record(lotId, boundaryAt / HOUR_SEC - 1n, { ...emptyMeter(GPUS), ...meter });
 
   describe("valueOf", () => {
-    it("tells the facility's value, its hardware apart, and their age", async () => {
+    it("returns the facility's value, its hardware value, and their age", async () => {
       const own = await deployValuation();
       const { seams, valuation, startAt } = own;
       // Every JavaScript object has a valueOf of its own.
@@ -103,7 +103,7 @@ describe("Valuation: what a facility asks", () => {
       expect(await world.valuation.coverageBps(1, LAST_DAY_AT)).to.equal(8571n); // 42 ÷ 49
     });
 
-    it("finds a lot that never reported, a week after it was commissioned, or at once where that is to come", async () => {
+    it("detects a lot that never reported: a week after its commissioning, or at once if that is in the future", async () => {
       const { lots, lot, meters, valuation } = world;
       const nowAt = BigInt(await networkHelpers.time.latest());
       const todayAt = nowAt - (nowAt % DAY_SEC);

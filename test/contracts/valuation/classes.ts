@@ -89,7 +89,7 @@ describe("Facility: what enforcement would give the classes", () => {
     expect(await w.facility.enforcementAssets(cash)).to.deep.equal([0n, 0n, 0n]);
   });
 
-  it("is the enforcement list in every state that pays, with fees that a date which has come will add", async () => {
+  it("follows the enforcement list in every paying state, including the fees of a date that is due", async () => {
     await w.perform();
     const states: (() => Promise<unknown>)[] = [
       () => Promise.resolve(),
@@ -123,7 +123,7 @@ describe("Facility: what enforcement would give the classes", () => {
     expect((await w.facility.enforcementAssets(fee!.terms.capAssets + 1n))[A]).to.equal(1n);
   });
 
-  it("gives no class less for more, and never more than there is", async () => {
+  it("gives no class less when there is more, and never more than there is", async () => {
     await w.perform();
     await nextDate();
     let last = [0n, 0n, 0n];
@@ -194,7 +194,7 @@ describe("Facility: what enforcement would give the classes", () => {
       return { valuation, appraise, now };
     }
 
-    it("gives the classes the facility's value by the list, the residual no lot beyond its principal on exit", async () => {
+    it("divides the facility's value by the list; on exit the residual class gets no hardware beyond its principal", async () => {
       await w.perform();
       const { valuation, appraise } = await valued();
       await appraise();
@@ -280,7 +280,7 @@ describe("Facility: what enforcement would give the classes", () => {
       await valuation.classPriceWad(w.facility, A);
     });
 
-    it("tells accrued interest of a share between two dates, and none where a class trades flat", async () => {
+    it("returns a share's accrued interest between two dates, and none if a class trades flat", async () => {
       const { valuation } = await valued();
       const thousand = 1_000n * w.unit;
       const accrued = (i: number, shares = thousand) => valuation.accruedAssets(w.tokens[i]!, shares);
@@ -302,7 +302,7 @@ describe("Facility: what enforcement would give the classes", () => {
       );
     });
 
-    it("tells accrued interest from the start of funding, and in a cash trap", async () => {
+    it("returns accrued interest from the start of funding, and in a cash trap", async () => {
       w = await enforcementWorld({ trapDscrBps: 13_500, dscrPeriodCount: 1 });
       const { valuation } = await valued();
       const expectAccrued = async () => {
@@ -320,7 +320,7 @@ describe("Facility: what enforcement would give the classes", () => {
       await expectAccrued();
     });
 
-    it("tells none while raising, in early amortisation and in enforcement, and refuses a stranger's token", async () => {
+    it("returns none while raising, in early amortisation and in enforcement, and refuses a stranger's token", async () => {
       const { valuation } = await valued();
       const raising = await fundedLater();
       expect(await valuation.accruedAssets(await raising.classToken(A), w.unit)).to.equal(0n);

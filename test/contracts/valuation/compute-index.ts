@@ -170,7 +170,7 @@ describe("ComputeIndex", () => {
         await fix(quotesOf([150, 150, 150], next(2)));
       });
 
-      it("is not asked of a model's first rate, on whatever day, though it be the first of 1970", async () => {
+      it("does not apply to a model's first rate, on any day, even 1 January 1970", async () => {
         const { index, quotesOf, fix } = await stage();
         await fix(quotesOf([200, 200, 200], { dayAt: 0 }));
         expect(await index.rateWad(MODEL_ID, 0)).to.equal(200n * CENT);
@@ -192,7 +192,7 @@ describe("ComputeIndex", () => {
   });
 
   describe("a publisher's signature", () => {
-    it("is over the type that the ABI tells, in the index's own domain", async () => {
+    it("is over the type in the ABI, in the index's own domain", async () => {
       const { index, quotesOf } = await stage();
       expect(await index.QUOTE_TYPEHASH()).to.equal(QUOTE.typeHash);
       const domain = parseDomain(await index.eip712Domain());

@@ -45,7 +45,7 @@ describe("ClassPrice", () => {
     });
   }
 
-  it("tells decimals, version and what it is a price of", async () => {
+  it("returns decimals, version and description", async () => {
     const { price, share, loan } = await deployClass();
     expect([await price.decimals(), await price.version()]).to.deep.equal([18n, 1n]);
     expect(await price.description()).to.equal(`${await share.symbol()} / ${await loan.symbol()}`);
@@ -101,7 +101,7 @@ describe("ClassPrice", () => {
     expect((await price.latestRoundData()).updatedAt).to.equal(computedAt);
   });
 
-  it("tells a class that is known to be worth nothing, and no class of which that is not known", async () => {
+  it("reports a class as worthless only if that is known", async () => {
     const { price, valuation, seams, appraise } = await deployClass();
     await expect(price.isWorthless()).to.be.revertedWithCustomError(valuation, "Valuation_Stale");
     await appraise();
@@ -181,7 +181,7 @@ describe("IndexFeed", () => {
   const DAY = 21_900n;
   const roundOf = (day: bigint, rateWad: bigint) => [day, rateWad, day * DAY_SEC, (day + 1n) * DAY_SEC, day];
 
-  it("tells decimals, version and what it is a rate of", async () => {
+  it("returns decimals, version and description", async () => {
     const { feed } = await deployFeed();
     expect([await feed.decimals(), await feed.version()]).to.deep.equal([18n, 1n]);
     expect(await feed.description()).to.equal("H100 SXM hour / USD");
@@ -197,11 +197,11 @@ describe("IndexFeed", () => {
     expect(await feed.getRoundData(DAY - 2n)).to.deep.equal(roundOf(DAY - 2n, 2n * WAD));
   });
 
-  it("reverts by the feeds' own word for a day nobody fixed, a number that is no day, and before the first", async () => {
+  it("reverts with the feeds' usual message for an unfixed day, a number that is not a day, and before the first day", async () => {
     const { feed, index } = await deployFeed();
     await expect(feed.latestRoundData()).to.be.revertedWith(NO_DATA);
     await index.setRate(MODEL, DAY * DAY_SEC, 3n * WAD);
-    // The third is the day's time of 2^64 later, and the next the greatest number there is.
+    // The third id's day would start beyond 2^64 seconds, and the fourth is the largest possible id.
     for (const id of [0n, DAY - 1n, DAY + 2n ** 64n / DAY_SEC + 1n, 2n ** 80n - 1n]) {
       await expect(feed.getRoundData(id)).to.be.revertedWith(NO_DATA);
     }

@@ -44,7 +44,7 @@ describe("Valuation: inputs", () => {
     });
   });
 
-  it("tells of new haircuts and rates, each with the count of inputs", async () => {
+  it("emits new haircuts and rates, each with the count of inputs", async () => {
     const { valuation } = await networkHelpers.loadFixture(deployValuation);
     const count = await valuation.inputCount();
     await expect(valuation.setHaircuts(EVIDENCE, RECEIVABLES))
@@ -91,7 +91,7 @@ describe("Valuation: inputs", () => {
       }
     });
 
-    it("refuses one beyond each", async () => {
+    it("refuses a value just beyond each limit", async () => {
       const { valuation, startAt } = await networkHelpers.loadFixture(deployValuation);
       const bad: [bigint, readonly number[]][] = [
         [startAt, []],
@@ -240,7 +240,7 @@ describe("Valuation: inputs", () => {
       expect((await appraise(MOST)).hardwareAssets).to.equal(usd(1_000_000));
     });
 
-    it("above, counts as its top; below, the hardware is worth nothing on exit, and no class is called worthless", async () => {
+    it("above that range counts as its top; below it the hardware has no exit value, but no class is called worthless", async () => {
       const { appraise, valuation, seams } = await indexed();
       const most = await appraise(MOST);
       expect((await appraise(10n * MOST)).hardwareAssets).to.equal(most.hardwareAssets);

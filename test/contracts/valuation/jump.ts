@@ -22,7 +22,7 @@ describe("Valuation: held values", () => {
       return { ...world, appraise };
     }
 
-    it("by exactly the limit is none; by more it holds the value, up or down", async () => {
+    it("of exactly the limit holds nothing; a larger one holds the value, up or down", async () => {
       for (const [from, to] of [
         [5000, 5500],
         [5000, 4500],
@@ -56,7 +56,7 @@ describe("Valuation: held values", () => {
       }
     });
 
-    it("is held for no shorter by a later appraisal, and for longer by another jump", async () => {
+    it("is not shortened by a later appraisal, and is prolonged by another jump", async () => {
       const { appraise } = await jumping();
       await appraise(5000);
       const first = await appraise(3000);
@@ -66,14 +66,14 @@ describe("Valuation: held values", () => {
       expect(second.heldUntilAt).to.equal(second.nowAt + LIMITS.holdSec);
     });
 
-    it("is not asked of the first appraisal, nor against one that is older than its max age", async () => {
+    it("is not tested for the first appraisal, nor against one that is older than its max age", async () => {
       const { appraise } = await jumping();
       expect((await appraise(5000)).heldUntilAt).to.equal(0n);
       await time.increase(DAY_SEC + 100n);
       expect((await appraise(500)).heldUntilAt).to.equal(0n);
     });
 
-    it("is asked against an appraisal until the last second of its max age", async () => {
+    it("is tested against an appraisal until the last second of its max age", async () => {
       for (const lateSec of [0n, 1n]) {
         const { appraise, valuation, seams } = await jumping();
         await appraise(5000);
@@ -82,7 +82,7 @@ describe("Valuation: held values", () => {
       }
     });
 
-    it("that the hardware's price did not cause is held only from three holds after the last hold", async () => {
+    it("that the hardware's price did not cause is held only three hold periods after the last hold", async () => {
       for (const earlySec of [1n, 0n]) {
         const { appraise, seams } = await jumping();
         await appraise(5000);
@@ -97,7 +97,7 @@ describe("Valuation: held values", () => {
       }
     });
 
-    it("is asked of a void one too: per cost, so that another lot is no jump of itself", async () => {
+    it("is also tested against a void appraisal, per cost, so that adding a lot is not a jump", async () => {
       const world = await jumping();
       await world.appraise(5000);
       await pledge(world, 2, 4, 0n, usd(3_000_000));

@@ -228,7 +228,7 @@ describe("Valuation: let lots", () => {
   });
 
   describe("under other leases", () => {
-    it("metered: at most what every GPU at work brings, and the hardware after it, or the price of an option", async () => {
+    it("metered: at most the rent of all GPUs at work plus the hardware afterwards, or the price of an option", async () => {
       const hourly = { pricing: 1, baseRentAssets: 0n };
       for (const [cents, price, moreCount] of [
         [5000n, 0, 0], // dear: the hardware
@@ -403,7 +403,7 @@ describe("Valuation: let lots", () => {
       );
     });
 
-    it("a rating that turns a value voids it, and holds the next one", async () => {
+    it("a rating that changes a value voids it, and holds the next one", async () => {
       await let_({ baseRentAssets: usd(40_000) });
       await appraise();
       await rate();

@@ -221,6 +221,6 @@ describe("Valuation: random deals", () => {
     });
   }
 
-  it("met every kind of lease", () =>
+  it("covered every kind of lease", () =>
     expect([...seen.keys()].sort()).to.deep.equal([...new Set(KINDS), "none"].sort()));
 });

@@ -87,7 +87,7 @@ describe("Valuation: rounding", () => {
     expect(await valuation.lotAssets(1)).to.deep.equal([666_666_666_666_666_666n, 666_666_666_666_666_666n]);
   });
 
-  it("rounds the value per cost down, which tells a jump", async () => {
+  it("rounds down the value per cost, by which a jump is detected", async () => {
     await world.valuation.setCurve(MODEL, world.startAt, 90n * DAY_SEC, 0, [7000]);
     await pledge(world, 1, 4, 0n, 3n); // worth 2.1, so 2
     expect((await appraise()).exitPerCostWad).to.equal(666_666_666_666_666_666n);

@@ -18,7 +18,7 @@ import {
 const NO_EXIT = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
 
 describe("Valuation: what operator and lessee sign", () => {
-  describe("who enters pays for what is owed already", () => {
+  describe("a new depositor pays for rent that is already owed", () => {
     let w: CapitalFixture;
     const entryAssets = async () => (await w.valuation.facilityValue(w.deal1.facility)).entryAssets;
     const refresh = async (seconds: number) => {
@@ -76,7 +76,7 @@ describe("Valuation: what operator and lessee sign", () => {
     });
   });
 
-  it("an appraisal costs little more where the models of its lots take turns", async () => {
+  it("an appraisal costs little more if its lots alternate between models", async () => {
     const costOf = async (isSecond: (lotId: number) => boolean) => {
       const world = await networkHelpers.loadFixture(deployFacility);
       const { valuation, seams, index, stranger, startAt } = world;
@@ -129,7 +129,7 @@ describe("Valuation: what operator and lessee sign", () => {
       expect(heldCount).to.be.within(1, hours / 4);
     });
 
-    it("keep no jump of the hardware's own price from being held", async () => {
+    it("do not prevent a hold on a jump of the hardware's own price", async () => {
       const { flicker, valuation, seams } = await flickering();
       await flicker();
       await networkHelpers.time.increase(LIMITS.holdSec + 3600n);

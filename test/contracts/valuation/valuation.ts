@@ -114,7 +114,7 @@ describe("Valuation", () => {
   });
 
   describe("age", () => {
-    it("is that of the oldest input: block, telemetry, or a curve less what it may be older", async () => {
+    it("is that of the oldest input: the block, the telemetry, or a curve less its extra lifetime", async () => {
       const world = await networkHelpers.loadFixture(deployValuation);
       const { seams, valuation, startAt } = world;
       await pledge(world, 1, 4);

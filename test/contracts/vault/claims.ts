@@ -105,7 +105,7 @@ describe("IncomeVault's claims", () => {
       await vault.fulfil();
     });
 
-    it("who is frozen by the gate waits alone, and its claim stays recorded", async () => {
+    it("a holder that the gate froze waits without blocking others, and its claim stays recorded", async () => {
       const { vault, gate, alice, bob, redeemAll } = await networkHelpers.loadFixture(filled);
       const assets = await vault.maxWithdraw(alice.address);
       await gate.freeze(alice.address, true);
@@ -121,7 +121,7 @@ describe("IncomeVault's claims", () => {
       await redeemAll(alice);
     });
 
-    it("who is frozen in the queue holds no fill up, and cannot ask either", async () => {
+    it("a holder that is frozen in the queue holds up no fill, and cannot make a request", async () => {
       const { vault, gate, alice, carol } = await networkHelpers.loadFixture(queued);
       await gate.freeze(alice.address, true);
       await gate.freeze(carol.address, true);
@@ -145,7 +145,7 @@ describe("IncomeVault's claims", () => {
       );
     });
 
-    it("who holds an expired credential leaves all the same, and only shares are not sent to it", async () => {
+    it("a holder with an expired credential can still leave, but is sent no shares", async () => {
       const { vault, alice, admit, deposit, request, pass, redeemAll } = await networkHelpers.loadFixture(deployBare);
       await deposit(alice, 100n * USD);
       await admit(alice.address, (await networkHelpers.time.latest()) + 100);
@@ -212,7 +212,7 @@ describe("IncomeVault's claims", () => {
       expect(await vault.requestIds(alice.address)).to.deep.equal([]);
     });
 
-    it("makes the parts of the others larger, not their price", async () => {
+    it("increases the others' fills, but not their price", async () => {
       const { vault, alice, bob } = await networkHelpers.loadFixture(queued);
       await vault.connect(alice).cancelRedeemRequest(1n, alice.address);
       await vault.fulfil();
@@ -234,7 +234,7 @@ describe("IncomeVault's claims", () => {
       expect(await vault.balanceOf(target)).to.equal(0n);
     });
 
-    it("is refused for nothing, and so is its claim; shares go to who may receive them", async () => {
+    it("is refused if nothing is pending, and so is its claim; shares go only to an account that may receive them", async () => {
       const { vault, carol, mallory, request } = await networkHelpers.loadFixture(queued);
       await expect(vault.connect(carol).cancelRedeemRequest(1n, carol.address))
         .to.be.revertedWithCustomError(vault, "Vault_NothingPending")

@@ -175,7 +175,7 @@ describe("IncomeVault over a facility", () => {
     expect(await senior.balanceOf(vault)).to.equal(300_000n * unit);
   });
 
-  it("delisted and frozen by the class's gate it keeps its claim, and its own holders leave", async () => {
+  it("keeps its claim if the class's gate delists and freezes it, and its own holders can leave", async () => {
     const { vault, senior, gate, unit, carol, pay, networkHelpers } = await performing();
     await pay(100_000n * unit);
     const income = await senior.claimableAssets(vault);
@@ -192,7 +192,7 @@ describe("IncomeVault over a facility", () => {
     await vault.claimIncome(senior);
   });
 
-  it("counts shares that were taken from it by law as lost", async () => {
+  it("counts shares that were taken from it by a forced transfer as lost", async () => {
     const { vault, senior, unit, alice } = await performing();
     await senior.forcedTransfer(vault, alice.address, 100_000n * unit);
     expect(await vault.totalAssets()).to.equal(300_000n * unit);

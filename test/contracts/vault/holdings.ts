@@ -78,7 +78,7 @@ describe("IncomeVault's holdings", () => {
   });
 
   describe("raiseCap and lowerCap", () => {
-    it("go up and down only", async () => {
+    it("can only raise and only lower, respectively", async () => {
       const { vault, funds } = await fixture(deployWorld);
       const cap = 1_000_000n * USD;
       await expect(vault.raiseCap(funds[0], cap)).to.be.revertedWithCustomError(vault, "Vault_CapNotHigher");
@@ -180,7 +180,7 @@ describe("IncomeVault's holdings", () => {
       expect((await vault.holdingOf(classes[1]!)).shares).to.equal(0n);
     });
 
-    it("is refused for a facility that is not listed: nobody books a donation by it", async () => {
+    it("is refused for an unlisted facility, so that nobody can book a donation through it", async () => {
       const { vault, asset, mallory } = await fixture(deposited);
       const fund = await ethers.deployContract("MockFund", [asset, 1, 6]);
       await asset.connect(mallory).transfer(fund, USD);
@@ -191,7 +191,7 @@ describe("IncomeVault's holdings", () => {
   });
 
   describe("claimIncome", () => {
-    it("turns what a class owes into cash, without changing what all is worth; anyone may call", async () => {
+    it("turns what a class owes into cash, without changing the total value; anyone may call", async () => {
       const { vault, classes, mallory } = await fixture(invested);
       await classes[0]!.pay(10_000n * USD);
       const before = [await vault.totalAssets(), await vault.entryAssets()];
@@ -210,7 +210,7 @@ describe("IncomeVault's holdings", () => {
       expect(await vault.cashAssets()).to.equal(502n * USD);
     });
 
-    it("changes nobody's place: who enters before it and leaves after it gains nothing", async () => {
+    it("favours nobody: entering before it and leaving after it gains nothing", async () => {
       const { vault, asset, bob, classes, deposit, request, redeemAll, pass, sell } = await fixture(invested);
       await classes[0]!.pay(100_000n * USD);
       const before = await asset.balanceOf(bob.address);
@@ -329,7 +329,7 @@ describe("IncomeVault's holdings", () => {
       await expect(sell(0, 100n * USD, 100n * USD)).to.be.revertedWithCustomError(vault, "Vault_StaleValue");
     });
 
-    it("brings in a day at most three per cent of all less than entry, however often it is done", async () => {
+    it("loses at most three per cent of the vault in a day against the entry value, however often it is done", async () => {
       const { vault, buy, sell, setPrice, pass } = await fixture(invested);
       await setPrice(0, 9_000n, 10_000n);
       const most = (950n * USD * MAX_DAILY_LOSS_BPS) / 10_000n;

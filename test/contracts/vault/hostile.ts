@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { accessManager, USD } from "../facility-world.ts";
 import { deployOn, deployWorld, ethers, HOUR, networkHelpers, queued, SHARES } from "../vault-world.ts";
 
-describe("IncomeVault against the world", () => {
+describe("IncomeVault with hostile parties and tokens", () => {
   const fixture = <T>(made: () => Promise<T>) => networkHelpers.loadFixture(made);
 
   /** A class is held that owes income; Alice has something to claim. */
@@ -15,7 +15,7 @@ describe("IncomeVault against the world", () => {
   }
 
   describe("who may do what", () => {
-    it("is a role of its own for each, and nobody else", async () => {
+    it("each restricted function has its own role, and refuses everybody else", async () => {
       const { vault, manager, funds, classes, admin, order, alice, bob, carol, mallory, provider } =
         await fixture(deployWorld);
       const authority = new ethers.Contract(manager, accessManager.abi, admin);
@@ -108,7 +108,7 @@ describe("IncomeVault against the world", () => {
       expect(await vault.convertToAssets(shares)).to.be.within(2_000n * USD - 2n, 2_000n * USD);
     });
 
-    it("limits are zero, for the verbs refuse then", async () => {
+    it("limits are zero, because the verbs are refused then", async () => {
       const { vault, asset, alice, bob, carol } = await fixture(busy);
       const views = [
         vault.interface.encodeFunctionData("maxDeposit", [alice.address]),

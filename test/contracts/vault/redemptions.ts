@@ -21,14 +21,14 @@ describe("IncomeVault's redemptions", () => {
       expect(await classes[0]!.balanceOf(target)).to.equal(900n * USD);
     });
 
-    it("is refused for nothing, and for more than the owner has", async () => {
+    it("is refused for zero shares, and for more than the owner has", async () => {
       const { vault, alice } = await networkHelpers.loadFixture(deposited);
       const request = (shares: bigint) => vault.connect(alice).requestRedeem(shares, alice.address, alice.address);
       await expect(request(0n)).to.be.revertedWithCustomError(vault, "Vault_NoShares");
       await expect(request(600n * USD * SHARES + 1n)).to.be.revertedWithCustomError(vault, "ERC20InsufficientBalance");
     });
 
-    it("spends an allowance of the owner, not an operator's, nor an endless one", async () => {
+    it("spends the owner's allowance, except for an operator or an unlimited allowance", async () => {
       const { vault, alice, bob } = await networkHelpers.loadFixture(deposited);
       const request = () => vault.connect(bob).requestRedeem(10n, bob.address, alice.address);
       await expect(request()).to.be.revertedWithCustomError(vault, "ERC20InsufficientAllowance");
@@ -114,7 +114,7 @@ describe("IncomeVault's redemptions", () => {
       expect(await vault.totalSupply()).to.equal(600n * USD * SHARES);
     });
 
-    it("in a run all in a batch get equal parts, and who comes later waits for them", async () => {
+    it("in a run, all requests in a batch get equal parts, and later batches wait for them", async () => {
       const { vault, asset, admin, alice, bob, carol, request, pass, sell } = await networkHelpers.loadFixture(queued);
       await vault.fulfil(); // a tenth of the assets for nine tenths of the shares
       for (const [holder, part] of [
@@ -147,7 +147,7 @@ describe("IncomeVault's redemptions", () => {
       expect(await asset.balanceOf(admin.address)).to.be.gt(0n);
     });
 
-    it("who asks before a loss is known bears it like those who stay", async () => {
+    it("a request made before a loss is known bears it like the holders who stay", async () => {
       const { vault, alice, carol, setPrice } = await networkHelpers.loadFixture(queued);
       await setPrice(0, 5_000n);
       await vault.fulfil();
@@ -170,7 +170,7 @@ describe("IncomeVault's redemptions", () => {
       await vault.fulfil();
     });
 
-    it("is refused while all is worth nothing: nobody leaves for nothing", async () => {
+    it("is refused while the vault is worth nothing, so that nobody leaves for nothing", async () => {
       const { vault, alice, deposit, buy, request, pass, setPrice } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 100n * USD);
       await buy(0, 100n * USD);
@@ -197,7 +197,7 @@ describe("IncomeVault's redemptions", () => {
       expect(await vault.requestIds(alice.address)).to.deep.equal([]);
     });
 
-    it("leaves who stays with no less than before, to the last unit", async () => {
+    it("leaves the remaining holders no worse off, to the last unit", async () => {
       const { vault, carol, setPrice } = await networkHelpers.loadFixture(queued);
       await setPrice(0, 7_771n);
       const before = await vault.convertToAssets(10n ** 30n);

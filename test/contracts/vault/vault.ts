@@ -104,7 +104,7 @@ describe("IncomeVault", () => {
       await vault.recover(token, alice);
     });
 
-    it("keeps the gate by approval, permit and transferFrom", async () => {
+    it("applies the gate to approval, permit and transferFrom", async () => {
       const { vault, alice, bob, mallory, target, deposit } = await networkHelpers.loadFixture(deployBare);
       await deposit(alice, 100n * USD);
       const { chainId } = await ethers.provider.getNetwork();
@@ -146,7 +146,7 @@ describe("IncomeVault", () => {
       expect(await vault.totalAssets()).to.equal(150n * USD);
     });
 
-    it("price who comes at entry: income that is claimable is paid for before it comes", async () => {
+    it("charge the entry price, which includes income that is claimable but not yet claimed", async () => {
       const { vault, alice, bob, classes, buy, deposit, setPrice } = await networkHelpers.loadFixture(deployWorld);
       await deposit(alice, 1_000n * USD);
       await buy(0, 500n * USD);
@@ -158,7 +158,7 @@ describe("IncomeVault", () => {
       expect(shares).to.be.closeTo(await vault.balanceOf(alice.address), 10n ** 6n);
     });
 
-    it("are refused, and their limits zero, to who may not receive the share", async () => {
+    it("are refused, and their limits zero, for an account that may not receive the share", async () => {
       const { vault, gate, alice, mallory, target } = await networkHelpers.loadFixture(deployBare);
       for (const receiver of [mallory.address, target, ethers.ZeroAddress]) {
         expect(await vault.maxDeposit(receiver), receiver).to.equal(0n);
@@ -320,7 +320,7 @@ describe("IncomeVault", () => {
       expect(await vault.convertToAssets(shares)).to.be.gte(10_000n * USD - 1n);
     });
 
-    it("nor does it pay to inflate it by income, which the ledger does see", async () => {
+    it("inflating the price through income, which the ledger does count, does not pay either", async () => {
       const { vault, asset, alice, mallory, admit, classes, buy, deposit, request, redeemAll, pass, setPrice } =
         await networkHelpers.loadFixture(deployWorld);
       await admit(mallory.address);

@@ -53,7 +53,7 @@ describe("ClassToken: limits", () => {
       expect(await w.token.balanceOf(market)).to.equal(100);
     });
 
-    it("refuses more than the balance, in ERC-20's own words", async () => {
+    it("refuses more than the balance, with ERC-20's own error", async () => {
       await expect(w.token.connect(w.alice).transfer(w.bob.address, 601))
         .to.be.revertedWithCustomError(w.token, "ERC20InsufficientBalance")
         .withArgs(w.alice.address, 600, 601);

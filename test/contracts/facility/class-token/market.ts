@@ -87,7 +87,7 @@ describe("ClassToken: a market in between", () => {
     await w.liquidate();
   });
 
-  it("who may not hold takes no shares out, by a position of its own or by a liquidation", async () => {
+  it("an account that may not hold the class gets no shares out, by its own position or by a liquidation", async () => {
     const { markets, params, alice, mallory, token } = w;
     await markets.connect(alice).repay(params, 500n * USD, 0, alice, "0x");
     await w.issuer.mint(alice.address, 10n * USD);
@@ -106,7 +106,7 @@ describe("ClassToken: a market in between", () => {
     await w.liquidate();
   });
 
-  it("nobody comes above the limit of holders through a market, which counts as one", async () => {
+  it("nobody exceeds the limit of holders through a market, which counts as one holder", async () => {
     const { markets, params, alice, bob, carol, token } = w;
     const rules = { homeCountry: US, homeLockUpSec: 0, abroadLockUpSec: 0, freeCategory: 0 };
     expect(await token.holderCount()).to.equal(3); // Alice, Bob, the market
@@ -120,7 +120,7 @@ describe("ClassToken: a market in between", () => {
     await w.liquidate();
   });
 
-  it("who is locked up posts nothing; a liquidation and a withdrawal go on", async () => {
+  it("a locked-up holder cannot post; liquidations and withdrawals go on", async () => {
     const { markets, params, alice, token } = w;
     const rules = { homeCountry: US, homeLockUpSec: 365 * DAY, abroadLockUpSec: 40 * DAY, freeCategory: 0 };
     await w.gate.ruleClass(token, { ...rules, maxHolderCount: 0 });

@@ -24,7 +24,7 @@ describe("ClassToken: rounding", () => {
     expect(await parts(w.bob.address)).to.deep.equal([2n, 5n]); // 2.8 and 5.2
   });
 
-  it("income that is above what a slot counts by less than its last digit still fits", async () => {
+  it("income that exceeds a slot's limit by less than its last digit still fits", async () => {
     // With so many shares, what they earn is 2^151 − 1 millionths of a millionth and 0.97 of another one.
     const shares = 77_035_717_954_538_969_221_371_555_886n;
     const assets = 2_854_495_385_411_919_762_116_571_938_898_991n;

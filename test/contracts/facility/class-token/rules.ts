@@ -130,7 +130,7 @@ describe("ClassToken: rules", () => {
       expect(await w.token.canSend(w.alice.address)).to.equal(true);
     });
 
-    it("is of the sender: who is abroad leaves after forty days, to holders at home who then wait on", async () => {
+    it("applies to the sender: a holder abroad can sell after forty days, to holders at home who are still locked up", async () => {
       await w.admit(w.mallory.address, FOREVER, FR);
       await w.issuer.mint(w.mallory.address, 100);
       await w.gate.ruleClass(w.token, rules);

@@ -57,7 +57,7 @@ describe("ClassToken: standards", () => {
   });
 
   describe("ERC-20, ERC-2612, ERC-5267, ERC-165, ERC-7943", () => {
-    it("have each function, event and error under the published word", () => {
+    it("have each function, event and error under its published selector", () => {
       const abi: Interface = w.token.interface;
       for (const [name, selector] of Object.entries(FUNCTIONS)) {
         expect(abi.getFunction(selector)?.name, selector).to.equal(name);
@@ -83,7 +83,7 @@ describe("ClassToken: standards", () => {
       ]);
     });
 
-    it("answer for the interfaces 0x3edbb4c4 and 0x01ffc9a7, and for 0xffffffff no", async () => {
+    it("support the interfaces 0x3edbb4c4 and 0x01ffc9a7, and not 0xffffffff", async () => {
       expect(await w.token.supportsInterface("0x3edbb4c4")).to.equal(true);
       expect(await w.token.supportsInterface("0x01ffc9a7")).to.equal(true);
       expect(await w.token.supportsInterface("0xffffffff")).to.equal(false);
@@ -92,14 +92,14 @@ describe("ClassToken: standards", () => {
   });
 
   describe("ERC-20", () => {
-    it("moves nothing when nothing is asked for, and says so", async () => {
+    it("allows a transfer of zero, and emits it", async () => {
       await expect(w.token.connect(w.alice).transfer(w.carol.address, 0))
         .to.emit(w.token, "Transfer")
         .withArgs(w.alice.address, w.carol.address, 0);
       expect(await w.token.holderCount()).to.equal(2);
     });
 
-    it("takes a transferFrom off the allowance, not off one without end, and refuses more", async () => {
+    it("takes a transferFrom off the allowance unless that is unlimited, and refuses more", async () => {
       const { token, alice, bob, carol, ethers } = w;
       await token.connect(alice).approve(bob.address, 100);
       await token.connect(bob).transferFrom(alice.address, carol.address, 60);
@@ -162,7 +162,7 @@ describe("ClassToken: standards", () => {
       return [message.owner, message.spender, value, deadline, v, r, s] as const;
     }
 
-    it("whoever brings the permit first, the spender gets its allowance and its flow completes", async () => {
+    it("whoever submits the permit first, the spender gets its allowance and its call completes", async () => {
       const permit = await signed();
       await w.token.connect(w.mallory).permit(...permit);
       await expect(w.token.connect(w.carol).permit(...permit)).to.be.revertedWithCustomError(

@@ -127,7 +127,7 @@ describe("ClassToken", () => {
       expect(await w.token.claimableAssets(w.carol.address)).to.equal(40);
     });
 
-    it("is no unit while the last digit is missing", async () => {
+    it("pays no unit until its last digit has accrued", async () => {
       await w.issuer.burn(w.bob.address, 400);
       await w.issuer.burn(w.alice.address, 597);
       await w.issuer.accrue(1, 0); // 3 shares have 0.999… of it, the rest waits
