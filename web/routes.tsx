@@ -1,7 +1,7 @@
 import { lazy, type ComponentType } from "react";
 import type { shellWords } from "./words/shell.ts";
 
-// All pages of the portal (docs/reference/api.md §4). The code of a page is loaded when it is first shown.
+// All pages of the portal (docs/reference/portal.md). The code of a page is loaded when it is first shown.
 
 type ShellWords = (typeof shellWords)["en"];
 type Named = { [K in keyof ShellWords]: ShellWords[K] extends string ? K : never }[keyof ShellWords];

@@ -5,20 +5,27 @@ import { read } from "../architecture/project.ts";
 
 /** Commands of the guides, each as its words, quotes kept together. */
 const commands = read("docs/guide/", ".md").flatMap(({ path, text }) =>
-  [...text.matchAll(/npm run rackbond -- (.+)$/gm)].map(([, line]) => ({
+  [...text.matchAll(/npm run rackbond -- (.+?)(?: +#.*)?$/gm)].map(([, line]) => ({
     path,
     words: line!.match(/"[^"]*"|\S+/g) ?? [],
   })),
 );
 
+/** The command that the words name, or its default verb. Words after a command that has arguments are those. */
+function commandOf(parent: Command, [word, ...rest]: string[]): Command | undefined {
+  const verb = (name?: string) => parent.commands.find((one) => name && [one.name(), ...one.aliases()].includes(name));
+  if (word === undefined || word.startsWith("-"))
+    return verb((parent as { _defaultCommandName?: string })._defaultCommandName) ?? parent;
+  const named = verb(word);
+  if (named !== undefined) return commandOf(named, rest);
+  return parent.registeredArguments.length > 0 ? parent : undefined;
+}
+
 describe("the guides of the roles", () => {
   it("name commands and options that there are, and all that a command cannot do without", async () => {
     expect(commands.length).to.be.above(20);
     for (const { path, words } of commands) {
-      let command: Command | undefined = await program();
-      const names = words.slice(0, words.findIndex((word) => word.startsWith("-")) >>> 0);
-      for (const name of names)
-        command = command?.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
+      const command = commandOf(await program(words[0]), words);
       const where = `${path}: ${words.join(" ")}`;
       expect(command, where).not.to.equal(undefined);
       const given = words.filter((word) => word.startsWith("--"));

@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { read, paths } from "../architecture/project.ts";
+import { longPages, looseFiles, unlistedPages, wordCount } from "./layout.ts";
 import { anchors, badRuns, blocks, brokenLinks, links, tellsOf, unlistedDecisions } from "./markdown.ts";
 
 const pages = read("", ".md");
@@ -8,10 +9,6 @@ function page(path: string): string {
   const found = pages.find((candidate) => candidate.path === path);
   if (found === undefined) throw new Error(`${path} is missing`);
   return found.text;
-}
-
-function lineCount(text: string): number {
-  return text.trimEnd().split("\n").length;
 }
 
 describe("pages", () => {
@@ -58,9 +55,30 @@ describe("pages", () => {
     });
   });
 
-  it("README.md is at most 120 lines", () => expect(lineCount(page("README.md"))).to.be.at.most(120));
+  describe("places", () => {
+    it("no file lies loose in docs", () => expect(looseFiles(paths)).to.deep.equal([]));
 
-  it("CONTRIBUTING.md is at most a page", () => expect(lineCount(page("CONTRIBUTING.md"))).to.be.at.most(60));
+    it("README.md links to every page of the manual", () =>
+      expect(unlistedPages(paths, page("README.md"))).to.deep.equal([]));
+
+    it("fails on a loose file, a page in another folder, and a page that README.md lacks", () => {
+      const good = ["README.md", "docs/guide/running/a.md", "docs/rules/b.md", "docs/screens/c.png"];
+      const bad = ["docs/a.md", "docs/b.json", "docs/notes/c.md", "docs/screens/d.md"];
+      expect(looseFiles([...good, ...bad])).to.deep.equal(bad);
+      expect(unlistedPages(good, "[b](docs/rules/b.md#top)")).to.deep.equal(["docs/guide/running/a.md"]);
+    });
+  });
+
+  describe("words", () => {
+    it("stay within the limit of each page's place", () => expect(longPages(pages)).to.deep.equal([]));
+
+    it("fails on a word too many, however long the lines are", () => {
+      const readme = (count: number) => [{ path: "README.md", text: "word ".repeat(count) }];
+      expect(longPages(readme(700))).to.deep.equal([]);
+      expect(longPages(readme(701))).to.deep.equal(["README.md has 701 words; the limit is 700"]);
+      expect(wordCount("# A table\n\n| of | 2 |\n| --- | --- |\n")).to.equal(4);
+    });
+  });
 
   it("CHANGELOG.md tells of this version or of the next", () => {
     const { version } = JSON.parse(read("package.json", "package.json")[0]!.text) as { version: string };
@@ -73,9 +91,8 @@ describe("pages", () => {
     const decisions = pages.map(({ path }) => path).filter((path) => /^docs\/adr\/(?!README)/.test(path));
     const names = decisions.map((path) => path.slice("docs/adr/".length));
 
-    it("are listed, numbered once and a page long", () => {
+    it("are listed and numbered once", () => {
       expect(unlistedDecisions(names, page("docs/adr/README.md"))).to.deep.equal([]);
-      for (const path of decisions) expect(lineCount(page(path)), path).to.be.at.most(60);
     });
 
     it("fails on one that is not listed, a number given twice, a name without a number", () => {

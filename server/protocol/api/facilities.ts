@@ -239,7 +239,7 @@ export const HoldersQuerySchema = Type.Object(
   strict,
 );
 
-/** A holder of shares of a class, and what the gate knows about the account. Private: see docs/reference/api.md §2. */
+/** A holder of shares of a class, and what the gate knows about the account. Private: see docs/reference/api.md. */
 export const HolderSchema = Type.Object(
   {
     key: Type.String({ description: "class and account" }),

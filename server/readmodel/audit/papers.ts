@@ -35,7 +35,7 @@ import { partiesOf, partiesTable, statementsTable } from "./partyTables.ts";
 import { periodBooks } from "./periodBooks.ts";
 import { populationOf, populationTable, sampleTable, type SampleSources } from "./sampleTables.ts";
 
-// The working papers of a facility for a period (docs/rules/verification.md). They have public data only.
+// The working papers of a facility for a period (docs/reference/formats.md). They have public data only.
 
 /** The most events of a facility that papers are made from. */
 const MAX_EVENT_COUNT = 300_000;
