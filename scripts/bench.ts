@@ -1,5 +1,5 @@
-// Measures what the design promises (docs/reference/figures.md) beside the named peers: npm run bench -- [--only GROUP …]
-// [--json]. Progress goes to standard error.
+// Measures what the design promises (docs/reference/figures.md) beside the named peers:
+// npm run bench -- [--only GROUP …] [--json]. Progress goes to standard error.
 import { type Group, readBenchOptions } from "./bench/command.ts";
 import { type Row, tableOf } from "./bench/rows.ts";
 

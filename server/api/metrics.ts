@@ -4,8 +4,8 @@ import type { AnswerCounts } from "./answering.ts";
 import type { Api } from "./http.ts";
 import type { Streams } from "./stream.ts";
 
-// The metrics for Prometheus (docs/monitoring/server.json shows them). Routes are named by their pattern, never by the requested
-// path, so that nobody can create series with requests.
+// The metrics for Prometheus (docs/monitoring/server.json shows them). Routes are named by their pattern, never by the
+// requested path, so that nobody can create series with requests.
 
 const BUCKETS_SEC = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10];
 

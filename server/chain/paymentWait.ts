@@ -4,8 +4,8 @@ import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import { causeOf, type DateCause, type RentCause, type Wait } from "../protocol/waits.ts";
 
-// Says why a facility's next payment date cannot run yet (docs/rules/deal.md §4). The contracts are asked: their errors name
-// the cause.
+// Says why a facility's next payment date cannot run yet (docs/rules/deal.md §4). The contracts are asked: their errors
+// name the cause.
 
 /** Facts that are in events but that no contract returns. */
 export interface EventFacts {

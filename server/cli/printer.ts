@@ -57,8 +57,8 @@ export function planLines({ effects, warnings = [], steps }: Plan): string[] {
 }
 
 /**
- * A line for each field; the end of its name says what it measures (docs/adr/0004-units.md). The fields of an object are
- * indented, and a list of objects is a table, whose amounts have no symbol.
+ * A line for each field; the end of its name says what it measures (docs/adr/0004-units.md). The fields of an object
+ * are indented, and a list of objects is a table, whose amounts have no symbol.
  */
 export function fieldLines(result: object, asset: Unit, titles: Titles = {}): string[] {
   const shownFields = (fields: object) => Object.entries(fields as Fields).filter(([name]) => titles[name] !== null);

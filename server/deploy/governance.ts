@@ -4,8 +4,8 @@ import { INTERFACES } from "../protocol/contracts.ts";
 import type { RESTRICTED } from "../protocol/restricted.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
 
-// The table of roles, functions and delays. The deployment sets it, docs/rules/roles.md shows it, and a test compares it
-// with the chain. A delay belongs to a role, so functions with different delays need different roles.
+// The table of roles, functions and delays. The deployment sets it, docs/rules/roles.md shows it, and a test compares
+// it with the chain. A delay belongs to a role, so functions with different delays need different roles.
 
 interface RoleRule {
   readonly roleId: bigint;

@@ -6,7 +6,10 @@ import { reasonOf } from "./reasons.ts";
 import { attempt, type Exit } from "./steps.ts";
 import { appraise, catchUp } from "./upkeep.ts";
 
-/** The sponsor moves a facility's lots and leases to a successor, which pays its holders out (docs/adr/0012-versions.md). */
+/**
+ * The sponsor moves a facility's lots and leases to a successor, which pays its holders out
+ * (docs/adr/0012-versions.md).
+ */
 export async function move(exit: Exit, from: string, to: string): Promise<void> {
   const [old, successor] = [exit.contracts.facility(from), exit.contracts.facility(to)];
   if (from === to) throw new Failure("Exit_SameFacility", "a facility cannot succeed itself; create a new one first");

@@ -5,8 +5,9 @@ import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Turn } from "./action.ts";
 import type { Recorder } from "./meters.ts";
 
-// Settles the commitments of lots to power events (docs/rules/power.md). Only an attested lot can be committed, once for
-// each hour, so strangers cannot multiply this work. Programmes and events, which anyone can make, are never listed.
+// Settles the commitments of lots to power events (docs/rules/power.md). Only an attested lot can be committed, once
+// for each hour, so strangers cannot multiply this work. Programmes and events, which anyone can make, are never
+// listed.
 
 type Power = NonNullable<Contracts["power"]>;
 

@@ -6,8 +6,8 @@ import { accrue, mint, openShares, type ShareBook } from "./shares.ts";
 import type { ClassTerms, FacilityTerms, State } from "./types.ts";
 import { min } from "./waterfall.ts";
 
-// One facility: its ledger, and its life up to the first payment date (docs/rules/deal.md §2, §3). The functions here assume
-// that the contract would allow the call. Those that anyone may try (triggers.ts) return whether it would.
+// One facility: its ledger, and its life up to the first payment date (docs/rules/deal.md §2, §3). The functions here
+// assume that the contract would allow the call. Those that anyone may try (triggers.ts) return whether it would.
 
 export interface ClassBook {
   readonly terms: ClassTerms;

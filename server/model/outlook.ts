@@ -5,8 +5,8 @@ import type { ClassTerms } from "./types.ts";
 import { min } from "./waterfall.ts";
 import { yearlyRate, type Flow } from "./yields.ts";
 
-// The payments that a senior class can expect if every payment date pays what the schedule says (docs/rules/deal.md §2).
-// Principal that is behind the schedule is due on the next date.
+// The payments that a senior class can expect if every payment date pays what the schedule says
+// (docs/rules/deal.md §2). Principal that is behind the schedule is due on the next date.
 
 /** A class before a payment date. */
 export interface Standing {

@@ -1,7 +1,8 @@
 import { BPS, RAY, WAD } from "../protocol/units.ts";
 import type { ClassTerms } from "./types.ts";
 
-// The level payment, and the principal that a class's schedule leaves outstanding after each date (docs/rules/deal.md §2).
+// The level payment, and the principal that a class's schedule leaves outstanding after each date
+// (docs/rules/deal.md §2).
 
 const MONTHS = 12n;
 

@@ -1,6 +1,7 @@
 import { RAY } from "../protocol/units.ts";
 
-// The income that the holders of one class are owed (docs/rules/deal.md §8), with 27 decimals per share and 12 per holder.
+// The income that the holders of one class are owed (docs/rules/deal.md §8), with 27 decimals per share and 12 per
+// holder.
 
 const FINE = 10n ** 12n;
 

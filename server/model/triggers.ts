@@ -3,8 +3,8 @@ import { cashAssets, isRunning, paymentAt, periodOf, seniorOwedAssets, type Faci
 import { isCovered, moveTrap } from "./payment.ts";
 import { minus } from "./waterfall.ts";
 
-// Facts that anyone may prove about a facility (docs/rules/deal.md §5). Each function returns whether the facts are enough;
-// if not, nothing changes.
+// Facts that anyone may prove about a facility (docs/rules/deal.md §5). Each function returns whether the facts are
+// enough; if not, nothing changes.
 
 const MAX_DAY_AGE_SEC = 14n * DAY_SEC;
 

@@ -1,8 +1,8 @@
 import type { DayCount } from "../protocol/calendar.ts";
 import type { FACILITY_STATES, STEP_KINDS } from "../protocol/deal.ts";
 
-// The terms of a deal as the model uses them, in the words of docs/rules/deal.md. Money, times (unix seconds), durations and
-// rates are bigint; indices and counts are number.
+// The terms of a deal as the model uses them, in the words of docs/rules/deal.md. Money, times (unix seconds),
+// durations and rates are bigint; indices and counts are number.
 
 export interface ClassTerms {
   readonly kind: "Senior" | "Residual";

@@ -12,7 +12,8 @@ import { run, type Outcome } from "./simulating.ts";
 import { recompute, SMALL_DEAL, type Recomputed } from "./smallDeal.ts";
 
 // The command as people run it, in a process of its own, on a small deal in every scenario; a second reader of the
-// result, which knows the deal's terms and docs/rules/deal.md and none of the program, recomputes every step of every date.
+// result, which knows the deal's terms and docs/rules/deal.md and none of the program, recomputes every step of every
+// date.
 
 const sum = (amounts: readonly string[]) => amounts.reduce((total, units) => total + BigInt(units), 0n);
 

@@ -13,8 +13,8 @@ import {
 } from "./flags.ts";
 import { withNetwork } from "./network.ts";
 
-// `rackbond deploy`: deploys the contracts to a network (docs/guide/running/deploy.md). Each verb loads its code only when it runs:
-// this code contains the bytecode of all contracts, and the other commands do not need it.
+// `rackbond deploy`: deploys the contracts to a network (docs/guide/running/deploy.md). Each verb loads its code only
+// when it runs: this code contains the bytecode of all contracts, and the other commands do not need it.
 
 /** `rackbond deploy` and its verbs. */
 export function deployCommand(): Command {

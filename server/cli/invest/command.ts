@@ -19,8 +19,8 @@ import {
   transferPlan,
 } from "./plans.ts";
 
-// `rackbond invest`: what a holder of shares does (docs/guide/investor.md). Each verb first shows what it will do. Where
-// the portal has another word for a verb, that word works too.
+// `rackbond invest`: what a holder of shares does (docs/guide/investor.md). Each verb first shows what it will do.
+// Where the portal has another word for a verb, that word works too.
 
 interface Options extends SendingOptions {
   readonly facility?: string;

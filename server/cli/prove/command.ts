@@ -23,8 +23,8 @@ import { duplicates, owedSlashes, rootedLots } from "./duplicates.ts";
 import { reportFaults, type Found } from "./search.ts";
 import { openSender, type Sender } from "../sender.ts";
 
-// `rackbond prove`: finds the faults that the chain decides (docs/rules/telemetry.md §7) in its events and transactions and
-// in published files, and sends the proofs.
+// `rackbond prove`: finds the faults that the chain decides (docs/rules/telemetry.md §7) in its events and transactions
+// and in published files, and sends the proofs.
 
 /** What is searched, and who sends the proofs. */
 export interface ProveRequest {

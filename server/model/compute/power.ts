@@ -3,7 +3,8 @@ import { BPS, DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { ceilDiv } from "../schedule.ts";
 import { max, min, minus } from "../waterfall.ts";
 
-// Measures the power that a lot gave up in an event, and prices it (docs/rules/power.md). Every rounding is against the lot.
+// Measures the power that a lot gave up in an event, and prices it (docs/rules/power.md). Every rounding is against the
+// lot.
 
 export interface Hours {
   readonly fromAt: bigint;

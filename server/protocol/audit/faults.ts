@@ -17,9 +17,9 @@ import { checkDevice } from "../telemetry/rules.ts";
 import { buildTree, proofOf, rootOf, type Tree } from "../telemetry/tree.ts";
 import { EPOCH_SEC } from "../units.ts";
 
-// Faults that the chain can decide by itself (docs/rules/telemetry.md §7). They are found in public data and returned as the
-// call of Faults.sol that proves them. One fault of a kind is enough, because signers are slashed only once per kind,
-// configuration and epoch.
+// Faults that the chain can decide by itself (docs/rules/telemetry.md §7). They are found in public data and returned
+// as the call of Faults.sol that proves them. One fault of a kind is enough, because signers are slashed only once per
+// kind, configuration and epoch.
 
 /** How far back a new oracle knows the readings of a node: the last report, and 72 epochs before it. */
 const KNOWN_EPOCHS = 73n;

@@ -4,7 +4,8 @@ import { Value } from "typebox/value";
 import { FileFault } from "../files/text.ts";
 import { EPOCH_SEC, epochStartAt } from "../units.ts";
 
-// The file that tells agents and gateways in which hours a lot is committed to use less power (docs/guide/running/agent.md).
+// The file that tells agents and gateways in which hours a lot is committed to use less power
+// (docs/guide/running/agent.md).
 
 /** Whole hours in which a lot is committed. `endEpoch` is the first hour after them. */
 export interface CommittedWindow {

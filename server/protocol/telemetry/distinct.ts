@@ -2,9 +2,9 @@ import type { Hex } from "../bytes.ts";
 import type { Reading } from "./reading.ts";
 
 /**
- * The readings that can be in one reading set (docs/rules/telemetry.md §3), by ascending node. A reading is left out if it
- * has a device, or a device index, that an earlier reading of the same lot has. Only the lot's own operator can cause
- * this, by registering a device twice, and no other lot loses by it.
+ * The readings that can be in one reading set (docs/rules/telemetry.md §3), by ascending node. A reading is left out if
+ * it has a device, or a device index, that an earlier reading of the same lot has. Only the lot's own operator can
+ * cause this, by registering a device twice, and no other lot loses by it.
  */
 export function distinctReadings<T extends { readonly reading: Reading }>(readings: readonly T[]): T[] {
   const taken = new Map<bigint, Set<number | Hex>>();

@@ -13,8 +13,8 @@ import { principalOf } from "./income.ts";
 // Arrears: the fees, interest and scheduled principal that the last payment date left unpaid. Every page, report and
 // paper takes them from here.
 //
-// What a date leaves unpaid is part of the next date's dues (docs/deal.md §4), so the arrears of two dates are never
-// added. A reserve below its target is no debt. Neither is principal that a date would have repaid ahead of its
+// What a date leaves unpaid is part of the next date's dues (docs/rules/deal.md §4), so the arrears of two dates are
+// never added. A reserve below its target is no debt. Neither is principal that a date would have repaid ahead of its
 // schedule: by a turbo step, in early amortisation or enforcement, or to a sequential class before its last date.
 
 /** The arrears from an event on: a payment date, the redemption of a class, or the facility's close. */
