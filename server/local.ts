@@ -22,7 +22,6 @@ import { feeRulesOf } from "./chain/fees.ts";
 import { startTransmitter } from "./chain/transmit.ts";
 import { markedSigner } from "./keys/marks.ts";
 import { memorySigner } from "./keys/signer.ts";
-import { contractsAfter } from "./chain/contractsAt.ts";
 import { headBlock } from "./chain/events.ts";
 import { isLocalChain } from "./chain/pace.ts";
 import { placeOf } from "./chain/registry.ts";
@@ -31,9 +30,7 @@ import { openIdentityIntake } from "./ingest/identityIntake.ts";
 import { openNameIntake } from "./ingest/nameIntake.ts";
 import { namesDomain } from "./protocol/audit/signedNames.ts";
 import type { Peer } from "./oracle/peers.ts";
-import { openCapital } from "./readmodel/capital.ts";
-import { readModel } from "./readmodel/readmodel.ts";
-import { openProofs } from "./readmodel/telemetry/proofIndexes.ts";
+import { openReadModel } from "./readmodel/readmodel.ts";
 import type { StoreOptions } from "./store/store.ts";
 import type { DemoDesk } from "./protocol/api/demo.ts";
 import type { Hex } from "./protocol/bytes.ts";
@@ -202,15 +199,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     await addAgents(options.agents, "agents");
     const queue = openQueue(); // one epoch is closed at a time
 
-    const sources = readModel({
-      store,
-      follower,
-      deployment,
-      files,
-      provider,
-      proofs: openProofs({ files, domain }),
-      contractsAfter: (block) => contractsAfter(provider, addresses, block),
-    });
+    const sources = openReadModel(oracleHost, deployment);
     const nowAt = async () => (await headBlock(store.db))?.time ?? 0n;
     const identities = openIdentityIntake({ db: store.db, files });
     const names = openNameIntake({
@@ -233,20 +222,11 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       log: (line) => app.log.warn(line),
     });
     closing.add(() => intake.stop());
-    const capital = openCapital({
-      store,
-      provider,
-      deployment,
-      files,
-      follower,
-      registry: oracleHost.registry,
-      takesSignature: (...asked) => sources.takesSignature(...asked),
-    });
     const bar = options.demo && demoBar(config, isLocalChain(deployment.chainId));
     const app = await buildApp({
       config,
       demo: bar === undefined ? options.demo : undefined,
-      sources: { ...sources, readings: intake, identities, names, evidence, capital },
+      sources: { ...sources, readings: intake, identities, names, evidence },
     });
     closing.add(() => app.close());
     const apiUrl = await listen(app, config.host, config.port);

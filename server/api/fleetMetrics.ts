@@ -4,7 +4,6 @@ import { Counter, Gauge, Registry } from "prom-client";
 import { ALERT_KINDS } from "../protocol/api/registry.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { unpackMeter } from "../protocol/telemetry/meter.ts";
-import type { CapitalSources } from "../readmodel/capital.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 
 // The metrics of lots and their nodes, for Prometheus (docs/monitoring).
@@ -24,8 +23,7 @@ const COUNTERS = [
 
 /** Returns the function that makes the text for one operator's lots, or else for all attested lots. */
 export function fleetMetrics(
-  sources: Pick<Sources, "lots" | "epoch" | "standing">,
-  capital: Pick<CapitalSources, "alerts">,
+  sources: Pick<Sources, "lots" | "epoch" | "standing" | "alerts">,
 ): (operator: string | undefined) => Promise<string> {
   const measure = async (operator: string | undefined): Promise<string> => {
     const registry = new Registry();
@@ -61,7 +59,7 @@ export function fleetMetrics(
     }
     const shown = new Set<string | null>([null, ...lots.map(({ lotId }) => lotId)]);
     for (const kind of ALERT_KINDS) alerts.set({ kind }, 0);
-    for (const { kind, lotId, nodeId } of await capital.alerts({ operator })) {
+    for (const { kind, lotId, nodeId } of await sources.alerts({ operator })) {
       if (!shown.has(lotId)) continue;
       alerts.inc({ kind });
       if (kind === "MissingNode") missing.set({ lot: lotId ?? "", node: nodeId ?? "" }, 1);

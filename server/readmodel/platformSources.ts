@@ -23,7 +23,7 @@ interface Options {
   readonly store: Pick<Store, "db">;
   readonly follower: Pick<Follower, "version" | "isCurrent">;
   readonly deployment: Deployment;
-  readonly provider?: Pick<JsonRpcProvider, "call"> & RequestCounts;
+  readonly provider: Pick<JsonRpcProvider, "call"> & RequestCounts;
   readonly view: InView;
 }
 
@@ -59,7 +59,6 @@ export function platformSources({ store, follower, deployment, provider, view }:
 
   /** Whether a call of isValidSignature returns what ERC-1271 demands. */
   const isAccepted = async (call: TransactionRequest): Promise<boolean> => {
-    if (provider === undefined) return false;
     try {
       return hexlify(await provider.call(call)) === ACCEPTED;
     } catch {
@@ -105,7 +104,7 @@ export function platformSources({ store, follower, deployment, provider, view }:
     },
 
     /** How many requests were sent to nodes of the chain, by method. */
-    chainRequests: (): ReadonlyMap<string, number> => provider?.requestCounts?.() ?? new Map<string, number>(),
+    chainRequests: (): ReadonlyMap<string, number> => provider.requestCounts?.() ?? new Map<string, number>(),
 
     /** The id of the chain that signatures are made for. */
     chainId: () => deployment.chainId,

@@ -4,14 +4,16 @@ import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { EpochDetail, Ready, Summary } from "../protocol/api/api.ts";
 import type { FileKind } from "../protocol/telemetry/publication.ts";
+import { readingDomain } from "../protocol/telemetry/reading.ts";
+import { contractsAfter } from "../chain/contractsAt.ts";
+import { openRegistry, type Registry } from "../chain/registry.ts";
 import type { BlockRow, View } from "../chain/events.ts";
 import type { Files } from "../store/files.ts";
 import type { Follower } from "../chain/follow.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
 import type { ProofIndex } from "./telemetry/proofIndex.ts";
-import type { Proofs } from "./telemetry/proofIndexes.ts";
+import { openProofs, type Proofs } from "./telemetry/proofIndexes.ts";
 import { auditSources } from "./audit/auditSources.ts";
-import type { CapitalSources } from "./capital.ts";
 import { computeSources } from "./compute/sources.ts";
 import { cashOf } from "./facility/cash.ts";
 import { epochAt, epochsBefore, newestEpochs } from "./telemetry/epochs.ts";
@@ -19,9 +21,13 @@ import { facilitiesAfter, facilityAt } from "./facility/facilities.ts";
 import { historyAfter } from "./facility/history.ts";
 import { paymentsBefore } from "./facility/payments.ts";
 import { reservesAfter, reservesOf } from "./facility/reserves.ts";
+import { tradingSources, type ChainOptions } from "./marketSources.ts";
 import { answerOrNull } from "./markets/markets.ts";
 import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
+import { operatorSources } from "./operator/operatorSources.ts";
+import { credentialSources } from "./papers/credentials.ts";
+import { prospectusSources } from "./papers/prospectuses.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { powerSources } from "./power/sources.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
@@ -34,19 +40,23 @@ import {
   lotProofLines,
   type PlacedReport,
 } from "./telemetry/proofs.ts";
-import type { Store } from "../store/store.ts";
+import { factSources } from "./registrySources.ts";
 import { openPastPrices } from "./facility/appraisals.ts";
 import { openTokens, type TokenFacts } from "./tokens.ts";
 import { viewsOf } from "./views.ts";
 
-export interface ReadModelOptions {
-  readonly store: Store;
+/** What a program that follows the chain has opened. */
+interface Opened extends ChainOptions {
   readonly follower: Pick<Follower, "isCurrent" | "version" | "afterEach">;
-  /** Checks the signatures of contract accounts. Without it, contract accounts cannot sign in. */
-  readonly provider?: Pick<JsonRpcProvider, "call"> & RequestCounts;
-  readonly files: Pick<Files, "find">;
+  readonly provider: ChainOptions["provider"] & Pick<JsonRpcProvider, "call"> & RequestCounts;
+  readonly files: Files;
+  /** The registry of the oracles, if they run in this process. */
+  readonly registry?: Registry;
+}
+
+export interface ReadModelOptions extends Opened {
+  readonly registry: Registry;
   readonly proofs: Proofs;
-  readonly deployment: Deployment;
   /**
    * The contracts in their state after a block. They are asked for what no event has: facts about tokens, and values.
    */
@@ -54,17 +64,34 @@ export interface ReadModelOptions {
 }
 
 /** All that the API serves. */
-export type Sources = ReturnType<typeof readModel> & {
-  /**
-   * Markets, exchange, registry, access and lease drafts; undefined if this program does not follow the chain itself.
-   */
-  readonly capital?: CapitalSources | undefined;
-};
+export type Sources = ReturnType<typeof readModel>;
+
+// The read model's own registry only tells which nodes report for which lots. A site's factors do not matter for that.
+const NO_FACTORS = { overheadE4: 10_000n, pueE4: 10_000n, cfeBps: 0n, gCO2ePerKWh: 0n, waterMlPerKWh: 0n };
+
+/** The read model of a program that follows a deployment. */
+export function openReadModel(opened: Omit<Opened, "deployment">, deployment: Deployment): Sources {
+  const { store, follower, provider, files } = opened;
+  const { chainId, addresses, identities } = deployment;
+  const methodology = { factors: NO_FACTORS, exceptions: new Map() };
+  return readModel({
+    store,
+    follower,
+    provider,
+    files,
+    deployment,
+    registry:
+      opened.registry ??
+      openRegistry({ db: store.db, files, identities, methodology, version: () => follower.version() }),
+    proofs: openProofs({ files, domain: readingDomain(BigInt(chainId), addresses.telemetry) }),
+    contractsAfter: (block) => contractsAfter(provider, addresses, block),
+  });
+}
 
 /**
  * The queries of the API. Answers are computed from the followed events on request, not stored, and match the schemas
  * of protocol/api. They are undefined if the thing does not exist. Addresses are passed and returned with their
- * checksum.
+ * checksum. The routes decide who may see the account of a position, the parties of a trade, or a draft.
  */
 export function readModel(options: ReadModelOptions) {
   const { store, follower, deployment, contractsAfter } = options;
@@ -97,9 +124,17 @@ export function readModel(options: ReadModelOptions) {
   const absenceProof = (epoch: bigint, lotId: bigint, deviceIndex: number) =>
     proven(epoch, (index, report) => absenceProofIn(index, report, lotId, deviceIndex));
 
+  const platform = platformSources({ ...options, view });
+  const { takesSignature } = platform;
+
   return {
     ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, vaultPrices, contractsAfter }),
-    ...platformSources({ ...options, view }),
+    ...platform,
+    ...tradingSources(options),
+    ...factSources({ ...options, takesSignature }),
+    ...operatorSources(options),
+    ...credentialSources(options),
+    ...prospectusSources({ ...options, takesSignature }),
     ...powerSources(view),
     compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter }),
 

@@ -11,11 +11,11 @@ import {
 } from "../../protocol/api/access.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import { beforeOf, givenAddress, offsetPage, pageOf } from "./parameters.ts";
 
 /** Routes for access rights (who may call which function, after which delay) and for auditors' statements. */
-export function accessRoutes(app: Api, sources: CapitalSources): void {
+export function accessRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/access",
     {

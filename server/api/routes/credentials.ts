@@ -9,7 +9,7 @@ import {
   SignedCredentialSchema,
 } from "../../protocol/api/credentials.ts";
 import { demand } from "../../protocol/refusal.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
@@ -20,7 +20,7 @@ import { addressOf, beforeOf, pageOf } from "./parameters.ts";
 const REQUEST_LIMIT = { max: 30, timeWindow: 60_000 };
 
 /** Permission to hold shares: a holder asks a KYC provider, which signs a credential or declines. */
-export function credentialRoutes(app: Api, sources: CapitalSources): void {
+export function credentialRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/gate",
     {

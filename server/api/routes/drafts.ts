@@ -13,7 +13,7 @@ import { demand } from "../../protocol/refusal.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import { demandViewer, maySee } from "../viewer.ts";
 import { addressOf, givenNumber, numberOf, pageOf } from "./parameters.ts";
 
@@ -21,7 +21,7 @@ import { addressOf, givenNumber, numberOf, pageOf } from "./parameters.ts";
  * Lease drafts: an operator drafts a lease before it is on-chain, and the lessee signs it. Only they and auditors see
  * it.
  */
-export function draftRoutes(app: Api, sources: CapitalSources): void {
+export function draftRoutes(app: Api, sources: Sources): void {
   const known = (draft: LeaseDraft | undefined, draftId: string): LeaseDraft => {
     if (draft === undefined) throw unknown("Draft", { draftId });
     return draft;

@@ -17,14 +17,14 @@ import type { Hex } from "../../protocol/bytes.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import { demandViewer } from "../viewer.ts";
 import { addressOf, beforeOf, givenAddress, pageOf } from "./parameters.ts";
 
 const LIMITS = { rateLimit: { max: 60, timeWindow: 60_000 } };
 
 /** Orders, trades, and the prices of classes and compute. */
-export function exchangeRoutes(app: Api, sources: CapitalSources): void {
+export function exchangeRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/orders",
     {

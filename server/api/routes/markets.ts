@@ -13,12 +13,12 @@ import type { Hex } from "../../protocol/bytes.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import { demandViewer, maySee } from "../viewer.ts";
 import { addressOf, beforeOf, givenNumber, offsetPage, pageOf } from "./parameters.ts";
 
 /** Lending markets and what accounts have in them. */
-export function marketRoutes(app: Api, sources: CapitalSources): void {
+export function marketRoutes(app: Api, sources: Sources): void {
   const known = <T>(found: T | undefined, id: string): T => {
     if (found === undefined) throw unknown("Market", { id });
     return found;

@@ -10,7 +10,7 @@ import {
   PayeeParamsSchema,
   WaitingRentSchema,
 } from "../../protocol/api/operators.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
@@ -18,7 +18,7 @@ import { demandViewer } from "../viewer.ts";
 import { addressOf, numberOf } from "./parameters.ts";
 
 /** What an operator asks: financing, waiting rent, maintenance, comparisons, and the names of its hosts. */
-export function operatorRoutes(app: Api, sources: CapitalSources): void {
+export function operatorRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/lots/:lotId/financing",
     {

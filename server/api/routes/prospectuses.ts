@@ -2,7 +2,6 @@ import { Type } from "typebox";
 import { FacilityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
 import { PublishedProspectusSchema, SignedProspectusSchema } from "../../protocol/api/prospectus.ts";
 import { strict } from "../../protocol/schemaTypes.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
@@ -10,7 +9,7 @@ import { unknown } from "../problems.ts";
 import { addressOf } from "./parameters.ts";
 
 /** What sponsors say about their facilities. The signature is the authority, so anyone may hand a prospectus in. */
-export function prospectusRoutes(app: Api, sources: Sources, capital: CapitalSources): void {
+export function prospectusRoutes(app: Api, sources: Sources): void {
   const facilityOf = async (address: string) => {
     const facility = await sources.facility(addressOf(address, "address"));
     if (facility === undefined) throw unknown("Facility", { address });
@@ -30,7 +29,7 @@ export function prospectusRoutes(app: Api, sources: Sources, capital: CapitalSou
         response: answers({ 200: Type.Object({ versions: Type.Array(PublishedProspectusSchema) }, strict) }, 404),
       },
     },
-    async ({ params }) => ({ versions: await capital.prospectuses(await facilityOf(params.address)) }),
+    async ({ params }) => ({ versions: await sources.prospectuses(await facilityOf(params.address)) }),
   );
 
   app.post(
@@ -46,6 +45,6 @@ export function prospectusRoutes(app: Api, sources: Sources, capital: CapitalSou
         response: answers({ 200: PublishedProspectusSchema }, 404, 413, 415, 422),
       },
     },
-    async ({ params, body }) => await capital.putProspectus(await facilityOf(params.address), body),
+    async ({ params, body }) => await sources.putProspectus(await facilityOf(params.address), body),
   );
 }

@@ -18,11 +18,11 @@ import {
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 import { beforeOf, flagOf, givenAddress, givenNumber, offsetPage, pageOf } from "./parameters.ts";
 
 /** Sites, nodes, models, identities, bonds, disputes and alerts. */
-export function registryRoutes(app: Api, sources: CapitalSources): void {
+export function registryRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/sites",
     {

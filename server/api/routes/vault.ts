@@ -9,13 +9,12 @@ import {
 import { VaultOutlookSchema } from "../../protocol/api/vaultOutlook.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
-import type { CapitalSources } from "../../readmodel/capital.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { demandViewer } from "../viewer.ts";
 import { givenAddress, givenNumber, pageOf } from "./parameters.ts";
 
 /** The income vault. */
-export function vaultRoutes(app: Api, sources: CapitalSources): void {
+export function vaultRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/vault",
     {

@@ -10,7 +10,7 @@ export interface Coin {
   readonly shareDecimalCount: number;
 }
 
-export type CoinSources = Pick<Sources, "token" | "facility" | "lease" | "deployment" | "capital">;
+export type CoinSources = Pick<Sources, "token" | "facility" | "lease" | "deployment" | "market">;
 
 /** Where an item itself names the token of its amounts. */
 interface Named {
@@ -37,7 +37,7 @@ export function coinsOf(sources: CoinSources, request: FastifyRequest): (item: u
   const found = new Map<string, Promise<Coin | undefined>>();
 
   const ofMarket = async (id: string): Promise<Tokens> => {
-    const market = await sources.capital?.market(id as Hex);
+    const market = await sources.market(id as Hex);
     return { asset: market?.params.loanToken, share: market?.params.collateralToken };
   };
   const ofRequest = async (): Promise<Tokens> => {

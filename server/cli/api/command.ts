@@ -5,13 +5,9 @@ import { startBar } from "../../base/bar.ts";
 import type { Closing } from "../../base/closing.ts";
 import { loadConfig, type Config } from "../../base/config.ts";
 import { openFollowed, type Followed } from "../../oracle/oracleHost.ts";
-import { openCapital } from "../../readmodel/capital.ts";
-import { readModel } from "../../readmodel/readmodel.ts";
-import { contractsAfter } from "../../chain/contractsAt.ts";
-import { openProofs } from "../../readmodel/telemetry/proofIndexes.ts";
+import { openReadModel } from "../../readmodel/readmodel.ts";
 import { paceOf } from "../../chain/pace.ts";
 import { rebuild } from "../../chain/rebuild.ts";
-import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { deploymentOf, filesFolderOf, required, running, storeOf } from "../service.ts";
 
 /** How long one statement of a rebuild may take: it replaces all events. */
@@ -35,26 +31,8 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   const deployment = deploymentOf(config);
   const followed = await openWith(config);
   closing.add(() => followed.close());
-  const { store, provider, follower, files } = followed;
-  const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
-  const sources = readModel({
-    store,
-    follower,
-    deployment,
-    files,
-    provider,
-    proofs: openProofs({ files, domain }),
-    contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
-  });
-  const capital = openCapital({
-    store,
-    provider,
-    deployment,
-    files,
-    follower,
-    takesSignature: (...asked) => sources.takesSignature(...asked),
-  });
-  const app = await buildApp({ config, sources: { ...sources, capital } });
+  const { provider, follower } = followed;
+  const app = await buildApp({ config, sources: openReadModel(followed, deployment) });
   closing.add(() => app.close());
   const warn = (error: unknown) => app.log.warn({ err: error }, "cannot read new blocks from the chain; trying again");
   await follower.catchUp().catch(warn);

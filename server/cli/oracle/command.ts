@@ -24,9 +24,7 @@ import { openIdentityIntake } from "../../ingest/identityIntake.ts";
 import { openNameIntake } from "../../ingest/nameIntake.ts";
 import { namesDomain } from "../../protocol/audit/signedNames.ts";
 import { peerClient } from "../../oracle/peerClient.ts";
-import { contractsAfter } from "../../chain/contractsAt.ts";
-import { openProofs } from "../../readmodel/telemetry/proofIndexes.ts";
-import { readModel } from "../../readmodel/readmodel.ts";
+import { openReadModel } from "../../readmodel/readmodel.ts";
 import { parseMethodology, type Methodology } from "../../protocol/telemetry/methodology.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";
@@ -104,15 +102,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     onError: (error) => warn("a step of the oracle failed; trying again")(error),
   });
   const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
-  const sources = readModel({
-    store,
-    follower,
-    deployment,
-    files,
-    provider,
-    proofs: openProofs({ files, domain }),
-    contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
-  });
+  const sources = openReadModel(oracleHost, deployment);
   const identities = openIdentityIntake({ db: store.db, files });
   const names = openNameIntake({
     db: store.db,

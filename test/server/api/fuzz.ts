@@ -20,6 +20,8 @@ import type { Sinks } from "../../../server/ingest/sinks.ts";
 import { ADDRESS, HASH, intakeOf, sampleEvidence, sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";
 import { openStoreIn } from "../../worlds/database.ts";
+import { sampleCapital } from "./sampleCapital.ts";
+import { silentParts } from "../readmodel/silent.ts";
 
 /** More of them are tried by hand: FUZZ_RUNS=2000 FUZZ_SEED=7. */
 const RUNS = Number(process.env["FUZZ_RUNS"] ?? 60);
@@ -123,17 +125,23 @@ describe("whatever is asked of the API", () => {
   it("is answered or refused with a problem, out of a database that has none", async function () {
     this.timeout(0);
     const sources = readModel({
+      ...silentParts,
       store,
-      follower: { isCurrent: () => true, version: () => 0, afterEach: () => undefined },
-      files: { find: () => Promise.resolve(undefined) },
-      proofs: { indexOf: () => Promise.resolve(undefined) },
       deployment: sampleSources().deployment() as Deployment,
       contractsAfter: () => sixes as never,
     });
     const readings = intakeOf("inserted");
-    // The vault's holdings are a list, which contracts that answer six cannot give.
+    // Contracts that answer six cannot give the lists that the vault and the markets need.
     const vaultOutlook = () => sampleSources().vaultOutlook();
-    await fuzz(await build({ ...sources, readings, vaultOutlook, rolesOf: () => Promise.resolve(["auditor"]) }));
+    await fuzz(
+      await build({
+        ...sources,
+        ...sampleCapital(),
+        readings,
+        vaultOutlook,
+        rolesOf: () => Promise.resolve(["auditor"]),
+      }),
+    );
   });
 
   it("is refused as bytes that are no HTTP, or half of it, and the next one is served", async () => {

@@ -340,7 +340,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
             }
           : undefined,
       ),
-    capital: sampleCapital(),
+    ...sampleCapital(),
     compute: sampleCompute(),
     ...replaced,
   };

@@ -1,5 +1,5 @@
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
-import type { CapitalSources } from "../../../server/readmodel/capital.ts";
+import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 
 // Capital in the small world of the API's tests: nothing is lent, offered, drafted or disputed.
@@ -29,8 +29,8 @@ const vault: Vault = {
   fillableAt: null,
 };
 
-/** Sources of capital; a test replaces what it is about. */
-export function sampleCapital(replaced: Partial<CapitalSources> = {}): CapitalSources {
+/** The sources of markets, exchange, vault, registry, access and drafts. */
+export function sampleCapital() {
   const none = () => Promise.resolve([]);
   const unknown = () => Promise.resolve(undefined);
   const refused = () => Promise.reject(new Refusal("Order_NotFillable", { status: "MakerShort" }));
@@ -89,6 +89,5 @@ export function sampleCapital(replaced: Partial<CapitalSources> = {}): CapitalSo
     waitingRent: (payee) => Promise.resolve({ payee, asset: NOBODY, collectableAssets: "0" }),
     hosts: none,
     putHosts: () => Promise.resolve(),
-    ...replaced,
-  };
+  } satisfies Partial<Sources>;
 }

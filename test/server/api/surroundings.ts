@@ -13,7 +13,6 @@ import type { BlockMark } from "../../../server/readmodel/asOf.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import type { OrderRecord } from "../../../server/protocol/api/exchange.ts";
 import { ADDRESS, HASH, refusalOf, sampleSources } from "./sample.ts";
-import { sampleCapital } from "./sampleCapital.ts";
 import { testConfig } from "../testConfig.ts";
 
 const block = (number: number, branch = 0): BlockMark => ({
@@ -194,7 +193,7 @@ describe("around the API's routes", () => {
     });
 
     /** A chain that a test moves, and an API that streams it. */
-    const stream = async (settings: Partial<Record<SettingName, string>> = {}, capital = sampleCapital()) => {
+    const stream = async (settings: Partial<Record<SettingName, string>> = {}, replaced: Partial<Sources> = {}) => {
       const chain = { head: block(5), left: new Set<string>(), items: [happening(4, "epoch"), happening(5, "lease")] };
       const app = await build(
         {
@@ -208,7 +207,7 @@ describe("around the API's routes", () => {
                   BigInt(blockNumber) > after.number || (BigInt(blockNumber) === after.number && at > logIndex),
               ),
             }),
-          capital,
+          ...replaced,
         },
         settings,
       );
@@ -302,7 +301,7 @@ describe("around the API's routes", () => {
       };
       let isNew = true;
       const putOrder = () => Promise.resolve({ isNew, order: kept });
-      const { open, app } = await stream({}, sampleCapital({ putOrder }));
+      const { open, app } = await stream({}, { putOrder });
       const client = await open();
       await until(client, "event: head");
       const post = async () => (await app.inject({ method: "POST", url: "/v1/orders", payload: signed })).statusCode;

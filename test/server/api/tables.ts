@@ -15,7 +15,6 @@ import type { Challenge } from "../../../server/protocol/api/session.ts";
 import { noteBlock } from "../../../server/readmodel/asOf.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { ADDRESS, HASH, sampleSources } from "./sample.ts";
-import { sampleCapital } from "./sampleCapital.ts";
 import { sampleReport } from "./sampleReport.ts";
 import { testConfig } from "../testConfig.ts";
 
@@ -226,7 +225,8 @@ describe("tables for people", () => {
     const app = await build({
       facility: () => Promise.resolve({ ...facility!, asset: OTHER }),
       lease: () => Promise.resolve({ ...lease!, asset: OTHER }),
-      capital: sampleCapital({ market: () => Promise.resolve(market), liquidations: () => Promise.resolve([]) }),
+      market: () => Promise.resolve(market),
+      liquidations: () => Promise.resolve([]),
       token: (address) => Promise.resolve({ symbol: address === OTHER ? "DAI" : "USDX", decimalCount: 18 }),
     });
     for (const url of [`${FACILITY}/payments`, "/v1/leases/1/invoices", `/v1/markets/${HASH}/liquidations`]) {
@@ -247,10 +247,9 @@ describe("tables for people", () => {
       cancelledShares: "0",
       filledBps: 5_000,
     };
-    const capital = sampleCapital({ vaultRequests: () => Promise.resolve([request]) });
     const { addresses, ...deployment } = sampleSources().deployment();
     const app = await build({
-      capital,
+      vaultRequests: () => Promise.resolve([request]),
       deployment: () => ({ ...deployment, addresses: { ...addresses, vault: OTHER } }),
       token: (address) => Promise.resolve({ symbol: "T", decimalCount: address === OTHER ? 12 : 6 }),
     });

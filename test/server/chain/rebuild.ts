@@ -2,9 +2,7 @@ import { expect } from "chai";
 import { encodeBytes32String, id, type Wallet } from "ethers";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openCapital, type CapitalSources } from "../../../server/readmodel/capital.ts";
-import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
-import { contractsAfter } from "../../../server/chain/contractsAt.ts";
+import { openReadModel, type Sources } from "../../../server/readmodel/readmodel.ts";
 import { openFiles } from "../../../server/store/files.ts";
 import { startFollower, type Follower } from "../../../server/chain/follow.ts";
 import { draftsBefore, insertDraft } from "../../../server/readmodel/lease/drafts.ts";
@@ -29,7 +27,7 @@ describe("rebuild", () => {
   let world: RunningWorld;
   let store: Store;
   let follower: Follower;
-  let open: () => { model: Sources; capital: CapitalSources };
+  let open: () => Sources;
 
   const as = (wallet: Wallet) => contractsAt(world.deployment.addresses, wallet.connect(world.provider));
   const market = () => world.deployment.facilities[0]!.markets[0]!;
@@ -42,18 +40,7 @@ describe("rebuild", () => {
     store = await openStoreIn(join(folder, "database"));
     follower = startFollower({ store, provider, deployment });
     const files = await openFiles(join(folder, "files"));
-    const noSignature = () => Promise.resolve(false);
-    open = () => ({
-      model: readModel({
-        store,
-        follower,
-        deployment,
-        files,
-        contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
-        proofs: { indexOf: () => Promise.resolve(undefined) },
-      }),
-      capital: openCapital({ store, provider, deployment, files, follower, takesSignature: noSignature }),
-    });
+    open = () => openReadModel({ store, follower, provider, files }, deployment);
     await follower.catchUp();
   });
 
@@ -67,7 +54,7 @@ describe("rebuild", () => {
 
   /** What the read model says of everything; opened anew, since it keeps its answers for a second. */
   const answers = async () => {
-    const { model, capital } = open();
+    const model = open();
     const page = { limit: 100 };
     const facility = world.deployment.facilities[0]!.address;
     const id = market().id as Hex;
@@ -78,23 +65,23 @@ describe("rebuild", () => {
       await model.lots(page),
       await model.leases(page),
       await model.epochs(page),
-      await capital.markets(page),
-      await capital.positions(id, page),
-      await capital.marketHistory(id, page),
-      await capital.prices(page, {}),
-      await capital.vault(),
-      await capital.vaultHoldings(page),
-      await capital.sites(page),
-      await capital.nodes(page, {}),
-      await capital.models(page),
-      await capital.bonds(page, {}),
-      await capital.disputes(page, {}),
-      await capital.alerts({}),
-      await capital.access({}),
-      await capital.roles(),
-      await capital.operations(page),
-      await capital.fills(page, {}),
-      await capital.statements(page, {}),
+      await model.markets(page),
+      await model.positions(id, page),
+      await model.marketHistory(id, page),
+      await model.prices(page, {}),
+      await model.vault(),
+      await model.vaultHoldings(page),
+      await model.sites(page),
+      await model.nodes(page, {}),
+      await model.models(page),
+      await model.bonds(page, {}),
+      await model.disputes(page, {}),
+      await model.alerts({}),
+      await model.access({}),
+      await model.roles(),
+      await model.operations(page),
+      await model.fills(page, {}),
+      await model.statements(page, {}),
     ];
   };
 

@@ -17,6 +17,7 @@ import { computeStage } from "../../contracts/compute/stage.ts";
 import { sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
 import { openStoreIn } from "../../worlds/database.ts";
+import { silentParts } from "../readmodel/silent.ts";
 
 // The API over the contracts of the compute market's own tests, whose meters and index the tests set.
 
@@ -46,11 +47,10 @@ export async function serve(isOlder = false) {
   const store = await openStoreIn(folder);
   const follower = startFollower({ store, provider, deployment, canShrink: true });
   const sources = readModel({
+    ...silentParts,
     store,
     follower,
     deployment,
-    files: { find: () => Promise.resolve(undefined) },
-    proofs: { indexOf: () => Promise.resolve(undefined) },
     contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
   });
   const app = await buildApp({

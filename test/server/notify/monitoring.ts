@@ -10,7 +10,6 @@ import type { Alert } from "../../../server/protocol/api/registry.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { needs } from "../../needs.ts";
 import { sampleSources } from "../api/sample.ts";
-import { sampleCapital } from "../api/sampleCapital.ts";
 import { testConfig } from "../testConfig.ts";
 import { openDoubles } from "./doubles.ts";
 
@@ -48,7 +47,7 @@ describe("monitoring", () => {
     const sources = sampleSources({
       lots: () => Promise.resolve([{ ...lot, gpuCount: 8 }]),
       epoch: () => Promise.resolve({ ...detail, report: { ...detail.report!, meters } }),
-      capital: sampleCapital({ alerts: () => Promise.resolve([missing("1"), missing("99")]) }),
+      alerts: () => Promise.resolve([missing("1"), missing("99")]),
     });
     const app = await buildApp({ config: testConfig(), sources });
     texts.fleet = (await app.inject("/metrics/fleet")).body;

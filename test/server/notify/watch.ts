@@ -9,7 +9,6 @@ import type { Lease } from "../../../server/protocol/api/leases.ts";
 import { ALERT_KINDS, type Alert } from "../../../server/protocol/api/registry.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { ADDRESS, sampleSources } from "../api/sample.ts";
-import { sampleCapital } from "../api/sampleCapital.ts";
 import { testConfig } from "../testConfig.ts";
 import { openDoubles } from "./doubles.ts";
 import { runHere } from "../../worlds/commands.ts";
@@ -100,7 +99,7 @@ describe("notify: what is told", () => {
         facilities: () => Promise.resolve([facility]),
         lots: () => Promise.resolve([lot]),
         leases: () => Promise.resolve([{ ...lease, endAt: "1900000000" }]),
-        capital: sampleCapital({ alerts: () => Promise.resolve(alerts) }),
+        alerts: () => Promise.resolve(alerts),
       });
       app = await buildApp({ config: testConfig(), sources });
       url = await listen(app, "127.0.0.1", 0);

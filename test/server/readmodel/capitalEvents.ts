@@ -4,19 +4,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { getAddress } from "ethers";
 import { bonusWad, fullBonusWad, isFlagged } from "../../../server/model/liquidation.ts";
-import { openCapital, type CapitalSources } from "../../../server/readmodel/capital.ts";
+import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
 import type { EventName } from "../../../server/chain/eventFields.ts";
 import type { ContractName } from "../../../server/protocol/contracts.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { marketBookOf } from "../../../server/readmodel/markets/books.ts";
 import { lotBondId } from "../../../server/readmodel/registry/bonds.ts";
-import type { Files } from "../../../server/store/files.ts";
 import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import type { ToldArgs } from "./told.ts";
 import { openStoreIn } from "../../worlds/database.ts";
+import { silentParts } from "./silent.ts";
 
 // What takes a crash or a fraud on a chain, told by the events alone.
 
@@ -30,7 +30,7 @@ const WAD = 10n ** 18n;
 describe("capital out of events", () => {
   let folder: string;
   let store: Store;
-  let capital: CapitalSources;
+  let capital: Sources;
   let block = 0n;
 
   /** One event a block, an hour apart. */
@@ -48,15 +48,8 @@ describe("capital out of events", () => {
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-capital-"));
     store = await openStoreIn(join(folder, "data"));
-    capital = openCapital({
-      store,
-      provider: { send: () => Promise.reject(new Error("no chain")) },
-      deployment: { chainId: 1, addresses: { asset }, facilities: [], indexFeeds: [] } as unknown as Deployment,
-      files: { has: () => Promise.resolve(false) } as unknown as Files,
-      follower: { version: () => 0 },
-      registry: { at: () => Promise.resolve({ lots: new Map(), nodes: new Map() }) },
-      takesSignature: () => Promise.resolve(false),
-    });
+    const deployment = { chainId: 1, addresses: { asset }, facilities: [], indexFeeds: [] } as unknown as Deployment;
+    capital = readModel({ ...silentParts, store, deployment });
   });
 
   after(async () => {

@@ -14,7 +14,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
-import { silentContracts } from "./silent.ts";
+import { silentParts } from "./silent.ts";
 import type { ToldArgs } from "./told.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
@@ -93,12 +93,10 @@ describe("read model out of events", () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-events-"));
     store = await openStoreIn(join(folder, "data"));
     model = readModel({
+      ...silentParts,
       store,
       follower: { isCurrent: () => isCurrent, version: () => 0, afterEach: () => undefined },
-      files: { find: () => Promise.resolve(undefined) },
-      proofs: { indexOf: () => Promise.resolve(undefined) },
       deployment: { chainId: 1, addresses: { asset } } as Deployment,
-      contractsAfter: () => silentContracts,
     });
   });
 

@@ -13,7 +13,7 @@ import type { TaxForm } from "../../../server/protocol/api/taxForms.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
-import { silentContracts } from "./silent.ts";
+import { silentParts } from "./silent.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 // Ways of shares that a small world does not go: collateral that is seized, leverage, gifts, a write-off.
@@ -76,11 +76,8 @@ describe("flows out of events", () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-flows-"));
     store = await openStoreIn(join(folder, "data"));
     model = readModel({
+      ...silentParts,
       store,
-      follower: { isCurrent: () => true, version: () => 0, afterEach: () => undefined },
-      contractsAfter: () => silentContracts,
-      files: { find: () => Promise.resolve(undefined) },
-      proofs: { indexOf: () => Promise.resolve(undefined) },
       deployment: { chainId: 1, addresses: at as object } as Deployment,
     });
     const settings = { asset: at.asset, classes: [{ name: "A", symbol: "A", terms: {} }] };

@@ -21,7 +21,7 @@ import {
   settled,
   whole,
 } from "../../contracts/leases-stage.ts";
-import { silentContracts } from "./silent.ts";
+import { silentParts } from "./silent.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 // Leases as the events of the real contract tell them, beside what the contract itself says.
@@ -68,12 +68,10 @@ describe("read model of leases", () => {
     await follower.catchUp();
     await follower.stop();
     const model = readModel({
+      ...silentParts,
       store,
       follower,
       deployment,
-      files: { find: () => Promise.resolve(undefined) },
-      proofs: { indexOf: () => Promise.resolve(undefined) },
-      contractsAfter: () => silentContracts,
     });
     const [lease] = await model.leases({ limit: 1 });
     const { terms, status } = await leases.lease(1);

@@ -11,7 +11,7 @@ import type { Store } from "../../../server/store/store.ts";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
-import { silentContracts } from "./silent.ts";
+import { silentParts } from "./silent.ts";
 import type { ToldArgs } from "./told.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
@@ -43,12 +43,9 @@ describe("read model of a lot's evidence and liens", () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-lots-"));
     store = await openStoreIn(join(folder, "data"));
     model = readModel({
+      ...silentParts,
       store,
-      follower: { isCurrent: () => true, version: () => 0, afterEach: () => undefined },
-      files: { find: () => Promise.resolve(undefined) },
-      proofs: { indexOf: () => Promise.resolve(undefined) },
       deployment: { chainId: 1, addresses: { asset: account(9) } } as Deployment,
-      contractsAfter: () => silentContracts,
     });
     const lot = {
       siteId: "1",

@@ -1,10 +1,8 @@
 import { expect } from "chai";
 import { buildApp } from "../../../server/api/app.ts";
-import { contractsAfter } from "../../../server/chain/contractsAt.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import type { NextPayment } from "../../../server/protocol/api/facilities.ts";
-import { readModel } from "../../../server/readmodel/readmodel.ts";
-import { openProofs } from "../../../server/readmodel/telemetry/proofIndexes.ts";
+import { openReadModel } from "../../../server/readmodel/readmodel.ts";
 import { actorsOf } from "../../../world/actors.ts";
 import { sampleSources } from "../api/sample.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
@@ -22,16 +20,8 @@ describe("the next payment date in the API", function () {
   before(async () => {
     stage = await startStage(LAST);
     facility = stage.world.deployment.facilities[0]!.address;
-    const { store, files, domain, provider, station } = stage;
-    const { deployment } = stage.world;
-    const sources = readModel({
-      store,
-      files,
-      deployment,
-      follower: station.follower,
-      proofs: openProofs({ files, domain }),
-      contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
-    });
+    const { store, files, provider, station } = stage;
+    const sources = openReadModel({ store, files, provider, follower: station.follower }, stage.world.deployment);
     app = await buildApp({ config: testConfig(), sources: sampleSources(sources) });
   });
   after(async () => {

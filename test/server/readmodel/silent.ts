@@ -1,7 +1,21 @@
 import type { Contracts } from "../../../server/protocol/contracts.ts";
+import type { ReadModelOptions } from "../../../server/readmodel/readmodel.ts";
+import type { Files } from "../../../server/store/files.ts";
 
 /** Contracts of a read model that is made of events alone: every token has six decimals, every facility is of today. */
 export const silentContracts = {
   classToken: () => ({ decimals: () => Promise.resolve(6n), symbol: () => Promise.resolve("USDX") }),
   facility: () => ({ lettingRules: () => Promise.resolve({}) }),
 } as unknown as Contracts;
+
+const noChain = () => Promise.reject(new Error("no chain"));
+
+/** All that such a read model needs beside its store and its deployment: no chain, no files and no nodes. */
+export const silentParts: Omit<ReadModelOptions, "store" | "deployment"> = {
+  follower: { isCurrent: () => true, version: () => 0, afterEach: () => undefined },
+  provider: { send: noChain, call: noChain },
+  files: { find: () => Promise.resolve(undefined), has: () => Promise.resolve(false) } as unknown as Files,
+  registry: { at: () => Promise.resolve({ lots: new Map(), nodes: new Map() }) },
+  proofs: { indexOf: () => Promise.resolve(undefined) },
+  contractsAfter: () => silentContracts,
+};
