@@ -330,7 +330,9 @@ export function sampleMoney(): MoneySources {
     invoices: (leaseId) => Promise.resolve(leaseId === 1n ? [invoice] : undefined),
     receivables: () => Promise.resolve([receivable]),
     reports: (address) => {
-      const { month, fromAt, untilAt, isOver, paymentIndex, arrears } = sampleReport;
+      const { month, fromAt, untilAt, isOver, paymentIndex } = sampleReport;
+      const part = { kind: "Interest", subjectIndex: 0, assets: "7", sinceAt: fromAt } as const;
+      const arrears = { totalAssets: "7", sinceAt: fromAt, parts: [part] };
       return of(address, [{ month, fromAt, untilAt, isOver, paymentIndex, arrears }]);
     },
     report: (address, month) => of(address, month === sampleReport.month ? sampleReport : undefined),

@@ -123,7 +123,11 @@ describe("tables for people", () => {
       const { sheets } = await asked(sample, url, auditor);
       const [first, ...parts] = sheets;
       expect(first!.data.slice(1).map(plain), url).to.deep.equal(items.map(rowOf));
-      const inner = items.flatMap((item) => Object.values(item).filter(isPart));
+      const partsIn = (value: unknown): Fields[][] => {
+        if (isPart(value)) return [value];
+        return typeof value === "object" && value !== null ? Object.values(value).flatMap(partsIn) : [];
+      };
+      const inner = items.flatMap(partsIn);
       const rows = parts.flatMap(({ data }) => data.slice(1).map(plain));
       expect(rows.length, url).to.equal(inner.flat().length);
       for (const [index, entry] of inner.flat().entries()) {
@@ -360,7 +364,7 @@ describe("tables for people", () => {
     expect(data[0]).to.deep.equal(["Month", "Section", "Item", "Value", "Unit"]);
     const rows = data.map(plain);
     expect(rows).to.deep.include(["2026-03", "Cash", "Fees paid", -40_000, "USDX"]);
-    expect(rows).to.deep.include(["2026-03", "Facility", "Debt service cover", 142.1, "%"]);
+    expect(rows).to.deep.include(["2026-03", "Facility", "Debt service cover", 1.42, "×"]);
     expect(rows).to.deep.include(["2026-03", "Facility", "Valued", "2026-03-31T20:46:00.000Z", null]);
   });
 });

@@ -116,6 +116,15 @@ describe("read model out of events", () => {
 
   describe("leases", () => {
     before(async () => {
+      const notes = {
+        principalKind: "3",
+        termMonthCount: "60",
+        callPremiumBps: "0",
+        targetAssets: "36000000",
+        minimumAssets: "0",
+        balloonAssets: "0",
+        scheduledWad: [],
+      };
       const terms = {
         lotId: "1",
         lessee,
@@ -153,8 +162,8 @@ describe("read model out of events", () => {
         covenants: { dscrPeriodCount: "1", countries: ["0x4649"] },
         ratchet: [{ maxPueE4: "12000", marginBps: "50" }],
         classes: [
-          { name: "Fund One A", symbol: "A", terms: { kind: "0", dayCount: "1", couponBps: "1000" } },
-          { name: "Fund One Residual", symbol: "R", terms: { kind: "1", dayCount: "0", couponBps: "0" } },
+          { name: "Fund One A", symbol: "A", terms: { ...notes, kind: "0", dayCount: "1", couponBps: "1000" } },
+          { name: "Fund One Residual", symbol: "R", terms: { ...notes, kind: "1", dayCount: "0", couponBps: "0" } },
         ],
       };
       const registry = <Event extends EventName<"registry">>(name: Event, args: ToldArgs<"registry", Event>) =>
