@@ -300,6 +300,7 @@ describe("governing by command", function () {
       export default { networks: { ours, words, other: { ...ours, chainId: 1 } } };`,
     );
     const variables = {
+      RACKBOND_DEPLOYMENT: "deployment.json",
       HARDHAT_CONFIG: file("hardhat.config.js"),
       OUR_URL: stage.chain.url,
       OUR_KEY: OFFICER.privateKey,
