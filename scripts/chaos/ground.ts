@@ -161,7 +161,7 @@ function uuidOf(seed: string): string {
 
 /** Starts a PostgreSQL server with an empty database for each oracle. */
 export async function seatPostgres(dataDir: string, closing: Closing): Promise<PostgresSeat> {
-  const server = await startPostgres({ dataDir, connectionCount: CONNECTIONS });
+  const server = await startPostgres({ dataDir, connectionCount: CONNECTIONS, isDisposable: true });
   closing.add(() => server.stop());
   const { host, port, user, password } = server;
   const ask = async (database: string, text: string): Promise<readonly Record<string, unknown>[]> => {

@@ -78,7 +78,6 @@ export async function setStage(options: StageOptions, closing: Closing): Promise
   };
   const env = {
     PATH: process.env["PATH"],
-    NODE_COMPILE_CACHE: join(folder, "compiled"),
     RACKBOND_MODE: "production",
     RACKBOND_DEPLOYMENT: "deployment.json",
     RACKBOND_RPC_URL: account.url,
