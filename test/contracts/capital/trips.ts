@@ -155,7 +155,7 @@ describe("Capital, round trips", () => {
   });
 
   it("a market whose suppliers have a unit left, and a class of which nearly nothing is left, lend nothing", async () => {
-    const { markets, erin, kinked, asset, deal2, valuation, dave, senior } = w;
+    const { markets, erin, deal2, valuation, senior } = w;
     const { supplyShares } = await markets.position(senior.id, erin);
     const { totalBorrowAssets, totalSupplyAssets } = await markets.market(senior.id);
     await expect(
@@ -169,7 +169,6 @@ describe("Capital, round trips", () => {
     // The second facility's residual class has all its value in few shares. Its price is still per whole share.
     const { exitAssets } = await valuation.classValue(deal2.facility, 1);
     expect(await valuation.classPriceWad(deal2.facility, 1)).to.equal((exitAssets * 10n ** 18n) / PARTS[1]![1]!);
-    expect([await kinked.getAddress(), await asset.getAddress(), dave.address]).to.have.length(3);
   });
 
   it("a circle of pledges: vault shares backed by the class that was borrowed against carry no more than their exit value", async () => {
