@@ -96,8 +96,8 @@ export async function judge(aftermath: Aftermath): Promise<Judgement> {
       seen: `${filed.length * endpoints.length} answers`,
       violations: endpoints.flatMap((hashes, oracle) =>
         filed.flatMap(({ epoch, reportHash }) => {
-          const said = hashes.get(String(epoch));
-          return said === reportHash ? [] : [`oracle ${oracle}, epoch ${epoch}: ${said ?? "no answer"}`];
+          const servedHash = hashes.get(String(epoch));
+          return servedHash === reportHash ? [] : [`oracle ${oracle}, epoch ${epoch}: ${servedHash ?? "no answer"}`];
         }),
       ),
     },

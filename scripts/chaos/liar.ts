@@ -184,9 +184,9 @@ function hear(json: unknown): void {
   }
 }
 
-let told = -1n;
+let sentEpoch = -1n;
 
-async function tell(): Promise<void> {
+async function sendLies(): Promise<void> {
   await learn();
   const [configDigest, lastEpoch, signers, block] = await Promise.all([
     telemetry.configDigest(),
@@ -196,8 +196,8 @@ async function tell(): Promise<void> {
   ]);
   const epoch = lastEpoch + 1n;
   if (BigInt(block?.timestamp ?? 0) < epochEndAt(epoch) + graceSec / 2n) return;
-  if (told !== epoch) newestRound = 0;
-  told = epoch;
+  if (sentEpoch !== epoch) newestRound = 0;
+  sentEpoch = epoch;
   const instance: Instance = { configDigest: configDigest as Hex, epoch, kind: 0 };
   const pair = lies.get(String(epoch)) ?? (await makeLies(instance.configDigest, epoch));
   lies.set(String(epoch), pair);
@@ -247,6 +247,6 @@ createServer((request, response) => {
 }).listen(Number(env("RACKBOND_PORT")), "127.0.0.1");
 
 for (;;) {
-  await tell().catch((error: unknown) => console.error(String(error)));
+  await sendLies().catch((error: unknown) => console.error(String(error)));
   await sleep(EVERY_MS);
 }

@@ -5,7 +5,7 @@ export interface Child {
   /** Returns its standard output once it has exited with 0. Otherwise throws, with the end of its output. */
   output(): Promise<string>;
   /** Waits until it has printed something, and returns the pattern's first group. */
-  said(pattern: RegExp): Promise<string>;
+  waitForOutput(pattern: RegExp): Promise<string>;
   /** Sends a signal, and waits until the program and all that share its output have ended. */
   stop(signal?: NodeJS.Signals): Promise<void>;
 }
@@ -40,14 +40,14 @@ export function startChild(cwd: string, command: readonly string[], settings: Re
       if ((await ended) !== 0) throw failure();
       return stdout;
     },
-    said: (pattern) =>
+    waitForOutput: (pattern) =>
       new Promise((resolve, reject) => {
-        const look = () => {
+        const check = () => {
           const found = pattern.exec(all);
           if (found !== null) resolve(found[1] ?? "");
         };
-        for (const stream of streams) stream.on("data", look);
-        look();
+        for (const stream of streams) stream.on("data", check);
+        check();
         void ended.then(() => reject(failure()));
       }),
     async stop(signal = "SIGTERM") {

@@ -39,8 +39,8 @@ export async function fillWithMonth(build: string, data: string, closing: Closin
     return;
   }
   // A job that is told to stop also ends with 0.
-  const said = await runMonth(build, data, closing);
-  if (!said.includes('{"months":1,')) throw new Error("the older main job did not finish its month");
+  const printed = await runMonth(build, data, closing);
+  if (!printed.includes('{"months":1,')) throw new Error("the older main job did not finish its month");
   rmSync(join(data, "chain.cache"), { recursive: true, force: true }); // large, and every start removes it
   makeWhole(kept, (fresh) => copy(data, fresh));
 }

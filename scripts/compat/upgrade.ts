@@ -51,7 +51,7 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const { deployment } = readJsonFile(join(data, "world.json")) as { deployment: Deployment };
   writeFileSync(join(data, "deployment.json"), JSON.stringify(deployment));
   // The clock of a restarted chain begins at `genesisAt`. The main job takes this chain over later.
-  const state = readFileSync(join(data, "chain.state.json"), "utf8"); // larger than people's files may be
+  const state = readFileSync(join(data, "chain.state.json"), "utf8"); // too large for readJsonFile
   const { block } = JSON.parse(state) as { block: { timestamp: string } };
   const chain = await startChain({ genesisAt: Number(block.timestamp), port: 0, folder: data, isKept: true });
   closing.add(() => chain.stop());
@@ -60,7 +60,7 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
 
   await rackbond(older, SELL).output();
   const olderApi = rackbond(older, "api");
-  const olderUrl = await olderApi.said(/api at (\S+)\s/);
+  const olderUrl = await olderApi.waitForOutput(/api at (\S+)\s/);
   await postOrder(olderUrl, data); // data that only the database has
   const cookie = await signIn(olderUrl, auditor);
   const { description, paths } = await clientOf(olderUrl, cookie, deployment);
@@ -69,7 +69,7 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const rowsBefore = await rowCounts(data);
 
   const api = rackbond(ROOT, "api");
-  const url = await api.said(/api at (\S+)\s/);
+  const url = await api.waitForOutput(/api at (\S+)\s/);
   const routes = breaks(routeParts(description), routeParts(await descriptionAt(url)));
   report(`${operationsOf(description).length} routes keep their parameters and fields`, routes);
   const after = await answersAt(url, paths, await signIn(url, auditor));

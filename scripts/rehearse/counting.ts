@@ -60,7 +60,7 @@ export async function countRequests(
       await network.mine();
     }
   })();
-  mining.catch(() => undefined); // the closing throws it
+  mining.catch(() => undefined); // its error is thrown when the rehearsal closes
   closing.add(async () => {
     network.onSent = onSent;
     stop.abort();

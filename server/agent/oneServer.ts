@@ -69,7 +69,7 @@ function ofOneServer(points: readonly Point[], { endMilliSec }: OneServerOptions
   const endMs = Number(endMilliSec);
   const isEndSeen = own.some(({ atMs }) => atMs > endMs);
   const moments = [-Infinity, ...own.map(({ atMs }) => atMs), Infinity];
-  let next = 1; // of the moments, the first one that is not before the other server's sample
+  let next = 1; // the first moment that is not before the other server's sample
   const fill = other.filter(({ atMs }) => {
     while (moments[next]! < atMs) next++;
     const isMissing = atMs >= moments[next - 1]! + intervalMs && atMs <= moments[next]! - intervalMs;

@@ -63,7 +63,7 @@ export function openHours({ hostnames, before, startMs, closeDelaySec, maxDelayS
   );
   let lastClose = { over: -1n, atMs: 0 };
   let heardMs = 0;
-  let backMs = 0; // since when messages come again
+  let backMs = 0; // when messages began to arrive again
 
   /** The last hour of a host that is due; undefined if there is none. */
   const dueEpoch = ({ newestMilliSec, hours }: Host, over: bigint, nowMs: number): bigint | undefined => {

@@ -24,7 +24,7 @@ export function openRangeSize(): RangeSize {
   return {
     count: () => size,
     taken(count) {
-      if (count < size) return; // the rest before the last block says nothing
+      if (count < size) return; // a short final range says nothing about the limit
       if (++takenCount === FORGET_COUNT) {
         refusedCount = MOST_COUNT + 1n;
         takenCount = 0;

@@ -20,7 +20,7 @@ const STATE_WORDS =
 
 /** Whether a service refuses a request because there were too many. The same request is accepted later. */
 export function isLimit({ code = 0, message = "" }: RpcError): boolean {
-  if (code > 0 && !LIMIT_CODES.includes(code)) return false; // a contract's own error, whatever its words
+  if (code > 0 && !LIMIT_CODES.includes(code)) return false; // a contract's own error, whatever its message
   if (/revert/i.test(message) || CONTENT_WORDS.test(message)) return false;
   return LIMIT_CODES.includes(code) || LIMIT_WORDS.test(message);
 }

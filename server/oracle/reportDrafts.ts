@@ -91,7 +91,7 @@ export function startDrafts(options: DraftOptions): Drafts {
               const other = found.get(nodeId);
               if (other === undefined || one.readingHash < other.readingHash) found.set(nodeId, one);
             }
-            if (valid.length < asked.length) return; // the peer did not give what it listed: it is asked for no more
+            if (valid.length < asked.length) return; // the peer did not send what it listed, so stop asking it
           }
         } catch {
           // A peer that does not answer, or answers nonsense, is asked for no more.

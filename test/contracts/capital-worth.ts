@@ -72,7 +72,7 @@ export class Values {
     if (name === "Fixed") {
       if (args["dayAt"]! > this.newest.dayAt) {
         this.newest = { dayAt: args["dayAt"]!, rateWad: args["rateWad"]! };
-        this.inputs += 1n; // what was valued before is void
+        this.inputs += 1n; // earlier appraisals are void
       }
       return;
     }

@@ -34,7 +34,7 @@ const keys = [1, 2, 3].map(() => generateKeyPairSync("ec", { namedCurve: "P-256"
 const points = keys.map((key) => pointOf(key));
 const [US, THEM] = [`0x${"aa".repeat(20)}`, `0x${"bb".repeat(20)}`];
 
-interface Told {
+interface TimedEvent {
   time: bigint;
   name: string;
   args: Record<string, unknown>;
@@ -59,7 +59,7 @@ describe("findings: directory and judging", () => {
   /** The key of each node. Node 4 has the same key as node 1. */
   const keyOfNode = (nodeId: bigint) => points[(Number(nodeId) - 1) % 3]!;
   const keyHashOf = (nodeId: bigint): Hex => nodeKeyHash(keyOfNode(nodeId).x, keyOfNode(nodeId).y);
-  const at = (name: string, args: Record<string, unknown>, time = 0n): Told => ({ time, name, args });
+  const at = (name: string, args: Record<string, unknown>, time = 0n): TimedEvent => ({ time, name, args });
   const site = (siteId: number, operator: string) => at("SiteRegistered", { siteId: String(siteId), operator });
   const node = (nodeId: bigint, siteId: number) => {
     const { x: publicX, y: publicY } = keyOfNode(nodeId);
@@ -75,7 +75,10 @@ describe("findings: directory and judging", () => {
   const board = (name: string, nodeId: bigint): NamedDevice => ({ name: `BOARD-${name}`, nodeId });
   const publish = (devices: readonly NamedDevice[]) => files.put("identities", rootOf(devices), identityLines(devices));
 
-  const registryOf = (events: readonly Told[], fetchIdentities?: () => Promise<AsyncIterable<string> | undefined>) => {
+  const registryOf = (
+    events: readonly TimedEvent[],
+    fetchIdentities?: () => Promise<AsyncIterable<string> | undefined>,
+  ) => {
     let builtCount = 0;
     const db = {
       query: (sql: string, [, timeAt]: [unknown, bigint]) => {
@@ -164,7 +167,7 @@ describe("findings: directory and judging", () => {
     await publish(ours);
     await publish(swapped);
     const base = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)];
-    const cases: [string, Told[], string | undefined][] = [
+    const cases: [string, TimedEvent[], string | undefined][] = [
       ["as attested", [], undefined],
       ["swapped", [at("DevicesSwapped", { lotId: "1", identityRoot: rootOf(swapped) }, 9n)], "Reading_LotNotInForce"],
       ["frozen", [at("DuplicateProven", { lotId: "1", injuredLotId: "2" }, 9n)], "Reading_LotNotInForce"],
@@ -195,7 +198,7 @@ describe("findings: directory and judging", () => {
     const moved = [board("3", 1n), board("2", 1n)];
     const renewed = (time: bigint, untilAt: bigint) => ({ ...attested(1, untilAt), time });
     const NO = "Reading_LotNotInForce";
-    const cases: [name: string, events: Told[], stayed: string | undefined, untilAt?: bigint][] = [
+    const cases: [name: string, events: TimedEvent[], stayed: string | undefined, untilAt?: bigint][] = [
       ["a minute after the swap", swap(swapped, END - 60n), undefined],
       ["just before 14 days are over", swap(swapped, END - 14n * DAY + 1n), undefined],
       ["after 14 days", swap(swapped, END - 14n * DAY), NO],
@@ -236,7 +239,7 @@ describe("findings: directory and judging", () => {
     }
 
     /** An event as an audit reads it: with numbers, not their digits. */
-    function eventOf({ name, args, time }: Told): ContractEvent {
+    function eventOf({ name, args, time }: TimedEvent): ContractEvent {
       const read = JSON.parse(JSON.stringify(args), (_key, value: unknown) =>
         typeof value === "string" && /^\d+$/.test(value) ? BigInt(value) : value,
       ) as ContractEvent["args"];
@@ -248,7 +251,10 @@ describe("findings: directory and judging", () => {
     const theirs = [board("9", 1n)];
     await publish(ours);
     await publish(theirs);
-    for (const [siteId, ...more] of [[2], [1, at("LotRetired", { lotId: "1" }, 9n)], [1]] as [number, ...Told[]][]) {
+    for (const [siteId, ...more] of [[2], [1, at("LotRetired", { lotId: "1" }, 9n)], [1]] as [
+      number,
+      ...TimedEvent[],
+    ][]) {
       const { registry } = registryOf([
         site(1, US),
         site(2, THEM),

@@ -69,7 +69,7 @@ export function gatewayCommand(): Command {
     .action(async ({ config, data }: { config: string; data: string }) => {
       const log = (line: string) => process.stderr.write(`rackbond gateway: ${line}\n`);
       const { settings, signers } = await settingsOf(config, data, log);
-      const { runGateway } = await import("../../agent/gateway.ts"); // an agent does without its web server
+      const { runGateway } = await import("../../agent/gateway.ts"); // loaded here, so that an agent need not load the web server
       try {
         const running = await runGateway(settings);
         log(`ready for Prometheus remote write at ${running.url}/api/v1/write`);

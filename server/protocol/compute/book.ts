@@ -80,7 +80,7 @@ export function openBook(): Book {
   const seriesOf = (rightId: bigint) => all.get(rightOf(rightId).seriesKey)!;
 
   const move = (from: string, to: string, rightId: bigint, units: bigint) => {
-    if (units === 0n) return; // anyone can transfer nothing of any id
+    if (units === 0n) return; // anyone can transfer zero units of any id
     const { balances } = seriesOf(rightId);
     const held = balances.get(rightId) ?? new Map<string, bigint>();
     if (from !== ZeroAddress) held.set(from, held.get(from)! - units);

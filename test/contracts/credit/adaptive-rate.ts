@@ -147,7 +147,7 @@ describe("AdaptiveRate", () => {
     }
     expectNear(end, whole.end, 10n ** 14n, "the rate at target");
     const once = whole.ratePerSecondWad * 96n * 900n;
-    expect(once).to.be.at.least(paid); // a trapezoid is over its curve
+    expect(once).to.be.at.least(paid); // a trapezoid lies above a convex curve
     expectNear(once, paid, 1000n, "what is charged");
   });
 

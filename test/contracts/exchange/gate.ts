@@ -196,7 +196,7 @@ describe("ShareExchange: who may hold and send", () => {
       expect(await status(buying, alice.address)).to.deep.equal([Open, 7n]);
       await asset.connect(carol).approve(exchange, 0n);
       expect(await status(buying, alice.address)).to.deep.equal([MakerShort, 0n]);
-      const gift = { ...buying, assets: 0n, maxAccruedAssets: 0n }; // who pays nothing needs nothing
+      const gift = { ...buying, assets: 0n, maxAccruedAssets: 0n }; // a buyer who pays nothing needs no money
       expect(await status(gift, alice.address)).to.deep.equal([Open, SHARES]);
       const { mallory } = s; // who has SHARES, and approved more
       const rest = { ...selling, maker: mallory.address, shares: 3n * SHARES };

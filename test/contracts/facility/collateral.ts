@@ -41,7 +41,7 @@ describe("Facility: the least price of a lot", () => {
 
   it("is what the other lot does not cover: the seniors at its exit value, all classes at its entry value", async () => {
     for (const [exit, entry, price] of [
-      [0n, 0n, 600_000n], // nobody knows: by what was drawn
+      [0n, 0n, 600_000n], // no appraisal: in proportion to the draws
       [450_000n, 500_000n, 500_000n],
       [460_000n, 650_000n, 350_000n],
       [100_000n, 650_000n, 700_000n],

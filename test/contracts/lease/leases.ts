@@ -35,7 +35,7 @@ describe("Leases: opening", () => {
         const stored = await leases.lease(1);
         expect(opened?.args.operator).to.equal(operator);
         for (const told of [opened!.args.terms, stored.terms]) {
-          const { countries } = told; // of which toObject makes no list
+          const { countries } = told; // toObject does not convert this list
           expect({ ...(told as unknown as Result).toObject(true), countries: [...countries] }).to.deep.equal({
             ...terms,
             countries: ["0x4445"],

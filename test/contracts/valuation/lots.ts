@@ -157,7 +157,7 @@ describe("Valuation: let lots", () => {
         [12, 100_000, 0], // cheap, early
         [12, 900_000, 0], // dear, early
         [0, 200_000, 0], // now
-        [12, 200_000, 20], // since long
+        [12, 200_000, 20], // the option has long been open
       ] as const) {
         await let_({
           exit: {

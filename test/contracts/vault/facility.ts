@@ -180,7 +180,7 @@ describe("IncomeVault over a facility", () => {
     await pay(100_000n * unit);
     const income = await senior.claimableAssets(vault);
     await expect(gate.freeze(vault, true)).to.be.revertedWithCustomError(gate, "Gate_ListedHolder");
-    await gate.listHolder(vault, false); // with that role's notice
+    await gate.listHolder(vault, false); // that role has a delay
     await gate.freeze(vault, true);
     await expect(vault.claimIncome(senior)).to.be.revertedWithCustomError(senior, "ERC7943CannotSend");
     await vault.connect(carol).requestRedeem(10n ** 6n * 50_000n * unit, carol.address, carol.address);

@@ -99,7 +99,7 @@ describe("gateway", () => {
       try {
         return readlinkSync(`/proc/self/fd/${name}`);
       } catch (error) {
-        if (codeOf(error) === "ENOENT") return []; // the listing's own
+        if (codeOf(error) === "ENOENT") return []; // the descriptor of the listing itself
         throw error;
       }
     });

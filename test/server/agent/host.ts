@@ -113,7 +113,7 @@ describe("agent host", () => {
         await take(own.host, at, energyMJ);
       const [first] = await own.host.closeEpoch(EPOCH);
       expect(readingOf(first!).devices[0]!.energyEndMJ).to.equal(30_000n); // half way up to 1,050,000
-      await take(own.host, 3610, 1_012_000n); // less than what the end of the hour was taken for
+      await take(own.host, 3610, 1_012_000n); // below the value that was interpolated for the hour's end
       const [second] = await own.host.closeEpoch(EPOCH + 1n);
       expect(readingOf(second!).drops.counterResetCount).to.equal(0);
       expect(readingOf(second!).devices[0]).to.deep.include({ energyStartMJ: 30_000n, energyEndMJ: 50_000n });

@@ -160,7 +160,7 @@ describe("marked signer", () => {
       const other = memorySigner(new SigningKey(`0x${"11".repeat(32)}`));
       const failure = await failureOf(() => markedSigner(other, file));
       expect(failure.code).to.equal("Mark_OtherKey");
-      await open().close(); // the refused one let go of the lock
+      await open().close(); // the refused one released the lock
     });
 
     it("is readable by its owner only, and leaves no lock behind when it is closed", async () => {

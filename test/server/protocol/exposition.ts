@@ -148,7 +148,7 @@ describe("protocol exposition", () => {
       kubernetes("dcgm-exporter-x7k2p"),
       kubernetes("nvidia-dcgm-exporter-x7k2p"),
       kubernetes("default-metrics-exporter-x7k2p"),
-      { pod: "gpu-telemetry-x7k2p" }, // a name that says nothing: the busy board's row gives it away
+      { pod: "gpu-telemetry-x7k2p" }, // a neutral name: only the busy board's row shows that it is the exporter's
     ];
     for (const isHonored of [true, false])
       it(`a busy board is allocated and an idle one is not, with honor_labels ${isHonored}`, () => {

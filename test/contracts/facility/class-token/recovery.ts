@@ -61,7 +61,7 @@ describe("ClassToken.recover", () => {
     expect(await token.canReceive(alice.address)).to.equal(false);
     expect(await token.canTransfer(bob.address, alice.address, 1)).to.equal(false);
     await token.connect(bob).approve(alice.address, 1);
-    await token.setFrozenTokens(alice.address, 1); // does not wash the mark off
+    await token.setFrozenTokens(alice.address, 1); // does not clear the mark of a lost wallet
     await token.setFrozenTokens(alice.address, 0);
     const paths = [
       () => token.connect(bob).transfer(alice.address, 1),
