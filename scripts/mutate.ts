@@ -20,7 +20,7 @@ import { randomOf } from "../world/random.ts";
 
 const FOLDERS = ["valuation", "facility", "credit", "vault", "exchange", "bond", "lease", "compute", "power"];
 const KEPT = "cache/mutate";
-/** What decides, beside the tests, which faults there are and which of them a test reaches. */
+/** The inputs, besides the tests, that decide which faults exist and which of them a test reaches. */
 const PROJECT_INPUTS = ["contracts/**/*.sol", "hardhat.config.ts", "package-lock.json"];
 const OWN_INPUTS = ["mutate/{faults,places,schemata,syntax,worker}.ts"];
 

@@ -13,8 +13,8 @@ import { filesIn, openFiles } from "./files.ts";
 import { markOf, setMark } from "./queries.ts";
 import type { Store } from "./store.ts";
 
-// Copies what neither the chain nor a peer can give back. The file of rows has a title, a line "TABLE JSON" for each row,
-// and a last line with their number.
+// Copies the data that neither the chain nor a peer can restore. The file of rows has a title, a line "TABLE JSON" for
+// each row, and a last line with their number.
 
 /** The tables of a backup, each with the order of its rows. */
 const TABLES: Readonly<Record<string, string>> = {
@@ -51,7 +51,10 @@ export async function hasBackup(folder: string, deploymentId: string): Promise<b
   );
 }
 
-/** Writes the rows of one moment, and returns their number. The earlier file is replaced only by a whole one. */
+/**
+ * Writes a consistent snapshot of the rows, and returns their number. The earlier file is replaced only by a complete
+ * one.
+ */
 export async function saveRows(store: Store, folder: string, deploymentId: string): Promise<number> {
   let rowCount = 0;
   async function* lines(tx: Db) {

@@ -59,15 +59,15 @@ export async function startPostgres(options: EmbeddedOptions): Promise<EmbeddedP
     const cluster = await prepare(options, log);
     let child = await launch(cluster, undefined, log);
     let stopping = false;
-    let mending: Promise<void> = Promise.resolve();
+    let restarting: Promise<void> = Promise.resolve();
     const watch = () => {
       child.server.once("exit", (code, signal) => {
         if (stopping) return;
         log(`PostgreSQL ended unasked (${signal ?? code}); starting it again`);
-        mending = mend();
+        restarting = restart();
       });
     };
-    const mend = async () => {
+    const restart = async () => {
       for (let delayMs = 100; !stopping; delayMs = Math.min(delayMs * 2, 10_000)) {
         try {
           await settleLeftovers(cluster.folder, log);
@@ -90,7 +90,7 @@ export async function startPostgres(options: EmbeddedOptions): Promise<EmbeddedP
       pid: () => (child.server.exitCode === null && child.server.signalCode === null ? child.server.pid : undefined),
       stop: async () => {
         stopping = true;
-        await mending;
+        await restarting;
         if (child.server.pid !== undefined) await endPostgres(child.server.pid, cluster.folder);
         release();
       },

@@ -64,7 +64,7 @@ export class Stage {
     this.config = await configOf(this.world);
   }
 
-  /** Sends a proof from the prover's account, which gets the bounty. */
+  /** Sends a proof from the stranger's account, and names the prover for the bounty. */
   prove({ verb, args }: FaultProof): ReturnType<World["faults"]["proveDoubled"]> {
     const { faults, stranger, prover } = this.world;
     const send = faults.connect(stranger).getFunction(verb) as unknown as (

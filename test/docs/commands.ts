@@ -25,7 +25,7 @@ async function run(code: string, limitMs = LIMIT_MS): Promise<{ code: number | n
     try {
       process.kill(-child.pid!, "SIGKILL");
     } catch {
-      // Nothing of it is left.
+      // The process group has already ended.
     }
   };
   const limit = setTimeout(end, limitMs);

@@ -11,7 +11,7 @@ const commands = read("docs/guide/", ".md").flatMap(({ path, text }) =>
   })),
 );
 
-/** The command that the words name, or its default verb. Words after a command that has arguments are those. */
+/** The command that the words name, or its default verb. If a command takes arguments, the words after it are those. */
 function commandOf(parent: Command, [word, ...rest]: string[]): Command | undefined {
   const verb = (name?: string) => parent.commands.find((one) => name && [one.name(), ...one.aliases()].includes(name));
   if (word === undefined || word.startsWith("-"))
@@ -22,7 +22,7 @@ function commandOf(parent: Command, [word, ...rest]: string[]): Command | undefi
 }
 
 describe("the guides of the roles", () => {
-  it("name commands and options that there are, and all that a command cannot do without", async () => {
+  it("name only commands and options that exist, and every required option", async () => {
     expect(commands.length).to.be.above(20);
     for (const { path, words } of commands) {
       const command = commandOf(await program(words[0]), words);

@@ -89,7 +89,7 @@ export function unlistedDecisions(names: string[], list: string): string[] {
   ];
 }
 
-/** Does a changelog tell of what is coming, or of this version? */
+/** Whether a changelog has a section for the next release or for this version. */
 export function tellsOf(changelog: string, version: string): boolean {
   const titles = [...changelog.matchAll(/^## \[?([^\]\s]+)/gm)].map((match) => match[1]);
   return titles.includes("Unreleased") || titles.includes(version);

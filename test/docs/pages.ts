@@ -80,7 +80,7 @@ describe("pages", () => {
     });
   });
 
-  it("CHANGELOG.md tells of this version or of the next", () => {
+  it("CHANGELOG.md has a section for this version or the next", () => {
     const { version } = JSON.parse(read("package.json", "package.json")[0]!.text) as { version: string };
     expect(tellsOf(page("CHANGELOG.md"), version)).to.equal(true);
     expect(tellsOf("# Changelog\n\n## 0.0.9\n", "0.1.0")).to.equal(false);

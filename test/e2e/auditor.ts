@@ -124,7 +124,7 @@ describe("an auditor", function () {
     await page.getByRole("radio", { name: "The chain, through my wallet" }).check();
     await open(proof);
     await verdict("good");
-    // Who stands in the lot is published by the server alone: that step may stay open, and the hour is proven without it.
+    // Only the server publishes a lot's devices. So that step may stay open, and the hour is proven without it.
     const passed = await stepsIn("passed");
     expect(passed.filter((name) => name !== "identity")).to.deep.equal(PROOF_STEPS.filter((n) => n !== "identity"));
   });

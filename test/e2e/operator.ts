@@ -61,7 +61,7 @@ describe("an operator", function () {
     await page.locator("input[type=file]").first().setInputFiles({ name, mimeType: "text/csv", buffer });
   }
 
-  /** The day so many days after the chain's, as YYYY-MM-DD. */
+  /** The day `dayCount` days after the chain's, as YYYY-MM-DD. */
   async function dayIn(dayCount: number): Promise<string> {
     const { timestamp } = (await stage.job.provider.getBlock("latest"))!;
     return new Date(timestamp * 1000 + dayCount * DAY_MS).toISOString().slice(0, 10);

@@ -22,7 +22,7 @@ const LOOKS = [
 ] as const;
 const NARROWEST = 360;
 const USABLE_MS = 1_500;
-/** The limit is for a machine that runs this loop in this time. A slower or busier one gets longer. */
+/** The time limit assumes a machine that runs this loop in this time. A slower or busier one gets longer. */
 const LOOP = { turnCount: 2_000_000, ms: 400 };
 const SHOWN_MS = 15_000;
 /** Where screenshots are kept; none are without it. */

@@ -1,8 +1,8 @@
 import type { BrowserContext } from "playwright-core";
 import { getBytes, JsonRpcProvider, toQuantity, type TypedDataField, type Wallet } from "ethers";
 
-// A wallet as a browser extension puts it into a page: announced by EIP-6963, spoken to by EIP-1193. The key stays in
-// this process; the page is asked for nothing, `eth_accounts` is empty until the page asked to connect.
+// A wallet as a browser extension injects it: announced by EIP-6963 and called by EIP-1193. The key stays in this
+// process. `eth_accounts` is empty until the page has asked to connect.
 
 interface Call {
   readonly method: string;
@@ -19,7 +19,7 @@ const UNKNOWN_CHAIN = 4902;
 
 export interface InjectedWallet {
   readonly address: string;
-  /** Refuses a request to sign or send, as a person who says no: the next one, or the one after so many others. */
+  /** Rejects a request to sign or send, as a user would: the next one, or the one after `otherCount` others. */
   rejectNext(otherCount?: number): void;
   /** What was signed or sent, in order. */
   readonly requests: readonly string[];
@@ -34,7 +34,7 @@ export async function injectWallet(
   rpcUrl: string,
   otherChainId?: number,
 ): Promise<InjectedWallet> {
-  // Nothing is cached: the nonce of the next of two transactions in a row is another one.
+  // Turn the cache off, or two transactions in a row would get the same nonce.
   const provider = new JsonRpcProvider(rpcUrl, undefined, { staticNetwork: true, batchMaxCount: 1, cacheTimeout: -1 });
   context.once("close", () => provider.destroy());
   const signer = wallet.connect(provider);

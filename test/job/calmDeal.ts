@@ -11,9 +11,9 @@ import { calendarOf, facilityTermsOf, later } from "../../server/model/dealTerms
 import * as model from "../../server/model/facility.ts";
 import { distribute, type PaymentDate } from "../../server/model/payment.ts";
 
-// A deal whose lessees all pay on time, on a facility's real contracts, until it is repaid. The leases are test doubles
-// that pay what the deal's leases would, and nothing is reported: it is hours of telemetry that a simulation takes minutes
-// for. The model plays beside it, and every balance is compared.
+// Plays a deal whose lessees all pay on time, on a facility's real contracts, until it is repaid. The leases are mocks
+// that pay what the deal's leases would, and there is no telemetry, because that is what makes a simulation take
+// minutes. The model runs beside the contracts, and every balance is compared.
 
 /** The test's chain begins late in 2026: deals begin years later, with the same leap years. */
 const LATER_YEARS = 4;
@@ -25,7 +25,10 @@ export interface CalmDate extends PaymentDate {
   readonly hasMissedInterest: boolean;
 }
 
-/** A chain on which one deal after another can be played; answers its dates, and what the seniors are owed after them. */
+/**
+ * Opens a chain for playing deals one after another. Each play returns the deal's dates, and what the seniors are owed
+ * after them.
+ */
 export async function openCalmChain(): Promise<(deal: Deal) => Promise<{ dates: CalmDate[]; owedAssets: bigint }>> {
   const world = await createWorld();
   const { asset, rent, facility, senior } = world;

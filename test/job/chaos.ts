@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-// The chaos run as people run it, short: four oracle processes, everything failing, every rule held.
+// A short chaos run, started as a user would: four oracle processes, every kind of fault, and all rules checked.
 
 interface ResultJson {
   epochCount: number;

@@ -3,7 +3,7 @@ import type { JsonRpcProvider, Log } from "ethers";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 
-/** What a second reader makes of a facility's money, from the chain's logs alone. */
+/** A facility's money, recomputed from the chain's logs alone. */
 export interface Ledger {
   received: bigint;
   fees: bigint;
@@ -56,7 +56,7 @@ const placeOf = (deployment: Deployment) => {
   return place;
 };
 
-/** Adds the ledger up, event by event; asks no contract anything. */
+/** Adds up the ledger event by event, without calling any contract. */
 export async function readLedger(provider: JsonRpcProvider, deployment: Deployment): Promise<Ledger> {
   const place = placeOf(deployment);
   const logs = await provider.getLogs({ fromBlock: 0, toBlock: "latest" });

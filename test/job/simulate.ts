@@ -11,9 +11,8 @@ import { openCalmChain } from "./calmDeal.ts";
 import { run, type Outcome } from "./simulating.ts";
 import { recompute, SMALL_DEAL, type Recomputed } from "./smallDeal.ts";
 
-// The command as people run it, in a process of its own, on a small deal in every scenario; a second reader of the
-// result, which knows the deal's terms and docs/rules/deal.md and none of the program, recomputes every step of every
-// date.
+// Runs the command in its own process, on a small deal in every scenario. An independent reader then recomputes every
+// step of every date from the deal's terms and docs/rules/deal.md, without any of the program's code.
 
 const sum = (amounts: readonly string[]) => amounts.reduce((total, units) => total + BigInt(units), 0n);
 

@@ -25,7 +25,7 @@ export const SMALL_DEAL = {
   about: "For tests.",
   startOn: "2028-01-01",
   lots: [
-    // Worth little after a year: whoever has to sell it loses.
+    // The lot is worth little after a year, so a forced sale makes a loss.
     { ...LOT, name: "one", gpuCount: 800, cost: "14000000.00", residualBps: [10_000, 1_500] },
     { ...LOT, name: "two", gpuCount: 400, cost: "7000000.00", residualBps: [10_000, 1_500] },
   ],
@@ -217,7 +217,10 @@ export function recompute(result: SimulationResult): Recomputed {
 
 type Due = [kind: string, subject: string, assets: bigint];
 
-/** Down the list, with so much kept from the first principal on; the trap and the residual are due what they get. */
+/**
+ * Pays down the list, and holds `kept` back from the first principal step on. The trap and the residual are due what
+ * they get.
+ */
 function pay(dues: Due[], cash: bigint, kept: bigint): StepResult[] {
   const firstPrincipal = dues.findIndex(([kind]) => kind === "Principal");
   let rest = cash;

@@ -12,7 +12,7 @@ import { DOMAIN, UUIDS } from "../server/agent/bench.ts";
 import { end, exporterText, serve, startOracle, until } from "../server/agent/places.ts";
 
 const HOUR_MS = 3_600_000;
-/** By its own clock, the agent starts so long before an hour ends: enough for a few scrapes on a busy machine. */
+/** The agent's clock starts this long before an hour ends, which allows a few scrapes on a busy machine. */
 const BEFORE_END_MS = 5_000;
 
 /**

@@ -15,7 +15,7 @@ import type { Program } from "../../server/local.ts";
 import { runHour, startRunning, startWorld, type RunningWorld } from "../server/running.ts";
 import { installedNodes } from "./firstReading.ts";
 
-/** An integrator's program. The compiler fails on a marked line that it has no complaint about. */
+/** An integrator's program. The compiler fails if a line that is marked as an error has none. */
 const integrator = (apiUrl: string, rpcUrl: string) => `
 import { JsonRpcProvider, Wallet } from "ethers";
 import { ApiProblem, createClient } from "rackbond-client";
@@ -107,7 +107,7 @@ describe("the packages for integrators, installed into an empty folder", functio
     expect(JSON.parse(output)).to.deep.include({ contracts: { [source]: { ClassToken: { abi } } } });
   });
 
-  it("refuse two deployments of one chain, and a file that is none", () => {
+  it("refuse two deployments of one chain, and a file that is not a deployment", () => {
     expect(() => contractsLibrary([worldFile(), worldFile()])).to.throw("second deployment on chain 31337");
     expect(() => contractsLibrary([join(ROOT, "package.json")])).to.throw("name a file that rackbond deploy wrote");
   });

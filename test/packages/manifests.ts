@@ -50,7 +50,7 @@ describe("the agent's manifest for Kubernetes", () => {
 
   it("is valid YAML", () => expect(documents.flatMap(({ errors, warnings }) => [...errors, ...warnings])).to.be.empty);
 
-  it("sets what the agent knows, and all that it needs", () => {
+  it("sets only settings that the agent knows, and all that it needs", () => {
     const known = new Map(Object.values(AGENT_SETTINGS).map((setting) => [setting.env as string, setting]));
     const given = (container: Container) => [
       ...(container.env ?? []).map(({ name }) => name),

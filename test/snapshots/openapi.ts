@@ -10,7 +10,7 @@ interface Answer {
   description?: string;
 }
 
-/** Of an answer that is described elsewhere, the name is all there is to compare; the rest says what is its own. */
+/** Shortens an answer that is described elsewhere to its name, and keeps only what is specific to the others. */
 function shortAnswers(key: string, value: unknown): unknown {
   if (key === "headers") return Object.keys(value as object).join(", ");
   if (key !== "responses") return value;
@@ -42,7 +42,10 @@ function shortParameter({ name, in: place, required, description, schema }: Para
 
 type Fields = Record<string, unknown>;
 
-/** A value of a known kind by its name; an object whose fields are all there by its fields; what may be null by that. */
+/**
+ * Shortens a schema: a known type to its name, an object without optional fields to its fields, and a nullable value to
+ * its type with a mark.
+ */
 function shortSchema(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shortSchema);
   if (typeof value !== "object" || value === null) return value;
@@ -69,7 +72,7 @@ describe("snapshot of the OpenAPI description", () => {
     await app.close();
     const shown = shortSchema(JSON.parse(JSON.stringify(rest, shortAnswers)));
     const text = sortedJson({ info: { ...info, version: "the package's" }, ...(shown as object) });
-    // What fits a line stands on one.
+    // Anything that fits on one line is written on one.
     const dense = JSON.stringify(JSON.parse(text));
     matchSnapshot("openapi.json", await format(dense, { parser: "json", printWidth: 120, useTabs: true }));
   });

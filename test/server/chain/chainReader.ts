@@ -14,7 +14,7 @@ import { structHash, structOf } from "../../../server/protocol/typed.ts";
 const [registry, telemetry] = [`0x${"11".repeat(20)}`, `0x${"42".repeat(20)}`];
 const hex = (value: bigint | number) => `0x${value.toString(16)}`;
 
-/** A node of a chain of ten blocks that tells of a halt in blocks 3 and 7; a test lies with `answer`. */
+/** A fake node with ten blocks, which has a halt in blocks 3 and 7. A test sets `answer` to make it lie. */
 describe("a stranger's reading of the chain", () => {
   let server: Server;
   let rpcUrl: string;
@@ -120,7 +120,7 @@ describe("a stranger's reading of the chain", () => {
     expect(await read()).to.have.length(2);
   });
 
-  it("tells a node that lies about its chain, its logs or its blocks", async () => {
+  it("detects a node that lies about its chain, its logs or its blocks", async () => {
     const onLogs =
       (change: (log: ReturnType<typeof halted>) => object) => (method: string, _: unknown[], truth: () => unknown) =>
         method === "eth_getLogs" ? (truth() as ReturnType<typeof halted>[]).map(change) : truth();
@@ -143,7 +143,7 @@ describe("a stranger's reading of the chain", () => {
     for (const [code, lie] of cases) {
       answer = (method, params, truth) => {
         const { fromBlock } = (params[0] ?? {}) as { fromBlock?: string };
-        // One range is lied about: the first.
+        // The node lies only about the first range.
         return method === "eth_getLogs" && fromBlock !== "0x1" ? truth() : lie(method, params, truth);
       };
       expect(await failure(), code).to.equal(code);

@@ -128,7 +128,7 @@ describe("calls to contracts", () => {
     expect(await vault.totalAssets()).to.equal(0n);
   });
 
-  it("have no answer where the node lacks the block, rather than one that says the contract refused", async () => {
+  it("fail if the node lacks the block, instead of reporting a contract's refusal", async () => {
     const codeOf = async (work: Promise<unknown>) => {
       const error: unknown = await work.catch((refused: unknown) => refused);
       return (error as { code: string }).code;
@@ -140,7 +140,7 @@ describe("calls to contracts", () => {
     expect(await codeOf(vault.totalAssets())).to.equal("CALL_EXCEPTION");
   });
 
-  it("go by themselves if they may change what the next one reads", async () => {
+  it("are sent separately if they may change what the next one reads", async () => {
     const { leases, classPrice, vault } = open()();
     await Promise.all([
       leases.settle.staticCall(1n, 0n),

@@ -39,7 +39,7 @@ describe("follower", () => {
   const follower = (options: Partial<FollowOptions> = {}) =>
     startFollower({ store, provider: world.provider, deployment: world.deployment, ...options });
 
-  /** All that is kept of the chain but the marks of the ranges, which depend on when it was read. */
+  /** Everything that is stored of the chain, except the ends of the ranges, which depend on when it was read. */
   const kept = async () => {
     const events = await store.db.query<KeptEvent>("select * from events order by block, log_index");
     const blocks = await store.db.query(
@@ -137,7 +137,7 @@ describe("follower", () => {
   });
 
   describe("two followers of one database", () => {
-    it("never leave a gap: one whose head was forgotten by the other writes nothing", async () => {
+    it("never leave a gap: one whose head the other has deleted writes nothing", async () => {
       await follower().catchUp();
       await registerSite("gap");
       const provider = lying({

@@ -80,7 +80,7 @@ describe("the follower behind a public service", () => {
         if (i % 4 === 0) chain.mine();
         await one.catchUp();
         const { blocks, head } = await stored();
-        // What is marked as read has all its events.
+        // Every block that is marked as read has all its events.
         expect(blocks).to.deep.equal(onChain().filter((block) => block <= head));
         expect(head >= number - 2).to.equal(true);
       }
@@ -186,7 +186,7 @@ describe("the follower behind a public service", () => {
       expect((await stored()).blocks).to.deep.equal(onChain());
     });
 
-  /** What the turns of a day would cost, from some that are taken here. */
+  /** Extrapolates the cost of a day's turns from a few real ones. */
   const creditsADay = async (blockSec: number, everySec: number): Promise<number> => {
     await begin(blockSec, true);
     const one = follower();

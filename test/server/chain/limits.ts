@@ -70,7 +70,7 @@ describe("a service's limit of requests", () => {
     expect(service.calls.length).to.equal(count);
   });
 
-  it("a contract's own words about a limit are no limit of the service", () => {
+  it("is not confused with a contract's error that mentions a limit", () => {
     expect(isLimit({ code: 3, message: "execution reverted: quota exceeded" })).to.equal(false);
     expect(isLimit({ code: -32_005, message: "query returned more than 10000 results" })).to.equal(false);
     expect(isLimit({ code: -32_005, message: "limit exceeded" })).to.equal(true);

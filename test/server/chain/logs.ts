@@ -113,7 +113,8 @@ describe("events from a service as they are", () => {
         const { fromBlock, toBlock } = (params[0] ?? {}) as { fromBlock?: string; toBlock?: string };
         return method === "eth_getLogs" && toBlock !== undefined && refuseRange(Number(fromBlock), Number(toBlock));
       });
-      // Each refusal halves the range or comes as near as half of what is left; later a few are tried again.
+      // Each refusal halves the range, or the distance to the largest accepted one. A few refused sizes are tried again
+      // later.
       expect(refused.length).to.be.lessThan(60);
     });
 

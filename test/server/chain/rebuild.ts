@@ -19,7 +19,7 @@ import { openStoreIn } from "../../worlds/database.ts";
 import { runHere } from "../../worlds/commands.ts";
 
 /** Terms as an event has them: every integer a decimal string. */
-type Told = Omit<LeaseTermsJson, "pricing" | "periodCount" | "lesseeBucket"> &
+type StoredTerms = Omit<LeaseTermsJson, "pricing" | "periodCount" | "lesseeBucket"> &
   Record<"pricing" | "periodCount" | "lesseeBucket", string> &
   Record<"payment" | "exit", Record<string, string>>;
 
@@ -95,7 +95,7 @@ describe("rebuild", () => {
     expect(follower.isCurrent()).to.equal(true);
   });
 
-  it("tells what was lost and what was never on the chain, and mends both; a dry one changes nothing", async () => {
+  it("reports and repairs lost events and events that were never on the chain; a dry run changes nothing", async () => {
     const live = await answers();
     await store.db.query(
       `update events set args = args || '{"assets": "1"}' where (block, log_index) =
@@ -120,7 +120,7 @@ describe("rebuild", () => {
     expect(await rebuilt()).to.include({ missingCount: 0, strayCount: 0, wrongSumCount: 0 });
   });
 
-  it("after a branch was left the live read model is the one that the other branch alone makes", async () => {
+  it("after a re-org, the live read model equals one built from the new branch alone", async () => {
     const { investors, saver, operator, admin } = world.cast;
     const [borrower] = investors;
     const { markets } = world.deployment.addresses;
@@ -166,11 +166,11 @@ describe("rebuild", () => {
     expect(JSON.parse(out)).to.include(found);
   });
 
-  it("keeps what people handed in: a draft is opened by the lease of the very terms", async () => {
+  it("keeps what users submitted: a draft is still opened by the lease with the same terms", async () => {
     const { rows } = await store.db.query<{ terms: Record<string, unknown> }>(
       "select args -> 'terms' terms from events where contract = 'leases' and name = 'Opened' order by block limit 1",
     );
-    const opened = rows[0]!.terms as unknown as Told;
+    const opened = rows[0]!.terms as unknown as StoredTerms;
     const numbers = (clause: Record<string, string>) =>
       Object.fromEntries(
         Object.entries(clause).map(([name, value]) => [name, name.endsWith("Assets") ? value : Number(value)]),

@@ -107,7 +107,7 @@ describe("several JSON-RPC services", () => {
     "talks other JSON": (_, response) => response.end('["no", null]'),
   };
   for (const [name, fault] of Object.entries(faults))
-    it(`one that ${name} is left for the next, and left alone for a while`, async () => {
+    it(`one that ${name} is replaced by the next, and avoided for a while`, async () => {
       await connect(2);
       fakes[0]!.fault = fault;
       expect(await who()).to.equal(1);
@@ -118,7 +118,7 @@ describe("several JSON-RPC services", () => {
       expect(lines.join()).to.contain("the chain is asked at");
     });
 
-  it("one of another chain is never asked, from the start or after it turned", async () => {
+  it("one of another chain is never asked, whether it was so from the start or changed", async () => {
     fakes[0]!.chainId = 1;
     await connect(2);
     expect(await who()).to.equal(1);
@@ -133,7 +133,7 @@ describe("several JSON-RPC services", () => {
     expect(await who()).to.equal(0);
   });
 
-  it("of three, one that claims a head far ahead puts nobody off", async () => {
+  it("of three, one that claims a head far ahead does not make the others count as lagging", async () => {
     await connect(3);
     fakes[2]!.head = 10 ** 9;
     expect(await who()).to.equal(0);

@@ -25,7 +25,7 @@ describe("transmitter", function () {
   after(() => stage.stop());
   beforeEach(() => stage.reset());
 
-  /** A call that is seen to have happened once, or twice: it mints. */
+  /** A call that mints, so that the balance shows whether it took effect once or twice. */
   const mint = (key: string, assets: bigint): Outgoing => ({
     kind: "test",
     key,
@@ -45,7 +45,7 @@ describe("transmitter", function () {
     await enqueue(stage.store.db, { kind, key, sender: wallet.address as Hex, request: { to, data } });
     return (await item(key)).id;
   };
-  /** Signs as a run did that was killed afterwards. */
+  /** Signs a transaction as a run would that is killed right afterwards. */
   const sign = async (outgoing: Outgoing) => {
     const itemId = await queue(outgoing);
     const nonce = await wallet.getNonce();
@@ -146,7 +146,7 @@ describe("transmitter", function () {
   });
 
   describe("the block is gone", () => {
-    it("of one that was mined: it is sent again, once, by who asks for it", async () => {
+    it("of one that was mined: it is sent again, once, when it is requested", async () => {
       const transmitter = stage.startTransmitter();
       const snapshot = (await stage.provider.send("evm_snapshot", [])) as string;
       await transmitter.transmit(mint("a", 1n));
@@ -199,7 +199,7 @@ describe("transmitter", function () {
       expect(await minted()).to.equal(11n);
     });
 
-    it("a key marked mined by a chain that lied is found out", async () => {
+    it("a key that a lying chain reported as mined is detected", async () => {
       const { itemId, txHash } = await sign(mint("k", 11n));
       await markMined(stage.store.db, itemId, txHash);
       await stage.startTransmitter().transmit(mint("k", 11n));

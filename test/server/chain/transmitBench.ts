@@ -20,7 +20,10 @@ import { startStage, type Stage } from "../stage.ts";
 export const STABLE = TestStable__factory.createInterface();
 export const HOLDER = `0x${"cd".repeat(20)}`;
 
-/** A stage for the transmitter's tests, with hooks that start, reset and stop it. A call's effect is seen: it mints. */
+/**
+ * A stage for the transmitter's tests, with hooks that start, reset and stop it. Its calls mint, so their effect is
+ * visible.
+ */
 export function transmitBench() {
   let stage: Stage;
   let wallet: Wallet;

@@ -49,7 +49,7 @@ describe("transmitter's effect", function () {
       data: STABLE.encodeFunctionData("transferFrom", [HOLDER, HOLDER, 1n]),
     });
 
-    it("a call that the chain refuses because another's had the effect is done, not failed", async () => {
+    it("a call that is refused because another transaction had its effect counts as done, not failed", async () => {
       const transmitter = start({ isEffective: ({ key }) => Promise.resolve(key === "theirs") });
       const refusal = await refusalOf(() => transmitter.transmit(refused("theirs")));
       expect(refusal.code).to.equal("Outbox_DoneElsewhere");
@@ -74,7 +74,7 @@ describe("transmitter's effect", function () {
       await sent.wait();
     };
 
-    it("what another brought and a re-org took is sent, once it is asked for again", async () => {
+    it("a call whose effect another transaction had, until a re-org removed it, is sent when it is requested again", async () => {
       let isEffective = true;
       const transmitter = start({ isEffective: () => Promise.resolve(isEffective) });
       expect((await refusalOf(() => transmitter.transmit(gift("k")))).code).to.equal("Outbox_DoneElsewhere");
@@ -86,7 +86,7 @@ describe("transmitter's effect", function () {
       expect((await item("k")).status).to.equal("done");
     });
 
-    it("what another brought is done when that is as deep as our own would have to be, and sent if it goes", async () => {
+    it("another transaction's effect counts as done once it is final, and the call is sent if that effect is removed", async () => {
       let shownAt = await bench.stage().provider.getBlockNumber();
       const isEffective = (_: Outgoing, blockNumber: number) => Promise.resolve(blockNumber >= shownAt);
       const transmitter = start({ confirmationCount: 3, isEffective, waitMs: 0 });
@@ -105,12 +105,12 @@ describe("transmitter's effect", function () {
       expect(await minted()).to.equal(7n);
     });
 
-    it("a revert without a word is a refusal too", async () => {
+    it("a revert without a reason is a refusal too", async () => {
       const silent = { ...refused("silent"), data: "0x5e9e5e9e" };
       expect((await refusalOf(() => start().transmit(silent))).code).to.equal("Outbox_Refused");
     });
 
-    it("a call whose nonce was taken is not sent again where another's had the effect", async () => {
+    it("a call whose nonce was taken is not sent again if another transaction had its effect", async () => {
       await rpc("evm_setAutomine", false);
       let isEffective = false;
       const transmitter = start({ isEffective: () => Promise.resolve(isEffective) });

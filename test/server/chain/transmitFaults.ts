@@ -139,7 +139,7 @@ describe("transmitter under faults", function () {
     expect(await item("k")).to.deep.include({ status: "done", txHash, attemptCount: 1 });
   });
 
-  it("a nonce that is nobody's is filled, so that what waits behind it goes on", async () => {
+  it("an unused nonce is filled, so that the transactions behind it go on", async () => {
     await rpc("evm_setAutomine", false);
     const nonce = await wallet().getNonce();
     await queue(mint("k", 5n));

@@ -104,7 +104,7 @@ describe("what makes a block final", () => {
     expect(await numberOf({}, "safe")).to.equal(89);
   });
 
-  it("depends on how fast the chain is, if nobody says it", () => {
+  it("depends on the chain's block interval by default", () => {
     const unsaid = { confirmationCount: undefined, finality: undefined };
     expect(finalityOf(12_000, unsaid)).to.deep.equal({ confirmationCount: 12, finalTag: undefined });
     expect(finalityOf(250, unsaid)).to.deep.equal({ confirmationCount: 600, finalTag: "safe" });

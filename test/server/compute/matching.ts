@@ -8,7 +8,7 @@ import { openSolver, type Solver } from "../../../server/readmodel/compute/match
 /** More of them are tried by hand: MATCH_RUNS=5000. */
 const RUNS = Number(process.env["MATCH_RUNS"] ?? 200);
 
-interface Said {
+interface OfferFacts {
   readonly freeCounts: number[];
   readonly posted: number;
   /** By hour: what a GPU-hour's power costs. */
@@ -18,7 +18,7 @@ interface Said {
 }
 
 /** An offer with the contract's price: the posted one, or the mean cost of power if that is more. */
-function offerOf({ freeCounts, posted, power = [], sellable, site = 0 }: Said, unit = 1n): Offer {
+function offerOf({ freeCounts, posted, power = [], sellable, site = 0 }: OfferFacts, unit = 1n): Offer {
   const meanOf = (costs: number[]) => Math.ceil(costs.reduce((sum, cost) => sum + cost, 0) / Math.max(1, costs.length));
   return {
     siteId: String(site),

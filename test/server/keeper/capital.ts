@@ -45,7 +45,7 @@ describe("keeper of the vault and the markets", function () {
   const nowAt = async () => (await provider.getBlock("latest"))!.timestamp;
   const keeperOf = (isDryRun = false) =>
     startKeeper(as(world.cast.keeper), world.deployment, { isDryRun, capital: world.cast.keeper.address });
-  /** What the last turn said that waits, but for payment dates. */
+  /** What waited in the last turn, except payment dates. */
   let waits: string[];
   const run = async (keeper = keeperOf()) => {
     const { actions, waiting } = await keeper.run(BigInt(await nowAt()));
@@ -54,7 +54,7 @@ describe("keeper of the vault and the markets", function () {
   };
   const place = () => world.deployment.facilities[0]!;
 
-  it("pays who waits for money of the vault once the batch is closed, and does it once", async () => {
+  it("pays the vault's redeemers once the batch is closed, and only once", async () => {
     const { saver } = world.cast;
     const { vault } = as(saver);
     const shares = (await vault.balanceOf(saver.address)) / 20n;
@@ -63,7 +63,7 @@ describe("keeper of the vault and the markets", function () {
     expect(await run(keeperOf(true))).to.deep.equal([appraised]);
     expect(await vault.maxRedeem(saver.address)).to.equal(0n);
     const keeper = keeperOf();
-    // A batch of requests is open for a while, so that nobody is first.
+    // A batch of requests stays open for a while, so that nobody gains by being first.
     expect(await run(keeper)).to.deep.equal([appraised]);
     expect(waits).to.have.length(1);
     expect(waits[0]).to.match(
@@ -138,7 +138,7 @@ describe("keeper of the vault and the markets", function () {
     expect(waits).to.deep.equal([`market ${params.id}: a contract refuses it (Valuation_Held)`]);
     await stage.advanceTo((await nowAt()) + 6 * HOUR_SEC);
     const subject = `${borrower.address} in market ${params.id}`;
-    // It may hold no shares: it only flags.
+    // The keeper may not hold shares, so it only flags.
     expect(await run(keeper)).to.deep.equal([`flag ${subject}`]);
     expect(waits).to.deep.equal([
       `${subject}: the keeper's account is not allowed to hold the collateral; have it approved`,
@@ -146,7 +146,7 @@ describe("keeper of the vault and the markets", function () {
     await admit(cast.keeper.address);
     expect(await run(keeper)).to.deep.equal([]);
     expect(waits).to.deep.equal([`${subject}: the keeper's account has too little money to repay the loan; fund it`]);
-    // More is asked for the shares at first than they fetch.
+    // At first the asked price is above what the shares would fetch.
     const own = as(cast.keeper);
     const dear = (address: string) =>
       new Proxy(own.classPrice(address), {
@@ -166,7 +166,7 @@ describe("keeper of the vault and the markets", function () {
     expect(await coin.balanceOf(cast.keeper.address)).to.be.below(debt / 1000n);
   });
 
-  it("passes over a borrower that a contract refuses, tells of it, and liquidates the next; a node's range is small", async () => {
+  it("skips and reports a borrower that a contract refuses, and liquidates the next, with a node that takes small ranges", async () => {
     const { cast, deployment } = world;
     const { id: marketId } = marketParams();
     await run();
@@ -200,7 +200,7 @@ describe("keeper of the vault and the markets", function () {
     const [first, second] = [refused, next].map(({ address }) => `${address} in market ${marketId}`);
     expect(await run(keeper)).to.deep.equal([`flag ${first}`, `flag ${second}`, `liquidate ${second}`]);
     expect(failures).to.deep.equal([`${first}: Market_MayNotSend`]);
-    // Without anybody to tell, it ends the turn.
+    // Without `onFailure`, the refusal ends the turn.
     const strict = startKeeper(contracts, deployment, { capital });
     const ending = await run(strict).then(
       () => undefined,
@@ -214,7 +214,7 @@ describe("keeper of the vault and the markets", function () {
     return { ...market!, lltv: BigInt(market!.lltv) };
   }
 
-  /** Posts a tenth of an account's shares and borrows what is nearly too much; what it owes. */
+  /** Posts a tenth of an account's shares and borrows nearly the limit. Returns the debt. */
   async function borrow(borrower: Wallet): Promise<bigint> {
     const params = marketParams();
     const own = as(borrower);
@@ -228,7 +228,7 @@ describe("keeper of the vault and the markets", function () {
     return debt;
   }
 
-  /** The hardware is worth six tenths, and no lessee is rated any more. */
+  /** Lowers the hardware's value to six tenths, and ends all lessees' ratings. */
   async function devalue(): Promise<void> {
     const admin = as(world.cast.admin);
     const asOfAt = await nowAt();

@@ -107,7 +107,7 @@ describe("keeper", function () {
     expect(claimed).to.equal(0n);
   });
 
-  it("leaves to the chain what somebody else did already", async () => {
+  it("does not repeat what somebody else has done", async () => {
     await stage.advanceTo(FEBRUARY_AT + DAY_SEC + 60);
     const filing = (await stage.contracts.telemetry.queryFilter(stage.contracts.telemetry.filters.Submitted(LAST)))[0]!;
     const { reportHash, submittedAt, report } = filing.args;
@@ -180,7 +180,7 @@ describe("keeper", function () {
       expect(await appraised(FEBRUARY_AT + 600)).to.equal(true);
     });
 
-    it("that an input keeps stale is tried for again twice a day, no more", async () => {
+    it("that an input keeps stale is retried twice a day, no more", async () => {
       keeper = startKeeper(stage.contracts, stage.world.deployment);
       // The newest day of the index is a month old.
       expect(await appraised(FEBRUARY_AT + 600)).to.equal(true);
@@ -190,7 +190,7 @@ describe("keeper", function () {
       expect(await appraised(FEBRUARY_AT + HALF_LIFE_SEC / 2 + 1200)).to.equal(true);
     });
 
-    it("that a lot has no rate for stops nothing else", async () => {
+    it("that fails for a lot without a rate stops nothing else", async () => {
       const { valuation } = stage.contracts;
       const appraise = () => Promise.reject(new Refusal("Valuation_IndexOutOfRange", {}));
       const refusing = new Proxy(valuation, {
@@ -206,7 +206,7 @@ describe("keeper", function () {
   });
 
   describe("says what waits:", () => {
-    /** What waits after a turn, but for values, which are old in this world. */
+    /** What waits after a turn, except valuations, which are always old in this world. */
     const waits = async (at: number, by = startKeeper(stage.contracts, stage.world.deployment)) => {
       await stage.advanceTo(at);
       const { waiting } = await by.run(BigInt(at));
@@ -331,7 +331,7 @@ describe("keeper", function () {
       expect(await values(FEBRUARY_AT + 2400)).to.deep.equal([]);
     });
 
-    // The last one: it has the oracles close an hour.
+    // This test comes last, because it has the oracles close an hour.
     it("the index of the day on which a period starts", async () => {
       const { deployment, cast } = stage.world;
       const { addresses } = deployment;

@@ -238,7 +238,7 @@ export async function startMarket() {
       const quoted = { modelId: id(MODEL.name), dayAt: hour(24 * day), rateWad: assets * 10n ** 12n };
       await send(contracts.computeIndex.fix(...(await signQuotes(contracts.computeIndex, CAST.publishers, quoted))));
     },
-    /** Starts a keeper. Its turn tells what it did and what waits, but for the facility's value. */
+    /** Starts a keeper. Its turn returns what it did and what waits, except for the facility's valuation. */
     keeper(options?: KeeperOptions) {
       const keeper = startKeeper(contracts, deployment, options);
       return async (at = 0) => {

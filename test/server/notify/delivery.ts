@@ -61,7 +61,7 @@ describe("notify: delivery", () => {
     expect(bodies()[0]!.text).to.equal("warning: &lt;!channel&gt; &amp; more\nhttps://portal.example/at/operator");
   });
 
-  it("tells what began, got worse, lasts and is over, each once and the gravest first", async () => {
+  it("reports what began, got worse, lasts and ended, each once and the most severe first", async () => {
     const calm = notice("calm", { severity: "notice" });
     const worse = notice("a", { severity: "critical" });
     await turn(found(calm, notice("a")));
@@ -73,7 +73,7 @@ describe("notify: delivery", () => {
     expect(told()).to.deep.equal(["began a, began calm", "changed a", "lasting a", "began b, ended calm, ended a"]);
   });
 
-  it("calls nothing over whose source cannot be asked", async () => {
+  it("does not end a notice whose source is unreachable", async () => {
     await turn(found(notice("a")));
     await turn({ bySource: new Map(), unasked: new Set(["api"]) });
     await turn(found(notice("a")));
@@ -86,7 +86,7 @@ describe("notify: delivery", () => {
     expect(told()).to.deep.equal(["began b, began c"]);
   });
 
-  it("tries again at growing distances, under the same id and in order, over restarts", async () => {
+  it("retries at growing intervals, under the same id and in order, across restarts", async () => {
     hook.status = 500;
     expect(await turn(found(notice("a")))).to.equal(1);
     for (const nowMs of [29_999, 30_000, 89_999]) await turn(found(), nowMs);

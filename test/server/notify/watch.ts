@@ -17,7 +17,7 @@ const sample = sampleSources();
 const textsOf = (notices: readonly { severity: string; text: string }[]) =>
   notices.map(({ severity, text }) => `${severity}: ${text}`);
 
-describe("notify: what is told", () => {
+describe("notify: what is reported", () => {
   let facility: Facility;
   let lease: Lease;
   let lot: LotDetail;
@@ -146,7 +146,7 @@ describe("notify: what is told", () => {
       expect((await check()).map(({ subject }) => subject)).to.not.include("Unwatched");
     });
 
-    it("an agent that is unwell, in its own words, and one that is not there", async () => {
+    it("an unhealthy agent, with its own reason, and one that does not answer", async () => {
       const agent = await doubles.web();
       const check = watching({ agents: [new URL(agent.url)] });
       expect(await check()).to.deep.equal([]);

@@ -18,7 +18,7 @@ import { FACTORS, FIRST_EPOCH, GENESIS_AT, readingOf, startStage, wire, type Sta
 
 const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;
-/** When the two hours after it are over too. */
+/** The time at which the two following hours are over too. */
 const LATER = (E + 3n) * 3600n;
 
 describe("oracle", function () {
@@ -40,7 +40,7 @@ describe("oracle", function () {
   const outcomes = (ingested: Ingested[]) => ingested.map(({ outcome }) => outcome);
 
   describe("ingest", () => {
-    it("takes a node's reading, knows it again, and keeps what it says", async () => {
+    it("accepts a node's reading, recognises a repeat, and stores its content", async () => {
       const [oracle] = oracles as [Oracle];
       const signed = wire(readingOf(stage, 0, E));
       expect(outcomes(await oracle.ingest([signed], NOW))).to.deep.equal(["inserted"]);

@@ -28,7 +28,7 @@ const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;
 const ROUND_MS = 400;
 
-/** How a test's peer misbehaves: it gets the honest one and answers in its stead. */
+/** Makes a misbehaving peer from an honest one. */
 type Twist = (honest: Peer) => Peer;
 
 describe("oracles over HTTP", function () {
@@ -143,7 +143,7 @@ describe("oracles over HTTP", function () {
     let answers = 0;
     const liar: Twist = () => ({
       async exchange(bundle) {
-        // To each who asks something else: nil, what it said, or a value of its own.
+        // Each peer that asks gets a different vote: nil, the original value, or an invented one.
         const values: (Hex | null)[] = [null, bundle.messages[0]?.value ?? null, `0x${"7".repeat(64)}`];
         const value = values[answers++ % 3] ?? null;
         const votes = (["prevote", "precommit"] as const).map((type) => ({
@@ -184,7 +184,7 @@ describe("oracles over HTTP", function () {
     expect(await stage.contracts.telemetry.skipped(E)).to.equal(true);
   });
 
-  describe("a peer's door", () => {
+  describe("a peer's endpoint", () => {
     const post = async (path: string, body: string) =>
       (await fetch(`${urlOf(apps[0]!)}/peer/v1/${path}`, { method: "POST", headers: { "content-type": "application/json" }, body })).status; // prettier-ignore
 

@@ -69,7 +69,7 @@ describe("oracle reports", function () {
     expect(await stage.contracts.telemetry.lastEpoch()).to.equal(E + 4n);
   });
 
-  it("an agent that tells oracles different things costs nothing: one of the two counts", async () => {
+  it("two different readings from one agent do no harm: one of them counts", async () => {
     const [one, other] = [readingOf(stage, 0, E), readingOf(stage, 0, E, { energyMJ: 1_000_000n })];
     await give(oracles.slice(0, 2), [wire(one)]);
     await give(oracles.slice(2), [wire(other)]);
@@ -93,7 +93,7 @@ describe("oracle reports", function () {
     expect(newest!.report.devicesReportingCount).to.equal(3n);
   });
 
-  it("a mark that stands higher keeps its signer out, and the others go on", async () => {
+  it("a higher mark keeps its signer out, and the others go on", async () => {
     await Promise.all(oracles.map((oracle) => oracle.stop()));
     await stage.reset();
     const [wallet] = inOrder(stage.world.cast.oracles);
@@ -108,7 +108,7 @@ describe("oracle reports", function () {
   });
 
   it("are the same after restarts in the middle of an epoch", async () => {
-    // Made once: a node's signature, which the report's data hash covers, is another each time.
+    // Sign once only: a node's signature differs each time, and the report's data hash covers it.
     const signed = [hours(E, { energyMJ: 123_456_789n })];
     for (let n = 1n; n < 3n; n++) {
       const next = signed

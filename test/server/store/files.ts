@@ -110,7 +110,7 @@ describe("published files", () => {
     expect(await files.has("readings", hash)).to.equal(false);
   });
 
-  it("what a killed writer left is no file, and goes once it is old", async () => {
+  it("what a killed writer left does not count as a file, and is removed once it is old", async () => {
     const left = join(folder, "unfinished", "1-killed");
     writeFileSync(left, "half");
     await openFiles(folder);
@@ -120,7 +120,7 @@ describe("published files", () => {
     expect(readdirSync(join(folder, "unfinished"))).to.deep.equal([]);
   });
 
-  it("damage, a cut and an endless line are told, not served", async () => {
+  it("a damaged file, a cut one and an endless line are reported, not served", async () => {
     await files.put("readings", hash, ["x".repeat(100_000), "y"]);
     const whole = readFileSync(stored());
     writeFileSync(stored(), whole.subarray(0, -5));
@@ -132,7 +132,7 @@ describe("published files", () => {
     expect(await code(() => linesIn("identities", hash))).to.equal("Lines_LineTooLong");
   });
 
-  it("can be left in the middle", async () => {
+  it("can be read in part and closed", async () => {
     await files.put(
       "readings",
       hash,

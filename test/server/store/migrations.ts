@@ -39,7 +39,7 @@ describe("store migrations", () => {
     return pathToFileURL(`${path}/`);
   }
 
-  /** Opens the database with these migrations; the code of the refusal, or the tables and numbers there are. */
+  /** Opens the database with these migrations. Returns the refusal's code, or else the tables and migration numbers. */
   async function open(files: Record<string, string>): Promise<string> {
     try {
       const store = await openStore({ dataDir: root, databaseUrl, migrations: folder(files) });
@@ -80,7 +80,7 @@ describe("store migrations", () => {
     expect(await open(one)).to.equal("one schema_migrations: 1");
   });
 
-  it("take a file with other line ends for the same", async () => {
+  it("treat a file with other line ends as the same", async () => {
     await open({ "001_one.sql": "create table one (n int8);\n-- end\n" });
     expect(await open({ "001_one.sql": "create table one (n int8);\r\n-- end\r\n" })).to.equal(
       "one schema_migrations: 1",
@@ -94,7 +94,7 @@ describe("store migrations", () => {
     expect(await open(two)).to.equal("one schema_migrations two: 1 2");
   });
 
-  it("refuse a file that is out of number", async () => {
+  it("refuse a file that is numbered out of sequence", async () => {
     expect(await open({ ...one, "003_three.sql": "select 1" })).to.equal("Migration_Misnumbered");
     expect(await open({ "1_one.sql": "select 1" })).to.equal("Migration_Misnumbered");
   });

@@ -41,7 +41,7 @@ describe("store queries", () => {
       (error: unknown) => String((error as { code?: unknown }).code),
     );
 
-  it("knows a session that was signed out until it would be over, and bears that twice", async () => {
+  it("remembers a signed-out session until it would have expired, and accepts a second sign-out", async () => {
     for (const nowAt of [10n, 11n]) await sessions.keepEnded(store.db, "one", 100n, nowAt);
     expect(await sessions.isEnded(store.db, "one")).to.equal(true);
     expect(await sessions.isEnded(store.db, HOSTILE)).to.equal(false);
@@ -53,14 +53,14 @@ describe("store queries", () => {
   });
 
   describe("insertReadings", () => {
-    it("keeps a reading once, and says duplicate to the same again", async () => {
+    it("stores a reading once, and reports a repeat as a duplicate", async () => {
       const row = reading(1n, 1n);
       expect(await queries.insertReadings(store.db, 0, [row])).to.deep.equal(["inserted"]);
       expect(await queries.insertReadings(store.db, 0, [row])).to.deep.equal(["duplicate"]);
       expect(await queries.readingsOf(store.db, 0, 1n)).to.deep.equal([row]);
     });
 
-    it("says equivocation to another reading of the epoch, keeps the first and the evidence", async () => {
+    it("reports another reading of the epoch as an equivocation, and keeps the first and the evidence", async () => {
       const [first, second, third] = [reading(2n, 1n, hash(1)), reading(2n, 1n, hash(2)), reading(2n, 1n, hash(3))];
       expect(await queries.insertReadings(store.db, 0, [first])).to.deep.equal(["inserted"]);
       expect(await queries.insertReadings(store.db, 0, [second, third])).to.deep.equal([
