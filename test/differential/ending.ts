@@ -21,7 +21,7 @@ export function appraiseLot(player: FacilityPlayer, { facility }: Both): void {
   const lotId = random.pick(LOTS);
   const entryAssets = random.chance(0.2) ? 0n : random.part(facility.lots.get(lotId)?.costAssets ?? 1_000n);
   const exitAssets = random.part(entryAssets);
-  player.tell(ANYONE, world.appraisal, "setLotAssets", [lotId, exitAssets, entryAssets]);
+  player.queue(ANYONE, world.appraisal, "setLotAssets", [lotId, exitAssets, entryAssets]);
   if (entryAssets === 0n) worths.delete(lotId);
   else worths.set(lotId, { exitAssets, entryAssets });
 }
@@ -49,14 +49,14 @@ export function close(player: FacilityPlayer, both: Both): void {
   const { rent } = player.world;
   const receivable = player.random.chance(0.2) ? 1n : 0n;
   const lossBefore = totalLoss(both.facility);
-  player.tell(ANYONE, rent, "setReceivable", [both.address, receivable]);
+  player.queue(ANYONE, rent, "setReceivable", [both.address, receivable]);
   const isDone = enforcement.mayClose(both.facility, player.nowAt, receivable);
   if (isDone) {
     takeWaiting(both);
     enforcement.close(both.facility, player.nowAt, 0n, receivable);
   }
   player.attempt(both, "close", [], isDone);
-  player.tell(ANYONE, rent, "setReceivable", [both.address, 0n]);
+  player.queue(ANYONE, rent, "setReceivable", [both.address, 0n]);
   if (!isDone) return;
   const hasSeniorLoss = both.facility.classes.some(
     ({ terms, lossAssets }) => terms.kind === "Senior" && lossAssets > 0n,

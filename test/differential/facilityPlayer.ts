@@ -61,7 +61,7 @@ export class FacilityPlayer extends Player {
   }
 
   act(actorIndex: number, { address }: Both, verb: string, args: unknown[] = [], isRefused = false): void {
-    this.tell(actorIndex, { target: address, interface: this.calls }, verb, args, isRefused);
+    this.queue(actorIndex, { target: address, interface: this.calls }, verb, args, isRefused);
   }
 
   /** Queues a call of a class token. */
@@ -74,7 +74,7 @@ export class FacilityPlayer extends Player {
     isRefused = false,
   ): void {
     const token = { target: tokens[classIndex], interface: this.world.senior.interface };
-    this.tell(actorIndex, token, verb, args, isRefused);
+    this.queue(actorIndex, token, verb, args, isRefused);
   }
 
   accounts(): { holders: Map<string, string>; payees: Map<string, string> } {

@@ -75,8 +75,8 @@ export class LeaseHistory {
       { ...parties, lotId, index: world.addresses.index },
       `0x${leaseId.toString(16).padStart(64, "0")}`,
     );
-    player.tell(ANYONE, world.lots, "passLien", [lotId, parties.payee]);
-    player.tell(OPERATOR, world.leases, "open", [called, "0x"]);
+    player.queue(ANYONE, world.lots, "passLien", [lotId, parties.payee]);
+    player.queue(OPERATOR, world.leases, "open", [called, "0x"]);
     const lease = model.openLease(terms, PAYEES[payee]!);
     this.ledger.leases.push(lease);
     const one = { lease, leaseId, lotIndex, isGood: random.chance(0.6), watchedCount: 0, isPassed: false };
@@ -194,7 +194,7 @@ export class LeaseHistory {
     if (random.chance(0.4)) return undefined;
     const rateWad = random.amount(10, 20);
     this.rates.set(dayAt, rateWad);
-    player.tell(ANYONE, world.index, "setRate", [world.modelId, dayAt, rateWad]);
+    player.queue(ANYONE, world.index, "setRate", [world.modelId, dayAt, rateWad]);
     return rateWad;
   }
 
@@ -204,7 +204,7 @@ export class LeaseHistory {
     const meter = this.meters[lotIndex]!.at(timeAt, lease.terms);
     const rest = { smActiveGpuSec: 0n, gpuEnergyWh: 0n, cfeMatchedWh: 0n, waterMl: 0n, emissionsGCO2e: 0n };
     const full = { ...meter, ...rest, reportingCount: meter.gpuCount, workUnits: 0n };
-    this.player.tell(ANYONE, this.world.meters, "record", [LOT_IDS[lotIndex], timeAt / HOUR - 1n, full]);
+    this.player.queue(ANYONE, this.world.meters, "record", [LOT_IDS[lotIndex], timeAt / HOUR - 1n, full]);
     return meter;
   }
 
@@ -243,12 +243,12 @@ export class LeaseHistory {
     const payeeIndex = random.whole(0, PAYEES.length - 1);
     const payee = PAYEES[payeeIndex]!;
     const assets = collectable(this.ledger, payee);
-    player.tell(FIRST_PAYEE + payeeIndex, this.world.leases, "collect", [this.world.addresses.coin]);
+    player.queue(FIRST_PAYEE + payeeIndex, this.world.leases, "collect", [this.world.addresses.coin]);
     this.ledger.collected.set(payee, (this.ledger.collected.get(payee) ?? 0n) + assets);
   }
 
   private collectRefunds(): void {
-    this.player.tell(LESSEE, this.world.leases, "collect", [this.world.addresses.coin]);
+    this.player.queue(LESSEE, this.world.leases, "collect", [this.world.addresses.coin]);
     this.ledger.refundAssets = 0n;
   }
 
@@ -257,15 +257,15 @@ export class LeaseHistory {
     if (!random.chance(0.3)) return;
     const payee = PAYEES[random.whole(0, PAYEES.length - 1)]!;
     const actor = (name: string) => FIRST_PAYEE + PAYEES.findIndex((other) => other === name);
-    player.tell(ANYONE, world.lots, "passLien", [LOT_IDS[lotIndex], world.stage.actors[actor(payee)]]);
-    player.tell(actor(lease.payee), world.leases, "assign", [leaseId, world.stage.actors[actor(payee)]]);
+    player.queue(ANYONE, world.lots, "passLien", [LOT_IDS[lotIndex], world.stage.actors[actor(payee)]]);
+    player.queue(actor(lease.payee), world.leases, "assign", [leaseId, world.stage.actors[actor(payee)]]);
     lease.payee = payee;
     player.count("assign");
   }
 
   private markRelated({ lease, leaseId }: OneLease): void {
     const actor = FIRST_PAYEE + PAYEES.findIndex((name) => name === lease.payee);
-    this.player.tell(actor, this.world.leases, "markRelated", [leaseId]);
+    this.player.queue(actor, this.world.leases, "markRelated", [leaseId]);
     lease.relatedPayees.add(lease.payee);
     this.player.count("markRelated");
   }
@@ -287,7 +287,7 @@ export class LeaseHistory {
     // The payee holds the lien, so it sets the least price.
     const leastAssets = random.chance(0.6) ? 0n : lease.terms.exit.purchaseAssets + random.big(-1, 1);
     const holder = world.stage.actors[FIRST_PAYEE + PAYEES.findIndex((name) => name === lease.payee)];
-    player.tell(ANYONE, { target: holder, interface: world.actorCalls }, "setLeast", [max(leastAssets, 0n)]);
+    player.queue(ANYONE, { target: holder, interface: world.actorCalls }, "setLeast", [max(leastAssets, 0n)]);
     const isDone = model.purchase(lease, player.nowAt, leastAssets);
     this.attempt(LESSEE, "purchase", [leaseId], isDone);
     if (!isDone) return;
@@ -306,12 +306,12 @@ export class LeaseHistory {
     const { lease, leaseId, lotIndex } = one;
     if (lease.heldPrice === undefined) return;
     if (!one.isPassed && random.chance(0.5)) {
-      player.tell(ANYONE, world.lots, "passLot", [LOT_IDS[lotIndex], world.stage.actors[LESSEE]]);
+      player.queue(ANYONE, world.lots, "passLot", [LOT_IDS[lotIndex], world.stage.actors[LESSEE]]);
       one.isPassed = true;
     }
     if (one.isPassed && random.chance(0.5)) {
       const actor = FIRST_PAYEE + PAYEES.findIndex((name) => name === lease.payee);
-      player.tell(actor, world.leases, "handOver", [leaseId]);
+      player.queue(actor, world.leases, "handOver", [leaseId]);
       this.earn(model.handOver(lease)!);
       player.count("handOver");
       return;
@@ -335,7 +335,7 @@ export class LeaseHistory {
   }
 
   private attempt(actor: number, verb: string, args: unknown[], isDone: boolean): void {
-    this.player.tell(actor, this.world.leases, verb, args, !isDone);
+    this.player.queue(actor, this.world.leases, verb, args, !isDone);
     this.player.count(isDone ? verb : `${verb} refused`);
   }
 }

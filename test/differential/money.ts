@@ -27,7 +27,7 @@ export function payRent(player: FacilityPlayer, both: Both): void {
   const factor = BigInt(Math.floor((least + (most - least) * random.next()) * 1_000_000));
   const assets = (monthlyService(both.facility) * factor) / 1_000_000n;
   if (assets > 0n) {
-    player.tell(ANYONE, world.rent, "pay", [world.settings.asset, both.address, assets]);
+    player.queue(ANYONE, world.rent, "pay", [world.settings.asset, both.address, assets]);
     both.waiting.push({ assets, isRent: true, cameAt: player.nowAt });
   }
   if (random.chance(0.8)) collect(player, both);
@@ -58,7 +58,7 @@ function monthlyService({ classes }: model.Facility): bigint {
 /** Sends the facility money by a plain transfer. */
 export function surplus(player: FacilityPlayer, both: Both): void {
   const assets = player.random.amount(1, 9);
-  player.tell(ANYONE, player.world.asset, "transfer", [both.address, assets]);
+  player.queue(ANYONE, player.world.asset, "transfer", [both.address, assets]);
   player.act(ANYONE, both, "sync");
   model.bookProceeds(both.facility, assets, player.nowAt);
   player.count("surplus");
@@ -68,7 +68,7 @@ export function surplus(player: FacilityPlayer, both: Both): void {
 export function salePrice(player: FacilityPlayer, both: Both): void {
   const { rent, settings } = player.world;
   const assets = player.random.amount(1, 9);
-  player.tell(ANYONE, rent, "payPrice", [settings.asset, both.address, assets]);
+  player.queue(ANYONE, rent, "payPrice", [settings.asset, both.address, assets]);
   both.waiting.push({ assets, isRent: false, cameAt: player.nowAt });
   if (player.random.chance(0.7)) collect(player, both);
   player.count("price of a lot");

@@ -23,7 +23,7 @@ export class Player {
   }
 
   /** Queues a call that the contract must accept, or must refuse if the model did. */
-  tell(actorIndex: number, contract: Contract, verb: string, args: unknown[], isRefused = false): void {
+  queue(actorIndex: number, contract: Contract, verb: string, args: unknown[], isRefused = false): void {
     const data = contract.interface.encodeFunctionData(verb, args);
     const text = `${actorIndex}: ${verb}(${args.map(String).join(", ")})${isRefused ? " refused" : ""}`;
     this.acts.push({ actorIndex, target: String(contract.target), data, isRefused, text });

@@ -34,7 +34,7 @@ export async function create(player: FacilityPlayer, terms: FacilityTerms, raise
 export function subscribe(player: FacilityPlayer, both: Both, isWhole: boolean): void {
   const { random, world } = player;
   for (const index of HOLDERS.keys())
-    player.tell(FIRST_HOLDER + index, world.asset, "approve", [both.address, 2n ** 256n - 1n]);
+    player.queue(FIRST_HOLDER + index, world.asset, "approve", [both.address, 2n ** 256n - 1n]);
   for (const [classIndex, { targetAssets }] of both.facility.terms.classes.entries()) {
     let left = isWhole || random.chance(0.5) ? targetAssets : max(random.part(targetAssets), SHARE_ASSETS);
     for (const [holderIndex, holder] of HOLDERS.entries()) {
@@ -91,7 +91,7 @@ function draw(player: FacilityPlayer, both: Both): void {
     const assets = index === lotIds.length - 1 ? left : left / 2n;
     const costAssets = assets + random.part(assets);
     left -= assets;
-    player.tell(SPONSOR, world.pledges, "setLot", [lotId, costAssets, 4, both.address]);
+    player.queue(SPONSOR, world.pledges, "setLot", [lotId, costAssets, 4, both.address]);
     player.act(SPONSOR, both, "draw", [lotId, assets]);
     model.draw(both.facility, lotId, costAssets, assets);
   }

@@ -26,7 +26,7 @@ export function showLtv(player: FacilityPlayer, both: Both): void {
 
 export function setValue(player: FacilityPlayer, { address }: Both, valueAssets: bigint, hardwareAssets: bigint): void {
   const value = { valueAssets, hardwareAssets, computedAt: player.nowAt, maxAgeSec: 0n };
-  player.tell(ANYONE, player.world.appraisal, "setValue", [address, value]);
+  player.queue(ANYONE, player.world.appraisal, "setValue", [address, value]);
 }
 
 export function showCoverage(player: FacilityPlayer, both: Both): void {
@@ -35,7 +35,7 @@ export function showCoverage(player: FacilityPlayer, both: Both): void {
   const lotId = random.pick(LOTS);
   const dayAt = nowAt - (nowAt % DAY) - random.big(0, 16) * DAY;
   const coverageBps = max(facility.terms.covenants.minCoverageBps + random.big(-1, 1), 0n);
-  player.tell(ANYONE, player.world.appraisal, "setCoverage", [lotId, dayAt, coverageBps]);
+  player.queue(ANYONE, player.world.appraisal, "setCoverage", [lotId, dayAt, coverageBps]);
   if (!facility.breaches.coverage.has(lotId) || random.chance(0.2)) {
     const isDone = triggers.declareCoverage(facility, nowAt, lotId, dayAt, coverageBps);
     player.attempt(both, "declareCoverage", [lotId, dayAt], isDone);
@@ -50,7 +50,7 @@ export function showCountry(player: FacilityPlayer, both: Both): void {
   const { facility } = both;
   const lotId = random.pick(LOTS);
   const isAllowed = random.chance(0.5);
-  player.tell(ANYONE, player.world.pledges, "setCountry", [lotId, isAllowed ? COUNTRY_CODE : ABROAD]);
+  player.queue(ANYONE, player.world.pledges, "setCountry", [lotId, isAllowed ? COUNTRY_CODE : ABROAD]);
   if (!facility.breaches.country.has(lotId) || random.chance(0.2))
     player.attempt(both, "declareCountry", [lotId], triggers.declareCountry(facility, nowAt, lotId, isAllowed));
   else player.attempt(both, "cureCountry", [lotId], triggers.cureCountry(facility, nowAt, lotId, isAllowed));
@@ -68,7 +68,7 @@ export function showPue(player: FacilityPlayer, both: Both): void {
   }
   const { fromAt, untilAt } = triggers.pueHours(facility);
   const pueE4 = (ratchet.length === 0 ? 12_000n : random.pick(ratchet).maxPueE4) + random.big(0, 1);
-  player.tell(ANYONE, player.world.appraisal, "setPue", [fromAt, untilAt, pueE4]);
+  player.queue(ANYONE, player.world.appraisal, "setPue", [fromAt, untilAt, pueE4]);
   player.attempt(both, "ratchet", [lotIds], triggers.showPue(facility, nowAt, pueE4));
 }
 
@@ -91,7 +91,7 @@ export function declare(player: FacilityPlayer, both: Both): void {
   }
 }
 
-/** The class that is most likely to be in default. */
+/** The most senior class that is owed anything. Only it can be in default. */
 function mostSenior({ facility }: Both): number {
   const isOwed = facility.classes.findIndex((one) => one.outstandingAssets > 0n || one.interestDueAssets > 0n);
   return Math.max(isOwed, 0);

@@ -37,7 +37,7 @@ export async function openCalmChain(): Promise<(deal: Deal) => Promise<{ dates: 
   for (const [index, actor] of stage.actors.entries()) {
     await world.admit(actor);
     await asset.mint(actor, 10n ** 40n);
-    player.tell(index, asset, "approve", [await rent.getAddress(), 2n ** 256n - 1n]);
+    player.queue(index, asset, "approve", [await rent.getAddress(), 2n ** 256n - 1n]);
   }
   player.nowAt = (await stage.latestAt()) + 1n;
   await player.step();
@@ -67,7 +67,7 @@ async function start(player: FacilityPlayer, deal: Deal): Promise<Both> {
   player.act(ANYONE, both, "startFunding");
   model.startFunding(both.facility, player.nowAt);
   const costAssets = costOf(deal);
-  player.tell(SPONSOR, player.world.pledges, "setLot", [LOT_ID, costAssets, 4, both.address]);
+  player.queue(SPONSOR, player.world.pledges, "setLot", [LOT_ID, costAssets, 4, both.address]);
   player.act(SPONSOR, both, "draw", [LOT_ID, costAssets]);
   model.draw(both.facility, LOT_ID, costAssets, costAssets);
   await perform(player, both);
@@ -81,7 +81,7 @@ async function payDate(player: FacilityPlayer, both: Both, deal: Deal, month: nu
   player.nowAt = model.paymentAt(facility, month);
   const pay = (verb: "pay" | "payPrice", assets: bigint) => {
     if (assets === 0n) return;
-    player.tell(ANYONE, rent, verb, [settings.asset, both.address, assets]);
+    player.queue(ANYONE, rent, verb, [settings.asset, both.address, assets]);
     both.waiting.push({ assets, isRent: verb === "pay", cameAt: player.nowAt });
   };
   for (const lease of deal.leases) {

@@ -70,7 +70,7 @@ describe("the installed package rackbond", function () {
 
   it("runs the main job, whose hours pass the audit, and stops in order", async () => {
     const job = rackbond("start --data world --factor 1800 --port 0 --rpc-port 0");
-    const [rpc, api] = [await job.said(/chain \d+ at (\S+)\s/), await job.said(/portal (\S+)\s/)];
+    const [rpc, api] = [await job.waitForOutput(/chain \d+ at (\S+)\s/), await job.waitForOutput(/portal (\S+)\s/)];
     while (!(await textAt(`${api}/v1/epochs`)).includes("reportHash")) await sleep(500);
     const audit = await rackbond(
       `audit --deployment world/world.json --rpc ${rpc} --files ${api} --allow-private --json`,
@@ -100,7 +100,7 @@ describe("the installed package rackbond", function () {
     const { id } = JSON.parse(readFileSync(join(folder, "deployment.json"), "utf8")) as { id: string };
 
     const api = rackbond("api", settings);
-    const url = await api.said(/api at (\S+)\s/);
+    const url = await api.waitForOutput(/api at (\S+)\s/);
     expect(await textAt(`${url}/v1/deployment`)).to.contain(id);
     await textAt(url + /src="(\/[^"]+\.js)"/.exec(await textAt(url))![1]!);
     await textAt(`${url}/docs`);
@@ -113,7 +113,7 @@ describe("the installed package rackbond", function () {
       RACKBOND_PORT: String(port),
       RACKBOND_REPORT_KEY: `plain:${oracles[0]!.privateKey}`,
       RACKBOND_PEERS: oracles.map(() => own).join(),
-    }).said(/oracle at/);
+    }).waitForOutput(/oracle at/);
     expect(await textAt(`${own}/ready`)).to.contain("ready");
   });
 

@@ -60,7 +60,7 @@ const VERBS: readonly Verb[] = [
   ],
 ];
 
-/** These verbs change none of the values that are read here. */
+/** These verbs change none of the values that are read here. Rent that they fetch counts before and after. */
 const UNSEEN = new Set(["Facility.withdraw", "ShareExchange.fill"]);
 
 describe("Capital, read midway", () => {

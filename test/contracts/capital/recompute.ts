@@ -100,9 +100,9 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
   let feeBps = 0n;
   /** When two orders are matched, the sell order sets the price. */
   const readTrade = ({ name, args }: LogDescription, nowAt: bigint): void => {
-    const told = args as unknown as Record<string, bigint>;
-    if (name === "FeeSet") feeBps = told["feeBps"]!;
-    else if (name === "Filled") filled.push(String(told["orderHash"]));
+    const fields = args as unknown as Record<string, bigint>;
+    if (name === "FeeSet") feeBps = fields["feeBps"]!;
+    else if (name === "Filled") filled.push(String(fields["orderHash"]));
     else if (name === "Traded") {
       const signed = filled.map((hash) => orders.get(hash)!);
       const order = signed.find(({ isSell }) => isSell) ?? signed[0]!;
@@ -115,11 +115,11 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
       const accrued = isFlat
         ? 0n
         : (fold.accrued(folded, classIndex, nowAt) * order.shares) / PARTS[deal]![classIndex]!;
-      const cost = costOf(order, told["shares"]!, accrued, feeBps);
+      const cost = costOf(order, fields["shares"]!, accrued, feeBps);
       expect([cost.price, cost.accrued, cost.fee], "a trade").to.deep.equal([
-        told["priceAssets"],
-        told["accruedAssets"],
-        told["feeAssets"],
+        fields["priceAssets"],
+        fields["accruedAssets"],
+        fields["feeAssets"],
       ]);
     }
   };

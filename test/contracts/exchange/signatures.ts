@@ -218,7 +218,7 @@ describe("ShareExchange: signatures", () => {
       await own.fillWithPermit(s.buying, signature, SHARES, 0, alice, permit);
       expect(await senior.balanceOf(carol)).to.equal(SHARES);
       expect(await senior.allowance(alice, exchange)).to.equal(0n);
-      // The token has no permit, so the existing allowance decides.
+      // The settlement token has no permit, so the existing allowance decides.
       await senior.connect(alice).approve(exchange, SHARES);
       const sale = await s.sign(s.selling);
       const buy = async () => exchange.connect(carol).fillWithPermit(s.selling, sale, SHARES, PRICE, carol, permit);

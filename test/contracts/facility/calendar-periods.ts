@@ -29,7 +29,7 @@ function oracleDate(anchor: { year: number; month: number; day: number }, count:
   return midnight(year, month, Math.min(anchor.day, lastDay(year, month)));
 }
 
-/** The 30/360 day count, counted day by day, so that it shares no formula with the code under test. */
+/** The 30/360 day count, computed from the dates' text, so that it shares nothing with the code under test. */
 function oracleDays(fromAt: bigint, toAt: bigint): number {
   const [y1, m1, d1] = iso(fromAt).split("-").map(Number) as [number, number, number];
   const [y2, m2, d2] = iso(toAt).split("-").map(Number) as [number, number, number];

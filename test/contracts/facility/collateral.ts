@@ -20,7 +20,7 @@ import { setUpOnce } from "../set-up-once.ts";
 // for less than the classes are owed on them.
 
 const DAY = 86_400;
-// The floors of the lots' auctions: half of 80 % of the cost.
+// The floor of the first lot's auction: half of 80 % of the cost.
 const FLOOR_1 = (COST_1 * 4n) / 10n;
 
 describe("Facility: the least price of a lot", () => {

@@ -41,7 +41,7 @@ describe("Facility: covenants", () => {
   const state = () => w.facility.state();
   const breachedAt = (trigger: number, subjectId = 0n) => w.facility.breachedAt(trigger, subjectId);
   const appraise: World["appraise"] = (...value) => w.appraise(...value);
-  /// What the senior class will be owed at a future time.
+  /// Advances to a time, and returns what the senior class is owed then.
   const owedAt = async (timeAt: number) => {
     await w.networkHelpers.time.increaseTo(timeAt);
     return w.facility.owedAssets(SENIOR_CLASS);

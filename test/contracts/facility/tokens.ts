@@ -49,7 +49,7 @@ describe("Facility: settlement tokens", () => {
   });
 
   describe("a token that calls back in the middle of a transfer", () => {
-    /// Tries every verb that moves money from inside another such verb.
+    /// The verbs that move money, to be tried from inside one of them.
     async function inside() {
       const w = await createWorld();
       await w.perform();

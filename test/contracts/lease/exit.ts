@@ -31,7 +31,7 @@ const exit = {
 const clauses = { exit } satisfies Partial<Terms>;
 const april = ENDS[3];
 
-/** Reads how the lease ends: [time of an early end, number of periods, number of invoiced periods]. */
+/** Reads how the lease ends: [time of an early end, number of periods, number that an early end leaves]. */
 const endOf = async ({ leases }: Awaited<ReturnType<typeof stage>>) => {
   const { status } = await leases.lease(1);
   return [Number(status.endAt), Number(status.periodCount), Number(status.endCount)];
