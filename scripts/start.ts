@@ -3,7 +3,7 @@ import { calledAs } from "../world/calledAs.ts";
 import type { FleetLot } from "../world/fleet.ts";
 import { startJob, type Hour, type Job } from "../world/job.ts";
 import { readOptions, type RunOptions } from "../world/options.ts";
-import { startProgress, type Progress } from "../world/progress.ts";
+import { startProgress, type Progress, type Rows } from "../world/progress.ts";
 import { letRun } from "../world/running.ts";
 import { averageGas, cashOf, dateText, dollars } from "../world/statement.ts";
 import type { World } from "../world/world.ts";
@@ -25,7 +25,7 @@ async function main(options: RunOptions): Promise<void> {
     progress.say(`portal ${job.program.apiUrl} · explorer ${job.program.apiUrl}/docs`);
     if (!options.once) progress.say(offerOf(job));
     if (job.clock?.isDue((Number(job.program.nextEpoch()) + 1) * HOUR_SEC) === true)
-      progress.say(`The world now catches up with ${dateText(job.clock.nowAt())}; a month takes some minutes.`);
+      progress.say(`The world now catches up with ${dateText(job.clock.nowAt())}.`);
     const startedMs = Date.now();
     const months = await runMonths(job, options, progress, () => isStopping);
     const summary = await summaryOf(job, options, months, (Date.now() - startedMs) / 1000);
@@ -68,21 +68,26 @@ async function runMonths(
   const firstPayment = job.paymentCount();
   let reports = 0;
   let readings = 0;
+  let wasBulk = false;
   let lastHourMs = Date.now();
-  const onHour = ({ endAt, epoch, closed }: Hour) => {
-    reports += 1;
+  const onHour = ({ isBulk, hourCount, endAt, epoch, closed }: Hour) => {
+    if (wasBulk && !isBulk)
+      progress.say("The past is written; the next hours run through the live agents and oracles.");
+    wasBulk = isBulk;
+    reports += hourCount;
     readings += closed.readings;
     const { devicesReportingCount, devicesRegisteredCount } = closed.report;
-    const factor = HOUR_SEC / Math.max(0.001, (Date.now() - lastHourMs) / 1000);
+    const factor = (hourCount * HOUR_SEC) / Math.max(0.001, (Date.now() - lastHourMs) / 1000);
     lastHourMs = Date.now();
-    progress.show(`${dateText(endAt)} · time ×${Math.round(factor).toLocaleString("en")}`, [
+    const rows: Rows = [
       ["epoch", `${epoch}`],
       ["GPUs reporting", `${devicesReportingCount} of ${devicesRegisteredCount}`],
       ["reports", `${reports}`],
       ["readings", `${readings}`],
       ["report gas", `${closed.receipt.gasUsed}`],
       ["payments", `${job.paymentCount()}`],
-    ]);
+    ];
+    progress.show(`${dateText(endAt)} · time ×${Math.round(factor).toLocaleString("en")}`, rows, hourCount);
   };
   await letRun(job, {
     factor: options.factor,

@@ -7,10 +7,14 @@ import { SigningKey, Wallet, type JsonRpcProvider, type TransactionReceipt } fro
 import { buildApp, listen } from "./api/app.ts";
 import { demoBar } from "./api/routes/demo.ts";
 import { startAgentHost, type AgentHost } from "./agent/host.ts";
-import type { Allocation } from "./agent/node.ts";
+import type { Allocation, NodeSettings } from "./agent/node.ts";
 import { chainClock } from "./base/clock.ts";
 import { openClosing } from "./base/closing.ts";
 import { loadConfig } from "./base/config.ts";
+import { FastSigningKey } from "./base/secp256k1.ts";
+import { openBulkSigner } from "./bulk/readings.ts";
+import type { PastScrape } from "./bulk/readingsThread.ts";
+import { openBulkReporter, type FileCalls } from "./bulk/reports.ts";
 import { signReading } from "./attestation/nodekey.ts";
 import { openEvidenceIntake } from "./ingest/evidenceIntake.ts";
 import { openIntake } from "./ingest/intake.ts";
@@ -31,7 +35,7 @@ import { openNameIntake } from "./ingest/nameIntake.ts";
 import { namesDomain } from "./protocol/audit/signedNames.ts";
 import type { Peer } from "./oracle/peers.ts";
 import { openReadModel } from "./readmodel/readmodel.ts";
-import type { StoreOptions } from "./store/store.ts";
+import { openStore, type StoreOptions } from "./store/store.ts";
 import type { DemoDesk } from "./protocol/api/demo.ts";
 import type { Hex } from "./protocol/bytes.ts";
 import { contractsAt, type Contracts } from "./protocol/contracts.ts";
@@ -42,6 +46,7 @@ import { Refusal } from "./protocol/refusal.ts";
 import { MILLI, epochEndAt } from "./protocol/units.ts";
 import { openQueue } from "./base/queue.ts";
 
+export type { PastScrape } from "./bulk/readingsThread.ts";
 export { connectChain } from "./chain/provider.ts";
 
 /** A GPU host whose agent runs in this program. */
@@ -89,7 +94,7 @@ export interface Program {
   readonly contracts: Contracts;
   /** Why the API does not serve the demo that it was given. */
   readonly demoBar: string | undefined;
-  /** Starts the agent of one more host. Returns false if it runs already, or if the oracles do not know its devices. */
+  /** Starts the agent of one more host, unless it runs. Returns false if the oracles do not know its devices. */
   addAgent(host: LocalHost): Promise<boolean>;
   /**
    * Passes a scrape, and the wall meter if there is one, to a host's agent. Ignores hosts whose agent is not in this
@@ -101,6 +106,20 @@ export interface Program {
    * report.
    */
   closeEpoch(receivedAt: bigint): Promise<ClosedEpoch>;
+  /** The epoch of the newest reading that a host's agent has signed; -1 if there is none. */
+  signedEpochOf(hostname: string): Promise<bigint>;
+  /**
+   * Has the agents sign many hours at once, in a thread. `hoursOf` gives a host's scrapes, hour by hour, after the epoch
+   * of its newest reading.
+   */
+  signEpochs(hoursOf: (hostname: string, signedEpoch: bigint) => PastScrape[][]): Promise<void>;
+  /** Whether `closeEpochs` can be used. It cannot once the oracles hold a reading of the next epoch. */
+  canCloseEpochs(): Promise<boolean>;
+  /**
+   * Closes all epochs up to one without the oracles' votes, from the readings that `signEpochs` made. Returns the last
+   * epoch, with the readings and refusals of all. The oracles rest until the next `closeEpoch`.
+   */
+  closeEpochs(lastEpoch: bigint, file: FileCalls): Promise<ClosedEpoch>;
   /** Lets the keeper do what is due at a chain time. */
   keep(nowAt: bigint): Promise<readonly KeeperAction[]>;
   /** The epoch that is closed next. */
@@ -119,6 +138,12 @@ const STEP_EVERY_MS = 250;
 const ROUND_MS = 1_000;
 const TURN_SEC = 2;
 const CLOSE_MS = 60_000;
+
+/** Creates the database of a data folder, so that a program starts sooner there. */
+export async function createStore(dataDir: string): Promise<void> {
+  const { databaseUrl, postgresDir } = loadConfig(process.env, { dataDir });
+  await (await openStore({ dataDir, databaseUrl, postgresDir })).close();
+}
 
 export async function startProgram(options: ProgramOptions): Promise<Program> {
   const { deployment, onKeeperFailure } = options;
@@ -146,11 +171,11 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     closing.add(() => oracleHost.close());
     const { store, provider, follower, files } = oracleHost;
     await follower.catchUp();
-    const contracts = contractsAt(addresses, new Wallet(options.keeperKey, provider));
+    const contracts = contractsAt(addresses, new Wallet(new FastSigningKey(options.keeperKey), provider));
     const domain = readingDomain(BigInt(deployment.chainId), addresses.telemetry);
     const transmitter = startTransmitter(
       store,
-      new Wallet(options.transmitterKey, provider),
+      new Wallet(new FastSigningKey(options.transmitterKey), provider),
       provider,
       feeRulesOf(config),
     );
@@ -165,15 +190,20 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
 
     const refusals: Refusal[] = [];
     let failed: unknown;
-    const oracles = options.oracleKeys
+    const signers = options.oracleKeys
       .map((key) => memorySigner(new SigningKey(key)))
-      .sort((a, b) => (a.address.toLowerCase() < b.address.toLowerCase() ? -1 : 1))
-      .map((signer, oracleId) => {
-        const marked = markedSigner(signer, join(dataDir, `oracle-${oracleId}.mark`));
-        closing.add(() => marked.close());
-        return oracleHost.startOracle({
+      .sort((a, b) => (a.address.toLowerCase() < b.address.toLowerCase() ? -1 : 1));
+    const markedSigners = signers.map((signer, oracleId) => {
+      const marked = markedSigner(signer, join(dataDir, `oracle-${oracleId}.mark`));
+      closing.add(() => marked.close());
+      return marked;
+    });
+    let oracles: Oracle[] = [];
+    const startOracles = () => {
+      oracles = markedSigners.map((signer, oracleId) =>
+        oracleHost.startOracle({
           oracleId,
-          signer: marked,
+          signer,
           transmitter,
           clock: chainClock(openedAt),
           graceSec: 0n,
@@ -182,21 +212,34 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
           turnSec: TURN_SEC,
           onRefusal: (refusal) => refusals.push(refusal),
           onError: (error) => (failed = error),
-        });
-      });
-    peers = oracles.map(({ peer }) => peer);
-    for (const oracle of oracles) {
-      closing.add(() => oracle.stop());
-      oracle.start(STEP_EVERY_MS);
-    }
+        }),
+      );
+      peers = oracles.map(({ peer }) => peer);
+      for (const oracle of oracles) oracle.start(STEP_EVERY_MS);
+    };
+    const stopOracles = async () => {
+      for (const oracle of oracles.splice(0)) await oracle.stop();
+    };
+    closing.add(stopOracles);
+    startOracles();
     const keeper = startKeeper(contracts, deployment, onKeeperFailure && { onFailure: onKeeperFailure });
-    const agentOf = new Map<string, AgentHost>();
+    const agentOf = new Map<string, PlacedHost & { readonly agents: AgentHost }>();
+    const allAgents = () => new Set([...agentOf.values()].map(({ agents }) => agents));
     const addAgents = async (hosts: readonly LocalHost[], folder: string) => {
-      const agents = await startAgents(hosts, oracleHost, domain, join(dataDir, folder));
+      const placed = await placedHosts(hosts, oracleHost);
+      const nodes = placed.map(({ hostname, settings, key }) => ({
+        ...settings,
+        hostname,
+        sign: (hash: Hex) => Promise.resolve(signReading(key, hash)),
+      }));
+      const agents = startAgentHost({ folder: join(dataDir, folder), domain, nodes });
       closing.add(() => agents.close());
-      for (const { hostname } of hosts) agentOf.set(hostname, agents);
+      for (const one of placed) agentOf.set(one.hostname, { ...one, agents });
     };
     await addAgents(options.agents, "agents");
+    const bulkSigner = openBulkSigner();
+    closing.add(() => bulkSigner.stop());
+    const bulkReporter = openBulkReporter(oracleHost, signers, domain);
     const queue = openQueue(); // one epoch is closed at a time
 
     const sources = openReadModel(oracleHost, deployment);
@@ -211,7 +254,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     const intake = openIntake({
       store,
       registry: oracleHost.registry,
-      oracleIds: oracles.map(({ oracleId }) => oracleId),
+      oracleIds: [...signers.keys()],
       domain,
       window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: 0n },
       threadCount: 0,
@@ -250,13 +293,22 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       }
     };
 
+    /** Ends the closing of an epoch whose report is on-chain. */
+    const finish = async (epoch: bigint, filed: FiledReport, spooled: Spooled): Promise<ClosedEpoch> => {
+      lastEpoch = epoch;
+      spooled.remove();
+      const receipt = await provider.getTransactionReceipt(filed.transactionHash);
+      if (receipt === null) throw new Refusal("Epoch_NoReceipt", { epoch, txHash: filed.transactionHash });
+      return { ...filed, receipt, refusals: refusals.splice(0), readings: spooled.readings.length };
+    };
+
     return {
       apiUrl,
       provider,
       contracts,
       demoBar: bar,
       async addAgent(local) {
-        if (agentOf.has(local.hostname)) return false;
+        if (agentOf.has(local.hostname)) return true;
         await follower.catchUp();
         try {
           await addAgents([local], `agent-${local.nodeId}`);
@@ -267,27 +319,48 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
         }
       },
       async observe(hostname, text, atSec, wallEnergyMJ) {
-        await agentOf.get(hostname)?.take(hostname, BigInt(atSec) * MILLI, text, wallEnergyMJ);
+        await agentOf.get(hostname)?.agents.take(hostname, BigInt(atSec) * MILLI, text, wallEnergyMJ);
       },
       closeEpoch: (receivedAt) =>
         queue.run(async () => {
           const epoch = lastEpoch + 1n;
           failed = undefined;
-          const allAgents = new Set(agentOf.values());
-          const batch: SignedReadingJson[] = [];
-          for (const agents of allAgents) {
-            await agents.closeEpoch(epoch);
-            batch.push(...(await readingsOf(agents, epoch)));
-          }
+          if (oracles.length === 0) startOracles();
+          await bulkSigner.ended();
+          for (const agents of allAgents()) await agents.closeEpoch(epoch);
+          const spooled = await spooledIn(allAgents(), epoch, epoch);
           await Promise.all(oracles.map((oracle) => oracle.catchUp()));
-          refusals.push(...(await ingestEverywhere(oracles, batch, receivedAt)));
+          refusals.push(...(await ingestEverywhere(oracles, spooled.readings, receivedAt)));
           openUntilAt = epochEndAt(epoch);
-          const filed = await reported(epoch);
-          lastEpoch = epoch;
-          for (const { spool } of allAgents) for (const closeIndex of spool.closes()) spool.remove(closeIndex);
-          const receipt = await provider.getTransactionReceipt(filed.transactionHash);
-          if (receipt === null) throw new Refusal("Epoch_NoReceipt", { epoch, txHash: filed.transactionHash });
-          return { ...filed, receipt, refusals: refusals.splice(0), readings: batch.length };
+          return await finish(epoch, await reported(epoch), spooled);
+        }),
+      async signedEpochOf(hostname) {
+        await bulkSigner.ended();
+        const host = agentOf.get(hostname);
+        return host?.agents.spool.stateOf(host.settings.nodeId).epoch ?? -1n;
+      },
+      signEpochs: (hoursOf) =>
+        bulkSigner.sign(() =>
+          [...agentOf.values()].flatMap(({ hostname, settings, key, agents: { spool } }) => {
+            const hours = hoursOf(hostname, spool.stateOf(settings.nodeId).epoch);
+            return hours.length === 0 ? [] : [{ settings, domain, key, hours, spool }];
+          }),
+        ),
+      canCloseEpochs: () => bulkReporter.isFree(),
+      closeEpochs: (epoch, file) =>
+        queue.run(async () => {
+          const spooled = await spooledIn(allAgents(), lastEpoch + 1n, epoch);
+          await stopOracles();
+          await follower.catchUp();
+          const fileAll: FileCalls = async (callsAt) => {
+            await file(callsAt);
+            await follower.catchUp();
+            if ((await oracleHost.head()).lastEpoch < epoch)
+              throw new Refusal("Epoch_NotReported", { epoch, waitedMs: 0 });
+          };
+          refusals.push(...(await bulkReporter.report(epoch, spooled.readings, fileAll)));
+          openUntilAt = epochEndAt(epoch);
+          return await finish(epoch, (await oracleHost.head()).newest!, spooled);
         }),
       keep: async (nowAt) => (await keeper.run(nowAt)).actions,
       nextEpoch: () => lastEpoch + 1n,
@@ -300,31 +373,45 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
   }
 }
 
-/** The agents of this program's hosts, each with the indexes of its boards in the lot. */
-async function startAgents(
-  hosts: readonly LocalHost[],
-  oracleHost: OracleHost,
-  domain: Hex,
-  folder: string,
-): Promise<AgentHost> {
-  const directory = await oracleHost.registry.at((await oracleHost.head()).block.time);
-  const nodes = hosts.map(({ key, ...host }) => ({
-    ...host,
-    ...placeOf(directory, host.nodeId),
-    sign: (hash: Hex) => Promise.resolve(signReading(key, hash)),
-  }));
-  return startAgentHost({ folder, domain, nodes });
+/** A host of this program, with the indexes of its boards in its lot. */
+interface PlacedHost extends Pick<LocalHost, "hostname" | "key"> {
+  readonly settings: NodeSettings;
 }
 
-/** The local agents' readings of an epoch that is not reported yet, also those signed before a restart. */
-async function readingsOf({ spool }: AgentHost, epoch: bigint): Promise<SignedReadingJson[]> {
+async function placedHosts(hosts: readonly LocalHost[], oracleHost: OracleHost): Promise<PlacedHost[]> {
+  const directory = await oracleHost.registry.at((await oracleHost.head()).block.time);
+  return hosts.map(({ hostname, key, ...host }) => ({
+    hostname,
+    key,
+    settings: { ...host, ...placeOf(directory, host.nodeId) },
+  }));
+}
+
+/** The local agents' readings of some epochs. */
+interface Spooled {
+  readonly readings: SignedReadingJson[];
+  /** Deletes the spools' files that have no reading of a later epoch. */
+  remove(): void;
+}
+
+/** Reads the readings of epochs that are not reported yet, also those signed before a restart. */
+async function spooledIn(allAgents: Iterable<AgentHost>, firstEpoch: bigint, lastEpoch: bigint): Promise<Spooled> {
   const readings: SignedReadingJson[] = [];
-  for (const closeIndex of spool.closes()) {
-    for await (const signed of spool.read(closeIndex)) {
-      if (BigInt(signed.reading.epoch) === epoch) readings.push(signed);
+  const closes = [...allAgents].flatMap(({ spool }) => spool.closes().map((closeIndex) => ({ spool, closeIndex })));
+  const spent = new Set(closes);
+  for (const close of closes) {
+    for await (const signed of close.spool.read(close.closeIndex)) {
+      const epoch = BigInt(signed.reading.epoch);
+      if (epoch > lastEpoch) spent.delete(close);
+      else if (epoch >= firstEpoch) readings.push(signed);
     }
   }
-  return readings;
+  return {
+    readings,
+    remove() {
+      for (const { spool, closeIndex } of spent) spool.remove(closeIndex);
+    },
+  };
 }
 
 /**

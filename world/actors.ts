@@ -13,7 +13,7 @@ import { signOrder, type Order } from "../server/protocol/order.ts";
 import { Refusal } from "../server/protocol/refusal.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import { domainOf } from "../server/protocol/typed.ts";
-import { BPS } from "../server/protocol/units.ts";
+import { BPS, WAD } from "../server/protocol/units.ts";
 import type { FleetLot } from "./fleet.ts";
 import { fixDay } from "./quotes.ts";
 import type { World } from "./world.ts";
@@ -45,7 +45,7 @@ const BORROW_BPS = 5_000n;
 const REPAY_PARTS = 10n;
 /**
  * The part of its vault shares that the saver asks back each month; the part of its shares that the second investor
- * sells once, their price, and the most accrued interest in that sale.
+ * sells once, their price as a part of their principal, and the most accrued interest in that sale.
  */
 const [REDEEM_BPS, SALE_BPS, PRICE_BPS, ACCRUED_BPS] = [500n, 500n, 9_950n, 100n];
 const PRICE_SCALE = 10n ** 36n;
@@ -127,6 +127,7 @@ export function actorsOf(
     const own = as(seller);
     const { timestamp } = (await provider.getBlock("latest")) as Block;
     const shares = ((await own.classToken(shareToken).balanceOf(seller.address)) * SALE_BPS) / BPS;
+    const principalAssets = (shares * (await own.facility(place.address).poolFactorWad(0))) / WAD;
     const order: Order = {
       maker: seller.address,
       taker: addresses.vault,
@@ -134,7 +135,7 @@ export function actorsOf(
       asset: addresses.asset,
       isSell: true,
       shares,
-      assets: (shares * PRICE_BPS) / BPS,
+      assets: (principalAssets * PRICE_BPS) / BPS,
       maxAccruedAssets: (shares * ACCRUED_BPS) / BPS,
       maxFeeBps: 0n,
       expiresAt: BigInt(timestamp + DAY_SEC),

@@ -45,7 +45,12 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   const runFile = join(options.folder, "chain.run.json");
   const { chainId = LOCAL_CHAIN_ID } = options;
   const running = await adopt(runFile);
-  if (running !== undefined) return running;
+  if (running !== undefined) {
+    // Its program may have been killed while it collected transactions for one block.
+    await call(running.url, "anvil_dropAllTransactions", []);
+    await call(running.url, "evm_setAutomine", [true]);
+    return running;
+  }
 
   const port = options.port === 0 ? await freePort() : options.port;
   const url = `http://127.0.0.1:${port}`;

@@ -9,6 +9,8 @@ export interface WorldClock {
   nowAt(): number;
   /** Whether the hour that ends at a time should be reported by now. */
   isDue(endAt: number): boolean;
+  /** The end of the newest hour that is due. */
+  dueUntilAt(): number;
   /** Sets the clock ahead, so that the hour that ends at a time is due. It never goes back. */
   skipTo(endAt: number): void;
   /** How time passes in a world whose newest block has this time, and whose open hour ends at `endAt`. */
@@ -34,6 +36,10 @@ export function startClock(headAt: number, wallAt: () => number): WorldClock {
   return {
     nowAt,
     isDue,
+    dueUntilAt() {
+      const endAt = Math.floor(nowAt() / HOUR_SEC) * HOUR_SEC;
+      return isDue(endAt) ? endAt : endAt - HOUR_SEC;
+    },
     skipTo(endAt) {
       aheadSec += Math.max(0, dueAt(endAt) - nowAt());
     },

@@ -4,7 +4,14 @@ import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../server/base/closing.ts";
 import { messageOf } from "../server/base/failure.ts";
-import { connectChain, startProgram, type ClosedEpoch, type LocalHost, type Program } from "../server/local.ts";
+import {
+  connectChain,
+  createStore,
+  startProgram,
+  type ClosedEpoch,
+  type LocalHost,
+  type Program,
+} from "../server/local.ts";
 import { DAY_SEC, HOUR_SEC } from "../server/protocol/seconds.ts";
 import { openQueue } from "../server/base/queue.ts";
 import { actorsOf, type Actors } from "./actors.ts";
@@ -17,18 +24,20 @@ import { openDemo, type RunningDemo } from "./demo/demo.ts";
 import type { Exporter } from "./exporter.ts";
 import { fleetOf, type FleetLot } from "./fleet.ts";
 import { takeFolder } from "./folder.ts";
+import { writeDay } from "./history.ts";
 import type { RunOptions } from "./options.ts";
-import { paymentReport } from "./statement.ts";
-import { monthStartAt, takeTimeline } from "./timeline.ts";
+import { SCRAPE_SEC, scrapesByHour } from "./scraping.ts";
+import { dateText, paymentReport } from "./statement.ts";
+import { monthStartAt, paymentAt, takeTimeline } from "./timeline.ts";
 import { buildWorld, type World } from "./world.ts";
 
 // The running system of the main job: a local chain, one facility scaled from a real deal, GPU telemetry hour by hour,
 // and each month the rent on its way from the lessees to the investors. The caller drives the clock.
 
-const SCRAPES_PER_HOUR = 2;
-
-/** An hour that has passed. */
+/** An hour that has passed, or the last of several that were written in bulk. */
 export interface Hour {
+  readonly isBulk: boolean;
+  readonly hourCount: number;
   readonly endAt: number;
   readonly epoch: bigint;
   readonly closed: ClosedEpoch;
@@ -55,6 +64,13 @@ export interface Job {
    * called when the hour is over but not reported yet, so that hosts outside this fleet can send their readings.
    */
   passHour(handIn?: (epoch: bigint) => Promise<void>): Promise<Hour>;
+  /**
+   * Passes the next hours in bulk: up to the end of their day, or up to `untilAt` if that is earlier. It passes one hour
+   * live instead if `untilAt` is over, if an outside host has sent a reading, or if buyers need the keeper every hour.
+   */
+  passInBulk(untilAt: number): Promise<Hour>;
+  /** The time up to which the options want hours written in bulk. */
+  bulkUntilAt(): number;
   /** Makes a block at a time, so that the chain's clock goes on between two reports. */
   tick(at: number): Promise<void>;
   /** From now on the holders' claims, loans and trades after a payment date are left to whoever has their keys. */
@@ -68,9 +84,16 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
   const closing = openClosing();
   closing.add(() => folder.release());
   try {
-    const { followsWallClock = false, hasDemo = false } = options;
-    const timeline = takeTimeline(folder.path, followsWallClock ? wallAt() : undefined);
+    const { followsWallClock = false, hasDemo = false, historyMonths, liveHours = Infinity } = options;
+    const isNew = !existsSync(join(folder.path, "world.json"));
+    const timeline = takeTimeline(folder.path, followsWallClock ? wallAt() : undefined, historyMonths);
     const { genesisAt, startAt } = timeline;
+    if (historyMonths !== undefined && !isNew)
+      say(`--history is for a new world; this folder's began on ${dateText(startAt)}`);
+    const fleet = fleetOf({ ...options, startAt });
+    // The database is created while the contracts are deployed. If that fails, the program's start reports why.
+    const stored = isNew ? createStore(folder.path).catch(() => undefined) : undefined;
+    closing.add(() => stored);
     const chain = await startChain({
       genesisAt,
       port: options.rpcPort,
@@ -86,7 +109,6 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     await advanceTo(provider, (await headAt(provider)) + 1);
     say(`chain ${chain.chainId} at ${chain.url}`);
 
-    const fleet = fleetOf({ ...options, startAt });
     const world = await buildWorld({
       ...timeline,
       seed: options.seed,
@@ -103,21 +125,23 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     const clock = followsWallClock ? startClock(await headAt(provider), wallAt) : undefined;
     const turns = openQueue();
     const parts = { seed: options.seed, startAt, world, provider, clock, turns, chainUrl: chain.url };
-    const desk =
+    const opened =
       hasDemo && world.hasDemo ? openDemo({ ...parts, model: fleet[0]!.model, program: () => program }) : undefined;
     // Without visitors, a refusal is a fault of this program.
-    const onRefusal = desk && ((subject: string, error: unknown) => say(`${subject} is left out: ${messageOf(error)}`));
+    const onRefusal =
+      opened && ((subject: string, error: unknown) => say(`${subject} is left out: ${messageOf(error)}`));
+    await stored;
     const program: Program = await startProgram({
       ...programOptions(world, fleet, chain.url, options),
       store: { dataDir: folder.path, log: say },
-      demo: desk,
+      demo: opened,
       onKeeperFailure: onRefusal,
     });
     closing.add(() => program.stop());
     closing.add(() => turns.ended());
     if (hasDemo && !world.hasDemo) say("no demo: this folder's world was made without one; start with a new folder");
     if (program.demoBar !== undefined) say(`no demo: ${program.demoBar}`);
-    const demo = program.demoBar === undefined ? desk : undefined;
+    const demo = program.demoBar === undefined ? opened : undefined;
     await demo?.answer();
     const run: Run = {
       world,
@@ -128,12 +152,12 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       program,
       provider,
       actors: actorsOf(world, fleet, provider, onRefusal),
+      demo,
+      payments: reportedIn(folder.path),
       doHoldersAct: true,
       say,
     };
-    const fleetHosts = fleet.flatMap((lot) => lot.hosts);
-    await observe(program, fleetHosts, Number(program.nextEpoch()) * HOUR_SEC);
-    let payments = reportedIn(folder.path);
+    const lastAt = () => clock?.dueUntilAt() ?? paymentAt(timeline, options.months - 1);
     return {
       world,
       fleet,
@@ -147,29 +171,13 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       demo,
       tick: (at) => turns.run(() => advanceTo(provider, at)),
       stop: () => closing.close(),
-      paymentCount: () => payments,
+      paymentCount: () => run.payments,
       stopHolders: () => {
         run.doHoldersAct = false;
       },
-      passHour: (handIn) =>
-        turns.run(async () => {
-          const epoch = program.nextEpoch();
-          const endAt = (Number(epoch) + 1) * HOUR_SEC;
-          const hosts = [...fleetHosts, ...(await addedHosts(run, demo, endAt))];
-          for (let part = 1; part <= SCRAPES_PER_HOUR; part++) {
-            await observe(program, hosts, endAt - HOUR_SEC + (part * HOUR_SEC) / SCRAPES_PER_HOUR);
-          }
-          await advanceTo(provider, endAt);
-          if (handIn !== undefined) {
-            await program.follow();
-            await handIn(epoch);
-          }
-          const closed = await program.closeEpoch(BigInt(endAt));
-          for (const refusal of closed.refusals) say(`epoch ${epoch}: ${refusal.message}`);
-          if (endAt % DAY_SEC === 0) payments = await closeDay(run, endAt + DAY_CLOSE_SEC, payments);
-          else if (await demo?.hasBuyers()) await program.keep(BigInt(endAt));
-          return { endAt, epoch, closed };
-        }),
+      passHour: (handIn) => turns.run(() => passHour(run, handIn)),
+      passInBulk: (untilAt) => turns.run(() => passInBulk(run, untilAt)),
+      bulkUntilAt: () => lastAt() - liveHours * HOUR_SEC,
     };
   } catch (error) {
     await closing.close();
@@ -186,6 +194,9 @@ interface Run {
   program: Program;
   provider: JsonRpcProvider;
   actors: Actors;
+  demo: RunningDemo | undefined;
+  /** How many payment dates have been reported. */
+  payments: number;
   doHoldersAct: boolean;
   say: (text: string) => void;
 }
@@ -211,26 +222,61 @@ function programOptions(world: World, fleet: FleetLot[], rpcUrl: string, options
 
 function agentOf(seed: string, { hostname }: Exporter, nodeId: bigint, allocation: LocalHost["allocation"]): LocalHost {
   const { key } = nodeKeyOf(seed, hostname);
-  return { hostname, nodeId, key, allocation, maxGapSec: (2 * HOUR_SEC) / SCRAPES_PER_HOUR };
+  return { hostname, nodeId, key, allocation, maxGapSec: 2 * SCRAPE_SEC };
 }
 
-/** The demo's hosts that report in an hour. A new one gets its agent, and the scrape at the hour's start. */
-async function addedHosts({ program, seed }: Run, demo: RunningDemo | undefined, endAt: number): Promise<Exporter[]> {
-  const hosts = demo?.hostsUntil(endAt) ?? [];
-  for (const { exporter, nodeId } of hosts) {
-    const isNew = await program.addAgent(agentOf(seed, exporter, nodeId, "pod"));
-    if (isNew) await observe(program, [exporter], endAt - HOUR_SEC);
+async function passHour(run: Run, handIn?: (epoch: bigint) => Promise<void>): Promise<Hour> {
+  const { program, provider } = run;
+  const epoch = program.nextEpoch();
+  const endAt = (Number(epoch) + 1) * HOUR_SEC;
+  const hosts = await hostsUntil(run, endAt);
+  await Promise.all(hosts.map((host) => observeHour(program, host, endAt)));
+  await advanceTo(provider, endAt);
+  if (handIn !== undefined) {
+    await program.follow();
+    await handIn(epoch);
   }
-  return hosts.map(({ exporter }) => exporter);
+  return await afterReport(run, epoch, await program.closeEpoch(BigInt(endAt)), false);
 }
 
-async function observe(program: Program, hosts: readonly Exporter[], at: number): Promise<void> {
-  await Promise.all(
-    hosts.map(async (host) => {
-      const text = host.scrape(at);
-      if (text !== undefined) await program.observe(host.hostname, text, at, host.wallEnergyMJ?.(at));
-    }),
-  );
+async function passInBulk(run: Run, untilAt: number): Promise<Hour> {
+  const { program, provider, world, demo } = run;
+  const firstEpoch = program.nextEpoch();
+  const firstEndAt = (Number(firstEpoch) + 1) * HOUR_SEC;
+  if (untilAt < firstEndAt || (await demo?.hasBuyers()) || !(await program.canCloseEpochs()))
+    return await passHour(run);
+  const hosts = await hostsUntil(run, firstEndAt);
+  const { telemetry } = world.deployment.addresses;
+  const closed = await writeDay({ program, provider, telemetry, transmitter: world.cast.transmitter }, hosts, untilAt);
+  return await afterReport(run, firstEpoch, closed, true);
+}
+
+/** Does what is due after the reports of the hours from `firstEpoch` on. */
+async function afterReport(run: Run, firstEpoch: bigint, closed: ClosedEpoch, isBulk: boolean): Promise<Hour> {
+  const { program, demo, say } = run;
+  const epoch = program.nextEpoch() - 1n;
+  const endAt = (Number(epoch) + 1) * HOUR_SEC;
+  const hours = epoch === firstEpoch ? `epoch ${epoch}` : `epochs ${firstEpoch} to ${epoch}`;
+  for (const refusal of closed.refusals) say(`${hours}: ${refusal.message}`);
+  if (endAt % DAY_SEC === 0) run.payments = await closeDay(run, endAt + DAY_CLOSE_SEC, run.payments);
+  else if (await demo?.hasBuyers()) await program.keep(BigInt(endAt));
+  return { isBulk, hourCount: Number(epoch - firstEpoch) + 1, endAt, epoch, closed };
+}
+
+/** The hosts that report in the hour that ends at a time. A new host of the demo gets its agent. */
+async function hostsUntil({ program, seed, fleet, demo }: Run, endAt: number): Promise<Exporter[]> {
+  const hosts = fleet.flatMap((lot) => lot.hosts);
+  for (const { exporter, nodeId } of demo?.hostsUntil(endAt) ?? []) {
+    if (await program.addAgent(agentOf(seed, exporter, nodeId, "pod"))) hosts.push(exporter);
+  }
+  return hosts;
+}
+
+/** Passes a host's scrapes of the hour that ends at a time to its agent. */
+async function observeHour(program: Program, host: Exporter, endAt: number): Promise<void> {
+  const signedEpoch = await program.signedEpochOf(host.hostname);
+  for (const { text, atSec, wallEnergyMJ } of scrapesByHour(host, signedEpoch, endAt - HOUR_SEC, endAt).flat())
+    await program.observe(host.hostname, text, atSec, wallEnergyMJ);
 }
 
 /** Runs once a day: the keeper does what is due, lessees pay, and after a payment date the holders act. */
@@ -240,9 +286,8 @@ async function closeDay(run: Run, at: number, reported: number): Promise<number>
   if (place === undefined) throw new Error("the deployment has no facility");
   await advanceTo(provider, at);
   await actors.endDay(at);
-  const actions = await program.keep(BigInt(at));
-  const isPaid = await actors.payRent();
-  if (isPaid || actions.length > 0) await program.keep(BigInt(at));
+  await program.keep(BigInt(at));
+  if (await actors.payRent()) await program.keep(BigInt(at));
 
   // Reports every date that the chain has paid but this folder has not reported. So a run that was killed between the
   // two catches up.

@@ -15,6 +15,10 @@ export interface RunOptions {
   factor: number;
   /** Whether a new world begins a month before today, and time follows the wall clock once it has caught up. */
   followsWallClock?: boolean;
+  /** How many payment dates lie behind a new world that follows the wall clock; by default one. */
+  historyMonths?: number | undefined;
+  /** How many of the last hours run through the live agents and oracles; by default all. Earlier ones are written in bulk. */
+  liveHours?: number | undefined;
   /** Whether a new world is seeded for visitors, and the portal offers the demo. */
   hasDemo?: boolean;
   data: string | undefined;
@@ -31,6 +35,9 @@ export interface RunOptions {
 }
 
 const DEFAULT_FACTOR = 36_000; // ten simulated hours a second, if the machine is that fast
+const DEFAULT_LIVE_HOURS = 24;
+/** The demo's second facility raises for 300 days. */
+const MAX_HISTORY_MONTHS = 8;
 
 /** Reads the command line; a wrong one ends the program with an error message. */
 export function readOptions(args: string[], usage?: string): RunOptions {
@@ -38,6 +45,16 @@ export function readOptions(args: string[], usage?: string): RunOptions {
     .description("Runs the main job: GPU telemetry becomes an investor's payout on a local EVM.")
     .option("--once", "run a fixed number of months as fast as it goes, print a JSON summary last, and exit", false)
     .option("--months <n>", "how many payment dates --once runs", whole(1, Number(DEAL.termMonths)), 3)
+    .addOption(
+      new Option("--history <months>", "how many paid months lie behind a new world (1); with --once, use --months")
+        .argParser(whole(1, MAX_HISTORY_MONTHS))
+        .conflicts(["once", "factor"]),
+    )
+    .option(
+      "--live-hours <n>",
+      "how many of the last hours run through the live oracles (24; with --once, all); earlier ones are written in bulk",
+      whole(0, 1e6),
+    )
     .option("--seed <text>", "what the generated telemetry and the keys are a function of", "1")
     .option(
       "--factor <n>",
@@ -58,13 +75,18 @@ export function readOptions(args: string[], usage?: string): RunOptions {
     .showHelpAfterError()
     .parse(args, { from: "user" });
   const given = command.opts<Record<string, never> & Given>();
+  const followsWallClock = !given.once && given.factor === undefined;
+  if (given.liveHours !== undefined && !given.once && !followsWallClock)
+    command.error("error: a run with --factor has no last hours; add --once, or leave out --live-hours");
   return {
     once: given.once,
     months: given.months,
     seed: given.seed,
     data: given.data,
     factor: given.factor ?? (given.once ? 0 : DEFAULT_FACTOR),
-    followsWallClock: !given.once && given.factor === undefined,
+    followsWallClock,
+    historyMonths: given.history,
+    liveHours: given.liveHours ?? (followsWallClock ? DEFAULT_LIVE_HOURS : undefined),
     hasDemo: given.demo ?? !given.once,
     port: given.port,
     rpcPort: given.rpcPort,
@@ -80,6 +102,8 @@ interface Given {
   once: boolean;
   months: number;
   seed: string;
+  history?: number;
+  liveHours?: number;
   factor?: number;
   demo?: boolean;
   data?: string;

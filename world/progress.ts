@@ -5,7 +5,7 @@ export type Rows = readonly (readonly [label: string, value: string])[];
 
 export interface Progress {
   /** Shows the progress. In a terminal it redraws the table, elsewhere it prints a plain line now and then. */
-  show(headline: string, rows: Rows): void;
+  show(headline: string, rows: Rows, stepCount?: number): void;
   /** Prints lines that stay. */
   say(text: string): void;
   /** Leaves the table as it is; the next one is drawn below it. */
@@ -14,20 +14,20 @@ export interface Progress {
 
 const REDRAW_MS = 100;
 
-/** Shows progress on a stream. Without a terminal, one call of `show` in every `everyShows` prints a line. */
-export function startProgress(everyShows: number, stream: NodeJS.WriteStream = stdout): Progress {
+/** Shows progress on a stream. Without a terminal, a line is printed once in `everySteps` steps. */
+export function startProgress(everySteps: number, stream: NodeJS.WriteStream = stdout): Progress {
   let drawnLines = 0;
   let drawnAt = 0;
-  let shows = 0;
+  let steps = 0;
   const clear = () => {
     if (drawnLines > 0) stream.write(`\u001b[${drawnLines}A\u001b[0J`);
     drawnLines = 0;
   };
   return {
-    show(headline, rows) {
-      shows += 1;
+    show(headline, rows, stepCount = 1) {
+      steps += stepCount;
       if (!stream.isTTY) {
-        if (shows % everyShows === 0) {
+        if (steps % everySteps < stepCount) {
           stream.write(`${headline} · ${rows.map(([label, value]) => `${label} ${value}`).join(" · ")}\n`);
         }
         return;

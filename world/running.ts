@@ -36,7 +36,9 @@ export async function letRun(job: Job, { factor, isOver, onHour, onSteady, say }
     const waitMs = factor === 0 ? 0 : hourMs + (HOUR_SEC * 1000) / factor - Date.now();
     if (isDue && waitMs <= 0) {
       hourMs = Date.now();
-      onHour(await job.passHour());
+      const hour = await job.passInBulk(job.bulkUntilAt());
+      if (hour.isBulk) answerMs = 0; // the parties act at least once a day
+      onHour(hour);
     } else if (isDue || clock === undefined) {
       await sleep(Math.min(waitMs, LOOK_MS));
     } else if (!isSteady || Date.now() >= blockMs + BLOCK_MS) {

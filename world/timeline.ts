@@ -30,23 +30,28 @@ export function monthStartAt(startAt: number, monthIndex: number): number {
   return Number(addMonths(BigInt(startAt), monthIndex));
 }
 
-/** The shortest history in which the first payment date has been run at a time. */
-export function timelineUntil(nowAt: number): Timeline {
+/** The time of a payment date; the first has index 0. */
+export function paymentAt({ firstPaymentAt }: Timeline, paymentIndex: number): number {
+  return monthStartAt(firstPaymentAt, paymentIndex);
+}
+
+/** The shortest history in which so many payment dates have been run at a time. */
+export function timelineUntil(nowAt: number, monthCount = 1): Timeline {
   for (let startAt = nowAt - (nowAt % DAY_SEC); startAt > FIXED_START_AT; startAt -= DAY_SEC) {
     const timeline = timelineFrom(startAt);
-    const isPaid = timeline.firstPaymentAt + HOUR_SEC <= nowAt;
+    const isPaid = paymentAt(timeline, monthCount - 1) + HOUR_SEC <= nowAt;
     if (isPaid && new Date(startAt * 1000).getUTCDate() <= LAST_START_DAY) return timeline;
   }
   return timelineFrom(FIXED_START_AT);
 }
 
-/** The dates of a folder's world. A new world ends its first month shortly before `nowAt`, if that is given. */
-export function takeTimeline(folder: string, nowAt: number | undefined): Timeline {
+/** The dates of a folder's world. A new world has so many payment dates, the last shortly before `nowAt`, if that is given. */
+export function takeTimeline(folder: string, nowAt: number | undefined, monthCount = 1): Timeline {
   const file = join(folder, "timeline.json");
   if (existsSync(file)) return timelineFrom((readJsonFile(file) as { startAt: number }).startAt);
   const isOlder = existsSync(join(folder, "world.json"));
   if (nowAt === undefined || isOlder) return timelineFrom(FIXED_START_AT);
-  const timeline = timelineUntil(nowAt);
+  const timeline = timelineUntil(nowAt, monthCount);
   replaceFileSync(file, JSON.stringify({ startAt: timeline.startAt }), 0o644);
   return timeline;
 }

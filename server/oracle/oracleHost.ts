@@ -15,7 +15,7 @@ import type { Deployment } from "../protocol/deployment.ts";
 import { keccakText } from "../protocol/keccak.ts";
 import { methodologyText, type Methodology } from "../protocol/telemetry/methodology.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { domainOf } from "../protocol/typed.ts";
+import { domainOf, type Domain } from "../protocol/typed.ts";
 import { startOracle, type Oracle, type OracleOptions } from "./oracle.ts";
 import type { Transmitter } from "../chain/transmit.ts";
 
@@ -48,6 +48,8 @@ export interface OracleHost extends Followed {
   readonly registry: Registry;
   /** How long after its epoch a reading or a report is accepted. */
   readonly maxDelaySec: bigint;
+  readonly methodologyHash: Hex;
+  readonly reportDomain: Domain;
   /** The state of the telemetry contract, up to the newest stored block. */
   head(): Promise<TelemetryHead>;
   /** The time of the newest block when `head` last read the store; 0 before that. */
@@ -96,6 +98,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       contracts.telemetry.eip712Domain(),
       contracts.telemetry.maxDelaySec(),
     ]);
+    const reportDomain = domainOf(domain);
     const registry = openRegistry({
       db: store.db,
       files,
@@ -123,6 +126,8 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       ...followed,
       registry,
       maxDelaySec,
+      methodologyHash,
+      reportDomain,
       head,
       followedAt: () => kept?.head.block.time ?? 0n,
       startOracle: (own) =>
@@ -138,7 +143,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
           transmitter: following(own.transmitter),
           chainId: BigInt(chainId),
           telemetry: addresses.telemetry,
-          reportDomain: domainOf(domain),
+          reportDomain,
         }),
     };
   } catch (error) {

@@ -153,7 +153,7 @@ export function startDrafts(options: DraftOptions): Drafts {
 }
 
 /** The state that a report continues, without the retired lots that are no longer in reports. */
-function stateOf(state: AggregateState, lots: readonly Lot[], directory: Directory): AggregateState {
+export function stateOf(state: AggregateState, lots: readonly Lot[], directory: Directory): AggregateState {
   const namedIds = new Set(lots.map(({ lotId }) => lotId));
   const isKept = (lotId: bigint) => namedIds.has(lotId) || directory.lots.get(lotId)?.isRetired !== true;
   return { ...state, lots: state.lots.filter(({ lotId }) => isKept(lotId)) };

@@ -1,4 +1,5 @@
-import type { Hex } from "../protocol/bytes.ts";
+import { bytesOf, type Hex } from "../protocol/bytes.ts";
+import { byteaArray, int8Array } from "./arrays.ts";
 import type { Db } from "./db.ts";
 import { bytes } from "./queries.ts";
 
@@ -55,6 +56,20 @@ export async function saveSignature(
     `insert into signatures (oracle_id, epoch, report_hash, signer, signature) values ($1, $2, $3, $4, $5)
      on conflict do nothing`,
     [oracleId, epoch, bytes(reportHash), bytes(row.signer), bytes(row.signature)],
+  );
+}
+
+/** Stores signatures over many reports with one query. */
+export async function saveSignatures(
+  db: Db,
+  oracleId: number,
+  rows: readonly (SignatureRow & Pick<ReportRow, "epoch" | "reportHash">)[],
+): Promise<void> {
+  const column = (name: "reportHash" | "signer" | "signature") => byteaArray(rows.map((row) => bytesOf(row[name])));
+  await db.query(
+    `insert into signatures (oracle_id, epoch, report_hash, signer, signature)
+     select $1, * from unnest($2::int8[], $3::bytea[], $4::bytea[], $5::bytea[]) on conflict do nothing`,
+    [oracleId, int8Array(rows.map(({ epoch }) => epoch)), column("reportHash"), column("signer"), column("signature")],
   );
 }
 

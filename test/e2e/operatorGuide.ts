@@ -230,7 +230,7 @@ describe("the guide for operators", function () {
       const { leases } = job.program.contracts;
       for (let dayCount = 0; (await leases.lease(leaseId!)).status.settledCount === 0n; dayCount++) {
         expect(dayCount).to.be.below(8);
-        await passHours(24);
+        await job.passInBulk(Infinity);
       }
       const { out } = await operator(`lease show --lease ${leaseId} --api $API`, own);
       expect(out).to.match(/month 1: availability 0%, maintenance 10 GPU-hours, downtime [1-9]\d+ GPU-hours/);

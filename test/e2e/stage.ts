@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,15 +8,14 @@ import { gpuModel } from "../../world/catalogue.ts";
 import { generateHost, type Exporter } from "../../world/exporter.ts";
 import { nodeKeyOf } from "../../world/cast.ts";
 import { startJob, type Job } from "../../world/job.ts";
-import { readOptions } from "../../world/options.ts";
 import { startAgentHost, type AgentHost } from "../../server/agent/host.ts";
 import { signReading } from "../../server/attestation/nodekey.ts";
 import type { DemoRole } from "../../server/protocol/api/demo.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
+import { copyMonth, optionsIn } from "../worlds/month.ts";
 import { injectWallet, type InjectedWallet } from "./wallet.ts";
 
-// The running system with its demo, a month behind it, and a real browser in front. One for all stories: it takes
-// minutes to get there.
+// The running system with its demo, a month behind it, and a real browser in front. One for all stories.
 
 export const SEED = "1";
 export const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
@@ -73,8 +71,6 @@ export interface Stage {
   /** Runs a registered host's agent from now on. */
   plugIn(host: NewHost): Promise<void>;
   passHours(count: number): Promise<void>;
-  /** Until the next payment date has paid. */
-  passPayment(): Promise<void>;
   /** Until what is reported now is final. */
   passChallenge(): Promise<void>;
   visit(path: string, options?: VisitOptions): Promise<Visitor>;
@@ -116,15 +112,12 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-e2e-"));
   closing.push(() => rmSync(folder, { recursive: true, force: true }));
   // A folder that `npm start -- --data` made saves the month; what is there is not touched.
-  const given = hasMonth ? process.env["E2E_DATA"] : undefined;
-  // Owners are kept: the database's files belong to an account of its own where this runs as root.
-  if (given !== undefined) execFileSync("cp", ["--archive", `${given}/.`, folder]);
-  const args = ["--once", "--demo", "--seed", SEED, "--data", folder, "--port", "0", "--rpc-port", "0"];
-  const job = await startJob(readOptions(args), () => undefined);
+  const given = process.env["E2E_DATA"];
+  if (hasMonth) await copyMonth(folder, given);
+  const job = await startJob(optionsIn(folder), () => undefined);
   closing.push(() => job.stop());
   const { demo } = job;
   if (demo === undefined) throw new Error(`${given} has no demo; make it with npm start -- --once --months 1 --demo`);
-  while (hasMonth && job.paymentCount() < 1) await job.passHour();
   job.stopHolders(); // from here on they act in their browsers
   await demo.answer();
 
@@ -181,10 +174,6 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
       if (text !== undefined) await agent.take(host.exporter.hostname, BigInt(startAt) * 1000n, text);
     },
     passHours,
-    async passPayment() {
-      const before = job.paymentCount();
-      while (job.paymentCount() === before) await passHours(1);
-    },
     passChallenge: () => passHours(CHALLENGE_HOURS),
     visit: (path, options = {}) => visit(browser, job, path, options),
   };

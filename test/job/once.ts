@@ -9,15 +9,16 @@ import { audit } from "../../server/cli/audit/command.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { parseDeployment } from "../../server/protocol/deployment.ts";
 import { LOCAL_CHAIN_ID, startChain, type LocalChain } from "../../world/chain.ts";
-import { epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
+import { IS_DEEP, epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
 import { readLedger, readTransfers, type Ledger } from "./ledger.ts";
 
-// A month of the main job. A second reader of the chain checks what the job said.
+// A month of the main job, of which the two days from the month's end to its payment date are live. A second reader of
+// the chain checks what the job said.
 
 describe("npm start -- --once", function () {
   this.timeout(1_200_000);
   const folder = mkdtempSync(join(tmpdir(), "rackbond-test-"));
-  let killed: Outcome;
+  const killed: Outcome[] = [];
   let outcome: Outcome;
   let chain: LocalChain | undefined;
   let provider: JsonRpcProvider | undefined;
@@ -28,7 +29,9 @@ describe("npm start -- --once", function () {
 
   before(async () => {
     const args = ["--once", "--months", "1", "--port", "0", "--rpc-port", "0", "--data", folder];
-    killed = await runJob(args, /reports 120/);
+    if (!IS_DEEP) args.push("--live-hours", "48");
+    killed.push(await runJob(args, /reports 120/));
+    killed.push(await runJob(args, IS_DEEP ? /reports 120/ : /live agents and oracles/));
     outcome = await runJob(args);
     chain = await startChain({ genesisAt: 1, port: 0, folder, isKept: true });
     provider = new JsonRpcProvider(chain.url, LOCAL_CHAIN_ID, { staticNetwork: true });
@@ -47,7 +50,7 @@ describe("npm start -- --once", function () {
   };
 
   it("goes on where it was killed with -9, and exits 0", () => {
-    expect(killed.signal).to.equal("SIGKILL");
+    expect(killed.map(({ signal }) => signal)).to.deep.equal(["SIGKILL", "SIGKILL"]);
     expect(outcome.code, outcome.stderr).to.equal(0);
     expect(outcome.stderr).to.equal("");
   });
@@ -78,6 +81,10 @@ describe("npm start -- --once", function () {
     expect(rentToFacility).to.equal(received - reserve);
     // Fee payees have not drawn their claims; the sponsor has drawn its.
     expect(held).to.equal(fees + claimable + reserve + collections);
+  });
+
+  it("lets an investor sell to the vault after the date", () => {
+    expect(outcome.stdout).to.include("investor sells senior shares");
   });
 
   it("pays every step of the date in full, and reports no arrears", async () => {

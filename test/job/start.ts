@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -8,7 +8,7 @@ import { JsonRpcProvider } from "ethers";
 import { audit } from "../../server/cli/audit/command.ts";
 import { parseDeployment } from "../../server/protocol/deployment.ts";
 import { LOCAL_CHAIN_ID, startChain, type LocalChain } from "../../world/chain.ts";
-import { epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
+import { IS_DEEP, epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
 
 // The first days of the main job. test/job/once.ts runs a whole month.
 
@@ -21,7 +21,9 @@ describe("npm start", function () {
   let provider: JsonRpcProvider | undefined;
 
   before(async () => {
-    const args = ["--factor", "0", "--port", "0", "--rpc-port", "0", "--data", folder];
+    // The world is far behind the wall clock, so its days are written in bulk. With a factor they are live.
+    writeFileSync(join(folder, "timeline.json"), JSON.stringify({ startAt: Date.UTC(2026, 0, 1) / 1000 }));
+    const args = [...(IS_DEEP ? ["--factor", "0"] : []), "--port", "0", "--rpc-port", "0", "--data", folder];
     killed = await runJob(args, /portal http/);
     stopped = await runJob(args, /reports 120/, "SIGINT");
     chain = await startChain({ genesisAt: 1, port: 0, folder, isKept: true });

@@ -32,7 +32,7 @@ describe("the build of the package rackbond", () => {
   it("loads no TypeScript, and has the files of threads and child processes", () => {
     const loads = /(?:from |import\(?|URL\(|dirname, )["`][^"`\n]*\.ts["`]/;
     expect(filesWith("{packages,server,scripts,world,simulate}/**/*.js", (text) => loads.test(text))).to.deep.equal([]);
-    for (const path of ["simulate/reportThread.js", "world/hardhatNode.js"])
+    for (const path of ["server/bulk/readingsThread.js", "simulate/reportThread.js", "world/hardhatNode.js"])
       expect(existsSync(join(folder, "built", path)), path).to.equal(true);
   });
 

@@ -24,7 +24,25 @@ describe("the time of the main job", () => {
       });
   });
 
+  describe("the live hours", () => {
+    for (const [args, liveHours] of [
+      ["", 24],
+      ["--live-hours 0", 0],
+      ["--factor 0", undefined],
+      ["--once", undefined],
+      ["--once --live-hours 48", 48],
+    ] as const)
+      it(`of "${args}" are ${liveHours ?? "all"}`, () => {
+        expect(readOptions(args.split(" ").filter(Boolean)).liveHours).to.equal(liveHours);
+      });
+  });
+
   describe("the timeline", () => {
+    it("has as many payment dates behind it as --history says", () => {
+      const { historyMonths } = readOptions(["--history", "3"]);
+      expect(timelineUntil(at("2026-12-25T18:00"), historyMonths).firstPaymentAt).to.equal(at("2026-10-25T00:00"));
+    });
+
     it("has its first payment date behind it at any time of four years, and at most 41 days", () => {
       for (let nowAt = at("2026-03-01T00:10"); nowAt < at("2030-03-01T00:00"); nowAt += 19 * HOUR_SEC) {
         const { startAt, firstPaymentAt } = timelineUntil(nowAt);

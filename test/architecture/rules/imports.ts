@@ -70,7 +70,9 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/api": [...BASE, "server/readmodel", "server/ingest", "server/oracle", "server/store", "server/keys"],
   // Deploys the contracts, for the command and for the local chains. Nobody else loads their bytecode.
   "server/deploy": [...BASE, "server/model"],
-  "server/local.ts": [...BASE, ...ROLES],
+  // Writes a local world's past hours with the agents' and the oracles' own functions.
+  "server/bulk": [...BASE, "server/agent", "server/oracle", "server/store", "server/chain", "server/keys"],
+  "server/local.ts": [...BASE, ...ROLES, "server/bulk"],
   "server/cli": [...BASE, ...ROLES, "server/local.ts", "server/model", "server/actions", "server/deploy"],
   // Its faults need a database of their own.
   "scripts/chaos": [...BASE, "server/store", "server/local.ts", "server/deploy", "world", "scripts"],
