@@ -1,3 +1,4 @@
+import { printable } from "../protocol/printable.ts";
 import { Failure } from "./failure.ts";
 import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
 import type { Problem } from "../protocol/api/api.ts";
@@ -88,7 +89,4 @@ export function apiAt(address: string, limits = LIMITS, what = "--api"): ApiClie
   };
 }
 
-/** Makes untrusted text safe for one line of a terminal, by removing control and text-direction characters. */
-export function printable(text: string): string {
-  return text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, " ");
-}
+export { printable };

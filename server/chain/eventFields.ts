@@ -1,37 +1,9 @@
-import type { TypedContractEvent } from "../../types/common.ts";
-import type { ContractName, Contracts } from "../protocol/contracts.ts";
+import type { ContractName } from "../protocol/contracts.ts";
+import type { EventArgs, EventName, NamedEvent } from "../protocol/eventJson.ts";
 
-// Types of stored events, out of the contracts' ABI. A name that a contract does not have does not compile, in
-// TypeScript and in SQL.
+// Stored events in SQL. A name that a contract's ABI does not have does not compile.
 
-type ContractOf<Name extends ContractName> = Contracts[Name] extends (address: string) => infer Contract
-  ? Contract
-  : NonNullable<Contracts[Name]>;
-type EventsOf<Name extends ContractName> =
-  ContractOf<Name> extends { readonly filters: infer Filters } ? Filters : never;
-
-/** The events of a contract by name. */
-export type EventName<Name extends ContractName> = Exclude<keyof EventsOf<Name> & string, `${string}(${string}`>;
-
-/** A value as it is stored in JSON: integers are decimal strings, and structs are objects. */
-type Stored<T> = T extends bigint
-  ? string
-  : T extends string | boolean
-    ? T
-    : T extends readonly unknown[]
-      ? number extends T["length"]
-        ? Stored<T[number]>[]
-        : { [Key in Exclude<keyof T, keyof unknown[] | `${number}`>]: Stored<T[Key]> }
-      : { [Key in keyof T]: Stored<T[Key]> };
-
-/** The arguments of an event as they are stored. */
-export type EventArgs<Name extends ContractName, Event extends EventName<Name>> =
-  EventsOf<Name>[Event] extends TypedContractEvent<never[], never[], infer Args> ? Stored<Args> : never;
-
-/** A stored event of a contract. Its name says which arguments it has. */
-export type NamedEvent<Name extends ContractName, Event extends EventName<Name> = EventName<Name>> = {
-  [Key in Event]: { readonly contract: Name; readonly name: Key; readonly args: EventArgs<Name, Key> };
-}[Event];
+export type { EventArgs, EventName, NamedEvent };
 
 /** The fields of stored arguments. A field of a struct follows the struct's name and a dot. */
 type PathOf<Args> = {

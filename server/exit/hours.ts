@@ -1,4 +1,4 @@
-import { readBook } from "../chain/systemEvents.ts";
+import { readBook } from "../protocol/systemEvents.ts";
 import { owedOf } from "../model/compute/claims.ts";
 import { claimsOf, hoursOf, rightName, seriesName, type Series } from "../protocol/compute/book.ts";
 import { answerOrRefusal, type Contracts } from "../protocol/contracts.ts";

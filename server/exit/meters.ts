@@ -1,4 +1,4 @@
-import { filingAt } from "../chain/filingAt.ts";
+import { filingAt } from "../protocol/filingAt.ts";
 import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { filingCall } from "../protocol/telemetry/report.ts";

@@ -1,4 +1,4 @@
-import { filingAt } from "../chain/filingAt.ts";
+import { filingAt } from "../protocol/filingAt.ts";
 import { absenceCause, windowCause } from "../chain/paymentWait.ts";
 import { answerOr, answerOrRefusal, explainRevert, send, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";

@@ -1,7 +1,7 @@
 import { id as hashOf, isHexString, type JsonRpcProvider } from "ethers";
 
 import { decimalCountOf } from "../../chain/provider.ts";
-import { readBook } from "../../chain/systemEvents.ts";
+import { readBook } from "../../protocol/systemEvents.ts";
 import { plainText } from "../../exit/reasons.ts";
 import { Failure } from "../../base/failure.ts";
 import { hoursOf, rightName, seriesName, type Book, type Series } from "../../protocol/compute/book.ts";

@@ -1,5 +1,5 @@
 import { atMost } from "../../chain/atMost.ts";
-import { filingAt } from "../../chain/filingAt.ts";
+import { filingAt } from "../../protocol/filingAt.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Mode } from "../../model/power/dispatch.ts";
 import { modeDone } from "../../model/power/record.ts";

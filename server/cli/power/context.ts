@@ -9,7 +9,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 import { jsonFields } from "../../protocol/eventJson.ts";
 import type { Unit } from "../../protocol/refusals/telling.ts";
 import { demandContract } from "../../protocol/systemContracts.ts";
-import { powerBookOf, type PowerBook } from "../../readmodel/power/book.ts";
+import { powerBookOf, type PowerBook } from "../../model/power/book.ts";
 
 /** The power programmes at the newest block, as every verb of `rackbond power` begins with them. */
 export interface PowerContext {

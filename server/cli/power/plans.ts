@@ -1,4 +1,4 @@
-import { filingAt } from "../../chain/filingAt.ts";
+import { filingAt } from "../../protocol/filingAt.ts";
 import { Failure } from "../../base/failure.ts";
 import { PROGRAMME_KINDS, type Programme, type ProgrammeKind } from "../../protocol/api/power.ts";
 import { approvals } from "../../protocol/approvals.ts";

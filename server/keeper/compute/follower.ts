@@ -1,7 +1,7 @@
 import type { Provider } from "ethers";
 
 import { isLocalChain } from "../../chain/pace.ts";
-import { eventsBetween } from "../../chain/systemEvents.ts";
+import { eventsBetween } from "../../protocol/systemEvents.ts";
 import { openBook, type Book } from "../../protocol/compute/book.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 

@@ -3,7 +3,7 @@ import type { View } from "../../chain/events.ts";
 import type { Allowance, Commitment, PowerEvent, Programme } from "../../protocol/api/power.ts";
 import type { PageBefore } from "../pages.ts";
 import type { InView } from "../views.ts";
-import { powerBookOf, type PowerBook } from "./book.ts";
+import { powerBookOf, type PowerBook } from "../../model/power/book.ts";
 
 /** The values that an item must have, and the operator of its site. What is not given does not restrict a list. */
 export type PowerFilter<Item> = { readonly [Field in keyof Item]?: Item[Field] | undefined } & {

@@ -1,5 +1,5 @@
 import type { NamedEvent } from "../../../server/chain/eventFields.ts";
-import { powerBookOf } from "../../../server/readmodel/power/book.ts";
+import { powerBookOf } from "../../../server/model/power/book.ts";
 import type { PowerSources } from "../../../server/readmodel/power/sources.ts";
 
 // One programme with one event, for which one lot was paid.

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect } from "chai";
-import { filingAt } from "../../../server/chain/filingAt.ts";
+import { filingAt } from "../../../server/protocol/filingAt.ts";
 import { meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import type { Program } from "../../../server/local.ts";
 import type * as api from "../../../server/protocol/api/api.ts";

@@ -1,5 +1,3 @@
-import { printable } from "../../base/apiClient.ts";
-import type { EventArgs, NamedEvent } from "../../chain/eventFields.ts";
 import {
   PROGRAMME_KINDS,
   type Allowance,
@@ -7,7 +5,9 @@ import {
   type PowerEvent,
   type Programme,
 } from "../../protocol/api/power.ts";
+import type { EventArgs, NamedEvent } from "../../protocol/eventJson.ts";
 import { earnedAssets } from "../../protocol/power/amounts.ts";
+import { printable } from "../../protocol/printable.ts";
 import { COUNT } from "../../protocol/schemaTypes.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 

@@ -1,9 +1,9 @@
 import type { Provider } from "ethers";
 
-import { openBook, type Book } from "../protocol/compute/book.ts";
-import type { PublicDeployment } from "../protocol/deployment.ts";
-import { plainEvent, type PlainEvent } from "../protocol/plainEvent.ts";
-import { deployedContracts, type SystemContract } from "../protocol/systemContracts.ts";
+import { openBook, type Book } from "./compute/book.ts";
+import type { PublicDeployment } from "./deployment.ts";
+import { plainEvent, type PlainEvent } from "./plainEvent.ts";
+import { deployedContracts, type SystemContract } from "./systemContracts.ts";
 
 // Reads the events of some contracts for a program that has no store.
 

@@ -1,11 +1,11 @@
 import type { Provider } from "ethers";
 
 import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
-import { ZERO_BYTES32, type Hex } from "../protocol/bytes.ts";
-import { answerOr } from "../protocol/contracts.ts";
-import { Refusal } from "../protocol/refusal.ts";
-import { metersOfWords, type Filing } from "../protocol/telemetry/report.ts";
-import { epochEndAt } from "../protocol/units.ts";
+import { ZERO_BYTES32, type Hex } from "./bytes.ts";
+import { answerOr } from "./contracts.ts";
+import { Refusal } from "./refusal.ts";
+import { metersOfWords, type Filing } from "./telemetry/report.ts";
+import { epochEndAt } from "./units.ts";
 
 // Finds the filing of an epoch in the chain's events. The contract stores only a hash of it. An epoch is filed soon after
 // its end, so the search begins there: some services return the events of only ten blocks at a time.
