@@ -1,7 +1,7 @@
 import { getAddress, isAddress } from "ethers";
 
 import { demand } from "../protocol/refusal.ts";
-import type { Action, ActionContext, Field, Plan } from "./action.ts";
+import type { Action, ActionContext, Field, Fields, Input, Plan } from "./action.ts";
 import type { Text } from "./figures.ts";
 
 // The kinds of fields that many actions have, and how the texts of a command or a form become an action's input.
@@ -12,13 +12,21 @@ export async function planFromTexts(
   context: ActionContext,
   texts: Readonly<Record<string, string | undefined>>,
 ): Promise<Plan> {
+  return await action.plan(context, await readFields(action.fields, context, texts));
+}
+
+export async function readFields<Of extends Fields>(
+  fields: Of,
+  context: ActionContext,
+  texts: Readonly<Record<string, string | undefined>>,
+): Promise<Input<Of>> {
   const input: Record<string, unknown> = {};
-  for (const [name, field] of Object.entries(action.fields)) {
+  for (const [name, field] of Object.entries(fields)) {
     const text = texts[name] ?? field.byDefault;
     if (text === undefined) demand(field.isOptional === true, "Config_NoValue", { name });
     else input[name] = await field.read(text, context, input as never);
   }
-  return await action.plan(context, input);
+  return input as Input<Of>;
 }
 
 export function optional<Value>(field: Field<Value>): Field<Value> & { readonly isOptional: true } {

@@ -31,6 +31,8 @@ import { affordableFees } from "./sender.ts";
 export interface VerbStyle {
   /** The key's owner, such as "investor". It names the state file. */
   readonly whose: string;
+  /** The state file, if it has another name. */
+  readonly stateFile?: string;
   /** Sentences for refusals that only this command has, or that name its flags. */
   readonly sentences?: Sentences;
   readonly titles?: Titles;
@@ -94,7 +96,7 @@ export function addActions(command: Command, style: VerbStyle, actions: readonly
 /** Adds the verb of an action, with a flag for each field. */
 export function addAction(command: Command, style: VerbStyle, action: Action): Command {
   const verb = command.command(action.name).description(action.about);
-  withFields(withKey(verb.aliases(action.aliases ?? []), style.whose), action.fields);
+  withFields(withKey(verb.aliases(action.aliases ?? []), style.whose, style.stateFile), action.fields);
   if (action.api !== undefined)
     verb.addOption(new Option("--api <url>", "address of the portal").makeOptionMandatory(action.api === "required"));
   return verb.action((options: SendingOptions) => {

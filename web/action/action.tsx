@@ -87,7 +87,8 @@ export function useChain(): (() => Promise<Chain>) | undefined {
 
 interface ActionButtonProps extends Omit<ButtonProps, "children"> {
   action: Action;
-  children: ReactNode;
+  /** By default the action's title. */
+  children?: ReactNode;
 }
 
 /** A button that opens an action's dialog: preview, wallet and waiting. */
@@ -112,7 +113,7 @@ export function ActionButton({ action, children, disabled, ...look }: ActionButt
       title={isReady ? undefined : words.connectFirst}
       onClick={open}
     >
-      {children}
+      {children ?? say(action.title)}
     </Button>
   );
 }
