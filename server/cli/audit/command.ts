@@ -6,7 +6,7 @@ import { readJsonFile } from "../../base/jsonFile.ts";
 import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
 import { chainReader } from "../../chain/chainReader.ts";
 import { auditIncome, type Income, type IncomeTotals } from "../../model/income/audit.ts";
-import { CATEGORIES, INCOME_CONTRACTS, type IncomeEvent } from "../../model/income/facts.ts";
+import { INCOME_CONTRACTS, type IncomeEvent } from "../../model/income/facts.ts";
 import { fileSources } from "../../store/fileSources.ts";
 import { startAudit, type AuditTotals } from "../../protocol/audit/audit.ts";
 import { telemetryHistory, type Difference } from "../../protocol/audit/auditHistory.ts";
@@ -15,6 +15,7 @@ import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import type { RegisteredNode } from "../../protocol/audit/registryHistory.ts";
 import { structOf } from "../../protocol/typed.ts";
 import { formatAssets, parseU64 } from "../../protocol/units.ts";
+import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
 
 /** The parameters of an audit. */
 export interface AuditRequest {
@@ -223,7 +224,7 @@ function incomeLines(income: AuditResult["income"]): string[] {
   if (income === undefined) return [];
   const { lots, payees, invoiceCount, dayCount, refundCount, commitmentCount, decimalCount } = income;
   const sums = (one: Income) =>
-    CATEGORIES.filter((category) => one[`${category}Assets`] > 0n)
+    INCOME_CATEGORIES.filter((category) => one[`${category}Assets`] > 0n)
       .map((category) => {
         const words = category.replace(/[A-Z]/, (letter) => ` ${letter.toLowerCase()}`);
         return `${words} ${formatAssets(one[`${category}Assets`], decimalCount)}`;

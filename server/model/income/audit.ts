@@ -2,7 +2,8 @@ import type { FiledEpoch, OnDifference } from "../../protocol/audit/auditHistory
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { min } from "../waterfall.ts";
-import { CATEGORIES, openFacts, type Category, type Findings, type IncomeEvent } from "./facts.ts";
+import { INCOME_CATEGORIES, byIncomeCategory, type IncomeCategory } from "../../protocol/leasing/incomeCategories.ts";
+import { openFacts, type Findings, type IncomeEvent } from "./facts.ts";
 import { marketAuditor } from "./market.ts";
 import { powerAuditor } from "./power.ts";
 import { rentAuditor, type Money } from "./rent.ts";
@@ -11,7 +12,7 @@ import { rentAuditor, type Money } from "./rent.ts";
 // invoiced, settled, refunded and passed on (docs/rules/verification.md).
 
 /** Income by category, in the settlement token. Rent counts when it is invoiced, the rest when it is settled. */
-export type Income = Record<`${Category}Assets`, bigint>;
+export type Income = Record<`${IncomeCategory}Assets`, bigint>;
 
 export interface IncomeTotals {
   readonly lots: readonly (Income & { readonly lotId: bigint })[];
@@ -36,7 +37,7 @@ export interface IncomeAudit {
 /** Income that the leases must pass on. */
 interface Due {
   readonly lotId: bigint;
-  readonly category: Category;
+  readonly category: IncomeCategory;
   readonly assets: bigint;
   readonly dayAt: bigint;
 }
@@ -64,7 +65,7 @@ export function auditIncome({ events, filed, money, facilities, onDifference }: 
       if (assets > 0n) dues.push({ lotId, category, assets, dayAt: (min(dueAt, now.blockAt) / DAY_SEC) * DAY_SEC });
     },
   };
-  const book = (lotId: bigint, payee: string, category: Category, assets: bigint) => {
+  const book = (lotId: bigint, payee: string, category: IncomeCategory, assets: bigint) => {
     if (!lots.has(lotId)) lots.set(lotId, noIncome());
     if (!payees.has(payee)) payees.set(payee, noIncome());
     for (const income of [lots.get(lotId)!, payees.get(payee)!]) income[`${category}Assets`] += assets;
@@ -78,7 +79,7 @@ export function auditIncome({ events, filed, money, facilities, onDifference }: 
     return isFacility || paid !== operator ? lienHolder : operator;
   };
   const remitted = (args: ArgsOf<"leases", "Remitted">) => {
-    const category = CATEGORIES[Number(args.category) + 1]!;
+    const category = INCOME_CATEGORIES[Number(args.category) + 1]!;
     const subject = `${category} income of lot ${args.lotId}`;
     const due = dues.shift();
     if (due === undefined) {
@@ -124,5 +125,5 @@ export function auditIncome({ events, filed, money, facilities, onDifference }: 
 }
 
 function noIncome(): Income {
-  return Object.fromEntries(CATEGORIES.map((category) => [`${category}Assets`, 0n])) as Income;
+  return byIncomeCategory(0n);
 }

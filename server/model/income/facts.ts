@@ -1,4 +1,5 @@
 import type { FiledEpoch } from "../../protocol/audit/auditHistory.ts";
+import type { IncomeCategory } from "../../protocol/leasing/incomeCategories.ts";
 import type { PlainEvent } from "../../protocol/plainEvent.ts";
 import { emptyMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { DAY_SEC, EPOCH_SEC, WAD } from "../../protocol/units.ts";
@@ -13,10 +14,6 @@ export type IncomeEvent = PlainEvent<(typeof INCOME_CONTRACTS)[number]> & {
   readonly blockAt: bigint;
   readonly txHash: string;
 };
-
-/** The categories of a lot's income. After the first, they are in the order of the contracts' `Category`. */
-export const CATEGORIES = ["lease", "spot", "forward", "demandResponse", "energySale", "mining"] as const;
-export type Category = (typeof CATEGORIES)[number];
 
 export interface Lot {
   readonly gpuCount: bigint;
@@ -48,7 +45,7 @@ export interface Findings {
   /** Reports each field of `expected` that `found` has with another value. */
   compare<Fields extends object>(subject: string, expected: Fields, found: NoInfer<Fields>): void;
   /** Notes income that the leases must pass on in the same transaction, at the latest for the day of `dueAt`. */
-  earn(lotId: bigint, category: Exclude<Category, "lease">, assets: bigint, dueAt: bigint): void;
+  earn(lotId: bigint, category: Exclude<IncomeCategory, "lease">, assets: bigint, dueAt: bigint): void;
 }
 
 export function openFacts(filed: readonly FiledEpoch[], oneAssets: bigint): Facts {

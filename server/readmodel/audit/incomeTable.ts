@@ -1,20 +1,14 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { HistoryEvent } from "../../protocol/api/history.ts";
+import { REMITTED_TITLES } from "../../protocol/leasing/incomeCategories.ts";
 import { EVENT_ID } from "../eventIds.ts";
 import { columnsOf, totalOf, type PaperPeriod, type PaperRow, type PaperTable } from "./paperTable.ts";
 
 // The money that a facility received in a period, by category. It counts when the facility collects it. The facility's
 // own event calls all income of its lots rent; the leases' `Remitted` says which part was something else.
 
-/** The categories of ILotIncome.sol, in its order. */
-const CATEGORIES = [
-  "GPU-hours sold spot",
-  "GPU-hours sold forward",
-  "Demand response",
-  "Energy sold",
-  "Mining",
-] as const;
+const CATEGORIES = Object.values(REMITTED_TITLES);
 const [RENT, PURCHASES] = ["Rent", "Lots bought by their lessees"];
 /** Other events that bring money, with the argument that has it. */
 const RECEIPTS: Readonly<Record<string, readonly [category: string, argument: string]>> = {

@@ -2,11 +2,9 @@ import type { IncomeMonth } from "../../protocol/api/compute/income.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { RENTS } from "../facility/cash.ts";
+import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
 
 // What a lot or a payee has earned, by category: rent, and what the leases were remitted.
-
-/** In the order of `Category` in contracts/lease/ILotIncome.sol. */
-const CATEGORIES = ["spot", "forward", "demandResponse", "energySale", "mining"] as const;
 
 /** Income by the month in which it was paid, the newest first: that of a lot, or that of a payee in one token. */
 export async function incomeOf(
@@ -18,7 +16,7 @@ export async function incomeOf(
     "lotId" in whose
       ? ["lot_id = $1", [String(whose.lotId)]]
       : ["payee = $1 and asset = $2", [whose.payee, whose.asset]];
-  const sums = ["lease", ...CATEGORIES].map(
+  const sums = INCOME_CATEGORIES.map(
     (name, place) => `coalesce(sum(assets) filter (where category = ${place - 1}), 0)::text "${name}Assets"`,
   );
   const { rows } = await db.query<IncomeMonth>(

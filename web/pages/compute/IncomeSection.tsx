@@ -1,4 +1,5 @@
 import type { IncomeMonth } from "../../../server/protocol/api/compute/income.ts";
+import { INCOME_CATEGORIES } from "../../../server/protocol/leasing/incomeCategories.ts";
 import { hrefOf, useList, type ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Money } from "../../components/Money.tsx";
@@ -37,8 +38,6 @@ const incomeWords = inBoth({
   },
 });
 
-const CATEGORIES = ["lease", "spot", "forward", "demandResponse", "energySale", "mining"] as const;
-
 /** A facility's income by month and category. */
 export function IncomeSection({ address }: { address: string }) {
   const words = useWords(incomeWords);
@@ -66,7 +65,7 @@ export function LotIncomeSection({ lotId, asset }: { lotId: string; asset: strin
 
 function IncomeTable({ of: months, listHref }: { of: ListAnswer<IncomeMonth>; listHref: string }) {
   const words = useWords(incomeWords);
-  const earned = CATEGORIES.filter((name) => months.data?.some((row) => row[`${name}Assets`] !== "0"));
+  const earned = INCOME_CATEGORIES.filter((name) => months.data?.some((row) => row[`${name}Assets`] !== "0"));
   const columns: Column<IncomeMonth>[] = [
     { key: "month", title: words.month, cell: ({ month }) => month },
     ...[...earned, "total" as const].map((name) => ({

@@ -1,5 +1,6 @@
 import { Type, type Static } from "typebox";
 import { Address, Amount, Month, strict } from "../../schemaTypes.ts";
+import { byIncomeCategory } from "../../leasing/incomeCategories.ts";
 
 // The REST API's answer about what a lot or a facility has earned.
 
@@ -8,12 +9,7 @@ export const IncomeMonthSchema = Type.Object(
   {
     month: Month,
     asset: Address,
-    leaseAssets: Amount,
-    spotAssets: Amount,
-    forwardAssets: Amount,
-    demandResponseAssets: Amount,
-    energySaleAssets: Amount,
-    miningAssets: Amount,
+    ...byIncomeCategory(Amount),
     totalAssets: Amount,
   },
   strict,
