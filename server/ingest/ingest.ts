@@ -10,7 +10,7 @@ import { Refusal } from "../protocol/refusal.ts";
 import type { BatchForm, Taken } from "./sinks.ts";
 import { BUDGET_LIMITS, Budget, type BudgetLimits } from "./budget.ts";
 import { openChains, type Chains } from "./readingChains.ts";
-import type { Window } from "./verifyReading.ts";
+import type { Window } from "../protocol/telemetry/rules.ts";
 import type { BatchAnswer, VerifierPool } from "./verifierPool.ts";
 
 export interface IngestOptions {

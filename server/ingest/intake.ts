@@ -10,7 +10,7 @@ import { epochEndAt, epochOf, epochStartAt } from "../protocol/units.ts";
 import type { ReadingSink, Taken } from "./sinks.ts";
 import { BUDGET_LIMITS } from "./budget.ts";
 import { QUEUE_LIMITS, startIngest, type Ingest } from "./ingest.ts";
-import type { Window } from "./verifyReading.ts";
+import type { Window } from "../protocol/telemetry/rules.ts";
 import { openVerifierPool } from "./verifierPool.ts";
 
 export interface IntakeOptions {

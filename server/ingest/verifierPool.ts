@@ -6,7 +6,8 @@ import type { Hex } from "../protocol/bytes.ts";
 import { Refusal, type RefusalFacts } from "../protocol/refusal.ts";
 import type { BatchForm } from "./sinks.ts";
 import { textsOf } from "./batch.ts";
-import { ReadingVerifier, type Passed, type Window } from "./verifyReading.ts";
+import type { Window } from "../protocol/telemetry/rules.ts";
+import { ReadingVerifier, type Passed } from "./verifyReading.ts";
 
 /** A batch to be verified. */
 export interface BatchJob {

@@ -5,20 +5,11 @@ import { isDeviceOf, keyAt, lotAt, searchId, type Roster } from "../chain/roster
 import { bytesOf, type Hex } from "../protocol/bytes.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
 import { packReading, packedIdAt } from "../protocol/telemetry/packed.ts";
-import { parseReading, readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
+import { readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { checkReading } from "../protocol/telemetry/rules.ts";
+import { checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
 import { parseNodeSignature } from "../protocol/telemetry/signature.ts";
 import { EPOCH_SEC, epochEndAt } from "../protocol/units.ts";
-
-/**
- * The time in which an oracle accepts readings of an epoch: from its end until `maxDelaySec` after it, give or take
- * `skewSec`.
- */
-export interface Window {
-  readonly maxDelaySec: bigint;
-  readonly skewSec: bigint;
-}
 
 /**
  * How many signatures of a batch may fail verification. After that, only trusted nodes are verified. Nodes are given by
@@ -119,18 +110,14 @@ function signedReadingOf(text: string): { reading: Reading; signature: Hex } {
     at: `/${(other ?? "").slice(0, 80)}`,
     rule: "is not a known field",
   });
-  const reading = parseReading(fields);
-  const { nodeId, epoch } = reading;
-  demand(typeof signature === "string", "Reading_Unsigned", { nodeId, epoch });
-  parseNodeSignature(signature);
-  return { reading, signature: signature as Hex };
+  const signed = parseSigned({ reading: fields, signature });
+  parseNodeSignature(signed.signature);
+  return signed;
 }
 
 /** Refuses a reading if its epoch is not over yet, or was over too long ago. */
 function requireOpen({ nodeId, epoch }: Reading, { window, nowAt }: ReadingContext): void {
-  const { maxDelaySec, skewSec } = window;
-  const opensAt = epochEndAt(epoch) - skewSec;
-  demand(nowAt >= opensAt, "Reading_TooEarly", { nodeId, epoch, opensAt, nowAt });
-  const closesAt = epochEndAt(epoch) + maxDelaySec + skewSec;
-  demand(nowAt <= closesAt, "Reading_TooLate", { nodeId, epoch, closesAt, nowAt });
+  const { opensAt, closesAt, isEarly, isLate } = timingOf(epoch, window, nowAt);
+  demand(!isEarly, "Reading_TooEarly", { nodeId, epoch, opensAt, nowAt });
+  demand(!isLate, "Reading_TooLate", { nodeId, epoch, closesAt, nowAt });
 }

@@ -7,19 +7,23 @@ import type { Store } from "../store/store.ts";
 import type { VerifiedReading } from "../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { packReading, readingOfBody } from "../protocol/telemetry/packed.ts";
-import { parseReading, readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
+import { readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { checkFollows, checkGrowth, checkReading } from "../protocol/telemetry/rules.ts";
+import {
+  checkFollows,
+  checkGrowth,
+  checkReading,
+  parseSigned,
+  timingOf,
+  type Window,
+} from "../protocol/telemetry/rules.ts";
 import { epochEndAt } from "../protocol/units.ts";
 
-export interface ReadingsOptions {
+export interface ReadingsOptions extends Window {
   readonly oracleId: number;
   readonly store: Store;
   readonly registry: Registry;
   readonly readingDomain: Hex;
-  /** How long after its epoch a reading is accepted, and how far this oracle's clock may be off. */
-  readonly maxDelaySec: bigint;
-  readonly skewSec: bigint;
 }
 
 /** The result for one submitted reading. A refusal says why it was not accepted. */
@@ -51,11 +55,9 @@ export function startReadings(options: ReadingsOptions): Readings {
 
   const history = async () => (newest ??= await reportedReadings(store.db, oracleId));
 
-  const parse = ({ reading: json, signature }: Partial<SignedReadingJson>): VerifiedReading => {
-    const reading = parseReading(json);
-    const { nodeId, epoch } = reading;
-    demand(typeof signature === "string", "Reading_Unsigned", { nodeId, epoch });
-    return { reading, readingHash: readingHash(readingDomain, reading), signature: signature as Hex };
+  const parse = (json: SignedReadingJson): VerifiedReading => {
+    const { reading, signature } = parseSigned(json);
+    return { reading, readingHash: readingHash(readingDomain, reading), signature };
   };
 
   // A reading of an epoch that was already reported changes nothing, so it is not checked. If readings before this one
@@ -110,10 +112,9 @@ export function startReadings(options: ReadingsOptions): Readings {
     );
 
   const requireOpen = ({ nodeId, epoch }: Reading, receivedAt: bigint) => {
-    const endAt = epochEndAt(epoch);
-    const latestAt = endAt + options.maxDelaySec + options.skewSec;
-    demand(receivedAt + options.skewSec >= endAt, "Reading_Future", { nodeId, epoch, endAt, receivedAt });
-    demand(receivedAt <= latestAt, "Reading_TooOld", { nodeId, epoch, latestAt, receivedAt });
+    const { closesAt: latestAt, isEarly, isLate } = timingOf(epoch, options, receivedAt);
+    demand(!isEarly, "Reading_Future", { nodeId, epoch, endAt: epochEndAt(epoch), receivedAt });
+    demand(!isLate, "Reading_TooOld", { nodeId, epoch, latestAt, receivedAt });
   };
 
   /** Verifies and stores the readings that `admit` accepts. Each result has the index of its reading. */

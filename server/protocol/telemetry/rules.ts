@@ -1,6 +1,6 @@
 import type { Hex } from "../bytes.ts";
 import type { Lot } from "./lot.ts";
-import type { Reading, DeviceHour } from "./reading.ts";
+import { parseReading, type DeviceHour, type Reading, type SignedReadingJson } from "./reading.ts";
 import { demand } from "../refusal.ts";
 import { E4, MILLI, epochEndAt, epochStartAt } from "../units.ts";
 
@@ -12,6 +12,29 @@ export const MAX_WORK_UNITS = 1n << 24n;
 
 // The bound that Telemetry.sol puts on a lot's IT energy: 1.6 × design power.
 const POWER_BOUND_TENTHS = 16n;
+
+/**
+ * The time in which an oracle accepts readings of an epoch: from its end until `maxDelaySec` after it, give or take
+ * `skewSec`, by which its clock may be off.
+ */
+export interface Window {
+  readonly maxDelaySec: bigint;
+  readonly skewSec: bigint;
+}
+
+/** The first and the last second in which readings of an epoch are accepted, and whether a time is outside of them. */
+export function timingOf(epoch: bigint, { maxDelaySec, skewSec }: Window, nowAt: bigint) {
+  const [opensAt, closesAt] = [epochEndAt(epoch) - skewSec, epochEndAt(epoch) + maxDelaySec + skewSec];
+  return { opensAt, closesAt, isEarly: nowAt < opensAt, isLate: nowAt > closesAt };
+}
+
+/** Reads a reading and its signature from JSON. Refuses a malformed or missing one; the signature is not verified. */
+export function parseSigned(json: Partial<SignedReadingJson>): { reading: Reading; signature: Hex } {
+  const reading = parseReading(json.reading);
+  const { nodeId, epoch } = reading;
+  demand(typeof json.signature === "string", "Reading_Unsigned", { nodeId, epoch });
+  return { reading, signature: json.signature as Hex };
+}
 
 /** The most energy that `deviceCount` devices of a lot can use in a period, in mJ. */
 export function energyBoundMJ(tdpW: bigint, deviceCount: bigint, periodSec: bigint): bigint {
