@@ -6,6 +6,7 @@ import type { ReportJson } from "../protocol/telemetry/report.ts";
 import { byteaArray, int8Array } from "./arrays.ts";
 import type { Db } from "./db.ts";
 import { bytes } from "./queries.ts";
+import { saveSignature } from "./reports.ts";
 
 // Queries on what an oracle stores of the consensus: its own messages, the reports that they are about, and decisions.
 
@@ -117,11 +118,7 @@ export async function saveDecisionSignatures(
   for (const { signerIndex, value, signature } of signatures) {
     const signer = signers[signerIndex];
     if (signer === undefined) continue;
-    await db.query(
-      `insert into signatures (oracle_id, epoch, report_hash, signer, signature) values ($1, $2, $3, $4, $5)
-       on conflict do nothing`,
-      [oracleId, epoch, bytes(value), bytes(signer), bytes(signature)],
-    );
+    await saveSignature(db, oracleId, epoch, value, { signer: signer as Hex, signature });
   }
 }
 

@@ -200,18 +200,6 @@ export async function newestReadings(db: Db, oracleId: number): Promise<ReadingR
   return withBody(rows);
 }
 
-type EvidenceRow = Omit<ReadingRow, "lotId" | "sequence">;
-
-/** The first conflicting readings of an epoch, by node; the readings they conflict with are in `readingsOf`. */
-export async function equivocationsOf(db: Db, oracleId: number, epoch: bigint): Promise<EvidenceRow[]> {
-  const { rows } = await db.query<Omit<EvidenceRow, "body"> & { body: Hex }>(
-    `select epoch, node_id "nodeId", reading_hash "readingHash", body, signature, received_at "receivedAt"
-     from equivocations where oracle_id = $1 and epoch = $2 order by node_id`,
-    [oracleId, epoch],
-  );
-  return withBody(rows);
-}
-
 // Progress
 
 export async function markOf(db: Db, name: string): Promise<string | undefined> {

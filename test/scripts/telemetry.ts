@@ -6,11 +6,12 @@ import { gzipSync } from "node:zlib";
 import { expect } from "chai";
 import fc from "fast-check";
 
-import { parseScrape, readScrape, type GpuSample } from "../../server/protocol/telemetry/scrape.ts";
+import { readScrape, type GpuSample } from "../../server/protocol/telemetry/scrape.ts";
 import { KALOS, gpuModel, type Quantile } from "../../world/catalogue.ts";
 import { generateHost, madeUpUuid, quantile, type GeneratedHost } from "../../world/exporter.ts";
 import { fleetOf, type FleetOptions } from "../../world/fleet.ts";
 import { readPowerTrace, replayPower, replayScrapes } from "../../world/replay.ts";
+import { parseScrape } from "../server/protocol/parseScrape.ts";
 
 const HOUR = 3600;
 const AT = 490_000 * HOUR;

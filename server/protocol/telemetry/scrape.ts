@@ -1,5 +1,5 @@
 import { noDrops, type DropReason, type Drops } from "./drops.ts";
-import { parseExposition, readExposition, type Series } from "./exposition.ts";
+import { readExposition, type Series } from "./exposition.ts";
 import { parseScaled } from "../units.ts";
 
 // Reads the figures of each board from a scrape of NVIDIA's dcgm-exporter or AMD's device-metrics-exporter.
@@ -311,9 +311,4 @@ export function scrapeOf(all: Iterable<Series>): Scrape {
 /** The boards in an exporter's answer. Metrics that are not used are skipped, whatever their rows look like. */
 export function readScrape(text: string): Scrape {
   return scrapeOf(readExposition(text, isCounted));
-}
-
-/** The boards in a recorded text, in which every row must be well-formed. */
-export function parseScrape(text: string): Scrape {
-  return scrapeOf(parseExposition(text));
 }

@@ -15,10 +15,10 @@ import {
   type SignedReadingJson,
 } from "../../../server/protocol/telemetry/reading.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { parseScrape } from "../../../server/protocol/telemetry/scrape.ts";
 import type { Lot } from "../../../server/protocol/telemetry/lot.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
 import { madeUpUuid } from "../../../world/exporter.ts";
+import { parseScrape } from "../protocol/parseScrape.ts";
 
 /** The epoch that tests begin in, and its first second. */
 export const EPOCH = 490_000n;

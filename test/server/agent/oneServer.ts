@@ -1,8 +1,8 @@
 import { expect } from "chai";
 
 import { fromOneServer } from "../../../server/agent/oneServer.ts";
-import { parseScrape } from "../../../server/protocol/telemetry/scrape.ts";
 import { UUIDS, scrapeOf } from "./bench.ts";
+import { parseScrape } from "../protocol/parseScrape.ts";
 
 const START_MS = 490_000 * 3_600_000;
 const END_MS = START_MS + 3_600_000;

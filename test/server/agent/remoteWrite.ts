@@ -5,9 +5,9 @@ import { startReceiver, type Receiver, type ReceiverOptions } from "../../../ser
 import { readWrite } from "../../../server/agent/remoteWrite.ts";
 import { uncompress } from "../../../server/agent/snappy.ts";
 import { Failure } from "../../../server/base/failure.ts";
-import { parseScrape } from "../../../server/protocol/telemetry/scrape.ts";
 import { refusalOf } from "./bench.ts";
 import { STALE, compressed, writeRequest, writeRequestV2, type WrittenSeries } from "./remoteWriteBench.ts";
+import { parseScrape } from "../protocol/parseScrape.ts";
 
 const HOSTS = new Set(["gpu-a", "gpu-b"]);
 const LABELS = { host: ["Hostname", "hostname", "instance"], isPodOfExporter: false };

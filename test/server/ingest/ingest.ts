@@ -6,7 +6,7 @@ import { RetryLater } from "../../../server/base/retryLater.ts";
 import { BUDGET_LIMITS } from "../../../server/ingest/budget.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";
 import { openVerifierPool } from "../../../server/ingest/verifierPool.ts";
-import { equivocationsOf, readingsOf } from "../../../server/store/queries.ts";
+import { readingsOf } from "../../../server/store/queries.ts";
 import { readingOfBody } from "../../../server/protocol/telemetry/packed.ts";
 import { readingJson } from "../../../server/protocol/telemetry/reading.ts";
 import {
@@ -22,6 +22,7 @@ import {
   takeLines,
   type IngestBench,
 } from "./bench.ts";
+import { equivocationsOf } from "../store/equivocations.ts";
 
 describe("ingest", () => {
   let bench: IngestBench;

@@ -7,13 +7,14 @@ import { expect } from "chai";
 import { buildApp } from "../../../server/api/app.ts";
 import type { SettingName } from "../../../server/base/config.ts";
 import type { BatchResult } from "../../../server/protocol/api/readings.ts";
-import { equivocationsOf, readingsOf } from "../../../server/store/queries.ts";
+import { readingsOf } from "../../../server/store/queries.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";
 import { EPOCH, forged, outcomesOf, startIngestBench, takeLines, type IngestBench } from "./bench.ts";
 import { refusalOf, sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
 import { openStore } from "../../../server/store/store.ts";
+import { equivocationsOf } from "../store/equivocations.ts";
 
 const NDJSON = { "content-type": "application/x-ndjson" };
 const URL_BATCH = "/v1/readings/batch";

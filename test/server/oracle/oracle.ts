@@ -6,7 +6,7 @@ import type { Oracle } from "../../../server/oracle/oracle.ts";
 import type { Ingested } from "../../../server/oracle/readings.ts";
 import { openRegistry, reportedLots } from "../../../server/chain/registry.ts";
 import { openFiles } from "../../../server/store/files.ts";
-import { equivocationsOf, readingsOf } from "../../../server/store/queries.ts";
+import { readingsOf } from "../../../server/store/queries.ts";
 import { reportOf } from "../../../server/store/reports.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -15,6 +15,7 @@ import { readingOfBody } from "../../../server/protocol/telemetry/packed.ts";
 import { readingDomain, readingJson, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { P256_ORDER } from "../../../server/protocol/telemetry/signature.ts";
 import { FACTORS, FIRST_EPOCH, GENESIS_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { equivocationsOf } from "../store/equivocations.ts";
 
 const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;

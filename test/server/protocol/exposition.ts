@@ -17,7 +17,7 @@ import {
   parseExposition,
   readExposition,
 } from "../../../server/protocol/telemetry/exposition.ts";
-import { parseScrape, readScrape, type GpuSample } from "../../../server/protocol/telemetry/scrape.ts";
+import { readScrape, type GpuSample } from "../../../server/protocol/telemetry/scrape.ts";
 import {
   FLAG_COUNTER_RESET,
   FLAG_ENERGY_INTEGRATED,
@@ -26,6 +26,7 @@ import {
 } from "../../../server/protocol/telemetry/reading.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { needs } from "../../needs.ts";
+import { parseScrape } from "./parseScrape.ts";
 
 const RECORDINGS = "give the folder of recorded scrapes in RACKBOND_DATA";
 

@@ -9,6 +9,7 @@ import * as sessions from "../../../server/store/sessions.ts";
 import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { openStoreIn } from "../../worlds/database.ts";
+import { equivocationsOf } from "./equivocations.ts";
 
 const hash = (n: number): Hex => `0x${n.toString(16).padStart(64, "0")}`;
 const SIGNER: Hex = `0x${"ab".repeat(20)}`;
@@ -69,7 +70,7 @@ describe("store queries", () => {
       ]);
       expect(await queries.insertReadings(store.db, 0, [first])).to.deep.equal(["duplicate"]);
       expect(await queries.readingsOf(store.db, 0, 2n)).to.deep.equal([first]);
-      const evidence = await queries.equivocationsOf(store.db, 0, 2n);
+      const evidence = await equivocationsOf(store.db, 0, 2n);
       expect(evidence.map((row) => [row.readingHash, row.body])).to.deep.equal([[second.readingHash, second.body]]);
     });
 
