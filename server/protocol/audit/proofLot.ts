@@ -3,7 +3,7 @@ import { Type, type Static } from "typebox";
 import { Count, U64, strict } from "../schemaTypes.ts";
 import { ZERO_BYTES32, type Hex } from "../bytes.ts";
 import { deviceLeafHash, type DeviceLeaf } from "../telemetry/leaf.ts";
-import { emptyMeter, subtractMeter, unpackMeter, type LotMeter } from "../telemetry/meter.ts";
+import { emptyMeter, subtractMeter, unpackMeter, type LotMeter, type Meter } from "../telemetry/meter.ts";
 import {
   AnchorFields,
   DeviceLeafSchema,
@@ -15,7 +15,7 @@ import {
   type DeviceLeafJson,
   type ReportFacts,
 } from "./proof.ts";
-import { FLAG_SM_FROM_ENGINE } from "../telemetry/reading.ts";
+import { FLAG_SM_FROM_ENGINE, type DeviceHour } from "../telemetry/reading.ts";
 import { Refusal, demand } from "../refusal.ts";
 import { verifyRange } from "../telemetry/tree.ts";
 import { MILLI, MJ_PER_WH, parseU64 } from "../units.ts";
@@ -33,19 +33,32 @@ export const LotProofSchema = Type.Object(
 
 export type LotProof = Static<typeof LotProofSchema>;
 
-/** The sums over the leaves of a lot. */
-export interface LotSum {
-  readonly lotId: bigint;
-  readonly reportingCount: bigint;
-  readonly availableGpuSec: bigint;
-  readonly allocatedGpuSec: bigint;
-  readonly smActiveMilliSec: bigint;
-  /** The part of the SM-active time that is engine-busy time, because a board's exporter does not measure SM activity. */
-  readonly engineBusyMilliSec: bigint;
-  readonly curtailedGpuSec: bigint;
-  readonly gpuEnergyMJ: bigint;
-  readonly workUnits: bigint;
+/** What a device adds to a sum, and the counter of the lot's meter that the sum must match, in units of so much. */
+interface Summand {
+  readonly of: (device: DeviceHour) => bigint;
+  readonly meter: readonly [counter: keyof Meter, unit: bigint] | "same name" | "none";
 }
+
+const SUMMANDS = {
+  reportingCount: { of: () => 1n, meter: "same name" },
+  availableGpuSec: { of: (device) => device.availableSec, meter: "same name" },
+  allocatedGpuSec: { of: (device) => device.allocatedSec, meter: "same name" },
+  smActiveMilliSec: { of: (device) => device.smActiveMilliSec, meter: ["smActiveGpuSec", MILLI] },
+  /** The part of the SM-active time that is engine-busy time, because a board's exporter does not measure SM activity. */
+  engineBusyMilliSec: {
+    of: (device) => ((device.flagsBitmap & FLAG_SM_FROM_ENGINE) === 0 ? 0n : device.smActiveMilliSec),
+    meter: "none",
+  },
+  curtailedGpuSec: { of: (device) => device.curtailedSec, meter: "same name" },
+  gpuEnergyMJ: { of: (device) => device.energyEndMJ - device.energyStartMJ, meter: ["gpuEnergyWh", MJ_PER_WH] },
+  workUnits: { of: (device) => device.workUnits, meter: "same name" },
+} satisfies Record<string, Summand>;
+
+type SumName = keyof typeof SUMMANDS;
+const SUMS = Object.entries(SUMMANDS) as [SumName, Summand][];
+
+/** The sums over the leaves of a lot. */
+export type LotSum = Readonly<Record<"lotId" | SumName, bigint>>;
 
 /** Verifies that these are all leaves that the report has for a lot, and adds them up. */
 export async function verifyLot(
@@ -64,7 +77,7 @@ export async function verifyLot(
     devicesReportingCount: leafCount,
   });
   const hashes = new Uint8Array(32 * rangeCount);
-  let sum = NOTHING;
+  const sum = Object.fromEntries(SUMS.map(([name]) => [name, 0n])) as Record<SumName, bigint>;
   let first: DeviceLeaf | undefined;
   let last: DeviceLeaf | undefined;
   let count = 0;
@@ -80,7 +93,7 @@ export async function verifyLot(
     hashes.set(deviceLeafHash(leaf), 32 * count++);
     first ??= leaf;
     last = leaf;
-    if (leaf.lotId === lotId) sum = added(sum, leaf);
+    if (leaf.lotId === lotId) for (const [name, { of }] of SUMS) sum[name] += of(leaf.device);
   }
   demand(count === rangeCount, "Proof_TooFewLeaves", { epoch, leafCount: count, rangeCount });
   const isRange =
@@ -94,31 +107,6 @@ export async function verifyLot(
   return { ...sum, lotId };
 }
 
-const NOTHING: Omit<LotSum, "lotId"> = {
-  reportingCount: 0n,
-  availableGpuSec: 0n,
-  allocatedGpuSec: 0n,
-  smActiveMilliSec: 0n,
-  engineBusyMilliSec: 0n,
-  curtailedGpuSec: 0n,
-  gpuEnergyMJ: 0n,
-  workUnits: 0n,
-};
-
-function added(sum: typeof NOTHING, { device }: DeviceLeaf): typeof NOTHING {
-  const isFromEngine = (device.flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0;
-  return {
-    reportingCount: sum.reportingCount + 1n,
-    availableGpuSec: sum.availableGpuSec + device.availableSec,
-    allocatedGpuSec: sum.allocatedGpuSec + device.allocatedSec,
-    smActiveMilliSec: sum.smActiveMilliSec + device.smActiveMilliSec,
-    engineBusyMilliSec: sum.engineBusyMilliSec + (isFromEngine ? device.smActiveMilliSec : 0n),
-    curtailedGpuSec: sum.curtailedGpuSec + device.curtailedSec,
-    gpuEnergyMJ: sum.gpuEnergyMJ + device.energyEndMJ - device.energyStartMJ,
-    workUnits: sum.workUnits + device.workUnits,
-  };
-}
-
 /**
  * Compares a lot's sums with the growth of its meter since the epoch before; `before` is undefined for the lot's first
  * epoch. Seconds and work units must be equal. SM-active time and energy may differ by less than one unit, because
@@ -129,28 +117,12 @@ export function checkLotSum(sum: LotSum, after: LotMeter, before: LotMeter | und
   const { lotId } = sum;
   const later = unpackMeter(after);
   const growth = subtractMeter(later, before === undefined ? emptyMeter(later.gpuCount) : unpackMeter(before));
-  for (const name of [
-    "reportingCount",
-    "availableGpuSec",
-    "allocatedGpuSec",
-    "curtailedGpuSec",
-    "workUnits",
-  ] as const) {
-    demand(sum[name] === growth[name], "Proof_OtherSum", {
-      lotId,
-      counter: name,
-      sum: sum[name],
-      growth: growth[name],
-    });
-  }
-  const floored = [
-    ["smActiveGpuSec", sum.smActiveMilliSec, MILLI],
-    ["gpuEnergyWh", sum.gpuEnergyMJ, MJ_PER_WH],
-  ] as const;
-  for (const [name, amount, unit] of floored) {
-    const difference = amount - growth[name] * unit;
+  for (const [name, { meter }] of SUMS) {
+    if (meter === "none") continue;
+    const [counter, unit] = meter === "same name" ? [name as keyof Meter, 1n] : meter;
+    const difference = sum[name] - growth[counter] * unit;
     const isWithin = difference < unit && difference > -unit;
-    demand(isWithin, "Proof_OtherSum", { lotId, counter: name, sum: amount, growth: growth[name] });
+    demand(isWithin, "Proof_OtherSum", { lotId, counter, sum: sum[name], growth: growth[counter] });
   }
 }
 
