@@ -1,4 +1,4 @@
-import { pathsOf, textOf } from "./files.ts";
+import { pathsOf, fileText } from "./files.ts";
 
 /** What the compiler made of a contract, library or interface. */
 export interface Artifact {
@@ -18,5 +18,5 @@ export function isShipped(path: string): boolean {
 export function shippedArtifacts(): Artifact[] {
   return pathsOf("artifacts/contracts/**/*.json")
     .filter(isShipped)
-    .map((path) => ({ ...(JSON.parse(textOf(path)) as Artifact), path }));
+    .map((path) => ({ ...(JSON.parse(fileText(path)) as Artifact), path }));
 }

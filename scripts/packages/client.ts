@@ -1,6 +1,6 @@
 import { buildApp } from "../../server/api/app.ts";
 import { loadConfig } from "../../server/base/config.ts";
-import { textOf } from "./files.ts";
+import { fileText } from "./files.ts";
 import type { Library } from "./library.ts";
 import { jsonSchemaOf, operationsOf, type Description, type Operation, type Schema } from "./operations.ts";
 
@@ -30,7 +30,7 @@ export function createClient(url: string, options: { fetch?: typeof fetch } = {}
 `;
   const files = {
     "client.ts": entry,
-    "calls.ts": textOf("packages/client/calls.ts"),
+    "calls.ts": fileText("packages/client/calls.ts"),
     "openapi.json": JSON.stringify(description),
   };
   return { name: "client", files, dependencies: [] };

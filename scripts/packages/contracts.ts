@@ -4,14 +4,14 @@ import { messageOf } from "../../server/base/failure.ts";
 import { readJsonFile } from "../../server/base/jsonFile.ts";
 import { parseDeployment, type PublicDeployment } from "../../server/protocol/deployment.ts";
 import { isShipped, shippedArtifacts } from "./artifacts.ts";
-import { pathsOf, textOf } from "./files.ts";
+import { pathsOf, fileText } from "./files.ts";
 import type { Library } from "./library.ts";
 
 /** The package rackbond-contracts, with the addresses in these deployment files. */
 export function contractsLibrary(deploymentFiles: readonly string[]): Library {
   const deployments = JSON.stringify(deploymentsIn(deploymentFiles), null, 2);
   const files: Record<string, string> = { "deployments.json": deployments };
-  for (const path of pathsOf("contracts/**/*.sol", "types/common.ts").filter(isShipped)) files[path] = textOf(path);
+  for (const path of pathsOf("contracts/**/*.sol", "types/common.ts").filter(isShipped)) files[path] = fileText(path);
   for (const { contractName, abi } of shippedArtifacts()) {
     const path = `abi/${contractName}.json`;
     if (path in files) throw new Error(`two contracts are called ${contractName}; rename one`);
@@ -22,9 +22,9 @@ export function contractsLibrary(deploymentFiles: readonly string[]): Library {
     const type = factory.replace("factories/", "").replace("__factory", "");
     const named = (path: string) => `{ ${basename(path, ".ts")} } from "./${path.replace(/ts$/, "js")}";`;
     entry.push(`export ${named(factory)}`, `export type ${named(type)}`);
-    files[type] = textOf(type);
+    files[type] = fileText(type);
     // Without the type, the declaration would hold the whole bytecode again.
-    files[factory] = textOf(factory).replace("const _bytecode =", "const _bytecode: string =");
+    files[factory] = fileText(factory).replace("const _bytecode =", "const _bytecode: string =");
   }
   files["contracts.ts"] = entry.join("\n");
   return { name: "contracts", files, dependencies: ["@openzeppelin/contracts"] };

@@ -12,7 +12,7 @@ export function pathsOf(...patterns: string[]): string[] {
     .sort();
 }
 
-export function textOf(path: string): string {
+export function fileText(path: string): string {
   return readFileSync(join(ROOT, path), "utf8");
 }
 

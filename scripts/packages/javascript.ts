@@ -4,7 +4,7 @@ import { dirname, join } from "node:path/posix";
 
 import { transformSync } from "rolldown/utils";
 
-import { ROOT, textOf } from "./files.ts";
+import { ROOT, fileText } from "./files.ts";
 
 /** Source files as plain JavaScript. */
 export interface JavaScript {
@@ -27,7 +27,7 @@ export function javaScriptOf(entries: readonly string[]): JavaScript {
   const packages = new Map<string, string>();
   const sources = new Set(entries);
   for (const source of sources) {
-    const code = withoutTypes(source, textOf(source));
+    const code = withoutTypes(source, fileText(source));
     for (const [, name] of code.matchAll(PACKAGE_NAME)) if (!isBuiltin(name!)) packages.set(name!, source);
     const renamed = code.replace(SOURCE_NAME, (text, stem: string) => {
       const named = join(dirname(source), `${stem}.ts`);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import ts from "typescript";
 
 import { VERSION } from "../../server/base/version.ts";
-import { put, textOf } from "./files.ts";
+import { put, fileText } from "./files.ts";
 import { withoutTypes } from "./javascript.ts";
 import { pack } from "./make.ts";
 
@@ -27,10 +27,10 @@ export async function makeLibrary(library: Library, to: string): Promise<string>
       put(folder, path.replace(/ts$/, "d.ts"), ts.transpileDeclaration(text, { fileName: path }).outputText);
     } else put(folder, path, text);
   }
-  const { devDependencies } = JSON.parse(textOf("package.json")) as { devDependencies: Record<string, string> };
+  const { devDependencies } = JSON.parse(fileText("package.json")) as { devDependencies: Record<string, string> };
   const dependencies = Object.fromEntries(library.dependencies.map((name) => [name, devDependencies[name]]));
-  const manifest = JSON.parse(textOf(`packages/${library.name}/package.json`)) as object;
+  const manifest = JSON.parse(fileText(`packages/${library.name}/package.json`)) as object;
   put(folder, "package.json", JSON.stringify({ ...manifest, version: VERSION, dependencies }, null, 2));
-  put(folder, "README.md", textOf(`packages/${library.name}/README.md`));
+  put(folder, "README.md", fileText(`packages/${library.name}/README.md`));
   return await pack(folder, to);
 }

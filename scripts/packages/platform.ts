@@ -2,7 +2,7 @@ import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
 import { shippedArtifacts } from "./artifacts.ts";
-import { ROOT, pathsOf, put, textOf } from "./files.ts";
+import { ROOT, pathsOf, put, fileText } from "./files.ts";
 import { javaScriptOf } from "./javascript.ts";
 
 interface Manifest {
@@ -17,7 +17,7 @@ interface Manifest {
  * it imports.
  */
 export function buildPlatform(to: string): string[] {
-  const { name, version, dependencies, optionalDependencies } = JSON.parse(textOf("package.json")) as Manifest;
+  const { name, version, dependencies, optionalDependencies } = JSON.parse(fileText("package.json")) as Manifest;
   const { files, packages } = javaScriptOf(pathsOf("packages/rackbond/*.ts", "server/**/*.ts"));
   for (const [imported, by] of packages) {
     if (!(imported in dependencies || imported in optionalDependencies))

@@ -12,7 +12,7 @@ const BUCKETS_SEC = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1,
 export interface MetricsOptions {
   readonly sources: Pick<PlatformSources, "standing" | "chainRequests">;
   readonly answers: () => AnswerCounts;
-  readonly streams: Pick<Streams, "count" | "toldCount">;
+  readonly streams: Pick<Streams, "count" | "broadcastCount">;
   readonly version: string;
 }
 
@@ -101,7 +101,7 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
   gauge("rackbond_answers_kept", "number of stored answers", () => answers().entries);
   gauge("rackbond_streams_open", "clients connected to /v1/stream", () => streams.count());
   total("rackbond_streams_told_total", "messages that were sent to all clients of /v1/stream", () =>
-    streams.toldCount(),
+    streams.broadcastCount(),
   );
 
   new Counter({

@@ -29,7 +29,7 @@ export interface StreamOptions {
 export interface Streams {
   open(request: FastifyRequest, reply: FastifyReply, lastEventId: string | undefined): Promise<void>;
   count(): number;
-  toldCount(): number;
+  broadcastCount(): number;
 }
 
 interface Client {
@@ -43,24 +43,24 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
   /** The address of each client, from its request until its connection is closed. */
   const addresses = new Map<ServerResponse, string>();
   let seen: BlockMark | undefined;
-  let toldCount = 0;
+  let broadcastCount = 0;
   let looking: Promise<void> | undefined;
 
-  const tell = (text: string) => {
+  const broadcast = (text: string) => {
     for (const client of clients) client.write(text);
-    toldCount += 1;
+    broadcastCount += 1;
   };
 
   /** Sends the events since the last look to all clients. */
   const look = async (): Promise<void> => {
     const head = await sources.head();
     if (head === undefined || head.hash === seen?.hash) return;
-    const told = await toldAfter(seen ?? head, LAST_LOG);
-    seen = told.head;
-    tell(told.text);
+    const news = await newsAfter(seen ?? head, LAST_LOG);
+    seen = news.head;
+    broadcast(news.text);
   };
 
-  const toldAfter = async (after: BlockMark, logIndex: number): Promise<{ head: BlockMark; text: string }> => {
+  const newsAfter = async (after: BlockMark, logIndex: number): Promise<{ head: BlockMark; text: string }> => {
     const { head, isContinued, items } = await sources.happenings(after, logIndex, TELL_COUNT + 1);
     const isWhole = isContinued && items.length <= TELL_COUNT;
     const events = (isWhole ? items : []).map(({ kind, logIndex: at, ...data }) =>
@@ -87,7 +87,7 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
 
   app.addHook("onResponse", (request, reply, done) => {
     const isOffer = request.method === "POST" && request.routeOptions.url === "/v1/orders";
-    if (isOffer && reply.statusCode === 201) tell(eventText("order", { name: "Offered" }, undefined));
+    if (isOffer && reply.statusCode === 201) broadcast(eventText("order", { name: "Offered" }, undefined));
     done();
   });
   app.addHook("preClose", async () => {
@@ -111,7 +111,7 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
       const head = await sources.head();
       if (head === undefined)
         throw new HttpProblem(503, "Server_NotReady", "the server has not read any block yet; try again later");
-      const begin = await toldAfter(place ?? head, place?.logIndex ?? LAST_LOG);
+      const begin = await newsAfter(place ?? head, place?.logIndex ?? LAST_LOG);
       reply.hijack();
       if (!addresses.has(raw)) return; // the client left before the answer was ready
       raw.writeHead(200, {
@@ -133,10 +133,10 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
       client.write(`retry: ${RETRY_MS}\n\n${begin.text}`);
       clients.add(client);
       if (seen === undefined) seen = begin.head;
-      else if (seen.number > begin.head.number) client.write((await toldAfter(begin.head, LAST_LOG)).text);
+      else if (seen.number > begin.head.number) client.write((await newsAfter(begin.head, LAST_LOG)).text);
     },
     count: () => clients.size,
-    toldCount: () => toldCount,
+    broadcastCount: () => broadcastCount,
   };
 }
 

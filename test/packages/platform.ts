@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { ROOT, put, textOf } from "../../scripts/packages/files.ts";
+import { ROOT, put, fileText } from "../../scripts/packages/files.ts";
 import { buildPlatform } from "../../scripts/packages/platform.ts";
 
 /** Packages that no import names: their programs are started, or their native part is loaded if it is there. */
@@ -25,7 +25,7 @@ describe("the build of the package rackbond", () => {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   it("depends only on what it uses", () => {
-    const { dependencies } = JSON.parse(textOf("package.json")) as { dependencies: object };
+    const { dependencies } = JSON.parse(fileText("package.json")) as { dependencies: object };
     expect(Object.keys(dependencies).filter((name) => !imported.includes(name))).to.deep.equal(NOT_IMPORTED);
   });
 
@@ -61,7 +61,7 @@ describe("the build of the package rackbond", () => {
 
   it("runs when npm packs a clone, and not when npm installs in it", () => {
     const cwd = join(folder, "clone");
-    const { scripts } = JSON.parse(textOf("package.json")) as { scripts: object };
+    const { scripts } = JSON.parse(fileText("package.json")) as { scripts: object };
     put(cwd, "package.json", JSON.stringify({ name: "clone", version: "1.0.0", scripts }));
     // With one of these, the npm of the real setup would pack again, or install nothing.
     put(

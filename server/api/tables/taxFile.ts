@@ -78,7 +78,7 @@ export function taxFileOf(books: TaxBooks, form: TaxForm): TaxFile {
     case "excel":
       return file(".xlsx", WORKBOOK_TYPE, workbookOf(books));
     case "table": {
-      const rows = entries.map((entry) => ENTRY_COLUMNS.map(([, of]) => textOf(of(entry))));
+      const rows = entries.map((entry) => ENTRY_COLUMNS.map(([, of]) => cellText(of(entry))));
       return file(".csv", CSV_TYPE, BYTE_ORDER_MARK + csvOfRows([ENTRY_COLUMNS.map(([title]) => title), ...rows]));
     }
     case "koinly":
@@ -113,7 +113,7 @@ function workbookOf({ sums, entries }: TaxBooks): Buffer {
   return workbook.end();
 }
 
-function textOf(value: Value): string {
+function cellText(value: Value): string {
   if (typeof value === "string") return value;
   return "at" in value ? utcText(value.at) : formatSigned(String(value.units), value.decimalCount);
 }

@@ -40,7 +40,7 @@ export interface LedgerOptions {
 }
 
 /** The fields of a flow that depend on the kind of event. `flowOf` adds those from the holding after the event. */
-interface Told {
+interface FlowPart {
   readonly kind: FlowKind;
   readonly shares?: bigint;
   readonly assets?: bigint;
@@ -65,14 +65,14 @@ export async function ledgerOf(
   const flows = events.flatMap((event) => {
     const before = outstandingOf(holding);
     const whole = transactions.get(event.transactionHash) ?? [];
-    const told = tell(holding, event, { account, addresses, whole });
+    const parts = partsOf(holding, event, { account, addresses, whole });
     let unexplained = outstandingOf(holding) - before;
-    return told.map((each, part) => {
-      const flow = flowOf(held, asset, holding, event, each, part);
+    return parts.map((part, partIndex) => {
+      const flow = flowOf(held, asset, holding, event, part, partIndex);
       // The last part of an event takes the rest, so that the principals add up to the unit.
-      const { shares = 0n } = each;
+      const { shares = 0n } = part;
       const ofShares = shares < 0n ? -outstandingOf(holding, -shares) : outstandingOf(holding, shares);
-      const principal = part === told.length - 1 ? unexplained : ofShares;
+      const principal = partIndex === parts.length - 1 ? unexplained : ofShares;
       unexplained -= principal;
       principals.set(flow.key, principal);
       return flow;
@@ -81,14 +81,14 @@ export async function ledgerOf(
   return { held, asset, holding, flows, principals };
 }
 
-interface Telling {
+interface FlowContext {
   readonly account: string;
   readonly addresses: Pick<Addresses, "markets" | "leverage">;
   /** All events of the transaction. */
   readonly whole: readonly ShareEvent[];
 }
 
-function tell(holding: Holding, event: ShareEvent, telling: Telling): Told[] {
+function partsOf(holding: Holding, event: ShareEvent, context: FlowContext): FlowPart[] {
   switch (event.name) {
     case "Accrued": {
       const { interestPerShareRay, principalPerShareRay } = event.args;
@@ -113,11 +113,11 @@ function tell(holding: Holding, event: ShareEvent, telling: Telling): Told[] {
       return [{ kind: "Claimed", assets, counterparty: event.args.to }];
     }
     case "Transfer":
-      return event.args.value === "0" ? [] : transfer(holding, event, telling);
+      return event.args.value === "0" ? [] : transfer(holding, event, context);
     case "SupplyCollateral":
     case "WithdrawCollateral":
     case "Liquidate":
-      return collateral(holding, event, telling);
+      return collateral(holding, event, context);
     default:
       return []; // handled with the transfers of the same transaction
   }
@@ -126,18 +126,22 @@ function tell(holding: Holding, event: ShareEvent, telling: Telling): Told[] {
 /**
  * Whether an address acts for the account: the account itself, or the leverage helper in a transaction for the account.
  */
-function isOwn({ account, addresses, whole }: Telling, address: string): boolean {
+function isOwn({ account, addresses, whole }: FlowContext, address: string): boolean {
   if (address === account) return true;
   return address === addresses.leverage && whole.some(({ contract }) => contract === "leverage");
 }
 
-function transfer(holding: Holding, { at, args, logIndex }: ShareEventOf<"Transfer">, telling: Telling): Told[] {
+function transfer(
+  holding: Holding,
+  { at, args, logIndex }: ShareEventOf<"Transfer">,
+  context: FlowContext,
+): FlowPart[] {
   const { from, to } = args;
   const shares = BigInt(args.value);
-  const isIn = isOwn(telling, to);
-  if (isIn === isOwn(telling, from)) return [];
+  const isIn = isOwn(context, to);
+  if (isIn === isOwn(context, from)) return [];
   const other = isIn ? from : to;
-  if (other === telling.addresses.markets) return []; // the market's own event says whose shares they are
+  if (other === context.addresses.markets) return []; // the market's own event says whose shares they are
   if (other === ZeroAddress) {
     const price = { assets: shares, incomeAssets: 0n };
     return isIn
@@ -145,14 +149,14 @@ function transfer(holding: Holding, { at, args, logIndex }: ShareEventOf<"Transf
       : [{ kind: "Refunded", shares: -shares, assets: shares, effect: take(holding, at, shares, price) }];
   }
   // The exchange emits `Traded` before it moves the shares.
-  const trade = telling.whole
+  const trade = context.whole
     .filter((each) => each.name === "Traded")
     .findLast(
       ({ args: traded, logIndex: place }) =>
         place < logIndex &&
         traded.seller === from &&
         BigInt(traded.shares) === shares &&
-        (!isIn || isOwn(telling, traded.buyer)),
+        (!isIn || isOwn(context, traded.buyer)),
     );
   if (trade === undefined) {
     return isIn
@@ -186,39 +190,39 @@ function transfer(holding: Holding, { at, args, logIndex }: ShareEventOf<"Transf
 function collateral(
   holding: Holding,
   event: ShareEventOf<"SupplyCollateral" | "WithdrawCollateral" | "Liquidate">,
-  telling: Telling,
-): Told[] {
+  context: FlowContext,
+): FlowPart[] {
   if (event.name === "Liquidate") {
     const { at, args } = event;
     const { caller, borrower } = args;
     const shares = BigInt(args.seizedCollateralShares);
     const price = { assets: BigInt(args.repaidAssets), incomeAssets: 0n };
-    const told: Told[] = [];
-    if (isOwn(telling, borrower)) {
+    const parts: FlowPart[] = [];
+    if (isOwn(context, borrower)) {
       const effect = take(holding, at, shares, price, "posted");
-      told.push({ kind: "Seized", shares: -shares, assets: price.assets, counterparty: caller, effect });
+      parts.push({ kind: "Seized", shares: -shares, assets: price.assets, counterparty: caller, effect });
     }
-    if (isOwn(telling, caller)) {
+    if (isOwn(context, caller)) {
       const effect = bring(holding, at, shares, price);
-      told.push({ kind: "Bought", shares, assets: -price.assets, counterparty: borrower, effect });
+      parts.push({ kind: "Bought", shares, assets: -price.assets, counterparty: borrower, effect });
     }
-    return told;
+    return parts;
   }
   const { caller, onBehalf } = event.args;
   const shares = BigInt(event.args.collateralShares);
-  const isMine = isOwn(telling, onBehalf);
+  const isMine = isOwn(context, onBehalf);
   if (event.name === "SupplyCollateral") {
     if (!isMine)
       return [{ kind: "Sent", shares: -shares, counterparty: onBehalf, effect: give(holding, shares, "held") }];
-    if (isOwn(telling, caller)) return [{ kind: "Posted", effect: post(holding, shares) }];
+    if (isOwn(context, caller)) return [{ kind: "Posted", effect: post(holding, shares) }];
     return [{ kind: "Received", shares, counterparty: caller, effect: receive(holding, shares, "posted") }];
   }
   const { receiver } = event.args;
   if (!isMine) {
-    if (!isOwn(telling, receiver)) return []; // the account only sent the transaction
+    if (!isOwn(context, receiver)) return []; // the account only sent the transaction
     return [{ kind: "Received", shares, counterparty: onBehalf, effect: receive(holding, shares, "held") }];
   }
-  if (isOwn(telling, receiver)) return [{ kind: "Returned", effect: post(holding, -shares) }];
+  if (isOwn(context, receiver)) return [{ kind: "Returned", effect: post(holding, -shares) }];
   return [{ kind: "Sent", shares: -shares, counterparty: receiver, effect: give(holding, shares, "posted") }];
 }
 
@@ -227,29 +231,29 @@ function flowOf(
   asset: TokenFacts,
   holding: Holding,
   event: ShareEvent,
-  told: Told,
-  part: number,
+  part: FlowPart,
+  partIndex: number,
 ): Flow {
   return {
-    key: `${event.block}-${event.logIndex}-${part}`,
+    key: `${event.block}-${event.logIndex}-${partIndex}`,
     at: String(event.at),
-    kind: told.kind,
+    kind: part.kind,
     facility: deal.address,
     classIndex,
     token,
     symbol: deal.settings.classes[classIndex]!.symbol,
     asset: deal.settings.asset,
     assetSymbol: asset.symbol,
-    shares: String(told.shares ?? 0n),
-    assets: String(told.assets ?? 0n),
-    accruedAssets: String(told.accruedAssets ?? 0n),
-    incomeAssets: String(told.incomeAssets ?? 0n),
-    feeAssets: String(told.feeAssets ?? 0n),
-    basisAssets: String(told.effect?.basisAssets ?? 0n),
-    gainAssets: String(told.effect?.gainAssets ?? 0n),
+    shares: String(part.shares ?? 0n),
+    assets: String(part.assets ?? 0n),
+    accruedAssets: String(part.accruedAssets ?? 0n),
+    incomeAssets: String(part.incomeAssets ?? 0n),
+    feeAssets: String(part.feeAssets ?? 0n),
+    basisAssets: String(part.effect?.basisAssets ?? 0n),
+    gainAssets: String(part.effect?.gainAssets ?? 0n),
     heldShares: String(sharesIn(holding)),
     costAssets: String(costIn(holding)),
-    counterparty: told.counterparty ?? null,
+    counterparty: part.counterparty ?? null,
     blockNumber: String(event.block),
     transactionHash: event.transactionHash,
   };

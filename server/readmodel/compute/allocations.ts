@@ -56,17 +56,17 @@ export async function allocationsBefore(
   return await withShortfalls(view, await withSeries(view, rows));
 }
 
-export async function shownAllocation(now: MarketNow, told: AllocationRow & MeteredRight): Promise<Allocation> {
-  const { allocationId, eventId, user, accessKey, paid } = told;
-  const [hours, delivery] = await Promise.all([shownHours(now, told), shownDelivery(now, told, paid ?? undefined)]);
+export async function shownAllocation(now: MarketNow, stored: AllocationRow & MeteredRight): Promise<Allocation> {
+  const { allocationId, eventId, user, accessKey, paid } = stored;
+  const [hours, delivery] = await Promise.all([shownHours(now, stored), shownDelivery(now, stored, paid ?? undefined)]);
   return {
     allocationId,
     eventId,
     user,
     accessKey,
     ...hours,
-    fromAt: told.fromAt,
-    deviceIndexes: told.deviceIndexes?.map(Number) ?? [],
+    fromAt: stored.fromAt,
+    deviceIndexes: stored.deviceIndexes?.map(Number) ?? [],
     ...delivery,
     isRefunded: paid !== null,
   };

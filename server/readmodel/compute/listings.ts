@@ -6,7 +6,7 @@ import { EVENT_ID } from "../eventIds.ts";
 import type { PageBefore } from "../pages.ts";
 import { UNTIL_AT, issued } from "./issued.ts";
 import type { MarketNow } from "./marketNow.ts";
-import { shownHours, timesOf, withSeries, type ToldRight } from "./rights.ts";
+import { shownHours, timesOf, withSeries, type StoredRight } from "./rights.ts";
 
 // Rights that are listed for resale. A listed right stays with its seller, who may have used or moved it since.
 
@@ -54,15 +54,15 @@ export async function listingsBefore(view: View, page: PageBefore<bigint>, { ser
 }
 
 /** A listing with the GPUs that can be bought now, which may be none. */
-export async function shownListing(now: MarketNow, told: ListingRow & ToldRight): Promise<Listing> {
-  const { listingId, eventId, seller, askedAssets } = told;
+export async function shownListing(now: MarketNow, stored: ListingRow & StoredRight): Promise<Listing> {
+  const { listingId, eventId, seller, askedAssets } = stored;
   const [hours, status, heldUnits] = await Promise.all([
-    shownHours(now, told),
-    now.market.statusOf(told.series.seriesId),
-    now.market.balanceOf(seller, told.rightId),
+    shownHours(now, stored),
+    now.market.statusOf(stored.series.seriesId),
+    now.market.balanceOf(seller, stored.rightId),
   ]);
-  const { fromAt, untilAt } = timesOf(told);
+  const { fromAt, untilAt } = timesOf(stored);
   const heldCount = Number((heldUnits * HOUR_SEC) / (untilAt - fromAt));
-  const gpuCount = status.isBacked && untilAt <= status.endAt ? Math.min(told.gpuCount, heldCount) : 0;
+  const gpuCount = status.isBacked && untilAt <= status.endAt ? Math.min(stored.gpuCount, heldCount) : 0;
   return { listingId, eventId, seller, ...hours, gpuCount, askedAssets };
 }

@@ -15,19 +15,19 @@ import { largest, smallest, type MarketNow } from "./marketNow.ts";
 type Shortfall = EventArgs<"compute", "HoursMissed">["shortfall"];
 
 /** GPUs of a right, with its series. */
-export interface ToldRight {
+export interface StoredRight {
   readonly rightId: string;
   readonly gpuCount: number;
   readonly series: Issued;
 }
 
 /** The same with the hours that its series has missed. */
-export interface MeteredRight extends ToldRight {
+export interface MeteredRight extends StoredRight {
   readonly shortfalls: readonly Shortfall[];
 }
 
 /** Adds to rights their series. */
-export async function withSeries<T extends Omit<ToldRight, "series">>(view: View, rights: readonly T[]) {
+export async function withSeries<T extends Omit<StoredRight, "series">>(view: View, rights: readonly T[]) {
   const series = await issuedOfRights(
     view,
     rights.map(({ rightId }) => rightId),
@@ -36,7 +36,7 @@ export async function withSeries<T extends Omit<ToldRight, "series">>(view: View
 }
 
 /** Adds to rights what their series have missed. */
-export async function withShortfalls<T extends ToldRight>({ db }: View, rights: readonly T[]) {
+export async function withShortfalls<T extends StoredRight>({ db }: View, rights: readonly T[]) {
   const missed = eventSql("compute", "HoursMissed", "e");
   const { rows } = await db.query<{ seriesId: string; shortfalls: Shortfall[] }>(
     `select ${missed.text("seriesId")} "seriesId", jsonb_agg(${missed.json("shortfall")}) shortfalls
@@ -72,22 +72,22 @@ export async function rightsBefore(view: View, holder: string, page: PageBefore<
   return await withShortfalls(view, await withSeries(view, rights));
 }
 
-export async function shownRight(now: MarketNow, told: MeteredRight & { place: bigint }): Promise<HeldRight> {
-  const [hours, delivery] = await Promise.all([shownHours(now, told), shownDelivery(now, told)]);
-  return { receiptId: String(told.place), ...hours, ...delivery };
+export async function shownRight(now: MarketNow, stored: MeteredRight & { place: bigint }): Promise<HeldRight> {
+  const [hours, delivery] = await Promise.all([shownHours(now, stored), shownDelivery(now, stored)]);
+  return { receiptId: String(stored.place), ...hours, ...delivery };
 }
 
 /** When the hours of a right begin and end. */
-export function timesOf({ rightId, series }: ToldRight): { fromAt: bigint; untilAt: bigint } {
+export function timesOf({ rightId, series }: StoredRight): { fromAt: bigint; untilAt: bigint } {
   const { fromIndex, untilIndex } = rightOf(BigInt(rightId));
   const windowAt = BigInt(series.terms.fromAt);
   return { fromAt: windowAt + fromIndex * HOUR_SEC, untilAt: windowAt + untilIndex * HOUR_SEC };
 }
 
 /** What a right is. */
-export async function shownHours({ market }: MarketNow, told: ToldRight) {
-  const { rightId, gpuCount, series } = told;
-  const { fromAt, untilAt } = timesOf(told);
+export async function shownHours({ market }: MarketNow, stored: StoredRight) {
+  const { rightId, gpuCount, series } = stored;
+  const { fromAt, untilAt } = timesOf(stored);
   const paidAssets = rightOf(BigInt(rightId)).priceAssets;
   const priceAssets = paidAssets === 0n ? (await market.statusOf(series.seriesId)).forwardAssets : paidAssets;
   const times = { fromAt: String(fromAt), untilAt: String(untilAt) };
@@ -95,13 +95,13 @@ export async function shownHours({ market }: MarketNow, told: ToldRight) {
 }
 
 /** How far the hours of a right are delivered and settled. `paid` is its refund, if that was paid. */
-export async function shownDelivery({ market, nowAt }: MarketNow, told: MeteredRight, paid?: Refund) {
-  const { rightId, gpuCount, series } = told;
+export async function shownDelivery({ market, nowAt }: MarketNow, stored: MeteredRight, paid?: Refund) {
+  const { rightId, gpuCount, series } = stored;
   const [status, refund] = await Promise.all([
     market.statusOf(series.seriesId),
     paid ?? market.refundOf(rightId, gpuCount),
   ]);
-  const { fromAt, untilAt } = timesOf(told);
+  const { fromAt, untilAt } = timesOf(stored);
   const endAt = largest(fromAt, smallest(untilAt, status.endAt));
   const settledUntilAt = largest(fromAt, smallest(endAt, status.settledUntilAt));
   const isAhead = nowAt < fromAt;
@@ -111,7 +111,7 @@ export async function shownDelivery({ market, nowAt }: MarketNow, told: MeteredR
     state,
     endAt: String(endAt),
     settledUnits: Number((settledUntilAt - fromAt) / HOUR_SEC) * gpuCount,
-    missedGpuSec: String(missedGpuSec(told)),
+    missedGpuSec: String(missedGpuSec(stored)),
     refund: {
       paidAssets: String(refund.paidAssets),
       indexAssets: String(refund.indexAssets),
@@ -153,14 +153,14 @@ export async function refundsBefore(view: View, holder: string, page: PageBefore
   );
 }
 
-export async function shownRefund(now: MarketNow, told: ToldRight & RefundRow): Promise<PaidRefund> {
-  const { allocationId, refund } = told.args;
+export async function shownRefund(now: MarketNow, stored: StoredRight & RefundRow): Promise<PaidRefund> {
+  const { allocationId, refund } = stored.args;
   return {
-    eventId: String(told.eventId),
-    refundedAt: String(told.refundedAt),
-    ...(await shownHours(now, told)),
+    eventId: String(stored.eventId),
+    refundedAt: String(stored.refundedAt),
+    ...(await shownHours(now, stored)),
     allocationId: allocationId === "0" ? null : allocationId,
     refund,
-    transactionHash: told.transactionHash,
+    transactionHash: stored.transactionHash,
   };
 }

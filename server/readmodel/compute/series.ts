@@ -16,7 +16,7 @@ import { largest, type MarketNow, type Status } from "./marketNow.ts";
 // Series: terms and notices from events, with the supply, the funds and the price that the contract has at the block.
 
 /** What the events say about a series. */
-export interface ToldSeries extends Issued {
+export interface StoredSeries extends Issued {
   readonly lot: LotDetail;
   readonly auction: AuctionBook | undefined;
   readonly maintenance: Series["maintenance"];
@@ -24,7 +24,7 @@ export interface ToldSeries extends Issued {
 
 const WEEK_DAY_COUNT = 7;
 
-export async function toldSeries(view: View, series: readonly Issued[]): Promise<ToldSeries[]> {
+export async function storedSeries(view: View, series: readonly Issued[]): Promise<StoredSeries[]> {
   const lots = await lotsOf(view, series);
   const auctions = await auctionsOf(view, series);
   const announced = eventSql("compute", "MaintenanceAnnounced", "e");
@@ -52,15 +52,15 @@ export async function lotsOf(view: View, series: readonly Issued[]): Promise<Map
   return new Map(lots.map((lot) => [lot.lotId, lot]));
 }
 
-export async function shownSeries(now: MarketNow, told: ToldSeries): Promise<Series> {
-  const { seriesId, terms, floor, lot, auction } = told;
+export async function shownSeries(now: MarketNow, stored: StoredSeries): Promise<Series> {
+  const { seriesId, terms, floor, lot, auction } = stored;
   const status = await now.market.statusOf(seriesId);
-  const [sale, dayAssets] = await Promise.all([saleOf(now, told, status), dayFloorOf(now, told, status)]);
+  const [sale, dayAssets] = await Promise.all([saleOf(now, stored, status), dayFloorOf(now, stored, status)]);
   const { supply, funds } = status;
   return {
     seriesId,
-    eventId: String(told.eventId),
-    issuedAt: String(told.issuedAt),
+    eventId: String(stored.eventId),
+    issuedAt: String(stored.issuedAt),
     ...sale,
     lotId: terms.lotId,
     siteId: lot.siteId,
@@ -75,7 +75,7 @@ export async function shownSeries(now: MarketNow, told: ToldSeries): Promise<Ser
     doubtedAt: status.doubtedAt === 0n ? null : String(status.doubtedAt),
     grade: {
       modelId: terms.modelId,
-      modelName: told.modelName,
+      modelName: stored.modelName,
       country: countryText(terms.country),
       minEvidenceClass: Number(terms.minEvidenceClass),
       interconnect: INTERCONNECTS[Number(terms.interconnect)]!,
@@ -113,7 +113,7 @@ export async function shownSeries(now: MarketNow, told: ToldSeries): Promise<Ser
             closesAt: terms.forward.closesAt,
             firmHourAssets: String(status.firmHourAssets),
           },
-    maintenance: told.maintenance,
+    maintenance: stored.maintenance,
   };
 }
 
@@ -133,7 +133,7 @@ async function saleOf({ market, nowAt }: MarketNow, { seriesId, terms }: Issued,
   return { state: "Selling", suspendedBy: null, spot };
 }
 
-async function dayFloorOf(now: MarketNow, { terms, floor, lot }: ToldSeries, status: Status): Promise<bigint> {
+async function dayFloorOf(now: MarketNow, { terms, floor, lot }: StoredSeries, status: Status): Promise<bigint> {
   const sumCents = floor.centsPerMWh.reduce((sum, cents) => sum + Number(cents), 0);
   const power = powerAssets(sumCents, floor.centsPerMWh.length, status.gpuHourWh, now.oneAssets);
   const pledged = lot.lienHolder === null ? 0n : (await weekIndexOf(now, terms.modelId)) / 2n;

@@ -25,7 +25,7 @@ import { assetsOf, type Piece, type Request } from "./matching/offer.ts";
 import { openSolver } from "./matching/solver.ts";
 import { demandOf, ordersBefore } from "./orders.ts";
 import { refundsBefore, rightsBefore, shownRefund, shownRight } from "./rights.ts";
-import { shownSeries, toldSeries } from "./series.ts";
+import { shownSeries, storedSeries } from "./series.ts";
 import { MAX_STOCK_COUNT, offersOf, stocksOf, type SeriesOffer, type Wanted } from "./supply.ts";
 
 export interface ComputeOptions {
@@ -57,14 +57,14 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
   };
 
   /** Reads items from the events, and then adds to each what only the contract knows. */
-  const shown = async <Told, Shown>(
-    read: (now: View) => Promise<Told[]>,
-    show: (now: MarketNow, told: Told) => Promise<Shown>,
+  const shown = async <Stored, Shown>(
+    read: (now: View) => Promise<Stored[]>,
+    show: (now: MarketNow, stored: Stored) => Promise<Shown>,
   ): Promise<Shown[]> => {
-    const { head, told } = await view(async (now) => ({ head: now.head, told: await read(now) }));
-    if (told.length === 0) return [];
+    const { head, stored } = await view(async (now) => ({ head: now.head, stored: await read(now) }));
+    if (stored.length === 0) return [];
     const now = await marketAt(head);
-    return await Promise.all(told.map((one) => show(now, one)));
+    return await Promise.all(stored.map((one) => show(now, one)));
   };
 
   const ofSeries = <T>(seriesId: string, read: (now: View, series: Issued) => T | Promise<T>) =>
@@ -78,9 +78,9 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
 
   return {
     seriesList: (page: Page, filter: SeriesFilter) =>
-      shown(async (now) => await toldSeries(now, await issuedBefore(now, page, filter)), shownSeries),
+      shown(async (now) => await storedSeries(now, await issuedBefore(now, page, filter)), shownSeries),
     async series(seriesId: string) {
-      const read = async (now: View) => await toldSeries(now, [...(await issuedWith(now, [seriesId])).values()]);
+      const read = async (now: View) => await storedSeries(now, [...(await issuedWith(now, [seriesId])).values()]);
       return (await shown(read, shownSeries)).at(0);
     },
     hours: (seriesId: string) => ofSeries(seriesId, hoursOf),
@@ -103,26 +103,26 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
     forwards: (model: string) => ofModel(model, (now) => forwardsOf(now, model)),
 
     async curves(model: string, hourAt?: bigint) {
-      const told = await ofModel(model, async (now) => {
+      const stored = await ofModel(model, async (now) => {
         const wanted = { model, hourCount: 1, fromAt: firstHourOf(now.head, hourAt, 1) };
         const stocks = await stocksOf(now, wanted);
         const seriesIds = stocks.map(({ seriesId }) => seriesId);
         return { head: now.head, wanted, stocks, orders: await demandOf(now, seriesIds, wanted.fromAt) };
       });
-      if (told === undefined) return undefined;
-      const { head, wanted, stocks, orders } = told;
+      if (stored === undefined) return undefined;
+      const { head, wanted, stocks, orders } = stored;
       if (stocks.length === 0) return [];
       return curvesOf(wanted.fromAt, await offersOf(await marketAt(head), stocks, wanted), orders);
     },
 
     async match(request: MatchRequest): Promise<Match | undefined> {
       demandContract(addresses, "compute");
-      const told = await ofModel(request.model, async (now) => {
+      const stored = await ofModel(request.model, async (now) => {
         const wanted = { ...request, fromAt: firstHourOf(now.head, request.fromAt, request.hourCount) };
         return { head: now.head, wanted, stocks: await stocksOf(now, wanted) };
       });
-      if (told === undefined) return undefined;
-      const { head, wanted, stocks } = told;
+      if (stored === undefined) return undefined;
+      const { head, wanted, stocks } = stored;
       const offers = await offersOf(await marketAt(head), stocks, wanted);
       const { pieces = [], method, isOptimal, mostGpuCount } = await match(offers, request, solver);
       return {

@@ -26,7 +26,7 @@ export async function nextPaymentAt(
   const wait =
     awaited === undefined
       ? cause && { cause }
-      : await rentWaitOf(contracts, { facility: address, dueAt, ...awaited }, head.time, toldBy(view));
+      : await rentWaitOf(contracts, { facility: address, dueAt, ...awaited }, head.time, eventFactsOf(view));
   return {
     ...asked,
     paymentIndex: Number(paymentIndex),
@@ -36,7 +36,7 @@ export async function nextPaymentAt(
 }
 
 /** Looks up leases and the times of reports in the followed events. */
-function toldBy(view: InView): EventFacts {
+function eventFactsOf(view: InView): EventFacts {
   return {
     leaseIdsOf: (lotId) => view((now) => leaseIdsOf(now, lotId)),
     async filedAt(epoch) {

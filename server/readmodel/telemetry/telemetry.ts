@@ -115,8 +115,8 @@ export async function telemetryOver(
 ): Promise<FacilityTelemetry | undefined> {
   const { lastEpoch } = await newestEpochs(view);
   if (lastEpoch === null || lastEpoch < fromEpoch) return undefined;
-  const [told] = await overSpans(view, lotIds, [{ fromEpoch, toEpoch: lastEpoch < toEpoch ? lastEpoch : toEpoch }]);
-  return told;
+  const [span] = await overSpans(view, lotIds, [{ fromEpoch, toEpoch: lastEpoch < toEpoch ? lastEpoch : toEpoch }]);
+  return span;
 }
 
 async function overSpans(view: View, lotIds: readonly string[], spans: readonly Span[]): Promise<FacilityTelemetry[]> {

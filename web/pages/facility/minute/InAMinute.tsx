@@ -25,7 +25,9 @@ export function InAMinute({ facility, children }: { facility: Facility; children
       <Answered of={value}>
         {(worth) => (
           <Answered of={calendar}>
-            {({ items }) => <Told facts={{ facility, value: worth, calendar: items, language }}>{children}</Told>}
+            {({ items }) => (
+              <Explanation facts={{ facility, value: worth, calendar: items, language }}>{children}</Explanation>
+            )}
           </Answered>
         )}
       </Answered>
@@ -33,7 +35,7 @@ export function InAMinute({ facility, children }: { facility: Facility; children
   );
 }
 
-function Told({ facts, children }: { facts: Facts; children: ReactNode }) {
+function Explanation({ facts, children }: { facts: Facts; children: ReactNode }) {
   const words = useWords(minuteWords);
   const isLocal = useDemo() !== undefined;
   return (

@@ -85,13 +85,13 @@ function reserveOf(facts: Facts): Explained {
   const { facility, calendar, language } = facts;
   const [words, money] = [minuteWords[language], moneyOf(facts)];
   const { reserveAssets, reserveTargetAssets } = facility;
-  const told = (sentence: string) => ({ label: words.reserve, figure: money(reserveAssets), sentence });
-  if (reserveTargetAssets === "0") return told(words.reserveNone);
+  const explained = (sentence: string) => ({ label: words.reserve, figure: money(reserveAssets), sentence });
+  if (reserveTargetAssets === "0") return explained(words.reserveNone);
   const next = calendar.find(({ state }) => state !== "Paid")?.classes ?? [];
   const serviceAssets = sumOf(next.flatMap((one) => [one.interestDueAssets, one.principalDueAssets]));
-  if (reserveAssets === "0" || serviceAssets === 0n) return told(words.reserveTarget(money(reserveTargetAssets)));
+  if (reserveAssets === "0" || serviceAssets === 0n) return explained(words.reserveTarget(money(reserveTargetAssets)));
   const months = amountText((BigInt(reserveAssets) * 10n) / serviceAssets, 1, language);
-  return told(words.reserveCovers(money(reserveTargetAssets), months, money(serviceAssets)));
+  return explained(words.reserveCovers(money(reserveTargetAssets), months, money(serviceAssets)));
 }
 
 function coverageOf(facts: Facts): Explained {
