@@ -1,55 +1,97 @@
+// Made from the API's routes by `npm run snapshots:update`. Do not edit.
+import type { Static } from "typebox";
+import type { AccessSchema, OperationSchema, RoleSchema, StatementSchema } from "../../server/protocol/api/access.ts";
 import type {
-  Epoch,
-  EpochDetail,
-  Facility,
-  LotDetail,
-  LotHour,
-  LotMeterRecord,
-  Ready,
-  Summary,
+  EpochDetailSchema,
+  EpochSchema,
+  HealthSchema,
+  LotHourSchema,
+  LotMeterSchema,
+  LotSchema,
+  ReadySchema,
+  SummarySchema,
 } from "../../server/protocol/api/api.ts";
-import type { Access, Statement } from "../../server/protocol/api/access.ts";
-import type { CredentialRequest, GateFacts, Permission } from "../../server/protocol/api/credentials.ts";
-import type { Demo } from "../../server/protocol/api/demo.ts";
-import type { CurvePoint, ForwardPoint, SpotPrice } from "../../server/protocol/api/compute/curves.ts";
-import type * as holdings from "../../server/protocol/api/compute/holdings.ts";
-import type { IncomeMonth } from "../../server/protocol/api/compute/income.ts";
-import type { Match } from "../../server/protocol/api/compute/match.ts";
-import type { Series, SeriesDay, SeriesHour } from "../../server/protocol/api/compute/series.ts";
-import type { LeaseDraft } from "../../server/protocol/api/drafts.ts";
 import type {
-  FillRecord,
-  IndexDay,
-  OrderRecord,
-  Price,
-  Vault,
-  VaultHolding,
-  VaultRequest,
+  CurvePointSchema,
+  ForwardPointSchema,
+  SpotPriceSchema,
+} from "../../server/protocol/api/compute/curves.ts";
+import type {
+  AllocationSchema,
+  HeldRightSchema,
+  ListingSchema,
+  OwnBidSchema,
+  PaidRefundSchema,
+  StandingOrderSchema,
+} from "../../server/protocol/api/compute/holdings.ts";
+import type { IncomeMonthSchema } from "../../server/protocol/api/compute/income.ts";
+import type { MatchSchema } from "../../server/protocol/api/compute/match.ts";
+import type { SeriesDaySchema, SeriesHourSchema, SeriesSchema } from "../../server/protocol/api/compute/series.ts";
+import type { CredentialRequestSchema, GateSchema, PermissionSchema } from "../../server/protocol/api/credentials.ts";
+import type { DemoSchema } from "../../server/protocol/api/demo.ts";
+import type { LeaseDraftSchema } from "../../server/protocol/api/drafts.ts";
+import type {
+  FillSchema,
+  IndexDaySchema,
+  OrderSchema,
+  PriceSchema,
+  VaultHoldingSchema,
+  VaultRequestSchema,
+  VaultSchema,
 } from "../../server/protocol/api/exchange.ts";
-import type { CalendarDate, Holder, NextPayment, Payment } from "../../server/protocol/api/facilities.ts";
-import type { HistoryEvent, Reserve } from "../../server/protocol/api/history.ts";
-import type { Invoice, Lease, Receivable } from "../../server/protocol/api/leases.ts";
-import type { Allowance, Commitment, PowerEvent, Programme } from "../../server/protocol/api/power.ts";
-import type { Liquidation, Market, MarketPoint, Position } from "../../server/protocol/api/markets.ts";
-import type { Flow, Portfolio, TaxYear } from "../../server/protocol/api/money.ts";
-import type { Comparison, Financing, Hosts, Maintenance, WaitingRent } from "../../server/protocol/api/operators.ts";
 import type {
-  Alert,
-  Bond,
-  Dispute,
-  IdentitySearch,
-  Model,
-  NodeRecord,
-  Site,
+  CalendarDateSchema,
+  FacilitySchema,
+  HolderSchema,
+  NextPaymentSchema,
+  PaymentSchema,
+} from "../../server/protocol/api/facilities.ts";
+import type { HistoryEventSchema, ReserveSchema } from "../../server/protocol/api/history.ts";
+import type { InvoiceSchema, LeaseSchema, ReceivableSchema } from "../../server/protocol/api/leases.ts";
+import type {
+  LiquidationSchema,
+  MarketPointSchema,
+  MarketSchema,
+  PositionSchema,
+} from "../../server/protocol/api/markets.ts";
+import type { FlowSchema, PortfolioSchema, TaxYearSchema } from "../../server/protocol/api/money.ts";
+import type {
+  ComparisonSchema,
+  FinancingSchema,
+  HostsSchema,
+  MaintenanceSchema,
+  WaitingRentSchema,
+} from "../../server/protocol/api/operators.ts";
+import type { FindingsSchema } from "../../server/protocol/api/papers.ts";
+import type {
+  AllowanceSchema,
+  CommitmentSchema,
+  PowerEventSchema,
+  ProgrammeSchema,
+} from "../../server/protocol/api/power.ts";
+import type { ProfileSchema } from "../../server/protocol/api/profiles.ts";
+import type { PublishedProspectusSchema } from "../../server/protocol/api/prospectus.ts";
+import type {
+  AlertSchema,
+  BondSchema,
+  DisputeSchema,
+  IdentitySearchSchema,
+  ModelSchema,
+  NodeSchema,
+  SiteSchema,
 } from "../../server/protocol/api/registry.ts";
-import type { PublishedProspectus } from "../../server/protocol/api/prospectus.ts";
-import type { Profile } from "../../server/protocol/api/profiles.ts";
-import type { MonthlyReport, ReportListItem } from "../../server/protocol/api/reports.ts";
-import type { VaultOutlook } from "../../server/protocol/api/vaultOutlook.ts";
-import type { WalletChain } from "../../server/protocol/api/walletChain.ts";
-import type { Appraisal, FacilityTelemetry, FacilityValue } from "../../server/protocol/api/values.ts";
-import type { DeviceProof } from "../../server/protocol/audit/proof.ts";
-import type { PublicDeployment } from "../../server/protocol/deployment.ts";
+import type { MonthlyReportSchema, ReportListSchema } from "../../server/protocol/api/reports.ts";
+import type { SessionSchema } from "../../server/protocol/api/session.ts";
+import type {
+  AppraisalSchema,
+  FacilityTelemetrySchema,
+  FacilityValueSchema,
+} from "../../server/protocol/api/values.ts";
+import type { VaultOutlookSchema } from "../../server/protocol/api/vaultOutlook.ts";
+import type { WalletChainSchema } from "../../server/protocol/api/walletChain.ts";
+import type { EvidenceBlockSchema, SignedEvidenceSchema } from "../../server/protocol/audit/nodeEvidence.ts";
+import type { AbsenceProofSchema, DeviceProofSchema } from "../../server/protocol/audit/proof.ts";
+import type { PublicDeploymentSchema } from "../../server/protocol/deployment.ts";
 
 /** A page of a list. `next` is the `after` or `before` of the request for the next page. */
 export interface Page<T> {
@@ -57,104 +99,106 @@ export interface Page<T> {
   next: string | null;
 }
 
-/** The account that signed in (ERC-4361), and its roles on-chain. */
-export interface Session {
-  viewer: { address: string; roles: string[] } | null;
-}
-
-/**
- * The type of each route's answer, by its path. The types come from the schemas in server/protocol. Every route that
- * the portal uses has a line.
- */
+/** The type of each route's answer, by its path. What has no schema that server/protocol exports is `unknown`. */
 export interface Answers {
-  "/ready": Ready;
-  "/v1/access": Page<Access>;
-  "/v1/accounts/:address/flows": Page<Flow>;
-  "/v1/accounts/:address/permission": Permission;
-  "/v1/accounts/:address/portfolio": Portfolio;
-  "/v1/accounts/:address/positions": Page<Position>;
-  "/v1/accounts/:address/tax/:year": TaxYear;
-  "/v1/alerts": Page<Alert>;
-  "/v1/bonds": Page<Bond>;
-  "/v1/chain": WalletChain;
-  "/v1/compute/accounts/:address/allocations": Page<holdings.Allocation>;
-  "/v1/compute/accounts/:address/bids": Page<holdings.OwnBid>;
-  "/v1/compute/accounts/:address/orders": Page<holdings.StandingOrder>;
-  "/v1/compute/accounts/:address/refunds": Page<holdings.PaidRefund>;
-  "/v1/compute/accounts/:address/rights": Page<holdings.HeldRight>;
-  "/v1/compute/curves": Page<CurvePoint>;
-  "/v1/compute/forwards": Page<ForwardPoint>;
-  "/v1/compute/listings": Page<holdings.Listing>;
-  "/v1/compute/match": Match;
-  "/v1/compute/prices": Page<SpotPrice>;
-  "/v1/compute/series": Page<Series>;
-  "/v1/compute/series/:seriesId": Series;
-  "/v1/compute/series/:seriesId/allocations": Page<holdings.Allocation>;
-  "/v1/compute/series/:seriesId/days": Page<SeriesDay>;
-  "/v1/compute/series/:seriesId/hours": Page<SeriesHour>;
-  "/v1/credential-requests": Page<CredentialRequest>;
-  "/v1/demo": Demo;
-  "/v1/deployment": PublicDeployment;
-  "/v1/disputes": Page<Dispute>;
-  "/v1/epochs": Page<Epoch>;
-  "/v1/epochs/:epoch": EpochDetail;
-  "/v1/epochs/:epoch/devices/:deviceId/proof": DeviceProof;
-  "/v1/epochs/:epoch/lots/:lotId": LotHour;
-  "/v1/facilities": Page<Facility>;
-  "/v1/facilities/:address": Facility;
-  "/v1/facilities/:address/calendar": Page<CalendarDate>;
-  "/v1/facilities/:address/events": Page<HistoryEvent>;
-  "/v1/facilities/:address/holders": Page<Holder>;
-  "/v1/facilities/:address/income": Page<IncomeMonth>;
-  "/v1/facilities/:address/next-payment": NextPayment;
-  "/v1/facilities/:address/payments": Page<Payment>;
-  "/v1/facilities/:address/prospectus": { versions: PublishedProspectus[] };
-  "/v1/facilities/:address/receivables": Page<Receivable>;
-  "/v1/facilities/:address/reports": Page<ReportListItem>;
-  "/v1/facilities/:address/reports/:month": MonthlyReport;
-  "/v1/facilities/:address/telemetry": Page<FacilityTelemetry>;
-  "/v1/facilities/:address/value": FacilityValue;
-  "/v1/facilities/:address/values": Page<Appraisal>;
-  "/v1/fills": Page<FillRecord>;
-  "/v1/gate": GateFacts;
-  "/v1/hosts": Hosts;
-  "/v1/indexes/:model/history": Page<IndexDay>;
-  "/v1/power/programmes": Page<Programme>;
-  "/v1/power/events": Page<PowerEvent>;
-  "/v1/power/commitments": Page<Commitment>;
-  "/v1/power/allowances": Page<Allowance>;
-  "/v1/lease-drafts": Page<LeaseDraft>;
-  "/v1/leases": Page<Lease>;
-  "/v1/leases/:leaseId": Lease;
-  "/v1/leases/:leaseId/invoices": Page<Invoice>;
-  "/v1/leases/:leaseId/maintenance": Maintenance;
-  "/v1/lots": Page<LotDetail>;
-  "/v1/lots/:lotId": LotDetail;
-  "/v1/lots/:lotId/income": Page<IncomeMonth>;
-  "/v1/lots/:lotId/comparison": Comparison;
-  "/v1/lots/:lotId/financing": Financing;
-  "/v1/lots/:lotId/meters": Page<LotMeterRecord>;
-  "/v1/markets": Page<Market>;
-  "/v1/markets/:id": Market;
-  "/v1/markets/:id/history": Page<MarketPoint>;
-  "/v1/markets/:id/liquidations": Page<Liquidation>;
-  "/v1/markets/:id/positions": Page<Position>;
-  "/v1/models": Page<Model>;
-  "/v1/nodes": Page<NodeRecord>;
-  "/v1/orders": Page<OrderRecord>;
-  "/v1/orders/:orderHash": OrderRecord;
-  "/v1/payees/:address/rent": WaitingRent;
-  "/v1/prices": Page<Price>;
-  "/v1/profiles": Page<Profile>;
-  "/v1/receivables": Page<Receivable>;
-  "/v1/reserves": Page<Reserve>;
-  "/v1/search/identity/:anchor": IdentitySearch;
-  "/v1/session": Session;
-  "/v1/sites": Page<Site>;
-  "/v1/statements": Page<Statement>;
-  "/v1/summary": Summary;
-  "/v1/vault": Vault;
-  "/v1/vault/holdings": Page<VaultHolding>;
-  "/v1/vault/outlook": VaultOutlook;
-  "/v1/vault/requests": Page<VaultRequest>;
+  "/health": Static<typeof HealthSchema>;
+  "/openapi.json": unknown;
+  "/ready": Static<typeof ReadySchema>;
+  "/v1/access": Page<Static<typeof AccessSchema>>;
+  "/v1/access/operations": Page<Static<typeof OperationSchema>>;
+  "/v1/access/roles": Page<Static<typeof RoleSchema>>;
+  "/v1/accounts/:address/flows": Page<Static<typeof FlowSchema>>;
+  "/v1/accounts/:address/permission": Static<typeof PermissionSchema>;
+  "/v1/accounts/:address/portfolio": Static<typeof PortfolioSchema>;
+  "/v1/accounts/:address/positions": Page<Static<typeof PositionSchema>>;
+  "/v1/accounts/:address/tax/:year": Static<typeof TaxYearSchema>;
+  "/v1/alerts": Page<Static<typeof AlertSchema>>;
+  "/v1/bonds": Page<Static<typeof BondSchema>>;
+  "/v1/chain": Static<typeof WalletChainSchema>;
+  "/v1/compute/accounts/:address/allocations": Page<Static<typeof AllocationSchema>>;
+  "/v1/compute/accounts/:address/bids": Page<Static<typeof OwnBidSchema>>;
+  "/v1/compute/accounts/:address/orders": Page<Static<typeof StandingOrderSchema>>;
+  "/v1/compute/accounts/:address/refunds": Page<Static<typeof PaidRefundSchema>>;
+  "/v1/compute/accounts/:address/rights": Page<Static<typeof HeldRightSchema>>;
+  "/v1/compute/curves": Page<Static<typeof CurvePointSchema>>;
+  "/v1/compute/forwards": Page<Static<typeof ForwardPointSchema>>;
+  "/v1/compute/listings": Page<Static<typeof ListingSchema>>;
+  "/v1/compute/match": Static<typeof MatchSchema>;
+  "/v1/compute/prices": Page<Static<typeof SpotPriceSchema>>;
+  "/v1/compute/series": Page<Static<typeof SeriesSchema>>;
+  "/v1/compute/series/:seriesId": Static<typeof SeriesSchema>;
+  "/v1/compute/series/:seriesId/allocations": Page<Static<typeof AllocationSchema>>;
+  "/v1/compute/series/:seriesId/days": Page<Static<typeof SeriesDaySchema>>;
+  "/v1/compute/series/:seriesId/hours": Page<Static<typeof SeriesHourSchema>>;
+  "/v1/credential-requests": Page<Static<typeof CredentialRequestSchema>>;
+  "/v1/demo": Static<typeof DemoSchema>;
+  "/v1/deployment": Static<typeof PublicDeploymentSchema>;
+  "/v1/disputes": Page<Static<typeof DisputeSchema>>;
+  "/v1/epochs": Page<Static<typeof EpochSchema>>;
+  "/v1/epochs/:epoch": Static<typeof EpochDetailSchema>;
+  "/v1/epochs/:epoch/devices/:deviceId/proof": Static<typeof DeviceProofSchema>;
+  "/v1/epochs/:epoch/lots/:lotId": Static<typeof LotHourSchema>;
+  "/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence": Static<typeof AbsenceProofSchema>;
+  "/v1/evidence/block": Static<typeof EvidenceBlockSchema>;
+  "/v1/facilities": Page<Static<typeof FacilitySchema>>;
+  "/v1/facilities/:address": Static<typeof FacilitySchema>;
+  "/v1/facilities/:address/calendar": Page<Static<typeof CalendarDateSchema>>;
+  "/v1/facilities/:address/events": Page<Static<typeof HistoryEventSchema>>;
+  "/v1/facilities/:address/holders": Page<Static<typeof HolderSchema>>;
+  "/v1/facilities/:address/income": Page<Static<typeof IncomeMonthSchema>>;
+  "/v1/facilities/:address/next-payment": Static<typeof NextPaymentSchema>;
+  "/v1/facilities/:address/payments": Page<Static<typeof PaymentSchema>>;
+  "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };
+  "/v1/facilities/:address/receivables": Page<Static<typeof ReceivableSchema>>;
+  "/v1/facilities/:address/reports": Page<Static<typeof ReportListSchema>>;
+  "/v1/facilities/:address/reports/:month": Static<typeof MonthlyReportSchema>;
+  "/v1/facilities/:address/reports/:month.json": Static<typeof MonthlyReportSchema>;
+  "/v1/facilities/:address/telemetry": Page<Static<typeof FacilityTelemetrySchema>>;
+  "/v1/facilities/:address/value": Static<typeof FacilityValueSchema>;
+  "/v1/facilities/:address/values": Page<Static<typeof AppraisalSchema>>;
+  "/v1/fills": Page<Static<typeof FillSchema>>;
+  "/v1/findings/:findingsHash": Static<typeof FindingsSchema>;
+  "/v1/gate": Static<typeof GateSchema>;
+  "/v1/hosts": Static<typeof HostsSchema>;
+  "/v1/indexes/:model/history": Page<Static<typeof IndexDaySchema>>;
+  "/v1/lease-drafts": Page<Static<typeof LeaseDraftSchema>>;
+  "/v1/lease-drafts/:draftId": Static<typeof LeaseDraftSchema>;
+  "/v1/leases": Page<Static<typeof LeaseSchema>>;
+  "/v1/leases/:leaseId": Static<typeof LeaseSchema>;
+  "/v1/leases/:leaseId/invoices": Page<Static<typeof InvoiceSchema>>;
+  "/v1/leases/:leaseId/maintenance": Static<typeof MaintenanceSchema>;
+  "/v1/lots": Page<Static<typeof LotSchema>>;
+  "/v1/lots/:lotId": Static<typeof LotSchema>;
+  "/v1/lots/:lotId/comparison": Static<typeof ComparisonSchema>;
+  "/v1/lots/:lotId/financing": Static<typeof FinancingSchema>;
+  "/v1/lots/:lotId/income": Page<Static<typeof IncomeMonthSchema>>;
+  "/v1/lots/:lotId/meters": Page<Static<typeof LotMeterSchema>>;
+  "/v1/markets": Page<Static<typeof MarketSchema>>;
+  "/v1/markets/:id": Static<typeof MarketSchema>;
+  "/v1/markets/:id/history": Page<Static<typeof MarketPointSchema>>;
+  "/v1/markets/:id/liquidations": Page<Static<typeof LiquidationSchema>>;
+  "/v1/markets/:id/positions": Page<Static<typeof PositionSchema>>;
+  "/v1/models": Page<Static<typeof ModelSchema>>;
+  "/v1/nodes": Page<Static<typeof NodeSchema>>;
+  "/v1/nodes/:nodeId/evidence": Static<typeof SignedEvidenceSchema>;
+  "/v1/orders": Page<Static<typeof OrderSchema>>;
+  "/v1/orders/:orderHash": Static<typeof OrderSchema>;
+  "/v1/payees/:address/rent": Static<typeof WaitingRentSchema>;
+  "/v1/power/allowances": Page<Static<typeof AllowanceSchema>>;
+  "/v1/power/commitments": Page<Static<typeof CommitmentSchema>>;
+  "/v1/power/events": Page<Static<typeof PowerEventSchema>>;
+  "/v1/power/programmes": Page<Static<typeof ProgrammeSchema>>;
+  "/v1/prices": Page<Static<typeof PriceSchema>>;
+  "/v1/profiles": Page<Static<typeof ProfileSchema>>;
+  "/v1/receivables": Page<Static<typeof ReceivableSchema>>;
+  "/v1/reserves": Page<Static<typeof ReserveSchema>>;
+  "/v1/search/identity/:anchor": Static<typeof IdentitySearchSchema>;
+  "/v1/session": Static<typeof SessionSchema>;
+  "/v1/sites": Page<Static<typeof SiteSchema>>;
+  "/v1/statements": Page<Static<typeof StatementSchema>>;
+  "/v1/summary": Static<typeof SummarySchema>;
+  "/v1/vault": Static<typeof VaultSchema>;
+  "/v1/vault/holdings": Page<Static<typeof VaultHoldingSchema>>;
+  "/v1/vault/outlook": Static<typeof VaultOutlookSchema>;
+  "/v1/vault/requests": Page<Static<typeof VaultRequestSchema>>;
 }
