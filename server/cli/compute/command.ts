@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 
-import { INTERCONNECTS, MAINTENANCE_REASONS } from "../../protocol/compute/names.ts";
+import { INTERCONNECTS } from "../../protocol/compute/names.ts";
+import { MAINTENANCE_REASONS } from "../../protocol/leasing/maintenance.ts";
 import { withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { bid, buy, cancel, fill, match, order, quote } from "./buying.ts";
 import type { MarketContext, AccountContext } from "./context.ts";

@@ -2,7 +2,5 @@
 
 /** A later one is faster. */
 export const INTERCONNECTS = ["Ethernet", "RoCE", "InfiniBand", "NVLink"] as const;
-export const MAINTENANCE_REASONS = ["Firmware", "Hardware", "Network", "Power", "Cooling", "Other"] as const;
 
 export type Interconnect = (typeof INTERCONNECTS)[number];
-export type MaintenanceReason = (typeof MAINTENANCE_REASONS)[number];

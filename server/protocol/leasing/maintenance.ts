@@ -3,7 +3,7 @@ import { DAY_SEC, EPOCH_SEC } from "../units.ts";
 
 // Announced maintenance of a leased lot (contracts/lease/Maintenance.sol).
 
-/** In the order of the contract's enum. */
+/** In the order of the enums in Maintenance.sol and, for the GPU-hours of a series, in IComputeMarket.sol. */
 export const MAINTENANCE_REASONS = ["Firmware", "Hardware", "Network", "Power", "Cooling", "Other"] as const;
 export type MaintenanceReason = (typeof MAINTENANCE_REASONS)[number];
 

@@ -1,7 +1,8 @@
 import type { LotDetail } from "../../protocol/api/api.ts";
 import type { Series } from "../../protocol/api/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
-import { INTERCONNECTS, MAINTENANCE_REASONS } from "../../protocol/compute/names.ts";
+import { INTERCONNECTS } from "../../protocol/compute/names.ts";
+import { MAINTENANCE_REASONS } from "../../protocol/leasing/maintenance.ts";
 import { horizonAt, nextHourAt, powerAssets, salesCoveredBy } from "../../protocol/compute/sale.ts";
 import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";

@@ -1,5 +1,6 @@
 import { Type, type Static } from "typebox";
-import { INTERCONNECTS, MAINTENANCE_REASONS } from "../../compute/names.ts";
+import { INTERCONNECTS } from "../../compute/names.ts";
+import { MAINTENANCE_REASONS } from "../../leasing/maintenance.ts";
 import {
   Address,
   Amount,

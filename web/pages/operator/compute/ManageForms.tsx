@@ -2,7 +2,7 @@ import { Group, NativeSelect, Stack, Tabs, Text } from "@mantine/core";
 import { useState } from "react";
 import type { Series } from "../../../../server/protocol/api/compute/series.ts";
 import { seriesName } from "../../../../server/protocol/compute/book.ts";
-import { MAINTENANCE_REASONS } from "../../../../server/protocol/compute/names.ts";
+import { MAINTENANCE_REASONS } from "../../../../server/protocol/leasing/maintenance.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { textOfAmount } from "../../../amount.ts";
