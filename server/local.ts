@@ -36,7 +36,7 @@ import { namesDomain } from "./protocol/audit/signedNames.ts";
 import type { Peer } from "./oracle/peers.ts";
 import { openReadModel } from "./readmodel/readmodel.ts";
 import { openStore, type StoreOptions } from "./store/store.ts";
-import type { DemoDesk } from "./protocol/api/demo.ts";
+import type { DemoContext } from "./protocol/api/demo.ts";
 import type { Hex } from "./protocol/bytes.ts";
 import { contractsAt, type Contracts } from "./protocol/contracts.ts";
 import type { Deployment } from "./protocol/deployment.ts";
@@ -76,7 +76,7 @@ export interface ProgramOptions {
   /** Called if a contract refuses the keeper something of one subject. Without it, the error ends the turn. */
   readonly onKeeperFailure?: ((subject: string, error: unknown) => void) | undefined;
   /** The demo of the main job. The API serves it only where settings and chain allow one. */
-  readonly demo?: DemoDesk | undefined;
+  readonly demo?: DemoContext | undefined;
 }
 
 /** An epoch whose report is on-chain, and what the oracles refused before that. */

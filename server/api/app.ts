@@ -53,7 +53,7 @@ import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
 import { vaultOutlookRoutes, vaultRoutes } from "./routes/vault.ts";
 import type { Sinks } from "../ingest/sinks.ts";
-import type { DemoDesk } from "../protocol/api/demo.ts";
+import type { DemoContext } from "../protocol/api/demo.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 
 const PORTAL = fileURLToPath(new URL("../../web/dist", import.meta.url));
@@ -84,7 +84,7 @@ export interface AppOptions {
   /** Answers the requests of the other oracles, if the program is one of several. */
   readonly peers?: PeerSources;
   /** The demo, which only the main job has. */
-  readonly demo?: DemoDesk | undefined;
+  readonly demo?: DemoContext | undefined;
   /** Where log lines go; standard error by default, since standard output carries results. */
   readonly logTo?: { write(line: string): void };
 }

@@ -1,7 +1,7 @@
 import type { JsonRpcProvider } from "ethers";
 
 import type { Program } from "../../server/local.ts";
-import type { DemoDesk, DemoNote, DemoSkip, RelayAnswer } from "../../server/protocol/api/demo.ts";
+import type { DemoContext, DemoNote, DemoSkip, RelayAnswer } from "../../server/protocol/api/demo.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
@@ -22,7 +22,7 @@ import { offerPower } from "./power.ts";
 import type { Scene } from "./scene.ts";
 
 /** The demo: a world in which one visitor alone can do the job of each role. */
-export interface RunningDemo extends DemoDesk {
+export interface RunningDemo extends DemoContext {
   /** Lets the simulated parties do what is open. If one fails, the others still act, and then its error is thrown. */
   answer(): Promise<void>;
   /** Whether a visitor has used GPU-hours or placed a standing order. Both need the keeper every hour. */

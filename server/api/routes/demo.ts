@@ -8,7 +8,7 @@ import {
   InventoryParamsSchema,
   RelayedSchema,
   SkipSchema,
-  type DemoDesk,
+  type DemoContext,
 } from "../../protocol/api/demo.ts";
 import type { Api } from "../http.ts";
 import { HttpProblem, unknown } from "../problems.ts";
@@ -54,19 +54,19 @@ export function demoBar(
   return undefined;
 }
 
-export function demoRoutes(app: Api, desk: DemoDesk): void {
+export function demoRoutes(app: Api, demo: DemoContext): void {
   const own = { onRequest: refuseOtherSites, config: { isLive: true } };
   const hidden = { hide: true, querystring: NoQuerySchema };
 
-  app.get("/v1/demo", { ...own, schema: { ...hidden, response: { 200: DemoSchema } } }, () => desk.state());
+  app.get("/v1/demo", { ...own, schema: { ...hidden, response: { 200: DemoSchema } } }, () => demo.state());
 
   app.post("/v1/demo/faucet", { ...own, schema: { ...hidden, body: FaucetSchema } }, async ({ body }, reply) => {
-    await desk.admit(addressOf(body.address, "address"), body.role);
+    await demo.admit(addressOf(body.address, "address"), body.role);
     return reply.code(204).send();
   });
 
   app.post("/v1/demo/skip", { ...own, schema: { ...hidden, body: SkipSchema } }, async ({ body }, reply) => {
-    await desk.skip(body.until);
+    await demo.skip(body.until);
     return reply.code(204).send();
   });
 
@@ -75,7 +75,7 @@ export function demoRoutes(app: Api, desk: DemoDesk): void {
     // One preview makes dozens of calls.
     { ...own, config: { rateLimit: false }, schema: { ...hidden, body: RelayedSchema } },
     ({ body }) => {
-      if (RELAYED_METHODS.has(body.method)) return desk.relay(body);
+      if (RELAYED_METHODS.has(body.method)) return demo.relay(body);
       throw new HttpProblem(403, "Demo_MethodRefused", "the demo passes on only what a wallet asks of a public node");
     },
   );
@@ -83,14 +83,14 @@ export function demoRoutes(app: Api, desk: DemoDesk): void {
   app.get(
     "/v1/demo/operators/:address/devices",
     { ...own, schema: { ...hidden, params: DeviceListParamsSchema, response: CSV_ANSWER } },
-    ({ params }, reply) => sendCsv(reply, "devices.csv", desk.deviceList(addressOf(params.address, "address"))),
+    ({ params }, reply) => sendCsv(reply, "devices.csv", demo.deviceList(addressOf(params.address, "address"))),
   );
 
   app.get(
     "/v1/demo/lots/:lotId/inventory",
     { ...own, schema: { ...hidden, params: InventoryParamsSchema, response: CSV_ANSWER } },
     ({ params: { lotId } }, reply) => {
-      const text = desk.inventory(numberOf(lotId, "lotId"));
+      const text = demo.inventory(numberOf(lotId, "lotId"));
       if (text === undefined) throw unknown("Inventory", { lotId });
       return sendCsv(reply, `inventory-lot-${lotId}.csv`, text);
     },

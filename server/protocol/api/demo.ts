@@ -76,7 +76,7 @@ export interface RelayAnswer {
 }
 
 /** What the main job does for the demo's routes. */
-export interface DemoDesk {
+export interface DemoContext {
   state(): Promise<Demo>;
   /** Gives an account gas, test money and a credential, and what its role needs. */
   admit(address: string, role: DemoRole): Promise<void>;

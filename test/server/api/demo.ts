@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { buildApp } from "../../../server/api/app.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { demoBar } from "../../../server/api/routes/demo.ts";
-import type { DemoDesk } from "../../../server/protocol/api/demo.ts";
+import type { DemoContext } from "../../../server/protocol/api/demo.ts";
 import { testConfig } from "../testConfig.ts";
 import { ADDRESS, sampleSources } from "./sample.ts";
 
@@ -26,7 +26,7 @@ describe("the demo's routes", () => {
       askedCount++;
       return answer;
     };
-  const desk: DemoDesk = {
+  const desk: DemoContext = {
     state: counted(
       Promise.resolve({
         time: { pace: "Steady", nowAt: "1", untilAt: "1", aheadSec: 0 },
