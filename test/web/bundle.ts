@@ -57,10 +57,10 @@ describe("the portal's bundle", () => {
     const first = filesOf(["index.html"]);
     const pages = Object.keys(manifest).filter((name) => /^pages\/.*Page\.tsx$/.test(name));
     expect(pages).to.have.length.above(10);
-    for (const name of [...pages, "chain.ts", "components/Plot.tsx"])
+    for (const name of [...pages, "wallet/chain.ts", "components/Plot.tsx"])
       expect(first.has(manifest[name]!.file), name).to.equal(false);
     for (const name of pages.filter((page) => !/\/(?:operator|audit)\//.test(page)))
-      expect(filesOf([name]).has(manifest["chain.ts"]!.file), name).to.equal(false);
+      expect(filesOf([name]).has(manifest["wallet/chain.ts"]!.file), name).to.equal(false);
   });
 
   it("has React's code for production, whatever NODE_ENV says", () => {
