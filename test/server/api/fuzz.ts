@@ -25,6 +25,8 @@ import { silentParts } from "../readmodel/silent.ts";
 
 /** More of them are tried by hand: FUZZ_RUNS=2000 FUZZ_SEED=7. */
 const RUNS = Number(process.env["FUZZ_RUNS"] ?? 60);
+/** The second pass asks the same routes again, so it is as long as the first only in `npm run check -- --deep`. */
+const SECOND_RUNS = process.env["SUITE_DEEP"] === "true" ? RUNS : Math.ceil(RUNS / 3);
 const SEED = Number(process.env["FUZZ_SEED"] ?? 6);
 /** An answer that does not end is looked at in its own test. */
 const ENDLESS = new Set(["openStream"]);
@@ -77,7 +79,7 @@ describe("whatever is asked of the API", () => {
   };
 
   /** Asks everything that is described; what is wrong with an answer is said with the request. */
-  const fuzz = async (app: Api): Promise<Map<string, Set<number>>> => {
+  const fuzz = async (app: Api, numRuns = RUNS): Promise<Map<string, Set<number>>> => {
     const seen = new Map<string, Set<number>>();
     const { paths } = app.swagger() as unknown as Description;
     let cookie = await signIn(app);
@@ -101,7 +103,7 @@ describe("whatever is asked of the API", () => {
           const given: unknown = request.method === "HEAD" ? undefined : JSON.parse(body);
           if (given !== undefined && !problem.Check(given)) throw new Error(`not as a problem is: ${said}`);
         });
-        await fc.assert(property, { numRuns: RUNS, seed: SEED });
+        await fc.assert(property, { numRuns, seed: SEED });
         if (path === "/v1/session" && method === "delete") cookie = await signIn(app);
       }
     return seen;
@@ -141,6 +143,7 @@ describe("whatever is asked of the API", () => {
         vaultOutlook,
         rolesOf: () => Promise.resolve(["auditor"]),
       }),
+      SECOND_RUNS,
     );
   });
 
