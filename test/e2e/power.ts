@@ -9,7 +9,7 @@ import { openProgrammes } from "../../server/cli/power/context.ts";
 import { settlePlan } from "../../server/cli/power/plans.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Served } from "../server/agent/places.ts";
-import { LEASED, USD, hour, outage, startMarket, type MarketStage } from "../server/keeper/marketStage.ts";
+import { LEASED, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
 import { serveApi } from "../server/power/servedApi.ts";
 import { confirmAll, connect, settled } from "./visiting.ts";
 import { injectWallet } from "./wallet.ts";

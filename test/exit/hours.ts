@@ -6,7 +6,7 @@ import type { Choice } from "../../server/exit/places.ts";
 import { openHolder, type Exit } from "../../server/exit/steps.ts";
 import { catchUp } from "../../server/exit/upkeep.ts";
 import { send } from "../../server/protocol/contracts.ts";
-import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../server/keeper/marketStage.ts";
+import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
 
 describe("leaving the compute market without a keeper", function () {
   let s: MarketStage;

@@ -22,7 +22,7 @@ import {
   startRunning,
   startWorld,
   type RunningWorld,
-} from "../server/running.ts";
+} from "../worlds/withProgram.ts";
 
 // The holder of a node's key could once end the program by sending a different reading ahead of the agent's.
 

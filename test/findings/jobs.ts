@@ -12,7 +12,7 @@ import { domainOf, structOf } from "../../server/protocol/typed.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
-import { FIRST_EPOCH, START_AT, payer, readingOf, startStage, wire, type Stage } from "../server/stage.ts";
+import { FIRST_EPOCH, START_AT, payer, readingOf, startStage, wire, type Stage } from "../worlds/withOracles.ts";
 
 const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;

@@ -17,7 +17,7 @@ import type { Bundle, Instance, SignedMessage } from "../../server/protocol/tele
 import type { Hex } from "../../server/protocol/bytes.ts";
 import type { ReportJson } from "../../server/protocol/telemetry/report.ts";
 import { domainOf, structPreimage } from "../../server/protocol/typed.ts";
-import { FACTORS, FIRST_EPOCH, inOrder, readingOf, startStage, wire, type Stage } from "../server/stage.ts";
+import { FACTORS, FIRST_EPOCH, inOrder, readingOf, startStage, wire, type Stage } from "../worlds/withOracles.ts";
 
 const E = FIRST_EPOCH;
 const SIGNATURE: Hex = `0x${"11".repeat(64)}`;

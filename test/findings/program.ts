@@ -13,7 +13,7 @@ import {
   startRunning,
   startWorld,
   type RunningWorld,
-} from "../server/running.ts";
+} from "../worlds/withProgram.ts";
 
 // One reading signed with a node's key could once shut the node out or stop every epoch. A database with another
 // deployment's rows was also accepted as this one's.

@@ -16,7 +16,7 @@ import { TestStable__factory } from "../../types/factories/mocks/TestStable__fac
 import { calculated } from "../server/audit/calculator.ts";
 import { newOperator } from "../server/audit/lots.ts";
 import { keyFolder } from "../server/keys/bench.ts";
-import { getJson, runHour, startRunning, startWorld, type Page, type RunningWorld } from "../server/running.ts";
+import { getJson, runHour, startRunning, startWorld, type Page, type RunningWorld } from "../worlds/withProgram.ts";
 import { runHere } from "../worlds/commands.ts";
 
 const USD = 10n ** 6n;

@@ -10,7 +10,7 @@ import { memorySigner } from "../../server/keys/signer.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../server/store/backup.ts";
 import { PROGRAM, runHere } from "../worlds/commands.ts";
-import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../server/stage.ts";
+import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../worlds/withOracles.ts";
 import { startService, untilReady } from "./service.ts";
 
 describe("rackbond backup", function () {

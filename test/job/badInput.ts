@@ -14,7 +14,7 @@ import { filingCall, reportCall, reportDigestOf } from "../../server/protocol/te
 import type { SignedReadingJson } from "../../server/protocol/telemetry/reading.ts";
 import { domainOf, structOf, type Domain } from "../../server/protocol/typed.ts";
 import { AT, EPOCH, bench, refusalOf, scrapeOf } from "../server/agent/bench.ts";
-import { FIRST_EPOCH, START_AT, inOrder, readingOf, startStage, wire, type Stage } from "../server/stage.ts";
+import { FIRST_EPOCH, START_AT, inOrder, readingOf, startStage, wire, type Stage } from "../worlds/withOracles.ts";
 
 // What may come in from outside and must not get through: each is refused by a name with its numbers, and the chain, the
 // store and the agents are as they were.

@@ -14,7 +14,7 @@ import {
   startDeployStage,
   type DeployStage,
   type Killing,
-} from "../server/cli/deployStage.ts";
+} from "../worlds/deploying.ts";
 import { startService, type Running } from "../worlds/commands.ts";
 import { databaseOf } from "../worlds/database.ts";
 

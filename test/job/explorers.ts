@@ -12,7 +12,7 @@ import {
   facilityArgs,
   startDeployStage,
   type DeployStage,
-} from "../server/cli/deployStage.ts";
+} from "../worlds/deploying.ts";
 import { API_KEY, startExplorers } from "../server/cli/explorerDouble.ts";
 import { runHere } from "../worlds/commands.ts";
 

@@ -19,7 +19,7 @@ import {
   facilityArgs,
   startDeployStage,
   type DeployStage,
-} from "../server/cli/deployStage.ts";
+} from "../worlds/deploying.ts";
 import { runHere } from "../worlds/commands.ts";
 
 /** A contract without a key. It is the administrator and risk governance. */

@@ -11,7 +11,7 @@ import { loadConfig } from "../../server/base/config.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
 import { needs } from "../needs.ts";
-import { startWorld, type RunningWorld } from "../server/running.ts";
+import { startWorld, type RunningWorld } from "../worlds/withProgram.ts";
 import { PROGRAM } from "../worlds/commands.ts";
 import {
   CHART,

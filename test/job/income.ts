@@ -24,7 +24,7 @@ import {
   startMarket,
   type Doing,
   type MarketStage,
-} from "../server/keeper/marketStage.ts";
+} from "../worlds/market.ts";
 import { runHere } from "../worlds/commands.ts";
 
 // Two days in which one facility earns in every way there is. People only sell, buy and commit; the keeper does the rest.

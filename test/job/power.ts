@@ -7,7 +7,7 @@ import { Transaction, hexlify, toUtf8Bytes } from "ethers";
 import { readWindows } from "../../server/agent/commitments.ts";
 import type { Commitment, PowerEvent, Programme } from "../../server/protocol/api/power.ts";
 import { send } from "../../server/protocol/contracts.ts";
-import { FREE, LEASED, USD, hour, outage, startMarket, type MarketStage } from "../server/keeper/marketStage.ts";
+import { FREE, LEASED, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
 import { serveApi } from "../server/power/servedApi.ts";
 import { CLIENT, eventOf, startVtn, type VtnDouble } from "../server/power/vtnDouble.ts";
 import vectors from "../vectors/dispatch.json" with { type: "json" };

@@ -12,7 +12,7 @@ import { ROOT, put } from "../../scripts/packages/files.ts";
 import { makeLibrary } from "../../scripts/packages/library.ts";
 import { openClosing } from "../../server/base/closing.ts";
 import type { Program } from "../../server/local.ts";
-import { runHour, startRunning, startWorld, type RunningWorld } from "../server/running.ts";
+import { runHour, startRunning, startWorld, type RunningWorld } from "../worlds/withProgram.ts";
 import { installedNodes } from "./firstReading.ts";
 
 /** An integrator's program. The compiler fails if a line that is marked as an error has none. */

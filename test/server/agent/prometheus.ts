@@ -32,7 +32,7 @@ import {
   type Target,
 } from "./prometheusBench.ts";
 import { COUNTED, sumBoards, type BoardSum, type RawSeries } from "./prometheusSum.ts";
-import { SEED, advanceTo, getJson, startWorld, type RunningWorld } from "../running.ts";
+import { SEED, advanceTo, getJson, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { needs } from "../../needs.ts";
 import { storeIn } from "../../worlds/database.ts";
 

@@ -7,7 +7,7 @@ import { pruneBlocks } from "../../../server/chain/events.ts";
 import { startFollower, type FollowOptions } from "../../../server/chain/follow.ts";
 import type { Store } from "../../../server/store/store.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
-import { startWorld, type RunningWorld } from "../running.ts";
+import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 type Provider = FollowOptions["provider"];

@@ -14,7 +14,7 @@ import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { PRICINGS } from "../../../server/protocol/lease.ts";
 import { termsDigest } from "../../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import { START_AT, advanceTo, startWorld, type RunningWorld } from "../running.ts";
+import { START_AT, advanceTo, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 import { runHere } from "../../worlds/commands.ts";
 

@@ -9,7 +9,7 @@ import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { Outgoing } from "../../../server/chain/transmit.ts";
 import { freePort } from "../../../server/base/freePort.ts";
 import { refusalOf } from "../agent/bench.ts";
-import { startStage, type Stage } from "../stage.ts";
+import { startStage, type Stage } from "../../worlds/withOracles.ts";
 
 const STABLE = TestStable__factory.createInterface();
 const HOLDER = `0x${"ab".repeat(20)}`;

@@ -15,7 +15,7 @@ import {
 import { enqueue, itemByKey, versionsOf } from "../../../server/store/outbox.ts";
 import type { Store } from "../../../server/store/store.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import { startStage, type Stage } from "../stage.ts";
+import { startStage, type Stage } from "../../worlds/withOracles.ts";
 
 export const STABLE = TestStable__factory.createInterface();
 export const HOLDER = `0x${"cd".repeat(20)}`;

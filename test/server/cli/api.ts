@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { startWorld, type RunningWorld } from "../running.ts";
+import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { runHere, startService } from "../../worlds/commands.ts";
 
 describe("rackbond api", function () {

@@ -14,7 +14,7 @@ import { keccakText } from "../../../server/protocol/keccak.ts";
 import { DEVICE, ISSUER, NONCE, OVERALL, attestationService, type Service } from "../protocol/attestationBench.ts";
 import { gpuMaker } from "../gpuBench.ts";
 import { keyFolder } from "../keys/bench.ts";
-import { startStage, type Stage } from "../stage.ts";
+import { startStage, type Stage } from "../../worlds/withOracles.ts";
 import { trusting } from "./attestRoot.ts";
 import { runHere } from "../../worlds/commands.ts";
 

@@ -18,7 +18,7 @@ import {
   startRunning,
   startWorld,
   type RunningWorld,
-} from "../running.ts";
+} from "../../worlds/withProgram.ts";
 import { runHere } from "../../worlds/commands.ts";
 
 describe("rackbond audit", () => {

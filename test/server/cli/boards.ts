@@ -17,7 +17,7 @@ import { createdIn, facilitySettings } from "../../../world/facility.ts";
 import { fund } from "../../../world/seed.ts";
 import { keyFolder } from "../keys/bench.ts";
 import { DEVICE_3, NONCE, OVERALL, attestationService } from "../protocol/attestationBench.ts";
-import { startStage, type Stage } from "../stage.ts";
+import { startStage, type Stage } from "../../worlds/withOracles.ts";
 import { runHere } from "../../worlds/commands.ts";
 
 const BOARDS = [

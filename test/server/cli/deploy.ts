@@ -11,7 +11,14 @@ import { BONDS, amountIn } from "../../../server/deploy/parameters.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { parseDeployment } from "../../../server/protocol/deployment.ts";
 import { parseMethodology } from "../../../server/protocol/telemetry/methodology.ts";
-import { AUDITOR, DEPLOYER, GENESIS_AT, deployArgs, startDeployStage, type DeployStage } from "./deployStage.ts";
+import {
+  AUDITOR,
+  DEPLOYER,
+  GENESIS_AT,
+  deployArgs,
+  startDeployStage,
+  type DeployStage,
+} from "../../worlds/deploying.ts";
 
 const [STEP_COUNT, CONTRACT_COUNT] = [50, 40];
 /** A contract that returns 5 to every call, as a token with five decimals does. */

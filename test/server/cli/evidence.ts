@@ -26,7 +26,7 @@ import { end, until } from "../agent/places.ts";
 import { sampleSources } from "../api/sample.ts";
 import { gpuMaker, type TestGpu } from "../gpuBench.ts";
 import { keyFolder } from "../keys/bench.ts";
-import { startStage, type Stage } from "../stage.ts";
+import { startStage, type Stage } from "../../worlds/withOracles.ts";
 import { testConfig } from "../testConfig.ts";
 import { trusting } from "./attestRoot.ts";
 import { runHere } from "../../worlds/commands.ts";

@@ -7,7 +7,7 @@ import type { Alert, IdentitySearch } from "../../../server/protocol/api/registr
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { keyFolder } from "../keys/bench.ts";
-import { getJson, runHour, startRunning, startWorld, type Page, type RunningWorld } from "../running.ts";
+import { getJson, runHour, startRunning, startWorld, type Page, type RunningWorld } from "../../worlds/withProgram.ts";
 import { runHere } from "../../worlds/commands.ts";
 
 interface Proven {

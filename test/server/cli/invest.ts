@@ -10,7 +10,7 @@ import { send } from "../../../server/protocol/contracts.ts";
 import { SignedOrderSchema } from "../../../server/protocol/api/exchange.ts";
 import { orderHash, signedDigest, type Order } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 import { runShell } from "../../worlds/commands.ts";
 
 // The commands of an investor that need only a chain. test/e2e/investorGuide.ts follows the guide, with a portal.

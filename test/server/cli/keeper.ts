@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 import { runHere, startProcess } from "../../worlds/commands.ts";
 
 const LAST = FIRST_EPOCH + 743n;

@@ -7,7 +7,7 @@ import { SITE_FACTORS } from "../../../world/catalogue.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";
 import { enqueue } from "../../../server/store/outbox.ts";
-import { startWorld, type RunningWorld } from "../running.ts";
+import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { startService } from "../../worlds/commands.ts";
 import { databaseOf, openStoreIn } from "../../worlds/database.ts";
 

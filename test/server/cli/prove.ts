@@ -9,7 +9,7 @@ import { statementIn } from "../../../server/protocol/audit/faults.ts";
 import { packSignatures } from "../../../server/protocol/telemetry/quorum.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
 import { parseAssets } from "../../../server/protocol/units.ts";
-import { runHour, startRunning, startWorld, type RunningWorld } from "../running.ts";
+import { runHour, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { runHere } from "../../worlds/commands.ts";
 
 describe("rackbond prove", () => {

@@ -10,7 +10,7 @@ import { actorsOf } from "../../../world/actors.ts";
 import { fund } from "../../../world/seed.ts";
 import { fixDay } from "../../../world/quotes.ts";
 import { makePicky } from "../picky.ts";
-import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 
 const HOUR_SEC = 3600;
 const OPEN_SEC = HOUR_SEC;

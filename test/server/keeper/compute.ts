@@ -4,7 +4,17 @@ import { id, type Wallet } from "ethers";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { rightName, seriesName } from "../../../server/protocol/compute/book.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
-import { FREE, LEASED, PAYMENT_AT, RENT, USD, hour, outage, startMarket, type MarketStage } from "./marketStage.ts";
+import {
+  FREE,
+  LEASED,
+  PAYMENT_AT,
+  RENT,
+  USD,
+  hour,
+  outage,
+  startMarket,
+  type MarketStage,
+} from "../../worlds/market.ts";
 
 const epochBefore = (index: number) => hour(index) / 3600 - 1;
 

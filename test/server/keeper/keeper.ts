@@ -22,7 +22,7 @@ import {
   wire,
   type SignedReading,
   type Stage,
-} from "../stage.ts";
+} from "../../worlds/withOracles.ts";
 
 const LAST = FIRST_EPOCH + 743n;
 const DAY_SEC = 86_400;

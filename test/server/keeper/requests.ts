@@ -8,7 +8,7 @@ import type { Turn } from "../../../server/keeper/action.ts";
 import { marketKeeper } from "../../../server/keeper/capital.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { contractsAt, type Contracts } from "../../../server/protocol/contracts.ts";
-import { startWorld, type RunningWorld } from "../running.ts";
+import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 
 describe("the keeper's requests", function () {
   let world: RunningWorld;

@@ -14,7 +14,7 @@ import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { readingOfBody } from "../../../server/protocol/telemetry/packed.ts";
 import { readingDomain, readingJson, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { P256_ORDER } from "../../../server/protocol/telemetry/signature.ts";
-import { FACTORS, FIRST_EPOCH, GENESIS_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { FACTORS, FIRST_EPOCH, GENESIS_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 import { equivocationsOf } from "../store/equivocations.ts";
 
 const E = FIRST_EPOCH;

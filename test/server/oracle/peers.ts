@@ -22,7 +22,15 @@ import {
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Message } from "../../../server/protocol/telemetry/rounds.ts";
 import { peerRoutes } from "../../../server/api/routes/peers.ts";
-import { FIRST_EPOCH, inOrder, readingOf, startStage, wire, type Overrides, type Stage } from "../stage.ts";
+import {
+  FIRST_EPOCH,
+  inOrder,
+  readingOf,
+  startStage,
+  wire,
+  type Overrides,
+  type Stage,
+} from "../../worlds/withOracles.ts";
 
 const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;

@@ -8,7 +8,15 @@ import { memorySigner } from "../../../server/keys/signer.ts";
 import { reportOf } from "../../../server/store/reports.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
-import { FIRST_EPOCH, inOrder, readingOf, startStage, wire, type HourOptions, type Stage } from "../stage.ts";
+import {
+  FIRST_EPOCH,
+  inOrder,
+  readingOf,
+  startStage,
+  wire,
+  type HourOptions,
+  type Stage,
+} from "../../worlds/withOracles.ts";
 
 const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;

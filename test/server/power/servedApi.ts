@@ -1,7 +1,7 @@
 import { join } from "node:path";
 
 import { until, type Served } from "../agent/places.ts";
-import type { MarketStage } from "../keeper/marketStage.ts";
+import type { MarketStage } from "../../worlds/market.ts";
 import { startService } from "../../worlds/commands.ts";
 import { databaseOf } from "../../worlds/database.ts";
 

@@ -25,7 +25,7 @@ import {
   startWorld,
   type Page,
   type RunningWorld,
-} from "../running.ts";
+} from "../../worlds/withProgram.ts";
 
 // No rent comes in this world, so its facility falls behind on two dates. A gift brings the notes back on
 // schedule on the third, and another repays everything on the fourth.

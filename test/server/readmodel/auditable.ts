@@ -4,7 +4,7 @@ import type { Program } from "../../../server/local.ts";
 import type { Problem } from "../../../server/protocol/api/api.ts";
 import type { HistoryEvent, Reserve } from "../../../server/protocol/api/history.ts";
 import type { Lease } from "../../../server/protocol/api/leases.ts";
-import { getJson, type Page, type RunningWorld } from "../running.ts";
+import { getJson, type Page, type RunningWorld } from "../../worlds/withProgram.ts";
 
 const total = (values: (string | bigint)[]) => values.reduce<bigint>((sum, value) => sum + BigInt(value), 0n);
 

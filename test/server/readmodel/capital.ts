@@ -25,7 +25,7 @@ import {
   statusOf,
   type Page,
   type RunningWorld,
-} from "../running.ts";
+} from "../../worlds/withProgram.ts";
 import { getAs, postAs, signedIn } from "../api/signedIn.ts";
 
 const WAD = 10n ** 18n;

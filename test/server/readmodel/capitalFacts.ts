@@ -24,7 +24,7 @@ import {
   statusOf,
   type Page,
   type RunningWorld,
-} from "../running.ts";
+} from "../../worlds/withProgram.ts";
 import { getAs, postAs, signedIn } from "../api/signedIn.ts";
 
 const AUDITOR_FACTS = { fromEpoch: BigInt(START_AT / 3600), findingsHash: id("findings"), opinion: 1n };

@@ -31,7 +31,7 @@ import {
   startWorld,
   type Page,
   type RunningWorld,
-} from "../running.ts";
+} from "../../worlds/withProgram.ts";
 import { silentContracts } from "./silent.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 

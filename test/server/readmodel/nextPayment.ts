@@ -5,7 +5,7 @@ import type { NextPayment } from "../../../server/protocol/api/facilities.ts";
 import { openReadModel } from "../../../server/readmodel/readmodel.ts";
 import { actorsOf } from "../../../world/actors.ts";
 import { sampleSources } from "../api/sample.ts";
-import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../stage.ts";
+import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 import { testConfig } from "../testConfig.ts";
 
 const LAST = FIRST_EPOCH + 743n;

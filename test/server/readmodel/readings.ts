@@ -32,7 +32,7 @@ import {
   statusOf,
   type Page,
   type RunningWorld,
-} from "../running.ts";
+} from "../../worlds/withProgram.ts";
 
 /** A report as the API shows it, as the contract takes it. */
 function callOf({ meters, ...rest }: NonNullable<api.EpochDetail["report"]>) {

@@ -22,7 +22,7 @@ import {
   statusOf,
   type Page,
   type RunningWorld,
-} from "../running.ts";
+} from "../../worlds/withProgram.ts";
 
 const total = (values: (string | bigint)[]) => values.reduce<bigint>((sum, value) => sum + BigInt(value), 0n);
 

@@ -9,7 +9,7 @@ import type { Wallet } from "ethers";
 
 import { rightName, seriesName } from "../../../../server/protocol/compute/book.ts";
 import { send } from "../../../../server/protocol/contracts.ts";
-import { FREE, USD, hour, startMarket, type MarketStage } from "../../keeper/marketStage.ts";
+import { FREE, USD, hour, startMarket, type MarketStage } from "../../../worlds/market.ts";
 import { fieldNames } from "../jsonFields.ts";
 import { SSH_KEY } from "./keys.ts";
 import { runHere } from "../../../worlds/commands.ts";

@@ -37,11 +37,11 @@ import type { LocalChain } from "../../world/chain.ts";
 import { generateHost } from "../../world/exporter.ts";
 import type { FleetLot } from "../../world/fleet.ts";
 import type { World } from "../../world/world.ts";
-import { startLeased } from "../worlds/leased.ts";
-import { storeIn } from "../worlds/database.ts";
+import { startLeased } from "./leased.ts";
+import { storeIn } from "./database.ts";
 
-// A small world on a chain and a store of its own: two lots, three nodes of one board each, four oracles. Tests drive the
-// clock; `reset` brings chain and store back to where they were.
+// The world "leased" with a store and four oracles: two lots, and three nodes of one board each. Tests drive the clock.
+// `reset` brings chain and store back to where they were.
 
 const SEED = "stage";
 export const START_AT = Date.UTC(2026, 0, 1) / 1000;

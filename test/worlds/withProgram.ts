@@ -15,10 +15,10 @@ import {
 } from "../../server/protocol/telemetry/reading.ts";
 import { signReading } from "../../server/attestation/nodekey.ts";
 import { startProgram, type Program } from "../../server/local.ts";
-import { startLeased } from "../worlds/leased.ts";
-import { storeIn } from "../worlds/database.ts";
+import { startLeased } from "./leased.ts";
+import { storeIn } from "./database.ts";
 
-// A small world on a local chain: two lots of one host with two GPUs each, a facility, leases, a market.
+// The world "leased" for the whole local program: two lots, each of one host with two GPUs.
 
 export const SEED = "running";
 export const HOUR_SEC = 3600;

@@ -1,21 +1,21 @@
 import { MaxUint256, ZeroHash, encodeBytes32String, id, type JsonRpcProvider, type Wallet } from "ethers";
 
-import { castOf } from "../../../world/cast.ts";
-import { gpuModel } from "../../../world/catalogue.ts";
-import { COUNTRY, createdIn, facilitySettings } from "../../../world/facility.ts";
-import { signQuotes } from "../../../world/quotes.ts";
-import { admit } from "../../../world/seed.ts";
-import { startKeeper, type KeeperOptions } from "../../../server/keeper/keeper.ts";
-import { contractsAt, send } from "../../../server/protocol/contracts.ts";
-import type { Deployment } from "../../../server/protocol/deployment.ts";
-import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { domainOf, structOf } from "../../../server/protocol/typed.ts";
-import { waitText } from "../../../server/protocol/waits.ts";
-import { Leases__factory } from "../../../types/factories/lease/Leases__factory.ts";
-import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
-import { Pen, idle, later, type Reading } from "../../contracts/reports.ts";
-import { startCopy, type Site } from "../../worlds/chain.ts";
-import { deployOn } from "../../worlds/deployed.ts";
+import { castOf } from "../../world/cast.ts";
+import { gpuModel } from "../../world/catalogue.ts";
+import { COUNTRY, createdIn, facilitySettings } from "../../world/facility.ts";
+import { signQuotes } from "../../world/quotes.ts";
+import { admit } from "../../world/seed.ts";
+import { startKeeper, type KeeperOptions } from "../../server/keeper/keeper.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import type { Deployment } from "../../server/protocol/deployment.ts";
+import { NO_CLAUSES } from "../../server/protocol/lease.ts";
+import { domainOf, structOf } from "../../server/protocol/typed.ts";
+import { waitText } from "../../server/protocol/waits.ts";
+import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
+import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
+import { Pen, idle, later, type Reading } from "../contracts/reports.ts";
+import { startCopy, type Site } from "./chain.ts";
+import { deployOn } from "./deployed.ts";
 
 // The world "with a compute market": three lots of 8 GPUs, of which a facility holds the first two. The first is leased
 // until 3 January 2026, the others have no lease. The tests sign the oracles' reports, from 1 January on. The chain's

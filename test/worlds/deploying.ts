@@ -5,11 +5,11 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { Transaction, Wallet, id, type JsonRpcProvider } from "ethers";
-import type { LocalChain } from "../../../world/chain.ts";
-import { startEmptyChain } from "../../worlds/chain.ts";
-import { runHere, startProcess, type Outcome } from "../../worlds/commands.ts";
+import type { LocalChain } from "../../world/chain.ts";
+import { startEmptyChain } from "./chain.ts";
+import { runHere, startProcess, type Outcome } from "./commands.ts";
 
-// A chain with blocks of 12 seconds and the limits of public chains, and `rackbond` as a person starts it.
+// For tests of deploying itself: an empty chain with blocks of 12 seconds and the limits of public chains.
 
 export const GENESIS_AT = Date.UTC(2026, 0, 1) / 1000;
 /** Only one deployment on a machine uses a key, so each test process has its own. */
@@ -93,7 +93,7 @@ export function deployArgs(...others: string[]): string[] {
 
 /** Writes a deal that begins on a day, and returns the command that creates its facility. */
 export function facilityArgs(folder: string, startOn: string): string[] {
-  const deal = readFileSync(join(import.meta.dirname, "../../../simulate/deals/xai-2026.json"), "utf8");
+  const deal = readFileSync(join(import.meta.dirname, "../../simulate/deals/xai-2026.json"), "utf8");
   writeFileSync(join(folder, "deal.json"), deal.replace('"2026-01-01"', `"${startOn}"`));
   return ["facility", "--deal", "deal.json", "--sponsor", AUDITOR, "--payees", `${AUDITOR},${AUDITOR}`];
 }
