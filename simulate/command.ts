@@ -53,7 +53,7 @@ export function readSimulateOptions(args: string[], usage?: string): SimulateOpt
     .option("--seed <text>", "text from which the random paths are derived; the same seed gives the same paths", "1")
     .option("--demand <paths...>", "market: traces of inference requests (CSV), or a folder of them")
     .option("--rents <path>", "market: daily median rents (CSV of date, gpu, median), or their folder")
-    .option("--generated", "market: generate what is not named, even if ../shared/data is there")
+    .option("--generated", "market: generate what is not named; this is the default")
     .option("--svg <file>", "market: write the paths of price and utilization as a picture")
     .showHelpAfterError()
     .parse(args, { from: "user" });
@@ -77,7 +77,6 @@ export function readSimulateOptions(args: string[], usage?: string): SimulateOpt
       demand,
       rents,
       seed,
-      isGenerated: given.generated ?? false,
     };
   }
   if (given.scenario === MARKET_SCENARIO)

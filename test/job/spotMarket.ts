@@ -4,14 +4,16 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { DATA_FOLDER } from "../../simulate/spot/inputs.ts";
 import type { MarketResult } from "../../simulate/spot/result.ts";
 import { MARKET_SCENARIO, readMarketScenario } from "../../simulate/spot/scenario.ts";
+import { DATA_FOLDER } from "../dataSets.ts";
 import { run, type Outcome } from "./simulating.ts";
 
 // The market's scenario as people run it: on the real data where that is here, and else on generated demand. A second
 // reader recomputes the price of every hour from docs/rules/compute.md.
 
+const isHere = existsSync(join(DATA_FOLDER, "azure_llm"));
+const INPUTS = isHere ? ["--demand", join(DATA_FOLDER, "azure_llm"), "--rents", join(DATA_FOLDER, "prices")] : [];
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
 
 describe("npm run simulate -- --scenario spot-market", function () {
@@ -26,13 +28,12 @@ describe("npm run simulate -- --scenario spot-market", function () {
 
     before(async () => {
       const files = ["csv", "html", "svg"].flatMap((kind) => [`--${kind}`, file(`market.${kind}`)]);
-      outcome = await run(["--scenario", MARKET_SCENARIO, "--json", ...files]);
+      outcome = await run(["--scenario", MARKET_SCENARIO, "--json", ...INPUTS, ...files]);
       expect(outcome.code, outcome.stderr).to.equal(0);
       result = JSON.parse(outcome.stdout) as MarketResult;
     });
 
     it("says where its demand comes from", () => {
-      const isHere = existsSync(join(DATA_FOLDER, "azure_llm"));
       expect(result.demand.isReal).to.equal(isHere);
       expect(outcome.stderr).to.contain(isHere ? "They span 58.6 minutes" : "Demand: Generated");
     });

@@ -5,17 +5,18 @@ import { dirname, join } from "node:path";
 import { expect } from "chai";
 
 import { wantedGpus } from "../../simulate/spot/demand.ts";
-import { DATA_FOLDER, readInputs, type MarketSources } from "../../simulate/spot/inputs.ts";
+import { readInputs, type MarketSources } from "../../simulate/spot/inputs.ts";
 import { measurePath } from "../../simulate/spot/measures.ts";
 import type { HourResult, MarketResult } from "../../simulate/spot/result.ts";
 import { MARKET_SCENARIO, parseMarketScenario, readMarketScenario } from "../../simulate/spot/scenario.ts";
 import { Tally } from "../../simulate/spot/tally.ts";
 import { brokenRules } from "../../simulate/spot/verdict.ts";
+import { DATA_FOLDER } from "../dataSets.ts";
 import { needs } from "../needs.ts";
 
 // The parts of the market's simulation that need no chain. test/job/spotMarket.ts runs the command.
 
-const NOTHING: MarketSources = { demand: undefined, rents: undefined, isGenerated: false, seed: "1" };
+const NOTHING: MarketSources = { demand: undefined, rents: undefined, seed: "1" };
 const TRACE = "TIMESTAMP,ContextTokens,GeneratedTokens\n2023-11-16 18:00:00.0000000,9,100\n";
 const RENTS = "date,gpu,median\n2026-07-05,h100-sxm,3.00\n";
 
@@ -30,10 +31,10 @@ describe("The simulation of the spot market", () => {
     writeFileSync(join(folder, name), text);
     return join(folder, name);
   };
-  const read = (sources: Partial<MarketSources>) => readInputs({ ...NOTHING, ...sources }, join(folder, "nowhere"));
+  const read = (sources: Partial<MarketSources>) => readInputs({ ...NOTHING, ...sources });
 
   describe("inputs", () => {
-    it("are generated without the data folder, by the seed, and say so", () => {
+    it("are generated unless they are named, by the seed, and say so", () => {
       const { demand, rents } = read({});
       expect([demand.isReal, rents.isReal]).to.deep.equal([false, false]);
       expect(demand.about).to.contain('Generated from seed "1"');
@@ -41,14 +42,11 @@ describe("The simulation of the spot market", () => {
       expect(read({ seed: "2" }).demand.loads).not.to.deep.equal(demand.loads);
     });
 
-    it("come from the data folder, unless they are to be generated", () => {
+    it("come from the folders that are named", () => {
       saved("data/azure_llm/a.csv", `${TRACE}2023-11-16 19:00:00,9,100\n`);
       saved("data/prices/gpu_median_daily.csv", RENTS);
-      const areReal = (isGenerated: boolean) => {
-        const { demand, rents } = readInputs({ ...NOTHING, isGenerated }, join(folder, "data"));
-        return [demand.isReal, rents.isReal];
-      };
-      expect([areReal(false), areReal(true)].flat()).to.deep.equal([true, true, false, false]);
+      const { demand, rents } = read({ demand: [join(folder, "data/azure_llm")], rents: join(folder, "data/prices") });
+      expect([demand.isReal, rents.isReal]).to.deep.equal([true, true]);
     });
 
     it("stretch all traces together over the hours, by their generated tokens", () => {
@@ -71,7 +69,7 @@ describe("The simulation of the spot market", () => {
 
     it("are those that the docs describe", function () {
       needs(this, existsSync(join(DATA_FOLDER, "azure_llm")), "put the public data sets into ../shared/data");
-      const { demand, rents } = readInputs(NOTHING);
+      const { demand, rents } = read({ demand: [join(DATA_FOLDER, "azure_llm")], rents: join(DATA_FOLDER, "prices") });
       expect(demand.about).to.contain("28,185 requests").and.contain("58.6 minutes").and.contain("5.2 seconds");
       expect(rents.about).to.contain("28 daily medians").and.contain("2026-07-05");
     });
