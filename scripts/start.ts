@@ -22,6 +22,7 @@ async function main(options: RunOptions): Promise<void> {
   const job = await startJob(options, (text) => progress.say(text));
   try {
     describe(job.world, job.fleet, progress);
+    progress.say(inputsOf(options));
     progress.say(`portal ${job.program.apiUrl} · explorer ${job.program.apiUrl}/docs`);
     if (!options.once) progress.say(offerOf(job));
     if (job.clock?.isDue((Number(job.program.nextEpoch()) + 1) * HOUR_SEC) === true)
@@ -46,16 +47,33 @@ function describe(world: World, fleet: readonly FleetLot[], progress: Progress):
 
 /** What a person can do next. */
 function offerOf({ program, demo, deploymentFile, chainUrl }: Job): string {
-  const quotedFile = `'${deploymentFile.replaceAll("'", String.raw`'\''`)}'`;
   return [
     "",
     demo === undefined
       ? `Open ${program.apiUrl} in a browser.`
       : `Open ${program.apiUrl} and press "Try it": be an investor, an operator or an auditor, with test money.`,
     "For the commands, in another terminal:",
-    `  export RACKBOND_DEPLOYMENT=${quotedFile} RACKBOND_RPC_URL=${chainUrl}`,
+    `  ${variablesLine(deploymentFile, chainUrl)}`,
     "",
   ].join("\n");
+}
+
+/** The line that sets the commands' variables: for PowerShell on Windows, otherwise for a POSIX shell. */
+function variablesLine(deploymentFile: string, chainUrl: string): string {
+  if (process.platform === "win32")
+    return `$env:RACKBOND_DEPLOYMENT='${deploymentFile.replaceAll("'", "''")}'; $env:RACKBOND_RPC_URL='${chainUrl}'`;
+  const quotedFile = `'${deploymentFile.replaceAll("'", String.raw`'\''`)}'`;
+  return `export RACKBOND_DEPLOYMENT=${quotedFile} RACKBOND_RPC_URL=${chainUrl}`;
+}
+
+/** The sources of telemetry and rents. */
+function inputsOf({ scrapeFiles, powerFiles, quantiles, rateCents, seed }: RunOptions): string {
+  const shape = quantiles === undefined ? "built-in quantiles" : "the quantiles of --quantiles";
+  const telemetry =
+    scrapeFiles.length + powerFiles.length > 0
+      ? `replayed from files (scrapes: ${scrapeFiles.length}, power traces: ${powerFiles.length})`
+      : `generated from seed ${JSON.stringify(seed)} and ${shape}`;
+  return `telemetry ${telemetry} · ${rateCents.size > 0 ? "rents from --prices" : "built-in rents"}`;
 }
 
 /** Passes hours until enough payment dates have run, and returns how many did. */

@@ -3,7 +3,11 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { gunzipSync } from "node:zlib";
+
+import { replaceFileSync } from "../server/base/disk.ts";
 import { freePort } from "../server/base/freePort.ts";
+import { ask } from "../server/base/lock.ts";
 
 /** A local EVM behind JSON-RPC on loopback (docs/adr/0006). Its clock moves only when it is told to. */
 export interface LocalChain {
@@ -35,6 +39,7 @@ export interface LocalChainOptions {
 export type ChainEngine = "anvil" | "hardhat";
 
 export const LOCAL_CHAIN_ID = 31_337;
+const STATE_FILE = "chain.state.json";
 const STATE_INTERVAL_SEC = 5;
 /** How many blocks' states the chain keeps, as a full node does. The API stores what it needs of older ones. */
 const STATE_COUNT = 128;
@@ -44,12 +49,19 @@ const START_MS = 60_000;
 export async function startChain(options: LocalChainOptions): Promise<LocalChain> {
   const runFile = join(options.folder, "chain.run.json");
   const { chainId = LOCAL_CHAIN_ID } = options;
+  const stop = async (pid: number, url: string) => {
+    // Windows ends a process at once, so anvil cannot write its state on the way out.
+    const state = options.isKept && process.platform === "win32" ? stateOf(url) : undefined;
+    await state?.catch(() => undefined);
+    await stopProcess(pid, runFile);
+    if (state !== undefined) replaceFileSync(join(options.folder, STATE_FILE), await state);
+  };
   const running = await adopt(runFile);
   if (running !== undefined) {
     // Its program may have been killed while it collected transactions for one block.
     await call(running.url, "anvil_dropAllTransactions", []);
     await call(running.url, "evm_setAutomine", [true]);
-    return running;
+    return { url: running.url, chainId: LOCAL_CHAIN_ID, stop: () => stop(running.pid, running.url) };
   }
 
   const port = options.port === 0 ? await freePort() : options.port;
@@ -63,6 +75,7 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
     // The chain has a process group of its own. So an interrupt from the terminal reaches only the program, which then
     // stops the chain last.
     detached: true,
+    windowsHide: true,
   });
   let complaint = "";
   child.once("error", (error) => (complaint = error.message));
@@ -72,16 +85,19 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   // call.
   await call(url, "anvil_setBlockTimestampInterval", [1]);
   writeFileSync(runFile, JSON.stringify({ pid: child.pid, url }));
-  return { url, chainId, stop: () => stopProcess(child.pid as number, runFile) };
+  return { url, chainId, stop: () => stop(child.pid as number, url) };
 }
 
-async function adopt(runFile: string): Promise<LocalChain | undefined> {
+async function stateOf(url: string): Promise<string> {
+  const packed = (await call(url, "anvil_dumpState", [], START_MS)) as string;
+  return gunzipSync(Buffer.from(packed.slice(2), "hex")).toString();
+}
+
+async function adopt(runFile: string): Promise<{ pid: number; url: string } | undefined> {
   if (!existsSync(runFile)) return undefined;
   try {
     const { pid, url } = JSON.parse(readFileSync(runFile, "utf8")) as { pid: number; url: string };
-    if (isChain(pid) && (await chainIdOf(url)) === LOCAL_CHAIN_ID) {
-      return { url, chainId: LOCAL_CHAIN_ID, stop: () => stopProcess(pid, runFile) };
-    }
+    if (isChain(pid) && (await chainIdOf(url)) === LOCAL_CHAIN_ID) return { pid, url };
   } catch {
     // The file was half written when its program was killed.
   }
@@ -120,16 +136,19 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/**
- * Whether the process may be a chain that we started. Process ids are reused, so its command is checked if possible.
- */
+/** Whether the process may be a chain that we started. Process ids are reused, so its command is checked. */
 export function isChain(pid: number): boolean {
-  if (process.platform !== "linux") return isAlive(pid);
   try {
-    return /anvil|hardhat/.test(readFileSync(`/proc/${pid}/cmdline`, "latin1"));
+    return /anvil|hardhat/.test(commandLineOf(pid));
   } catch {
     return false;
   }
+}
+
+function commandLineOf(pid: number): string {
+  if (process.platform === "linux") return readFileSync(`/proc/${pid}/cmdline`, "latin1");
+  if (process.platform === "win32") return ask("tasklist", ["/NH", "/FI", `PID eq ${pid}`]);
+  return ask("ps", ["-o", "command=", "-p", String(pid)]);
 }
 
 async function chainIdOf(url: string): Promise<number | undefined> {
@@ -141,12 +160,12 @@ async function chainIdOf(url: string): Promise<number | undefined> {
   }
 }
 
-async function call(url: string, method: string, params: unknown[]): Promise<unknown> {
+async function call(url: string, method: string, params: unknown[], timeoutMs = 2_000): Promise<unknown> {
   const answer = await fetch(url, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
-    signal: AbortSignal.timeout(2_000),
+    signal: AbortSignal.timeout(timeoutMs),
   });
   return ((await answer.json()) as { result?: unknown }).result;
 }
@@ -155,7 +174,7 @@ function commandOf(options: LocalChainOptions, port: number, chainId: number): {
   const anvil = options.engine === "hardhat" ? undefined : anvilPath();
   const where = ["--port", String(port), "--chain-id", String(chainId)];
   if (anvil !== undefined) {
-    const state = ["--state", join(options.folder, "chain.state.json"), "--state-interval", String(STATE_INTERVAL_SEC)];
+    const state = ["--state", join(options.folder, STATE_FILE), "--state-interval", String(STATE_INTERVAL_SEC)];
     const rules =
       options.isStrict === true ? ["--hardfork", "osaka", "--enable-tx-gas-limit"] : ["--hardfork", "prague"];
     const world = ["--timestamp", String(options.genesisAt), ...rules, "--accounts", "0", "--quiet"];
