@@ -16,6 +16,7 @@ const lazily = (load: () => Promise<{ default: ComponentType }>) => lazy(load);
 export const ROUTES: readonly PageRoute[] = [
   { path: "/", page: lazily(() => import("./pages/home/HomePage.tsx")) },
   { path: "/start", page: lazily(() => import("./pages/start/StartPage.tsx")) },
+  { path: "/actions", page: lazily(() => import("./pages/actions/ActionsPage.tsx")) },
   { path: "/facilities/:address", page: lazily(() => import("./pages/facility/FacilityPage.tsx")) },
   { path: "/portfolio", page: lazily(() => import("./pages/portfolio/PortfolioPage.tsx")) },
   { path: "/profile", page: lazily(() => import("./pages/profile/ProfilePage.tsx")) },
@@ -50,6 +51,7 @@ export const NAVIGATION: readonly { role?: Named; links: readonly { href: string
     links: [
       { href: "/", name: "overview" },
       { href: "/start", name: "start" },
+      { href: "/actions", name: "allActions" },
     ],
   },
   {

@@ -1,9 +1,17 @@
 import type { Action } from "./action.ts";
+import { FILL_ACTIONS } from "./fills.ts";
 import { MARKET_ACTIONS } from "./markets.ts";
+import { ORDER_ACTIONS } from "./orders.ts";
+import { SHARE_ACTIONS } from "./shares.ts";
+import { VAULT_ACTIONS } from "./vault.ts";
 
 /** Every action. Each is a verb of its group's command, and has a form on the portal's page of actions. */
 export const CATALOGUE: readonly Action[] = [
   // invest
+  ...SHARE_ACTIONS,
+  ...FILL_ACTIONS,
+  ...ORDER_ACTIONS,
+  ...VAULT_ACTIONS,
   ...MARKET_ACTIONS,
 
   // compute

@@ -1,7 +1,7 @@
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { demand } from "../protocol/refusal.ts";
 import type { ActionContext, Field } from "./action.ts";
-import { optional, textField } from "./fields.ts";
+import { amountField, optional, textField } from "./fields.ts";
 
 // How people name a class of a facility: by its symbol, or by its index.
 
@@ -12,11 +12,12 @@ export interface ClassPlace {
   readonly token: string;
 }
 
-export const CLASS = { en: "Class", ja: "クラス" };
+export const AMOUNT = { en: "Amount", ja: "金額" };
+export const SHARES = { en: "Shares", ja: "口数" };
 
 const classField: Field<ClassPlace> = {
   kind: "symbol",
-  label: CLASS,
+  label: { en: "Class", ja: "クラス" },
   about: "symbol of the class; or its index in the facility, where 0 is the most senior",
   byDefault: "0",
   suggest: (context) => symbolsOf(context, context.deployment.facilities.flatMap(classesOf)),
@@ -35,8 +36,11 @@ export const CLASS_FIELDS = {
   class: classField,
 };
 
+/** A number of shares of the class that `CLASS_FIELDS` name. */
+export const SHARES_FIELD = amountField(SHARES, "number of shares, with decimals", (earlier: { class: ClassPlace }) => earlier.class.token);
+
 /** The class with this symbol or index. Anyone can repeat a symbol, so one that several classes have is refused. */
-export async function classNamed(context: ActionContext, name: string, facility?: string): Promise<ClassPlace> {
+async function classNamed(context: ActionContext, name: string, facility?: string): Promise<ClassPlace> {
   const { facilities } = context.deployment;
   const places = facilities.filter(({ address }) => address.toLowerCase() === (facility ?? address).toLowerCase());
   if (facility !== undefined) demand(places.length > 0, "Invest_UnknownFacility", { address: facility });

@@ -6,20 +6,10 @@ import type { Text } from "./figures.ts";
 
 // The kinds of fields that many actions have, and how the texts of a command or a form become an action's input.
 
-/** Reads the texts of an action's fields, in their order, and plans the action. A switch that is on has any text. */
-export async function planFromTexts(
-  action: Action,
-  context: ActionContext,
-  texts: Readonly<Record<string, string | undefined>>,
-): Promise<Plan> {
-  return await action.plan(context, await readFields(action.fields, context, texts));
-}
+type Texts = Readonly<Record<string, string | undefined>>;
 
-export async function readFields<Of extends Fields>(
-  fields: Of,
-  context: ActionContext,
-  texts: Readonly<Record<string, string | undefined>>,
-): Promise<Input<Of>> {
+/** Reads the texts of these fields, in their order. A switch that is on has any text. */
+export async function readFields<Of extends Fields>(fields: Of, context: ActionContext, texts: Texts): Promise<Input<Of>> {
   const input: Record<string, unknown> = {};
   for (const [name, field] of Object.entries(fields)) {
     const text = texts[name] ?? field.byDefault;
@@ -27,6 +17,10 @@ export async function readFields<Of extends Fields>(
     else input[name] = await field.read(text, context, input as never);
   }
   return input as Input<Of>;
+}
+
+export async function planFromTexts(action: Action, context: ActionContext, texts: Texts): Promise<Plan> {
+  return await action.plan(context, await readFields(action.fields, context, texts));
 }
 
 export function optional<Value>(field: Field<Value>): Field<Value> & { readonly isOptional: true } {

@@ -15,7 +15,7 @@ import type { PublicDeployment } from "../protocol/deployment.ts";
 import { demand } from "../protocol/refusal.ts";
 import { BPS, WAD } from "../protocol/units.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
-import { CLASS_FIELDS, type ClassPlace } from "./classes.ts";
+import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
 import { amount, change, percent, price, ratio, type Figure, type Text } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
@@ -49,8 +49,6 @@ const VERBS: Readonly<Record<MarketVerb, { name: string; aliases?: string[]; abo
 
 const WORDS = {
   markets: { en: "the lending markets", ja: "レンディング市場" },
-  amount: { en: "Amount", ja: "金額" },
-  shares: { en: "Shares", ja: "口数" },
   collateral: { en: "Collateral", ja: "担保" },
   supplied: { en: "Lent", ja: "貸出額" },
   debt: { en: "Debt", ja: "債務" },
@@ -212,12 +210,12 @@ function callOf({ contracts, account }: ActionContext, { params }: MarketPlace, 
 function moving(verb: MarketVerb) {
   const field = isOfShares(verb)
     ? amountField(
-        WORDS.shares,
+        SHARES,
         "number of shares, with decimals",
         ({ market }: { market: MarketPlace }) => market.params.collateralToken,
       )
     : amountField(
-        WORDS.amount,
+        AMOUNT,
         "amount in the settlement asset",
         ({ market }: { market: MarketPlace }) => market.params.loanToken,
       );

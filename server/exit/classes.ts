@@ -1,7 +1,8 @@
+import { claim as classClaim, refundPlan } from "../actions/shares.ts";
 import { collect } from "./leases.ts";
 import { claimIncome } from "./loans.ts";
 import { facilitiesOf, marketsOf, stateOf, type Choice, type FacilityPlace } from "./places.ts";
-import { attempt, type Exit, type Holder } from "./steps.ts";
+import { attempt, attemptPlan, type Exit, type Holder } from "./steps.ts";
 import { catchUp } from "./upkeep.ts";
 
 /** Runs what is due in the account's facilities, and takes all that they have paid it. */
@@ -11,14 +12,11 @@ export async function claim(exit: Exit, choice: Choice): Promise<void> {
   for (const place of await facilitiesOf(exit, choice)) {
     const { address, classTokens } = place;
     if (choice.facility !== undefined || (await hasStake(exit, place, posted))) await catchUp(exit, address);
-    for (const [classIndex, token] of classTokens.map(contracts.classToken).entries()) {
-      const assets = await token.claimableAssets(account);
-      if (assets > 0n)
-        await attempt(
-          exit,
-          `claim ${amount(assets)} from class ${classIndex} of ${address}`,
-          token.claim.populateTransaction(account),
-        );
+    for (const [classIndex, token] of classTokens.entries()) {
+      const assets = await contracts.classToken(token).claimableAssets(account);
+      if (assets === 0n) continue;
+      const plan = classClaim.plan(exit, { class: { facility: address, classIndex: BigInt(classIndex), token } });
+      await attemptPlan(exit, `claim ${amount(assets)} from class ${classIndex} of ${address}`, plan);
     }
     const facility = contracts.facility(address);
     const assets = await facility.claimableAssets(account);
@@ -41,8 +39,7 @@ export async function refund(exit: Exit, choice: Choice): Promise<void> {
     if (shares === 0n) continue;
     if (["Raising", "Funding"].includes(await stateOf(exit, address))) await catchUp(exit, address);
     if ((await stateOf(exit, address)) !== "Refunding") continue;
-    const call = exit.contracts.facility(address).refund.populateTransaction(exit.account);
-    await attempt(exit, `return your shares of ${address} for ${exit.amount(shares)}`, call);
+    await attemptPlan(exit, `return your shares of ${address} for ${exit.amount(shares)}`, refundPlan(exit, address));
   }
 }
 

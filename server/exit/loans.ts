@@ -1,8 +1,9 @@
+import { claimIncome as incomeClaim, marketPlan, repayFromIncome } from "../actions/markets.ts";
 import { liquidAssets, owedAssets, suppliedAssets } from "../model/market.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
 import { marketNow, type MarketPlace } from "../actions/marketNow.ts";
 import { marketsOf, type Choice } from "./places.ts";
-import { attempt, attemptPaying, type Exit, type Holder } from "./steps.ts";
+import { attemptPlan, type Exit, type Holder } from "./steps.ts";
 
 // None of these steps needs a price once the debt is repaid, so they work without oracles.
 
@@ -17,15 +18,8 @@ export async function close(exit: Exit, choice: Choice): Promise<void> {
   for (const place of await marketsOf(exit, choice)) {
     await repayIn(exit, place);
     const { supplyShares, borrowShares, collateralShares } = await contracts.markets.position(place.id, account);
-    if (borrowShares === 0n && collateralShares > 0n) {
-      const call = contracts.markets.withdrawCollateral.populateTransaction(
-        place.params,
-        collateralShares,
-        account,
-        account,
-      );
-      await attempt(exit, `take all your collateral out of ${nameOf(place)}`, call);
-    }
+    if (borrowShares === 0n && collateralShares > 0n)
+      await attemptPlan(exit, `take all your collateral out of ${nameOf(place)}`, marketPlan(exit, place, "withdrawCollateral", "all"));
     await claimIncome(exit, place);
     if (supplyShares > 0n) await withdraw(exit, place);
   }
@@ -35,8 +29,8 @@ export async function close(exit: Exit, choice: Choice): Promise<void> {
 export async function claimIncome(exit: Exit, place: MarketPlace): Promise<void> {
   const assets = await incomeOf(exit, place);
   if (assets === 0n) return;
-  const call = exit.contracts.markets.claimIncome.populateTransaction(place.params, exit.account, exit.account);
-  await attempt(exit, `claim ${exit.amount(assets)} that your collateral earned in ${nameOf(place)}`, call);
+  const text = `claim ${exit.amount(assets)} that your collateral earned in ${nameOf(place)}`;
+  await attemptPlan(exit, text, incomeClaim.plan(exit, { market: place }));
 }
 
 /** The unclaimed income of the account's collateral; 0 in a market whose collateral has none. */
@@ -47,12 +41,11 @@ export async function incomeOf({ contracts, account }: Holder, { params }: Marke
 
 async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   const { account, contracts, amount } = exit;
-  const { markets } = contracts;
   const { id, params } = place;
-  if ((await markets.position(id, account)).borrowShares === 0n) return;
+  if ((await contracts.markets.position(id, account)).borrowShares === 0n) return;
   if ((await incomeOf(exit, place)) > 0n) {
     const text = `repay your loan in ${nameOf(place)} from the income of its collateral`;
-    await attempt(exit, text, markets.repayFromIncome.populateTransaction(params, account));
+    await attemptPlan(exit, text, repayFromIncome.plan(exit, { market: place }));
   }
   const { totals, position } = await marketNow(exit, place, account);
   if (position.borrowShares === 0n) return;
@@ -60,37 +53,28 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   const debtAssets = owedAssets(totals, position.borrowShares);
   const heldAssets = await contracts.classToken(token).balanceOf(account);
   if (heldAssets > debtAssets) {
-    const call = markets.repay.populateTransaction(params, 0n, position.borrowShares, account, "0x");
-    const units = debtAssets + debtAssets / 1000n + 1n; // interest accrues until the block
-    await attemptPaying(exit, `repay your whole loan of ${amount(debtAssets, token)} in ${nameOf(place)}`, call, {
-      token,
-      units,
-    });
+    const text = `repay your whole loan of ${amount(debtAssets, token)} in ${nameOf(place)}`;
+    await attemptPlan(exit, text, marketPlan(exit, place, "repay", "all"));
     return;
   }
   exit.note(
     `The loan in ${nameOf(place)} is ${amount(debtAssets, token)}, and the account has only ${amount(heldAssets, token)}; add money and try again`,
   );
   if (heldAssets === 0n) return;
-  const call = markets.repay.populateTransaction(params, heldAssets, 0n, account, "0x");
-  await attemptPaying(exit, `repay ${amount(heldAssets, token)} in ${nameOf(place)}`, call, {
-    token,
-    units: heldAssets,
-  });
+  await attemptPlan(exit, `repay ${amount(heldAssets, token)} in ${nameOf(place)}`, marketPlan(exit, place, "repay", heldAssets));
 }
 
 /** Withdraws what the account lent, as far as it is not borrowed. */
 async function withdraw(exit: Exit, place: MarketPlace): Promise<void> {
-  const { account, contracts } = exit;
+  const { account } = exit;
   const amount = (assets: bigint) => exit.amount(assets, place.params.loanToken);
   const { totals, position } = await marketNow(exit, place, account);
   const [lentAssets, freeAssets] = [suppliedAssets(totals, position.supplyShares), liquidAssets(totals)];
   const isAll = lentAssets <= freeAssets;
   if (!isAll) exit.note(`${amount(lentAssets - freeAssets)} stay in ${nameOf(place)} until borrowers repay`);
   if (freeAssets === 0n) return;
-  const [assets, shares] = isAll ? [0n, position.supplyShares] : [freeAssets, 0n];
-  const call = contracts.markets.withdraw.populateTransaction(place.params, assets, shares, account, account);
-  await attempt(exit, `withdraw ${amount(isAll ? lentAssets : freeAssets)} that you lent in ${nameOf(place)}`, call);
+  const text = `withdraw ${amount(isAll ? lentAssets : freeAssets)} that you lent in ${nameOf(place)}`;
+  await attemptPlan(exit, text, marketPlan(exit, place, "withdraw", isAll ? "all" : freeAssets));
 }
 
 function nameOf({ id }: MarketPlace): string {

@@ -1,5 +1,6 @@
 import { getCreateAddress, ZeroAddress } from "ethers";
 
+import { marketsIn } from "../actions/markets.ts";
 import { Failure } from "../base/failure.ts";
 import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { MarketPlace } from "../actions/marketNow.ts";
@@ -79,9 +80,7 @@ export async function leasesOf({ contracts: { leases } }: Holder, party: string,
 
 /** The markets in the deployment file, or the chosen one, which need not be in it. */
 export async function marketsOf({ deployment, contracts }: Holder, { market }: Choice): Promise<MarketPlace[]> {
-  const listed = deployment.facilities.flatMap(({ markets }) => markets);
-  if (market === undefined)
-    return listed.map(({ id, ...params }) => ({ id, params: { ...params, lltv: BigInt(params.lltv) } }));
+  if (market === undefined) return marketsIn(deployment);
   const params = /^0x[0-9a-f]{64}$/i.test(market) ? await contracts.markets.idToMarketParams(market) : undefined;
   if (params === undefined || params.loanToken === ZeroAddress)
     throw new Failure("Exit_UnknownMarket", "no market has this id; it is 0x and 64 hex digits");

@@ -1,12 +1,14 @@
 import { formatUnits, isError, type Provider } from "ethers";
 
-import { approvals } from "../protocol/approvals.ts";
-import { contractsAt, explainRevert, type Contracts } from "../protocol/contracts.ts";
+import { callsOf, type ActionContext, type Call, type Plan } from "../actions/action.ts";
+import { figureText } from "../actions/figures.ts";
+import { approvalSteps, isApproval, unitOf } from "../actions/wallet.ts";
+import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { reasonOf } from "./reasons.ts";
 
-// The ground of all exit verbs. A verb reads the chain, offers one transaction, and reads again. It keeps no state, so it
+// What all exit verbs share. A verb reads the chain, offers one transaction, and reads again. It keeps no state, so it
 // can be stopped and started at any point. This folder runs on the command line and in a browser.
 
 /** One transaction, and what it does in plain words. */
@@ -18,18 +20,14 @@ export interface Step {
 
 /** The command line or the page. */
 export interface Front {
-  /** Shows a step and sends it if the person agrees. Returns whether it is in a block. */
-  readonly offer: (step: Step) => Promise<boolean>;
+  /** Shows a step with its effects, and sends it if the person agrees. Returns whether it is in a block. */
+  readonly offer: (step: Step, effects?: readonly string[]) => Promise<boolean>;
   /** Shows what cannot be done now, and why. */
   readonly note: (text: string) => void;
 }
 
 /** An account on a chain. */
-export interface Holder {
-  readonly deployment: PublicDeployment;
-  readonly provider: Provider;
-  readonly contracts: Contracts;
-  readonly account: string;
+export interface Holder extends ActionContext {
   /** An amount for people to read; by default of the settlement token. Class shares have its decimals. */
   readonly amount: (units: bigint, token?: string) => string;
 }
@@ -37,19 +35,17 @@ export interface Holder {
 /** An account that can send. */
 export type Exit = Holder & Front;
 
-type Call = Omit<Step, "text">;
-
 /** Opens an account's view of a deployment. */
 export async function openHolder(deployment: PublicDeployment, provider: Provider, account: string): Promise<Holder> {
   const { asset, facilities } = deployment.addresses;
   if ((await provider.getCode(facilities)) === "0x")
     throw new Error("this chain does not have the contracts in the deployment file; check the file and the chain");
   const contracts = contractsAt(deployment.addresses, provider);
-  const decimalCount = await contracts.classToken(asset).decimals();
+  const unit = await unitOf({ contracts }, asset);
   // Anyone can open a lease in a token of its own, so other tokens are not asked anything.
   const amount = (units: bigint, token = asset) =>
-    token.toLowerCase() === asset.toLowerCase() ? formatUnits(units, decimalCount) : `${units} base units of ${token}`;
-  return { deployment, provider, contracts, account, amount };
+    token.toLowerCase() === asset.toLowerCase() ? formatUnits(units, unit.decimalCount) : `${units} base units of ${token}`;
+  return { deployment, provider, contracts, account, asset: unit, amount };
 }
 
 /** The chain's time. */
@@ -58,10 +54,10 @@ export async function timeOf({ provider }: Holder): Promise<bigint> {
 }
 
 /** Offers a step if the chain would accept it, and otherwise notes why not. Returns whether it was sent. */
-export async function attempt(exit: Exit, text: string, call: Call | Promise<Call>): Promise<boolean> {
+export async function attempt(exit: Exit, text: string, call: Call | Promise<Call>, effects: readonly string[] = []): Promise<boolean> {
   const { to, data } = await call;
   const refusal = await refusalOf(exit, { to, data });
-  if (refusal === undefined) return await exit.offer({ text, to, data });
+  if (refusal === undefined) return await exit.offer({ text, to, data }, effects);
   exit.note(`Cannot ${text}: ${reasonOf(refusal)}`);
   return false;
 }
@@ -79,12 +75,31 @@ export async function attemptPaying(
   call: Promise<Call>,
   { token, units }: { readonly token: string; readonly units: bigint },
 ): Promise<boolean> {
-  const calls = await approvals(exit, token, (await call).to, units);
-  for (const approval of calls) {
-    const allowed = exit.amount(approval === calls.at(-1) ? units : 0n, token);
-    if (!(await attempt(exit, `let ${(await call).to} take ${allowed}, in order to ${text}`, approval))) return false;
+  const { to, data } = await call;
+  const label = { en: text, ja: text };
+  const approvals = await approvalSteps(exit, { token, symbol: "" }, units, to, label);
+  return await attemptPlan(exit, text, { steps: [...approvals, { label, to, data }], effects: [] });
+}
+
+/** Like `attempt`, for the plan of an action: offers its approvals, and then its call with its effects. */
+export async function attemptPlan(exit: Exit, text: string, planned: Plan | Promise<Plan>): Promise<boolean> {
+  const plan = await answerOrRefusal(Promise.resolve(planned));
+  if (plan instanceof Refusal) {
+    exit.note(`Cannot ${text}: ${reasonOf(plan)}`);
+    return false;
   }
-  return await attempt(exit, text, call);
+  const effects = plan.effects.map(
+    ({ label, before, after }) => `${label.en}: ${before === undefined ? "" : `${figureText(before)} → `}${figureText(after)}`,
+  );
+  const calls = callsOf(plan);
+  for (const call of calls) {
+    const allowed = () => exit.amount(BigInt(`0x${call.data.slice(-64)}`), call.to);
+    const isSent = isApproval(call)
+      ? await attempt(exit, `let ${calls.at(-1)!.to} take ${allowed()}, in order to ${text}`, call)
+      : await attempt(exit, text, call, [...effects, ...(plan.warnings ?? []).map(({ en }) => en)]);
+    if (!isSent) return false;
+  }
+  return true;
 }
 
 async function refusalOf({ provider, account }: Holder, call: Call): Promise<Refusal | undefined> {

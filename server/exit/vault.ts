@@ -1,5 +1,6 @@
+import { redeemPlan, requestsOf, take, waitingIn } from "../actions/vault.ts";
 import { stateOf } from "./places.ts";
-import { attempt, type Exit, type Holder } from "./steps.ts";
+import { attempt, attemptPlan, type Exit, type Holder } from "./steps.ts";
 import { appraise, catchUp } from "./upkeep.ts";
 
 /** Asks the vault to buy all of the account's shares back, has it pay as far as it can, and takes the money. */
@@ -9,23 +10,19 @@ export async function leaveVault(exit: Exit): Promise<void> {
   const shares = await vault.balanceOf(account);
   if (shares > 0n) {
     const text = `ask the vault to buy all your shares back, last valued at ${amount(await vault.convertToAssets(shares))}`;
-    await attempt(exit, text, vault.requestRedeem.populateTransaction(shares, account, account));
+    await attemptPlan(exit, text, redeemPlan(exit));
   }
   if ((await waitingShares(exit)) > 0n) await prepare(exit);
   while ((await waitingShares(exit)) > 0n)
     if (!(await attempt(exit, "have the vault pay its oldest requests", vault.fulfil.populateTransaction()))) break;
-  const filledShares = await vault.maxRedeem(account);
-  if (filledShares === 0n) return;
+  if ((await vault.maxRedeem(account)) === 0n) return;
   const text = `take ${amount(await vault.maxWithdraw(account))} from the vault`;
-  await attempt(exit, text, vault.redeem.populateTransaction(filledShares, account, account));
+  await attemptPlan(exit, text, take.plan(exit, {}));
 }
 
 /** The account's shares in requests that the vault has not paid yet. */
-export async function waitingShares({ contracts: { vault }, account }: Holder): Promise<bigint> {
-  let shares = 0n;
-  for (const requestId of await vault.requestIds(account))
-    shares += await vault.pendingRedeemRequest(requestId, account);
-  return shares;
+export async function waitingShares(holder: Holder): Promise<bigint> {
+  return waitingIn(await requestsOf(holder));
 }
 
 /** Brings the vault all the cash that it is owed, and a value for each class that it holds. */

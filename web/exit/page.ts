@@ -96,16 +96,16 @@ async function connect(wallet: Eip1193Provider): Promise<void> {
 async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
   part("steps").replaceChildren();
   try {
-    await verb.run({ ...holder, offer: (step) => offer(chain, step), note: showLine }, chosen());
+    await verb.run({ ...holder, offer: (step, effects) => offer(chain, step, effects), note: showLine }, chosen());
     if (part("steps").childElementCount === 0) showLine("There is nothing to do");
   } finally {
     showHoldings(holder.account, await holdingsOf(holder, chosen()));
   }
 }
 
-async function offer({ signer, provider, chainId }: Chain, { text, to, data }: Step): Promise<boolean> {
+async function offer({ signer, provider, chainId }: Chain, { text, to, data }: Step, effects: readonly string[] = []): Promise<boolean> {
   const outcome = element("small");
-  showLine(text, element("small", `To ${to}`), outcome);
+  showLine(text, ...[`To ${to}`, ...effects].map((line) => element("small", line)), outcome);
   const isAgreed = await ask(outcome);
   outcome.textContent = isAgreed ? "Given to your wallet" : "Skipped";
   if (!isAgreed) return false;

@@ -61,6 +61,8 @@ export class FailedAction extends Error {
 /** The reason for a failure, from whatever was thrown. */
 export function failureOf(error: unknown): FailedAction {
   if (error instanceof FailedAction) return error;
+  // A refusal with a code that commands promise can have a cause that says more.
+  if (error instanceof Refusal && error.cause !== undefined) return failureOf(error.cause);
   const refusal = error instanceof Refusal ? error : explainRevert(error);
   if (refusal !== undefined) return new FailedAction(refusal.code, textsOf(refusal.facts), refusal.message);
   const fault = walletFaultOf(error);

@@ -37,6 +37,7 @@ export const JAPANESE_REFUSALS = withSynonyms({
       ? `シンボルが ${f.text("symbol")} のクラスはありません。`
       : `シンボルが ${f.text("symbol")} のクラスは複数あります。ファシリティも指定してください。`,
   Invest_WhichMarket: () => "レンディング市場を特定できません。担保のクラスか市場の ID を指定してください。",
+  Config_NoOrder: () => "注文のハッシュを入力するか、すべての注文を選択してください。",
   Invest_BookTooThin: (f) =>
     `指値の範囲内にある注文は ${f.amount("offeredShares", "down")} です。口数を減らすか、指値を変えるか、注文を出してください。`,
   Invest_NoVaultShares: () => "償還できる持分がありません。ボールトの持分がないか、口数が 0 です。",

@@ -4,6 +4,7 @@ export const shellWords = inBoth({
   en: {
     overview: "Overview",
     start: "Get started",
+    allActions: "All actions",
     investor: "Investor",
     operator: "Operator",
     auditor: "Auditor",
@@ -65,6 +66,7 @@ export const shellWords = inBoth({
   ja: {
     overview: "概要",
     start: "はじめる",
+    allActions: "すべての操作",
     investor: "投資家",
     operator: "運用者",
     auditor: "監査人",

@@ -1,21 +1,27 @@
+import { createInterface } from "node:readline/promises";
+
 import { Command, Option } from "commander";
 
-import { connectFirst } from "../../chain/provider.ts";
+import { Failure } from "../../base/failure.ts";
 import { holdingsOf } from "../../exit/holdings.ts";
 import { move } from "../../exit/move.ts";
 import type { Choice } from "../../exit/places.ts";
-import { openHolder, type Exit } from "../../exit/steps.ts";
+import { openHolder, type Exit, type Step } from "../../exit/steps.ts";
 import { VERBS } from "../../exit/verbs.ts";
 import { buyLot } from "../../exit/windUp.ts";
-import { printResult, readDeployment, wholeNumber, withKey, withPlace, type PlaceOptions } from "../commandContext.ts";
+import { wholeNumber, withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
-import { runInTerminal, type ExitOptions } from "./terminal.ts";
+import { indented, plainLines } from "../printer.ts";
+import { runReading, runSending } from "../verb.ts";
 
-interface Options extends ExitOptions, Choice {
+interface Options extends SendingOptions, Choice {
+  readonly yes?: boolean;
   readonly from: string;
   readonly to: string;
   readonly lot: bigint;
 }
+
+const STYLE = { whose: "holder", isRepeatable: true };
 
 const CHOICES: Record<keyof Choice, () => Option> = {
   facility: () => new Option("--facility <address>", "only this facility").argParser(accountIn),
@@ -32,10 +38,10 @@ export function exitCommand(): Command {
     .action(show);
   for (const option of Object.values(CHOICES)) showing.addOption(option());
   const verb = (name: string, about: string, run: (exit: Exit, options: Options) => Promise<void>) =>
-    withKey(command.command(name), "holder")
+    withKey(command.command(name), STYLE.whose)
       .description(about)
       .option("--yes", "send each step without asking")
-      .action((options: Options, own: Command) => runInTerminal(options, own, (exit) => run(exit, options)));
+      .action((options: Options, own: Command) => stepByStep(options, own, (exit) => run(exit, options)));
   for (const { name, about, choices, run } of VERBS) {
     const own = verb(name, about, run);
     for (const choice of choices) own.addOption(CHOICES[choice]());
@@ -53,15 +59,51 @@ export function exitCommand(): Command {
   return command;
 }
 
-async function show(options: PlaceOptions & Choice & { readonly account: string }): Promise<void> {
-  const deployment = readDeployment(options.deployment);
-  const provider = await connectFirst(options.rpc, deployment);
-  try {
+function show(options: PlaceOptions & Choice & { readonly account: string }): Promise<void> {
+  return runReading(options, {}, async ({ deployment, provider }) => {
     const holdings = await holdingsOf(await openHolder(deployment, provider, options.account), options);
-    const lines = holdings.map(({ place, what, amount }) => `${place}, ${what}: ${amount}\n`);
-    if (options.json === true) printResult({ holdings }, true);
-    else process.stdout.write(lines.join("") || "This account has nothing here.\n");
+    const lines = holdings.map(({ place, what, amount }) => `${place}, ${what}: ${amount}`);
+    return { json: { holdings }, lines: lines.length === 0 ? ["This account has nothing here."] : lines };
+  });
+}
+
+/** Shows each step of an exit verb, asks, and sends it. The exit code is 1 if something has to wait. */
+async function stepByStep(options: Options, command: Command, run: (exit: Exit) => Promise<void>): Promise<void> {
+  const { dryRun = false, yes = false } = options;
+  if (!dryRun && !yes && !process.stdin.isTTY)
+    throw new Failure(
+      "Config_NoTerminal",
+      "there is no terminal to ask in; add --dry-run to see the steps, or --yes to send them",
+    );
+  await runSending(options, command, STYLE, async ({ deployment, provider, account, sender, isJson }) => {
+    const steps: (Step & { readonly hash: string | null })[] = [];
+    const waiting = new Set<string>();
+    const say = (...lines: string[]) => (isJson ? process.stderr : process.stdout).write(plainLines(lines));
+    await run({
+      ...(await openHolder(deployment, provider, account)),
+      async offer(step, effects = []) {
+        say(`Step: ${step.text}`, ...indented([`to ${step.to}`, ...effects]));
+        const hash = sender !== undefined && (yes || (await agrees())) ? (await sender.send(step)).hash : null;
+        say(hash === null ? "  not sent" : `  sent: ${hash}`);
+        steps.push({ ...step, hash });
+        return hash !== null;
+      },
+      note(text) {
+        if (!waiting.has(text)) say(`${text}.`);
+        waiting.add(text);
+      },
+    });
+    const lines = steps.length + waiting.size === 0 ? ["There is nothing to do."] : [];
+    if (steps.some(({ hash }) => hash === null)) lines.push("More steps may follow once these are sent.");
+    return { json: { dryRun, steps, waiting: [...waiting] }, lines, isAmiss: waiting.size > 0 };
+  });
+}
+
+async function agrees(): Promise<boolean> {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return /^y(?:es)?$/i.test((await terminal.question("  Send it? [y/N] ")).trim());
   } finally {
-    provider.destroy();
+    terminal.close();
   }
 }

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
 
+import { amount, figureText } from "../../actions/figures.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
 import type { Facility, Summary } from "../../protocol/api/api.ts";
 import type { Vault, VaultHolding } from "../../protocol/api/exchange.ts";
@@ -9,11 +10,14 @@ import { BASIS_METHODS, type BasisMethod, type Portfolio, type TaxYear } from ".
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../protocol/api/taxForms.ts";
 import type { FacilityValue } from "../../protocol/api/values.ts";
 import type { VaultOutlook } from "../../protocol/api/vaultOutlook.ts";
-import type { CommandContext, SendingOptions } from "../commandContext.ts";
-import { API } from "./given.ts";
-import { printForPeople } from "./lines.ts";
+import { exactSpan } from "../../protocol/leasing/termLines.ts";
+import { withKey, type SendingOptions } from "../commandContext.ts";
+import { fieldLines, indented, tableLines } from "../printer.ts";
+import { printVerbResult, runWithKey, type KeyContext, type VerbResult } from "../verb.ts";
 import { demandWritable } from "./outFile.ts";
-import { decimalsOf, keyedVerb } from "./verb.ts";
+import { portfolioLines } from "./portfolioLines.ts";
+import { moment, money, number, rate, section, sharePrice } from "./statement.ts";
+import { API, decimalsOf, INVEST } from "./style.ts";
 
 // The verbs that show what a portal knows: its facilities, its vault, and an account's portfolio and tax files.
 
@@ -35,19 +39,23 @@ export function addReading(invest: Command): void {
       .command(name)
       .description(description)
       .requiredOption(...API);
-  const keyless = (command: Command, read: (api: ApiClient) => Promise<object>) =>
+  const keyless = (command: Command, read: (api: ApiClient) => Promise<VerbResult>) =>
     command.option("--json", "print the result as one line of JSON").action(async (options: Options) => {
-      printForPeople(await read(apiAt(options.api)), options.json === true);
+      printVerbResult(await read(apiAt(options.api)), options.json === true);
     });
+  const keyed = (command: Command, read: (context: KeyContext, options: Options) => Promise<VerbResult>) =>
+    withKey(command, INVEST.whose).action((options: Options) =>
+      runWithKey(options, command, INVEST, (context) => read(context, options)),
+    );
   const method = () =>
     new Option("--method <method>", "which shares count as sold first").choices(BASIS_METHODS).default("fifo");
   keyless(verb("facilities", "show the facilities with their classes, yields and coverage"), facilities);
   keyless(verb("vault", "show what the vault earned and holds, who allocates, and its queue"), vault);
-  keyedVerb(
+  keyed(
     verb("portfolio", "show your classes, vault shares and loans with cost, income and return"),
     portfolio,
   ).addOption(method());
-  keyedVerb(verb("tax", "save all you did in a year, for a tax adviser or a tax program"), tax)
+  keyed(verb("tax", "save all you did in a year, for a tax adviser or a tax program"), tax)
     .requiredOption("--year <year>", "calendar year, in UTC", yearIn)
     .addOption(
       new Option("--form <form>", "form of the file; table is CSV for a spreadsheet")
@@ -63,8 +71,9 @@ function yearIn(text: string): string {
   return text;
 }
 
-async function facilities(api: ApiClient): Promise<object> {
+async function facilities(api: ApiClient): Promise<VerbResult> {
   const shown = [];
+  const lines: string[] = [];
   for (const facility of await api.list<Facility>("v1/facilities", "after")) {
     const { name, address, state, assetSymbol, assetDecimalCount, reserveAssets, nextPaymentAt } = facility;
     const value = await api.request<FacilityValue>("GET", `v1/facilities/${address}/value`);
@@ -77,10 +86,30 @@ async function facilities(api: ApiClient): Promise<object> {
     }));
     const netAssets = value.computedAt === null ? null : value.exitAssets;
     const coverBps = facility.cover?.ratioBps ?? null;
+    // The API of an older version does not tell of arrears.
+    const { arrears = null } = facility as { arrears?: { totalAssets: string; sinceAt: string } | null };
+    const unit = { symbol: assetSymbol, decimalCount: assetDecimalCount };
+    const rows = classes.map((one) => [one.symbol, one.kind, rate(one.couponBps), rate(one.yieldBps), money(one.openAssets, unit)]);
+    lines.push(
+      ...(lines.length === 0 ? [] : [""]),
+      `${name} (${address})`,
+      ...indented([
+        ...(arrears === null
+          ? []
+          : [`IN ARREARS: ${figureText(amount(BigInt(arrears.totalAssets), unit))} since ${moment(arrears.sinceAt)}`]),
+        `state: ${state}`,
+        `net value: ${money(netAssets, unit)}`,
+        `reserve: ${money(reserveAssets, unit)}`,
+        `debt service cover: ${coverBps === null ? "-" : `${number(coverBps, 4)} times`}`,
+        `next payment: ${moment(nextPaymentAt)}`,
+        ...tableLines(["class", "kind", "coupon", "yield", "still open"], rows),
+      ]),
+    );
     shown.push({
       name,
       address,
       state,
+      arrears,
       assetSymbol,
       assetDecimalCount,
       netAssets,
@@ -90,15 +119,16 @@ async function facilities(api: ApiClient): Promise<object> {
       classes,
     });
   }
-  return { facilityCount: shown.length, facilities: shown };
+  return {
+ json: { facilityCount: shown.length, facilities: shown }, lines: shown.length === 0 ? ["There are no facilities yet."] : lines };
 }
 
-async function vault(api: ApiClient): Promise<object> {
-  const { assetDecimalCount } = await api.request<Summary>("GET", "v1/summary");
+async function vault(api: ApiClient): Promise<VerbResult> {
+  const { assetDecimalCount, assetSymbol } = await api.request<Summary>("GET", "v1/summary");
   const now = await api.request<Vault>("GET", "v1/vault");
   const { earnings, allocators, curators, inflows } = await api.request<VaultOutlook>("GET", "v1/vault/outlook");
   const holdings = await api.list<VaultHolding>("v1/vault/holdings", "after");
-  return {
+  const json = {
     assetDecimalCount,
     shareDecimalCount: now.shareDecimalCount,
     symbol: now.symbol,
@@ -112,31 +142,59 @@ async function vault(api: ApiClient): Promise<object> {
     allocators,
     curators,
   };
+  const cash = (assets: string | null) => money(assets, { symbol: assetSymbol, decimalCount: assetDecimalCount });
+  const officers = [
+    ...allocators.map((one) => ({ ...one, office: "allocator" })),
+    ...curators.map((one) => ({ ...one, office: "curator" })),
+  ];
+  const lines = [
+    `A share of the income vault (${now.symbol}) costs ${sharePrice(now.entryWad)} ${assetSymbol}, and is bought back at ${sharePrice(now.exitWad)}.`,
+    `The vault has ${cash(now.cashAssets)} in cash; ${number(now.pendingShares, now.shareDecimalCount)} shares wait in its queue.`,
+    ...section(
+      "Earnings",
+      ["days", "gain", "as a yearly rate"],
+      earnings.map(({ dayCount, earned }) => [String(dayCount), rate(earned?.gainBps ?? null), rate(earned?.yearlyBps ?? null)]),
+    ),
+    ...section("Holdings", ["class", "worth"], json.holdings.map((one) => [one.symbol, cash(one.exitAssets)])),
+    ...section("Coming payments", ["due", "amount"], json.inflows.map((one) => [moment(one.dueAt), cash(one.assets)])),
+    ...section(
+      "Who decides",
+      ["office", "account", "notice"],
+      officers.map(({ office, account, delaySec }) => [office, account, delaySec === 0 ? "none" : exactSpan(delaySec, "en")]),
+    ),
+  ];
+  return { json, lines };
 }
 
-async function portfolio(context: CommandContext, options: Options): Promise<object> {
-  const { signer } = context;
-  const api = apiAt(options.api);
-  await api.signIn(signer);
-  const shown = await api.request<Portfolio>("GET", `v1/accounts/${signer.address}/portfolio?method=${options.method}`);
+async function portfolio(context: KeyContext, options: Options): Promise<VerbResult> {
+  const api = context.api!;
+  await api.signIn(context.signer);
+  const shown = await api.request<Portfolio>("GET", `v1/accounts/${context.account}/portfolio?method=${options.method}`);
   const loans = shown.loans.map((loan) => ({
     ...loan,
     assetDecimalCount: shown.wealth.find(({ asset }) => asset === loan.asset)?.assetDecimalCount,
   }));
-  return { ...shown, loans, decimals: await decimalsOf(context) };
+  return { json: { ...shown, loans, decimals: await decimalsOf(context) }, lines: portfolioLines(shown, context.asset) };
 }
 
-async function tax({ signer }: CommandContext, { year, form, method, ...options }: Options): Promise<object> {
+async function tax({ signer, isDryRun }: KeyContext, { year, form, method, ...options }: Options): Promise<VerbResult> {
   const ending = form === "excel" ? ".xlsx" : form === "table" ? ".csv" : `-${form}.csv`;
   const file = options.out ?? `rackbond-tax-${year}${ending}`;
   demandWritable(file);
   const api = apiAt(options.api, FILE_LIMITS);
   await api.signIn(signer);
   const { totals } = await api.request<TaxYear>("GET", `v1/accounts/${signer.address}/tax/${year}?method=${method}`);
-  const isDryRun = options.dryRun === true;
   if (!isDryRun)
     writeFileSync(file, (await api.answer("GET", taxFilePath(signer.address, year, form, method))).body, {
       mode: 0o600,
     });
-  return { dryRun: isDryRun, file, year, totals };
+  const sums = totals.flatMap(({ assetSymbol: symbol, assetDecimalCount: decimalCount, ...own }) => [
+    "",
+    `Totals in ${symbol}`,
+    ...indented(fieldLines(own, { symbol, decimalCount }, { asset: null })),
+  ]);
+  return {
+    json: { dryRun: isDryRun, file, year, totals },
+    lines: [isDryRun ? `dry run: ${file} was not written` : `The year ${year} is saved in ${file}.`, ...sums],
+  };
 }

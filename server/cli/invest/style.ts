@@ -2,11 +2,14 @@ import { unitOf } from "../../actions/wallet.ts";
 import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";
 import type { ChainContext, VerbStyle } from "../verb.ts";
 
+export const API = ["--api <url>", "address of the portal"] as const;
+
 /** What the verbs of `rackbond invest` have in common. */
 export const INVEST: VerbStyle = {
   whose: "investor",
   json: async (json, context) => ({ ...json, decimals: await decimalsOf(context) }),
   sentences: {
+    Config_NoOrder: () => "Give --order with a file, or --hash with an order's hash and --api, or --all.",
     Invest_WhichFacility: (f) =>
       `There are ${f.text("facilityCount")} facilities. Name a class by its symbol with --class, or give --facility; invest facilities lists them.`,
     Invest_UnknownFacility: () =>

@@ -102,6 +102,7 @@ const OWN = {
   Order_TooMany: (f) => `The order book takes ${f.text("maxCount")} open orders of one account. Cancel some first.`,
   Order_TooShort: () => "An order in the book must be valid for at least five minutes.",
   Order_TooLong: () => "An order in the book can be valid for at most ninety days.",
+  Config_NoOrder: () => "Give the hash of one order, or choose all orders.",
   Invest_BookTooThin: (f) =>
     `The order book has ${f.amount("offeredShares", "down")} within your limit price. Trade fewer, change the limit, or place an order.`,
   // The vault

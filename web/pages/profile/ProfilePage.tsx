@@ -1,8 +1,9 @@
 import { Group, Stack, Text, TextInput } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
-import { profileOf } from "../../../server/protocol/profile.ts";
-import { ActionButton, type Action } from "../../action/action.tsx";
+import { profilePlan } from "../../../server/actions/profile.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { clearing } from "../../components/clearing.ts";
@@ -42,21 +43,8 @@ function ProfileForm({ account }: { account: string }) {
   useEffect(() => {
     if (data !== undefined) client.setQueryData([PROFILE_KEY, account.toLowerCase()], data.items[0] ?? null);
   }, [client, account, data]);
-  const setting = (title: string, givenName: string): Action => ({
-    title,
-    async plan({ contracts }) {
-      const next = profileOf(givenName, website);
-      await contracts.profiles!.setProfile.staticCall(next.name, next.website);
-      return {
-        effects: [
-          { label: words.name, before: now?.name ?? words.none, after: next.name || words.none },
-          { label: words.website, before: now?.website ?? words.none, after: next.website || words.none },
-        ],
-        steps: [{ label: title, run: (chain) => chain.contracts.profiles!.setProfile(next.name, next.website) }],
-        warnings: [words.forever],
-      };
-    },
-  });
+  const present = { name: now?.name ?? "", website: now?.website ?? "" };
+  const setting = (title: string, givenName: string) => planned(title, (context) => profilePlan(context, { name: givenName, website }, present));
   return (
     <Stack maw={520}>
       <Text component="div">

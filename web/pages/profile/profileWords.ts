@@ -12,8 +12,6 @@ export const profileWords = inBoth({
     websiteHint: "optional; begins with https://",
     save: "Publish the name",
     remove: "Remove the name",
-    none: "none",
-    forever: "The name is written to the chain. Everybody can read it there, also after you change or remove it.",
   },
   ja: {
     title: "表示名",
@@ -26,7 +24,5 @@ export const profileWords = inBoth({
     websiteHint: "任意。https:// で始まるアドレス",
     save: "名前を公開",
     remove: "名前を削除",
-    none: "なし",
-    forever: "名前はチェーンに記録されます。変更や削除をした後も、誰でも閲覧できます。",
   },
 });

@@ -1,15 +1,16 @@
 import { Text } from "@mantine/core";
+import { cancelAllPlan, cancelPlan } from "../../../server/actions/orders.ts";
 import { priceWad } from "../../../server/model/book.ts";
 import type { OrderRecord } from "../../../server/protocol/api/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { offerOf, orderOfTerms } from "../../../server/model/offers.ts";
-import { cancelAction, cancelAllAction } from "./tradeActions.ts";
+import { orderOfTerms } from "../../../server/model/offers.ts";
 import type { TradeTalk } from "./tradeTalk.tsx";
 
 /** The visitor's orders of a class, in every state. */
@@ -23,7 +24,7 @@ export function OwnOrders({ talk }: { talk: TradeTalk }) {
     <Section
       title={words.orders}
       actions={
-        <ActionButton action={cancelAllAction(openCount, talk)} size="xs" variant="default" disabled={openCount === 0}>
+        <ActionButton action={planned(words.cancelAllTitle, (context) => cancelAllPlan(context, openCount))} size="xs" variant="default" disabled={openCount === 0}>
           {words.cancelAll}
         </ActionButton>
       }
@@ -78,7 +79,7 @@ function columnsOf(talk: TradeTalk): Column<OrderRecord>[] {
       isFigure: true,
       cell: (record) => (
         <ActionButton
-          action={cancelAction(offerOf(record), talk)}
+          action={planned(words.cancelTitle, (context) => cancelPlan(context, orderOfTerms(record.order)))}
           size="xs"
           variant="default"
           disabled={!isLive(record.status)}

@@ -1,8 +1,10 @@
 import { SegmentedControl, Select, Stack, Switch, Text } from "@mantine/core";
 import { useState } from "react";
-import { MAX_ACCRUED_PARTS, planOf, priceWad, type Book } from "../../../server/model/book.ts";
-import { DAY_SEC } from "../../../server/protocol/units.ts";
+import { fillsPlan } from "../../../server/actions/fills.ts";
+import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
+import { planOf, priceWad, type Book } from "../../../server/model/book.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { AmountField, useAmountInput, type AmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { amountText } from "../../format.ts";
@@ -10,7 +12,6 @@ import { useLanguage } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import type { SignedOffer } from "../../../server/model/offers.ts";
-import { fillAction, ownTrade, placeAction, type OwnTrade } from "./tradeActions.ts";
 import { WAD_DECIMALS, type TradeTalk } from "./tradeTalk.tsx";
 
 const LIVES_DAYS = [1, 7, 30] as const;
@@ -28,7 +29,10 @@ export function TradeForm({ book, talk }: FormProps) {
   const [isNow, setNow] = useState(true);
   const amount = useAmountInput(of.coin.decimalCount);
   const price = useAmountInput(WAD_DECIMALS);
-  const own = useOwn(["trade", of.token], (chain) => ownTrade(chain, talk));
+  const own = useOwn(["trade", of.token], async ({ contracts, account }) => {
+    const [heldShares, feeBps] = await Promise.all([contracts.classToken(of.token).balanceOf(account), contracts.exchange.feeBps()]);
+    return { heldShares, feeBps };
+  });
   return (
     <Stack>
       <SegmentedControl
@@ -72,7 +76,7 @@ interface FromBookProps extends FormProps {
   amount: AmountInput;
   price: AmountInput;
   isBuying: boolean;
-  own: OwnTrade | undefined;
+  own: { feeBps: bigint } | undefined;
 }
 
 function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
@@ -81,6 +85,7 @@ function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
   const { account } = useWallet();
   const side = isBuying ? book.asks : book.bids;
   const plan = planOf(side, amount.units ?? 0n, price.units ?? null, own?.feeBps ?? 0n, account ?? NOBODY);
+  const title = (isBuying ? words.buyTitle : words.sellTitle)(of.symbol);
   const missing = `${amountText(plan.missingShares, of.coin.decimalCount, language)} ${of.symbol}`;
   return (
     <>
@@ -104,21 +109,30 @@ function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
         </div>
       )}
       <ActionButton
-        action={clearing(fillAction(plan.fills, isBuying, talk), amount, price)}
+        action={clearing(planned(title, (context) => fillsPlan(context, plan.fills, talk.quote)), amount, price)}
         disabled={plan.shares === 0n}
         fullWidth
       >
-        {(isBuying ? words.buyTitle : words.sellTitle)(of.symbol)}
+        {title}
       </ActionButton>
     </>
   );
 }
 
 function Place({ talk, amount, price, isBuying }: Omit<FromBookProps, "book" | "own">) {
-  const { words } = talk;
+  const { words, of } = talk;
   const [days, setDays] = useState<number>(LIVES_DAYS[1]);
   const [hasAccrued, setAccrued] = useState(true);
-  const priceUnits = price.units ?? 0n;
+  const placing = planned(words.placeTitle(of.symbol), async (context) => {
+    const placement = {
+      shareToken: of.token,
+      asset: of.asset,
+      ...amountsAt(amount.units ?? 0n, price.units ?? 0n, !isBuying, hasAccrued),
+      dayCount: BigInt(days),
+      maxFeeBps: await context.contracts.exchange.MAX_FEE_BPS(),
+    };
+    return await orderPlan(context, placement, { quoter: talk.quote });
+  });
   return (
     <>
       <Select
@@ -136,16 +150,7 @@ function Place({ talk, amount, price, isBuying }: Omit<FromBookProps, "book" | "
       />
       <ActionButton
         action={clearing(
-          placeAction(
-            {
-              isSell: !isBuying,
-              shares: amount.units ?? 0n,
-              priceWad: priceUnits,
-              maxAccruedWad: hasAccrued ? priceUnits / MAX_ACCRUED_PARTS : 0n,
-              lifeSec: BigInt(days) * DAY_SEC,
-            },
-            talk,
-          ),
+          placing,
           amount,
           price,
         )}

@@ -8,7 +8,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, type Language } from "../../language.tsx";
-import type { VaultTalk } from "./vaultActions.tsx";
+import type { VaultTalk } from "./vaultFormatter.tsx";
 
 /** The vault's holdings, and the redemptions that wait. */
 export function VaultLists({ talk }: { talk: VaultTalk }) {

@@ -1,7 +1,9 @@
 import { Alert, Box, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
 import { useState } from "react";
+import { cancelRedemption, deposit, redeem, redeemPlan, take } from "../../../server/actions/vault.ts";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
@@ -19,16 +21,12 @@ import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
 import {
-  cancelAction,
-  claimAction,
-  depositAction,
   moneyBackAt,
   ownVault,
-  requestAction,
   useVaultTalk,
   type OwnVault,
   type VaultTalk,
-} from "./vaultActions.tsx";
+} from "./vaultFormatter.tsx";
 import { VaultLists } from "./VaultLists.tsx";
 import { VaultOffices, VaultRecord } from "./VaultRecord.tsx";
 
@@ -171,7 +169,7 @@ function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
         )}
       </dl>
       <ActionButton
-        action={claimAction(talk)}
+        action={planned(take.title, (context) => take.plan(context, {}))}
         size="sm"
         style={{ alignSelf: "flex-end" }}
         disabled={own.claimableShares === 0n}
@@ -200,7 +198,7 @@ function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
             isFigure: true,
             cell: (one) =>
               one.pendingShares + one.cancelledShares > 0n && (
-                <ActionButton action={cancelAction(one, talk)} size="xs" variant="default">
+                <ActionButton action={planned(cancelRedemption.title, (context) => cancelRedemption.plan(context, { request: one.requestId }))} size="xs" variant="default">
                   {one.pendingShares > 0n ? words.cancel : words.takeBack}
                 </ActionButton>
               ),
@@ -216,6 +214,8 @@ function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; 
   const [isIn, setIn] = useState(true);
   const assets = useAmountInput(coin.decimalCount);
   const shares = useAmountInput(vault.shareDecimalCount);
+  const depositing = planned(deposit.title, (context) => deposit.plan(context, { amount: assets.units ?? 0n }));
+  const redeeming = planned(redeem.title, (context) => redeemPlan(context, shares.units ?? 0n, (worthAssets) => moneyBackAt(talk, worthAssets)));
   return (
     <Stack>
       <SegmentedControl
@@ -235,7 +235,7 @@ function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; 
         <>
           <AmountField label={words.amount} input={assets} unit={coin.unit} most={own?.cashAssets} />
           <ActionButton
-            action={clearing(depositAction(assets.units ?? 0n, talk), assets)}
+            action={clearing(depositing, assets)}
             disabled={assets.units === undefined || vault.isPaused}
             fullWidth
           >
@@ -246,7 +246,7 @@ function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; 
         <>
           <AmountField label={words.sharesLabel} input={shares} unit={vault.symbol} most={own?.shares} />
           <ActionButton
-            action={clearing(requestAction(shares.units ?? 0n, talk), shares)}
+            action={clearing(redeeming, shares)}
             disabled={shares.units === undefined}
             fullWidth
           >

@@ -6,7 +6,7 @@ import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText, priceText, spanText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
-import { moneyBackAt, type VaultTalk } from "./vaultActions.tsx";
+import { moneyBackAt, type VaultTalk } from "./vaultFormatter.tsx";
 
 /** What the vault earned, how much of it is invested, and when a small request that is made now would be paid. */
 export function VaultRecord({ outlook, talk }: { outlook: VaultOutlook; talk: VaultTalk }) {

@@ -1,6 +1,8 @@
 import { Button, Group, Modal, Stack, Text, TextInput, type ButtonProps } from "@mantine/core";
 import { useState } from "react";
+import { claim, transfer } from "../../../../server/actions/shares.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import type { MoneyUnit } from "../../../components/Money.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
@@ -9,8 +11,16 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { partsWords } from "../../../words/parts.ts";
-import { claimAction, transferAction, type ClassPlace } from "./sharesActions.ts";
 import { useSharesTalk, type SharesTalk } from "./sharesTalk.tsx";
+
+interface ClassPlace {
+  facility: string;
+  classIndex: number;
+  token: string;
+  symbol: string;
+}
+
+const classOf = (place: ClassPlace) => ({ ...place, classIndex: BigInt(place.classIndex) });
 
 interface HoldingActionsProps {
   place: ClassPlace;
@@ -26,7 +36,7 @@ export function HoldingActions({ place, coin, claimableAssets, size = "xs" }: Ho
   return (
     <Group gap="xs" wrap="nowrap">
       <ActionButton
-        action={claimAction(place, talk)}
+        action={planned(talk.words.claimTitle(place.symbol), (context) => claim.plan(context, { class: classOf(place) }))}
         size={size}
         disabled={claimableAssets === 0n}
         aria-label={talk.words.claimTitle(place.symbol)}
@@ -80,6 +90,7 @@ function TransferForm({ place, talk }: { place: ClassPlace; talk: SharesTalk }) 
   });
   const receiver = to.trim();
   const isAddress = /^0x[0-9a-fA-F]{40}$/.test(receiver);
+  const action = planned(words.transferTitle(symbol), (context) => transfer.plan(context, { class: classOf(place), shares: input.units ?? 0n, to: receiver }));
   const free = own && (own.shares > own.frozenShares ? own.shares - own.frozenShares : 0n);
   return (
     <Stack>
@@ -109,7 +120,7 @@ function TransferForm({ place, talk }: { place: ClassPlace; talk: SharesTalk }) 
         }
       />
       <ActionButton
-        action={clearing(transferAction(place, receiver, input.units ?? 0n, talk), input, { set: setTo })}
+        action={clearing(action, input, { set: setTo })}
         disabled={!isAddress || input.units === undefined}
       >
         {words.continue}

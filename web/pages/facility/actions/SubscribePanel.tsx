@@ -1,13 +1,14 @@
 import { Select, Stack, Text } from "@mantine/core";
 import { useState } from "react";
+import { refundPlan, subscribe } from "../../../../server/actions/shares.ts";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useOwn } from "../../../own.ts";
-import { refundAction, subscribeAction, type ClassPlace } from "./sharesActions.ts";
 import { useSharesTalk } from "./sharesTalk.tsx";
 
 const LEAST = (a: bigint, b: bigint) => (a < b ? a : b);
@@ -30,7 +31,8 @@ function Subscribe({ facility }: { facility: Facility }) {
   const [classIndex, setClassIndex] = useState(0);
   const input = useAmountInput(assetDecimalCount);
   const chosen = classes[classIndex] ?? classes[0]!;
-  const place: ClassPlace = { facility: address, asset, classIndex, token: chosen.token, symbol: chosen.symbol };
+  const place = { facility: address, classIndex: BigInt(classIndex), token: chosen.token };
+  const action = planned(words.subscribeTitle(chosen.symbol), (context) => subscribe.plan(context, { class: place, amount: input.units ?? 0n }));
   const openAssets = BigInt(chosen.targetAssets) - BigInt(chosen.totalShares);
   const cashAssets = useOwn(["cash", asset], ({ contracts, account }) =>
     contracts.classToken(asset).balanceOf(account),
@@ -63,7 +65,7 @@ function Subscribe({ facility }: { facility: Facility }) {
               mostLabel={cashAssets === undefined || openAssets < cashAssets ? words.open : field.most}
             />
             <ActionButton
-              action={clearing(subscribeAction(place, input.units ?? 0n, talk), input)}
+              action={clearing(action, input)}
               disabled={input.units === undefined}
             >
               {words.subscribe}
@@ -76,11 +78,11 @@ function Subscribe({ facility }: { facility: Facility }) {
 }
 
 function Refund({ facility }: { facility: Facility }) {
-  const { asset, assetSymbol, assetDecimalCount, address } = facility;
+  const { assetSymbol, assetDecimalCount, address } = facility;
   const talk = useSharesTalk({ unit: assetSymbol, decimalCount: assetDecimalCount });
   return (
     <Section title={talk.words.refundTitle} lead={talk.words.refundLead}>
-      <ActionButton action={refundAction(address, asset, talk)}>{talk.words.refund}</ActionButton>
+      <ActionButton action={planned(talk.words.refundTitle, (context) => refundPlan(context, address))}>{talk.words.refund}</ActionButton>
     </Section>
   );
 }

@@ -1,8 +1,7 @@
 import { useMemo, type ReactNode } from "react";
 import type { MoneyUnit } from "../../../components/Money.tsx";
 import { Amount } from "../../../components/Amount.tsx";
-import { percentText } from "../../../format.ts";
-import { useLanguage, useWords } from "../../../language.tsx";
+import { useWords } from "../../../language.tsx";
 import { fieldWords } from "../../../words/field.ts";
 import { sharesWords } from "../sharesWords.ts";
 
@@ -12,14 +11,12 @@ export interface SharesTalk {
   field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
   amount: (units: bigint, unit: string) => ReactNode;
-  part: (of: bigint, whole: bigint) => string;
 }
 
 /** The texts and formats for shares with this settlement token. */
 export function useSharesTalk(coin: MoneyUnit): SharesTalk {
   const words = useWords(sharesWords) as SharesTalk["words"];
   const field = useWords(fieldWords) as SharesTalk["field"];
-  const { language } = useLanguage();
   const { unit, decimalCount } = coin;
   return useMemo(
     () => ({
@@ -27,8 +24,7 @@ export function useSharesTalk(coin: MoneyUnit): SharesTalk {
       field,
       coin: { unit, decimalCount },
       amount: (units, of) => <Amount assets={units} decimalCount={decimalCount} unit={of} />,
-      part: (of, whole) => percentText(whole === 0n ? 0n : (of * 10_000n) / whole, language),
     }),
-    [words, field, unit, decimalCount, language],
+    [words, field, unit, decimalCount],
   );
 }

@@ -1,0 +1,163 @@
+import { bookOf, planOf, priceWad, type Book } from "../model/book.ts";
+import { offerOf, type SignedOffer } from "../model/offers.ts";
+import type { Quote } from "../model/quote.ts";
+import type { OrderRecord } from "../protocol/api/exchange.ts";
+import type { Order } from "../protocol/fill.ts";
+import { demand, Refusal } from "../protocol/refusal.ts";
+import type { Unit } from "../protocol/refusals/telling.ts";
+import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
+import { CLASS_FIELDS, SHARES_FIELD } from "./classes.ts";
+import { amountOf } from "./fields.ts";
+import { amount, percent, price, type Text } from "./figures.ts";
+import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
+
+// Buying and selling shares by filling the orders of others. A price is that of one share without accrued interest.
+
+/** A purchase may cost more than its quote, by one part in so many, for the interest that accrues until its block. */
+const SLACK_PARTS = 1000n;
+/** The number of this state in `ShareExchange.Status`. */
+const OPEN = 0n;
+const PRICE_DECIMALS = 18;
+
+export const EXCHANGE = { en: "the exchange", ja: "取引所" };
+export const FEE = { en: "Fee of the exchange", ja: "取引所の手数料" };
+export const WITH_ACCRUED = { en: "With accrued interest", ja: "経過利息を含む" };
+const WORDS = {
+  limitPrice: { en: "Limit price", ja: "指値" },
+  averagePrice: { en: "Average price", ja: "平均価格" },
+  yieldAtPrice: { en: "Yield at this price", ja: "この価格での利回り" },
+  priceAssets: { en: "For the shares", ja: "代金" },
+  accruedAssets: { en: "Accrued interest", ja: "経過利息" },
+  feeBySeller: { en: "Fee, paid by the seller", ja: "手数料(売り手負担)" },
+  pays: { en: "You pay", ja: "支払額" },
+  gets: { en: "You get", ja: "受取額" },
+  atMost: { en: "At most, because interest grows", ja: "上限(利息が増えるため)" },
+};
+
+/** Shares to take from a signed order. */
+export interface Fill {
+  readonly offer: { readonly order: Order; readonly signature: string };
+  readonly fillShares: bigint;
+}
+
+/** Gives the yield at a price, for a caller that knows the coming payments of the class. */
+export type Quoter = (cleanWad: bigint, maxAccruedWad: bigint) => Quote | undefined;
+
+/** The price with accrued interest, and the buyer's yield at it. */
+export function quoteEffects(quote: Quote | undefined, cash: Unit): Effect[] {
+  if (quote === undefined) return [];
+  return [
+    { label: WITH_ACCRUED, after: price(quote.dirtyWad, cash) },
+    { label: WORDS.yieldAtPrice, after: quote.yieldBps === null ? null : percent(BigInt(quote.yieldBps)) },
+  ];
+}
+
+/** The price of one share, with 18 decimals. */
+export function priceField(label: Text, about: string): Field<bigint> {
+  return { kind: "amount", label, about, read: (text) => amountOf(text, PRICE_DECIMALS) };
+}
+
+/** The open orders of a class. The server is not trusted to send only those that were asked for. */
+export async function bookIn({ api, deployment }: ActionContext, shareToken: string): Promise<Book<SignedOffer>> {
+  const offers = (await api!.list<OrderRecord>("v1/orders", "before", { shareToken })).toReversed().map(offerOf);
+  return bookOf(
+    offers.filter(({ order }) => order.shareToken === shareToken && order.asset === deployment.addresses.asset),
+  );
+}
+
+/** Fills orders of one side of one class, one after the other, with one approval for all. */
+export async function fillsPlan(context: ActionContext, fills: readonly Fill[], quoter?: Quoter): Promise<Plan> {
+  const { contracts, account, deployment } = context;
+  demand(fills[0] !== undefined, "Order_NoShares", {});
+  const { isSell: isBuying, shareToken, asset } = fills[0].offer.order;
+  const quotes = await Promise.all(fills.map((fill, place) => quoteOf(context, fill, fillLabel(place + 1, fills.length))));
+  const sum = (name: Exclude<keyof (typeof quotes)[number], "step">) =>
+    quotes.reduce((total, quote) => total + quote[name], 0n);
+  const [shares, priceAssets, accruedAssets] = [sum("shares"), sum("priceAssets"), sum("accruedAssets")];
+  const [feeAssets, limitAssets] = [sum("feeAssets"), sum("limitAssets")];
+  const totalAssets = priceAssets + accruedAssets - (isBuying ? 0n : feeAssets);
+  const [cash, held] = await Promise.all([holdingOf(context, asset), holdingOf(context, shareToken)]);
+  if (isBuying) demand(await contracts.classToken(shareToken).canReceive(account), "Invest_NoCredential", { account });
+  const given = isBuying ? cash : held;
+  demandHeld(given, isBuying ? totalAssets : shares);
+  const allowedUnits = isBuying ? limitAssets : shares;
+  const pricePerShareWad = priceWad({ assets: priceAssets, shares });
+  return {
+    steps: [
+      ...(await approvalSteps(context, given, allowedUnits, deployment.addresses.exchange, EXCHANGE)),
+      ...quotes.map(({ step }) => step),
+    ],
+    effects: [
+      sharesEffect(held, isBuying ? shares : -shares),
+      walletEffect(cash, isBuying ? -totalAssets : totalAssets),
+      { label: WORDS.averagePrice, after: price(pricePerShareWad, cash) },
+      ...quoteEffects(quoter?.(pricePerShareWad, priceWad({ assets: accruedAssets, shares })), cash),
+      { label: WORDS.priceAssets, after: amount(priceAssets, cash) },
+      { label: WORDS.accruedAssets, after: amount(accruedAssets, cash) },
+      { label: isBuying ? WORDS.feeBySeller : FEE, after: amount(feeAssets, cash) },
+      { label: isBuying ? WORDS.pays : WORDS.gets, after: amount(totalAssets, cash) },
+      ...(limitAssets > totalAssets ? [{ label: WORDS.atMost, after: amount(limitAssets, cash) }] : []),
+    ],
+    preview: {
+      you: isBuying ? "buy" : "sell",
+      token: shareToken,
+      shares,
+      pricePerShareWad,
+      priceAssets,
+      accruedAssets,
+      ...(isBuying ? { paidAssets: totalAssets } : { gotAssets: totalAssets, feeAssets }),
+    },
+  };
+}
+
+function fillLabel(place: number, count: number): Text {
+  if (count === 1) return { en: "Fill the order", ja: "注文を約定" };
+  return { en: `Fill order ${place} of ${count}`, ja: `注文 ${place} / ${count} を約定` };
+}
+
+/** Asks the exchange for a fill's present price. Its limit is the most that a purchase costs, or the least that a sale brings. */
+async function quoteOf({ contracts: { exchange }, account }: ActionContext, fill: Fill, label: Text) {
+  const { offer, fillShares: shares } = fill;
+  const { order, signature } = offer;
+  const { status, fillableShares } = await exchange.statusOf(order, signature, account);
+  if (shares > fillableShares || shares === 0n) {
+    const refusal = new Refusal("Invest_NotFillable", { status, askedShares: shares, fillableShares });
+    refusal.cause =
+      status === OPEN
+        ? new Refusal("ShareExchange_WrongShares", { fillShares: shares, openShares: fillableShares })
+        : new Refusal("ShareExchange_NotFillable", { status });
+    throw refusal;
+  }
+  const { priceAssets, accruedAssets, feeAssets } = await exchange.quote(order, shares);
+  const slackAssets = order.maxAccruedAssets === 0n ? 0n : priceAssets / SLACK_PARTS + 1n;
+  const limitAssets = priceAssets + accruedAssets + (order.isSell ? slackAssets : -feeAssets);
+  const step = await stepOf(label, exchange.fill.populateTransaction(order, signature, shares, limitAssets, account));
+  return { shares, priceAssets, accruedAssets, feeAssets, limitAssets, step };
+}
+
+function trading(side: "buy" | "sell", title: Text) {
+  const limit = `${side === "buy" ? "highest" : "lowest"} price of one share, without accrued interest`;
+  return defineAction({
+    group: "invest",
+    name: side,
+    title,
+    about: `${side} shares now, with the best orders of the book`,
+    api: "required",
+    fields: { ...CLASS_FIELDS, shares: SHARES_FIELD, limitPrice: priceField(WORDS.limitPrice, limit) },
+    async plan(context, { class: { token }, shares, limitPrice }) {
+      const { asks, bids } = await bookIn(context, token);
+      const found = planOf(side === "buy" ? asks : bids, shares, limitPrice, 0n, context.account);
+      demand(found.missingShares === 0n, "Invest_BookTooThin", {
+        token,
+        askedShares: shares,
+        offeredShares: found.shares,
+      });
+      return await fillsPlan(context, found.fills);
+    },
+  });
+}
+
+export const FILL_ACTIONS = [
+  trading("buy", { en: "Buy shares", ja: "持分を買う" }),
+  trading("sell", { en: "Sell shares", ja: "持分を売る" }),
+];

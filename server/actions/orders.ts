@@ -1,0 +1,230 @@
+import { assetsAt, MAX_ACCRUED_PARTS, priceWad } from "../model/book.ts";
+import { maxAccruedWadOf, orderOfTerms, termsOf } from "../model/offers.ts";
+import type { OrderRecord, SignedOrder } from "../protocol/api/exchange.ts";
+import type { Order } from "../protocol/fill.ts";
+import { demand } from "../protocol/refusal.ts";
+import { DAY_SEC } from "../protocol/units.ts";
+import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type PortalApi } from "./action.ts";
+import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
+import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
+import { amount, change, figureText, percent, price, time } from "./figures.ts";
+import { EXCHANGE, FEE, priceField, quoteEffects, WITH_ACCRUED, type Quoter } from "./fills.ts";
+import { approvalSteps, demandHeld, holdingOf, unitOf } from "./wallet.ts";
+
+// An account's own orders on the exchange: it signs them, and cancels them.
+
+const MAX_BOOK_DAY_COUNT = 90n;
+const POST_ATTEMPTS = 60;
+const POST_WAIT_MS = 1000;
+const ANYONE = `0x${"00".repeat(20)}`;
+
+const WORDS = {
+  side: { en: "Side", ja: "売買" },
+  buy: { en: "Buy", ja: "買う" },
+  sell: { en: "Sell", ja: "売る" },
+  price: { en: "Price", ja: "価格" },
+  orderPrice: { en: "Price per share", ja: "1口あたりの価格" },
+  asked: { en: "You ask for", ja: "受け取る希望額" },
+  bidFor: { en: "You pay", ja: "支払う額" },
+  accruedMost: { en: "Interest on top, at most", ja: "別途支払う利息(上限)" },
+  none: { en: "none", ja: "なし" },
+  days: { en: "Valid for (days)", ja: "有効期間(日)" },
+  expiresAt: { en: "Expires", ja: "有効期限" },
+  sign: { en: "Sign the order", ja: "注文に署名" },
+  publish: { en: "Sign and publish the order", ja: "注文に署名して公開" },
+  placeNote: {
+    en: "Signing moves no money. Others can fill the order, also in parts, until it expires or you cancel it. Keep the tokens in your wallet until then.",
+    ja: "署名しても資金は移動しません。注文は、期限が切れるか取り消すまで、一部でも約定することがあります。それまでトークンをウォレットに残しておいてください。",
+  },
+  boundNote: {
+    en: "A buy order also ends when the class repays principal, because each share is then worth less.",
+    ja: "買い注文は、クラスの元本が返済された時点でも終了します。返済により1口あたりの価値が下がるためです。",
+  },
+  cancel: { en: "Cancel", ja: "取り消す" },
+  cancelAll: { en: "Cancel all", ja: "すべて取り消す" },
+  hash: { en: "Hash of the order", ja: "注文のハッシュ" },
+  isFillable: { en: "Can be filled", ja: "約定可能" },
+  yes: { en: "yes", ja: "はい" },
+  no: { en: "no", ja: "いいえ" },
+  openOrders: { en: "Open orders", ja: "有効な注文" },
+};
+
+/** What the maker of an order chooses. */
+export interface Placement
+  extends Pick<Order, "shareToken" | "asset" | "isSell" | "shares" | "assets" | "maxAccruedAssets"> {
+  readonly dayCount: bigint;
+  /** By default the exchange's present fee. */
+  readonly maxFeeBps?: bigint;
+}
+
+/** The amounts of an order at a price for one share. */
+export function amountsAt(shares: bigint, atPriceWad: bigint, isSell: boolean, hasAccrued: boolean) {
+  const assets = assetsAt(shares, atPriceWad, isSell);
+  demand(assets > 0n || shares === 0n, "Order_NoPrice", {});
+  return { isSell, shares, assets, maxAccruedAssets: hasAccrued ? assets / MAX_ACCRUED_PARTS : 0n };
+}
+
+/**
+ * Lets the exchange take what the order offers, signs the order, and publishes it if there is a portal. `onSigned` gets
+ * it before that.
+ */
+export async function orderPlan(
+  context: ActionContext,
+  { dayCount, ...placement }: Placement,
+  { quoter, onSigned }: { readonly quoter?: Quoter; readonly onSigned?: (signed: SignedOrder) => void } = {},
+): Promise<Plan & { readonly orderHash: string }> {
+  const { contracts, account, api } = context;
+  const { shareToken, isSell, shares, assets, maxAccruedAssets } = placement;
+  demand(shares > 0n, "Order_NoShares", {});
+  const token = contracts.classToken(shareToken);
+  // A page loads the code that signs only when it is needed.
+  const [{ orderHash, signOrder }, { domainOf }] = await Promise.all([
+    import("../protocol/order.ts"),
+    import("../protocol/typed.ts"),
+  ]);
+  const [cash, held, nonce, nowAt, maxFeeBps, repaidRay, domain] = await Promise.all([
+    holdingOf(context, placement.asset),
+    holdingOf(context, shareToken),
+    contracts.exchange.minNonce(account),
+    chainTimeAt(context),
+    placement.maxFeeBps ?? contracts.exchange.feeBps(),
+    // A buyer does not pay for principal that is repaid to the seller before the order is filled.
+    isSell ? undefined : token.principalPerShareRay(),
+    contracts.exchange.eip712Domain().then(domainOf),
+  ]);
+  const expiresAt = nowAt + dayCount * DAY_SEC;
+  const order: Order = { maker: account, taker: ANYONE, ...placement, maxFeeBps, expiresAt, nonce, salt: randomSalt() };
+  const [given, units] = isSell ? [held, shares] : [cash, assets + maxAccruedAssets];
+  demandHeld(given, units);
+  // What the book would refuse is refused before an approval is given for it.
+  if (api !== undefined) {
+    demand(dayCount > 0n, "Order_TooShort", {});
+    demand(dayCount <= MAX_BOOK_DAY_COUNT, "Order_TooLong", {});
+    if (isSell) demand(await token.canSend(account), "ERC7943CannotSend", { account });
+    else demand(await token.canReceive(account), "ERC7943CannotReceive", { account });
+  }
+  const pricePerShareWad = priceWad(order);
+  return {
+    orderHash: orderHash(domain, order),
+    steps: [
+      ...(await approvalSteps(context, given, units, context.deployment.addresses.exchange, EXCHANGE)),
+      {
+        label: api === undefined ? WORDS.sign : WORDS.publish,
+        async run(signer) {
+          const signed = { order: termsOf(order), signature: await signOrder(signer, domain, order, repaidRay) };
+          onSigned?.(signed);
+          if (api !== undefined) await publish(api, signed);
+          return undefined;
+        },
+      },
+    ],
+    effects: [
+      { label: WORDS.side, after: isSell ? WORDS.sell : WORDS.buy },
+      { label: SHARES, after: amount(shares, held) },
+      { label: WORDS.orderPrice, after: price(pricePerShareWad, cash) },
+      ...quoteEffects(quoter?.(pricePerShareWad, maxAccruedWadOf(order)), cash),
+      { label: isSell ? WORDS.asked : WORDS.bidFor, after: amount(assets, cash) },
+      { label: WORDS.accruedMost, after: amount(maxAccruedAssets, cash) },
+      { label: FEE, after: isSell ? `≤ ${figureText(percent(maxFeeBps)).replace(" ", "")}` : WORDS.none },
+      { label: WORDS.expiresAt, after: time(expiresAt) },
+    ],
+    warnings: isSell ? [WORDS.placeNote] : [WORDS.placeNote, WORDS.boundNote],
+    preview: {
+      side: isSell ? "sell" : "buy",
+      token: shareToken,
+      shares,
+      pricePerShareWad,
+      assets,
+      maxAccruedAssets,
+      expiresAt,
+    },
+  };
+}
+
+function randomSalt(): string {
+  const bytes = crypto.getRandomValues(new Uint8Array(32));
+  return `0x${[...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+}
+
+async function publish(api: PortalApi, signed: SignedOrder): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await api.request("POST", "v1/orders", signed);
+      return;
+    } catch (error) {
+      // The API uses the last block that it has read. The approval may be in a later one.
+      const { message, facts } = error as Error & { facts?: { status?: string } };
+      if (!(facts?.status ?? message).includes("MakerShort") || attempt === POST_ATTEMPTS) throw error;
+      await new Promise((resolve) => setTimeout(resolve, POST_WAIT_MS));
+    }
+  }
+}
+
+export const order = defineAction({
+  group: "invest",
+  name: "order",
+  title: { en: "Place an order", ja: "注文を出す" },
+  about: "sign an order to sell or buy shares, which anyone can then fill",
+  api: "required",
+  fields: {
+    ...CLASS_FIELDS,
+    side: choiceField(WORDS.side, "whether you sell or buy", ["sell", "buy"]),
+    shares: SHARES_FIELD,
+    pricePerShare: priceField(WORDS.orderPrice, "price of one share, without accrued interest"),
+    withAccrued: switchField(WITH_ACCRUED, "the buyer also pays the accrued interest, at most 2 % of the price"),
+    days: { ...wholeField(WORDS.days, "days for which the order is valid", "count"), byDefault: "7" },
+  },
+  plan: (context, input) =>
+    orderPlan(context, {
+      shareToken: input.class.token,
+      asset: context.deployment.addresses.asset,
+      ...amountsAt(input.shares, input.pricePerShare, input.side === "sell", input.withAccrued === true),
+      dayCount: input.days,
+    }),
+});
+
+/** Cancels one order of the account. */
+export async function cancelPlan(context: ActionContext, own: Order): Promise<Plan> {
+  demand(own.maker.toLowerCase() === context.account.toLowerCase(), "Invest_NotMaker", { maker: own.maker });
+  const [cash, shares] = await Promise.all([unitOf(context, own.asset), unitOf(context, own.shareToken)]);
+  const shown = own.shares === 0n ? null : price(priceWad(own), cash);
+  return {
+    steps: [await stepOf(WORDS.cancel, context.contracts.exchange.cancel.populateTransaction(own))],
+    effects: [
+      { label: WORDS.price, before: shown, after: shown },
+      { label: SHARES, ...change(own.shares, 0n, shares) },
+      { label: WORDS.isFillable, before: WORDS.yes, after: WORDS.no },
+    ],
+    preview: { token: own.shareToken, cancelledShares: own.shares },
+  };
+}
+
+/** Cancels all orders that the account has signed so far. Only a portal knows how many of them are open. */
+export async function cancelAllPlan({ contracts: { exchange }, account }: ActionContext, openCount?: number): Promise<Plan> {
+  const nonce = (await exchange.minNonce(account)) + 1n;
+  return {
+    steps: [await stepOf(WORDS.cancelAll, exchange.cancelBelow.populateTransaction(nonce))],
+    effects: [{ label: WORDS.openOrders, before: openCount === undefined ? null : String(openCount), after: "0" }],
+    preview: { cancelled: "all orders" },
+  };
+}
+
+export const cancel = defineAction({
+  group: "invest",
+  name: "cancel",
+  title: { en: "Cancel orders", ja: "注文の取消" },
+  about: "cancel one of your orders, or all",
+  api: "optional",
+  fields: {
+    hash: optional(textField(WORDS.hash, "hash of an order in the book; needs --api", "hash")),
+    all: switchField(WORDS.cancelAll, "every order that you have signed so far"),
+  },
+  async plan(context, { hash = "", all }) {
+    const { api } = context;
+    if (all === true && hash === "") return await cancelAllPlan(context);
+    demand(all !== true && api !== undefined && /^0x[0-9a-f]{64}$/.test(hash), "Config_NoOrder", {});
+    return await cancelPlan(context, orderOfTerms((await api.request<OrderRecord>("GET", `v1/orders/${hash}`)).order));
+  },
+});
+
+export const ORDER_ACTIONS = [order, cancel];

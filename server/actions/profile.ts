@@ -1,0 +1,37 @@
+import { profileOf } from "../protocol/profile.ts";
+import { demandContract } from "../protocol/systemContracts.ts";
+import { stepOf, type ActionContext, type Plan } from "./action.ts";
+
+const WORDS = {
+  name: { en: "Name", ja: "名前" },
+  website: { en: "Website", ja: "ウェブサイト" },
+  save: { en: "Publish the name", ja: "名前を公開" },
+  remove: { en: "Remove the name", ja: "名前を削除" },
+  none: { en: "none", ja: "なし" },
+  forever: {
+    en: "The name is written to the chain. Everybody can read it there, also after you change or remove it.",
+    ja: "名前はチェーンに記録されます。変更や削除をした後も、誰でも閲覧できます。",
+  },
+};
+
+interface Profile {
+  readonly name: string;
+  readonly website: string;
+}
+
+/** Sets the name beside the account's address; an empty one removes it. Only a portal knows the `present` one. */
+export async function profilePlan(context: ActionContext, given: Profile, present?: Profile): Promise<Plan> {
+  const next = profileOf(given.name, given.website);
+  const { name, website } = next;
+  const call = demandContract(context.contracts, "profiles").setProfile.populateTransaction(name, website);
+  return {
+    steps: [await stepOf(name === "" ? WORDS.remove : WORDS.save, call)],
+    effects: (["name", "website"] as const).map((part) => ({
+      label: WORDS[part],
+      before: present && (present[part] || WORDS.none),
+      after: next[part] || WORDS.none,
+    })),
+    warnings: [WORDS.forever],
+    preview: { account: context.account, name, website },
+  };
+}

@@ -1,0 +1,161 @@
+import { demand, Refusal } from "../protocol/refusal.ts";
+import { BPS } from "../protocol/units.ts";
+import { defineAction, stepOf, type ActionContext, type Plan } from "./action.ts";
+import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
+import { addressField, amountField } from "./fields.ts";
+import { change, percent } from "./figures.ts";
+import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
+
+// An investor's actions on the shares of a class.
+
+const WORDS = {
+  facility: { en: "the facility", ja: "ファシリティ" },
+  subscribe: { en: "Subscribe", ja: "申し込む" },
+  raised: { en: "Raised by the class", ja: "クラスの調達額" },
+  part: { en: "Your share of the class", ja: "クラスに占める割合" },
+  refund: { en: "Take the refund", ja: "返金を受け取る" },
+  claim: { en: "Claim", ja: "受け取る" },
+  claimable: { en: "Ready to claim", ja: "受取可能額" },
+  transfer: { en: "Transfer", ja: "譲渡する" },
+  to: { en: "To", ja: "譲渡先" },
+  theirShares: { en: "The receiver's shares", ja: "譲渡先の口数" },
+  staysClaimable: { en: "You can still claim", ja: "引き続き受取可能な額" },
+  cannotUndo: {
+    en: "A transfer cannot be undone. Check the address.",
+    ja: "譲渡は取り消せません。アドレスを確認してください。",
+  },
+};
+
+/** The account's money in the token in which a facility pays. */
+async function cashFor(context: ActionContext, facility: string) {
+  return await holdingOf(context, await context.contracts.facility(facility).asset());
+}
+
+export const subscribe = defineAction({
+  group: "invest",
+  name: "subscribe",
+  title: { en: "Subscribe to a class", ja: "クラスに申し込む" },
+  about: "buy new shares of a class while the facility raises money",
+  fields: {
+    ...CLASS_FIELDS,
+    // The shares of a class have the decimals of its facility's token.
+    amount: amountField(AMOUNT, "amount in the settlement asset", (earlier: { class: ClassPlace }) => earlier.class.token),
+  },
+  async plan(context, { class: { facility, classIndex, token }, amount: assets }) {
+    const { contracts, account } = context;
+    const [{ terms, raisedAssets }, cash, shares, mayHold] = await Promise.all([
+      contracts.facility(facility).classAt(classIndex),
+      cashFor(context, facility),
+      holdingOf(context, token),
+      contracts.classToken(token).canReceive(account),
+    ]);
+    demand(mayHold, "Invest_NoCredential", { account, token });
+    demandHeld(cash, assets);
+    const part = (own: bigint, all: bigint) => percent(all === 0n ? 0n : (own * BPS) / all);
+    return {
+      steps: [
+        ...(await approvalSteps(context, cash, assets, facility, WORDS.facility)),
+        await stepOf(WORDS.subscribe, contracts.facility(facility).subscribe.populateTransaction(classIndex, assets)),
+      ],
+      effects: [
+        walletEffect(cash, -assets),
+        sharesEffect(shares, assets),
+        { label: WORDS.raised, ...change(raisedAssets, assets, cash) },
+        {
+          label: WORDS.part,
+          before: part(shares.units, raisedAssets),
+          after: part(shares.units + assets, raisedAssets + assets),
+        },
+      ],
+      preview: {
+        facility,
+        classIndex,
+        paidAssets: assets,
+        gotShares: assets,
+        couponBps: terms.couponBps,
+        leftToRaiseAssets: terms.targetAssets - raisedAssets - assets,
+      },
+    };
+  },
+});
+
+/** Takes back all subscriptions to a facility whose raise failed. */
+export async function refundPlan(context: ActionContext, facility: string): Promise<Plan> {
+  const { contracts, account } = context;
+  const method = contracts.facility(facility).refund;
+  const [gotAssets, cash] = await Promise.all([method.staticCall(account, { from: account }), cashFor(context, facility)]);
+  return {
+    steps: [await stepOf(WORDS.refund, method.populateTransaction(account))],
+    effects: [walletEffect(cash, gotAssets)],
+    preview: { facility, gotAssets },
+  };
+}
+
+const refund = defineAction({
+  group: "invest",
+  name: "refund",
+  title: WORDS.refund,
+  about: "take back your subscriptions to the facility of a class, after its raise failed",
+  fields: CLASS_FIELDS,
+  plan: (context, input) => refundPlan(context, input.class.facility),
+});
+
+export const claim = defineAction({
+  group: "invest",
+  name: "claim",
+  title: { en: "Claim the payments of a class", ja: "クラスの支払いを受け取る" },
+  about: "claim the payments of a class",
+  fields: CLASS_FIELDS,
+  async plan(context, { class: { facility, token } }) {
+    const { account } = context;
+    const shares = context.contracts.classToken(token);
+    const [gotAssets, cash] = await Promise.all([shares.claimableAssets(account), cashFor(context, facility)]);
+    demand(gotAssets > 0n, "Invest_NothingToClaim", { account, token });
+    return {
+      steps: [await stepOf(WORDS.claim, shares.claim.populateTransaction(account))],
+      effects: [{ label: WORDS.claimable, ...change(gotAssets, -gotAssets, cash) }, walletEffect(cash, gotAssets)],
+      preview: { token, gotAssets },
+    };
+  },
+});
+
+export const transfer = defineAction({
+  group: "invest",
+  name: "transfer",
+  title: { en: "Transfer shares", ja: "持分を譲渡する" },
+  about: "send shares to another holder",
+  fields: { ...CLASS_FIELDS, shares: SHARES_FIELD, to: addressField(WORDS.to, "address that receives the shares") },
+  async plan(context, { class: { facility, token }, shares, to }) {
+    const { account } = context;
+    const contract = context.contracts.classToken(token);
+    const [held, cash, theirShares, claimableAssets, mayPass] = await Promise.all([
+      holdingOf(context, token),
+      cashFor(context, facility),
+      contract.balanceOf(to),
+      contract.claimableAssets(account),
+      contract.canTransfer(account, to, shares),
+    ]);
+    if (!mayPass) {
+      const refusal = new Refusal("Invest_MayNotTransfer", { token, to, askedShares: shares, heldShares: held.units });
+      try {
+        demandHeld(held, shares);
+        await contract.transfer.staticCall(to, shares, { from: account });
+      } catch (error) {
+        refusal.cause = error;
+      }
+      throw refusal;
+    }
+    return {
+      steps: [await stepOf(WORDS.transfer, contract.transfer.populateTransaction(to, shares))],
+      effects: [
+        sharesEffect(held, -shares),
+        { label: WORDS.theirShares, ...change(theirShares, shares, held) },
+        { label: WORDS.staysClaimable, ...change(claimableAssets, 0n, cash) },
+      ],
+      warnings: [WORDS.cannotUndo],
+      preview: { token, to, givenShares: shares, leftShares: held.units - shares },
+    };
+  },
+});
+
+export const SHARE_ACTIONS = [subscribe, refund, claim, transfer];

@@ -1,0 +1,223 @@
+import { demand } from "../protocol/refusal.ts";
+import { HOUR_SEC } from "../protocol/units.ts";
+import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "./action.ts";
+import { AMOUNT, SHARES } from "./classes.ts";
+import { amountField, optional, wholeField } from "./fields.ts";
+import { amount, change, time } from "./figures.ts";
+import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
+
+// An account's actions in the income vault.
+
+/** How long a batch takes requests before it can be filled (contracts/vault/Redemptions.sol). */
+export const BATCH_OPEN_SEC = HOUR_SEC;
+
+const WORDS = {
+  vault: { en: "the vault", ja: "ボールト" },
+  deposit: { en: "Deposit", ja: "預け入れる" },
+  ownWorth: { en: "Value of your shares", ja: "自分の持分の評価額" },
+  lossNote: {
+    en: "If you redeemed right away, you would get less than you deposit, because the exit price is lower than the entry price.",
+    ja: "すぐに償還すると、エグジット価格がエントリー価格より低いため、受取額は預入額を下回ります。",
+  },
+  redeem: { en: "Request redemption", ja: "償還を申請" },
+  inWaiting: { en: "Your shares in the queue", ja: "待機中の自分の口数" },
+  ahead: { en: "Whole queue", ja: "待機中の合計" },
+  worthAtExit: { en: "Worth now", ja: "現在の評価額" },
+  fillableFrom: { en: "Paid at the earliest", ja: "最も早い支払日時" },
+  expected: { en: "Expected to be paid in full", ja: "全額支払いの見込み" },
+  estimateNote: {
+    en: "The price is set when the batch is paid, not now.",
+    ja: "価格は現在ではなく、バッチの支払時に確定します。",
+  },
+  claim: { en: "Claim", ja: "受け取る" },
+  claimable: { en: "Ready to claim", ja: "受取可能" },
+  cancel: { en: "Cancel", ja: "取り消す" },
+  takeBack: { en: "Take the shares back", ja: "持分を取り戻す" },
+  request: { en: "Request", ja: "申請" },
+};
+
+/** An account's request for redemption. */
+export interface VaultRequest {
+  readonly requestId: bigint;
+  readonly pendingShares: bigint;
+  readonly claimableShares: bigint;
+  readonly cancelledShares: bigint;
+}
+
+/** The account's requests at the newest block. */
+export async function requestsOf({
+  contracts: { vault },
+  account,
+}: Pick<ActionContext, "contracts" | "account">): Promise<VaultRequest[]> {
+  const requests = (await vault.requestIds(account)).map(async (requestId) => {
+    const [pendingShares, claimableShares, cancelledShares] = await Promise.all([
+      vault.pendingRedeemRequest(requestId, account),
+      vault.claimableRedeemRequest(requestId, account),
+      vault.claimableCancelRedeemRequest(requestId, account),
+    ]);
+    return { requestId, pendingShares, claimableShares, cancelledShares };
+  });
+  return await Promise.all(requests);
+}
+
+/** The shares of these requests that the vault has not paid yet. */
+export function waitingIn(requests: readonly VaultRequest[]): bigint {
+  return requests.reduce((sum, { pendingShares }) => sum + pendingShares, 0n);
+}
+
+const vaultShares = (context: ActionContext) => holdingOf(context, context.deployment.addresses.vault);
+
+export const deposit = defineAction({
+  group: "invest",
+  name: "deposit",
+  title: { en: "Deposit to the vault", ja: "ボールトへの預入" },
+  about: "deposit money in the income vault",
+  fields: { amount: amountField(AMOUNT, "amount in the settlement asset") },
+  async plan(context, { amount: assets }) {
+    const { account } = context;
+    const { vault } = context.contracts;
+    const [cash, shares, mayHold, isPaused, maxAssets] = await Promise.all([
+      holdingOf(context),
+      vaultShares(context),
+      vault.canReceive(account),
+      vault.isPaused(),
+      vault.maxDeposit(account),
+    ]);
+    demand(mayHold, "Invest_NoCredential", { account });
+    demand(!isPaused, "Vault_Paused", {});
+    demand(assets <= maxAssets, "Invest_OverDeposit", { askedAssets: assets, maxAssets });
+    demandHeld(cash, assets);
+    const gotShares = await vault.previewDeposit(assets);
+    const [wasAssets, isAssets, exitAssets] = await Promise.all([
+      vault.convertToAssets(shares.units),
+      vault.convertToAssets(shares.units + gotShares),
+      vault.convertToAssets(gotShares),
+    ]);
+    return {
+      steps: [
+        ...(await approvalSteps(context, cash, assets, shares.token, WORDS.vault)),
+        await stepOf(WORDS.deposit, vault.deposit.populateTransaction(assets, account)),
+      ],
+      effects: [
+        walletEffect(cash, -assets),
+        sharesEffect(shares, gotShares),
+        { label: WORDS.ownWorth, ...change(wasAssets, isAssets - wasAssets, cash) },
+      ],
+      warnings: isAssets - wasAssets < assets ? [WORDS.lossNote] : [],
+      preview: { paidAssets: assets, gotVaultShares: gotShares, exitAssets },
+    };
+  },
+});
+
+/**
+ * Adds shares to the queue; by default all. `paidAt` estimates when a request of this worth is paid in full, for a
+ * caller that knows the vault's outlook.
+ */
+export async function redeemPlan(
+  context: ActionContext,
+  asked?: bigint,
+  paidAt?: (worthAssets: bigint) => bigint | null,
+): Promise<Plan> {
+  const { account } = context;
+  const { vault } = context.contracts;
+  const held = await vaultShares(context);
+  const shares = asked ?? held.units;
+  demand(shares > 0n, "Invest_NoVaultShares", { heldShares: held.units });
+  demandHeld(held, shares);
+  const [requestId, queuedShares, exitAssets, requests, nowAt] = await Promise.all([
+    vault.requestRedeem.staticCall(shares, account, account, { from: account }),
+    vault.pendingShares(),
+    vault.convertToAssets(shares),
+    requestsOf(context),
+    chainTimeAt(context),
+  ]);
+  const { openedAt, requestedShares } = await vault.batch(requestId);
+  const expectedAt = paidAt?.(exitAssets);
+  return {
+    steps: [await stepOf(WORDS.redeem, vault.requestRedeem.populateTransaction(shares, account, account))],
+    effects: [
+      sharesEffect(held, -shares),
+      { label: WORDS.inWaiting, ...change(waitingIn(requests), shares, held) },
+      { label: WORDS.ahead, ...change(queuedShares, shares, held) },
+      { label: WORDS.worthAtExit, after: amount(exitAssets, context.asset) },
+      { label: WORDS.fillableFrom, after: time((requestedShares === 0n ? nowAt : openedAt) + BATCH_OPEN_SEC) },
+      ...(expectedAt === undefined ? [] : [{ label: WORDS.expected, after: expectedAt === null ? null : time(expectedAt) }]),
+    ],
+    warnings: [WORDS.estimateNote],
+    preview: { askedVaultShares: shares, exitAssets, leftVaultShares: held.units - shares },
+  };
+}
+
+export const redeem = defineAction({
+  group: "invest",
+  name: "redeem",
+  title: { en: "Request redemption", ja: "償還の申請" },
+  about: "ask the vault to buy back shares; default: all of them",
+  fields: {
+    shares: optional(
+      amountField(SHARES, "number of shares, with decimals", (_, { deployment }) => deployment.addresses.vault),
+    ),
+  },
+  plan: (context, { shares }) => redeemPlan(context, shares),
+});
+
+export const cancelRedemption = defineAction({
+  group: "invest",
+  name: "cancel-redemption",
+  title: { en: "Cancel the request", ja: "申請の取消" },
+  about: "take back the shares that still wait in the vault's queue",
+  fields: { request: optional(wholeField(WORDS.request, "only the request with this number")) },
+  isRepeatable: true,
+  async plan(context, { request }) {
+    const { account } = context;
+    const { vault } = context.contracts;
+    const [held, all] = await Promise.all([vaultShares(context), requestsOf(context)]);
+    const requests = all.filter(({ requestId }) => requestId === (request ?? requestId));
+    const steps: Step[] = [];
+    let gotVaultShares = 0n;
+    for (const { requestId, pendingShares, cancelledShares } of requests) {
+      if (pendingShares > 0n)
+        steps.push(await stepOf(WORDS.cancel, vault.cancelRedeemRequest.populateTransaction(requestId, account)));
+      const taking = vault.claimCancelRedeemRequest.populateTransaction(requestId, account, account);
+      if (pendingShares + cancelledShares > 0n) steps.push(await stepOf(WORDS.takeBack, taking));
+      gotVaultShares += pendingShares + cancelledShares;
+    }
+    demand(gotVaultShares > 0n, "Vault_NothingPending", { controller: account });
+    const waitingShares = waitingIn(requests);
+    return {
+      steps,
+      effects: [
+        { label: WORDS.inWaiting, ...change(waitingShares, -waitingShares, held) },
+        sharesEffect(held, gotVaultShares),
+      ],
+      preview: { gotVaultShares },
+    };
+  },
+});
+
+export const take = defineAction({
+  group: "invest",
+  name: "take",
+  aliases: ["claim-redemption"],
+  title: { en: "Claim your redemption", ja: "償還金の受取" },
+  about: "claim the money that the vault paid for your redeemed shares",
+  fields: {},
+  async plan(context) {
+    const { account } = context;
+    const { vault } = context.contracts;
+    const [cash, held, shares, gotAssets] = await Promise.all([
+      holdingOf(context),
+      vaultShares(context),
+      vault.maxRedeem(account),
+      vault.maxWithdraw(account),
+    ]);
+    demand(shares > 0n, "Invest_NothingReady", { account });
+    return {
+      steps: [await stepOf(WORDS.claim, vault.redeem.populateTransaction(shares, account, account))],
+      effects: [{ label: WORDS.claimable, ...change(shares, -shares, held) }, walletEffect(cash, gotAssets)],
+      preview: { filledVaultShares: shares, gotAssets },
+    };
+  },
+});
+
+export const VAULT_ACTIONS = [deposit, redeem, cancelRedemption, take];

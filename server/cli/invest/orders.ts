@@ -1,0 +1,205 @@
+import { writeFileSync } from "node:fs";
+
+import { Option, type Command } from "commander";
+
+import type { Plan } from "../../actions/action.ts";
+import { CLASS_FIELDS } from "../../actions/classes.ts";
+import { amountOf, inputOf, optional, planFromTexts } from "../../actions/fields.ts";
+import { bookIn, fillsPlan } from "../../actions/fills.ts";
+import { amountsAt, cancel, cancelPlan, order, orderPlan } from "../../actions/orders.ts";
+import { unitOf } from "../../actions/wallet.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
+import { MAX_ACCRUED_PARTS, priceWad } from "../../model/book.ts";
+import { maxAccruedWadOf, orderOfTerms, type SignedOffer } from "../../model/offers.ts";
+import { classPlanOf, quoteOfClean } from "../../model/quote.ts";
+import type { OrderRecord, SignedOrder } from "../../protocol/api/exchange.ts";
+import type { CalendarDate } from "../../protocol/api/facilities.ts";
+import type { FacilityValue } from "../../protocol/api/values.ts";
+import { FACILITY_STATES } from "../../protocol/deal.ts";
+import type { Order } from "../../protocol/order.ts";
+import { withKey, type SendingOptions } from "../commandContext.ts";
+import { jsonText, tableLines } from "../printer.ts";
+import { runSending, runWithKey, textsOf, withFields, type KeyContext, type VerbContext, type VerbResult } from "../verb.ts";
+import { demandWritable } from "./outFile.ts";
+import { moment, number, rate, section, sharePrice } from "./statement.ts";
+import { API, decimalsOf, INVEST } from "./style.ts";
+
+// The verbs of the exchange that show orders, or keep them in files. As in the portal, a price is that of one share
+// without accrued interest, unless its flag says "total".
+
+interface Options extends SendingOptions {
+  readonly shares?: string;
+  readonly totalPrice?: string;
+  readonly price?: string;
+  readonly accrued: string;
+  readonly out: string;
+  readonly order?: string;
+}
+
+const ORDER_FIELDS = { ...order.fields, pricePerShare: optional(order.fields.pricePerShare) };
+
+/** Adds the verbs of the exchange that have flags of their own. */
+export function addOrders(invest: Command): void {
+  const verb = (name: string, about: string) => withKey(invest.command(name).description(about), INVEST.whose);
+  const showing = (work: (context: KeyContext, options: Options) => Promise<VerbResult>) => (options: Options, own: Command) =>
+    runWithKey(options, own, INVEST, (context) => work(context, options));
+  const sending = (work: (context: VerbContext, options: Options) => Promise<VerbResult>) => (options: Options, own: Command) =>
+    runSending(options, own, INVEST, (context) => work(context, options));
+
+  withFields(verb("book", "show the order book of a class, with the yield at each price"), CLASS_FIELDS)
+    .requiredOption(...API)
+    .action(showing(book));
+  verb("orders", "show your orders in the book, with their state")
+    .requiredOption(...API)
+    .action(showing(orders));
+  withFields(verb(order.name, order.about), ORDER_FIELDS)
+    .addOption(
+      new Option("--total-price <amount>", "price of all the shares together, without accrued interest").conflicts([
+        "pricePerShare",
+        "price",
+      ]),
+    )
+    .addOption(
+      new Option("--price <amount>", "older name of --total-price: not the price of one share").conflicts("pricePerShare"),
+    )
+    .addOption(
+      new Option("--accrued <amount>", "most accrued interest for all the shares that the buyer pays on top; 0 for none")
+        .default("0")
+        .conflicts("withAccrued"),
+    )
+    .option("--out <file>", "file for the signed order", "order.json")
+    .option(API[0], "address of the portal; with it, the order is also published in the book")
+    .action(sending(place));
+  verb("fill", "fill an order that somebody else signed")
+    .requiredOption("--order <file>", "file with the signed order")
+    .option("--shares <amount>", "how many shares to trade; default: all that the order still offers")
+    .action(sending(async (context, options) => context.carryOut(await fillPlan(context, options))));
+  withFields(verb(cancel.name, cancel.about), cancel.fields)
+    .addOption(new Option("--order <file>", "file with the signed order").conflicts(["hash", "all"]))
+    .option(...API)
+    .action(
+      sending(async (context, options) =>
+        context.carryOut(
+          options.order === undefined
+            ? await planFromTexts(cancel, context, textsOf(options, cancel.fields))
+            : await cancelPlan(context, orderIn(options.order).order),
+        ),
+      ),
+    );
+}
+
+async function book(context: KeyContext, options: Options): Promise<VerbResult> {
+  const api = context.api!;
+  const { facility, classIndex, token } = (await inputOf(CLASS_FIELDS, context, textsOf(options, CLASS_FIELDS))).class;
+  const offers = await bookIn(context, token);
+  const value = await api.request<FacilityValue>("GET", `v1/facilities/${facility}/value`);
+  const { items } = await api.request<{ items: CalendarDate[] }>("GET", `v1/facilities/${facility}/calendar`);
+  const own = value.classes[Number(classIndex)]!;
+  // While a facility raises, its calendar is that of the whole target, and gives no yield for the shares so far.
+  const isRaising = FACILITY_STATES[Number(await context.contracts.facility(facility).state())] === "Raising";
+  const plan = classPlanOf(own, isRaising ? [] : items, BigInt(value.asOfAt));
+  const quoted = (offer: SignedOffer) => {
+    const { cleanWad, dirtyWad, yieldBps } = quoteOfClean(plan, priceWad(offer.order), maxAccruedWadOf(offer.order));
+    return { pricePerShareWad: cleanWad, withAccruedWad: dirtyWad, yieldBps, shares: offer.fillableShares };
+  };
+  const [asks, bids, decimals] = [offers.asks.map(quoted), offers.bids.map(quoted), await decimalsOf(context)];
+  const side = (heading: string, rows: typeof asks) =>
+    section(
+      heading,
+      ["price", "with interest", "yield", "shares"],
+      rows.map((one) => [
+        sharePrice(one.pricePerShareWad),
+        sharePrice(one.withAccruedWad),
+        rate(one.yieldBps),
+        number(one.shares, decimals.shares),
+      ]),
+    );
+  return {
+    json: { symbol: own.symbol, asks, bids, decimals },
+    lines: [
+      asks.length + bids.length === 0
+        ? `The order book of ${own.symbol} is empty.`
+        : `The order book of ${own.symbol}, with the prices of one share in ${context.asset.symbol}.`,
+      ...side("Orders to sell", asks),
+      ...side("Orders to buy", bids),
+    ],
+  };
+}
+
+async function orders(context: KeyContext): Promise<VerbResult> {
+  const records = await context.api!.list<OrderRecord>("v1/orders", "before", { maker: context.account, status: "all" });
+  const own = records.map(({ orderHash: hash, order: terms, status, filledShares }) => ({
+    hash,
+    status,
+    side: terms.isSell ? "sell" : "buy",
+    token: terms.shareToken,
+    pricePerShareWad: priceWad(orderOfTerms(terms)),
+    shares: terms.shares,
+    filledShares,
+    expiresAt: terms.expiresAt,
+  }));
+  const tokens = [...new Set(own.map(({ token }) => token))];
+  const units = await Promise.all(tokens.map((token) => unitOf(context, token)));
+  const rows = own.map((one) => {
+    const { symbol, decimalCount } = units[tokens.indexOf(one.token)]!;
+    const shares = [one.shares, one.filledShares].map((count) => number(count, decimalCount));
+    return [symbol, one.side, sharePrice(one.pricePerShareWad), ...shares, one.status, moment(one.expiresAt), one.hash];
+  });
+  const header = ["class", "side", "price", "shares", "filled", "state", "expires", "hash"];
+  return {
+    json: { orderCount: own.length, orders: own, decimals: await decimalsOf(context) },
+    lines: own.length === 0 ? ["You have no orders in the book."] : tableLines(header, rows),
+  };
+}
+
+async function place(context: VerbContext, options: Options): Promise<VerbResult> {
+  const { deployment, api } = context;
+  const input = await inputOf(ORDER_FIELDS, context, textsOf(options, ORDER_FIELDS));
+  const { shares, pricePerShare } = input;
+  const isSell = input.side === "sell";
+  const assetsIn = (text: string) => amountOf(text, context.asset.decimalCount);
+  const total = options.totalPrice ?? options.price;
+  if (total === undefined && pricePerShare === undefined)
+    throw new Failure("Config_NoPrice", "give --price-per-share or --total-price");
+  const assets = pricePerShare === undefined ? assetsIn(total!) : amountsAt(shares, pricePerShare, isSell, false).assets;
+  const maxAccruedAssets = input.withAccrued === true ? assets / MAX_ACCRUED_PARTS : assetsIn(options.accrued);
+  const file = options.out;
+  demandWritable(file);
+  if (api !== undefined && (await api.request<{ id: string }>("GET", "v1/deployment")).id !== deployment.id)
+    throw new Failure("Config_OtherDeployment", "the portal at --api serves another deployment than the file");
+  const { asset } = deployment.addresses;
+  const plan = await orderPlan(
+    context,
+    { shareToken: input.class.token, asset, isSell, shares, assets, maxAccruedAssets, dayCount: input.days },
+    // The file is also the body of `POST /v1/orders`.
+    { onSigned: (signed) => writeFileSync(file, `${jsonText(signed, 2)}\n`) },
+  );
+  const { json, lines = [] } = await context.carryOut(plan);
+  const { orderHash } = plan;
+  const done = `The order ${orderHash} is in ${file}${api === undefined ? "" : " and in the book"}.`;
+  return {
+    json: { ...json, orderHash, file, isForBook: api !== undefined },
+    lines: context.isDryRun ? lines : [...lines, done],
+  };
+}
+
+async function fillPlan(context: VerbContext, options: Options): Promise<Plan> {
+  const offer = orderIn(options.order!);
+  const { shareToken: token } = offer.order;
+  const fillShares =
+    options.shares === undefined
+      ? (await context.contracts.exchange.statusOf(offer.order, offer.signature, context.account)).fillableShares
+      : amountOf(options.shares, (await unitOf(context, token)).decimalCount);
+  return await fillsPlan(context, [{ offer, fillShares }]);
+}
+
+/** Reads a signed order from a file that `order` wrote. */
+function orderIn(file: string): { order: Order; signature: string } {
+  try {
+    const signed = readJsonFile(file) as SignedOrder;
+    return { order: orderOfTerms(signed.order), signature: signed.signature };
+  } catch (error) {
+    throw new Failure("Config_NoOrder", `${file} is not a signed order: ${messageOf(error)}`);
+  }
+}

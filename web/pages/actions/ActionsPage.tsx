@@ -1,0 +1,42 @@
+import { Select, Stack } from "@mantine/core";
+import { useSearchParams } from "wouter";
+import { GROUPS, type Action } from "../../../server/actions/action.ts";
+import { CATALOGUE } from "../../../server/actions/catalogue.ts";
+import { PageHead } from "../../components/PageHead.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
+import { ActionForm } from "./ActionForm.tsx";
+import { actionsWords } from "./actionsWords.ts";
+
+const keyOf = ({ group, name }: Action) => `${group} ${name}`;
+
+/** A form for each action of the catalogue. `?action=invest+repay` chooses one. */
+export default function ActionsPage() {
+  const words = useWords(actionsWords);
+  const { language } = useLanguage();
+  const [search, setSearch] = useSearchParams();
+  const chosen = CATALOGUE.find((action) => keyOf(action) === search.get("action"));
+  const groups = Object.entries(GROUPS).map(([group, title]) => ({
+    group: title[language],
+    items: CATALOGUE.filter((action) => action.group === group).map((action) => ({
+      value: keyOf(action),
+      label: action.title[language],
+    })),
+  }));
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      <Stack maw={520}>
+        <Select
+          label={words.action}
+          placeholder={words.choose}
+          data={groups}
+          value={chosen === undefined ? null : keyOf(chosen)}
+          onChange={(action) => setSearch(action === null ? {} : { action })}
+          allowDeselect={false}
+          searchable
+        />
+        {chosen !== undefined && <ActionForm key={keyOf(chosen)} action={chosen} />}
+      </Stack>
+    </>
+  );
+}

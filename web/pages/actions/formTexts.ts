@@ -1,0 +1,32 @@
+import type { Field, Fields } from "../../../server/actions/action.ts";
+import { formatAssets } from "../../../server/protocol/units.ts";
+import { amountIn } from "../../../server/protocol/wording/typedAmount.ts";
+
+/** No token has more. The field itself refuses what is too fine for its own. */
+const MOST_DECIMALS = 18;
+
+/** What a visitor typed, as the text that the field reads; or the two meanings of an amount such as 1.000. */
+export function fieldText({ kind }: Field, typed: string, locale: string): string | readonly [string, string] {
+  const amount = kind === "amount" ? amountIn(typed, MOST_DECIMALS, locale) : undefined;
+  if (amount?.kind === "two") return amount.meanings;
+  return amount?.kind === "amount" ? formatAssets(amount.units, MOST_DECIMALS) : typed.trim();
+}
+
+/** The texts of a form for `planFromTexts`; undefined while one is missing or has two meanings. */
+export function formTexts(
+  fields: Fields,
+  typed: Readonly<Record<string, string>>,
+  locale: string,
+): Record<string, string> | undefined {
+  const texts: Record<string, string> = {};
+  for (const [name, field] of Object.entries(fields)) {
+    const text = fieldText(field, typed[name] ?? "", locale);
+    if (typeof text !== "string" || (text === "" && isRequired(field))) return undefined;
+    if (text !== "") texts[name] = text;
+  }
+  return texts;
+}
+
+export function isRequired({ byDefault, isOptional }: Field): boolean {
+  return byDefault === undefined && isOptional !== true;
+}
