@@ -37,7 +37,11 @@ export const CLASS_FIELDS = {
 };
 
 /** A number of shares of the class that `CLASS_FIELDS` name. */
-export const SHARES_FIELD = amountField(SHARES, "number of shares, with decimals", (earlier: { class: ClassPlace }) => earlier.class.token);
+export const SHARES_FIELD = amountField(
+  SHARES,
+  "number of shares, with decimals",
+  (earlier: { class: ClassPlace }) => earlier.class.token,
+);
 
 /** The class with this symbol or index. Anyone can repeat a symbol, so one that several classes have is refused. */
 async function classNamed(context: ActionContext, name: string, facility?: string): Promise<ClassPlace> {

@@ -70,7 +70,9 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
   const { contracts, account, deployment } = context;
   demand(fills[0] !== undefined, "Order_NoShares", {});
   const { isSell: isBuying, shareToken, asset } = fills[0].offer.order;
-  const quotes = await Promise.all(fills.map((fill, place) => quoteOf(context, fill, fillLabel(place + 1, fills.length))));
+  const quotes = await Promise.all(
+    fills.map((fill, place) => quoteOf(context, fill, fillLabel(place + 1, fills.length))),
+  );
   const sum = (name: Exclude<keyof (typeof quotes)[number], "step">) =>
     quotes.reduce((total, quote) => total + quote[name], 0n);
   const [shares, priceAssets, accruedAssets] = [sum("shares"), sum("priceAssets"), sum("accruedAssets")];

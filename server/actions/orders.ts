@@ -50,8 +50,10 @@ const WORDS = {
 };
 
 /** What the maker of an order chooses. */
-export interface Placement
-  extends Pick<Order, "shareToken" | "asset" | "isSell" | "shares" | "assets" | "maxAccruedAssets"> {
+export interface Placement extends Pick<
+  Order,
+  "shareToken" | "asset" | "isSell" | "shares" | "assets" | "maxAccruedAssets"
+> {
   readonly dayCount: bigint;
   /** By default the exchange's present fee. */
   readonly maxFeeBps?: bigint;
@@ -200,7 +202,10 @@ export async function cancelPlan(context: ActionContext, own: Order): Promise<Pl
 }
 
 /** Cancels all orders that the account has signed so far. Only a portal knows how many of them are open. */
-export async function cancelAllPlan({ contracts: { exchange }, account }: ActionContext, openCount?: number): Promise<Plan> {
+export async function cancelAllPlan(
+  { contracts: { exchange }, account }: ActionContext,
+  openCount?: number,
+): Promise<Plan> {
   const nonce = (await exchange.minNonce(account)) + 1n;
   return {
     steps: [await stepOf(WORDS.cancelAll, exchange.cancelBelow.populateTransaction(nonce))],

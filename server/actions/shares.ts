@@ -39,7 +39,11 @@ export const subscribe = defineAction({
   fields: {
     ...CLASS_FIELDS,
     // The shares of a class have the decimals of its facility's token.
-    amount: amountField(AMOUNT, "amount in the settlement asset", (earlier: { class: ClassPlace }) => earlier.class.token),
+    amount: amountField(
+      AMOUNT,
+      "amount in the settlement asset",
+      (earlier: { class: ClassPlace }) => earlier.class.token,
+    ),
   },
   async plan(context, { class: { facility, classIndex, token }, amount: assets }) {
     const { contracts, account } = context;
@@ -83,7 +87,10 @@ export const subscribe = defineAction({
 export async function refundPlan(context: ActionContext, facility: string): Promise<Plan> {
   const { contracts, account } = context;
   const method = contracts.facility(facility).refund;
-  const [gotAssets, cash] = await Promise.all([method.staticCall(account, { from: account }), cashFor(context, facility)]);
+  const [gotAssets, cash] = await Promise.all([
+    method.staticCall(account, { from: account }),
+    cashFor(context, facility),
+  ]);
   return {
     steps: [await stepOf(WORDS.refund, method.populateTransaction(account))],
     effects: [walletEffect(cash, gotAssets)],

@@ -141,7 +141,9 @@ export async function redeemPlan(
       { label: WORDS.ahead, ...change(queuedShares, shares, held) },
       { label: WORDS.worthAtExit, after: amount(exitAssets, context.asset) },
       { label: WORDS.fillableFrom, after: time((requestedShares === 0n ? nowAt : openedAt) + BATCH_OPEN_SEC) },
-      ...(expectedAt === undefined ? [] : [{ label: WORDS.expected, after: expectedAt === null ? null : time(expectedAt) }]),
+      ...(expectedAt === undefined
+        ? []
+        : [{ label: WORDS.expected, after: expectedAt === null ? null : time(expectedAt) }]),
     ],
     warnings: [WORDS.estimateNote],
     preview: { askedVaultShares: shares, exitAssets, leftVaultShares: held.units - shares },

@@ -19,7 +19,11 @@ export async function close(exit: Exit, choice: Choice): Promise<void> {
     await repayIn(exit, place);
     const { supplyShares, borrowShares, collateralShares } = await contracts.markets.position(place.id, account);
     if (borrowShares === 0n && collateralShares > 0n)
-      await attemptPlan(exit, `take all your collateral out of ${nameOf(place)}`, marketPlan(exit, place, "withdrawCollateral", "all"));
+      await attemptPlan(
+        exit,
+        `take all your collateral out of ${nameOf(place)}`,
+        marketPlan(exit, place, "withdrawCollateral", "all"),
+      );
     await claimIncome(exit, place);
     if (supplyShares > 0n) await withdraw(exit, place);
   }
@@ -61,7 +65,11 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
     `The loan in ${nameOf(place)} is ${amount(debtAssets, token)}, and the account has only ${amount(heldAssets, token)}; add money and try again`,
   );
   if (heldAssets === 0n) return;
-  await attemptPlan(exit, `repay ${amount(heldAssets, token)} in ${nameOf(place)}`, marketPlan(exit, place, "repay", heldAssets));
+  await attemptPlan(
+    exit,
+    `repay ${amount(heldAssets, token)} in ${nameOf(place)}`,
+    marketPlan(exit, place, "repay", heldAssets),
+  );
 }
 
 /** Withdraws what the account lent, as far as it is not borrowed. */

@@ -44,7 +44,9 @@ export async function openHolder(deployment: PublicDeployment, provider: Provide
   const unit = await unitOf({ contracts }, asset);
   // Anyone can open a lease in a token of its own, so other tokens are not asked anything.
   const amount = (units: bigint, token = asset) =>
-    token.toLowerCase() === asset.toLowerCase() ? formatUnits(units, unit.decimalCount) : `${units} base units of ${token}`;
+    token.toLowerCase() === asset.toLowerCase()
+      ? formatUnits(units, unit.decimalCount)
+      : `${units} base units of ${token}`;
   return { deployment, provider, contracts, account, asset: unit, amount };
 }
 
@@ -54,7 +56,12 @@ export async function timeOf({ provider }: Holder): Promise<bigint> {
 }
 
 /** Offers a step if the chain would accept it, and otherwise notes why not. Returns whether it was sent. */
-export async function attempt(exit: Exit, text: string, call: Call | Promise<Call>, effects: readonly string[] = []): Promise<boolean> {
+export async function attempt(
+  exit: Exit,
+  text: string,
+  call: Call | Promise<Call>,
+  effects: readonly string[] = [],
+): Promise<boolean> {
   const { to, data } = await call;
   const refusal = await refusalOf(exit, { to, data });
   if (refusal === undefined) return await exit.offer({ text, to, data }, effects);
@@ -89,7 +96,8 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
     return false;
   }
   const effects = plan.effects.map(
-    ({ label, before, after }) => `${label.en}: ${before === undefined ? "" : `${figureText(before)} → `}${figureText(after)}`,
+    ({ label, before, after }) =>
+      `${label.en}: ${before === undefined ? "" : `${figureText(before)} → `}${figureText(after)}`,
   );
   const calls = callsOf(plan);
   for (const call of calls) {

@@ -55,7 +55,7 @@ describe("the guide for investors", function () {
     expect(await raised.balanceOf(account)).to.equal(10_000n * UNIT);
     expect(givenShares - (await senior.balanceOf(account)), "60 sold, 10 sent").to.equal(70n * UNIT);
     expect(await senior.claimableAssets(account)).to.equal(0n);
-    expect(printed, "the book").to.match(/pricePerShareWad: 0\.99\n +withAccruedWad: 0\.99\d*\n +yieldBps: \d+\.\d+ %/);
+    expect(printed, "the book").to.match(/price +with interest +yield +shares\n +0\.9900 +0\.99\d\d +\d+\.\d\d % /);
     const [titles, ...rows] = await readSheet(readFileSync(join(folder, `rackbond-tax-${year}.xlsx`)));
     const done = rows.map((row) =>
       ["Product", "Activity"].map((title) => row[titles!.indexOf(title)] as string).join(" "),

@@ -43,6 +43,7 @@ const fixed = (path: string) => () => path;
 
 const PAGES: readonly Shown[] = [
   { name: "home", path: fixed("/") },
+  { name: "actions", path: fixed("/actions?action=invest+transfer"), wallet: investor },
   { name: "start", path: fixed("/start"), wallet: operator },
   { name: "facility", path: ({ performing }) => `/facilities/${performing}`, wallet: investor },
   { name: "facility-raising", path: ({ raising }) => `/facilities/${raising}`, wallet: investor },

@@ -103,7 +103,11 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
   }
 }
 
-async function offer({ signer, provider, chainId }: Chain, { text, to, data }: Step, effects: readonly string[] = []): Promise<boolean> {
+async function offer(
+  { signer, provider, chainId }: Chain,
+  { text, to, data }: Step,
+  effects: readonly string[] = [],
+): Promise<boolean> {
   const outcome = element("small");
   showLine(text, ...[`To ${to}`, ...effects].map((line) => element("small", line)), outcome);
   const isAgreed = await ask(outcome);

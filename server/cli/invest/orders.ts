@@ -20,7 +20,15 @@ import { FACILITY_STATES } from "../../protocol/deal.ts";
 import type { Order } from "../../protocol/order.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { jsonText, tableLines } from "../printer.ts";
-import { runSending, runWithKey, textsOf, withFields, type KeyContext, type VerbContext, type VerbResult } from "../verb.ts";
+import {
+  runSending,
+  runWithKey,
+  textsOf,
+  withFields,
+  type KeyContext,
+  type VerbContext,
+  type VerbResult,
+} from "../verb.ts";
 import { demandWritable } from "./outFile.ts";
 import { moment, number, rate, section, sharePrice } from "./statement.ts";
 import { API, decimalsOf, INVEST } from "./style.ts";
@@ -42,10 +50,12 @@ const ORDER_FIELDS = { ...order.fields, pricePerShare: optional(order.fields.pri
 /** Adds the verbs of the exchange that have flags of their own. */
 export function addOrders(invest: Command): void {
   const verb = (name: string, about: string) => withKey(invest.command(name).description(about), INVEST.whose);
-  const showing = (work: (context: KeyContext, options: Options) => Promise<VerbResult>) => (options: Options, own: Command) =>
-    runWithKey(options, own, INVEST, (context) => work(context, options));
-  const sending = (work: (context: VerbContext, options: Options) => Promise<VerbResult>) => (options: Options, own: Command) =>
-    runSending(options, own, INVEST, (context) => work(context, options));
+  const showing =
+    (work: (context: KeyContext, options: Options) => Promise<VerbResult>) => (options: Options, own: Command) =>
+      runWithKey(options, own, INVEST, (context) => work(context, options));
+  const sending =
+    (work: (context: VerbContext, options: Options) => Promise<VerbResult>) => (options: Options, own: Command) =>
+      runSending(options, own, INVEST, (context) => work(context, options));
 
   withFields(verb("book", "show the order book of a class, with the yield at each price"), CLASS_FIELDS)
     .requiredOption(...API)
@@ -61,10 +71,15 @@ export function addOrders(invest: Command): void {
       ]),
     )
     .addOption(
-      new Option("--price <amount>", "older name of --total-price: not the price of one share").conflicts("pricePerShare"),
+      new Option("--price <amount>", "older name of --total-price: not the price of one share").conflicts(
+        "pricePerShare",
+      ),
     )
     .addOption(
-      new Option("--accrued <amount>", "most accrued interest for all the shares that the buyer pays on top; 0 for none")
+      new Option(
+        "--accrued <amount>",
+        "most accrued interest for all the shares that the buyer pays on top; 0 for none",
+      )
         .default("0")
         .conflicts("withAccrued"),
     )
@@ -128,7 +143,10 @@ async function book(context: KeyContext, options: Options): Promise<VerbResult> 
 }
 
 async function orders(context: KeyContext): Promise<VerbResult> {
-  const records = await context.api!.list<OrderRecord>("v1/orders", "before", { maker: context.account, status: "all" });
+  const records = await context.api!.list<OrderRecord>("v1/orders", "before", {
+    maker: context.account,
+    status: "all",
+  });
   const own = records.map(({ orderHash: hash, order: terms, status, filledShares }) => ({
     hash,
     status,
@@ -162,7 +180,8 @@ async function place(context: VerbContext, options: Options): Promise<VerbResult
   const total = options.totalPrice ?? options.price;
   if (total === undefined && pricePerShare === undefined)
     throw new Failure("Config_NoPrice", "give --price-per-share or --total-price");
-  const assets = pricePerShare === undefined ? assetsIn(total!) : amountsAt(shares, pricePerShare, isSell, false).assets;
+  const assets =
+    pricePerShare === undefined ? assetsIn(total!) : amountsAt(shares, pricePerShare, isSell, false).assets;
   const maxAccruedAssets = input.withAccrued === true ? assets / MAX_ACCRUED_PARTS : assetsIn(options.accrued);
   const file = options.out;
   demandWritable(file);

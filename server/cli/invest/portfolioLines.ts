@@ -17,7 +17,9 @@ export function portfolioLines({ account, asOfAt, positions, vault, loans, wealt
       one.frozenShares !== "0" && `${number(one.frozenShares, decimalCount)} ${symbol} are frozen.`,
       unlockAt !== null && BigInt(unlockAt) > BigInt(asOfAt) && `${symbol} is locked until ${moment(unlockAt)}.`,
       one.lossAssets !== "0" && `${money(one.lossAssets, unitIn(one))} of ${symbol} were written off.`,
-      one.valueAssets !== null && !one.isValueUsable && `The value of ${symbol} is too old or on hold; it is that of ${moment(one.valueComputedAt)}.`,
+      one.valueAssets !== null &&
+        !one.isValueUsable &&
+        `The value of ${symbol} is too old or on hold; it is that of ${moment(one.valueComputedAt)}.`,
     ].filter((note) => note !== false);
   });
   const isEmpty = positions.length + loans.length === 0 && vault === null;
@@ -36,7 +38,14 @@ export function portfolioLines({ account, asOfAt, positions, vault, loans, wealt
       "Classes",
       ["class", "shares", "in", "cost", "worth", "interest", "repaid", "realised", "to claim", "yearly return"],
       positions.map((one) => {
-        const sums = [one.costAssets, one.valueAssets, one.interestAssets, one.principalAssets, one.realisedAssets, one.claimableAssets];
+        const sums = [
+          one.costAssets,
+          one.valueAssets,
+          one.interestAssets,
+          one.principalAssets,
+          one.realisedAssets,
+          one.claimableAssets,
+        ];
         const shown = (units: string | null) => number(units, one.assetDecimalCount);
         return [one.symbol, shown(one.shares), one.assetSymbol, ...sums.map(shown), rate(one.xirrBps)];
       }),
@@ -47,7 +56,9 @@ export function portfolioLines({ account, asOfAt, positions, vault, loans, wealt
       ["shares", "in the queue", "cost", "worth", "realised", "to claim"],
       (vault === null ? [] : [vault]).map((one) => [
         ...[one.shares, one.queuedShares].map((shares) => number(shares, one.shareDecimalCount)),
-        ...[one.costAssets, one.valueAssets, one.realisedAssets, one.claimableAssets].map((assets) => money(assets, unitOf(one.asset))),
+        ...[one.costAssets, one.valueAssets, one.realisedAssets, one.claimableAssets].map((assets) =>
+          money(assets, unitOf(one.asset)),
+        ),
       ]),
     ),
     ...section(

@@ -107,7 +107,16 @@ async function loansOf(context: ChainContext, account: string) {
     const { owedAssets, maxAssets: maxDebtAssets, healthWad } = healthOf(totals, position, price);
     const { symbol } = await unitOf(context, market.params.collateralToken);
     const lentAssets = suppliedAssets(totals, supplyShares);
-    loans.push({ market: market.id, symbol, collateralShares, owedAssets, maxDebtAssets, healthWad, supplyShares, lentAssets });
+    loans.push({
+      market: market.id,
+      symbol,
+      collateralShares,
+      owedAssets,
+      maxDebtAssets,
+      healthWad,
+      supplyShares,
+      lentAssets,
+    });
   }
   return loans;
 }

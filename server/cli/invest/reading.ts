@@ -89,7 +89,13 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
     // The API of an older version does not tell of arrears.
     const { arrears = null } = facility as { arrears?: { totalAssets: string; sinceAt: string } | null };
     const unit = { symbol: assetSymbol, decimalCount: assetDecimalCount };
-    const rows = classes.map((one) => [one.symbol, one.kind, rate(one.couponBps), rate(one.yieldBps), money(one.openAssets, unit)]);
+    const rows = classes.map((one) => [
+      one.symbol,
+      one.kind,
+      rate(one.couponBps),
+      rate(one.yieldBps),
+      money(one.openAssets, unit),
+    ]);
     lines.push(
       ...(lines.length === 0 ? [] : [""]),
       `${name} (${address})`,
@@ -120,11 +126,15 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
     });
   }
   return {
- json: { facilityCount: shown.length, facilities: shown }, lines: shown.length === 0 ? ["There are no facilities yet."] : lines };
+    json: { facilityCount: shown.length, facilities: shown },
+    lines: shown.length === 0 ? ["There are no facilities yet."] : lines,
+  };
 }
 
 async function vault(api: ApiClient): Promise<VerbResult> {
-  const { assetDecimalCount, assetSymbol } = await api.request<Summary>("GET", "v1/summary");
+  const { asset, assetDecimalCount } = await api.request<Summary>("GET", "v1/summary");
+  const all = await api.list<Facility>("v1/facilities", "after");
+  const assetSymbol = all.find((facility) => facility.asset === asset)?.assetSymbol ?? "";
   const now = await api.request<Vault>("GET", "v1/vault");
   const { earnings, allocators, curators, inflows } = await api.request<VaultOutlook>("GET", "v1/vault/outlook");
   const holdings = await api.list<VaultHolding>("v1/vault/holdings", "after");
@@ -148,19 +158,35 @@ async function vault(api: ApiClient): Promise<VerbResult> {
     ...curators.map((one) => ({ ...one, office: "curator" })),
   ];
   const lines = [
-    `A share of the income vault (${now.symbol}) costs ${sharePrice(now.entryWad)} ${assetSymbol}, and is bought back at ${sharePrice(now.exitWad)}.`,
+    `A share of the income vault (${now.symbol}) costs ${sharePrice(now.entryWad)}, and is bought back at ${sharePrice(now.exitWad)}.`,
     `The vault has ${cash(now.cashAssets)} in cash; ${number(now.pendingShares, now.shareDecimalCount)} shares wait in its queue.`,
     ...section(
       "Earnings",
       ["days", "gain", "as a yearly rate"],
-      earnings.map(({ dayCount, earned }) => [String(dayCount), rate(earned?.gainBps ?? null), rate(earned?.yearlyBps ?? null)]),
+      earnings.map(({ dayCount, earned }) => [
+        String(dayCount),
+        rate(earned?.gainBps ?? null),
+        rate(earned?.yearlyBps ?? null),
+      ]),
     ),
-    ...section("Holdings", ["class", "worth"], json.holdings.map((one) => [one.symbol, cash(one.exitAssets)])),
-    ...section("Coming payments", ["due", "amount"], json.inflows.map((one) => [moment(one.dueAt), cash(one.assets)])),
+    ...section(
+      "Holdings",
+      ["class", "worth"],
+      json.holdings.map((one) => [one.symbol, cash(one.exitAssets)]),
+    ),
+    ...section(
+      "Coming payments",
+      ["due", "amount"],
+      json.inflows.map((one) => [moment(one.dueAt), cash(one.assets)]),
+    ),
     ...section(
       "Who decides",
       ["office", "account", "notice"],
-      officers.map(({ office, account, delaySec }) => [office, account, delaySec === 0 ? "none" : exactSpan(delaySec, "en")]),
+      officers.map(({ office, account, delaySec }) => [
+        office,
+        account,
+        delaySec === 0 ? "none" : exactSpan(delaySec, "en"),
+      ]),
     ),
   ];
   return { json, lines };
@@ -169,12 +195,18 @@ async function vault(api: ApiClient): Promise<VerbResult> {
 async function portfolio(context: KeyContext, options: Options): Promise<VerbResult> {
   const api = context.api!;
   await api.signIn(context.signer);
-  const shown = await api.request<Portfolio>("GET", `v1/accounts/${context.account}/portfolio?method=${options.method}`);
+  const shown = await api.request<Portfolio>(
+    "GET",
+    `v1/accounts/${context.account}/portfolio?method=${options.method}`,
+  );
   const loans = shown.loans.map((loan) => ({
     ...loan,
     assetDecimalCount: shown.wealth.find(({ asset }) => asset === loan.asset)?.assetDecimalCount,
   }));
-  return { json: { ...shown, loans, decimals: await decimalsOf(context) }, lines: portfolioLines(shown, context.asset) };
+  return {
+    json: { ...shown, loans, decimals: await decimalsOf(context) },
+    lines: portfolioLines(shown, context.asset),
+  };
 }
 
 async function tax({ signer, isDryRun }: KeyContext, { year, form, method, ...options }: Options): Promise<VerbResult> {
@@ -195,6 +227,6 @@ async function tax({ signer, isDryRun }: KeyContext, { year, form, method, ...op
   ]);
   return {
     json: { dryRun: isDryRun, file, year, totals },
-    lines: [isDryRun ? `dry run: ${file} was not written` : `The year ${year} is saved in ${file}.`, ...sums],
+    lines: [`The year ${year} ${isDryRun ? "would be" : "is"} saved in ${file}.`, ...sums],
   };
 }

@@ -24,7 +24,14 @@ const HOUR_SEC = 3600;
 const BLOCKS = [
   {
     before: "",
-    commands: ["positions", "deposit --amount 1000 --dry-run", "deposit --amount 1000", "redeem --shares 400"],
+    commands: [
+      "positions",
+      "deposit --amount 1000 --dry-run",
+      "deposit --amount 1000",
+      "redeem --shares 100",
+      "cancel-redemption",
+      "redeem --shares 400",
+    ],
   },
   {
     before: "keeper",
@@ -49,6 +56,29 @@ const BLOCKS = [
     ],
   },
 ];
+
+const SENT = "decimals dryRun gasUsed preview transactions";
+const MOVED =
+  "healthAfterWad healthBeforeWad market maxDebtAfterAssets movedAssets movedShares owedAfterAssets owedBeforeAssets utilizationAfterWad verb";
+/** The fields that programs can rely on: those of the result, and those of its preview. */
+const FIELDS: Readonly<Record<string, readonly [string, string?]>> = {
+  positions: ["account cashAssets classes decimals markets vault"],
+  "deposit --dry-run": ["decimals dryRun preview transactionCount", "exitAssets gotVaultShares paidAssets"],
+  deposit: [SENT, "exitAssets gotVaultShares paidAssets"],
+  redeem: [SENT, "askedVaultShares exitAssets leftVaultShares"],
+  "cancel-redemption": [SENT, "gotVaultShares"],
+  take: [SENT, "filledVaultShares gotAssets"],
+  order: [`${SENT} file isForBook orderHash`, "assets expiresAt maxAccruedAssets pricePerShareWad shares side token"],
+  fill: [SENT, "accruedAssets paidAssets priceAssets pricePerShareWad shares token you"],
+  cancel: [SENT, "cancelledShares token"],
+  "cancel --all": [SENT, "cancelled"],
+  transfer: [SENT, "givenShares leftShares to token"],
+  claim: [SENT, "gotAssets token"],
+  "repay-from-income": [SENT, "owedAfterAssets repaidAssets"],
+  ...Object.fromEntries(
+    ["supply-collateral", "borrow", "repay", "withdraw-collateral"].map((verb) => [verb, [SENT, MOVED]]),
+  ),
+};
 
 describe("rackbond invest", function () {
   this.timeout(600_000);
@@ -121,6 +151,9 @@ describe("rackbond invest", function () {
           `npm run rackbond -- invest ${command}`,
           command.startsWith("fill") ? other : undefined,
         );
+        const [own, preview] = FIELDS[command.replace(/ (?!--all|--dry-run)\S+/g, "")]!;
+        expect(result, command).to.have.keys(own.split(" "));
+        if (preview !== undefined) expect(result!["preview"], command).to.have.keys(preview.split(" "));
         if (command.includes("--dry-run")) expect(result).to.include({ dryRun: true });
         if (command.includes("borrow"))
           expect(result!["preview"]).to.include({ movedAssets: "40000000", owedBeforeAssets: "0" });
@@ -175,10 +208,18 @@ describe("rackbond invest", function () {
   it("people read amounts with their decimals", async () => {
     const { code, out } = await run("npm run rackbond -- invest positions", undefined, false);
     expect(code).to.equal(0);
-    expect(out)
-      .to.match(/symbol: \S+/)
-      .and.match(/computedAt: (never|2026-02-\d\dT)/);
-    expect(out).to.match(/shares: \d+\.\d+/);
+    expect(out).to.match(/^Account 0x\w+ has [\d,]+\.\d\d tUSD in its wallet\.\n/);
+    expect(out).to.match(
+      /class +shares +worth +to claim +valued\n +RB1A +[\d,]+\.\d\d +[\d,]+\.\d\d tUSD .* 2026-02-\d\d /,
+    );
+    const tried = await run(
+      "npm run rackbond -- invest transfer --to $OTHER --shares 0.001 --dry-run",
+      undefined,
+      false,
+    );
+    expect(tried.out).to.match(
+      /now +after\nYour RB1A +[\d,.]+ RB1A +[\d,.]+9 RB1A\n[^]*cannot be undone[^]*nothing was sent\n$/,
+    );
   });
 
   it("an order to buy is signed for the principal repaid so far, one to sell for any", async () => {

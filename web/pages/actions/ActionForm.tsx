@@ -72,13 +72,7 @@ function FieldInput({ id, field, value, onChange }: FieldInputProps) {
   if (choices !== undefined)
     return <Select {...shared} data={choices} value={value || null} onChange={(choice) => onChange(choice ?? "")} />;
   if (field.suggest !== undefined) return <Suggesting {...{ id, field, value, onChange }} look={shared} />;
-  return (
-    <TextInput
-      {...shared}
-      value={value}
-      onChange={(event) => onChange(event.currentTarget.value)}
-    />
-  );
+  return <TextInput {...shared} value={value} onChange={(event) => onChange(event.currentTarget.value)} />;
 }
 
 function Suggesting({ id, field, value, onChange, look }: FieldInputProps & { look: object }) {

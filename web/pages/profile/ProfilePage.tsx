@@ -44,7 +44,8 @@ function ProfileForm({ account }: { account: string }) {
     if (data !== undefined) client.setQueryData([PROFILE_KEY, account.toLowerCase()], data.items[0] ?? null);
   }, [client, account, data]);
   const present = { name: now?.name ?? "", website: now?.website ?? "" };
-  const setting = (title: string, givenName: string) => planned(title, (context) => profilePlan(context, { name: givenName, website }, present));
+  const setting = (title: string, givenName: string) =>
+    planned(title, (context) => profilePlan(context, { name: givenName, website }, present));
   return (
     <Stack maw={520}>
       <Text component="div">

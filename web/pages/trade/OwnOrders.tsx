@@ -24,7 +24,12 @@ export function OwnOrders({ talk }: { talk: TradeTalk }) {
     <Section
       title={words.orders}
       actions={
-        <ActionButton action={planned(words.cancelAllTitle, (context) => cancelAllPlan(context, openCount))} size="xs" variant="default" disabled={openCount === 0}>
+        <ActionButton
+          action={planned(words.cancelAllTitle, (context) => cancelAllPlan(context, openCount))}
+          size="xs"
+          variant="default"
+          disabled={openCount === 0}
+        >
           {words.cancelAll}
         </ActionButton>
       }

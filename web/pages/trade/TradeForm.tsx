@@ -30,7 +30,10 @@ export function TradeForm({ book, talk }: FormProps) {
   const amount = useAmountInput(of.coin.decimalCount);
   const price = useAmountInput(WAD_DECIMALS);
   const own = useOwn(["trade", of.token], async ({ contracts, account }) => {
-    const [heldShares, feeBps] = await Promise.all([contracts.classToken(of.token).balanceOf(account), contracts.exchange.feeBps()]);
+    const [heldShares, feeBps] = await Promise.all([
+      contracts.classToken(of.token).balanceOf(account),
+      contracts.exchange.feeBps(),
+    ]);
     return { heldShares, feeBps };
   });
   return (
@@ -109,7 +112,11 @@ function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
         </div>
       )}
       <ActionButton
-        action={clearing(planned(title, (context) => fillsPlan(context, plan.fills, talk.quote)), amount, price)}
+        action={clearing(
+          planned(title, (context) => fillsPlan(context, plan.fills, talk.quote)),
+          amount,
+          price,
+        )}
         disabled={plan.shares === 0n}
         fullWidth
       >
@@ -149,11 +156,7 @@ function Place({ talk, amount, price, isBuying }: Omit<FromBookProps, "book" | "
         onChange={(event) => setAccrued(event.currentTarget.checked)}
       />
       <ActionButton
-        action={clearing(
-          placing,
-          amount,
-          price,
-        )}
+        action={clearing(placing, amount, price)}
         disabled={amount.units === undefined || price.units === undefined}
         fullWidth
       >

@@ -20,13 +20,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
-import {
-  moneyBackAt,
-  ownVault,
-  useVaultTalk,
-  type OwnVault,
-  type VaultTalk,
-} from "./vaultFormatter.tsx";
+import { moneyBackAt, ownVault, useVaultTalk, type OwnVault, type VaultTalk } from "./vaultFormatter.tsx";
 import { VaultLists } from "./VaultLists.tsx";
 import { VaultOffices, VaultRecord } from "./VaultRecord.tsx";
 
@@ -198,7 +192,13 @@ function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
             isFigure: true,
             cell: (one) =>
               one.pendingShares + one.cancelledShares > 0n && (
-                <ActionButton action={planned(cancelRedemption.title, (context) => cancelRedemption.plan(context, { request: one.requestId }))} size="xs" variant="default">
+                <ActionButton
+                  action={planned(cancelRedemption.title, (context) =>
+                    cancelRedemption.plan(context, { request: one.requestId }),
+                  )}
+                  size="xs"
+                  variant="default"
+                >
                   {one.pendingShares > 0n ? words.cancel : words.takeBack}
                 </ActionButton>
               ),
@@ -215,7 +215,9 @@ function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; 
   const assets = useAmountInput(coin.decimalCount);
   const shares = useAmountInput(vault.shareDecimalCount);
   const depositing = planned(deposit.title, (context) => deposit.plan(context, { amount: assets.units ?? 0n }));
-  const redeeming = planned(redeem.title, (context) => redeemPlan(context, shares.units ?? 0n, (worthAssets) => moneyBackAt(talk, worthAssets)));
+  const redeeming = planned(redeem.title, (context) =>
+    redeemPlan(context, shares.units ?? 0n, (worthAssets) => moneyBackAt(talk, worthAssets)),
+  );
   return (
     <Stack>
       <SegmentedControl
@@ -245,11 +247,7 @@ function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; 
       ) : (
         <>
           <AmountField label={words.sharesLabel} input={shares} unit={vault.symbol} most={own?.shares} />
-          <ActionButton
-            action={clearing(redeeming, shares)}
-            disabled={shares.units === undefined}
-            fullWidth
-          >
+          <ActionButton action={clearing(redeeming, shares)} disabled={shares.units === undefined} fullWidth>
             {words.redeem}
           </ActionButton>
         </>

@@ -36,7 +36,9 @@ export function HoldingActions({ place, coin, claimableAssets, size = "xs" }: Ho
   return (
     <Group gap="xs" wrap="nowrap">
       <ActionButton
-        action={planned(talk.words.claimTitle(place.symbol), (context) => claim.plan(context, { class: classOf(place) }))}
+        action={planned(talk.words.claimTitle(place.symbol), (context) =>
+          claim.plan(context, { class: classOf(place) }),
+        )}
         size={size}
         disabled={claimableAssets === 0n}
         aria-label={talk.words.claimTitle(place.symbol)}
@@ -90,7 +92,9 @@ function TransferForm({ place, talk }: { place: ClassPlace; talk: SharesTalk }) 
   });
   const receiver = to.trim();
   const isAddress = /^0x[0-9a-fA-F]{40}$/.test(receiver);
-  const action = planned(words.transferTitle(symbol), (context) => transfer.plan(context, { class: classOf(place), shares: input.units ?? 0n, to: receiver }));
+  const action = planned(words.transferTitle(symbol), (context) =>
+    transfer.plan(context, { class: classOf(place), shares: input.units ?? 0n, to: receiver }),
+  );
   const free = own && (own.shares > own.frozenShares ? own.shares - own.frozenShares : 0n);
   return (
     <Stack>
@@ -119,10 +123,7 @@ function TransferForm({ place, talk }: { place: ClassPlace; talk: SharesTalk }) 
             : undefined
         }
       />
-      <ActionButton
-        action={clearing(action, input, { set: setTo })}
-        disabled={!isAddress || input.units === undefined}
-      >
+      <ActionButton action={clearing(action, input, { set: setTo })} disabled={!isAddress || input.units === undefined}>
         {words.continue}
       </ActionButton>
     </Stack>

@@ -32,7 +32,9 @@ function Subscribe({ facility }: { facility: Facility }) {
   const input = useAmountInput(assetDecimalCount);
   const chosen = classes[classIndex] ?? classes[0]!;
   const place = { facility: address, classIndex: BigInt(classIndex), token: chosen.token };
-  const action = planned(words.subscribeTitle(chosen.symbol), (context) => subscribe.plan(context, { class: place, amount: input.units ?? 0n }));
+  const action = planned(words.subscribeTitle(chosen.symbol), (context) =>
+    subscribe.plan(context, { class: place, amount: input.units ?? 0n }),
+  );
   const openAssets = BigInt(chosen.targetAssets) - BigInt(chosen.totalShares);
   const cashAssets = useOwn(["cash", asset], ({ contracts, account }) =>
     contracts.classToken(asset).balanceOf(account),
@@ -64,10 +66,7 @@ function Subscribe({ facility }: { facility: Facility }) {
               most={cashAssets === undefined ? openAssets : LEAST(openAssets, cashAssets)}
               mostLabel={cashAssets === undefined || openAssets < cashAssets ? words.open : field.most}
             />
-            <ActionButton
-              action={clearing(action, input)}
-              disabled={input.units === undefined}
-            >
+            <ActionButton action={clearing(action, input)} disabled={input.units === undefined}>
               {words.subscribe}
             </ActionButton>
           </>
@@ -82,7 +81,9 @@ function Refund({ facility }: { facility: Facility }) {
   const talk = useSharesTalk({ unit: assetSymbol, decimalCount: assetDecimalCount });
   return (
     <Section title={talk.words.refundTitle} lead={talk.words.refundLead}>
-      <ActionButton action={planned(talk.words.refundTitle, (context) => refundPlan(context, address))}>{talk.words.refund}</ActionButton>
+      <ActionButton action={planned(talk.words.refundTitle, (context) => refundPlan(context, address))}>
+        {talk.words.refund}
+      </ActionButton>
     </Section>
   );
 }

@@ -1,0 +1,43 @@
+import { expect } from "chai";
+import type { ActionContext, LateStep } from "../../../server/actions/action.ts";
+import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
+import { signedDigest } from "../../../server/protocol/order.ts";
+import type { SignedOrder } from "../../../server/protocol/api/exchange.ts";
+import { USD } from "../../contracts/facility-world.ts";
+import { networkHelpers, stage } from "../../contracts/exchange-world.ts";
+
+// Checks what an account signs for an order against the contracts. Requests to the API are only recorded.
+
+describe("an order that is placed", () => {
+  it("is bound to the principal repaid at its preview if it buys, and unbound if it sells", async () => {
+    const s = await networkHelpers.loadFixture(stage);
+    await s.pay(100_000n * USD);
+    const repaidRay = await s.senior.principalPerShareRay();
+    expect(repaidRay > 0n).to.equal(true);
+    const [token, asset, exchange] = [s.selling.shareToken, s.selling.asset, await s.exchange.getAddress()];
+    const handedIn: SignedOrder[] = [];
+    const api = {
+      request: (_method: string, _path: string, body: SignedOrder) => Promise.resolve(handedIn.push(body)),
+    };
+    for (const [isSell, signer] of [
+      [false, s.carol],
+      [true, s.alice],
+    ] as const) {
+      const context = {
+        account: signer.address,
+        provider: s.ethers.provider,
+        deployment: { addresses: { exchange } },
+        contracts: { exchange: s.exchange, classToken: (at: string) => s.senior.attach(at) },
+        api,
+      } as unknown as ActionContext;
+      const placement = { shareToken: token, asset, ...amountsAt(USD, 10n ** 18n, isSell, false), dayCount: 1n };
+      const { steps, warnings = [] } = await orderPlan(context, placement);
+      expect(warnings.some(({ en }) => en.includes("ends when the class repays principal"))).to.equal(!isSell);
+      await (steps.at(-1) as LateStep).run(signer, []);
+      const { order, signature } = handedIn.at(-1)!;
+      const signed = signedDigest(s.domain, order as never, signature);
+      expect(signed.maxRepaidRay).to.equal(isSell ? undefined : repaidRay);
+      expect(await s.exchange.statusOf(order, signature, s.ethers.ZeroAddress)).to.deep.equal([0n, USD]);
+    }
+  });
+});

@@ -1,0 +1,268 @@
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { expect } from "chai";
+import { AbstractProvider, id, Transaction, Wallet, type JsonRpcProvider } from "ethers";
+
+import { isApproval } from "../../../server/actions/wallet.ts";
+import type { Program } from "../../../server/local.ts";
+import { seriesName } from "../../../server/protocol/compute/book.ts";
+import { fund } from "../../../world/seed.ts";
+import { runHere, startProcess, type Outcome } from "../../worlds/commands.ts";
+import { runHour, startRunning, startWorld, type RunningWorld } from "../running.ts";
+import { FREE, startMarket } from "../keeper/marketStage.ts";
+
+// A command is stopped while it sends, and run again. It must never do the thing twice without having said so.
+
+const USD = 10n ** 6n;
+const STOPPED = "of an interrupted command has now taken effect";
+
+interface Place {
+  readonly folder: string;
+  readonly rpcUrl: string;
+  readonly provider: JsonRpcProvider;
+}
+
+const argsOf = (line: string) => [...line.split(" "), "--state", "state.json"];
+const variablesOf = ({ rpcUrl }: Place, by: Wallet) => ({
+  RACKBOND_DEPLOYMENT: "deployment.json",
+  RACKBOND_RPC_URL: rpcUrl,
+  RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+});
+const runIn = (place: Place, by: Wallet, line: string) => runHere(place.folder, variablesOf(place, by), argsOf(line));
+
+/**
+ * Runs a command that dies when it hands the node its first transaction for which `isLast` holds, before or after the
+ * node has it. Its state file is then as a kill leaves it. Returns that transaction.
+ */
+async function interrupted(
+  place: Place,
+  by: Wallet,
+  line: string,
+  when: "before" | "after" = "after",
+  isLast = (sent: Transaction) => !isApproval(sent),
+): Promise<Transaction> {
+  const { prototype } = AbstractProvider;
+  const broadcast = Reflect.get(prototype, "broadcastTransaction");
+  let last: Transaction | undefined;
+  prototype.broadcastTransaction = async function (raw) {
+    const sent = Transaction.from(raw);
+    if (sent.from !== by.address || !isLast(sent)) return await broadcast.call(this, raw);
+    if (when === "after") await broadcast.call(this, raw);
+    last = sent;
+    throw new Error("killed");
+  };
+  try {
+    expect((await runIn(place, by, line)).said).to.include("rackbond: killed");
+  } finally {
+    prototype.broadcastTransaction = broadcast;
+  }
+  return last!;
+}
+
+/** Interrupts a command and repeats it. The repetition must name the transaction, and send no other. */
+async function repeated(place: Place, by: Wallet, line: string, when?: "before" | "after"): Promise<Outcome> {
+  const sent = await interrupted(place, by, line, when);
+  const again = await runIn(place, by, line);
+  expect(await place.provider.getTransactionCount(by.address), again.said).to.equal(sent.nonce + 1);
+  expect(again.said).to.include(`transaction ${sent.hash!} took effect`);
+  return again;
+}
+
+function expectStopped({ code, out, said }: Outcome): void {
+  expect([code, out], said).to.deep.equal([1, ""]);
+  expect(said).to.include(STOPPED);
+}
+
+describe("an interrupted command", function () {
+  this.timeout(300_000);
+  let world: RunningWorld;
+  let program: Program;
+  let investor: Wallet;
+  let transfer: string;
+  let receivedShares: () => Promise<bigint>;
+
+  before(async () => {
+    world = await startWorld();
+    program = await startRunning(world, world.folder);
+    await runHour(world, program);
+    writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
+    writeFileSync(join(world.folder, "findings.txt"), "Nothing differed.\n");
+    investor = world.cast.investors[0]!;
+    const receiver = world.cast.investors[1]!.address;
+    transfer = `invest transfer --class 0 --to ${receiver} --shares 10`;
+    const senior = program.contracts.classToken(world.deployment.facilities[0]!.classTokens[0]!);
+    let lastShares = await senior.balanceOf(receiver);
+    receivedShares = async () => {
+      const before = lastShares;
+      lastShares = await senior.balanceOf(receiver);
+      return (lastShares - before) / USD;
+    };
+  });
+  beforeEach(async () => {
+    rmSync(join(world.folder, "state.json"), { force: true });
+    await Promise.all([receivedShares(), program.follow()]);
+  });
+  after(async () => {
+    await program.stop();
+    await world.stop();
+  });
+
+  describe("is not carried out twice", () => {
+    it("invest", async () => {
+      expectStopped(await repeated(world, investor, transfer));
+      expect(await receivedShares()).to.equal(10n);
+    });
+
+    it("compute", async () => {
+      const market = await startMarket();
+      try {
+        writeFileSync(join(market.folder, "deployment.json"), JSON.stringify(market.deployment));
+        const series = seriesName(await market.issue({ lotId: FREE }));
+        const buy = `compute buy --series ${series} --from 2026-01-01T04:00Z --hours 2 --price 2`;
+        expectStopped(await repeated(market, market.bob, buy));
+      } finally {
+        await market.stop();
+      }
+    });
+
+    it("power", async () => {
+      const open = "power open --site 1 --kind demand-response --cap 5000 --name Peak";
+      expectStopped(await repeated(world, investor, open));
+    });
+
+    it("govern", async () => {
+      const call = `govern call gate.listProvider ${investor.address} true`;
+      expectStopped(await repeated(world, world.cast.admin, call));
+    });
+
+    it("operator", async () => {
+      const site = "operator site --country Japan --grid-zone Tokyo --another";
+      expectStopped(await repeated(world, world.cast.operator, site));
+    });
+
+    it("auditor", async () => {
+      const statement = `auditor statement --api ${program.apiUrl} --subject vault --opinion unqualified --findings findings.txt`;
+      expectStopped(await repeated(world, world.cast.auditor, statement));
+    });
+
+    it("credential, which goes on by itself", async () => {
+      const holder = new Wallet(id("a new holder"));
+      await world.provider.send("hardhat_setBalance", [holder.address, "0xde0b6b3a7640000"]);
+      const api = `--api ${program.apiUrl}`;
+      const sign = `credential sign ${api} --holder ${holder.address} --country Japan --category Professional`;
+      const signed = await runIn(world, world.cast.kycProvider, sign);
+      expect(signed.code, signed.said).to.equal(0);
+      const again = await repeated(world, holder, `credential present ${api}`);
+      expect(again.code, again.said).to.equal(0);
+    });
+
+    it("exit, which goes on by itself", async () => {
+      const again = await repeated(world, world.cast.lender, "exit close --yes");
+      expect([again.code, again.out], again.said).to.deep.equal([0, "There is nothing to do.\n"]);
+    });
+  });
+
+  it("is told once: the next command is carried out, and leaves a state file that older versions open", async () => {
+    expectStopped(await repeated(world, investor, transfer, "before"));
+    expect((await runIn(world, investor, transfer)).code).to.equal(0);
+    expect(await receivedShares()).to.equal(20n);
+    const state: unknown = JSON.parse(readFileSync(join(world.folder, "state.json"), "utf8"));
+    expect(state).to.deep.equal({
+      version: 1,
+      chainId: world.deployment.chainId,
+      sender: investor.address,
+      signed: [],
+    });
+  });
+
+  for (const signal of ["SIGINT", "SIGKILL"] as const)
+    it(`is stopped by ${signal} while it waits for its blocks`, async () => {
+      const nonce = await world.provider.getTransactionCount(investor.address);
+      const running = startProcess(
+        world.folder,
+        variablesOf(world, investor),
+        argsOf(`${transfer} --confirmations 50`),
+      );
+      while (running.child.exitCode === null && (await world.provider.getTransactionCount(investor.address)) === nonce)
+        await sleep(50);
+      running.child.kill(signal);
+      await running.ended;
+      expect((await runIn(world, investor, `${transfer} --dry-run`)).said).to.include("may have taken effect");
+      expectStopped(await runIn(world, investor, transfer));
+      expect(await receivedShares()).to.equal(10n);
+    });
+
+  it("is stopped after its last transaction is settled, and before its result is printed", async () => {
+    const { prototype } = AbstractProvider;
+    const call = Reflect.get(prototype, "call");
+    const nonce = await world.provider.getTransactionCount(investor.address);
+    prototype.call = async function (request) {
+      if ((await world.provider.getTransactionCount(investor.address)) > nonce) throw new Error("killed");
+      return await call.call(this, request);
+    };
+    const first = await runIn(world, investor, `${transfer} --json`).finally(() => (prototype.call = call));
+    expect(first.said).to.match(/failed after this:\n {2}transaction 0x\w+ took effect/);
+    expectStopped(await runIn(world, investor, transfer));
+    expect(await receivedShares()).to.equal(10n);
+  });
+
+  it("is stopped between two calls of one plan, and goes on if it can tell what is left", async () => {
+    const { saver } = world.cast;
+    const { vault } = program.contracts;
+    const shares = await vault.balanceOf(saver.address);
+    expect((await runIn(world, saver, "invest redeem --shares 1")).code).to.equal(0);
+    await interrupted(world, saver, "invest cancel-redemption");
+    const again = await runIn(world, saver, "invest cancel-redemption");
+    expect([again.code, again.said.includes("Going on")], again.said).to.deep.equal([0, true]);
+    expect(await vault.balanceOf(saver.address)).to.equal(shares);
+  });
+
+  it("goes on after an approval", async () => {
+    const { addresses } = world.deployment;
+    await fund({ provider: world.provider, addresses }, investor, addresses.vault, 100n * USD);
+    const cash = () => program.contracts.classToken(addresses.asset).balanceOf(investor.address);
+    const before = await cash();
+    await interrupted(world, investor, "invest supply --amount 7", "after", isApproval);
+    expect((await runIn(world, investor, "invest supply --amount 7")).code).to.equal(0);
+    expect(before - (await cash())).to.equal(7n * USD);
+  });
+
+  it("stops another command too, even one that goes on after its own interruptions", async () => {
+    await interrupted(world, investor, transfer);
+    const other = await runIn(world, investor, "exit repay --yes");
+    expectStopped(other);
+    expect(other.said).to.include('"rackbond invest transfer" did not come to its end');
+  });
+
+  it("stops if its transaction was replaced, because a wallet may have sped it up", async () => {
+    const { to, data, nonce } = await interrupted(world, investor, transfer, "before");
+    await (await investor.connect(world.provider).sendTransaction({ to, data, nonce })).wait();
+    const again = await runIn(world, investor, transfer);
+    expectStopped(again);
+    expect(again.said).to.include("was replaced by another");
+    expect(await receivedShares()).to.equal(10n);
+  });
+
+  /** A state file as the last release wrote it. */
+  const writeOldState = (signed: string) => {
+    const state = { version: 1, chainId: world.deployment.chainId, sender: investor.address, signed: [signed] };
+    writeFileSync(join(world.folder, "state.json"), JSON.stringify(state));
+  };
+
+  it("is found in the state file of an older version", async () => {
+    writeOldState((await interrupted(world, investor, transfer)).serialized);
+    expectStopped(await runIn(world, investor, transfer));
+    expect(await receivedShares()).to.equal(10n);
+  });
+
+  it("is carried out if its transaction was reverted", async () => {
+    const wallet = investor.connect(world.provider);
+    const refused = { to: world.deployment.addresses.vault, data: "0x12345678", gasLimit: 100_000 };
+    writeOldState(await wallet.signTransaction(await wallet.populateTransaction(refused)));
+    const again = await runIn(world, investor, transfer);
+    expect([again.code, again.said.includes("had no effect")], again.said).to.deep.equal([0, true]);
+    expect(await receivedShares()).to.equal(10n);
+  });
+});
