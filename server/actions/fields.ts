@@ -9,7 +9,11 @@ import type { Text } from "./figures.ts";
 type Texts = Readonly<Record<string, string | undefined>>;
 
 /** Reads the texts of these fields, in their order. A switch that is on has any text. */
-export async function readFields<Of extends Fields>(fields: Of, context: ActionContext, texts: Texts): Promise<Input<Of>> {
+export async function readFields<Of extends Fields>(
+  fields: Of,
+  context: ActionContext,
+  texts: Texts,
+): Promise<Input<Of>> {
   const input: Record<string, unknown> = {};
   for (const [name, field] of Object.entries(fields)) {
     const text = texts[name] ?? field.byDefault;

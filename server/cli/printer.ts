@@ -30,12 +30,16 @@ export function indented(lines: readonly string[]): string[] {
   return lines.map((line) => (line === "" ? line : `  ${line}`));
 }
 
-/** A table. Columns of figures are aligned to the right. */
-export function tableLines(header: readonly string[], rows: readonly (readonly string[])[]): string[] {
+/** A table. Columns of figures are aligned to the right, and so are all from `firstFigure` on. */
+export function tableLines(
+  header: readonly string[],
+  rows: readonly (readonly string[])[],
+  firstFigure = Infinity,
+): string[] {
   const all = [header, ...rows].map((row) => row.map(printable));
   const columns = header.map((_, at) => ({
     width: all.reduce((most, row) => Math.max(most, row[at]!.length), 0),
-    isFigure: rows.every((row) => /^-?([\d.,]+( \S+)?)?$/.test(row[at]!)),
+    isFigure: at >= firstFigure || rows.every((row) => /^-?([\d.,]+( \S+)?)?$/.test(row[at]!)),
   }));
   return all.map((row) =>
     columns
@@ -50,7 +54,7 @@ export function planLines({ effects, warnings = [], steps }: Plan): string[] {
   const hasBefore = effects.some(({ before }) => before !== undefined);
   const rows = effects.map(({ label, before = "", after }) => [label, before, after].map(figureText));
   return [
-    ...(hasBefore ? tableLines(["", "now", "after"], rows) : rows.map(([label, , after]) => `${label!}: ${after!}`)),
+    ...(hasBefore ? tableLines(["", "now", "after"], rows, 1) : rows.map(([label, , after]) => `${label!}: ${after!}`)),
     ...warnings.map(({ en }) => `Note: ${en}`),
     ...steps.map(({ label }, place) => `Step ${place + 1}: ${label.en}`),
   ];

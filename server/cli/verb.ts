@@ -286,6 +286,6 @@ async function inWords(error: unknown, context: ChainContext, own: Sentences = {
   const named = facts["token"];
   const token = typeof named === "string" ? await unitOf(context, named).catch(() => undefined) : undefined;
   const sentence = sentenceOf({ ...SENTENCES, ...own }, refusal, { asset: context.asset, token });
-  const lines = sentence === undefined ? [reasonOf(refusal)] : [sentence, `  ${refusal.message}`];
+  const lines = sentence === undefined ? [reasonOf(refusal)] : [sentence, `  ${refusal.message.replace(/: $/, "")}`];
   return new Failure(code, lines.map(printable).join("\n"), { cause: refusal });
 }

@@ -4,7 +4,7 @@ import { Option, type Command } from "commander";
 
 import type { Plan } from "../../actions/action.ts";
 import { CLASS_FIELDS } from "../../actions/classes.ts";
-import { amountOf, inputOf, optional, planFromTexts } from "../../actions/fields.ts";
+import { amountOf, readFields, optional, planFromTexts } from "../../actions/fields.ts";
 import { bookIn, fillsPlan } from "../../actions/fills.ts";
 import { amountsAt, cancel, cancelPlan, order, orderPlan } from "../../actions/orders.ts";
 import { unitOf } from "../../actions/wallet.ts";
@@ -106,7 +106,8 @@ export function addOrders(invest: Command): void {
 
 async function book(context: KeyContext, options: Options): Promise<VerbResult> {
   const api = context.api!;
-  const { facility, classIndex, token } = (await inputOf(CLASS_FIELDS, context, textsOf(options, CLASS_FIELDS))).class;
+  const { facility, classIndex, token } = (await readFields(CLASS_FIELDS, context, textsOf(options, CLASS_FIELDS)))
+    .class;
   const offers = await bookIn(context, token);
   const value = await api.request<FacilityValue>("GET", `v1/facilities/${facility}/value`);
   const { items } = await api.request<{ items: CalendarDate[] }>("GET", `v1/facilities/${facility}/calendar`);
@@ -173,7 +174,7 @@ async function orders(context: KeyContext): Promise<VerbResult> {
 
 async function place(context: VerbContext, options: Options): Promise<VerbResult> {
   const { deployment, api } = context;
-  const input = await inputOf(ORDER_FIELDS, context, textsOf(options, ORDER_FIELDS));
+  const input = await readFields(ORDER_FIELDS, context, textsOf(options, ORDER_FIELDS));
   const { shares, pricePerShare } = input;
   const isSell = input.side === "sell";
   const assetsIn = (text: string) => amountOf(text, context.asset.decimalCount);
