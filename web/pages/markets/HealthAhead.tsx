@@ -10,7 +10,7 @@ import { timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useClassPlans } from "../facility/classPlan.ts";
 import { marketOf } from "./marketNow.ts";
-import type { MarketTalk } from "./talk.tsx";
+import type { MarketFormatter } from "./marketFormatter.tsx";
 
 const SHOWN_COUNT = 4;
 
@@ -19,12 +19,12 @@ interface HealthAheadProps {
   /** The position as it is, or as the form beside it would leave it. */
   of: { totals: MarketTotals; position: MarketPosition };
   incomeAssets: bigint;
-  talk: MarketTalk;
+  formatter: MarketFormatter;
 }
 
 /** The health of a loan after the coming payment dates of its collateral. Shows nothing without debt or schedule. */
-export function HealthAhead({ market, of, incomeAssets, talk }: HealthAheadProps) {
-  const { words } = talk;
+export function HealthAhead({ market, of, incomeAssets, formatter }: HealthAheadProps) {
+  const { words } = formatter;
   const { language } = useLanguage();
   const { collateralToken } = market.params;
   const plan = useClassPlans(collateralToken).get(collateralToken);
@@ -38,7 +38,7 @@ export function HealthAhead({ market, of, incomeAssets, talk }: HealthAheadProps
   const fatal = all.find(({ keptWad }) => keptWad < WAD);
   const health = (healthWad: bigint | null) => (
     <span className={toneOf({ healthWad }) ?? ""}>
-      {talk.health({ healthWad, owedAssets: healthWad === null ? 0n : owedAssets })}
+      {formatter.health({ healthWad, owedAssets: healthWad === null ? 0n : owedAssets })}
     </span>
   );
   const columns: Column<Ahead>[] = [

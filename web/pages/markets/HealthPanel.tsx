@@ -11,7 +11,7 @@ import {
 import { BPS, WAD } from "../../../server/protocol/units.ts";
 import { percentText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
-import type { MarketTalk } from "./talk.tsx";
+import type { MarketFormatter } from "./marketFormatter.tsx";
 
 interface HealthPanelProps {
   totals: MarketTotals;
@@ -19,7 +19,7 @@ interface HealthPanelProps {
   price: MarketPrice;
   /** The position that the form beside it would lead to. */
   after?: { totals: MarketTotals; position: MarketPosition } | undefined;
-  talk: MarketTalk;
+  formatter: MarketFormatter;
 }
 
 const colorOf = (health: MarketHealth) => ({ calm: "rack", warn: "yellow", bad: "red" })[toneOf(health) ?? "calm"];
@@ -30,10 +30,10 @@ const FALL_STEP_BPS = 100;
  * How safe a position is: how much of its limit is used, now and after the typed amount, and what a falling price would
  * do.
  */
-export function HealthPanel({ totals, position, price, after, talk }: HealthPanelProps) {
+export function HealthPanel({ totals, position, price, after, formatter }: HealthPanelProps) {
   const { language } = useLanguage();
   const [fallBps, setFallBps] = useState(0);
-  const { words } = talk;
+  const { words } = formatter;
   const now = healthOf(totals, position, price);
   const next = after === undefined ? undefined : healthOf(after.totals, after.position, price);
   const shown = next ?? now;
@@ -55,12 +55,12 @@ export function HealthPanel({ totals, position, price, after, talk }: HealthPane
           {words.health}
         </Text>
         <Text fz="1.6rem" fw={650} className={`figures ${toneOf(shown) ?? ""}`} lh={1.2}>
-          {next !== undefined && talk.health(now) !== talk.health(next) && (
+          {next !== undefined && formatter.health(now) !== formatter.health(next) && (
             <Text span c="dimmed" fz="1rem" fw={500}>
-              {talk.health(now)} →{" "}
+              {formatter.health(now)} →{" "}
             </Text>
           )}
-          {talk.health(shown)}
+          {formatter.health(shown)}
         </Text>
       </Group>
       {usedBps !== undefined && (
@@ -77,18 +77,18 @@ export function HealthPanel({ totals, position, price, after, talk }: HealthPane
               {words.used(percent(usedBps))}
             </Text>
             <Text size="xs" c="dimmed">
-              {words.limit}: {shown.maxAssets === null ? "—" : talk.cash(shown.maxAssets)}
+              {words.limit}: {shown.maxAssets === null ? "—" : formatter.cash(shown.maxAssets)}
             </Text>
           </Group>
         </div>
       )}
       <dl className="pairs">
         <dt>{words.collateral}</dt>
-        <dd>{talk.shares(of.position.collateralShares)}</dd>
+        <dd>{formatter.shares(of.position.collateralShares)}</dd>
         <dt>{words.debt}</dt>
-        <dd>{talk.cash(shown.owedAssets)}</dd>
+        <dd>{formatter.cash(shown.owedAssets)}</dd>
         <dt>{words.liquidationPrice}</dt>
-        <dd>{shown.owedAssets === 0n ? "—" : talk.price(shown.liquidationPrice)}</dd>
+        <dd>{shown.owedAssets === 0n ? "—" : formatter.price(shown.liquidationPrice)}</dd>
       </dl>
       {fallen !== undefined && shown.owedAssets > 0n && (
         <div>
@@ -99,7 +99,7 @@ export function HealthPanel({ totals, position, price, after, talk }: HealthPane
             <Text size="sm" className={`figures ${toneOf(fallen) ?? ""}`} fw={600} role="status">
               {fallen.healthWad !== null && fallen.healthWad < WAD
                 ? words.fallLiquidated
-                : words.fallResult(talk.health(fallen))}
+                : words.fallResult(formatter.health(fallen))}
             </Text>
           </Group>
           <Slider

@@ -18,7 +18,7 @@ import { useRefusalSentence } from "../../action/refusal.ts";
 import { planned } from "../../action/planned.tsx";
 import { useLanguage } from "../../language.tsx";
 import { marketOf, placeOf, type OwnMarket } from "./marketNow.ts";
-import type { MarketTalk } from "./talk.tsx";
+import type { MarketFormatter } from "./marketFormatter.tsx";
 
 const TABS = [
   { name: "borrow", verbs: ["borrow"] },
@@ -40,12 +40,12 @@ interface MarketFormsProps {
   input: AmountInput;
   verb: MarketVerb;
   onVerb: (verb: MarketVerb) => void;
-  talk: MarketTalk;
+  formatter: MarketFormatter;
 }
 
 /** The actions in a market: the visitor chooses one, types an amount and sees its effect. */
-export function MarketForms({ market, own, input, verb, onVerb, talk }: MarketFormsProps) {
-  const { words } = talk;
+export function MarketForms({ market, own, input, verb, onVerb, formatter }: MarketFormsProps) {
+  const { words } = formatter;
   const [tab, setTab] = useState<TabName>("borrow");
   const choose = (to: MarketVerb) => {
     input.set("");
@@ -88,7 +88,7 @@ export function MarketForms({ market, own, input, verb, onVerb, talk }: MarketFo
                 data={verbs.map((value, place) => ({ value, label: place === 0 ? words.in : words.out }))}
               />
             )}
-            <VerbForm market={market} own={own} input={input} verb={verb} talk={talk} />
+            <VerbForm market={market} own={own} input={input} verb={verb} formatter={formatter} />
           </Stack>
         </Tabs.Panel>
       ))}
@@ -96,8 +96,8 @@ export function MarketForms({ market, own, input, verb, onVerb, talk }: MarketFo
   );
 }
 
-function VerbForm({ market, own, input, verb, talk }: Omit<MarketFormsProps, "onVerb">) {
-  const { words, coin } = talk;
+function VerbForm({ market, own, input, verb, formatter }: Omit<MarketFormsProps, "onVerb">) {
+  const { words, coin } = formatter;
   const isOfShares = verb === "supplyCollateral" || verb === "withdrawCollateral";
   const most = own === undefined ? undefined : mostFor(verb, market, own);
   const ask = own === undefined ? undefined : askOf(verb, input, market, own);

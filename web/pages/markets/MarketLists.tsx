@@ -7,11 +7,11 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import type { MarketTalk } from "./talk.tsx";
+import type { MarketFormatter } from "./marketFormatter.tsx";
 
 /** All positions in a market, and its liquidations. */
-export function MarketLists({ market, talk }: { market: Market; talk: MarketTalk }) {
-  const { words } = talk;
+export function MarketLists({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
+  const { words } = formatter;
   const { id } = market;
   const positions = useList("/v1/markets/:id/positions", "after", { params: { id } });
   const liquidations = useList("/v1/markets/:id/liquidations", "before", { params: { id } });
@@ -22,7 +22,7 @@ export function MarketLists({ market, talk }: { market: Market; talk: MarketTalk
           {(rows) => (
             <DataTable
               caption={words.positions}
-              columns={positionColumns(talk)}
+              columns={positionColumns(formatter)}
               rows={rows}
               rowKey={({ positionIndex }) => String(positionIndex)}
               listHref={hrefOf("/v1/markets/:id/positions", { params: { id } })}
@@ -36,7 +36,7 @@ export function MarketLists({ market, talk }: { market: Market; talk: MarketTalk
           {(rows) => (
             <DataTable
               caption={words.liquidations}
-              columns={liquidationColumns(talk)}
+              columns={liquidationColumns(formatter)}
               rows={rows}
               rowKey={({ eventId }) => eventId}
               listHref={hrefOf("/v1/markets/:id/liquidations", { params: { id } })}
@@ -49,8 +49,8 @@ export function MarketLists({ market, talk }: { market: Market; talk: MarketTalk
   );
 }
 
-function positionColumns(talk: MarketTalk): Column<Position>[] {
-  const { words } = talk;
+function positionColumns(formatter: MarketFormatter): Column<Position>[] {
+  const { words } = formatter;
   const healthOf = ({ healthWad, borrowAssets }: Position) => ({
     healthWad: healthWad === null ? null : BigInt(healthWad),
     owedAssets: BigInt(borrowAssets),
@@ -66,45 +66,57 @@ function positionColumns(talk: MarketTalk): Column<Position>[] {
       key: "lent",
       title: words.supplied,
       isFigure: true,
-      cell: ({ supplyAssets }) => talk.cash(BigInt(supplyAssets)),
+      cell: ({ supplyAssets }) => formatter.cash(BigInt(supplyAssets)),
       sortBy: ({ supplyAssets }) => BigInt(supplyAssets),
     },
     {
       key: "collateral",
       title: words.collateral,
       isFigure: true,
-      cell: ({ collateralShares }) => talk.shares(BigInt(collateralShares)),
+      cell: ({ collateralShares }) => formatter.shares(BigInt(collateralShares)),
       sortBy: ({ collateralShares }) => BigInt(collateralShares),
     },
     {
       key: "debt",
       title: words.debt,
       isFigure: true,
-      cell: ({ borrowAssets }) => talk.cash(BigInt(borrowAssets)),
+      cell: ({ borrowAssets }) => formatter.cash(BigInt(borrowAssets)),
       sortBy: ({ borrowAssets }) => BigInt(borrowAssets),
     },
     {
       key: "health",
       title: words.health,
       isFigure: true,
-      cell: (position) => <span className={toneOf(healthOf(position)) ?? ""}>{talk.health(healthOf(position))}</span>,
+      cell: (position) => (
+        <span className={toneOf(healthOf(position)) ?? ""}>{formatter.health(healthOf(position))}</span>
+      ),
       sortBy: ({ healthWad }) => (healthWad === null ? WAD * WAD : BigInt(healthWad)),
     },
   ];
 }
 
-function liquidationColumns(talk: MarketTalk): Column<Liquidation>[] {
-  const { words } = talk;
+function liquidationColumns(formatter: MarketFormatter): Column<Liquidation>[] {
+  const { words } = formatter;
   return [
     { key: "when", title: words.when, cell: ({ liquidatedAt }) => <When at={liquidatedAt} /> },
     { key: "by", title: words.liquidator, cell: ({ liquidator }) => <AddressText value={liquidator} /> },
-    { key: "repaid", title: words.repaid, isFigure: true, cell: ({ repaidAssets }) => talk.cash(BigInt(repaidAssets)) },
+    {
+      key: "repaid",
+      title: words.repaid,
+      isFigure: true,
+      cell: ({ repaidAssets }) => formatter.cash(BigInt(repaidAssets)),
+    },
     {
       key: "seized",
       title: words.seized,
       isFigure: true,
-      cell: ({ seizedShares }) => talk.shares(BigInt(seizedShares)),
+      cell: ({ seizedShares }) => formatter.shares(BigInt(seizedShares)),
     },
-    { key: "bad", title: words.badDebt, isFigure: true, cell: ({ badDebtAssets }) => talk.cash(BigInt(badDebtAssets)) },
+    {
+      key: "bad",
+      title: words.badDebt,
+      isFigure: true,
+      cell: ({ badDebtAssets }) => formatter.cash(BigInt(badDebtAssets)),
+    },
   ];
 }

@@ -26,16 +26,16 @@ import { askOf, MarketForms, outcomeOf } from "./MarketForms.tsx";
 import { MarketHistory } from "./MarketHistory.tsx";
 import { MarketLists } from "./MarketLists.tsx";
 import { marketOf, ownMarket, placeOf, type OwnMarket } from "./marketNow.ts";
-import { useMarketTalk, type MarketTalk } from "./talk.tsx";
+import { useMarketFormatter, type MarketFormatter } from "./marketFormatter.tsx";
 
 /** One lending market, with the visitor's position and actions in it. */
 export default function MarketPage() {
   const { id } = useParams<{ id: string }>();
   const words = useWords(marketsWords);
   const answer = useAnswer("/v1/markets/:id", { params: { id } });
-  const talk = useMarketTalk(answer.data?.params.loanToken, answer.data?.symbol ?? "");
+  const formatter = useMarketFormatter(answer.data?.params.loanToken, answer.data?.symbol ?? "");
   const { facilityOf } = useCoins();
-  const title = answer.data === undefined ? words.title : `${answer.data.symbol} / ${talk.coin.unit}`;
+  const title = answer.data === undefined ? words.title : `${answer.data.symbol} / ${formatter.coin.unit}`;
   return (
     <>
       <PageHead
@@ -50,11 +50,11 @@ export default function MarketPage() {
       <Answered of={answer} loading={<Loading lineCount={6} />}>
         {(market) => (
           <>
-            <Notices market={market} talk={talk} />
-            <Totals market={market} talk={talk} />
-            <Desk market={market} talk={talk} />
+            <Notices market={market} formatter={formatter} />
+            <Totals market={market} formatter={formatter} />
+            <Desk market={market} formatter={formatter} />
             <MarketHistory id={market.id} />
-            <MarketLists market={market} talk={talk} />
+            <MarketLists market={market} formatter={formatter} />
             <Terms market={market} />
           </>
         )}
@@ -63,8 +63,8 @@ export default function MarketPage() {
   );
 }
 
-function Notices({ market, talk }: { market: Market; talk: MarketTalk }) {
-  const { words } = talk;
+function Notices({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
+  const { words } = formatter;
   return (
     <Stack gap="xs" mb={market.isBorrowingPaused || market.priceScaled === null ? "md" : 0}>
       {market.isBorrowingPaused && (
@@ -81,20 +81,20 @@ function Notices({ market, talk }: { market: Market; talk: MarketTalk }) {
   );
 }
 
-function Totals({ market, talk }: { market: Market; talk: MarketTalk }) {
-  const { words } = talk;
+function Totals({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
+  const { words } = formatter;
   const { language } = useLanguage();
   const { totals, price } = marketOf(market);
   return (
     <Stack mb="xl">
       <Figures perRow={4}>
         <Figure label={words.supplied} note={`${words.suppliers}: ${countText(market.supplierCount, language)}`}>
-          {talk.short(totals.totalSupplyAssets)}
+          {formatter.short(totals.totalSupplyAssets)}
         </Figure>
         <Figure label={words.borrowed} note={`${words.borrowers}: ${countText(market.borrowerCount, language)}`}>
-          {talk.short(totals.totalBorrowAssets)}
+          {formatter.short(totals.totalBorrowAssets)}
         </Figure>
-        <Figure label={words.liquid}>{talk.short(liquidAssets(totals))}</Figure>
+        <Figure label={words.liquid}>{formatter.short(liquidAssets(totals))}</Figure>
         <Figure label={words.utilization} note={words.utilizationNote}>
           {percentText(market.utilizationBps, language, 1)}
         </Figure>
@@ -109,10 +109,10 @@ function Totals({ market, talk }: { market: Market; talk: MarketTalk }) {
           note={price.price === null ? words.noPriceNote : words.priceNote}
           tone={price.price === null ? "warn" : undefined}
         >
-          {price.price === null ? words.noPrice : talk.price(price.price)}
+          {price.price === null ? words.noPrice : formatter.price(price.price)}
         </Figure>
         <Figure label={words.lltv} note={words.lltvNote}>
-          {talk.ratio(price.lltvWad)}
+          {formatter.ratio(price.lltvWad)}
         </Figure>
       </Figures>
     </Stack>
@@ -120,11 +120,11 @@ function Totals({ market, talk }: { market: Market; talk: MarketTalk }) {
 }
 
 /** The visitor's position beside the actions for it. */
-function Desk({ market, talk }: { market: Market; talk: MarketTalk }) {
-  const { words } = talk;
+function Desk({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
+  const { words } = formatter;
   const { account } = useWallet();
   const [verb, setVerb] = useState<MarketVerb>("borrow");
-  const input = useAmountInput(talk.coin.decimalCount);
+  const input = useAmountInput(formatter.coin.decimalCount);
   const own = useOwn(["market", market.id], (chain) => ownMarket(chain, market));
   const ask = own === undefined ? undefined : askOf(verb, input, market, own);
   const after = ask === undefined || own === undefined ? undefined : outcomeOf(ask, market, own).effect;
@@ -138,13 +138,13 @@ function Desk({ market, talk }: { market: Market; talk: MarketTalk }) {
             ) : own === undefined ? (
               <Loading lineCount={5} />
             ) : (
-              <Own market={market} own={own} after={after} talk={talk} />
+              <Own market={market} own={own} after={after} formatter={formatter} />
             )}
           </div>
         </Grid.Col>
         <Grid.Col span={{ base: 12, md: 5 }}>
           <div className="surface" style={{ padding: "8px 18px 18px", height: "100%" }}>
-            <MarketForms market={market} own={own} input={input} verb={verb} onVerb={setVerb} talk={talk} />
+            <MarketForms market={market} own={own} input={input} verb={verb} onVerb={setVerb} formatter={formatter} />
           </div>
         </Grid.Col>
       </Grid>
@@ -156,12 +156,12 @@ interface OwnProps {
   market: Market;
   own: OwnMarket;
   after: ReturnType<typeof outcomeOf>["effect"];
-  talk: MarketTalk;
+  formatter: MarketFormatter;
 }
 
-function Own({ market, own, after, talk }: OwnProps) {
+function Own({ market, own, after, formatter }: OwnProps) {
   const { language } = useLanguage();
-  const { words } = talk;
+  const { words } = formatter;
   const { totals, price } = marketOf(market);
   const { position, incomeAssets } = own;
   const isNothing = position.supplyShares + position.borrowShares + position.collateralShares === 0n;
@@ -177,15 +177,20 @@ function Own({ market, own, after, talk }: OwnProps) {
           {words.nothingPosted}
         </Text>
       )}
-      <HealthPanel totals={totals} position={position} price={price} after={after} talk={talk} />
-      <HealthAhead market={market} of={after ?? { totals, position }} incomeAssets={incomeAssets} talk={talk} />
+      <HealthPanel totals={totals} position={position} price={price} after={after} formatter={formatter} />
+      <HealthAhead
+        market={market}
+        of={after ?? { totals, position }}
+        incomeAssets={incomeAssets}
+        formatter={formatter}
+      />
       {market.paysIncome && position.collateralShares > 0n && (
         <div className="surface" style={{ padding: "10px 14px" }}>
           <Text size="sm" c="dimmed">
             {words.income}
           </Text>
           <Text fw={600} className="figures" mb={6}>
-            {talk.cash(incomeAssets)}
+            {formatter.cash(incomeAssets)}
           </Text>
           <Text size="xs" c="dimmed" mb="xs">
             {words.incomeNote}

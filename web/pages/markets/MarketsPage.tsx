@@ -10,7 +10,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { marketsWords } from "./marketsWords.ts";
-import { PRICE_DECIMALS } from "./talk.tsx";
+import { PRICE_DECIMALS } from "./marketFormatter.tsx";
 import { UtilizationBar } from "./UtilizationBar.tsx";
 
 /** All lending markets. */

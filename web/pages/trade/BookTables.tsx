@@ -2,18 +2,18 @@ import { SimpleGrid, Table, Text } from "@mantine/core";
 import { priceWad, type Book } from "../../../server/model/book.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { maxAccruedWadOf, type SignedOffer } from "../../../server/model/offers.ts";
-import type { TradeTalk } from "./tradeTalk.tsx";
+import type { TradeFormatter } from "./tradeFormatter.tsx";
 
 /** How many orders each side of the book shows. */
 const DEPTH = 12;
 
 /** Both sides of the order book, the best orders first, with their depth. */
-export function BookTables({ book, talk }: { book: Book<SignedOffer>; talk: TradeTalk }) {
-  const { words } = talk;
+export function BookTables({ book, formatter }: { book: Book<SignedOffer>; formatter: TradeFormatter }) {
+  const { words } = formatter;
   return (
     <SimpleGrid cols={1}>
-      <Side title={words.bids} empty={words.emptyBids} offers={book.bids} tone="good" talk={talk} />
-      <Side title={words.asks} empty={words.emptyAsks} offers={book.asks} tone="bad" talk={talk} />
+      <Side title={words.bids} empty={words.emptyBids} offers={book.bids} tone="good" formatter={formatter} />
+      <Side title={words.asks} empty={words.emptyAsks} offers={book.asks} tone="bad" formatter={formatter} />
     </SimpleGrid>
   );
 }
@@ -23,11 +23,11 @@ interface SideProps {
   empty: string;
   offers: readonly SignedOffer[];
   tone: "good" | "bad";
-  talk: TradeTalk;
+  formatter: TradeFormatter;
 }
 
-function Side({ title, empty, offers, tone, talk }: SideProps) {
-  const { words, price, shares } = talk;
+function Side({ title, empty, offers, tone, formatter }: SideProps) {
+  const { words, price, shares } = formatter;
   const { account } = useWallet();
   const shown = offers.slice(0, DEPTH);
   const sums = shown.reduce<bigint[]>((all, { fillableShares }) => [...all, (all.at(-1) ?? 0n) + fillableShares], []);
@@ -64,7 +64,7 @@ function Side({ title, empty, offers, tone, talk }: SideProps) {
             <Table.Tbody>
               {shown.map(({ order, orderHash, fillableShares }, place) => {
                 const depth = Number((sums[place]! * 100n) / deepest);
-                const quote = talk.quote(priceWad(order), maxAccruedWadOf(order));
+                const quote = formatter.quote(priceWad(order), maxAccruedWadOf(order));
                 return (
                   <Table.Tr
                     key={orderHash}
@@ -80,7 +80,7 @@ function Side({ title, empty, offers, tone, talk }: SideProps) {
                       )}
                     </Table.Td>
                     <Table.Td className="end">{quote === undefined ? "—" : price(quote.dirtyWad)}</Table.Td>
-                    <Table.Td className="end">{talk.yieldOf(quote)}</Table.Td>
+                    <Table.Td className="end">{formatter.yieldOf(quote)}</Table.Td>
                     <Table.Td className="end">{shares(fillableShares)}</Table.Td>
                     <Table.Td className="end">{shares(sums[place]!)}</Table.Td>
                   </Table.Tr>

@@ -11,11 +11,11 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { orderOfTerms } from "../../../server/model/offers.ts";
-import type { TradeTalk } from "./tradeTalk.tsx";
+import type { TradeFormatter } from "./tradeFormatter.tsx";
 
 /** The visitor's orders of a class, in every state. */
-export function OwnOrders({ talk }: { talk: TradeTalk }) {
-  const { words, of } = talk;
+export function OwnOrders({ formatter }: { formatter: TradeFormatter }) {
+  const { words, of } = formatter;
   const { account } = useWallet();
   const query = { shareToken: of.token, maker: account, status: "all" };
   const orders = useList("/v1/orders", "before", account === undefined ? null : { query });
@@ -43,7 +43,7 @@ export function OwnOrders({ talk }: { talk: TradeTalk }) {
           {(rows) => (
             <DataTable
               caption={words.orders}
-              columns={columnsOf(talk)}
+              columns={columnsOf(formatter)}
               rows={rows}
               rowKey={({ orderHash }) => orderHash}
               listHref={hrefOf("/v1/orders", { query })}
@@ -59,8 +59,8 @@ export function OwnOrders({ talk }: { talk: TradeTalk }) {
 /** Whether the order can still be cancelled. */
 const isLive = (status: OrderRecord["status"]) => !["Expired", "Cancelled", "Filled", "NonceVoid"].includes(status);
 
-function columnsOf(talk: TradeTalk): Column<OrderRecord>[] {
-  const { words, price, shares } = talk;
+function columnsOf(formatter: TradeFormatter): Column<OrderRecord>[] {
+  const { words, price, shares } = formatter;
   return [
     {
       key: "side",

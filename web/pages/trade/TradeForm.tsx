@@ -12,19 +12,19 @@ import { useLanguage } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import type { SignedOffer } from "../../../server/model/offers.ts";
-import { WAD_DECIMALS, type TradeTalk } from "./tradeTalk.tsx";
+import { WAD_DECIMALS, type TradeFormatter } from "./tradeFormatter.tsx";
 
 const LIVES_DAYS = [1, 7, 30] as const;
 const NOBODY = `0x${"00".repeat(20)}`;
 
 interface FormProps {
   book: Book<SignedOffer>;
-  talk: TradeTalk;
+  formatter: TradeFormatter;
 }
 
 /** The form to buy and sell: from the book now, or by an order that waits. */
-export function TradeForm({ book, talk }: FormProps) {
-  const { words, of } = talk;
+export function TradeForm({ book, formatter }: FormProps) {
+  const { words, of } = formatter;
   const [isBuying, setBuying] = useState(true);
   const [isNow, setNow] = useState(true);
   const amount = useAmountInput(of.coin.decimalCount);
@@ -67,9 +67,9 @@ export function TradeForm({ book, talk }: FormProps) {
         hint={isNow ? words.limitHint : words.orderPriceHint}
       />
       {isNow ? (
-        <FromBook {...{ book, talk, amount, price, isBuying, own }} />
+        <FromBook {...{ book, formatter, amount, price, isBuying, own }} />
       ) : (
-        <Place {...{ talk, amount, price, isBuying }} />
+        <Place {...{ formatter, amount, price, isBuying }} />
       )}
     </Stack>
   );
@@ -82,8 +82,8 @@ interface FromBookProps extends FormProps {
   own: { feeBps: bigint } | undefined;
 }
 
-function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
-  const { words, of, cash } = talk;
+function FromBook({ book, formatter, amount, price, isBuying, own }: FromBookProps) {
+  const { words, of, cash } = formatter;
   const { language } = useLanguage();
   const { account } = useWallet();
   const side = isBuying ? book.asks : book.bids;
@@ -97,7 +97,7 @@ function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
           {plan.shares > 0n && (
             <dl className="pairs">
               <dt>{words.averagePrice}</dt>
-              <dd>{talk.price(priceWad({ assets: plan.priceAssets, shares: plan.shares }))}</dd>
+              <dd>{formatter.price(priceWad({ assets: plan.priceAssets, shares: plan.shares }))}</dd>
               <dt>{words.priceAssets}</dt>
               <dd>
                 {cash(plan.priceAssets)} <span className="unit">{words.plan(plan.fills.length)}</span>
@@ -113,7 +113,7 @@ function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
       )}
       <ActionButton
         action={clearing(
-          planned(title, (context) => fillsPlan(context, plan.fills, talk.quote)),
+          planned(title, (context) => fillsPlan(context, plan.fills, formatter.quote)),
           amount,
           price,
         )}
@@ -126,8 +126,8 @@ function FromBook({ book, talk, amount, price, isBuying, own }: FromBookProps) {
   );
 }
 
-function Place({ talk, amount, price, isBuying }: Omit<FromBookProps, "book" | "own">) {
-  const { words, of } = talk;
+function Place({ formatter, amount, price, isBuying }: Omit<FromBookProps, "book" | "own">) {
+  const { words, of } = formatter;
   const [days, setDays] = useState<number>(LIVES_DAYS[1]);
   const [hasAccrued, setAccrued] = useState(true);
   const placing = planned(words.placeTitle(of.symbol), async (context) => {
@@ -138,7 +138,7 @@ function Place({ talk, amount, price, isBuying }: Omit<FromBookProps, "book" | "
       dayCount: BigInt(days),
       maxFeeBps: await context.contracts.exchange.MAX_FEE_BPS(),
     };
-    return await orderPlan(context, placement, { quoter: talk.quote });
+    return await orderPlan(context, placement, { quoter: formatter.quote });
   });
   return (
     <>

@@ -17,7 +17,7 @@ import { BookTables } from "./BookTables.tsx";
 import { offerOf } from "../../../server/model/offers.ts";
 import { OwnOrders } from "./OwnOrders.tsx";
 import { TradeForm } from "./TradeForm.tsx";
-import { useTradeTalk, type TradedClass, type TradeTalk } from "./tradeTalk.tsx";
+import { useTradeFormatter, type TradedClass, type TradeFormatter } from "./tradeFormatter.tsx";
 import { Trades } from "./Trades.tsx";
 
 /** Trading of one class: its prices, the order book, the visitor's actions and past trades. */
@@ -73,8 +73,8 @@ export default function TradePage() {
 const BOOK_COUNT = 200;
 
 function TradedPlace({ of }: { of: TradedClass }) {
-  const talk = useTradeTalk(of);
-  const { words } = talk;
+  const formatter = useTradeFormatter(of);
+  const { words } = formatter;
   const orders = useList("/v1/orders", "before", { query: { shareToken: of.token, limit: BOOK_COUNT } });
   // A page of the list may be short or empty if many of its orders cannot be filled. So more pages are read until the
   // book is full.
@@ -87,23 +87,27 @@ function TradedPlace({ of }: { of: TradedClass }) {
   const [bestAsk, bestBid] = [book.asks[0], book.bids[0]];
   return (
     <>
-      <Prices talk={talk} bestAsk={bestAsk && priceWad(bestAsk.order)} bestBid={bestBid && priceWad(bestBid.order)} />
+      <Prices
+        formatter={formatter}
+        bestAsk={bestAsk && priceWad(bestAsk.order)}
+        bestBid={bestBid && priceWad(bestBid.order)}
+      />
       <Grid gap="md" mb="xl">
         <Grid.Col span={{ base: 12, md: 7 }}>
           <Section title={words.book} lead={words.bookLead}>
             <Answered of={orders} isEmpty={() => false}>
-              {() => <BookTables book={book} talk={talk} />}
+              {() => <BookTables book={book} formatter={formatter} />}
             </Answered>
           </Section>
         </Grid.Col>
         <Grid.Col span={{ base: 12, md: 5 }}>
           <Section title={`${words.buy} / ${words.sell}`}>
-            <TradeForm book={book} talk={talk} />
+            <TradeForm book={book} formatter={formatter} />
           </Section>
         </Grid.Col>
       </Grid>
-      <OwnOrders talk={talk} />
-      <Trades talk={talk} />
+      <OwnOrders formatter={formatter} />
+      <Trades formatter={formatter} />
     </>
   );
 }
@@ -111,13 +115,13 @@ function TradedPlace({ of }: { of: TradedClass }) {
 const flatQuote = (wad: bigint): Quote => ({ cleanWad: wad, dirtyWad: wad, yieldBps: null });
 
 interface PricesProps {
-  talk: TradeTalk;
+  formatter: TradeFormatter;
   bestAsk: bigint | undefined;
   bestBid: bigint | undefined;
 }
 
-function Prices({ talk, bestAsk, bestBid }: PricesProps) {
-  const { words, of, price } = talk;
+function Prices({ formatter, bestAsk, bestBid }: PricesProps) {
+  const { words, of, price } = formatter;
   const prices = useList("/v1/prices", "after", { query: { kind: "class", limit: 200 } });
   const fills = useList("/v1/fills", "before", { query: { shareToken: of.token, limit: 1 } });
   const value = prices.data?.find(({ priceId }) => priceId.toLowerCase() === of.token.toLowerCase());
@@ -125,11 +129,11 @@ function Prices({ talk, bestAsk, bestBid }: PricesProps) {
   const { language } = useLanguage();
   // The valuation's prices have the accrued interest in them, and those of orders do not.
   const quoted = (wad: string | null = null) =>
-    wad === null ? undefined : talk.plan ? quoteOfDirty(talk.plan, BigInt(wad)) : flatQuote(BigInt(wad));
+    wad === null ? undefined : formatter.plan ? quoteOfDirty(formatter.plan, BigInt(wad)) : flatQuote(BigInt(wad));
   const [exit, entry] = [quoted(value?.exitWad), quoted(value?.entryWad)];
   const shown = (quote: Quote | undefined) => (quote === undefined ? "—" : price(quote.cleanWad));
   const both = (quote: Quote | undefined) =>
-    quote && <div>{words.bothPrices(priceText(quote.dirtyWad, language), talk.yieldOf(quote))}</div>;
+    quote && <div>{words.bothPrices(priceText(quote.dirtyWad, language), formatter.yieldOf(quote))}</div>;
   const age = value && (
     <>
       {words.priceStates(value.state)}

@@ -6,11 +6,11 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import type { TradeTalk } from "./tradeTalk.tsx";
+import type { TradeFormatter } from "./tradeFormatter.tsx";
 
 /** All trades of a class. */
-export function Trades({ talk }: { talk: TradeTalk }) {
-  const { words, of } = talk;
+export function Trades({ formatter }: { formatter: TradeFormatter }) {
+  const { words, of } = formatter;
   const query = { shareToken: of.token };
   const fills = useList("/v1/fills", "before", { query });
   return (
@@ -19,7 +19,7 @@ export function Trades({ talk }: { talk: TradeTalk }) {
         {(rows) => (
           <DataTable
             caption={words.trades}
-            columns={columnsOf(talk)}
+            columns={columnsOf(formatter)}
             rows={rows}
             rowKey={({ eventId }) => eventId}
             listHref={hrefOf("/v1/fills", { query })}
@@ -31,7 +31,7 @@ export function Trades({ talk }: { talk: TradeTalk }) {
   );
 }
 
-function columnsOf({ words, price, shares, cash }: TradeTalk): Column<FillRecord>[] {
+function columnsOf({ words, price, shares, cash }: TradeFormatter): Column<FillRecord>[] {
   return [
     { key: "when", title: words.when, cell: ({ filledAt }) => <When at={filledAt} /> },
     {

@@ -8,11 +8,11 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, type Language } from "../../language.tsx";
-import type { VaultTalk } from "./vaultFormatter.tsx";
+import type { VaultFormatter } from "./vaultFormatter.tsx";
 
 /** The vault's holdings, and the redemptions that wait. */
-export function VaultLists({ talk }: { talk: VaultTalk }) {
-  const { words } = talk;
+export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
+  const { words } = formatter;
   const { language } = useLanguage();
   const holdings = useList("/v1/vault/holdings", "after");
   const requests = useList("/v1/vault/requests", "after");
@@ -23,7 +23,7 @@ export function VaultLists({ talk }: { talk: VaultTalk }) {
           {(rows) => (
             <DataTable
               caption={words.holdings}
-              columns={holdingColumns(talk)}
+              columns={holdingColumns(formatter)}
               rows={rows}
               rowKey={({ classToken }) => classToken}
               listHref={hrefOf("/v1/vault/holdings")}
@@ -37,7 +37,7 @@ export function VaultLists({ talk }: { talk: VaultTalk }) {
           {(rows) => (
             <DataTable
               caption={words.queue}
-              columns={requestColumns(talk, language)}
+              columns={requestColumns(formatter, language)}
               rows={rows}
               rowKey={({ requestId }) => requestId}
               listHref={hrefOf("/v1/vault/requests")}
@@ -50,7 +50,7 @@ export function VaultLists({ talk }: { talk: VaultTalk }) {
   );
 }
 
-function holdingColumns({ words, cash, coin }: VaultTalk): Column<VaultHolding>[] {
+function holdingColumns({ words, cash, coin }: VaultFormatter): Column<VaultHolding>[] {
   const figure = (key: string, title: string, of: (holding: VaultHolding) => string): Column<VaultHolding> => ({
     key,
     title,
@@ -92,7 +92,7 @@ function holdingColumns({ words, cash, coin }: VaultTalk): Column<VaultHolding>[
   ];
 }
 
-function requestColumns({ words, shares, cash }: VaultTalk, language: Language): Column<VaultRequest>[] {
+function requestColumns({ words, shares, cash }: VaultFormatter, language: Language): Column<VaultRequest>[] {
   return [
     { key: "id", title: words.request, cell: ({ requestId }) => `#${requestId}` },
     { key: "opened", title: words.opened, cell: ({ openedAt }) => <When at={openedAt} /> },

@@ -20,7 +20,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
-import { moneyBackAt, ownVault, useVaultTalk, type OwnVault, type VaultTalk } from "./vaultFormatter.tsx";
+import { moneyBackAt, ownVault, useVaultFormatter, type OwnVault, type VaultFormatter } from "./vaultFormatter.tsx";
 import { VaultLists } from "./VaultLists.tsx";
 import { VaultOffices, VaultRecord } from "./VaultRecord.tsx";
 
@@ -45,8 +45,8 @@ export default function VaultPage() {
 }
 
 function Whole({ vault }: { vault: Vault }) {
-  const talk = useVaultTalk(vault);
-  const { words } = talk;
+  const formatter = useVaultFormatter(vault);
+  const { words } = formatter;
   return (
     <>
       <Stack gap="xs" mb={vault.isPaused || !vault.isUsable ? "md" : 0}>
@@ -61,21 +61,21 @@ function Whole({ vault }: { vault: Vault }) {
           </Alert>
         )}
       </Stack>
-      {talk.outlook !== undefined && (
+      {formatter.outlook !== undefined && (
         <Box mb="md">
-          <VaultRecord outlook={talk.outlook} talk={talk} />
+          <VaultRecord outlook={formatter.outlook} formatter={formatter} />
         </Box>
       )}
-      <Totals vault={vault} talk={talk} />
-      <Desk vault={vault} talk={talk} />
-      <VaultLists talk={talk} />
-      {talk.outlook !== undefined && <VaultOffices outlook={talk.outlook} talk={talk} />}
+      <Totals vault={vault} formatter={formatter} />
+      <Desk vault={vault} formatter={formatter} />
+      <VaultLists formatter={formatter} />
+      {formatter.outlook !== undefined && <VaultOffices outlook={formatter.outlook} formatter={formatter} />}
     </>
   );
 }
 
-function Totals({ vault, talk }: { vault: Vault; talk: VaultTalk }) {
-  const { words, coin, cash } = talk;
+function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
+  const { words, coin, cash } = formatter;
   const { language } = useLanguage();
   const price = (wad: string) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />;
   const [exitWad, entryWad] = [BigInt(vault.exitWad), BigInt(vault.entryWad)];
@@ -104,7 +104,7 @@ function Totals({ vault, talk }: { vault: Vault; talk: VaultTalk }) {
           {cash(BigInt(vault.cashAssets))}
         </Figure>
         <Figure label={words.waiting} note={words.waitingNote(text(waitingAssets))}>
-          {talk.shares(BigInt(vault.pendingShares))}
+          {formatter.shares(BigInt(vault.pendingShares))}
         </Figure>
       </Figures>
     </Stack>
@@ -112,8 +112,8 @@ function Totals({ vault, talk }: { vault: Vault; talk: VaultTalk }) {
 }
 
 /** The visitor's shares beside the actions for them. */
-function Desk({ vault, talk }: { vault: Vault; talk: VaultTalk }) {
-  const { words } = talk;
+function Desk({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
+  const { words } = formatter;
   const { account } = useWallet();
   const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, vault));
   return (
@@ -126,13 +126,13 @@ function Desk({ vault, talk }: { vault: Vault; talk: VaultTalk }) {
             ) : own === undefined ? (
               <Loading lineCount={4} />
             ) : (
-              <Own own={own} talk={talk} />
+              <Own own={own} formatter={formatter} />
             )}
           </div>
         </Grid.Col>
         <Grid.Col span={{ base: 12, md: 5 }}>
           <div className="surface" style={{ padding: "16px 18px", height: "100%" }}>
-            <Forms own={own} vault={vault} talk={talk} />
+            <Forms own={own} vault={vault} formatter={formatter} />
           </div>
         </Grid.Col>
       </Grid>
@@ -140,8 +140,8 @@ function Desk({ vault, talk }: { vault: Vault; talk: VaultTalk }) {
   );
 }
 
-function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
-  const { words, field, vault, cash, shares } = talk;
+function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
+  const { words, field, vault, cash, shares } = formatter;
   return (
     <Stack>
       <dl className="pairs">
@@ -149,7 +149,7 @@ function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
         <dd>{shares(own.shares)}</dd>
         <dt>{words.ownWorth}</dt>
         <dd>{cash(own.worthAssets)}</dd>
-        <dt>{field.inWallet(talk.coin.unit)}</dt>
+        <dt>{field.inWallet(formatter.coin.unit)}</dt>
         <dd>{cash(own.cashAssets)}</dd>
         <dt>{words.claimable}</dt>
         <dd>{cash(own.claimableAssets)}</dd>
@@ -157,7 +157,7 @@ function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
           <>
             <dt>{words.expected}</dt>
             <dd>
-              <When at={moneyBackAt(talk, 0n)} />
+              <When at={moneyBackAt(formatter, 0n)} />
             </dd>
           </>
         )}
@@ -209,14 +209,14 @@ function Own({ own, talk }: { own: OwnVault; talk: VaultTalk }) {
   );
 }
 
-function Forms({ own, vault, talk }: { own: OwnVault | undefined; vault: Vault; talk: VaultTalk }) {
-  const { words, coin } = talk;
+function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Vault; formatter: VaultFormatter }) {
+  const { words, coin } = formatter;
   const [isIn, setIn] = useState(true);
   const assets = useAmountInput(coin.decimalCount);
   const shares = useAmountInput(vault.shareDecimalCount);
   const depositing = planned(deposit.title, (context) => deposit.plan(context, { amount: assets.units ?? 0n }));
   const redeeming = planned(redeem.title, (context) =>
-    redeemPlan(context, shares.units ?? 0n, (worthAssets) => moneyBackAt(talk, worthAssets)),
+    redeemPlan(context, shares.units ?? 0n, (worthAssets) => moneyBackAt(formatter, worthAssets)),
   );
   return (
     <Stack>

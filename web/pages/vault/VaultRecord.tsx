@@ -6,16 +6,16 @@ import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText, priceText, spanText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
-import { moneyBackAt, type VaultTalk } from "./vaultFormatter.tsx";
+import { moneyBackAt, type VaultFormatter } from "./vaultFormatter.tsx";
 
 /** What the vault earned, how much of it is invested, and when a small request that is made now would be paid. */
-export function VaultRecord({ outlook, talk }: { outlook: VaultOutlook; talk: VaultTalk }) {
-  const { words, vault } = talk;
+export function VaultRecord({ outlook, formatter }: { outlook: VaultOutlook; formatter: VaultFormatter }) {
+  const { words, vault } = formatter;
   const { language } = useLanguage();
   const exitAssets = BigInt(vault.exitAssets);
   const cashAssets = BigInt(vault.cashAssets) + BigInt(outlook.incomeAssets);
   const investedBps = exitAssets <= cashAssets ? 0n : ((exitAssets - cashAssets) * 10_000n) / exitAssets;
-  const backAt = moneyBackAt(talk, 1n);
+  const backAt = moneyBackAt(formatter, 1n);
   return (
     <Figures perRow={4}>
       {outlook.earnings.map(({ dayCount, earned }) => (
@@ -47,8 +47,8 @@ export function VaultRecord({ outlook, talk }: { outlook: VaultOutlook; talk: Va
 }
 
 /** Who decides what the vault holds, and within which limits. */
-export function VaultOffices({ outlook, talk }: { outlook: VaultOutlook; talk: VaultTalk }) {
-  const { words, vault } = talk;
+export function VaultOffices({ outlook, formatter }: { outlook: VaultOutlook; formatter: VaultFormatter }) {
+  const { words, vault } = formatter;
   const { language } = useLanguage();
   const limits = words.allocatorNote(
     percentText(vault.maxDiscountBps, language),

@@ -13,7 +13,7 @@ import { fieldWords } from "../../words/field.ts";
 import { vaultWords } from "./vaultWords.ts";
 
 /** The texts and formats that the vault's components and actions use. */
-export interface VaultTalk {
+export interface VaultFormatter {
   words: (typeof vaultWords)["en"];
   field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
@@ -24,9 +24,9 @@ export interface VaultTalk {
 }
 
 /** The texts and formats for a vault. */
-export function useVaultTalk(vault: Vault): VaultTalk {
-  const words = useWords(vaultWords) as VaultTalk["words"];
-  const field = useWords(fieldWords) as VaultTalk["field"];
+export function useVaultFormatter(vault: Vault): VaultFormatter {
+  const words = useWords(vaultWords) as VaultFormatter["words"];
+  const field = useWords(fieldWords) as VaultFormatter["field"];
   const coin = useCoins().coinOf(vault.asset);
   const outlook = useAnswer("/v1/vault/outlook").data;
   return useMemo(
@@ -47,7 +47,7 @@ export function useVaultTalk(vault: Vault): VaultTalk {
  * When the queue and a further request worth `addedAssets` are paid in full, from cash and from what the vault's classes
  * pay by their schedules. Null if that is not known.
  */
-export function moneyBackAt({ vault, outlook }: VaultTalk, addedAssets: bigint): bigint | null {
+export function moneyBackAt({ vault, outlook }: VaultFormatter, addedAssets: bigint): bigint | null {
   if (outlook === undefined || vault.totalShares === "0") return null;
   const waitingAssets = (BigInt(vault.pendingShares) * BigInt(vault.exitAssets)) / BigInt(vault.totalShares);
   const cash = {

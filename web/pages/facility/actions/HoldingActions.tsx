@@ -11,7 +11,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { partsWords } from "../../../words/parts.ts";
-import { useSharesTalk, type SharesTalk } from "./sharesTalk.tsx";
+import { useSharesFormatter, type SharesFormatter } from "./sharesFormatter.tsx";
 
 interface ClassPlace {
   facility: string;
@@ -32,27 +32,35 @@ interface HoldingActionsProps {
 
 /** The actions for an account's shares of a class: claim their income or transfer them. */
 export function HoldingActions({ place, coin, claimableAssets, size = "xs" }: HoldingActionsProps) {
-  const talk = useSharesTalk(coin);
+  const formatter = useSharesFormatter(coin);
   return (
     <Group gap="xs" wrap="nowrap">
       <ActionButton
-        action={planned(talk.words.claimTitle(place.symbol), (context) =>
+        action={planned(formatter.words.claimTitle(place.symbol), (context) =>
           claim.plan(context, { class: classOf(place) }),
         )}
         size={size}
         disabled={claimableAssets === 0n}
-        aria-label={talk.words.claimTitle(place.symbol)}
+        aria-label={formatter.words.claimTitle(place.symbol)}
       >
-        {talk.words.claim}
+        {formatter.words.claim}
       </ActionButton>
-      <TransferButton place={place} talk={talk} size={size} />
+      <TransferButton place={place} formatter={formatter} size={size} />
     </Group>
   );
 }
 
-function TransferButton({ place, talk, size }: { place: ClassPlace; talk: SharesTalk; size: ButtonProps["size"] }) {
+function TransferButton({
+  place,
+  formatter,
+  size,
+}: {
+  place: ClassPlace;
+  formatter: SharesFormatter;
+  size: ButtonProps["size"];
+}) {
   const { account } = useWallet();
-  const { words } = talk;
+  const { words } = formatter;
   const parts = useWords(partsWords);
   const [isOpen, setOpen] = useState(false);
   return (
@@ -73,14 +81,14 @@ function TransferButton({ place, talk, size }: { place: ClassPlace; talk: Shares
         title={words.transferTitle(place.symbol)}
         closeButtonProps={{ "aria-label": parts.close }}
       >
-        {isOpen && <TransferForm place={place} talk={talk} />}
+        {isOpen && <TransferForm place={place} formatter={formatter} />}
       </Modal>
     </>
   );
 }
 
-function TransferForm({ place, talk }: { place: ClassPlace; talk: SharesTalk }) {
-  const { words, coin } = talk;
+function TransferForm({ place, formatter }: { place: ClassPlace; formatter: SharesFormatter }) {
+  const { words, coin } = formatter;
   const { language } = useLanguage();
   const [to, setTo] = useState("");
   const input = useAmountInput(coin.decimalCount);

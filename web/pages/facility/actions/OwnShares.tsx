@@ -4,13 +4,13 @@ import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useOwn } from "../../../own.ts";
 import { HoldingActions } from "./HoldingActions.tsx";
-import { useSharesTalk } from "./sharesTalk.tsx";
+import { useSharesFormatter } from "./sharesFormatter.tsx";
 
 /** The connected account's shares of a facility's classes, with the actions for them. Shows nothing if it has none. */
 export function OwnShares({ facility }: { facility: Facility }) {
   const { asset, assetSymbol, assetDecimalCount, address, classes } = facility;
   const coin = { unit: assetSymbol, decimalCount: assetDecimalCount };
-  const { words, amount } = useSharesTalk(coin);
+  const { words, amount } = useSharesFormatter(coin);
   const own = useOwn(["holdings", address], ({ contracts, account }) =>
     Promise.all(
       classes.map(async ({ token, symbol, classIndex }) => {

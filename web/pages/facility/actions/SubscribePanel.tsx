@@ -9,7 +9,7 @@ import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useOwn } from "../../../own.ts";
-import { useSharesTalk } from "./sharesTalk.tsx";
+import { useSharesFormatter } from "./sharesFormatter.tsx";
 
 const LEAST = (a: bigint, b: bigint) => (a < b ? a : b);
 
@@ -26,8 +26,8 @@ export function SubscribePanel({ facility }: { facility: Facility }) {
 
 function Subscribe({ facility }: { facility: Facility }) {
   const { asset, assetSymbol, assetDecimalCount, address, classes } = facility;
-  const talk = useSharesTalk({ unit: assetSymbol, decimalCount: assetDecimalCount });
-  const { words, field } = talk;
+  const formatter = useSharesFormatter({ unit: assetSymbol, decimalCount: assetDecimalCount });
+  const { words, field } = formatter;
   const [classIndex, setClassIndex] = useState(0);
   const input = useAmountInput(assetDecimalCount);
   const chosen = classes[classIndex] ?? classes[0]!;
@@ -78,11 +78,11 @@ function Subscribe({ facility }: { facility: Facility }) {
 
 function Refund({ facility }: { facility: Facility }) {
   const { assetSymbol, assetDecimalCount, address } = facility;
-  const talk = useSharesTalk({ unit: assetSymbol, decimalCount: assetDecimalCount });
+  const formatter = useSharesFormatter({ unit: assetSymbol, decimalCount: assetDecimalCount });
   return (
-    <Section title={talk.words.refundTitle} lead={talk.words.refundLead}>
-      <ActionButton action={planned(talk.words.refundTitle, (context) => refundPlan(context, address))}>
-        {talk.words.refund}
+    <Section title={formatter.words.refundTitle} lead={formatter.words.refundLead}>
+      <ActionButton action={planned(formatter.words.refundTitle, (context) => refundPlan(context, address))}>
+        {formatter.words.refund}
       </ActionButton>
     </Section>
   );

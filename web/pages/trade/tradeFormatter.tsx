@@ -19,7 +19,7 @@ export interface TradedClass {
 }
 
 /** The texts and formats that the components and actions of trading use. */
-export interface TradeTalk {
+export interface TradeFormatter {
   words: (typeof tradeWords)["en"];
   field: (typeof fieldWords)["en"];
   of: TradedClass;
@@ -38,9 +38,9 @@ export interface TradeTalk {
 export const WAD_DECIMALS = 18;
 
 /** The texts and formats for one class. */
-export function useTradeTalk(of: TradedClass): TradeTalk {
-  const words = useWords(tradeWords) as TradeTalk["words"];
-  const field = useWords(fieldWords) as TradeTalk["field"];
+export function useTradeFormatter(of: TradedClass): TradeFormatter {
+  const words = useWords(tradeWords) as TradeFormatter["words"];
+  const field = useWords(fieldWords) as TradeFormatter["field"];
   const { language } = useLanguage();
   const plan = useClassPlans(of.token).get(of.token);
   return useMemo(() => {

@@ -6,7 +6,7 @@ import { fieldWords } from "../../../words/field.ts";
 import { sharesWords } from "../sharesWords.ts";
 
 /** The texts and formats that the actions on shares use. */
-export interface SharesTalk {
+export interface SharesFormatter {
   words: (typeof sharesWords)["en"];
   field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
@@ -14,9 +14,9 @@ export interface SharesTalk {
 }
 
 /** The texts and formats for shares with this settlement token. */
-export function useSharesTalk(coin: MoneyUnit): SharesTalk {
-  const words = useWords(sharesWords) as SharesTalk["words"];
-  const field = useWords(fieldWords) as SharesTalk["field"];
+export function useSharesFormatter(coin: MoneyUnit): SharesFormatter {
+  const words = useWords(sharesWords) as SharesFormatter["words"];
+  const field = useWords(fieldWords) as SharesFormatter["field"];
   const { unit, decimalCount } = coin;
   return useMemo(
     () => ({

@@ -15,7 +15,7 @@ export const PRICE_DECIMALS = PRICE_SCALE.toString().length - 1;
 const WAD_DECIMALS = WAD.toString().length - 1;
 
 /** The texts and formats that the components and actions of one market use. */
-export interface MarketTalk {
+export interface MarketFormatter {
   words: (typeof marketsWords)["en"];
   field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
@@ -29,9 +29,9 @@ export interface MarketTalk {
 }
 
 /** The texts and formats for a market with this loan token and collateral. */
-export function useMarketTalk(loanToken: string | undefined, symbol: string): MarketTalk {
-  const words = useWords(marketsWords) as MarketTalk["words"];
-  const field = useWords(fieldWords) as MarketTalk["field"];
+export function useMarketFormatter(loanToken: string | undefined, symbol: string): MarketFormatter {
+  const words = useWords(marketsWords) as MarketFormatter["words"];
+  const field = useWords(fieldWords) as MarketFormatter["field"];
   const { language } = useLanguage();
   const { coinOf } = useCoins();
   const coin = coinOf(loanToken);
