@@ -17,7 +17,7 @@ import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { fund } from "../../../world/seed.ts";
 import { ROOT } from "../../architecture/project.ts";
 import { runHere } from "../../worlds/commands.ts";
-import { startWorld, type RunningWorld } from "../running.ts";
+import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 
 const USD = 10n ** 6n;
 

@@ -10,8 +10,8 @@ import type { Program } from "../../../server/local.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
 import { fund } from "../../../world/seed.ts";
 import { runHere, startProcess, type Outcome } from "../../worlds/commands.ts";
-import { runHour, startRunning, startWorld, type RunningWorld } from "../running.ts";
-import { FREE, startMarket } from "../keeper/marketStage.ts";
+import { runHour, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
+import { FREE, startMarket } from "../../worlds/market.ts";
 
 // A command is stopped while it sends, and run again. It must never do the thing twice without having said so.
 
