@@ -30,7 +30,7 @@ export interface WrittenSeries {
   histogramCount?: number;
 }
 
-/** A placeholder for the special NaN that marks a stale series, whose bits a JavaScript number cannot hold. */
+/** Stands for the special NaN that marks a stale series, whose bits a JavaScript number cannot hold. */
 export const STALE = 1.5e-300;
 const STALE_BITS = 0x7ff0000000000002n;
 
