@@ -4,6 +4,19 @@ import { MARKET_ACTIONS } from "./markets.ts";
 import { ORDER_ACTIONS } from "./orders.ts";
 import { SHARE_ACTIONS } from "./shares.ts";
 import { VAULT_ACTIONS } from "./vault.ts";
+import { withdrawStatement } from "./auditor/statements.ts";
+import { postBond, takeBondBack } from "./operator/bonds.ts";
+import { drawOnLot, pledgeLot, releaseLot, START_ACTIONS } from "./operator/financing.ts";
+import {
+  agreeToMaintenance,
+  announceMaintenance,
+  collectRent,
+  payInvoice,
+  settleLease,
+  terminateLease,
+} from "./operator/leases.ts";
+import { correctLot, retireLot } from "./operator/lots.ts";
+import { registerSite } from "./operator/sites.ts";
 
 /** Every action. Each is a verb of its group's command, and has a form on the portal's page of actions. */
 export const CATALOGUE: readonly Action[] = [
@@ -17,8 +30,26 @@ export const CATALOGUE: readonly Action[] = [
   // compute
 
   // operator
+  registerSite,
+  correctLot,
+  retireLot,
+  postBond,
+  takeBondBack,
+  pledgeLot,
+  drawOnLot,
+  ...START_ACTIONS,
+  releaseLot,
+  collectRent,
+
+  // lease
+  settleLease,
+  payInvoice,
+  terminateLease,
+  agreeToMaintenance,
+  announceMaintenance,
 
   // power
 
   // auditor
+  withdrawStatement,
 ];

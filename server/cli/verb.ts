@@ -50,6 +50,11 @@ export type PlanJson = { readonly preview: object } & (
   | { readonly dryRun: false; readonly transactions: string[]; readonly gasUsed: bigint }
 );
 
+/** A `json` for commands whose preview and outcome are the fields of one object. */
+export function flatJson({ preview, ...rest }: PlanJson): object {
+  return { ...preview, ...rest };
+}
+
 export interface VerbResult {
   readonly json: object;
   /** For people. Without lines they get the fields of the JSON in words and tables. */
@@ -151,6 +156,12 @@ export function runWithKey(
       return { ...result, json: { dryRun: true, ...result.json }, lines: result.lines && [...result.lines, DRY_RUN] };
     }),
   );
+}
+
+/** The API of a verb that must have `--api`, with the key signed in. */
+export async function signedIn({ api, signer }: KeyContext): Promise<ApiClient> {
+  await api!.signIn(signer);
+  return api!;
 }
 
 /** Runs a verb that sends. */

@@ -37,3 +37,13 @@ export const INVESTOR_CATEGORIES = ["None", "Retail", "Professional", "Instituti
 
 /** States in which classes are repaid by their schedules. In other states, future amounts are not known. */
 export const SCHEDULED_STATES: readonly string[] = ["Raising", "Funding", "Performing", "CashTrap"];
+
+/**
+ * A facility's name: the words that all its class names start with. If they share none, the name of the first class.
+ */
+export function facilityNameOf(names: readonly string[]): string {
+  const [first = [], ...others] = names.map((name) => name.split(" "));
+  if (others.length === 0) return first.join(" ");
+  const differing = first.findIndex((word, place) => others.some((other) => other[place] !== word));
+  return first.slice(0, differing === -1 ? first.length : differing).join(" ") || first.join(" ");
+}

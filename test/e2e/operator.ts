@@ -174,7 +174,7 @@ describe("an operator", function () {
       await button("Sign", lessee.page).click();
       const shown = lessee.page.getByRole("dialog");
       await shown.getByText("Rent (eight thousand four hundred tUSD)").waitFor();
-      const { lateFee, cure, sla, renewal, purchase, countries, documentHash, salt } = TERM_WORDS;
+      const { lateFee, cure, sla, renewal, purchase, countries, documentHash, salt } = TERM_WORDS.en;
       for (const label of [lateFee, cure, sla, renewal, purchase, countries, documentHash, salt])
         expect(await shown.getByText(label, { exact: true }).count(), label).to.equal(1);
       expect(lessee.complaints).to.deep.equal([]);

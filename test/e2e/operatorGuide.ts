@@ -16,6 +16,7 @@ import type { NodeRecord } from "../../server/protocol/api/registry.ts";
 import { contractTerms } from "../../server/protocol/leaseTerms.ts";
 import { answerOrRefusal } from "../../server/protocol/contracts.ts";
 import { blocks } from "../docs/markdown.ts";
+import { expectPromisedFields } from "../server/cli/operatorFields.ts";
 import { runShell } from "../worlds/commands.ts";
 
 // The guide for operators, followed word for word in one shell against the main job's demo. Then what the guide leaves to
@@ -68,7 +69,9 @@ describe("the guide for operators", function () {
   const done = async (line: string, by: Wallet) => {
     const { code, out, said } = await operator(`${line} --json`, by);
     expect(code, `${line}\n${said}`).to.equal(0);
-    return JSON.parse(out) as Record<string, string>;
+    const result = JSON.parse(out) as Record<string, string>;
+    expectPromisedFields(line.split(" "), result);
+    return result;
   };
   const refused = async (line: string, by: Wallet, why: string) => {
     const { code, said } = await operator(line, by);
@@ -97,16 +100,16 @@ describe("the guide for operators", function () {
       told += out + said;
     }
     for (const line of [
-      "cost: 24000 tUSD (twenty-four thousand)",
-      "cost: 240000 tUSD (two hundred forty thousand)",
+      "Acquisition cost of the lot (twenty-four thousand tUSD): 24,000.00 tUSD",
+      "Right cost of the lot (two hundred forty thousand tUSD)",
       `lot ${shell["LOT"]}: registered, not attested, 0 of 8 reporting`,
       `${shell["LOT"]} *`,
       "Late fee per year: 12%",
       "maintenance: 48 hours a year are agreed",
       ": firmware",
-      "limit: 168000 tUSD, which is 70% of the cost of 240000 tUSD",
+      "limit: 168,000.00 tUSD, which is 70% of the cost of 240,000.00 tUSD",
       "in the way: The facility is still raising money",
-      "drawn: 168000 tUSD",
+      "drawn: 168,000.00 tUSD",
       "before a release: The senior classes are still owed",
     ])
       expect(told).to.contain(line);
@@ -136,14 +139,14 @@ describe("the guide for operators", function () {
     it("a dry run refuses what the run would refuse", async () => {
       const stranger = new Wallet(`0x${"3".repeat(64)}`);
       await refused(`${register} --cost 60.000 --dry-run`, own, "can mean 60 or 60000");
-      await refused(`${register} --cost 0 --dry-run`, own, "the cost must be above zero");
-      await refused(`${register} --cost 1 --model H100 --dry-run`, own, `--model must be one of "${MODEL}"`);
+      await refused(`${register} --cost 0 --dry-run`, own, "The cost must be above zero");
+      await refused(`${register} --cost 1 --model H100 --dry-run`, own, `The model must be one of "${MODEL}"`);
       await refused(`${register} --cost 1 --oracles $API --dry-run`, own, "add --allow-private");
       await refused("retire --lot $LOT --dry-run", own, "Registry_NotOperator");
       await refused("pledge --lot 1 --facility 'Rackbond Three' --dry-run", own, "Registry_NotOperator");
-      await refused("bond --lot 1 --amount 2000000 --dry-run", own, "you need 2000000 tUSD");
+      await refused("bond --lot 1 --amount 2000000 --dry-run", own, "You need 2,000,000 tUSD");
       await refused("site --country Finland --grid-zone FI --dry-run", stranger, "to pay for gas");
-      await refused("site --country Atlantis --grid-zone FI --dry-run", own, "there is no country");
+      await refused("site --country Atlantis --grid-zone FI --dry-run", own, "There is no country");
     });
 
     it("an export is registered under its own column names, and only its operator sees its hosts", async () => {
@@ -222,6 +225,7 @@ describe("the guide for operators", function () {
       const { draftId } = await done(`lease draft --lot ${lotId} --lessee ${lessee.address} ${terms} --api $API`, own);
       await done(`lease sign --draft ${draftId} --api $API`, lessee);
       const { leaseId } = await done(`lease open --lot ${lotId} --api $API`, own);
+      await refused(`retire --lot ${lotId}`, own, "Lease_LotLeased");
       const announce = `lease announce --lease ${leaseId} --from earliest --hours 5 --reason cooling`;
       await refused(announce, own, "Only 0 agreed hours are left");
       await done(`lease agree --lease ${leaseId} --hours 10`, lessee);
@@ -234,6 +238,8 @@ describe("the guide for operators", function () {
       }
       const { out } = await operator(`lease show --lease ${leaseId} --api $API`, own);
       expect(out).to.match(/month 1: availability 0%, maintenance 10 GPU-hours, downtime [1-9]\d+ GPU-hours/);
+      await done(`lease pay --lease ${leaseId} --month 1`, lessee);
+      expect(await done(`lease pay --lease ${leaseId} --month 1`, lessee)).to.include({ dueAssets: "0", paid: false });
       const before = await balanceOf(own.address);
       const waitingAssets = BigInt((await done("collect", own))["waitingAssets"]!);
       expect(waitingAssets > 0n).to.equal(true);
@@ -259,6 +265,12 @@ describe("the guide for operators", function () {
         own,
       );
       expect(audited.code, audited.out + audited.said).to.equal(0);
+    });
+
+    it("only its sponsor ends a facility's draws early", async () => {
+      const start = 'start-performing --facility "Rackbond Three"';
+      await refused(start, own, "Facility_CannotPerform");
+      expect(await done(start, job.world.cast.sponsor)).to.include({ started: true });
     });
   });
 });

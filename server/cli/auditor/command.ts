@@ -3,22 +3,28 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { MAX_SAMPLE_COUNT, PapersQuerySchema, SAMPLE_COUNT } from "../../protocol/api/papers.ts";
 import { OPINIONS } from "../../protocol/audit/auditStatement.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../protocol/audit/inventory.ts";
+import { EPOCH_SEC } from "../../protocol/units.ts";
+import { wholeNumber, wholeOption, withKey, withPlace, type SendingOptions } from "../commandContext.ts";
 import {
-  wholeNumber,
-  wholeOption,
-  withContext,
-  withKey,
-  withPlace,
-  type CommandContext,
-  type SendingOptions,
-} from "../commandContext.ts";
+  addActions,
+  flatJson,
+  printVerbResult,
+  runSending,
+  type VerbContext,
+  type VerbResult,
+  type VerbStyle,
+} from "../verb.ts";
 import { proveOneHour } from "./hour.ts";
 import { attestInventory } from "./inventory.ts";
 import { checkPayments, checkReserves, listAccess, searchBoard } from "./lookups.ts";
-import { hourIn, printOutcome, type Outcome } from "./outcome.ts";
 import { savePapers } from "./papers.ts";
 import { withApi } from "./portalApi.ts";
-import { listStatements, publishFindings, recordStatement, withdrawStatement } from "./statements.ts";
+import { listStatements, publishText, recordStatement } from "./statements.ts";
+
+const AUDITOR: VerbStyle = {
+  whose: "auditor",
+  json: (json) => ({ ...flatJson(json), txHash: json.dryRun ? null : json.transactions[0] }),
+};
 
 const FACILITY = ["--facility <address or name>", "the facility; needed if there are several"] as const;
 const FINDINGS = ["--findings <file>", "text file with your findings"] as const;
@@ -33,22 +39,20 @@ export function auditorCommand(): Command {
   const sending = <O extends SendingOptions>(
     name: string,
     description: string,
-    work: (context: CommandContext, options: O) => Promise<Outcome>,
+    work: (context: VerbContext, options: O) => Promise<VerbResult>,
   ) =>
-    withApi(withKey(command.command(name), "auditor"))
+    withApi(withKey(command.command(name), AUDITOR.whose))
       .description(description)
-      .action((options: O, own: Command) =>
-        withContext(options, own, (context) => work(context, options), printOutcome),
-      );
+      .action((options: O, own: Command) => runSending(options, own, AUDITOR, (context) => work(context, options)));
   const printing =
-    <O extends { readonly json?: boolean }>(work: (options: O) => Promise<Outcome>) =>
+    <O extends { readonly json?: boolean }>(work: (options: O) => Promise<VerbResult>) =>
     async (options: O) =>
-      printOutcome(await work(options), options.json === true);
+      printVerbResult(await work(options), options.json === true);
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- each verb has options of its own
   const reading = <O extends { readonly json?: boolean }>(
     name: string,
     description: string,
-    work: (options: O) => Promise<Outcome>,
+    work: (options: O) => Promise<VerbResult>,
   ) =>
     withApi(command.command(name))
       .description(description)
@@ -95,12 +99,8 @@ export function auditorCommand(): Command {
     .option("--from <hour>", "first hour in UTC, as 2026-01-01T00:00; default: 23 hours before the last", hourIn)
     .option("--to <hour>", "last hour in UTC; default: the newest that is reported", hourIn);
   reading("statements", "list the recorded statements with their texts", listStatements);
-  reading("publish", "publish the text of a statement that is recorded already", publishFindings).requiredOption(
+  reading("publish", "publish the text of a statement that is recorded already", publishText).requiredOption(
     ...FINDINGS,
-  );
-  sending("withdraw", "withdraw one of your statements; this cannot be undone", withdrawStatement).requiredOption(
-    "--statement <hash>",
-    "hash of the statement",
   );
   reading("papers", "save a facility's working papers for a period: a PDF, CSV files and proofs", savePapers)
     .option(...FACILITY)
@@ -125,6 +125,7 @@ export function auditorCommand(): Command {
       asQuery("seed", "use up to 80 letters, digits, dots and hyphens"),
     )
     .option("--out <folder>", "a new folder for the papers", "working-papers");
+  addActions(command, AUDITOR);
   return command;
 }
 
@@ -135,4 +136,14 @@ function asQuery(name: keyof typeof PapersQuerySchema.properties, remedy: string
     if (!new RegExp(pattern).test(text)) throw new InvalidArgumentError(remedy);
     return text;
   };
+}
+
+/** The epoch of an hour in UTC, such as 2026-01-31T13:00, or of its number. */
+function hourIn(text: string): bigint {
+  if (/^[1-9][0-9]{5}$/.test(text)) return BigInt(text);
+  const hour = /^(2\d{3}-\d\d-\d\d)[T ](\d\d)(?::00){0,2}Z?$/.exec(text);
+  const startMs = hour === null ? NaN : Date.parse(`${hour[1]}T${hour[2]}:00:00Z`);
+  if (Number.isNaN(startMs) || !new Date(startMs).toISOString().startsWith(hour![1]!))
+    throw new InvalidArgumentError("name a whole hour in UTC, as 2026-01-31T13:00, or the number of its epoch");
+  return BigInt(startMs / 1000) / EPOCH_SEC;
 }

@@ -22,7 +22,7 @@ import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
 import { readDeployment, type PlaceOptions } from "../commandContext.ts";
-import type { Outcome } from "./outcome.ts";
+import type { VerbResult } from "../verb.ts";
 import { openApi, type PortalApi } from "./portalApi.ts";
 
 // `rackbond auditor hour`: proves one GPU's hour against the auditor's own node of the chain.
@@ -37,7 +37,7 @@ export interface HourOptions extends PlaceOptions {
   readonly out?: string;
 }
 
-export async function proveOneHour(options: HourOptions): Promise<Outcome> {
+export async function proveOneHour(options: HourOptions): Promise<VerbResult> {
   const deployment = readDeployment(options.deployment);
   const { telemetry, registry } = deployment.addresses;
   const origin = { chainId: deployment.chainId, telemetry, registry };
@@ -49,17 +49,21 @@ export async function proveOneHour(options: HourOptions): Promise<Outcome> {
       return await proveAbsence(provider, origin, given as AbsenceProof);
     const formed = await proveHour(given, {});
     const { proof } = formed;
-    if (proof === undefined) return outcomeOf(formed);
+    if (proof === undefined) return resultOf(formed);
     if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
     const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
-    return outcomeOf(await proveHour(proof, await chainEvidence(provider, origin, proof, boardsUnder)));
+    return resultOf(await proveHour(proof, await chainEvidence(provider, origin, proof, boardsUnder)));
   } finally {
     provider.destroy();
   }
 }
 
 /** Checks the proof that a GPU did not report, as working papers have it. Throws the reason if it is false. */
-async function proveAbsence(provider: JsonRpcProvider, origin: ProofOrigin, absence: AbsenceProof): Promise<Outcome> {
+async function proveAbsence(
+  provider: JsonRpcProvider,
+  origin: ProofOrigin,
+  absence: AbsenceProof,
+): Promise<VerbResult> {
   requireForm(AbsenceProofSchema, absence);
   const { lotId, deviceIndex, reportHash } = absence;
   const { report, standing } = await filedReport(provider, origin, absence);
@@ -67,12 +71,12 @@ async function proveAbsence(provider: JsonRpcProvider, origin: ProofOrigin, abse
   verifyAbsence(report, absence);
   const { epoch } = report;
   return {
-    result: { verdict: "proven", absent: { lotId, deviceIndex, epoch } },
+    json: { verdict: "proven", absent: { lotId, deviceIndex, epoch } },
     lines: [`proven: lot ${lotId}, index ${deviceIndex}, ${utcText(epochStartAt(epoch))}: did not report`],
   };
 }
 
-function outcomeOf(proven: ProvenHour): Outcome {
+function resultOf(proven: ProvenHour): VerbResult {
   const { verdict, leaf } = proven;
   const steps = proven.steps.map(({ name, state, refusal }) => ({ name, state, refusal: refusal?.message }));
   const about =
@@ -83,7 +87,7 @@ function outcomeOf(proven: ProvenHour): Outcome {
   const lines = steps.map(
     ({ name, state, refusal }) => `${name}: ${state}${refusal === undefined ? "" : ` (${refusal})`}`,
   );
-  return { result: { verdict, steps, leaf }, lines: [...lines, `${verdict}: ${about}`], isAmiss: verdict !== "proven" };
+  return { json: { verdict, steps, leaf }, lines: [...lines, `${verdict}: ${about}`], isAmiss: verdict !== "proven" };
 }
 
 async function proofOf({ proof: file, gpu, hour }: HourOptions, api: PortalApi | undefined): Promise<unknown> {

@@ -1,26 +1,24 @@
 import { readFile, stat } from "node:fs/promises";
 
+import { planInventory } from "../../actions/auditor/inventory.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import {
   MAX_INVENTORY_BYTES,
   MAX_INVENTORY_DAYS,
   compareInventory,
-  inventoryEvidence,
   readInventory,
   type BoardDifference,
   type SeenBoard,
 } from "../../protocol/audit/inventory.ts";
-import { devicesUnder, inventoryCall, nodeKeyHashes, seenNow } from "../../protocol/audit/lotRecord.ts";
+import { devicesUnder, nodeKeyHashes, seenNow } from "../../protocol/audit/lotRecord.ts";
 import { otherAttestedLots, servedBoards } from "../../protocol/audit/servedLots.ts";
-import { utcText } from "../../protocol/calendar.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { FileFault } from "../../protocol/files/text.ts";
-import { keccakText } from "../../protocol/keccak.ts";
 import { Refusal } from "../../protocol/refusal.ts";
-import { DAY_SEC } from "../../protocol/units.ts";
 import { keepEvidence } from "../attest/evidenceFile.ts";
-import type { CommandContext, SendingOptions } from "../commandContext.ts";
-import { sendOrTry, sentText, type Outcome } from "./outcome.ts";
+import type { SendingOptions } from "../commandContext.ts";
+import { plainLines } from "../printer.ts";
+import type { VerbContext, VerbResult } from "../verb.ts";
 import { openApi, type ApiOptions } from "./portalApi.ts";
 
 // `rackbond auditor inventory`: compares the auditor's own list with a lot, and attests level 1 if nothing differs.
@@ -32,7 +30,7 @@ export interface InventoryOptions extends SendingOptions, ApiOptions {
   readonly out: string;
 }
 
-export async function attestInventory(context: CommandContext, options: InventoryOptions): Promise<Outcome> {
+export async function attestInventory(context: VerbContext, options: InventoryOptions): Promise<VerbResult> {
   const { lot: lotId, validDays } = options;
   if (validDays === 0n || validDays > MAX_INVENTORY_DAYS)
     throw new Failure("Config_ValidDays", `--valid-days must be a whole number from 1 to ${MAX_INVENTORY_DAYS}`);
@@ -66,18 +64,12 @@ export async function attestInventory(context: CommandContext, options: Inventor
     `lot ${lotId}: ${foundCount} of ${boards.length} registered boards are in your list; differences: ${differences.length}`,
   ];
   if (differences.length > 0)
-    return { result: { ...result, txHash: null }, lines: [...lines, "nothing was attested"], isAmiss: true };
+    return { json: { ...result, txHash: null }, lines: [...lines, "nothing was attested"], isAmiss: true };
 
-  const evidence = inventoryEvidence(lotId, lot.seen, listed);
-  const evidenceHash = keccakText(evidence);
-  const file = await keepEvidence(options.out, evidenceHash, evidence);
-  const expiresAt = BigInt((await context.provider.getBlock("latest"))?.timestamp ?? 0) + validDays * DAY_SEC;
-  const call = { to: context.deployment.addresses.registry, data: inventoryCall(lotId, expiresAt, evidenceHash, lot) };
-  const txHash = await sendOrTry(context, options, call);
-  return {
-    result: { ...result, expiresAt, evidenceHash, file, txHash },
-    lines: [...lines, `level 1 until ${utcText(expiresAt)}, with the evidence ${file}`, sentText(txHash)],
-  };
+  const plan = await planInventory(context, { lotId, listed, boards, identityRoot, dayCount: validDays });
+  const file = await keepEvidence(options.out, plan.evidenceHash, plan.evidence);
+  if (!context.isJson) process.stdout.write(plainLines([...lines, `the evidence is in ${file}`]));
+  return await context.carryOut({ ...plan, preview: { ...result, ...plan.preview, file } });
 }
 
 async function inventoryIn(file: string): Promise<SeenBoard[]> {

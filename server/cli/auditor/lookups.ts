@@ -7,12 +7,12 @@ import { exactText } from "../../protocol/audit/exactAmounts.ts";
 import { allItems } from "../../protocol/audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
-import type { Outcome } from "./outcome.ts";
+import type { VerbResult } from "../verb.ts";
 import { facilityNamed, openApi, type ApiOptions, type PortalApi } from "./portalApi.ts";
 
 // The verbs of `rackbond auditor` that only read: what the portal's pages for search, payments, reserves and access show.
 
-export async function searchBoard(options: ApiOptions & { readonly gpu: string }): Promise<Outcome> {
+export async function searchBoard(options: ApiOptions & { readonly gpu: string }): Promise<VerbResult> {
   const anchor = /^0x[0-9a-f]{64}$/i.test(options.gpu) ? options.gpu.toLowerCase() : identityAnchor(options.gpu);
   const found = await openApi(options).request<IdentitySearch>("GET", `/v1/search/identity/${anchor}`);
   const { places, claims, duplicates, unknownRoots } = found;
@@ -29,10 +29,10 @@ export async function searchBoard(options: ApiOptions & { readonly gpu: string }
     ),
     `live registrations: ${liveCount}; lists that could not be searched: ${unknownRoots.length}`,
   ];
-  return { result: found, lines, isAmiss: liveCount > 1 };
+  return { json: found, lines, isAmiss: liveCount > 1 };
 }
 
-export async function checkPayments(options: ApiOptions & { readonly facility?: string }): Promise<Outcome> {
+export async function checkPayments(options: ApiOptions & { readonly facility?: string }): Promise<VerbResult> {
   const api = openApi(options);
   const facility = await facilityNamed(api, options.facility);
   const { dates, differenceCount, settings } = await replayed(api, facility.address);
@@ -50,13 +50,13 @@ export async function checkPayments(options: ApiOptions & { readonly facility?: 
     }),
   ]);
   return {
-    result: { facility: facility.address, dates, differenceCount },
+    json: { facility: facility.address, dates, differenceCount },
     lines: [...lines, `${facility.name}: payment dates: ${dates.length}; differences: ${differenceCount}`],
     isAmiss: differenceCount > 0,
   };
 }
 
-export async function checkReserves(options: ApiOptions): Promise<Outcome> {
+export async function checkReserves(options: ApiOptions): Promise<VerbResult> {
   const api = openApi(options);
   const reserves: (Reserve & { owedAssets: bigint; isWhole: boolean })[] = [];
   for (let after: string | null = ""; after !== null;) {
@@ -75,7 +75,7 @@ export async function checkReserves(options: ApiOptions): Promise<Outcome> {
     const owed = kind === "facility" ? `owes ${money(owedAssets)} by its events, ` : "";
     return `${kind} ${address}: ${owed}has recorded ${money(bookedAssets)}, holds ${money(balanceAssets)}: ${isWhole ? "covered" : "DIFFERS"}`;
   });
-  return { result: { reserves }, lines, isAmiss: reserves.some(({ isWhole }) => !isWhole) };
+  return { json: { reserves }, lines, isAmiss: reserves.some(({ isWhole }) => !isWhole) };
 }
 
 /** What a contract owes at a block: a facility by its events, any other by its own books. */
@@ -85,7 +85,7 @@ async function owedBy(api: PortalApi, { kind, address, bookedAssets }: Reserve, 
   return Object.values(ledgerOf(facility)).reduce((sum, assets) => sum + assets);
 }
 
-export async function listAccess(options: ApiOptions): Promise<Outcome> {
+export async function listAccess(options: ApiOptions): Promise<VerbResult> {
   const functions = await openApi(options).list<Access>("/v1/access", "after");
   const lines = functions.map(({ contract, signature, role, members, isTargetClosed }) => {
     const who = members.map(
@@ -93,7 +93,7 @@ export async function listAccess(options: ApiOptions): Promise<Outcome> {
     );
     return `${contract}.${signature}: ${role}: ${isTargetClosed ? "closed" : who.join(", ") || "nobody"}`;
   });
-  return { result: { functions }, lines };
+  return { json: { functions }, lines };
 }
 
 async function replayed(api: PortalApi, address: string, lastBlock = Infinity) {

@@ -5,7 +5,7 @@ import { unzipSync } from "fflate";
 
 import { Failure } from "../../base/failure.ts";
 import type { PapersQuery } from "../../protocol/api/papers.ts";
-import type { Outcome } from "./outcome.ts";
+import type { VerbResult } from "../verb.ts";
 import { facilityNamed, openApi, type ApiOptions } from "./portalApi.ts";
 
 // `rackbond auditor papers`: saves a facility's working papers into a folder.
@@ -19,7 +19,7 @@ export interface PapersOptions extends ApiOptions, PapersQuery {
   readonly out: string;
 }
 
-export async function savePapers(options: PapersOptions): Promise<Outcome> {
+export async function savePapers(options: PapersOptions): Promise<VerbResult> {
   const { out } = options;
   if ((await readdir(out).catch(() => [])).length > 0)
     throw new Failure(
@@ -51,7 +51,7 @@ export async function savePapers(options: PapersOptions): Promise<Outcome> {
   const paths = Object.keys(files);
   const found = exceptionCount === 0 ? "no exceptions" : `exceptions: ${exceptionCount}, see summary.csv`;
   return {
-    result: { facility: address, folder: out, files: paths, exceptionCount },
+    json: { facility: address, folder: out, files: paths, exceptionCount },
     lines: [`${name}: ${paths.length} files in ${out}; begin with ${join(out, "working-papers.pdf")}`, found],
     isAmiss: exceptionCount !== 0,
   };

@@ -2,26 +2,23 @@ import { createReadStream } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 import { Command, InvalidArgumentError, Option } from "commander";
-import { id, type JsonRpcProvider } from "ethers";
+import { id } from "ethers";
 
+import { chainTimeAt } from "../../actions/action.ts";
+import { typedAssets } from "../../actions/operator/amounts.ts";
+import type { Goal } from "../../actions/operator/enrolment.ts";
+import { dayStartAt } from "../../actions/operator/lots.ts";
 import { startBar } from "../../base/bar.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
-import { connectFirst } from "../../chain/provider.ts";
-import { filesIn, openFiles } from "../../store/files.ts";
-import type { Hex } from "../../protocol/bytes.ts";
-import { contractsAt } from "../../protocol/contracts.ts";
-import type { Deployment } from "../../protocol/deployment.ts";
 import { namesDomain } from "../../protocol/audit/signedNames.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { Refusal, demand } from "../../protocol/refusal.ts";
 import { knownNames, namesOf, type Board } from "../../protocol/telemetry/boardNames.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { DEVICE_COLUMNS, type ColumnChoice } from "../../protocol/telemetry/deviceTable.ts";
-import { Refusal, demand } from "../../protocol/refusal.ts";
-import { nextUnbonding } from "../../protocol/hardware/unbonding.ts";
-import { approvals } from "../../protocol/approvals.ts";
+import { filesIn, openFiles } from "../../store/files.ts";
 import {
-  printResult,
-  readDeployment,
   wholeNumber,
   wholeOption,
   withKey,
@@ -29,26 +26,37 @@ import {
   type PlaceOptions,
   type SendingOptions,
 } from "../commandContext.ts";
+import { openGasKey } from "../gasKey.ts";
+import { plainLines, planLines } from "../printer.ts";
+import {
+  addActions,
+  demandGas,
+  DRY_RUN,
+  runReading,
+  runSending,
+  runWithKey,
+  signedIn,
+  type ChainContext,
+  type VerbContext,
+  type VerbResult,
+} from "../verb.ts";
+import { addBeginning } from "./beginning.ts";
 import { keepBoards, keptBoards, signedNamesFile } from "./boardFiles.ts";
 import { readDeviceList } from "./deviceList.ts";
-import { enrol, knownLot, planEnrolment, type Enrolment, type Goal } from "./enrol.ts";
-import { openGasKey } from "../gasKey.ts";
-import { handFile, handOver, oracleUrls, requireReachable } from "./handOver.ts";
-import { addBeginning } from "./beginning.ts";
+import { enrol, triedEnrolment, type Enrolment } from "./enrol.ts";
 import { addFinancing } from "./financing.ts";
 import { addFleet } from "./fleet.ts";
+import { handFile, handOver, oracleUrls, requireReachable } from "./handOver.ts";
 import { nameHosts } from "./hostnames.ts";
 import { addLeasing } from "./leasing.ts";
-import { correct, demandCommissioned, replace, type Correcting, type Replacing } from "./corrections.ts";
-import { apiAt } from "../../base/apiClient.ts";
-import { apiOption, lookOf, runVerb, withLot, type Told, type VerbContext } from "./verb.ts";
+import { replace, type Replacing } from "./replacing.ts";
+import { apiOption, OPERATOR, withLot } from "./style.ts";
 
 // `rackbond operator`: the transactions of a hardware operator (docs/guide/fleet.md).
 
 interface ListOptions extends SendingOptions {
   readonly devices: string;
   readonly column?: ColumnChoice;
-  readonly api?: string;
   readonly publish: string;
   readonly batch: bigint;
   readonly oracles?: string;
@@ -69,6 +77,9 @@ interface RegisterOptions extends ListOptions {
   readonly commissioned: bigint;
 }
 
+/** For the verbs that read from the chain how far an earlier run came. */
+const GOING_ON = { ...OPERATOR, isRepeatable: true };
+
 const SHOWN_FAULTS = 100;
 const LIST_COLUMNS =
   "CSV file with the columns uuid, serial and ueid (at least one of them), hostname, and node_key or node_point";
@@ -84,20 +95,13 @@ export function operatorCommand(): Command {
     .requiredOption("--cost <amount>", "purchase price of the whole lot, in the settlement asset")
     .requiredOption("--commissioned <date>", "day on which the lot went into service, YYYY-MM-DD (UTC)", dayStart)
     .action(register);
-  withLot(withOperatorKey(command.command("correct")))
-    .description("mend a wrong cost or day before it counts: retire the lot, and register it again with the same nodes")
-    .option("--cost <amount>", "the right purchase price of the whole lot")
-    .option("--commissioned <date>", "the right first day of service, YYYY-MM-DD (UTC)", dayStart)
-    .action((options: SendingOptions & Correcting, self: Command) =>
-      runVerb(options, self, (context) => correct(context, options)),
-    );
   withLot(withOracles(withOperatorKey(command.command("replace"))))
     .description("replace one board of a lot by a new one in the same host; the other boards keep reporting")
     .requiredOption("--old <name>", "UUID or serial of the board that was taken out")
     .option("--uuid <uuid>", "UUID of the new board")
     .option("--serial <serial>", "serial number of the new board")
     .action((options: ListOptions & Replacing, self: Command) =>
-      runVerb(options, self, (context) =>
+      runSending(options, self, GOING_ON, (context) =>
         replace(context, options, { ...handing(options), oracles: oracleUrls(options.oracles) }),
       ),
     );
@@ -121,23 +125,10 @@ export function operatorCommand(): Command {
     .description("tell the portal the host names of a list, so that it shows them to you beside your nodes")
     .addOption(apiOption("which keeps the names").makeOptionMandatory())
     .action(hosts);
-  withOperatorKey(command.command("retire"))
-    .description("retire a lot permanently; its devices may then be registered in another lot")
-    .requiredOption("--lot <id>", "id of the lot", wholeNumber)
-    .action(retire);
-  withOperatorKey(command.command("bond"))
-    .description("pay into the bond of a lot; default: what is missing of the required amount")
-    .requiredOption("--lot <id>", "id of the lot", wholeNumber)
-    .option("--amount <amount>", "amount to pay, in the settlement asset")
-    .action(bond);
-  withLot(withOperatorKey(command.command("unbond")))
-    .description(
-      "take back the bond of a lot that no longer needs it: the first run gives notice, a later one withdraws",
-    )
-    .action(unbond);
   addFleet(command);
   addLeasing(command);
   addFinancing(command);
+  addActions(command, OPERATOR);
   return command;
 }
 
@@ -180,30 +171,29 @@ function withList(command: Command): Command {
 }
 
 async function register(options: RegisterOptions, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const look = await lookOf(context, context.deployment.addresses.asset);
+  await runSending(options, command, GOING_ON, (context) => {
     const terms = {
       siteId: options.site,
       modelId: id(options.model) as Hex,
-      costAssets: look.read(options.cost, "--cost"),
+      costAssets: typedAssets(options.cost, context.asset),
       commissionedAt: options.commissioned,
     };
-    await demandCommissioned(context, terms.commissionedAt);
-    process.stderr.write(`cost: ${look.inWords(terms.costAssets)}\n`);
-    return await enrolList(context, options, { kind: "register", terms });
+    return enrolList(context, options, { kind: "register", terms });
   });
 }
 
 async function swap(options: ListOptions & { readonly lot: bigint }, command: Command): Promise<void> {
-  await runVerb(options, command, (context) => enrolList(context, options, { kind: "swap", lotId: options.lot }));
+  await runSending(options, command, GOING_ON, (context) =>
+    enrolList(context, options, { kind: "swap", lotId: options.lot }),
+  );
 }
 
-async function enrolList(context: VerbContext, options: ListOptions, goal: Goal): Promise<Told> {
+async function enrolList(context: VerbContext, options: ListOptions, goal: Goal): Promise<VerbResult> {
   const bar = startBar();
   const onProgress = (what: string, count: number, total: number | undefined) => bar.show(count, total, what);
   const list = await readList(options, (count) => onProgress("devices read", count, undefined));
   demand(options.batch > 0n && options.batch <= 10_000n, "Operator_BadBatch", { batch: options.batch });
-  const { deployment, provider, signer } = context;
+  const { deployment, provider, signer, sender, api: portal } = context;
   const enrolment: Enrolment = {
     deployment,
     provider,
@@ -212,21 +202,27 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     operator: signer.address,
     hostsPerTransaction: Number(options.batch),
     boardsOf: (identityRoot) => keptBoards(options.publish, identityRoot),
+    async onPlanned(plan) {
+      await demandGas(context, plan.steps, OPERATOR.noGasCode);
+      if (context.isJson) return;
+      bar.end();
+      process.stdout.write(plainLines(planLines({ ...plan, steps: [] })));
+    },
     onProgress,
   };
   const counts = { deviceCount: list.names.length, hostCount: list.hosts.length, identityRoot: list.identityRoot };
   if (list.withoutUuidCount > 0) process.stderr.write(`${whatToAdd(list)}\n`);
   const oracles = oracleUrls(options.oracles);
   requireReachable(oracles, options.allowPrivate === true);
-  const portal = options.api === undefined ? undefined : apiAt(options.api);
   await portal?.signIn(signer);
-  await context.demandGas();
-  if (context.isDryRun) {
+  if (sender === undefined) {
+    const { missingCount, steps, lotId = null } = await triedEnrolment(context, enrolment);
     bar.end();
-    const { missingCount, transactionCount, lotId } = await planEnrolment(enrolment);
-    return { result: { ...counts, missingHostCount: missingCount, transactionCount, lotId: shown(lotId) } };
+    return {
+      json: { dryRun: true, ...counts, missingHostCount: missingCount, transactionCount: steps.length, lotId },
+      lines: [DRY_RUN],
+    };
   }
-  const sender = context.sender(true);
   const files = await openFiles(options.publish);
   const { lotId, registeredHostCount, gasUsed } = await enrol(enrolment, sender, files);
   bar.end();
@@ -244,54 +240,47 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
   const handed = await handOver({ ...handing(options), oracles, files, lotId, identityRoot: list.identityRoot });
   if (portal !== undefined) await nameHosts(context, portal, list);
   return {
-    result: { ...counts, lotId: String(lotId), registeredHostCount, gasUsed: String(gasUsed), handedTo: handed.length },
+    json: { ...counts, lotId, registeredHostCount, gasUsed, handedTo: handed.length },
   };
 }
 
-async function hosts(options: ListOptions & { readonly api: string }, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
+async function hosts(options: ListOptions, command: Command): Promise<void> {
+  await runWithKey(options, command, OPERATOR, async (context) => {
     const list = await readList(options, () => undefined);
-    const portal = apiAt(options.api);
-    await portal.signIn(context.signer);
-    return { result: { hostCount: list.hosts.length, namedCount: await nameHosts(context, portal, list) } };
+    return {
+      json: { hostCount: list.hosts.length, namedCount: await nameHosts(context, await signedIn(context), list) },
+    };
   });
 }
 
 async function publish(options: PublishOptions, command: Command): Promise<void> {
-  const { lot: lotId, names: isWithNames = false } = options;
   const oracles = oracleUrls(options.oracles);
   if (oracles.length === 0)
     throw new Failure("Config_Missing", "name the oracles that should get the identities with --oracles");
-  const deployment = readDeployment(options.deployment);
-  const provider = await connectFirst(options.rpc, deployment);
-  try {
-    const { registry } = contractsAt(deployment.addresses, provider);
-    const identityRoot = (await registry.lot(lotId)).identityRoot as Hex;
+  await runReading(options, OPERATOR, async (context) => {
+    const { lot: lotId } = options;
+    const identityRoot = (await context.contracts.registry.lot(lotId)).identityRoot as Hex;
     const to = { ...handing(options), oracles, lotId, identityRoot };
-    const names = isWithNames ? await signedNames(options, command, provider, deployment, identityRoot) : undefined;
-    const handed = await handOver({ ...to, files: filesIn(options.publish) });
-    const result = { lotId: String(lotId), identityRoot, handedTo: handed.length };
-    const namesHandedTo = names === undefined ? 0 : (await handFile("boards", names, to)).length;
-    printResult(isWithNames ? { ...result, namesHandedTo } : result, options.json === true);
-  } finally {
-    provider.destroy();
-  }
+    const names = options.names === true ? await signedNames(options, command, context, identityRoot) : undefined;
+    const handedTo = (await handOver({ ...to, files: filesIn(options.publish) })).length;
+    const namesHandedTo = names && (await handFile("boards", names, to)).length;
+    return { json: { lotId, identityRoot, handedTo, namesHandedTo } };
+  });
 }
 
 /** The names of a lot's boards, signed with the operator's key. */
 async function signedNames(
   { gasKey, publish: folder }: PublishOptions,
   command: Command,
-  provider: JsonRpcProvider,
-  { chainId, addresses }: Deployment,
+  context: ChainContext,
   identityRoot: Hex,
 ): Promise<Buffer> {
   if (gasKey === undefined)
     throw new Failure("Config_Missing", "--names needs the operator's key: --gas-key or RACKBOND_GAS_KEY");
   const key = await openGasKey(gasKey, command);
   try {
-    const signedAt = BigInt((await provider.getBlock("latest"))?.timestamp ?? 0);
-    const domain = namesDomain(chainId, addresses.registry);
+    const signedAt = await chainTimeAt(context);
+    const domain = namesDomain(context.deployment.chainId, context.deployment.addresses.registry);
     return await signedNamesFile({ folder, identityRoot, signer: new GasSigner(key), domain, signedAt });
   } finally {
     await key.close();
@@ -307,10 +296,7 @@ async function addNames(
 ): Promise<void> {
   const { lot: lotId, publish: folder } = options;
   const list = await readList(options, () => undefined);
-  const deployment = readDeployment(options.deployment);
-  const provider = await connectFirst(options.rpc, deployment);
-  try {
-    const { registry } = contractsAt(deployment.addresses, provider);
+  await runReading(options, OPERATOR, async ({ contracts: { registry } }) => {
     const identityRoot = (await registry.lot(lotId)).identityRoot as Hex;
     const known = await keptBoards(folder, identityRoot);
     if (known === undefined)
@@ -325,13 +311,8 @@ async function addNames(
     process.stderr.write(
       `lot ${lotId} and its evidence are unchanged on the chain; give ${file} to the agents (--devices) and to auditors (--identities). To let anyone search by these names: rackbond operator publish --lot ${lotId} --names\n`,
     );
-    printResult(
-      { lotId: String(lotId), identityRoot, deviceCount: boards.length, ...counts, file },
-      options.json === true,
-    );
-  } finally {
-    provider.destroy();
-  }
+    return { json: { lotId, identityRoot, deviceCount: boards.length, ...counts, file } };
+  });
 }
 
 /** The boards of a lot with the names that a list adds. Refuses a row that is no board of the lot, or names two. */
@@ -365,77 +346,6 @@ function handing({ allowPrivate }: Pick<ListOptions, "allowPrivate">) {
   return { isPrivateAllowed: allowPrivate === true, onProgress: (line: string) => process.stderr.write(`${line}\n`) };
 }
 
-async function retire(options: SendingOptions & { readonly lot: bigint }, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const { registry } = context.contracts;
-    await context.resume();
-    if (!(await registry.isRetired(options.lot)))
-      await context.send(registry.retireLot.populateTransaction(options.lot));
-    return { result: { lotId: String(options.lot), retired: await registry.isRetired(options.lot) } };
-  });
-}
-
-async function bond(
-  options: SendingOptions & { readonly lot: bigint; readonly amount?: string },
-  command: Command,
-): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const { contracts, signer, isDryRun } = context;
-    const { addresses } = context.deployment;
-    await knownLot(contracts, options.lot);
-    const bondId = await contracts.bonds.lotBondId(options.lot);
-    const look = await lookOf(context, addresses.asset);
-    await context.resume();
-    const [standingAssets, requiredAssets] = await Promise.all([
-      contracts.bonds.standingAssets(bondId),
-      contracts.bonds.requiredLotAssets(options.lot),
-    ]);
-    const lackingAssets = requiredAssets > standingAssets ? requiredAssets - standingAssets : 0n;
-    const assets = options.amount === undefined ? lackingAssets : look.read(options.amount, "--amount");
-    await look.demandBalance(signer.address, assets);
-    if (assets > 0n) process.stderr.write(`into the bond: ${look.inWords(assets)}\n`);
-    if (!isDryRun && assets > 0n) {
-      const owner = { contracts, account: signer.address };
-      for (const call of await approvals(owner, addresses.asset, addresses.bonds, assets)) await context.send(call);
-      await context.send(contracts.bonds.post.populateTransaction(bondId, assets));
-    }
-    return {
-      result: {
-        lotId: String(options.lot),
-        bondId,
-        requiredAssets: String(requiredAssets),
-        postedAssets: isDryRun ? "0" : String(assets),
-        standingAssets: String(await contracts.bonds.standingAssets(bondId)),
-      },
-    };
-  });
-}
-
-async function unbond(options: SendingOptions & { readonly lot: bigint }, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const { contracts, signer } = context;
-    await knownLot(contracts, options.lot);
-    const look = await lookOf(context, context.deployment.addresses.asset);
-    await context.resume();
-    const next = await nextUnbonding(contracts, options.lot, signer.address);
-    const result = { lotId: String(options.lot), step: next.step };
-    if (next.step === "None") return { result, lines: ["the bond of this lot is empty"] };
-    if (next.step === "Wait")
-      return { result, lines: [`notice was given; run this again from ${look.time(next.untilAt)}`] };
-    const { bondId, assets } = next;
-    const isNotice = next.step === "Notice";
-    await context.send(
-      isNotice
-        ? contracts.bonds.startUnbonding.populateTransaction(bondId, assets)
-        : contracts.bonds.withdraw.populateTransaction(bondId, signer.address),
-    );
-    const line = isNotice
-      ? `notice for ${look.amount(assets)}; run this again to withdraw it`
-      : `withdrawal: ${look.amount(assets)}`;
-    return { result: { ...result, assets: String(assets) }, lines: [line] };
-  });
-}
-
 async function readList(
   { devices: file, column: columns = {} }: Pick<ListOptions, "devices" | "column">,
   onProgress: (deviceCount: number) => void,
@@ -453,13 +363,8 @@ async function readList(
   return list;
 }
 
-function shown(lotId: bigint | undefined): string | null {
-  return lotId === undefined ? null : String(lotId);
-}
-
 function dayStart(text: string): bigint {
-  const timeMs = Date.parse(`${text}T00:00:00Z`);
-  if (!/^\d{4}-\d{2}-\d{2}$/.test(text) || Number.isNaN(timeMs) || timeMs <= 0)
-    throw new InvalidArgumentError("must be a day after 1970, as YYYY-MM-DD");
-  return BigInt(timeMs / 1000);
+  const startAt = dayStartAt(text);
+  if (startAt === undefined) throw new InvalidArgumentError("must be a day after 1970, as YYYY-MM-DD");
+  return startAt;
 }

@@ -3,12 +3,21 @@ import { randomBytes } from "node:crypto";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { ZeroAddress } from "ethers";
 
+import { chainTimeAt, type Plan } from "../../actions/action.ts";
+import { twoMeanings } from "../../actions/operator/amounts.ts";
+import {
+  DRAFT_STATES,
+  planDraftWithdrawal,
+  planOpening,
+  planSigning,
+  termEffects,
+  unitOfTerms,
+} from "../../actions/operator/drafts.ts";
 import { Failure } from "../../base/failure.ts";
-import type { LeaseDraft, LeaseTermsJson } from "../../protocol/api/drafts.ts";
-import { approvals } from "../../protocol/approvals.ts";
+import type { LeaseDraft } from "../../protocol/api/drafts.ts";
 import { countryText, hexOf } from "../../protocol/bytes.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
-import { contractTerms, openingAssets, signTerms, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
+import { termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
 import { DRAFT_FAULT_WORDS } from "../../protocol/leasing/draftFaultWords.ts";
 import {
   USUAL,
@@ -18,29 +27,19 @@ import {
   type DraftField,
   type StepFields,
 } from "../../protocol/leasing/draftFields.ts";
-import { TERM_WORDS, termLines, type ShownTerms } from "../../protocol/leasing/termLines.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
-import { Refusal, demand } from "../../protocol/refusal.ts";
+import type { ShownTerms } from "../../protocol/leasing/termLines.ts";
+import { demand } from "../../protocol/refusal.ts";
+import type { Unit } from "../../protocol/refusals/telling.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
-import { knownLot } from "./enrol.ts";
-import { apiAt, type ApiClient } from "../../base/apiClient.ts";
-import {
-  apiOption,
-  chainTimeAt,
-  lookOf,
-  runVerb,
-  twoMeanings,
-  withLot,
-  type Formatter,
-  type VerbContext,
-} from "./verb.ts";
+import { indented, planLines } from "../printer.ts";
+import { runSending, runWithKey, signedIn, type KeyContext } from "../verb.ts";
+import { apiOption, OPERATOR, withLot } from "./style.ts";
 
 // A lease before it is on the chain: the operator drafts it, the lessee signs it, and the operator opens it. The portal's
 // server keeps the draft, so either party may use the portal or the command line.
 
-type ApiOptions = SendingOptions & { readonly api: string };
-type ChoiceOptions = ApiOptions & { readonly draft?: string; readonly lot?: bigint };
+type ChoiceOptions = SendingOptions & { readonly draft?: string; readonly lot?: bigint };
 
 /** The options for the fields of a draft. They are named as the fields of the portal's form, and have its defaults. */
 const FIELD_OPTIONS: Readonly<Record<Exclude<DraftField, "lotId">, readonly [flags: string, what: string]>> = {
@@ -85,6 +84,16 @@ export function addDrafting(lease: Command): void {
     command
       .option("--draft <id>", "id of the draft", draftIdOf)
       .option("--lot <id>", "in place of --draft: the only such draft of this lot", wholeNumber);
+  const acting =
+    (
+      states: readonly LeaseDraft["state"][],
+      plan: (context: KeyContext, draft: LeaseDraft) => Promise<Plan>,
+      isRepeatable: boolean,
+    ) =>
+    (options: ChoiceOptions, command: Command) =>
+      runSending(options, command, { ...OPERATOR, isRepeatable }, async (context) =>
+        context.carryOut(await plan(context, await draftIn(context, options, states))),
+      );
   const drafting = withLot(verb("draft", "operator"))
     .description("draft a lease, for its lessee to sign")
     .action(draft);
@@ -96,11 +105,13 @@ export function addDrafting(lease: Command): void {
   verb("sign", "lessee")
     .description("sign a draft as its lessee, and allow the lease contract to take deposit and advance rent")
     .requiredOption("--draft <id>", "id of the draft, which is the hash of its terms", draftIdOf)
-    .action(sign);
-  chosen(verb("open", "operator")).description("open a lease that its lessee has signed").action(open);
+    .action(acting(["Drafted", "Signed"], planSigning, true));
+  chosen(verb("open", "operator"))
+    .description("open a lease that its lessee has signed")
+    .action(acting(["Signed"], planOpening, false));
   chosen(verb("withdraw", "operator"))
     .description("withdraw a draft as either party; a lessee that has signed also voids its signature on the chain")
-    .action(withdraw);
+    .action(acting(["Drafted", "Signed", "Withdrawn"], planDraftWithdrawal, true));
 }
 
 function fieldOption(field: string, flags: string, what: string): Option {
@@ -129,38 +140,40 @@ function draftIdOf(text: string): string {
 }
 
 /** All terms as lines for people. */
-export function linesOfTerms(terms: ShownTerms, look: Formatter): string[] {
-  return termLines(terms, { ...look, words: TERM_WORDS }).map(({ label, text }) => `  ${label}: ${text}`);
+export function linesOfTerms(terms: ShownTerms, unit: Unit): string[] {
+  return indented(planLines({ effects: termEffects(terms, unit), steps: [] }));
 }
 
-async function draft(options: ApiOptions & Partial<DraftFields> & { lot: bigint }, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const portal = await signedIn(options, context);
-    const look = await lookOf(context, context.deployment.addresses.asset);
-    const terms = await checkedTerms(context, options, look);
+async function draft(
+  options: SendingOptions & Partial<DraftFields> & { lot: bigint },
+  command: Command,
+): Promise<void> {
+  await runWithKey(options, command, OPERATOR, async (context) => {
+    const portal = await signedIn(context);
+    const terms = await checkedTerms(context, options);
     const draftId = termsDigest(domainOf(await context.contracts.leases.eip712Domain()), terms);
     if (!context.isDryRun) await portal.request("POST", "v1/lease-drafts", { terms });
-    return { result: { draftId, terms }, lines: [`draftId: ${draftId}`, ...linesOfTerms(terms, look)] };
+    return { json: { draftId, terms }, lines: [`draftId: ${draftId}`, ...linesOfTerms(terms, context.asset)] };
   });
 }
 
 /** The terms that the options say. Refuses them with all that is wrong, each fault under its option. */
-async function checkedTerms(context: VerbContext, options: Partial<DraftFields> & { lot: bigint }, look: Formatter) {
+async function checkedTerms(context: KeyContext, options: Partial<DraftFields> & { lot: bigint }) {
   const { contracts, deployment, signer } = context;
   const { registry } = contracts;
   const { lot: lotId } = options;
-  const { operator } = await knownLot(contracts, lotId);
+  const { operator } = await registry.lot(lotId);
   demand(operator === signer.address, "Draft_NotOperator", { lotId, address: signer.address, operator });
   const [holder, nowAt] = [await registry.lienHolder(lotId), await chainTimeAt(context)];
   const payee = holder === ZeroAddress ? operator : holder;
   const tomorrow = new Date((Number(nowAt) + 86_400) * 1000).toISOString().slice(0, 10);
-  const assetDecimalCount = look.decimalCount;
+  const assetDecimalCount = context.asset.decimalCount;
   const terms = termsFromFields(
     { ...USUAL, startDay: tomorrow, ...options, lotId: String(lotId) },
     {
       payee,
       assetDecimalCount,
-      asset: look.asset,
+      asset: deployment.addresses.asset,
       indexSource: deployment.addresses.computeIndex,
       salt: hexOf(randomBytes(32)),
     },
@@ -180,91 +193,27 @@ async function checkedTerms(context: VerbContext, options: Partial<DraftFields> 
   return terms;
 }
 
-const STATES = {
-  Drafted: "waiting for the lessee",
-  Signed: "signed",
-  Opened: "opened",
-  Withdrawn: "withdrawn",
-} as const;
-
-async function list(options: ApiOptions, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const drafts = await (await signedIn(options, context)).list<LeaseDraft>("v1/lease-drafts", "before");
+async function list(options: SendingOptions, command: Command): Promise<void> {
+  await runWithKey(options, command, OPERATOR, async (context) => {
+    const drafts = await (await signedIn(context)).list<LeaseDraft>("v1/lease-drafts", "before");
     const lines: string[] = [];
     for (const { draftId, state, terms } of drafts) {
-      lines.push(`draft ${draftId} of lot ${terms.lotId}: ${STATES[state]}`);
+      lines.push(`draft ${draftId} of lot ${terms.lotId}: ${DRAFT_STATES[state].en}`);
       if (state === "Drafted" || state === "Signed")
-        lines.push(...linesOfTerms(terms, await lookOf(context, terms.asset)));
+        lines.push(...linesOfTerms(terms, await unitOfTerms(context, terms)));
     }
-    return { result: { drafts }, lines: drafts.length === 0 ? ["there are no drafts"] : lines };
+    return { json: { drafts }, lines: drafts.length === 0 ? ["there are no drafts"] : lines };
   });
 }
 
-async function sign(options: ChoiceOptions, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const { contracts, deployment, signer } = context;
-    const portal = await signedIn(options, context);
-    const { draftId, terms } = await draftIn(portal, context, options, ["Drafted", "Signed"]);
-    demand(terms.lessee === signer.address, "Draft_NotLessee", { lessee: terms.lessee, address: signer.address });
-    const look = await lookOf(context, terms.asset);
-    const assets = openingAssets(terms);
-    await look.demandBalance(signer.address, assets);
-    await context.resume();
-    if (!context.isDryRun) {
-      const owner = { contracts, account: signer.address };
-      for (const call of await approvals(owner, terms.asset, deployment.addresses.leases, assets))
-        await context.send(call);
-      const signature = await signTerms(signer, domainOf(await contracts.leases.eip712Domain()), terms);
-      await portal.request("POST", `v1/lease-drafts/${draftId}/signature`, { signature });
-    }
-    return {
-      result: { draftId, terms, openingAssets: String(assets), signed: !context.isDryRun },
-      lines: [`draftId: ${draftId}`, ...linesOfTerms(terms, look), `to pay at the start: ${look.inWords(assets)}`],
-    };
-  });
-}
-
-async function open(options: ChoiceOptions, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const { leases } = context.contracts;
-    const { draftId, terms, signature } = await draftIn(await signedIn(options, context), context, options, ["Signed"]);
-    await context.resume();
-    await context.send(leases.open.populateTransaction(contractTerms(terms), signature ?? "0x"));
-    return { result: { draftId, leaseId: context.isDryRun ? null : String(await leases.leaseOf(terms.lotId)) } };
-  });
-}
-
-async function withdraw(options: ChoiceOptions, command: Command): Promise<void> {
-  await runVerb(options, command, async (context) => {
-    const portal = await signedIn(options, context);
-    const { draftId, terms, signedAt } = await draftIn(portal, context, options, ["Drafted", "Signed", "Withdrawn"]);
-    if (signedAt !== null && terms.lessee === context.signer.address) await voidSignature(context, terms);
-    if (!context.isDryRun) await portal.request("DELETE", `v1/lease-drafts/${draftId}`);
-    return { result: { draftId, withdrawn: !context.isDryRun } };
-  });
-}
-
-async function voidSignature(context: VerbContext, terms: LeaseTermsJson): Promise<void> {
-  await context.resume();
-  const call = context.contracts.leases.withdrawTerms.populateTransaction(contractTerms(terms));
-  const answer = await answerOrRefusal(context.send(call));
-  if (answer instanceof Refusal && answer.code !== "Lease_TermsWithdrawn") throw answer;
-}
-
-async function signedIn({ api }: ApiOptions, { signer }: VerbContext): Promise<ApiClient> {
-  const portal = apiAt(api);
-  await portal.signIn(signer);
-  return portal;
-}
-
-/** The draft that the options name, in one of some states. Its terms are checked against its id. */
+/** The draft that the options name, in one of some states. */
 async function draftIn(
-  portal: ApiClient,
-  { contracts }: VerbContext,
+  context: KeyContext,
   { draft: draftId, lot }: ChoiceOptions,
   states: readonly LeaseDraft["state"][],
 ): Promise<LeaseDraft> {
   if ((draftId === undefined) === (lot === undefined)) throw new Failure("Config_Missing", "give --draft or --lot");
+  const portal = await signedIn(context);
   const named =
     draftId === undefined
       ? (await portal.list<LeaseDraft>("v1/lease-drafts", "before", { lotId: String(lot) })).filter(
@@ -273,12 +222,10 @@ async function draftIn(
       : [await portal.request<LeaseDraft>("GET", `v1/lease-drafts/${draftId}`)];
   const [found, ...others] = named.filter(({ state }) => states.includes(state));
   if (found === undefined || others.length > 0) {
-    const there = named.map((one) => `draft ${one.draftId} is ${STATES[one.state]}`).join("; ");
+    const there = named.map((one) => `draft ${one.draftId} is ${DRAFT_STATES[one.state].en}`).join("; ");
     const remedy = found === undefined ? "" : "; name one with --draft";
     throw new Failure("Draft_NotFitting", `${there || `lot ${lot} has no open draft`}${remedy}`);
   }
-  const digest = termsDigest(domainOf(await contracts.leases.eip712Domain()), found.terms);
-  if (digest !== (draftId ?? found.draftId))
-    throw new Failure("Draft_OtherTerms", "the server gave terms that are not those of this draft; nothing was signed");
-  return found;
+  // A plan checks the terms against this id, so it is the one that was asked for.
+  return { ...found, draftId: draftId ?? found.draftId };
 }

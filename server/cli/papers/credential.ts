@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { getAddress, isAddress } from "ethers";
 
+import { planPresenting } from "../../actions/credentials.ts";
 import { printable, type ApiClient } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Summary } from "../../protocol/api/api.ts";
@@ -12,20 +13,20 @@ import {
   type Permission,
 } from "../../protocol/api/credentials.ts";
 import { addMonths, utcText } from "../../protocol/calendar.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
-import {
-  checkRequest,
-  demandCategory,
-  demandNote,
-  gateCredential,
-  signCredential,
-} from "../../protocol/papers/credential.ts";
-import { Refusal } from "../../protocol/refusal.ts";
+import { checkRequest, demandCategory, demandNote, signCredential } from "../../protocol/papers/credential.ts";
 import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
-import { wholeOption, type CommandContext } from "../commandContext.ts";
-import { withVerb, type PaperOptions, type Told, type Verb } from "./verb.ts";
+import { wholeOption, withKey, type SendingOptions } from "../commandContext.ts";
+import {
+  flatJson,
+  runSending,
+  runWithKey,
+  signedIn,
+  type KeyContext,
+  type VerbContext,
+  type VerbResult,
+} from "../verb.ts";
 
-interface Options extends PaperOptions {
+interface Options extends SendingOptions {
   readonly provider?: string;
   readonly holder: string;
   readonly contact: string;
@@ -35,16 +36,19 @@ interface Options extends PaperOptions {
   readonly reason: string;
 }
 
+type Verb<Context = KeyContext> = (options: Options, context: Context, portal: ApiClient) => Promise<VerbResult>;
+
 const MAX_MONTH_COUNT = 120n;
 
 /** `rackbond credential`: the way to permission to hold shares, for the holder and for the KYC provider. */
 export function credentialCommand(): Command {
   const all = new Command("credential").description("ask for, sign and present permission to hold shares");
-  const add = (name: string, whose: string, description: string, verb: Verb<Options>) =>
-    withVerb<Options>(all.command(name), whose, async (options, context, portal) => {
-      await portal.signIn(context.signer);
-      return await verb(options, context, portal);
-    }).description(description);
+  const verbOf = (name: string, whose: string, description: string) =>
+    withKey(all.command(name), whose).description(description).requiredOption("--api <url>", "address of the portal");
+  const add = (name: string, whose: string, description: string, verb: Verb) =>
+    verbOf(name, whose, description).action((options: Options, own: Command) =>
+      runWithKey(options, own, {}, async (context) => verb(options, context, await signedIn(context))),
+    );
   const country = () => new Option("--country <name>", "the holder's country of residence").argParser(countryIn);
   const category = () => new Option("--category <name>", "the holder's category").choices(HOLDER_CATEGORIES);
   const holder = () => new Option("--holder <address>", "the holder's account").argParser(addressIn);
@@ -55,7 +59,12 @@ export function credentialCommand(): Command {
     .addOption(category().makeOptionMandatory())
     .option("--provider <address>", "the provider; needed if the gate lists several", addressIn);
   add("status", "holder", "show whether you may hold shares, and what became of your requests", status);
-  add("present", "holder", "present the credential that was signed for you to the gate", present);
+  verbOf("present", "holder", "present the credential that was signed for you to the gate").action(
+    (options: Options, own: Command) =>
+      runSending(options, own, { whose: "holder", isRepeatable: true, json: flatJson }, async (context) =>
+        present(options, context, await signedIn(context)),
+      ),
+  );
   add("list", "provider", "list the requests that wait for your answer", list);
   add("sign", "provider", "sign a holder's credential; without a request, --country and --category are needed", sign)
     .addOption(holder().makeOptionMandatory())
@@ -68,7 +77,7 @@ export function credentialCommand(): Command {
   return all;
 }
 
-const request: Verb<Options> = async ({ contact, country, category, provider: named, dryRun }, context, portal) => {
+const request: Verb = async ({ contact, country, category, provider: named, dryRun }, context, portal) => {
   const { providers, minCategory } = await portal.request<GateFacts>("GET", "v1/gate");
   const provider = named ?? (providers.length === 1 ? providers[0] : undefined);
   if (provider === undefined || !providers.includes(provider))
@@ -80,47 +89,39 @@ const request: Verb<Options> = async ({ contact, country, category, provider: na
     );
   const body = { provider, contact, country: country!, category: category! };
   await checkRequest(body, context.contracts.gate, minCategory);
-  if (dryRun === true) return { result: body };
-  return toldOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests", body)]);
+  if (dryRun === true) return { json: body };
+  return resultOf([await portal.request<CredentialRequest>("POST", "v1/credential-requests", body)]);
 };
 
-const permissionOf = ({ signer }: CommandContext, portal: ApiClient) =>
+const permissionOf = ({ signer }: KeyContext, portal: ApiClient) =>
   portal.request<Permission>("GET", `v1/accounts/${signer.address}/permission`);
 
-const status: Verb<Options> = async (_options, context, portal) => {
+const status: Verb = async (_options, context, portal) => {
   const permission = await permissionOf(context, portal);
   const { mayReceive, presented, requests } = permission;
   const until = mayReceive && presented !== null ? ` until ${utcText(presented.expiresAt)}` : "";
   const first = `${context.signer.address} may ${mayReceive ? "" : "not "}receive shares${until}`;
-  return { result: permission, lines: [first, ...requests.map(lineOf)] };
+  return { json: permission, lines: [first, ...requests.map(lineOf)] };
 };
 
-const present: Verb<Options> = async ({ dryRun }, context, portal) => {
+const present: Verb<VerbContext> = async (_options, context, portal) => {
   const { requests } = await permissionOf(context, portal);
   const { credential = null, signature = null } = requests.find(({ state }) => state === "Signed") ?? {};
   if (credential === null || signature === null)
     throw new Failure("Credential_NotSigned", "no signed credential waits for you; see `rackbond credential status`");
-  const { gate } = context.contracts;
-  const sender = dryRun === true ? undefined : context.sender(true);
-  await sender?.resume();
-  if ((await gate.lastIssuedAt(credential.holder)) !== BigInt(credential.issuedAt)) {
-    const refusal = await answerOrRefusal(gate.present.staticCall(gateCredential(credential), signature));
-    if (refusal instanceof Refusal) throw refusal;
-    await sender?.send(await gate.present.populateTransaction(gateCredential(credential), signature));
-  }
-  return { result: { ...credential, mayReceive: await gate.canReceive(credential.holder) } };
+  return await context.carryOut(await planPresenting(context, credential, signature));
 };
 
 /** The requests that wait. Refuses a key that is no provider's, which would only see an empty list. */
-async function waiting({ contracts, signer }: CommandContext, portal: ApiClient): Promise<CredentialRequest[]> {
+async function waiting({ contracts, signer }: KeyContext, portal: ApiClient): Promise<CredentialRequest[]> {
   if (!(await contracts.gate.isProvider(signer.address)))
     throw new Failure("Credential_NotProvider", `the gate does not list ${signer.address} as a KYC provider`);
   return await portal.list<CredentialRequest>("v1/credential-requests", "before", { state: "Requested" });
 }
 
-const list: Verb<Options> = async (_options, context, portal) => toldOf(await waiting(context, portal));
+const list: Verb = async (_options, context, portal) => resultOf(await waiting(context, portal));
 
-const sign: Verb<Options> = async (options, context, portal) => {
+const sign: Verb = async (options, context, portal) => {
   const { holder, months } = options;
   if (months === 0n || months > MAX_MONTH_COUNT)
     throw new Failure("Credential_BadTime", `--months must be from 1 to ${MAX_MONTH_COUNT}`);
@@ -136,23 +137,23 @@ const sign: Verb<Options> = async (options, context, portal) => {
   const times = { issuedAt: String(fromAt), expiresAt: String(addMonths(fromAt, Number(months))) };
   const credential = { ...times, holder, provider: context.signer.address, country, category };
   demandCategory(category, (await portal.request<GateFacts>("GET", "v1/gate")).minCategory);
-  if (options.dryRun === true) return { result: credential };
+  if (options.dryRun === true) return { json: credential };
   const signed = await signCredential(context.signer, context.contracts.gate, credential);
-  return toldOf([await portal.request<CredentialRequest>("POST", "v1/credentials", signed)]);
+  return resultOf([await portal.request<CredentialRequest>("POST", "v1/credentials", signed)]);
 };
 
-const decline: Verb<Options> = async ({ holder, reason, dryRun }, context, portal) => {
+const decline: Verb = async ({ holder, reason, dryRun }, context, portal) => {
   demandNote(reason, "reason");
   if (!(await waiting(context, portal)).some((one) => one.holder === holder))
     throw new Failure("Credential_NoRequest", `no request of ${holder} waits`);
-  if (dryRun === true) return { result: { holder, reason } };
-  return toldOf([
+  if (dryRun === true) return { json: { holder, reason } };
+  return resultOf([
     await portal.request<CredentialRequest>("POST", "v1/credential-requests/decline", { holder, reason }),
   ]);
 };
 
-function toldOf(requests: CredentialRequest[]): Told {
-  return { result: { requests }, lines: requests.length === 0 ? ["no request waits"] : requests.map(lineOf) };
+function resultOf(requests: CredentialRequest[]): VerbResult {
+  return { json: { requests }, lines: requests.length === 0 ? ["no request waits"] : requests.map(lineOf) };
 }
 
 function lineOf(request: CredentialRequest): string {

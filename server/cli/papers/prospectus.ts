@@ -9,22 +9,26 @@ import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospec
 import { FileFault } from "../../protocol/files/text.ts";
 import { prospectusDigest, signProspectus } from "../../protocol/papers/prospectus.ts";
 import { MAX_PROSPECTUS_BYTES, readProspectus } from "../../protocol/papers/prospectusFile.ts";
-import { withVerb, type PaperOptions, type Verb } from "./verb.ts";
+import { withKey, type SendingOptions } from "../commandContext.ts";
+import { runWithKey, type KeyContext, type VerbResult } from "../verb.ts";
 
-interface Options extends PaperOptions {
+interface Options extends SendingOptions {
   readonly facility: string;
   readonly file: string;
 }
 
 /** `rackbond prospectus`: the sponsor signs a file as the next version of its facility's prospectus. */
 export function prospectusCommand(): Command {
-  return withVerb(new Command("prospectus"), "sponsor", publish)
+  return withKey(new Command("prospectus"), "sponsor")
     .description("sign and publish the prospectus of a facility; needs the key of its sponsor")
+    .requiredOption("--api <url>", "address of the portal")
     .requiredOption("--facility <address>", "address of the facility")
-    .requiredOption("--file <file>", "the prospectus, as JSON (docs/guide/permission.md)");
+    .requiredOption("--file <file>", "the prospectus, as JSON (docs/guide/permission.md)")
+    .action((options: Options, own: Command) => runWithKey(options, own, {}, (context) => publish(options, context)));
 }
 
-const publish: Verb<Options> = async (options, { contracts, deployment, signer }, portal) => {
+async function publish(options: Options, { contracts, deployment, signer, api }: KeyContext): Promise<VerbResult> {
+  const portal = api!;
   if (!isAddress(options.facility) || !(await contracts.facilities.isFacility(options.facility)))
     throw new Failure("Prospectus_UnknownFacility", "--facility must be the address of a facility of this deployment");
   const place = { chainId: deployment.chainId, facility: getAddress(options.facility) };
@@ -41,9 +45,9 @@ const publish: Verb<Options> = async (options, { contracts, deployment, signer }
   if (options.dryRun !== true)
     await portal.request("POST", `${path}/prospectus`, await signProspectus(signer, place, prospectus));
   return {
-    result: { facility: place.facility, version: prospectus.version, digest: prospectusDigest(place, prospectus) },
+    json: { facility: place.facility, version: prospectus.version, digest: prospectusDigest(place, prospectus) },
   };
-};
+}
 
 function prospectusIn(file: string, facility: Facility, version: number): Prospectus {
   try {

@@ -13,16 +13,27 @@ export interface ReplacedRow {
   readonly serial: string;
 }
 
-/** Why a row cannot be used, in English. The portal has this in Japanese too. */
-export const REPLACEMENT_FAULT_WORDS = {
+/** Why a row cannot be used. */
+const ENGLISH = {
   BadName: (name: string) => `${name} is neither a UUID nor a serial number.`,
   NoName: (name: string) => `Give the UUID or the serial number of the board that replaces ${name}.`,
   NotInLot: (name: string) => `The lot has no board ${name}. Try its UUID; the serial number may not be known here.`,
   InLot: (name: string) => `The board ${name} is in the lot already.`,
 };
 
+export const REPLACEMENT_FAULT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
+  en: ENGLISH,
+  ja: {
+    BadName: (name: string) => `${name} は UUID でもシリアル番号でもありません。`,
+    NoName: (name: string) => `${name} と交換するボードの UUID またはシリアル番号を入力してください。`,
+    NotInLot: (name: string) =>
+      `ロットにボード ${name} はありません。シリアル番号が未登録の場合は UUID を入力してください。`,
+    InLot: (name: string) => `ボード ${name} は既にロットにあります。`,
+  },
+};
+
 export interface ReplacementFault {
-  readonly code: keyof typeof REPLACEMENT_FAULT_WORDS;
+  readonly code: keyof typeof ENGLISH;
   readonly name: string;
 }
 

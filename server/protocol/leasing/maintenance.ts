@@ -7,6 +7,15 @@ import { DAY_SEC, EPOCH_SEC } from "../units.ts";
 export const MAINTENANCE_REASONS = ["Firmware", "Hardware", "Network", "Power", "Cooling", "Other"] as const;
 export type MaintenanceReason = (typeof MAINTENANCE_REASONS)[number];
 
+export const MAINTENANCE_REASON_WORDS = {
+  Firmware: { en: "firmware", ja: "ファームウェア" },
+  Hardware: { en: "hardware", ja: "ハードウェア" },
+  Network: { en: "network", ja: "ネットワーク" },
+  Power: { en: "power", ja: "電力" },
+  Cooling: { en: "cooling", ja: "冷却" },
+  Other: { en: "other", ja: "その他" },
+};
+
 const MAINTENANCE_NOTICE_SEC = 2n * DAY_SEC;
 export const MAX_MAINTENANCE_HOUR_COUNT = 720;
 const YEAR_PERIOD_COUNT = 12;
@@ -88,18 +97,29 @@ export function downGpuSecOf(invoice: {
   return downGpuSec > 0n ? downGpuSec : 0n;
 }
 
-/** Why a window cannot be announced, in English. The portal has this in Japanese too. */
-export const WINDOW_FAULT_WORDS: Record<WindowFault["code"], (figure: string) => string> = {
-  NotWhole: () => "A window begins at a full hour and lasts whole hours.",
-  TooSoon: (at) => `The earliest start is ${at}: a window needs two days of notice and lies within the lease.`,
-  AfterLease: (at) => `The lease ends ${at}. The window has to end by then.`,
-  OverPeriod: (at) => `A new month of the lease begins ${at}. Announce one window up to then, and one from then.`,
-  NotAgreed: (hours) =>
-    `Only ${hours} agreed hours are left in that year of the lease. Ask the lessee to agree to more.`,
+type WindowFaultWords = Record<WindowFault["code"], (figure: string) => string>;
+
+/** Why a window cannot be announced. */
+export const WINDOW_FAULT_WORDS: Record<"en" | "ja", WindowFaultWords> = {
+  en: {
+    NotWhole: () => "A window begins at a full hour and lasts whole hours.",
+    TooSoon: (at) => `The earliest start is ${at}: a window needs two days of notice and lies within the lease.`,
+    AfterLease: (at) => `The lease ends ${at}. The window has to end by then.`,
+    OverPeriod: (at) => `A new month of the lease begins ${at}. Announce one window up to then, and one from then.`,
+    NotAgreed: (hours) =>
+      `Only ${hours} agreed hours are left in that year of the lease. Ask the lessee to agree to more.`,
+  },
+  ja: {
+    NotWhole: () => "開始は正時、長さは1時間単位で指定してください。",
+    TooSoon: (at) => `最も早い開始は ${at} です。2日前までの予告と、リース期間内であることが必要です。`,
+    AfterLease: (at) => `リースは ${at} に終了します。それまでに終わるようにしてください。`,
+    OverPeriod: (at) => `${at} にリースの新しい月が始まります。その前後で2つに分けて予告してください。`,
+    NotAgreed: (hours) => `その年度に残っている時間は ${hours} 時間です。賃借人に追加の同意を依頼してください。`,
+  },
 };
 
 /** A fault as a sentence. */
-export function windowFaultText(fault: WindowFault, words: typeof WINDOW_FAULT_WORDS, time: (at: bigint) => string) {
+export function windowFaultText(fault: WindowFault, words: WindowFaultWords, time: (at: bigint) => string) {
   return words[fault.code](
     "at" in fault ? time(fault.at) : "leftHourCount" in fault ? String(fault.leftHourCount) : "",
   );

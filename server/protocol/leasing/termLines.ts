@@ -3,8 +3,8 @@ import { formatAssets } from "../units.ts";
 
 // Every term of a lease as a line for people. The portal and the command line show these lines before a lessee signs.
 
-/** The names of the terms in English. The portal has them in Japanese too. */
-export const TERM_WORDS = {
+/** The names of the terms. */
+const ENGLISH = {
   lotId: "Lot",
   lessee: "Lessee",
   payee: "Rent goes to",
@@ -50,9 +50,58 @@ export const TERM_WORDS = {
   no: "no",
 };
 
+export const TERM_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
+  en: ENGLISH,
+  ja: {
+    lotId: "ロット",
+    lessee: "賃借人",
+    payee: "賃料の受取人",
+    asset: "支払いに使うトークン",
+    pricing: "料金方式",
+    TakeOrPay: "固定賃料(GPU の使用の有無を問わない)",
+    Metered: "従量制(GPU 時間あたり)",
+    IndexLinked: "従量制(計算指数連動)",
+    startAt: "開始日",
+    periodCount: "期間(月)",
+    baseRent: "月額賃料",
+    gpuHourRate: "GPU 時間あたりの単価",
+    index: "指数",
+    indexClause: (share: string, floor: string, cap: string, source: string) =>
+      `${source} の指数の ${share}。GPU 時間あたり下限 ${floor}、上限 ${cap}`,
+    efficiency: "効率",
+    Pue: "PUE",
+    WhPerGpuHour: "GPU 時間あたり Wh",
+    efficiencyClause: (metric: string, target: string, shared: string, price: string, most: string) =>
+      `${metric} ${target}。1 kWh あたり ${price} で計算した費用差額の ${shared} を分担(賃料の ${most} まで)`,
+    due: "支払期限",
+    lateFee: "遅延損害金(年率)",
+    cure: "不履行までの猶予期間",
+    prepaid: "前払い月数",
+    deposit: "敷金",
+    minPeriods: "最短の契約期間(月)",
+    notice: "予告",
+    terminationFee: "残りの月あたりの解約金",
+    renewal: "更新",
+    renewalClause: (months: string, share: string) => `${months} か月、賃料の ${share}`,
+    purchase: "購入価格",
+    tripleNet: "運用費用は賃借人が負担(トリプルネット)",
+    relatedParty: "関連当事者",
+    lesseeBucket: "信用格付け(0 が最良)",
+    countries: "設置可能な国",
+    sla: "サービス水準",
+    slaStep: (availability: string, credit: string) => `利用可能率 ${availability} 未満: ${credit} 減額`,
+    documentHash: "契約書のハッシュ",
+    salt: "この草案の乱数",
+    none: "なし",
+    anywhere: "制限なし",
+    yes: "はい",
+    no: "いいえ",
+  },
+};
+
 /** How the figures of terms are written. Each must be exact: nothing that is signed may be rounded away. */
-export interface TermLook {
-  readonly words: typeof TERM_WORDS;
+export interface TermFormatter {
+  readonly words: typeof ENGLISH;
   /** An amount with its unit. */
   amount(assets: string): string;
   time(at: string): string;
@@ -71,10 +120,10 @@ export type ShownTerms = Omit<LeaseTermsJson, "salt"> & Partial<Pick<LeaseTermsJ
 const PUE_DIGITS = 4;
 
 /** The lines of the terms. A clause that the lease does not have is named too, so that its absence is seen. */
-export function termLines(terms: ShownTerms, look: TermLook): TermLine[] {
-  const { words } = look;
+export function termLines(terms: ShownTerms, format: TermFormatter): TermLine[] {
+  const { words } = format;
   const { payment, exit } = terms;
-  const amountOrNone = (assets: string) => (assets === "0" ? words.none : look.amount(assets));
+  const amountOrNone = (assets: string) => (assets === "0" ? words.none : format.amount(assets));
   const flag = (isSo: boolean) => (isSo ? words.yes : words.no);
   const hasRenewal = exit.renewalPeriodCount > 0 || exit.renewalRentBps > 0;
   const steps = terms.sla.map((step) => words.slaStep(percent(step.availabilityBps), percent(step.creditBps)));
@@ -82,21 +131,21 @@ export function termLines(terms: ShownTerms, look: TermLook): TermLine[] {
     [words.lotId, terms.lotId],
     [words.lessee, terms.lessee],
     [words.payee, terms.payee],
-    [words.startAt, look.time(terms.startAt)],
+    [words.startAt, format.time(terms.startAt)],
     [words.periodCount, String(terms.periodCount)],
     [words.pricing, words[terms.pricing]],
     [words.baseRent, amountOrNone(terms.baseRentAssets)],
     [words.gpuHourRate, amountOrNone(terms.gpuHourRateAssets)],
-    [words.index, indexText(terms, look)],
+    [words.index, indexText(terms, format)],
     [words.prepaid, String(payment.prepaidMonthCount)],
     [words.deposit, amountOrNone(payment.depositAssets)],
-    [words.due, look.span(payment.dueSec)],
+    [words.due, format.span(payment.dueSec)],
     [words.lateFee, percent(payment.lateFeeBps)],
-    [words.cure, look.span(payment.cureSec)],
+    [words.cure, format.span(payment.cureSec)],
     [words.sla, steps.join("; ") || words.none],
-    [words.efficiency, efficiencyText(terms, look)],
+    [words.efficiency, efficiencyText(terms, format)],
     [words.minPeriods, String(exit.minPeriodCount)],
-    [words.notice, look.span(exit.noticeSec)],
+    [words.notice, format.span(exit.noticeSec)],
     [words.terminationFee, amountOrNone(exit.terminationFeeAssets)],
     [
       words.renewal,
@@ -106,7 +155,7 @@ export function termLines(terms: ShownTerms, look: TermLook): TermLine[] {
     [words.tripleNet, flag(terms.tripleNet)],
     [words.relatedParty, flag(terms.relatedParty)],
     [words.lesseeBucket, String(terms.lesseeBucket)],
-    [words.countries, terms.countries.map((code) => look.country(code)).join(", ") || words.anywhere],
+    [words.countries, terms.countries.map((code) => format.country(code)).join(", ") || words.anywhere],
     [words.asset, terms.asset],
     [words.documentHash, BigInt(terms.documentHash) === 0n ? words.none : terms.documentHash],
     [words.salt, terms.salt],
@@ -120,18 +169,29 @@ export function exactSpan(sec: number, language: "en" | "ja"): string {
   return new Intl.NumberFormat(language, { style: "unit", unit, unitDisplay: "long" }).format(sec / unitSec);
 }
 
-function indexText({ index }: ShownTerms, look: TermLook): string {
+function indexText({ index }: ShownTerms, format: TermFormatter): string {
   const { source, participationBps, floorAssets, capAssets } = index;
-  if (Object.values(index).every((value) => BigInt(value) === 0n)) return look.words.none;
-  return look.words.indexClause(percent(participationBps), look.amount(floorAssets), look.amount(capAssets), source);
+  if (Object.values(index).every((value) => BigInt(value) === 0n)) return format.words.none;
+  return format.words.indexClause(
+    percent(participationBps),
+    format.amount(floorAssets),
+    format.amount(capAssets),
+    source,
+  );
 }
 
-function efficiencyText({ efficiency }: ShownTerms, look: TermLook): string {
+function efficiencyText({ efficiency }: ShownTerms, format: TermFormatter): string {
   const { metric, targetUnits, sharedBps, maxBps, kWhRateAssets } = efficiency;
-  const { words } = look;
+  const { words } = format;
   if (metric === "None") return words.none; // the contract refuses figures without a metric
   const target = formatAssets(BigInt(targetUnits), metric === "Pue" ? PUE_DIGITS : 0);
-  return words.efficiencyClause(words[metric], target, percent(sharedBps), look.amount(kWhRateAssets), percent(maxBps));
+  return words.efficiencyClause(
+    words[metric],
+    target,
+    percent(sharedBps),
+    format.amount(kWhRateAssets),
+    percent(maxBps),
+  );
 }
 
 function percent(bps: number): string {

@@ -1,11 +1,11 @@
 import { costIn, interestOf, lossOf, outstandingOf, principalOf, rateOfReturn, sharesIn } from "../../model/holding.ts";
 import type { Flow as Payment } from "../../model/yields.ts";
+import { facilityNameOf } from "../../protocol/deal.ts";
 import type { BasisMethod, Flow, Portfolio, PortfolioTotal, Position } from "../../protocol/api/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
-import { nameOf } from "../facility/deals.ts";
 import { comparePlaces, yearOf } from "./entries.ts";
 import { paymentsOf, type Transfer } from "./transfers.ts";
 import { ledgerOf, type Ledger, type LedgerOptions } from "./flows.ts";
@@ -71,7 +71,7 @@ async function positionOf(
   const valueAssets = valueOf(shares, worth);
   return {
     facility: deal.address,
-    facilityName: nameOf(deal.settings.classes.map(({ name }) => name)),
+    facilityName: facilityNameOf(deal.settings.classes.map(({ name }) => name)),
     classIndex,
     token,
     name: settings.name,

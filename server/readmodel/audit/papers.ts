@@ -3,6 +3,7 @@ import { isError } from "ethers";
 import { settledBlock, type BlockRow, type View } from "../../chain/events.ts";
 import { codeOf } from "../../base/failure.ts";
 import { min } from "../../model/waterfall.ts";
+import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Statement } from "../../protocol/api/access.ts";
 import type { HistoryEvent, Reserve } from "../../protocol/api/history.ts";
 import { SAMPLE_COUNT, type PapersQuery } from "../../protocol/api/papers.ts";
@@ -15,7 +16,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC, epochEndAt, epochStartAt } from "../../protocol/units.ts";
 import { statementsBefore } from "../access/statements.ts";
 import { arrearsHistory, arrearsOf } from "../facility/arrears.ts";
-import { createdAt, nameOf, type Created } from "../facility/deals.ts";
+import { createdAt, type Created } from "../facility/deals.ts";
 import { historyAfter } from "../facility/history.ts";
 import { reservesAfter, reservesOf } from "../facility/reserves.ts";
 import { ALL } from "../pages.ts";
@@ -82,7 +83,7 @@ export async function papersOf(
     sample: await sampleTable(sample, drawing, attachments),
   };
   const [fromDay, toDay] = [dayText(period.fromAt), dayText(period.untilAt - 1n)];
-  const name = nameOf(settings.classes.map((each) => each.name));
+  const name = facilityNameOf(settings.classes.map((each) => each.name));
   const isOver = head.time >= period.untilAt;
   const arrears = arrearsOf(facts.arrears, period.untilAt);
   const arrearsText =

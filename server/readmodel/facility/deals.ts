@@ -61,13 +61,3 @@ export async function classesOf(db: Db): Promise<Map<string, ClassRow>> {
   );
   return new Map(classes.map((each) => [each.token, each]));
 }
-
-/**
- * A facility's name: the words that all its class names start with. If they share none, the name of the first class.
- */
-export function nameOf(names: readonly string[]): string {
-  const [first = [], ...others] = names.map((name) => name.split(" "));
-  if (others.length === 0) return first.join(" ");
-  const differing = first.findIndex((word, place) => others.some((other) => other[place] !== word));
-  return first.slice(0, differing === -1 ? first.length : differing).join(" ") || first.join(" ");
-}

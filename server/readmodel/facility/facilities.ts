@@ -3,11 +3,11 @@ import type { FacilityClass } from "../../protocol/api/facilities.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { interestByDays, interestSince } from "../../model/dates.ts";
 import { DAY_COUNTS, addMonths } from "../../protocol/calendar.ts";
-import { LIVE_STATES, PRINCIPAL_KINDS } from "../../protocol/deal.ts";
+import { facilityNameOf, LIVE_STATES, PRINCIPAL_KINDS } from "../../protocol/deal.ts";
 import { BPS, WAD } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import { inTurn, type View } from "../../chain/events.ts";
-import { CREATED, createdAt, facilityCreated, nameOf, type Created, type Settings } from "./deals.ts";
+import { CREATED, createdAt, facilityCreated, type Created, type Settings } from "./deals.ts";
 import { arrearsHistory, arrearsOf } from "./arrears.ts";
 import { booksOf, marginOf, type Books } from "./books.ts";
 import { concentrationsOf, NO_HOLDERS } from "./holders.ts";
@@ -58,7 +58,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
   const isOver = books.state === "Closed" || books.state === "Refunding";
   return {
     address,
-    name: nameOf(settings.classes.map(({ name }) => name)),
+    name: facilityNameOf(settings.classes.map(({ name }) => name)),
     state: books.state,
     asset: settings.asset,
     assetSymbol: asset.symbol,

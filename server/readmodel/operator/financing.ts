@@ -2,10 +2,11 @@ import { ZeroAddress } from "ethers";
 
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Financing } from "../../protocol/api/operators.ts";
 import { countryText, type Hex } from "../../protocol/bytes.ts";
 import type { Lender } from "../../protocol/financing/advance.ts";
-import { CREATED, facilityCreated, nameOf, type Created } from "../facility/deals.ts";
+import { CREATED, facilityCreated, type Created } from "../facility/deals.ts";
 
 // The facilities that could finance a lot, and what happened to its lien, from events.
 
@@ -28,7 +29,7 @@ export async function lendersOf({ db }: View, addresses: readonly string[]): Pro
   );
   return rows.map(({ address: at, settings }) => ({
     address: at,
-    name: nameOf(settings.classes.map(({ name }) => name)),
+    name: facilityNameOf(settings.classes.map(({ name }) => name)),
     sponsor: settings.sponsor,
     asset: settings.asset,
     advanceBps: BigInt(settings.advanceBps),

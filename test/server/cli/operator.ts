@@ -20,6 +20,7 @@ import { contractsAt, send, type Contracts } from "../../../server/protocol/cont
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { parseIdentities } from "../../../server/protocol/telemetry/identityTree.ts";
 import { sampleSources } from "../api/sample.ts";
+import { expectPromisedFields } from "./operatorFields.ts";
 import { makePicky } from "../picky.ts";
 import { testConfig } from "../testConfig.ts";
 import { runHere } from "../../worlds/commands.ts";
@@ -79,7 +80,9 @@ describe("rackbond operator", () => {
     };
     const { code, out, said } = await runHere(folder, { ...settings, ...given }, ["operator", verb, "--json", ...args]);
     expect(said + out).not.to.contain(operator.privateKey.slice(2));
-    return { code, said, result: out === "" ? {} : (JSON.parse(out) as Record<string, unknown>) };
+    const result = out === "" ? {} : (JSON.parse(out) as Record<string, unknown>);
+    if (code === 0 && !args.includes("--dry-run")) expectPromisedFields([verb, ...args], result);
+    return { code, said, result };
   }
   const register = (file: string, ...args: string[]) =>
     run(
@@ -203,6 +206,35 @@ describe("rackbond operator", () => {
     expect((await run("retire", "--lot", "1")).result).to.include({ retired: true });
     expect(await contracts.registry.isRetired(1)).to.equal(true);
     expect((await run("retire", "--lot", "1")).result).to.include({ retired: true });
+  });
+
+  it("corrects a cost once, and takes the bond of the old lot back after notice", async () => {
+    await register(list("fleet.csv", listText(1)));
+    await fund({ provider, addresses: deployment.addresses }, operator, operator.address, COST);
+    await run("bond", "--lot", "1");
+    const correct = (...args: string[]) => run("correct", "--lot", "1", ...args);
+    expect((await correct()).code).to.equal(2);
+    expect((await correct("--cost", "2000000", "--dry-run")).result).to.include({ dryRun: true, lotId: null });
+    for (const attempt of ["first", "again"]) {
+      const { result, said } = await correct("--cost", "2000000");
+      expect(result, `${attempt}: ${said}`).to.include({
+        lotId: "2",
+        costAssets: String(2n * COST),
+        retiredLotId: "1",
+      });
+    }
+    expect((await correct("--cost", "3000000")).said).to.contain("Operator_Corrected");
+    expect(await contracts.registry.lotCount()).to.equal(2n);
+    expect((await run("release", "--lot", "2")).result).to.include({ released: true });
+
+    const unbond = async () => (await run("unbond", "--lot", "1")).result;
+    expect(await unbond()).to.include({ step: "Notice", assets: String(COST / 20n) });
+    expect(await unbond()).to.include({ step: "Wait" });
+    const { timestamp } = (await provider.getBlock("latest"))!;
+    await provider.send("evm_setNextBlockTimestamp", [timestamp + Number(await contracts.bonds.unbondingSec())]);
+    await provider.send("evm_mine", []);
+    expect(await unbond()).to.include({ step: "Withdraw", assets: String(COST / 20n) });
+    expect(await unbond()).to.include({ step: "None" });
   });
 
   it("says what a list by serial lacks, adds it later without a change on the chain, and takes no board twice", async function () {
@@ -347,6 +379,27 @@ describe("rackbond operator", () => {
         });
       }
     }
+
+    for (const [args, code, standingAssets] of [
+      [["--amount", "1000"], 1, 1000n * 10n ** 6n],
+      [[], 0, COST / 20n],
+    ] as const)
+      it(`killed after its payment left, ${["bond", ...args].join(" ")} pays nothing twice`, async () => {
+        await register(list("fleet.csv", listText(1)));
+        const { asset, bonds } = deployment.addresses;
+        await fund({ provider, addresses: deployment.addresses }, operator, operator.address, COST);
+        await send(contracts.classToken(asset).approve(bonds, COST));
+        const bondId = await contracts.bonds.lotBondId(1);
+        const first = open(dying(1, "after"));
+        const sent = first.send(await contracts.bonds.post.populateTransaction(bondId, 1000n * 10n ** 6n));
+        expect(await sent.catch(String)).to.contain("killed");
+        first.close();
+        const again = await run("bond", "--lot", "1", ...args);
+        expect([again.code, await contracts.bonds.standingAssets(bondId)], again.said).to.deep.equal([
+          code,
+          standingAssets,
+        ]);
+      });
 
     it("a transaction in no block is sent again under its nonce, at fees at least 10 % higher", async () => {
       await provider.send("evm_setAutomine", [false]);

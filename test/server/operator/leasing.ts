@@ -40,7 +40,7 @@ describe("the terms that a lessee is shown", () => {
     salt: hash(6),
   };
   const look = {
-    words: TERM_WORDS,
+    words: TERM_WORDS.en,
     amount: String,
     time: String,
     country: String,

@@ -5,11 +5,11 @@ import type { Statement } from "../../../server/protocol/api/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
 import { decodeText } from "../../../server/protocol/files/text.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
+import { portalApi } from "../../action/portalApi.ts";
 import { API_KEY } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
-import { publishFindings } from "./publishFindings.ts";
 
 /** A statement's text, if it has the recorded hash. If the server has no text, anyone who has it can hand it in. */
 export function FindingsText({ statement: { findings, findingsHash } }: { statement: Statement }) {
@@ -25,7 +25,8 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
       const plain = text.replaceAll("\r\n", "\n");
       const signed = [text, plain, plain.trimEnd()].find((one) => keccakText(one) === findingsHash);
       if (signed === undefined) throw new Error(words.otherText);
-      await publishFindings(signed);
+      const { publishFindings } = await import("../../../server/actions/auditor/statements.ts");
+      await publishFindings(portalApi, signed);
       await client.invalidateQueries({ queryKey: [API_KEY] });
     } catch (error) {
       setFailure((error as Error).message);

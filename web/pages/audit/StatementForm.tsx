@@ -1,20 +1,17 @@
 import { Group, Select, SimpleGrid, Stack, Text, Textarea, TextInput } from "@mantine/core";
 import { useRef, useState } from "react";
+import type { ActionContext } from "../../../server/actions/action.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
-import { OPINIONS, signStatement, type Opinion } from "../../../server/protocol/audit/auditStatement.ts";
-import type { Hex } from "../../../server/protocol/bytes.ts";
+import { OPINIONS, type Opinion } from "../../../server/protocol/audit/auditStatement.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { domainOf } from "../../../server/protocol/typed.ts";
-import { ActionButton, type Action, type ActionStep, type Plan } from "../../action/action.tsx";
-import { ask, useAnswer } from "../../api/api.tsx";
-import type { Chain } from "../../wallet/chain.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { countText, epochText } from "../../format.ts";
+import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
-import { found } from "./evidence.ts";
 import { epochIn, hourText } from "./hourField.ts";
-import { publishFindings } from "./publishFindings.ts";
 
 /** The form in which an auditor writes, signs and records a statement. */
 export function StatementForm() {
@@ -46,64 +43,25 @@ export function StatementForm() {
   const isTooLong = findings.length > MAX_FINDINGS_LENGTH;
   const isWhole = subject !== "" && toHour !== "" && fromHour !== "" && findings.trim() !== "" && !isTooLong;
 
-  const plan = async (chain: Chain): Promise<Plan> => {
-    const publish: ActionStep = {
-      label: words.publish,
-      async run() {
-        await publishFindings(findings);
-        unpublished.current = undefined;
-        return undefined;
-      },
-    };
-    if (unpublished.current === findings) return { effects: [], warnings: [words.unpublished], steps: [publish] };
-    const { statements, authority } = chain.contracts;
-    const { FailedAction } = await import("../../wallet/chain.ts");
-    const [isAuditor] = await authority.hasRole(await statements.auditorRoleId(), chain.account);
-    if (!isAuditor) throw new FailedAction("AuditStatements_NotAuditor", {}, words.notAuditor);
-    const [fromEpoch, toEpoch] = [epochIn(fromHour), epochIn(toHour)];
-    if (fromEpoch > toEpoch) throw new FailedAction("AuditStatements_BadEpochs", {}, words.badHours);
-    const head = await found(ask("/v1/epochs/:epoch", { params: { epoch: String(toEpoch) } }));
-    if (head === undefined) throw new FailedAction("Statement_NoReport", {}, words.noHead);
-    const nowAt = (await chain.provider.getBlock("latest"))?.timestamp ?? 0;
-    const statement = {
-      auditor: chain.account,
+  const plan = async (context: ActionContext) => {
+    const { planPublishing, planStatement } = await import("../../../server/actions/auditor/statements.ts");
+    if (unpublished.current === findings) return planPublishing(context, findings);
+    return await planStatement(context, {
       subject,
-      fromEpoch: BigInt(fromEpoch),
-      toEpoch: BigInt(toEpoch),
-      headHash: head.reportHash,
-      findingsHash: keccakText(findings),
-      signedAt: BigInt(nowAt),
-      opinion: BigInt(OPINIONS.indexOf(opinion)),
-    };
-    const domain = domainOf(await statements.eip712Domain());
-    let signature: Hex = "0x";
-    return {
-      effects: [
-        { label: words.subject, after: subjects.find(({ value }) => value === subject)?.label ?? subject },
-        { label: words.fromHour, after: epochText(fromEpoch, language) },
-        { label: words.toHour, after: epochText(toEpoch, language) },
-        { label: words.opinion, after: words[opinion], ...(opinion !== "unqualified" && { tone: "warn" as const }) },
-        { label: words.head, after: <AddressText value={statement.headHash} /> },
-        { label: words.findingsHash, after: <AddressText value={statement.findingsHash} /> },
-      ],
-      steps: [
-        {
-          label: words.sign,
-          async run({ signer }) {
-            signature = await signStatement(signer, domain, statement);
-            return undefined;
-          },
-        },
-        {
-          label: words.send,
-          run: () => statements.record(statement, signature),
-          onMined: () => (unpublished.current = findings),
-        },
-        publish,
-      ],
-    };
+      subjectName: subjects.find(({ value }) => value === subject)?.label ?? subject,
+      fromEpoch: BigInt(epochIn(fromHour)),
+      toEpoch: BigInt(epochIn(toHour)),
+      opinion,
+      findings,
+      onRecorded: () => (unpublished.current = findings),
+    });
   };
-  const action: Action = { title: words.record, plan, onDone: () => setFindings("") };
+  const onDone = () => {
+    unpublished.current = undefined;
+    setFindings("");
+  };
+  // eslint-disable-next-line react-hooks/refs -- the plan is made when the dialog opens, not while rendering
+  const action = { ...planned(words.record, plan), onDone };
 
   return (
     <Stack gap="sm">

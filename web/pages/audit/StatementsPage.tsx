@@ -1,10 +1,8 @@
 import { Stack, Text } from "@mantine/core";
 import type { Statement } from "../../../server/protocol/api/access.ts";
-import { statementCall } from "../../../server/protocol/audit/auditStatement.ts";
-import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
-import { ActionButton, type Action } from "../../action/action.tsx";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";
-import type { Chain } from "../../wallet/chain.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -117,18 +115,10 @@ export default function StatementsPage() {
 
 function WithdrawButton({ statement }: { statement: Statement }) {
   const words = useWords(recordsWords);
-  const call = statementCall(statement);
-  const action: Action = {
-    title: words.withdrawTitle,
-    async plan({ contracts: { statements } }: Chain) {
-      await statements.withdraw.staticCall(call, ZERO_BYTES32);
-      return {
-        effects: [{ label: words.state, before: words.standing, after: words.withdraw, tone: "bad" }],
-        steps: [{ label: words.withdraw, run: () => statements.withdraw(call, ZERO_BYTES32) }],
-        warnings: [words.withdrawWarning],
-      };
-    },
-  };
+  const action = planned(words.withdrawTitle, async (context) => {
+    const { withdrawStatement } = await import("../../../server/actions/auditor/statements.ts");
+    return await withdrawStatement.plan(context, { statement: statement.statementHash });
+  });
   return (
     <ActionButton action={action} size="xs" variant="default">
       {words.withdraw}

@@ -1,8 +1,7 @@
 import type { Bond } from "../../../server/protocol/api/registry.ts";
-import { ActionButton, type Action, type ActionStep, type Plan } from "../../action/action.tsx";
-import { approvalOf } from "../../action/approval.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";
-import type { Chain } from "../../wallet/chain.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -10,8 +9,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
-import { useMoney, type Money } from "./money.ts";
-import { useFormatter } from "./useFormatter.ts";
+import { useMoney } from "./money.ts";
 import { useIsOwn } from "./whose.ts";
 
 /** The bonds of lots, and how much is missing. */
@@ -47,8 +45,7 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
               {
                 key: "act",
                 title: "",
-                cell: (bond) =>
-                  isOwn(bond.operator ?? undefined) && money !== undefined && <PostButton bond={bond} money={money} />,
+                cell: (bond) => isOwn(bond.operator ?? undefined) && <PostButton bond={bond} />,
               },
             ]}
           />
@@ -58,40 +55,12 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
   );
 }
 
-function PostButton({ bond, money }: { bond: Bond; money: Money }) {
+function PostButton({ bond }: { bond: Bond }) {
   const words = useWords(fleetWords);
-  const format = useFormatter(money);
-  const plan = async (chain: Chain): Promise<Plan> => {
-    const { bonds, classToken } = chain.contracts;
-    const [standing, required, balance] = await Promise.all([
-      bonds.standingAssets(bond.bondId),
-      bonds.requiredLotAssets(BigInt(bond.lotId ?? 0)),
-      classToken(money.asset).balanceOf(chain.account), // `classToken` fits any ERC-20
-    ]);
-    const lacking = required > standing ? required - standing : 0n;
-    if (balance < lacking) {
-      const { FailedAction } = await import("../../wallet/chain.ts");
-      const facts = { neededAssets: String(lacking), balanceAssets: String(balance) };
-      throw new FailedAction("Wallet_LacksAssets", facts);
-    }
-    const amount = (assets: bigint) => <Amount assets={assets} {...money} />;
-    const allow = await approvalOf(chain, {
-      token: money.asset,
-      spender: chain.addresses.bonds,
-      units: lacking,
-      label: words.allow,
-    });
-    const post: ActionStep = { label: words.post, run: () => bonds.post(bond.bondId, lacking) };
-    return {
-      effects: [
-        format.final(words.post, lacking),
-        { label: words.standing, before: amount(standing), after: amount(standing + lacking), tone: "good" },
-        { label: words.balance, before: amount(balance), after: amount(balance - lacking) },
-      ],
-      steps: [...allow, post],
-    };
-  };
-  const action: Action = { title: words.postTitle(bond.lotId ?? ""), plan };
+  const action = planned(words.postTitle(bond.lotId ?? ""), async (context) => {
+    const { postBond } = await import("../../../server/actions/operator/bonds.ts");
+    return await postBond.plan(context, { lot: BigInt(bond.lotId ?? 0) });
+  });
   return (
     !bond.isMet && (
       <ActionButton action={action} size="xs" variant="default">

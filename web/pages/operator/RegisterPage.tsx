@@ -4,6 +4,7 @@ import { Link } from "wouter";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { LotTerms } from "../../../server/protocol/telemetry/enrolment.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { useList } from "../../api/api.tsx";
 import { useAmountInput } from "../../components/AmountField.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
@@ -13,11 +14,10 @@ import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { registerWords } from "./register/registerWords.ts";
-import { useMoney, type Money } from "./money.ts";
-import { useFormatter } from "./useFormatter.ts";
+import { useMoney } from "./money.ts";
 import { useIsOwn } from "./whose.ts";
 import { DevicesPart } from "./register/DevicesPart.tsx";
-import { planEnrolling, type EnrolledLot } from "./register/enrolAction.ts";
+import type { EnrolledLot, Enrolling } from "./register/enrolAction.ts";
 import { LotPart, useDayOf, type LotFields } from "./register/LotPart.tsx";
 import { SitePart } from "./register/SitePart.tsx";
 import { useDeviceList } from "./register/useDeviceList.ts";
@@ -69,10 +69,7 @@ export default function RegisterPage() {
       <DevicesPart reading={reading} onFiles={(files) => void take(files)} onColumns={chooseColumns} onClear={clear} />
       <SendPart
         missing={missing}
-        money={money}
-        given={
-          list === undefined || terms === undefined || account === undefined ? undefined : { list, terms, account }
-        }
+        given={list === undefined || terms === undefined || account === undefined ? undefined : { list, terms }}
         onEnrolled={setEnrolled}
       />
     </>
@@ -81,16 +78,14 @@ export default function RegisterPage() {
 
 interface SendPartProps {
   missing: string[];
-  money: Money | undefined;
-  given: { list: Parameters<typeof planEnrolling>[1]["list"]; terms: LotTerms; account: string } | undefined;
+  given: Pick<Enrolling, "list" | "terms"> | undefined;
   onEnrolled: (lot: EnrolledLot) => void;
 }
 
-function SendPart({ missing, money, given, onEnrolled }: SendPartProps) {
+function SendPart({ missing, given, onEnrolled }: SendPartProps) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const count = (value: number) => countText(value, language);
-  const format = useFormatter(money ?? { unit: "", decimalCount: 0 });
   const isSignedIn = useIsOwn()(useWallet().viewer?.address);
   const lot = useRef<EnrolledLot>(undefined);
   return (
@@ -102,22 +97,12 @@ function SendPart({ missing, money, given, onEnrolled }: SendPartProps) {
         <ActionButton
           disabled={given === undefined}
           action={{
-            title: words.registerTitle(count(given?.list.names.length ?? 0)),
-            plan: (chain) => {
+            ...planned(words.registerTitle(count(given?.list.names.length ?? 0)), async (context) => {
               if (given === undefined) throw new Error(missing.join(", "));
-              const { list, terms, account: operator } = given;
+              const { planEnrolling } = await import("./register/enrolAction.ts");
               const onEnrolledLot = (enrolled: EnrolledLot) => (lot.current = enrolled);
-              return planEnrolling(chain, {
-                list,
-                terms,
-                operator,
-                words,
-                format,
-                count,
-                isSignedIn,
-                onEnrolled: onEnrolledLot,
-              });
-            },
+              return await planEnrolling(context, { ...given, isSignedIn, onEnrolled: onEnrolledLot });
+            }),
             onDone: () => lot.current !== undefined && onEnrolled(lot.current),
           }}
         >

@@ -1,17 +1,18 @@
 import { Divider, Group, SimpleGrid, Stack, Text, TextInput, Title } from "@mantine/core";
-import { useRef, useState } from "react";
+import { useState } from "react";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { textOfAmount } from "../../../amount.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import type { Money } from "../money.ts";
 import { useDayOf } from "../register/LotPart.tsx";
-import { useFormatter } from "../useFormatter.ts";
-import { correctAction, replaceAction, retireAction, unbondAction, type Correction } from "./correctionActions.ts";
-import { correctionWords, replacementWords } from "./correctionWords.ts";
+import { correctionWords } from "./correctionWords.ts";
+
+const loadLots = () => import("../../../../server/actions/operator/lots.ts");
 
 interface CorrectionsPartProps {
   lot: LotDetail;
@@ -23,17 +24,16 @@ interface CorrectionsPartProps {
 /** What an operator can change about its lot: a board, a wrong cost or day, or its end. */
 export function CorrectionsPart({ lot, money, onCorrected }: CorrectionsPartProps) {
   const words = useWords(correctionWords);
-  const correction = { words, format: useFormatter(money), lot };
   return (
     <Section title={words.title(lot.lotId)}>
       <Stack gap="md" data-testid="corrections">
         {!lot.isRetired && (
           <>
-            <ReplaceForm correction={correction} />
+            <ReplaceForm lotId={lot.lotId} />
             <Divider />
           </>
         )}
-        <CorrectForm correction={correction} money={money} onCorrected={onCorrected} />
+        <CorrectForm lot={lot} money={money} onCorrected={onCorrected} />
       </Stack>
     </Section>
   );
@@ -54,10 +54,13 @@ function Heading({ title, lead }: { title: string; lead: string }) {
 
 const NO_ROW: ReplacedRow = { old: "", uuid: "", serial: "" };
 
-function ReplaceForm({ correction }: { correction: Correction }) {
-  const { words } = correction;
-  const faults = useWords(replacementWords);
+function ReplaceForm({ lotId }: { lotId: string }) {
+  const words = useWords(correctionWords);
   const [row, setRow] = useState(NO_ROW);
+  const action = planned(words.replace, async (context) => {
+    const { planReplacing } = await import("./replacing.ts");
+    return await planReplacing(context, BigInt(lotId), row);
+  });
   return (
     <Stack gap="xs">
       <Heading title={words.replaceTitle} lead={words.replaceLead} />
@@ -76,7 +79,7 @@ function ReplaceForm({ correction }: { correction: Correction }) {
         <ActionButton
           variant="default"
           disabled={row.old.trim() === "" || `${row.uuid}${row.serial}`.trim() === ""}
-          action={{ ...replaceAction(correction, row, faults), onDone: () => setRow(NO_ROW) }}
+          action={{ ...action, onDone: () => setRow(NO_ROW) }}
         >
           {words.replace}
         </ActionButton>
@@ -85,27 +88,33 @@ function ReplaceForm({ correction }: { correction: Correction }) {
   );
 }
 
-function CorrectForm({
-  correction,
-  money,
-  onCorrected,
-}: Omit<CorrectionsPartProps, "lot"> & { correction: Correction }) {
-  const { words, lot } = correction;
+function CorrectForm({ lot, money, onCorrected }: CorrectionsPartProps) {
+  const words = useWords(correctionWords);
   const commissioned = new Date(Number(lot.commissionedAt) * 1000);
   const registeredDay = Number.isNaN(commissioned.getTime()) ? "" : commissioned.toISOString().slice(0, 10);
   const cost = useAmountInput(money.decimalCount, textOfAmount(BigInt(lot.costAssets), money.decimalCount));
   const [day, setDay] = useState(registeredDay);
   const commissionedAt = useDayOf()(day);
-  const newId = useRef<string>(undefined);
   const hindrance = lot.lienHolder !== null ? words.pledged : lot.leaseId !== null ? words.leased : undefined;
   if (hindrance !== undefined) return <Heading title={words.correctTitle} lead={hindrance} />;
   const isChanged = lot.isRetired || cost.units !== BigInt(lot.costAssets) || day !== registeredDay;
   const figures = { costAssets: cost.units ?? 0n, commissionedAt: commissionedAt ?? 0n };
-  const action = {
-    // eslint-disable-next-line react-hooks/refs -- the function is called when the lot is registered, not while rendering
-    ...correctAction(correction, figures, (lotId) => (newId.current = lotId)),
-    onDone: () => newId.current !== undefined && onCorrected(newId.current),
-  };
+  const lotId = BigInt(lot.lotId);
+  const action = planned(
+    lot.isRetired ? words.again : words.correct,
+    async (context) => {
+      const [{ planCorrection }, { lotWith }] = await Promise.all([loadLots(), import("../register/enrolAction.ts")]);
+      return await planCorrection(context, lotId, figures, () =>
+        lotWith(lot.operator, BigInt(lot.siteId), lot.identityRoot),
+      );
+    },
+    (outcome) => onCorrected(String((outcome as { lotId: bigint }).lotId)),
+  );
+  const retire = planned(words.retire, async (context) => (await loadLots()).retireLot.plan(context, { lot: lotId }));
+  const unbond = planned(words.unbond, async (context) => {
+    const { takeBondBack } = await import("../../../../server/actions/operator/bonds.ts");
+    return await takeBondBack.plan(context, { lot: lotId });
+  });
   return (
     <Stack gap="xs">
       <Heading title={words.correctTitle} lead={lot.isRetired ? words.againLead : words.correctLead} />
@@ -128,12 +137,12 @@ function CorrectForm({
           {lot.isRetired ? words.again : words.correct}
         </ActionButton>
         {!lot.isRetired && (
-          <ActionButton variant="default" action={retireAction(correction)}>
+          <ActionButton variant="default" action={retire}>
             {words.retire}
           </ActionButton>
         )}
         {lot.isRetired && (
-          <ActionButton variant="default" action={unbondAction(correction)}>
+          <ActionButton variant="default" action={unbond}>
             {words.unbond}
           </ActionButton>
         )}

@@ -1,9 +1,10 @@
 import { Anchor, Checkbox, Group, List, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
+import { countryWarnings } from "../../../../server/actions/operator/financing.ts";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { Advance } from "../../../../server/protocol/api/operators.ts";
-import { obstacleText, type AnyObstacle } from "../../../../server/protocol/financing/obstacleWords.ts";
+import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../../../server/protocol/financing/obstacleWords.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -17,8 +18,8 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import type { Money } from "../money.ts";
 import { useFormatter } from "../useFormatter.ts";
 import { useIsOwn } from "../whose.ts";
-import { drawAction, offerAction, releaseAction, withdrawOfferAction, type Dealing } from "./financingActions.ts";
-import { financingWords, obstacleWords } from "./financingWords.ts";
+import { financingActions } from "./financingActions.ts";
+import { financingWords } from "./financingWords.ts";
 
 interface AdvancePartProps {
   lot: LotDetail;
@@ -29,21 +30,17 @@ interface AdvancePartProps {
 /** One facility and one lot: what it would advance and why, and the steps from the offer to the release. */
 export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
   const words = useWords(financingWords);
-  const sentences = useWords(obstacleWords);
   const { language } = useLanguage();
   const isOwn = useIsOwn();
   const format = useFormatter(money);
   const { stage, state, allowedCountries } = advance;
   const sentencesOf = (obstacles: readonly AnyObstacle[]) =>
-    obstacles.map((one) => obstacleText(one, { ...format, words: sentences }));
+    obstacles.map((one) => obstacleText(one, { ...format, words: OBSTACLE_WORDS[language] }));
   const isDrawnOut =
     stage === "Pledged" && advance.obstacles.some(({ code }) => code === "AllDrawn" || code === "FundingOver");
   const missing = isDrawnOut ? [] : sentencesOf(advance.obstacles);
-  const isElsewhere = allowedCountries.length > 0 && !allowedCountries.includes(lot.country);
-  const cautions = isElsewhere
-    ? [words.elsewhere(format.country(lot.country), allowedCountries.map(format.country).join(", "))]
-    : [];
-  const dealing: Dealing = { words, format, lot, advance };
+  const cautions = countryWarnings(lot.country, allowedCountries).map((warning) => warning[language]);
+  const actions = financingActions(words, lot, advance);
   const isOperator = isOwn(lot.operator);
   const amount = (assets: string) => <Amount assets={assets} {...money} />;
   return (
@@ -82,15 +79,12 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
             <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
             <Group gap="xs">
               {isOperator && stage === "Open" && (
-                <ActionButton
-                  variant={missing.length === 0 ? "filled" : "default"}
-                  action={offerAction(dealing, [...missing, ...cautions])}
-                >
+                <ActionButton variant={missing.length === 0 ? "filled" : "default"} action={actions.offer}>
                   {words.offer}
                 </ActionButton>
               )}
               {isOperator && stage === "Offered" && (
-                <ActionButton variant="default" action={withdrawOfferAction(dealing)}>
+                <ActionButton variant="default" action={actions.withdrawOffer}>
                   {words.withdrawOffer}
                 </ActionButton>
               )}
@@ -112,14 +106,14 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
               </List>
             )}
             {isOwn(advance.sponsor) && stage !== "Open" && state === "Funding" && (
-              <DrawForm dealing={dealing} money={money} />
+              <DrawForm lot={lot} advance={advance} money={money} />
             )}
           </Step>
           <Step place={3} title={words.releaseStep} state="waiting">
             <Lines lines={[words.releaseHint, ...sentencesOf(advance.releaseObstacles)]} />
             <Group>
               {stage === "Pledged" && advance.releaseObstacles.length === 0 && (
-                <ActionButton action={releaseAction(dealing)}>{words.release}</ActionButton>
+                <ActionButton action={actions.release}>{words.release}</ActionButton>
               )}
             </Group>
           </Step>
@@ -138,13 +132,14 @@ function Lines({ lines }: { lines: readonly string[] }) {
 }
 
 /** The sponsor's draw. */
-function DrawForm({ dealing, money }: { dealing: Dealing; money: Money }) {
-  const { words, lot, advance } = dealing;
+function DrawForm({ lot, advance, money }: AdvancePartProps) {
+  const words = useWords(financingWords);
   const input = useAmountInput(money.decimalCount);
   const [isPaying, setPaying] = useState(true);
   const isOwn = lot.operator === advance.sponsor;
   const most = BigInt(advance.advanceAssets);
-  const action = { ...drawAction(dealing, input.units ?? 0n, isPaying && !isOwn), onDone: () => input.set("") };
+  const { draw } = financingActions(words, lot, advance);
+  const action = { ...draw(input.units ?? 0n, isPaying), onDone: () => input.set("") };
   return (
     <Stack gap="xs" maw={420} mt="xs">
       <AmountField label={words.drawAmount} input={input} unit={money.unit} most={most} />

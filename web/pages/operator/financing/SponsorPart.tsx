@@ -1,11 +1,12 @@
 import { Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
+import { planDrawnWithdrawal, planStart, type Start } from "../../../../server/actions/operator/financing.ts";
 import type { Facility, LotDetail } from "../../../../server/protocol/api/api.ts";
-import { ActionButton, type Action } from "../../../action/action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
-import { dealWords } from "../../../words/deal.ts";
 import { useFormatter } from "../useFormatter.ts";
 import { financingWords } from "./financingWords.ts";
 
@@ -40,28 +41,12 @@ export function SponsorPart({
 
 function Sponsored({ facility }: { facility: Facility }) {
   const words = useWords(financingWords);
-  const states = useWords(dealWords).state;
   const { address, name, state, escrowAssets, drawnAssets } = facility;
   const format = useFormatter({ unit: facility.assetSymbol, decimalCount: facility.assetDecimalCount });
-  const start = (call: "startFunding" | "startPerforming", after: Facility["state"], warnings: string[]): Action => ({
-    title: `${words[call]}: ${name}`,
-    async plan({ contracts }) {
-      await contracts.facility(address)[call].staticCall();
-      return {
-        effects: [{ label: words.state, before: states[state], after: states[after] }],
-        steps: [{ label: words[call], run: () => contracts.facility(address)[call]() }],
-        warnings,
-      };
-    },
-  });
-  const withdraw: Action = {
-    title: `${words.withdraw}: ${name}`,
-    async plan({ contracts, account }) {
-      const assets = await contracts.facility(address).claimableAssets(account);
-      const step = { label: words.withdraw, run: () => contracts.facility(address).withdraw(account) };
-      return { effects: [{ label: words.claim, after: format.amount(assets) }], steps: assets === 0n ? [] : [step] };
-    },
-  };
+  const start = (call: Start) => planned(`${words[call]}: ${name}`, (context) => planStart(context, call, facility));
+  const withdraw = planned(`${words.withdraw}: ${name}`, (context) =>
+    planDrawnWithdrawal(context, address, facility.asset),
+  );
   return (
     <Group justify="space-between" gap="sm">
       <Text size="sm" component="div">
@@ -70,16 +55,12 @@ function Sponsored({ facility }: { facility: Facility }) {
       </Text>
       <Group gap="xs">
         {state === "Raising" && (
-          <ActionButton size="xs" variant="default" action={start("startFunding", "Funding", [])}>
+          <ActionButton size="xs" variant="default" action={start("startFunding")}>
             {words.startFunding}
           </ActionButton>
         )}
         {state === "Funding" && drawnAssets !== "0" && (
-          <ActionButton
-            size="xs"
-            variant="default"
-            action={start("startPerforming", "Performing", [words.performingWarning(format.amount(escrowAssets))])}
-          >
+          <ActionButton size="xs" variant="default" action={start("startPerforming")}>
             {words.startPerforming}
           </ActionButton>
         )}

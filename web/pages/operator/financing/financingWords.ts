@@ -1,4 +1,3 @@
-import { OBSTACLE_WORDS } from "../../../../server/protocol/financing/obstacleWords.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about financing a lot, and about rent that waits. */
@@ -22,22 +21,12 @@ export const financingWords = inBoth({
     advanceNow: "Can be drawn now",
     advanceLater: "Could be drawn",
     advanceNote: "the rest of the limit, as far as the facility has the money",
-    elsewhere: (country: string, allowed: string) =>
-      `A lot in ${country} breaks the facility's covenant on countries. It allows: ${allowed}.`,
     // offer
     offerStep: "The operator offers the lot",
     offerHint: (evidenceClass: string) =>
       `The facility needs evidence class ${evidenceClass}. The offer can be taken back until the first draw.`,
     offer: "Offer the lot",
     offerTitle: (id: string, name: string) => `Offer lot ${id} to ${name}`,
-    offeredTo: "Offered to",
-    nobody: "nobody",
-    mayDraw: "The sponsor may draw up to",
-    lienWarning:
-      "From the first draw on, the facility holds the lien: it gets the lot's rent, and may sell the lot if it is not repaid.",
-    sponsorWarning: (sponsor: string) =>
-      `The facility pays its sponsor ${sponsor}, and the sponsor pays you. No contract enforces that, so agree on it first.`,
-    movedWarning: "This replaces your offer to another facility.",
     withdrawOffer: "Take the offer back",
     // draw
     drawStep: "The sponsor draws, which pledges the lot",
@@ -46,27 +35,21 @@ export const financingWords = inBoth({
     financed: (amount: string) => `The lot is financed with ${amount}.`,
     drawAmount: "Amount to draw",
     payOperator: "Pay the amount to the lot's operator",
-    paidTo: "Paid to",
     draw: "Draw",
     drawTitle: (id: string) => `Draw on lot ${id}`,
     // release
     releaseStep: "The facility releases the lot",
     releaseHint: "Anyone can release the lot when the facility's investors are repaid and the lot's lease is over.",
     release: "Release the lot",
-    lien: "Lien",
     // sponsor
     sponsorTitle: "Facilities that you sponsor",
     sponsorLead: "End the raise, draw on the lots that are offered, and end the draws.",
     escrowOf: (left: string, drawn: string) => `${left} left, ${drawn} drawn`,
     offers: "Offered to you:",
     noOffers: "No lot waits for a draw.",
-    state: "State",
     startFunding: "End the raise",
     startPerforming: "End the draws",
-    performingWarning: (left: string) =>
-      `Nothing can be drawn afterwards. The ${left} that are left fill the reserve or go back to the investors.`,
     withdraw: "Withdraw what was drawn",
-    claim: "Waits for you in the facility",
     // history
     historyTitle: "History of the lien",
     noHistory: "The lot was never offered",
@@ -86,8 +69,6 @@ export const financingWords = inBoth({
     rentTitle: "Rent to collect",
     rentLead:
       "Rent and other income wait in the lease contract until you collect them. A pledged lot pays its facility.",
-    waiting: "In the lease contract",
-    balance: "Balance",
     collect: "Collect the rent",
   },
   ja: {
@@ -109,21 +90,11 @@ export const financingWords = inBoth({
     advanceNow: "現在引き出せる額",
     advanceLater: "条件を満たせば引き出せる額",
     advanceNote: "限度額の残りのうち、ファシリティの資金で足りる分",
-    elsewhere: (country: string, allowed: string) =>
-      `${country} にあるロットは、ファシリティの国に関するコベナンツに違反します。認められる国: ${allowed}。`,
     offerStep: "運用者がロットを申し出る",
     offerHint: (evidenceClass: string) =>
       `ファシリティには証拠クラス ${evidenceClass} が必要です。最初の引き出しまでは申し出を取り下げられます。`,
     offer: "ロットを申し出る",
     offerTitle: (id: string, name: string) => `ロット ${id} を ${name} に申し出る`,
-    offeredTo: "申し出先",
-    nobody: "なし",
-    mayDraw: "スポンサーが引き出せる上限",
-    lienWarning:
-      "最初の引き出し以降、ファシリティが担保権を持ちます。ロットの賃料を受け取り、返済されない場合はロットを売却できます。",
-    sponsorWarning: (sponsor: string) =>
-      `ファシリティはスポンサー ${sponsor} に支払い、スポンサーがあなたに支払います。コントラクトはこれを強制しないため、事前に合意してください。`,
-    movedWarning: "他のファシリティへの申し出は、これに置き換わります。",
     withdrawOffer: "申し出を取り下げる",
     drawStep: "スポンサーが引き出し、ロットが担保になる",
     missing: "満たされていない条件:",
@@ -134,25 +105,19 @@ export const financingWords = inBoth({
     financed: (amount: string) => `このロットで ${amount} を調達しています。`,
     drawAmount: "引き出す額",
     payOperator: "ロットの運用者に支払う",
-    paidTo: "支払先",
     draw: "引き出す",
     drawTitle: (id: string) => `ロット ${id} で引き出す`,
     releaseStep: "ファシリティが担保を解除する",
     releaseHint: "投資家への返済が終わり、ロットのリースが終了すると、誰でも担保を解除できます。",
     release: "担保を解除",
-    lien: "担保権",
     sponsorTitle: "スポンサーを務めるファシリティ",
     sponsorLead: "募集を終了し、申し出のあったロットで引き出し、引き出しを終了します。",
     escrowOf: (left: string, drawn: string) => `残り ${left}、引き出し済み ${drawn}`,
     offers: "申し出のあったロット:",
     noOffers: "引き出しを待つロットはありません。",
-    state: "状態",
     startFunding: "募集を終了",
     startPerforming: "引き出しを終了",
-    performingWarning: (left: string) =>
-      `以後は引き出せません。残りの ${left} は準備金に充てられるか、投資家に返還されます。`,
     withdraw: "引き出した資金を受け取る",
-    claim: "ファシリティで受け取りを待つ額",
     historyTitle: "担保権の履歴",
     noHistory: "このロットの申し出はまだありません",
     time: "日時",
@@ -170,40 +135,6 @@ export const financingWords = inBoth({
     rentTitle: "受け取れる賃料",
     rentLead:
       "賃料とその他の収入は、受け取るまでリースコントラクトに保管されます。担保提供中のロットの賃料はファシリティに支払われます。",
-    waiting: "リースコントラクト内",
-    balance: "残高",
     collect: "賃料を受け取る",
-  },
-});
-
-/** Why a facility cannot draw on a lot or release it. */
-export const obstacleWords = inBoth({
-  en: OBSTACLE_WORDS,
-  ja: {
-    Retired: () => "ロットは除却済みです。",
-    Frozen: () => "ボードの1つが別のロットにもあるため、ロットは凍結されています。そのボードを交換してください。",
-    OtherLien: () => "別の貸し手がロットの担保権を持っています。先に担保の解除が必要です。",
-    StillRaising: () => "ファシリティは募集中です。募集が終了すると引き出せます。",
-    FundingOver: () => "ファシリティは引き出しを終了しています。",
-    Paused: () => "すべてのファシリティで引き出しが一時停止されています。",
-    NoMoney: () => "ファシリティの資金はすべて引き出し済みです。",
-    Full: (_found, needed) => `ファシリティのロットは上限の ${needed} 件に達しています。`,
-    WeakEvidence: (found, needed) =>
-      `ロットの証拠クラスは ${found} ですが、${needed} が必要です。監査人に証明を依頼してください。`,
-    AllDrawn: (_found, needed) => `このロットの限度額 ${needed} はすべて引き出し済みです。`,
-    HoursIssued: () => "ロットの時間が31日より先まで計算市場に出ています。期日が近づくまでお待ちください。",
-    Bought: () => "賃借人がロットを購入済みです。",
-    RentElsewhere: () => "ロットの賃料は第三者に支払われています。その第三者から運用者への譲渡が必要です。",
-    RentInOther: () => "ロットの賃料は、ファシリティとは別のトークンで支払われています。",
-    RentTooLow: (found, needed) => `リースの年間賃料は最低で ${found} ですが、${needed} が必要です。`,
-    OptionTooLow: (found, needed) => `賃借人は ${found} でロットを購入できますが、${needed} 以上が必要です。`,
-    LeaseTooLong: (found, needed) =>
-      `リースは ${found} まで続く可能性がありますが、認められるのは ${needed} までです。`,
-    UnpaidTooLong: (found, needed) => `賃借人は請求を ${found} 未払いにできますが、認められるのは ${needed} までです。`,
-    NotPaying: () => "ファシリティは投資家への支払いをまだ開始していません。",
-    SeniorsOwed: (found) => `シニアノートへの未返済額が ${found} あります。`,
-    ResidualOwed: (found) => `劣後持分への未返済額が ${found} あります。`,
-    HoursUnsettled: () => "計算市場に出ているロットの時間が、まだ精算されていません。",
-    Leased: (found) => `ロットのリース ${found} はまだ終了していません。`,
   },
 });

@@ -1,14 +1,16 @@
 import { Button, Group, Modal, Text } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
+import {
+  DRAFT_STATES,
+  planDraftWithdrawal,
+  planOpening,
+  planSigning,
+} from "../../../../server/actions/operator/drafts.ts";
 import type { LeaseDraft } from "../../../../server/protocol/api/drafts.ts";
-import { contractTerms, openingAssets, signTerms, termsDigest } from "../../../../server/protocol/leaseTerms.ts";
-import { domainOf } from "../../../../server/protocol/typed.ts";
-import type { Hex } from "../../../../server/protocol/bytes.ts";
-import { ActionButton, type Plan } from "../../../action/action.tsx";
-import { approvalOf } from "../../../action/approval.ts";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { API_KEY, tell, useList } from "../../../api/api.tsx";
-import type { Chain } from "../../../wallet/chain.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -19,9 +21,8 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
-import { useFormatter } from "../useFormatter.ts";
 import { RentText } from "./RentText.tsx";
-import { TermsList, moneyOfTerms, useTermLines } from "./TermsList.tsx";
+import { TermsList, moneyOfTerms } from "./TermsList.tsx";
 
 interface DraftsPartProps {
   account: string;
@@ -72,14 +73,15 @@ export function DraftsPart({ account, money }: DraftsPartProps) {
   );
 }
 
+const TONES = { Drafted: "warn", Signed: "news", Opened: "good", Withdrawn: "plain" } as const;
+
 function DraftState({ draft: { state, leaseId } }: { draft: LeaseDraft }) {
   const words = useWords(leasesWords);
-  if (state === "Drafted") return <Mark tone="warn">{words.Drafted}</Mark>;
-  if (state === "Withdrawn") return <Mark tone="plain">{words.Withdrawn}</Mark>;
-  if (state === "Signed") return <Mark tone="news">{words.Signed}</Mark>;
+  const { language } = useLanguage();
   return (
-    <Mark tone="good">
-      {words.OpenedDraft} · {words.lease} {leaseId}
+    <Mark tone={TONES[state]}>
+      {DRAFT_STATES[state][language]}
+      {state === "Opened" && ` · ${words.lease} ${leaseId}`}
     </Mark>
   );
 }
@@ -90,57 +92,9 @@ interface DraftActsProps extends DraftsPartProps {
 
 function DraftActs({ draft, account, money }: DraftActsProps) {
   const words = useWords(leasesWords);
-  const { terms, state, signature } = draft;
+  const { terms, state } = draft;
   const isSame = (address: string) => address.toLowerCase() === account.toLowerCase();
-  const format = useFormatter(moneyOfTerms(terms, money));
-  const lines = useTermLines(terms, money);
   const [isShown, setShown] = useState(false);
-
-  const planSigning = async (chain: Chain): Promise<Plan> => {
-    const { leases, classToken } = chain.contracts;
-    const domain = domainOf(await leases.eip712Domain());
-    const digest = termsDigest(domain, terms);
-    if (digest !== draft.draftId)
-      throw new Error(`do not sign: these terms are not those of the draft ${draft.draftId}`);
-    const assets = openingAssets(terms);
-    const balance = await classToken(terms.asset).balanceOf(chain.account); // `classToken` fits any ERC-20
-    const allow = await approvalOf(chain, {
-      token: terms.asset,
-      spender: chain.addresses.leases,
-      units: assets,
-      label: words.stepAllow,
-    });
-    const sign = async () => {
-      const signed = await signTerms(chain.signer, domain, terms);
-      await tell("POST", `/v1/lease-drafts/${draft.draftId}/signature`, { signature: signed });
-      return undefined;
-    };
-    return {
-      effects: [
-        format.final(words.willPay, assets),
-        ...(terms.baseRentAssets === "0" ? [] : [format.final(words.rent, terms.baseRentAssets)]),
-        ...lines.map(({ label, text }) => ({ label, after: <Wrapped text={text} /> })),
-        { label: words.digest, after: <Wrapped text={digest} /> },
-      ],
-      steps: [...allow, { label: words.stepSign, run: sign }],
-      ...(balance < assets ? { warnings: [words.lacksBalance] } : {}),
-    };
-  };
-
-  const planOpening = async ({ contracts }: Chain): Promise<Plan> => {
-    const given = contractTerms(terms);
-    const leaseId = await contracts.leases.open.staticCall(given, signature as Hex);
-    return {
-      effects: [
-        { label: words.lease, after: String(leaseId) },
-        { label: words.lessee, after: <AddressText value={terms.lessee} /> },
-        format.final(words.willPay, openingAssets(terms)),
-        ...(terms.baseRentAssets === "0" ? [] : [format.final(words.rent, terms.baseRentAssets)]),
-        { label: words.payee, after: <AddressText value={terms.payee} /> },
-      ],
-      steps: [{ label: words.open, run: () => contracts.leases.open(given, signature as Hex) }],
-    };
-  };
 
   return (
     <Group gap={4} wrap="nowrap">
@@ -157,12 +111,18 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
         <TermsList terms={terms} money={money} />
       </Modal>
       {state === "Drafted" && isSame(terms.lessee) && (
-        <ActionButton size="xs" action={{ title: words.signTitle(terms.lotId), plan: planSigning }}>
+        <ActionButton
+          size="xs"
+          action={planned(words.signTitle(terms.lotId), (context) => planSigning(context, draft))}
+        >
           {words.sign}
         </ActionButton>
       )}
       {state === "Signed" && isSame(draft.operator) && (
-        <ActionButton size="xs" action={{ title: words.openTitle(terms.lotId), plan: planOpening }}>
+        <ActionButton
+          size="xs"
+          action={planned(words.openTitle(terms.lotId), (context) => planOpening(context, draft))}
+        >
           {words.open}
         </ActionButton>
       )}
@@ -171,36 +131,24 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
   );
 }
 
-/** A text that may break anywhere, for hashes in a narrow table. */
-function Wrapped({ text }: { text: string }) {
-  return <span style={{ whiteSpace: "normal", overflowWrap: "anywhere" }}>{text}</span>;
-}
-
 /** Either party withdraws a draft. A signature stays valid until its lessee voids it on the chain. */
 function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLessee: boolean; isOperator: boolean }) {
   const words = useWords(leasesWords);
   const client = useQueryClient();
   const [failure, setFailure] = useState<string>();
-  const { draftId, state, terms, signedAt } = draft;
+  const { draftId, state, signedAt } = draft;
   const withdraw = async () => {
     await tell("DELETE", `/v1/lease-drafts/${draftId}`);
     await client.invalidateQueries({ queryKey: [API_KEY] });
-    return undefined;
-  };
-  const plan = async ({ contracts: { leases } }: Chain): Promise<Plan> => {
-    await leases.withdrawTerms.staticCall(contractTerms(terms));
-    return {
-      effects: [{ label: words.state, before: words.Signed, after: words.Withdrawn }],
-      steps: [
-        { label: words.voidSignature, run: () => leases.withdrawTerms(contractTerms(terms)) },
-        { label: words.withdraw, run: withdraw },
-      ],
-    };
   };
   if (isLessee && signedAt !== null)
     return (
       state !== "Opened" && (
-        <ActionButton size="xs" variant="default" action={{ title: words.voidSignature, plan }}>
+        <ActionButton
+          size="xs"
+          variant="default"
+          action={planned(words.voidSignature, (context) => planDraftWithdrawal(context, draft))}
+        >
           {words.voidSignature}
         </ActionButton>
       )

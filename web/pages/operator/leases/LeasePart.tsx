@@ -1,8 +1,10 @@
 import { Group } from "@mantine/core";
 import { addMonths } from "../../../../server/protocol/calendar.ts";
+import { payInvoice, settleLease, terminateLease } from "../../../../server/actions/operator/leases.ts";
 import type { Invoice, Lease } from "../../../../server/protocol/api/leases.ts";
 import { downGpuSecOf } from "../../../../server/protocol/leasing/maintenance.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useAnswer, useList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -19,7 +21,6 @@ import { LeaseState } from "./LeasesPart.tsx";
 import { MaintenancePart } from "./MaintenancePart.tsx";
 import { maintenanceWords } from "./maintenanceWords.ts";
 import { TermsList } from "./TermsList.tsx";
-import { payAction, settleAction, terminateAction } from "./leaseActions.tsx";
 
 /** One lease: its terms, its state and its invoices. */
 export function LeasePart({ leaseId, money }: { leaseId: string; money: Money }) {
@@ -30,7 +31,7 @@ export function LeasePart({ leaseId, money }: { leaseId: string; money: Money })
       <Answered of={lease}>
         {(data) => (
           <>
-            <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} money={money} />} isBare>
+            <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} />} isBare>
               <Sums lease={data} money={money} />
               <div className="surface" style={{ padding: "14px 16px" }}>
                 <TermsList terms={data} money={money} />
@@ -50,7 +51,7 @@ interface LeaseProps {
   money: Money;
 }
 
-function LeaseActs({ lease, money }: LeaseProps) {
+function LeaseActs({ lease }: { lease: Lease }) {
   const words = useWords(leasesWords);
   const { account } = useWallet();
   const chainTimeAt = useAnswer("/v1/summary").data?.chainTimeAt;
@@ -62,12 +63,24 @@ function LeaseActs({ lease, money }: LeaseProps) {
     <Group gap="xs">
       <LeaseState lease={lease} />
       {isMonthOver && (
-        <ActionButton size="xs" variant="default" action={settleAction(words, lease)}>
+        <ActionButton
+          size="xs"
+          variant="default"
+          action={planned(words.settleTitle(lease.leaseId), (context) =>
+            settleLease.plan(context, { lease: BigInt(lease.leaseId) }),
+          )}
+        >
           {words.settle}
         </ActionButton>
       )}
       {isLessee && !lease.isInDefault && lease.endAt === null && (
-        <ActionButton size="xs" variant="default" action={terminateAction(words, lease, money)}>
+        <ActionButton
+          size="xs"
+          variant="default"
+          action={planned(words.terminateTitle(lease.leaseId), (context) =>
+            terminateLease.plan(context, { lease: BigInt(lease.leaseId) }),
+          )}
+        >
           {words.terminate}
         </ActionButton>
       )}
@@ -175,7 +188,13 @@ function Invoices({ lease, money }: LeaseProps) {
                 title: "",
                 cell: (row) =>
                   row.leftAssets !== "0" && (
-                    <ActionButton size="xs" variant="default" action={payAction(words, lease, row, money)}>
+                    <ActionButton
+                      size="xs"
+                      variant="default"
+                      action={planned(words.payTitle(lease.leaseId, String(row.periodIndex + 1)), (context) =>
+                        payInvoice.plan(context, { lease: BigInt(lease.leaseId), month: BigInt(row.periodIndex + 1) }),
+                      )}
+                    >
                       {words.pay}
                     </ActionButton>
                   ),

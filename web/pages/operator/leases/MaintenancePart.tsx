@@ -1,9 +1,12 @@
 import { Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
+import { agreeToMaintenance, announceMaintenance } from "../../../../server/actions/operator/leases.ts";
 import type { Lease } from "../../../../server/protocol/api/leases.ts";
 import type { Maintenance } from "../../../../server/protocol/api/operators.ts";
 import {
+  MAINTENANCE_REASON_WORDS,
   MAINTENANCE_REASONS,
+  WINDOW_FAULT_WORDS,
   MAX_MAINTENANCE_HOUR_COUNT,
   leftHourCount,
   periodIndexAt,
@@ -12,9 +15,9 @@ import {
   type MaintainedLease,
   type MaintenanceReason,
 } from "../../../../server/protocol/leasing/maintenance.ts";
-import { ActionButton, type Plan } from "../../../action/action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";
-import type { Chain } from "../../../wallet/chain.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -22,11 +25,12 @@ import { When } from "../../../components/When.tsx";
 import { timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useIsOwn } from "../whose.ts";
-import { maintenanceWords, windowFaultWords } from "./maintenanceWords.ts";
+import { maintenanceWords } from "./maintenanceWords.ts";
 
 /** The maintenance of a lease: the lessee agrees to hours, the operator announces windows, and both see them. */
 export function MaintenancePart({ lease }: { lease: Lease }) {
   const words = useWords(maintenanceWords);
+  const { language } = useLanguage();
   const isOwn = useIsOwn();
   const { leaseId, lotId, endCount } = lease;
   const maintenance = useAnswer("/v1/leases/:leaseId/maintenance", { params: { leaseId } });
@@ -62,7 +66,11 @@ export function MaintenancePart({ lease }: { lease: Lease }) {
                 columns={[
                   { key: "from", title: words.from, cell: ({ fromAt }) => <When at={fromAt} /> },
                   { key: "until", title: words.until, cell: ({ untilAt }) => <When at={untilAt} /> },
-                  { key: "reason", title: words.reason, cell: ({ reason }) => words.reasons[reason] },
+                  {
+                    key: "reason",
+                    title: words.reason,
+                    cell: ({ reason }) => MAINTENANCE_REASON_WORDS[reason][language],
+                  },
                   { key: "at", title: words.announcedAt, cell: ({ announcedAt }) => <When at={announcedAt} /> },
                 ]}
               />
@@ -83,15 +91,9 @@ function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCo
   const [hours, setHours] = useState("");
   const hourCount = wholeOf(hours);
   const isSound = hourCount > agreedHourCount && hourCount <= MAX_MAINTENANCE_HOUR_COUNT;
-  const plan = async ({ contracts }: Chain): Promise<Plan> => {
-    const maintenance = contracts.maintenance!; // the form is shown only where there is one
-    await maintenance.agree.staticCall(leaseId, hourCount);
-    return {
-      effects: [{ label: words.hoursAYear, before: agreedHourCount, after: hourCount }],
-      steps: [{ label: words.agree, run: () => maintenance.agree(leaseId, hourCount) }],
-      warnings: [words.agreeWarning],
-    };
-  };
+  const action = planned(words.agreeTitle(leaseId), (context) =>
+    agreeToMaintenance.plan(context, { lease: BigInt(leaseId), hours: BigInt(hourCount) }),
+  );
   return (
     <Group align="flex-start" gap="sm">
       <TextInput
@@ -102,11 +104,7 @@ function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCo
         error={hours !== "" && !isSound && words.badHours(String(agreedHourCount), String(MAX_MAINTENANCE_HOUR_COUNT))}
         w={220}
       />
-      <ActionButton
-        mt={25}
-        disabled={!isSound}
-        action={{ title: words.agreeTitle(leaseId), plan, onDone: () => setHours("") }}
-      >
+      <ActionButton mt={25} disabled={!isSound} action={{ ...action, onDone: () => setHours("") }}>
         {words.agree}
       </ActionButton>
     </Group>
@@ -115,7 +113,6 @@ function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCo
 
 function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: MaintainedLease; nowAt: bigint }) {
   const words = useWords(maintenanceWords);
-  const faults = useWords(windowFaultWords);
   const { language } = useLanguage();
   const [from, setFrom] = useState("");
   const [hours, setHours] = useState("");
@@ -126,23 +123,14 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
     hours === "" || !(fromMs > 0) ? undefined : windowFrom(lease, BigInt(Math.floor(fromMs / 1000)), hourCount, nowAt);
   const window = found === undefined || "code" in found ? undefined : found;
   const time = (at: bigint) => timeText(at, language);
-  const plan = async ({ contracts }: Chain): Promise<Plan> => {
-    const maintenance = contracts.maintenance!; // the form is shown only where there is one
-    const { periodIndex, fromAt, untilAt } = window!;
-    const figures = [leaseId, periodIndex, fromAt, untilAt, MAINTENANCE_REASONS.indexOf(reason)] as const;
-    await maintenance.announce.staticCall(...figures);
-    const left = leftHourCount(lease, periodIndex);
-    return {
-      effects: [
-        { label: words.from, after: time(fromAt) },
-        { label: words.until, after: time(untilAt) },
-        { label: words.reason, after: words.reasons[reason] },
-        { label: words.left, before: left, after: left - hourCount },
-      ],
-      steps: [{ label: words.announce, run: () => maintenance.announce(...figures) }],
-      warnings: [words.announceWarning],
-    };
-  };
+  const action = planned(words.announceTitle(leaseId), (context) =>
+    announceMaintenance.plan(context, {
+      lease: BigInt(leaseId),
+      from: window!.fromAt,
+      hours: BigInt(hourCount),
+      reason: reason.toLowerCase(),
+    }),
+  );
   return (
     <Stack gap={4}>
       <Group align="flex-end" gap="sm">
@@ -161,20 +149,17 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
         />
         <NativeSelect
           label={words.reason}
-          data={MAINTENANCE_REASONS.map((value) => ({ value, label: words.reasons[value] }))}
+          data={MAINTENANCE_REASONS.map((value) => ({ value, label: MAINTENANCE_REASON_WORDS[value][language] }))}
           value={reason}
           onChange={(event) => setReason(event.currentTarget.value as MaintenanceReason)}
         />
-        <ActionButton
-          disabled={window === undefined}
-          action={{ title: words.announceTitle(leaseId), plan, onDone: () => setHours("") }}
-        >
+        <ActionButton disabled={window === undefined} action={{ ...action, onDone: () => setHours("") }}>
           {words.announce}
         </ActionButton>
       </Group>
       {found !== undefined && "code" in found && (
         <Text size="sm" className="bad" role="alert">
-          {windowFaultText(found, faults, time)}
+          {windowFaultText(found, WINDOW_FAULT_WORDS[language], time)}
         </Text>
       )}
     </Stack>

@@ -1,9 +1,8 @@
 import { SimpleGrid, Stack, Text } from "@mantine/core";
-import { termLines, type ShownTerms, type TermLine } from "../../../../server/protocol/leasing/termLines.ts";
-import { useWords } from "../../../language.tsx";
+import { TERM_WORDS, termLines, type ShownTerms } from "../../../../server/protocol/leasing/termLines.ts";
+import { useLanguage } from "../../../language.tsx";
 import type { Money } from "../money.ts";
 import { useFormatter } from "../useFormatter.ts";
-import { termWords } from "./termWords.ts";
 import { shortHex } from "../../../format.ts";
 
 /** The token of a lease. The decimals of another token than the settlement token are not known, so it counts in base units. */
@@ -13,13 +12,10 @@ export function moneyOfTerms({ asset }: Pick<ShownTerms, "asset">, money: Money)
     : { asset, unit: `× ${shortHex(asset)}`, decimalCount: 0 };
 }
 
-/** Every term of a lease as a line. */
-export function useTermLines(terms: ShownTerms, money: Money): TermLine[] {
-  return termLines(terms, { ...useFormatter(moneyOfTerms(terms, money)), words: useWords(termWords) });
-}
-
 /** Every term of a lease. */
 export function TermsList({ terms, money }: { terms: ShownTerms; money: Money }) {
+  const words = TERM_WORDS[useLanguage().language];
+  const lines = termLines(terms, { ...useFormatter(moneyOfTerms(terms, money)), words });
   return (
     <SimpleGrid
       component="dl"
@@ -29,7 +25,7 @@ export function TermsList({ terms, money }: { terms: ShownTerms; money: Money })
       m={0}
       data-testid="terms"
     >
-      {useTermLines(terms, money).map(({ label, text }) => (
+      {lines.map(({ label, text }) => (
         <Stack key={label} gap={0}>
           <Text component="dt" size="xs" c="dimmed">
             {label}

@@ -2,14 +2,13 @@ import { Button, Group, Select, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import type { Site } from "../../../../server/protocol/api/registry.ts";
 import { countryName } from "../../../../server/protocol/wording/countries.ts";
-import { ActionButton, type Plan } from "../../../action/action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import type { ListAnswer } from "../../../api/api.tsx";
-import type { Chain } from "../../../wallet/chain.ts";
 import { Opened } from "../../../components/Opened.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { partsWords } from "../../../words/parts.ts";
 import { countryOptions } from "../countryOptions.ts";
 import { registerWords } from "./registerWords.ts";
 
@@ -82,30 +81,14 @@ export function SitePart({ account, sites, siteId, onChoose }: SitePartProps) {
 
 function NewSite({ onRegistered }: { onRegistered: () => void }) {
   const words = useWords(registerWords);
-  const parts = useWords(partsWords);
   const { language } = useLanguage();
   const [code, setCode] = useState("");
   const [zone, setZone] = useState("");
   const isZone = zone.trim() !== "" && new TextEncoder().encode(zone.trim()).length <= 31;
-  const plan = async ({ contracts, account }: Chain): Promise<Plan> => {
-    const [{ encodeBytes32String }, { countryBytes }] = await Promise.all([
-      import("ethers"),
-      import("../../../../server/protocol/leaseTerms.ts"),
-    ]);
-    const named = [countryBytes(code), encodeBytes32String(zone.trim())] as const;
-    const siteId = await contracts.registry.registerSite.staticCall(...named);
-    return {
-      effects: [
-        {
-          label: words.siteEffect,
-          before: parts.none,
-          after: words.siteOption(String(siteId), countryName(code, language), zone.trim()),
-        },
-        { label: words.siteOperator, before: parts.none, after: `${account.slice(0, 8)}…` },
-      ],
-      steps: [{ label: words.registerSite, run: () => contracts.registry.registerSite(...named) }],
-    };
-  };
+  const action = planned(words.registerSite, async (context) => {
+    const { registerSite } = await import("../../../../server/actions/operator/sites.ts");
+    return await registerSite.plan(context, { country: code, gridZone: zone.trim(), another: true });
+  });
   const onDone = () => {
     setCode("");
     setZone("");
@@ -131,11 +114,7 @@ function NewSite({ onRegistered }: { onRegistered: () => void }) {
         error={zone !== "" && !isZone && words.badZone}
         w={380}
       />
-      <ActionButton
-        mt={{ base: 0, sm: 44 }}
-        action={{ title: words.registerSite, plan, onDone }}
-        disabled={code === "" || !isZone}
-      >
+      <ActionButton mt={{ base: 0, sm: 44 }} action={{ ...action, onDone }} disabled={code === "" || !isZone}>
         {words.registerSite}
       </ActionButton>
     </Group>

@@ -20,8 +20,6 @@ export const registerWords = inBoth({
     badCountry: "There is no such country",
     badZone: "Enter 1 to 31 characters",
     registerSite: "Register site",
-    siteEffect: "Site",
-    siteOperator: "Operator",
     // lot
     lotTitle: "2 · Lot",
     lotLead:
@@ -81,15 +79,6 @@ export const registerWords = inBoth({
     missingWallet: "the operator's wallet",
     register: "Register lot",
     registerTitle: (boards: string) => `Register a lot of ${boards} boards`,
-    newHosts: "Hosts to register",
-    knownHosts: "Hosts already registered",
-    transactions: "Transactions",
-    lot: "Lot",
-    lotKnown: (id: string) => `lot ${id} already has these devices`,
-    lotNew: "new",
-    stepHosts: (from: string, to: string) => `Register hosts ${from} to ${to}`,
-    stepLot: "Register the lot",
-    stepPublish: "Send the identities to the oracle",
     done: (id: string) => `Lot ${id} is registered`,
     doneLead:
       "This oracle has stored the lot's identities. Keep the identities file: every agent needs it, and it can prove that a GPU was pledged twice. The lot reports after an auditor has attested its devices (level 1).",
@@ -123,8 +112,6 @@ export const registerWords = inBoth({
       node_key: "Column with the name of the key file",
     },
     noColumn: "none",
-    otherTerms: (id: string) =>
-      `Lot ${id} has these devices already, with another cost or day. Correct it on the page Fleet.`,
     toFinancing: "Finance the lot",
   },
   ja: {
@@ -144,8 +131,6 @@ export const registerWords = inBoth({
     badCountry: "該当する国がありません",
     badZone: "1〜31文字で入力してください",
     registerSite: "拠点を登録",
-    siteEffect: "拠点",
-    siteOperator: "運用者",
     lotTitle: "2 · ロット",
     lotLead:
       "取得原価と供用開始日は、減価償却と保証金の額を決めます。訂正できるのは、ロットをリースするか担保に提供するまでです。",
@@ -200,15 +185,6 @@ export const registerWords = inBoth({
     missingWallet: "運用者のウォレット",
     register: "ロットを登録",
     registerTitle: (boards: string) => `${boards} ボードのロットを登録`,
-    newHosts: "新規登録するホスト",
-    knownHosts: "登録済みのホスト",
-    transactions: "トランザクション数",
-    lot: "ロット",
-    lotKnown: (id: string) => `これらのデバイスは既にロット ${id} にあります`,
-    lotNew: "新規",
-    stepHosts: (from: string, to: string) => `ホスト ${from}〜${to} を登録`,
-    stepLot: "ロットを登録",
-    stepPublish: "識別子をオラクルに送信",
     done: (id: string) => `ロット ${id} を登録しました`,
     doneLead:
       "ロットの識別子はこのオラクルに保存されました。識別子ファイルは保管してください。各エージェントの設定に必要で、GPUの二重担保の証明にも使えます。監査人がデバイスを証明する(レベル 1)と、報告が始まります。",
@@ -240,8 +216,6 @@ export const registerWords = inBoth({
       node_key: "鍵ファイル名の列",
     },
     noColumn: "なし",
-    otherTerms: (id: string) =>
-      `これらのデバイスは、別の取得原価または供用開始日で既にロット ${id} にあります。設備ページで訂正してください。`,
     toFinancing: "ロットで資金を調達",
   },
 });

@@ -1,7 +1,7 @@
 import { Group, Stack, Text } from "@mantine/core";
 import type { CredentialRequest, GateFacts, Permission } from "../../../../server/protocol/api/credentials.ts";
-import { countryName } from "../../../../server/protocol/wording/countries.ts";
-import { ActionButton, type Action } from "../../../action/action.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -10,7 +10,6 @@ import { timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useProfile } from "../../../api/profiles.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { dealWords } from "../../../words/deal.ts";
 import { permissionWords } from "./permissionWords.ts";
 import { RequestForm } from "./RequestForm.tsx";
 
@@ -102,7 +101,6 @@ function Standing({ gate, permission }: { gate: GateFacts; permission: Permissio
 
 function OpenRequest({ request }: { request: CredentialRequest }) {
   const words = useWords(permissionWords);
-  const deal = useWords(dealWords);
   const { language } = useLanguage();
   const { provider, requestedAt, credential, signature, declinedFor } = request;
   const by = <AddressText value={provider} />;
@@ -112,22 +110,10 @@ function OpenRequest({ request }: { request: CredentialRequest }) {
         {by} {declinedFor === null ? words.waits(timeText(requestedAt, language, true)) : words.declined(declinedFor)}
       </Text>
     );
-  const action: Action = {
-    title: words.present,
-    async plan({ contracts: { gate } }) {
-      const { gateCredential } = await import("../../../../server/protocol/papers/credential.ts");
-      await gate.present.staticCall(gateCredential(credential), signature);
-      return {
-        effects: [
-          { label: words.country, after: countryName(credential.country, language) },
-          { label: words.category, after: deal.category[credential.category] },
-          { label: words.validUntil, after: timeText(credential.expiresAt, language, true) },
-        ],
-        warnings: [words.isPublic],
-        steps: [{ label: words.present, run: () => gate.present(gateCredential(credential), signature) }],
-      };
-    },
-  };
+  const action = planned(words.present, async (context) => {
+    const { planPresenting } = await import("../../../../server/actions/credentials.ts");
+    return await planPresenting(context, credential, signature);
+  });
   return (
     <Group gap="sm">
       <Text size="sm" component="div">

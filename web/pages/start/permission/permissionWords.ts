@@ -18,7 +18,6 @@ export const permissionWords = inBoth({
     declined: (reason: string) => `declined your request: ${reason}`,
     signed: "has signed your credential.",
     present: "Present the credential",
-    isPublic: "Your account, its country and its category become public on the chain. Your name does not.",
     askAgain: "Ask for a new credential",
     contact: "Your name, and how to reach you",
     contactHint:
@@ -62,7 +61,6 @@ export const permissionWords = inBoth({
     declined: (reason) => `が申請を却下しました：${reason}`,
     signed: "が資格証明に署名しました。",
     present: "資格証明を提示",
-    isPublic: "アカウント、国、区分はチェーン上で公開されます。氏名は公開されません。",
     askAgain: "新しい資格証明を申請する",
     contact: "氏名と連絡先",
     contactHint: "プロバイダーと監査人が閲覧でき、プロバイダーの回答時に削除されます。書類はここに送らないでください。",

@@ -1,0 +1,85 @@
+import { INVENTORY_LEVEL, inventoryEvidence, type SeenBoard } from "../../protocol/audit/inventory.ts";
+import { devicesUnder, inventoryCall, nodeKeyHashes, seenNow } from "../../protocol/audit/lotRecord.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { keccakText } from "../../protocol/keccak.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
+import { DAY_SEC } from "../../protocol/units.ts";
+import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
+import { time } from "../figures.ts";
+import { auditorRefusal } from "./role.ts";
+
+const WORDS = {
+  lot: { en: "Lot", ja: "ロット" },
+  seenCount: { en: "GPUs that you saw", ja: "確認した GPU" },
+  root: { en: "Identity root", ja: "識別子ルート" },
+  site: { en: "Site", ja: "サイト" },
+  validUntil: { en: "Level 1 is valid until", ja: "レベル1の有効期限" },
+  none: { en: "not attested", ja: "未証明" },
+  evidenceHash: { en: "Hash of the evidence", ja: "証拠のハッシュ" },
+  send: { en: "Attest on the chain", ja: "チェーン上で証明" },
+  keep: {
+    en: "Your name stands for this attestation. Only the hash of your list goes on the chain: save the evidence file afterwards and keep it.",
+    ja: "この証明はあなたの名前で記録されます。チェーンに記録されるのは一覧のハッシュだけです。証明の後に証拠ファイルを保存し、保管してください。",
+  },
+  frozen: {
+    en: "This lot is frozen. The attestation has no effect until the freeze has ended.",
+    ja: "このロットは凍結されています。凍結が解除されるまで、証明は効力を持ちません。",
+  },
+  changed: {
+    en: "The lot has changed since it was compared. Nothing was sent. Compare it again.",
+    ja: "比較した後にロットが変更されました。何も送信されていません。もう一度比較してください。",
+  },
+};
+
+/** An auditor's list that was compared with a lot, without a difference. */
+export interface Inventory {
+  readonly lotId: bigint;
+  readonly listed: readonly SeenBoard[];
+  /** The published boards that the list was compared with, and their root. */
+  readonly boards: readonly NamedDevice[];
+  readonly identityRoot: string;
+  readonly dayCount: bigint;
+}
+
+/** Attests level 1. The auditor has to keep `evidence`: the chain has only its hash. */
+export async function planInventory(
+  context: ActionContext,
+  { lotId, listed, boards, identityRoot, dayCount }: Inventory,
+): Promise<Plan & { readonly evidence: string; readonly evidenceHash: Hex }> {
+  const { contracts, deployment, provider, account } = context;
+  const { registry } = contracts;
+  const now = await seenNow(registry, lotId);
+  demand(now.seen.identityRoot === identityRoot, "Registry_NotAsSeen", WORDS.changed);
+  const keyHashes = await nodeKeyHashes(registry);
+  devicesUnder(now.seen.identityRoot, boards, (nodeId) => keyHashes.get(nodeId)); // the server's word is not enough
+  const evidence = inventoryEvidence(lotId, now.seen, listed);
+  const evidenceHash = keccakText(evidence);
+  const nowAt = await chainTimeAt(context);
+  const expiresAt = nowAt + dayCount * DAY_SEC;
+  const call = { to: deployment.addresses.registry, data: inventoryCall(lotId, expiresAt, evidenceHash, now) };
+  const answer = await answerOrRefusal(provider.call({ ...call, from: account }));
+  if (answer instanceof Refusal) throw auditorRefusal(answer, account);
+  const { expiresAt: untilAt } = await registry.attestations(lotId, INVENTORY_LEVEL);
+  return {
+    steps: [{ label: WORDS.send, ...call }],
+    effects: [
+      { label: WORDS.lot, after: String(lotId) },
+      { label: WORDS.seenCount, after: String(listed.length) },
+      { label: WORDS.root, after: identityRoot },
+      { label: WORDS.site, after: String(now.seen.siteId) },
+      {
+        label: WORDS.validUntil,
+        before: untilAt > nowAt ? time(untilAt) : WORDS.none,
+        after: time(expiresAt),
+        tone: expiresAt < untilAt ? "warn" : "good",
+      },
+      { label: WORDS.evidenceHash, after: evidenceHash },
+    ],
+    warnings: (await registry.isFrozen(lotId)) ? [WORDS.frozen, WORDS.keep] : [WORDS.keep],
+    preview: { expiresAt, evidenceHash },
+    evidence,
+    evidenceHash,
+  };
+}

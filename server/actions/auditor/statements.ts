@@ -1,0 +1,212 @@
+import { ZeroHash } from "ethers";
+
+import type { Statement } from "../../protocol/api/access.ts";
+import {
+  OPINIONS,
+  signStatement,
+  statementCall,
+  statementHash,
+  type Opinion,
+} from "../../protocol/audit/auditStatement.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { keccakText } from "../../protocol/keccak.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import { domainOf } from "../../protocol/typed.ts";
+import { epochStartAt } from "../../protocol/units.ts";
+import {
+  chainTimeAt,
+  defineAction,
+  stepOf,
+  type ActionContext,
+  type LateStep,
+  type Plan,
+  type PortalApi,
+} from "../action.ts";
+import { textField } from "../fields.ts";
+import { time, type Figure } from "../figures.ts";
+import { auditorRefusal } from "./role.ts";
+
+// An auditor's statements: one is signed and recorded, its text is published, and it can be withdrawn.
+
+/** How long the API is given to see the block of a new statement. */
+const PATIENCE_MS = 120_000;
+const RETRY_MS = 1_000;
+
+const WORDS = {
+  subject: { en: "Contract", ja: "対象" },
+  fromHour: { en: "First hour", ja: "最初の時刻" },
+  toHour: { en: "Last hour", ja: "最後の時刻" },
+  opinion: { en: "Opinion", ja: "意見" },
+  unqualified: { en: "Unqualified", ja: "無限定" },
+  qualified: { en: "Qualified", ja: "限定付き" },
+  adverse: { en: "Adverse", ja: "不適正" },
+  disclaimer: { en: "Disclaimer", ja: "意見不表明" },
+  head: { en: "Last report", ja: "最後の報告" },
+  findingsHash: { en: "Hash of the findings", ja: "所見のハッシュ" },
+  sign: { en: "Sign the statement", ja: "監査意見に署名" },
+  send: { en: "Record it on the chain", ja: "チェーンに記録" },
+  publish: { en: "Publish its text", ja: "所見を公開" },
+  unpublished: {
+    en: "The statement is recorded. Only its text still has to be published.",
+    ja: "監査意見は記録済みです。残るのは所見の公開だけです。",
+  },
+  badHours: {
+    en: "The first hour must not be later than the last.",
+    ja: "最初の時刻は、最後の時刻以前にしてください。",
+  },
+  statement: { en: "Statement", ja: "監査意見" },
+  state: { en: "State", ja: "状態" },
+  standing: { en: "valid", ja: "有効" },
+  withdrawn: { en: "withdrawn", ja: "撤回済み" },
+  withdraw: { en: "Withdraw", ja: "撤回" },
+  withdrawWarning: {
+    en: "This cannot be undone. The same statement can never be recorded again.",
+    ja: "元に戻せません。同じ監査意見を再び記録することはできません。",
+  },
+};
+
+export interface Stating {
+  /** The address of the contract that it is about, and how that is shown. */
+  readonly subject: string;
+  readonly subjectName: Figure;
+  readonly fromEpoch: bigint;
+  readonly toEpoch: bigint;
+  readonly opinion: Opinion;
+  readonly findings: string;
+  /** Called when the statement is on the chain, before its text is published. */
+  readonly onRecorded?: () => void;
+}
+
+/** Signs a statement, records it, and publishes its text. */
+export async function planStatement(context: ActionContext, stating: Stating): Promise<Plan> {
+  const { contracts, account, api } = context;
+  const { statements } = contracts;
+  const { subject, fromEpoch, toEpoch, opinion, findings } = stating;
+  demand(fromEpoch <= toEpoch, "Config_Hours", WORDS.badHours);
+  const statement = {
+    auditor: account,
+    subject,
+    fromEpoch,
+    toEpoch,
+    headHash: await reportHashOf(context, toEpoch),
+    findingsHash: keccakText(findings),
+    opinion: BigInt(OPINIONS.indexOf(opinion)),
+    signedAt: await chainTimeAt(context),
+  };
+  // Anyone who sees a signature can record it, so the trial has none: the contract checks the signature last.
+  const answer = await answerOrRefusal(statements.record.staticCall(statement, "0x", { from: account }));
+  if (answer instanceof Refusal && answer.code !== "AuditStatements_BadSignature")
+    throw auditorRefusal(answer, account);
+  const domain = domainOf(await statements.eip712Domain());
+  let signature = "0x";
+  const sign: LateStep = {
+    label: WORDS.sign,
+    async run(signer) {
+      signature = await signStatement(signer, domain, statement);
+      return undefined;
+    },
+  };
+  const publish: LateStep = {
+    label: WORDS.publish,
+    async run(_signer, [receipt]) {
+      stating.onRecorded?.();
+      await publishFindings(api!, findings).catch((error: unknown) => {
+        const why = error instanceof Error ? error.message : String(error);
+        throw new Refusal("Findings_NotPublished", {
+          en: `The statement was recorded in ${receipt!.hash}, but its text was not taken (${why}). Hand it in on the portal's page of statements, or with: rackbond auditor publish`,
+          ja: `監査意見は ${receipt!.hash} で記録されましたが、所見は受理されませんでした (${why})。所見をもう一度提出してください。`,
+        });
+      });
+      return undefined;
+    },
+  };
+  const hash = statementHash(domain, statement);
+  return {
+    steps: [
+      sign,
+      { label: WORDS.send, run: () => statements.record.populateTransaction(statement, signature) },
+      publish,
+    ],
+    effects: [
+      { label: WORDS.subject, after: stating.subjectName },
+      { label: WORDS.fromHour, after: time(epochStartAt(fromEpoch)) },
+      { label: WORDS.toHour, after: time(epochStartAt(toEpoch)) },
+      { label: WORDS.opinion, after: WORDS[opinion], tone: opinion === "unqualified" ? undefined : "warn" },
+      { label: WORDS.head, after: statement.headHash },
+      { label: WORDS.findingsHash, after: statement.findingsHash },
+    ],
+    preview: { statementHash: hash, ...statement, opinion },
+    outcome: () => ({ statementHash: hash }),
+  };
+}
+
+/** Publishes the text of a statement that is recorded already. */
+export function planPublishing({ api }: ActionContext, findings: string): Plan {
+  const run = () => publishFindings(api!, findings).then(() => undefined);
+  return { steps: [{ label: WORDS.publish, run }], effects: [], warnings: [WORDS.unpublished] };
+}
+
+/** Hands the text of a recorded statement to the server, which keeps and serves it. */
+export async function publishFindings(api: PortalApi, text: string, patienceMs = PATIENCE_MS): Promise<void> {
+  const untilMs = Date.now() + patienceMs;
+  for (;;) {
+    try {
+      await api.request("PUT", `v1/findings/${keccakText(text)}`, { text });
+      return;
+    } catch (error) {
+      if ((error as { code?: unknown }).code !== "Findings_NotRecorded" || Date.now() >= untilMs) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  }
+}
+
+/** The hash of an hour's report, or of its skip, from the chain's own events. */
+async function reportHashOf({ contracts: { telemetry } }: ActionContext, epoch: bigint): Promise<string> {
+  const [submitted, skipped, lastEpoch] = await Promise.all([
+    telemetry.queryFilter(telemetry.filters.Submitted(epoch)),
+    telemetry.queryFilter(telemetry.filters.Skipped(epoch)),
+    telemetry.lastEpoch(),
+  ]);
+  const filed = [
+    ...submitted.map(({ blockNumber, args }) => ({ blockNumber, hash: args.reportHash })),
+    ...skipped.map(({ blockNumber, args }) => ({ blockNumber, hash: args.skipHash })),
+  ];
+  const newest = filed.toSorted((a, b) => a.blockNumber - b.blockNumber).at(-1); // a rollback may have removed earlier ones
+  const hour = utcText(epochStartAt(epoch));
+  demand(newest !== undefined && epoch <= lastEpoch, "Statement_NoReport", {
+    en: `The last hour must be a reported one; there is no report for ${hour}.`,
+    ja: `${hour} の報告はありません。別の時間を選択してください。`,
+  });
+  return newest.hash;
+}
+
+export const withdrawStatement = defineAction({
+  group: "auditor",
+  name: "withdraw",
+  title: { en: "Withdraw a statement", ja: "監査意見を撤回" },
+  about: "withdraw one of your statements; this cannot be undone",
+  fields: { statement: textField(WORDS.statement, "hash of the statement", "hash") },
+  api: "required",
+  async plan({ contracts: { statements }, account, api }, { statement: hash }) {
+    const own = await api!.list<Statement>("v1/statements", "before", { auditor: account });
+    const domain = domainOf(await statements.eip712Domain());
+    const statement = own.map(statementCall).find((one) => statementHash(domain, one) === hash.toLowerCase());
+    demand(statement !== undefined, "Statement_Unknown", {
+      en: `${account} has recorded no statement with this hash. List them with: rackbond auditor statements`,
+      ja: `${account} は、このハッシュの監査意見を記録していません。`,
+    });
+    const step = await stepOf(WORDS.withdraw, statements.withdraw.populateTransaction(statement, ZeroHash));
+    const answer = await answerOrRefusal(statements.withdraw.staticCall(statement, ZeroHash, { from: account }));
+    if (answer instanceof Refusal) throw auditorRefusal(answer, account);
+    return {
+      steps: [step],
+      effects: [
+        { label: WORDS.statement, after: hash },
+        { label: WORDS.state, before: WORDS.standing, after: WORDS.withdrawn, tone: "bad" },
+      ],
+      warnings: [WORDS.withdrawWarning],
+      preview: { statementHash: hash },
+    };
+  },
+});

@@ -1,0 +1,79 @@
+import { exactSpan } from "../../protocol/leasing/termLines.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import type { Unit } from "../../protocol/refusals/telling.ts";
+import { formatAssets } from "../../protocol/units.ts";
+import { amountWords } from "../../protocol/wording/amountWords.ts";
+import { countryName } from "../../protocol/wording/countries.ts";
+import { amountIn } from "../../protocol/wording/typedAmount.ts";
+import type { ActionContext, Effect, Field } from "../action.ts";
+import { amount, figureText, time, type Figure, type Language, type Text } from "../figures.ts";
+import { holdingOf, type Holding } from "../wallet.ts";
+
+// An operator's amounts are large and often final. They are read without guessing, and shown with every digit.
+
+/** A text that is made in the same way for both languages. */
+export function bothLanguages(make: (language: Language) => string): Text {
+  return { en: make("en"), ja: make("ja") };
+}
+
+/** An amount with all its decimals, and at least two. */
+export function exact(assets: bigint, unit: Unit): Figure {
+  const [, fraction = ""] = formatAssets(assets, unit.decimalCount).split(".");
+  return amount(assets, unit, Math.max(2, fraction.length));
+}
+
+/** An amount that is final once it is sent: in digits, and beside them in words. */
+export function finalEffect(label: Text, assets: bigint, unit: Unit): Effect {
+  const inWords = (language: Language) => `${amountWords(assets, unit.decimalCount, language)} ${unit.symbol}`;
+  return {
+    label: bothLanguages((language) => `${label[language]} (${inWords(language)})`),
+    after: exact(assets, unit),
+  };
+}
+
+/** Writes the figures within a sentence. */
+export function formatterOf(unit: Unit, language: Language = "en") {
+  return {
+    amount: (assets: bigint | string) => figureText(exact(BigInt(assets), unit)),
+    time: (at: bigint | string) => figureText(time(BigInt(at))),
+    span: (sec: number) => exactSpan(sec, language),
+    country: (code: string) => countryName(code, language),
+  };
+}
+
+export function twoMeanings([one, other]: readonly [string, string]): string {
+  return `can mean ${one} or ${other}; leave out the marks between thousands, or add a zero after the decimals`;
+}
+
+/** An amount as people type it. Refuses a text that can mean two amounts, such as 240.000. */
+export function typedAssets(text: string, { symbol, decimalCount }: Unit): bigint {
+  // A single point is the decimal mark, as in all other commands.
+  const typed = amountIn(text, decimalCount, /^\d+\.\d+$/.test(text) ? "en" : undefined);
+  if (typed.kind === "amount") return typed.units;
+  const shown = JSON.stringify(text.slice(0, 60));
+  throw new Refusal(
+    "Amount_Malformed",
+    typed.kind === "two"
+      ? {
+          en: `${shown} ${twoMeanings(typed.meanings)}.`,
+          ja: `${shown} は ${typed.meanings.join(" とも ")} とも読めます。桁区切りを省くか、小数の後に 0 を加えてください。`,
+        }
+      : {
+          en: `${shown} is not an amount of ${symbol} with at most ${decimalCount} decimals, such as 240000 or 240000.50.`,
+          ja: `${shown} は金額ではありません。240000.50 のように、小数 ${decimalCount} 桁以内で入力してください。`,
+        },
+  );
+}
+
+/** An amount of the settlement token. */
+export function assetsField(label: Text, about: string): Field<bigint> {
+  return { kind: "amount", label, about, read: (text, { asset }) => typedAssets(text, asset) };
+}
+
+/** The account's balance of a token. Refuses one that is less than it is about to pay. */
+export async function coveringHolding(context: ActionContext, token: string, askedUnits: bigint): Promise<Holding> {
+  const held = await holdingOf(context, token);
+  const { units: heldUnits, symbol, decimalCount } = held;
+  demand(askedUnits <= heldUnits, "Operator_LacksAssets", { token, askedUnits, heldUnits, symbol, decimalCount });
+  return held;
+}

@@ -1,0 +1,86 @@
+import { nextUnbonding } from "../../protocol/hardware/unbonding.ts";
+import { defineAction, stepOf } from "../action.ts";
+import { optional } from "../fields.ts";
+import { change, time } from "../figures.ts";
+import { approvalSteps, walletEffect } from "../wallet.ts";
+import { assetsField, coveringHolding, exact, finalEffect } from "./amounts.ts";
+import { lotField } from "./lots.ts";
+
+const WORDS = {
+  bonds: { en: "the bond contract", ja: "保証金コントラクト" },
+  post: { en: "Add what is missing", ja: "不足分を追加する" },
+  pay: { en: "Pay into the bond", ja: "保証金を預託する" },
+  standing: { en: "Deposited", ja: "預託額" },
+  Notice: { en: "Give notice for the bond", ja: "保証金の引き出しを予告" },
+  Withdraw: { en: "Withdraw the bond", ja: "保証金を引き出す" },
+  noticeWarning: {
+    en: "The bond stays liable for a waiting time. Do this again afterwards to withdraw it.",
+    ja: "待機期間中も保証金は没収の対象です。期間が過ぎたら、もう一度実行して引き出してください。",
+  },
+  waits: { en: "Notice was given. The bond can be withdrawn from", ja: "予告済みです。引き出せる日時" },
+  empty: { en: "The bond of this lot is empty.", ja: "このロットの保証金はありません。" },
+};
+
+export const postBond = defineAction({
+  group: "operator",
+  name: "bond",
+  title: WORDS.pay,
+  about: "pay into the bond of a lot; default: what is missing of the required amount",
+  fields: {
+    lot: lotField,
+    amount: optional(assetsField({ en: "Amount", ja: "金額" }, "amount to pay, in the settlement asset")),
+  },
+  isRepeatable: ({ amount }) => amount === undefined,
+  async plan(context, { lot: lotId, amount }) {
+    const { registry, bonds } = context.contracts;
+    const { addresses } = context.deployment;
+    await registry.lot(lotId); // refuses an unknown lot
+    const bondId = await bonds.lotBondId(lotId);
+    const [standingAssets, requiredAssets] = await Promise.all([
+      bonds.standingAssets(bondId),
+      bonds.requiredLotAssets(lotId),
+    ]);
+    const assets = amount ?? (requiredAssets > standingAssets ? requiredAssets - standingAssets : 0n);
+    const held = await coveringHolding(context, addresses.asset, assets);
+    const label = amount === undefined ? WORDS.post : WORDS.pay;
+    const approvals = await approvalSteps(context, held, assets, addresses.bonds, WORDS.bonds);
+    return {
+      steps: assets === 0n ? [] : [...approvals, await stepOf(label, bonds.post.populateTransaction(bondId, assets))],
+      effects: [
+        finalEffect(label, assets, held),
+        { label: WORDS.standing, ...change(standingAssets, assets, held), tone: "good" },
+        walletEffect(held, -assets),
+      ],
+      preview: { lotId, bondId, requiredAssets, postedAssets: 0n, standingAssets },
+      outcome: async () => ({ postedAssets: assets, standingAssets: await bonds.standingAssets(bondId) }),
+    };
+  },
+});
+
+export const takeBondBack = defineAction({
+  group: "operator",
+  name: "unbond",
+  title: { en: "Take the bond back", ja: "保証金を取り戻す" },
+  about: "take back the bond of a lot that no longer needs it: the first run gives notice, a later one withdraws",
+  fields: { lot: lotField },
+  async plan({ contracts, account, asset }, { lot: lotId }) {
+    const { registry, bonds } = contracts;
+    await registry.lot(lotId); // refuses an unknown lot
+    const next = await nextUnbonding(contracts, lotId, account);
+    const preview = { lotId, step: next.step };
+    if (next.step === "None") return { steps: [], effects: [], warnings: [WORDS.empty], preview };
+    if (next.step === "Wait")
+      return { steps: [], effects: [{ label: WORDS.waits, after: time(next.untilAt) }], preview };
+    const { step, bondId, assets } = next;
+    const call =
+      step === "Notice"
+        ? bonds.startUnbonding.populateTransaction(bondId, assets)
+        : bonds.withdraw.populateTransaction(bondId, account);
+    return {
+      steps: [await stepOf(WORDS[step], call)],
+      effects: [{ label: WORDS[step], after: exact(assets, asset) }],
+      warnings: step === "Notice" ? [WORDS.noticeWarning] : [],
+      preview: { ...preview, assets },
+    };
+  },
+});

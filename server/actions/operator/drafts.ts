@@ -1,0 +1,139 @@
+import type { LeaseDraft } from "../../protocol/api/drafts.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { contractTerms, openingAssets, signTerms, termsDigest } from "../../protocol/leaseTerms.ts";
+import { TERM_WORDS, termLines, type ShownTerms } from "../../protocol/leasing/termLines.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import type { Unit } from "../../protocol/refusals/telling.ts";
+import { domainOf } from "../../protocol/typed.ts";
+import { stepOf, type ActionContext, type Effect, type LateStep, type Plan } from "../action.ts";
+import type { Language } from "../figures.ts";
+import { approvalSteps, unitOf } from "../wallet.ts";
+import { coveringHolding, finalEffect, formatterOf } from "./amounts.ts";
+import { LEASE, LEASE_CONTRACT } from "./leases.ts";
+
+// A lease before it is on the chain: its lessee signs the draft, and the operator opens it. The portal's server keeps the
+// draft, so these plans need its API, and an account that is signed in there.
+
+const WORDS = {
+  willPay: { en: "To pay at the start", ja: "開始時の支払額" },
+  rent: { en: "Rent", ja: "賃料" },
+  digest: { en: "Hash of the terms", ja: "条件のハッシュ" },
+  sign: { en: "Sign the terms", ja: "条件に署名" },
+  open: { en: "Open", ja: "開始" },
+  lessee: { en: "Lessee", ja: "賃借人" },
+  payee: { en: "Rent goes to", ja: "受取人" },
+  state: { en: "State", ja: "状態" },
+  void: { en: "Void your signature", ja: "署名を無効にする" },
+  withdraw: { en: "Withdraw", ja: "取り下げる" },
+  otherTerms: {
+    en: "The server gave terms that are not those of this draft. Nothing was signed.",
+    ja: "サーバーが返した条件は、この草案のものではありません。署名は行われていません。",
+  },
+};
+
+export const DRAFT_STATES = {
+  Drafted: { en: "waiting for the lessee", ja: "賃借人の署名待ち" },
+  Signed: { en: "signed", ja: "署名済み" },
+  Opened: { en: "opened", ja: "開始済み" },
+  Withdrawn: { en: "withdrawn", ja: "取り下げ済み" },
+};
+
+/** The token of a lease. Anyone can repeat a symbol, so another token than the settlement token is named with its address. */
+export async function unitOfTerms(context: ActionContext, { asset }: Pick<ShownTerms, "asset">): Promise<Unit> {
+  if (asset.toLowerCase() === context.deployment.addresses.asset.toLowerCase()) return context.asset;
+  const { symbol, decimalCount } = await unitOf(context, asset);
+  return { symbol: `${symbol} (${asset})`, decimalCount };
+}
+
+/** Every term of a lease. */
+export function termEffects(terms: ShownTerms, unit: Unit): Effect[] {
+  const linesIn = (language: Language) =>
+    termLines(terms, { ...formatterOf(unit, language), words: TERM_WORDS[language] });
+  const japanese = linesIn("ja");
+  return linesIn("en").map(({ label, text }, at) => ({
+    label: { en: label, ja: japanese[at]!.label },
+    after: { en: text, ja: japanese[at]!.text },
+  }));
+}
+
+function paymentEffects({ terms }: LeaseDraft, unit: Unit): Effect[] {
+  const rent = terms.baseRentAssets === "0" ? [] : [finalEffect(WORDS.rent, BigInt(terms.baseRentAssets), unit)];
+  return [finalEffect(WORDS.willPay, openingAssets(terms), unit), ...rent];
+}
+
+/** The domain in which terms are signed. Refuses a draft whose id is not the hash of its terms. */
+async function checkedDomain({ contracts }: ActionContext, { draftId, terms }: LeaseDraft) {
+  const domain = domainOf(await contracts.leases.eip712Domain());
+  demand(termsDigest(domain, terms) === draftId, "Draft_OtherTerms", WORDS.otherTerms);
+  return domain;
+}
+
+/** The lessee signs the terms, and allows the lease contract to take deposit and advance rent. */
+export async function planSigning(context: ActionContext, draft: LeaseDraft): Promise<Plan> {
+  const { account: address, deployment, api } = context;
+  const { draftId, terms } = draft;
+  const domain = await checkedDomain(context, draft);
+  demand(terms.lessee.toLowerCase() === address.toLowerCase(), "Draft_NotLessee", { lessee: terms.lessee, address });
+  const assets = openingAssets(terms);
+  const [held, unit] = await Promise.all([coveringHolding(context, terms.asset, assets), unitOfTerms(context, terms)]);
+  const sign: LateStep = {
+    label: WORDS.sign,
+    async run(signer) {
+      const signature = await signTerms(signer, domain, terms);
+      await api!.request("POST", `v1/lease-drafts/${draftId}/signature`, { signature });
+      return undefined;
+    },
+  };
+  return {
+    steps: [...(await approvalSteps(context, held, assets, deployment.addresses.leases, LEASE_CONTRACT)), sign],
+    effects: [...paymentEffects(draft, unit), ...termEffects(terms, unit), { label: WORDS.digest, after: draftId }],
+    preview: { draftId, terms, openingAssets: assets, signed: false },
+    outcome: () => ({ draftId, signed: true }),
+  };
+}
+
+/** The operator opens a lease that its lessee has signed. */
+export async function planOpening(context: ActionContext, draft: LeaseDraft): Promise<Plan> {
+  const { leases } = context.contracts;
+  const { draftId, terms, signature } = draft;
+  await checkedDomain(context, draft);
+  const given = [contractTerms(terms), signature ?? "0x"] as const;
+  const leaseId = await leases.open.staticCall(...given, { from: context.account });
+  return {
+    steps: [await stepOf(WORDS.open, leases.open.populateTransaction(...given))],
+    effects: [
+      { label: LEASE, after: String(leaseId) },
+      { label: WORDS.lessee, after: terms.lessee },
+      ...paymentEffects(draft, await unitOfTerms(context, terms)),
+      { label: WORDS.payee, after: terms.payee },
+    ],
+    preview: { draftId, leaseId: null },
+    outcome: async () => ({ leaseId: await leases.leaseOf(terms.lotId) }),
+  };
+}
+
+/** Either party withdraws a draft. A signature stays valid until its lessee voids it on the chain. */
+export async function planDraftWithdrawal(context: ActionContext, draft: LeaseDraft): Promise<Plan> {
+  const { contracts, account, api } = context;
+  const { draftId, terms, signedAt, state } = draft;
+  await checkedDomain(context, draft);
+  const voiding = await stepOf(WORDS.void, contracts.leases.withdrawTerms.populateTransaction(contractTerms(terms)));
+  const isVoided = async () => {
+    const answer = await answerOrRefusal(context.provider.call({ from: account, to: voiding.to, data: voiding.data }));
+    return answer instanceof Refusal && answer.code === "Lease_TermsWithdrawn";
+  };
+  const isVoiding = signedAt !== null && terms.lessee.toLowerCase() === account.toLowerCase() && !(await isVoided());
+  const withdraw: LateStep = {
+    label: WORDS.withdraw,
+    async run() {
+      await api!.request("DELETE", `v1/lease-drafts/${draftId}`);
+      return undefined;
+    },
+  };
+  return {
+    steps: isVoiding ? [voiding, withdraw] : [withdraw],
+    effects: [{ label: WORDS.state, before: DRAFT_STATES[state], after: DRAFT_STATES.Withdrawn }],
+    preview: { draftId, withdrawn: false },
+    outcome: () => ({ withdrawn: true }),
+  };
+}

@@ -1,0 +1,146 @@
+import type { Hex } from "../../protocol/bytes.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
+import {
+  lotArguments,
+  missingPlaces,
+  nodeIdsOf,
+  pointsOf,
+  type KnownNode,
+  type LotTerms,
+} from "../../protocol/telemetry/enrolment.ts";
+import { stepOf, type ActionContext, type CallStep, type Plan } from "../action.ts";
+import { time } from "../figures.ts";
+import { finalEffect } from "./amounts.ts";
+import { modelNames } from "./events.ts";
+import { demandCommissioned, LOT, ownLot } from "./lots.ts";
+
+// Registers the devices of a list. Hosts and lots that are registered already are not registered again.
+
+/** The purpose of a list: to register a new lot, or to replace the devices of an existing one. */
+export type Goal =
+  { readonly kind: "register"; readonly terms: LotTerms } | { readonly kind: "swap"; readonly lotId: bigint };
+
+export interface Enrolling {
+  readonly goal: Goal;
+  readonly list: DeviceList;
+  readonly hostsPerTransaction: number;
+  /** The operator's nodes at all its sites. */
+  readonly nodes: ReadonlyMap<Hex, KnownNode>;
+  /** The live lot that has the list's devices already. */
+  readonly lotId: bigint | undefined;
+}
+
+/** A step for each group of hosts, then one for the lot unless it is registered. The caller publishes the identities. */
+export interface EnrolmentPlan extends Plan {
+  readonly steps: readonly CallStep[];
+  /** For each of the first steps, the places of its hosts in the list. */
+  readonly portions: readonly (readonly number[])[];
+  /** The hosts' node ids; 0 for a host that is not registered yet. */
+  readonly nodeIds: bigint[];
+  readonly missingCount: number;
+  readonly lotId: bigint | undefined;
+}
+
+const WORDS = {
+  cost: { en: "Acquisition cost of the lot", ja: "ロットの取得原価" },
+  commissioned: { en: "In service since", ja: "供用開始日" },
+  newHosts: { en: "Hosts to register", ja: "新規登録するホスト" },
+  knownHosts: { en: "Hosts already registered", ja: "登録済みのホスト" },
+  transactions: { en: "Transactions", ja: "トランザクション数" },
+  lotNew: { en: "new", ja: "新規" },
+  register: { en: "Register the lot", ja: "ロットを登録" },
+  swap: { en: "Replace the lot's devices", ja: "ロットのデバイスを入れ替える" },
+};
+
+/** Refuses what the registry would refuse later, such as a host whose key was revoked. */
+export async function planEnrolment(context: ActionContext, enrolling: Enrolling): Promise<EnrolmentPlan> {
+  const { goal, list, lotId } = enrolling;
+  const { registry } = context.contracts;
+  const siteId =
+    goal.kind === "swap" ? await swappedSite(context, goal.lotId, list) : await checkedSite(context, goal.terms, lotId);
+  const nodeIds = nodeIdsOf(list, enrolling.nodes);
+  const portions = missingPlaces(nodeIds, enrolling.hostsPerTransaction);
+  const hostSteps = portions.map((places): CallStep => {
+    const [from, to] = [places[0]! + 1, places.at(-1)! + 1];
+    return {
+      label: { en: `Register hosts ${from} to ${to}`, ja: `ホスト ${from}〜${to} を登録` },
+      to: context.deployment.addresses.registry,
+      // Encoded when it is sent, because a list can have a million devices.
+      get data() {
+        return registry.interface.encodeFunctionData("registerNodes", [siteId, pointsOf(list, places)]);
+      },
+    };
+  });
+  const lotStep = () =>
+    goal.kind === "swap"
+      ? stepOf(WORDS.swap, registry.swapDevices.populateTransaction(goal.lotId, list.identityRoot))
+      : stepOf(WORDS.register, registry.registerLot.populateTransaction(...lotArguments(goal.terms, list)));
+  const lotSteps = lotId === undefined ? [await lotStep()] : [];
+  const steps = [...hostSteps, ...lotSteps];
+  const missingCount = portions.reduce((sum, places) => sum + places.length, 0);
+  const known = {
+    en: `lot ${lotId} already has these devices`,
+    ja: `これらのデバイスは既にロット ${lotId} にあります`,
+  };
+  const terms =
+    goal.kind === "swap"
+      ? []
+      : [
+          finalEffect(WORDS.cost, goal.terms.costAssets, context.asset),
+          { label: WORDS.commissioned, after: time(goal.terms.commissionedAt) },
+        ];
+  return {
+    steps,
+    trials: [...hostSteps.slice(0, 1), ...lotSteps],
+    effects: [
+      ...terms,
+      { label: WORDS.newHosts, after: String(missingCount) },
+      { label: WORDS.knownHosts, after: String(list.hosts.length - missingCount) },
+      { label: LOT, after: lotId !== undefined ? known : goal.kind === "swap" ? String(goal.lotId) : WORDS.lotNew },
+      { label: WORDS.transactions, after: String(steps.length) },
+    ],
+    portions,
+    nodeIds,
+    missingCount,
+    lotId,
+  };
+}
+
+async function checkedSite(context: ActionContext, terms: LotTerms, lotId: bigint | undefined): Promise<bigint> {
+  const { contracts, account: caller } = context;
+  const { siteId, modelId, costAssets, commissionedAt } = terms;
+  await demandCommissioned(context, commissionedAt);
+  const [{ operator }, model] = await Promise.all([
+    contracts.registry.sites(siteId),
+    contracts.registry.models(modelId),
+  ]);
+  demand(operator.toLowerCase() === caller.toLowerCase(), "Registry_NotOperator", {
+    en: `${caller} is not the operator of site ${siteId}. Name a site of this account, or register one (rackbond operator site).`,
+    ja: `${caller} は拠点 ${siteId} の運用者ではありません。このアカウントの拠点を選ぶか、拠点を登録してください。`,
+  });
+  if (model.tdpW === 0n) {
+    const names = (await modelNames(context)).map((name) => JSON.stringify(name)).join(", ");
+    throw new Refusal("Registry_UnknownModel", {
+      en: `The model must be one of ${names}.`,
+      ja: `モデルは ${names} のいずれかです。`,
+    });
+  }
+  demand(costAssets > 0n, "Registry_BadLot", {
+    en: "The cost must be above zero.",
+    ja: "取得原価は 0 より大きくしてください。",
+  });
+  const lot = lotId === undefined ? terms : await contracts.registry.lot(lotId);
+  demand(lot.costAssets === costAssets && lot.commissionedAt === commissionedAt, "Enrol_OtherTerms", {
+    en: `Lot ${lotId} has these devices already, with another cost or day. Correct that lot (rackbond operator correct --lot ${lotId}).`,
+    ja: `これらのデバイスは、別の取得原価または供用開始日で既にロット ${lotId} にあります。そのロットを訂正してください。`,
+  });
+  return siteId;
+}
+
+async function swappedSite(context: ActionContext, lotId: bigint, { names }: DeviceList): Promise<bigint> {
+  const { siteId, gpuCount } = await ownLot(context, lotId);
+  demand(!(await context.contracts.registry.isRetired(lotId)), "Registry_Retired", { lotId });
+  demand(gpuCount === BigInt(names.length), "Enrol_OtherCount", { lotId, deviceCount: names.length, gpuCount });
+  return siteId;
+}

@@ -1,0 +1,320 @@
+import { ZeroAddress } from "ethers";
+
+import { countryText } from "../../protocol/bytes.ts";
+import type { Lender } from "../../protocol/financing/advance.ts";
+import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../protocol/financing/obstacleWords.ts";
+import { demand } from "../../protocol/refusal.ts";
+import type { Unit } from "../../protocol/refusals/telling.ts";
+import { countryName } from "../../protocol/wording/countries.ts";
+import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
+import { optional, switchField, textField } from "../fields.ts";
+import type { Text } from "../figures.ts";
+import { unitOf } from "../wallet.ts";
+import { bothLanguages, exact, finalEffect, formatterOf, typedAssets } from "./amounts.ts";
+import { advanceNow, lenderNamed, lienOf } from "./lenders.ts";
+import { lotField } from "./lots.ts";
+
+// Makes a lot the collateral of a facility: its operator offers it, the facility's sponsor draws on it, and the facility
+// releases it when all is repaid.
+
+const WORDS = {
+  offer: { en: "Offer the lot", ja: "ロットを申し出る" },
+  withdrawOffer: { en: "Take the offer back", ja: "申し出を取り下げる" },
+  offeredTo: { en: "Offered to", ja: "申し出先" },
+  nobody: { en: "nobody", ja: "なし" },
+  mayDraw: { en: "The sponsor may draw up to", ja: "スポンサーが引き出せる上限" },
+  lienWarning: {
+    en: "From the first draw on, the facility holds the lien: it gets the lot's rent, and may sell the lot if it is not repaid.",
+    ja: "最初の引き出し以降、ファシリティが担保権を持ちます。ロットの賃料を受け取り、返済されない場合はロットを売却できます。",
+  },
+  movedWarning: {
+    en: "This replaces your offer to another facility.",
+    ja: "他のファシリティへの申し出は、これに置き換わります。",
+  },
+  drawAmount: { en: "Amount to draw", ja: "引き出す額" },
+  drawn: { en: "Drawn on this lot", ja: "このロットの引き出し額" },
+  escrow: { en: "The facility has left", ja: "ファシリティの残り資金" },
+  paidTo: { en: "Paid to", ja: "支払先" },
+  claim: { en: "Waits for you in the facility", ja: "ファシリティで受け取りを待つ額" },
+  unpaidWarning: {
+    en: "Nothing is drawn now, so the operator is paid nothing. If an earlier attempt ended before it paid the operator, transfer that amount yourself.",
+    ja: "今回は引き出しがないため、運用者には支払われません。前回が支払いの前に中断された場合は、その額をご自身で送金してください。",
+  },
+  release: { en: "Release the lot", ja: "担保を解除" },
+  lien: { en: "Lien", ja: "担保権" },
+  state: { en: "State", ja: "状態" },
+  Raising: { en: "Raising", ja: "募集中" },
+  Funding: { en: "Funding", ja: "資金引き出し中" },
+  Performing: { en: "Performing", ja: "正常" },
+};
+
+/** The steps of a draw. */
+export const DRAW_STEPS = {
+  draw: { en: "Draw", ja: "引き出す" },
+  withdraw: { en: "Withdraw what was drawn", ja: "引き出した資金を受け取る" },
+  pay: { en: "Pay the amount to the lot's operator", ja: "ロットの運用者に支払う" },
+};
+
+const ONLY_ONE = "needed if the deployment file does not have exactly one";
+
+function facilityField(byDefault: string) {
+  const about = `address or name of the facility; ${byDefault}`;
+  return optional(textField({ en: "Facility", ja: "ファシリティ" }, about, "address"));
+}
+
+/** What is in the way of a draw or a release, as sentences. */
+export function obstacleTexts(obstacles: readonly AnyObstacle[], unit: Unit): Text[] {
+  return obstacles.map((one) =>
+    bothLanguages((to) => obstacleText(one, { ...formatterOf(unit, to), words: OBSTACLE_WORDS[to] })),
+  );
+}
+
+function demandNoObstacle(code: string, lead: Text, obstacles: readonly AnyObstacle[], unit: Unit): void {
+  const sentences = [lead, ...obstacleTexts(obstacles, unit)];
+  demand(
+    obstacles.length === 0,
+    code,
+    bothLanguages((to) => sentences.map((one) => one[to]).join(" ")),
+  );
+}
+
+/** A warning if a lot's country is not among those that a facility allows. */
+export function countryWarnings(country: string, allowed: readonly string[]): Text[] {
+  if (allowed.length === 0 || allowed.includes(country)) return [];
+  const own = bothLanguages((to) => countryName(country, to));
+  const all = bothLanguages((to) => allowed.map((code) => countryName(code, to)).join(", "));
+  return [
+    {
+      en: `A lot in ${own.en} breaks the facility's covenant on countries. It allows: ${all.en}.`,
+      ja: `${own.ja} にあるロットは、ファシリティの国に関するコベナンツに違反します。認められる国: ${all.ja}。`,
+    },
+  ];
+}
+
+export const pledgeLot = defineAction({
+  group: "operator",
+  name: "pledge",
+  title: WORDS.offer,
+  about: "offer a lot to a facility as collateral, so that the facility's sponsor can draw on it",
+  fields: {
+    lot: lotField,
+    facility: facilityField(ONLY_ONE),
+    withdraw: switchField(WORDS.withdrawOffer, "take the offer back; possible until the first draw"),
+  },
+  isRepeatable: true,
+  plan: async (context, { lot, facility, withdraw }) =>
+    withdraw === true
+      ? planOfferWithdrawal(context, lot)
+      : planOffer(context, lot, await lenderNamed(context, facility)),
+});
+
+export async function planOffer(context: ActionContext, lotId: bigint, lender: Lender): Promise<Plan> {
+  const { registry } = context.contracts;
+  const { address: facility, sponsor } = lender;
+  const lien = await lienOf(context, lotId);
+  const { advanceAssets, obstacles } = await advanceNow(context, lender, lotId);
+  const unit = await unitOf(context, lender.asset);
+  const isOffered = lien === facility;
+  return {
+    steps: isOffered ? [] : [await stepOf(WORDS.offer, registry.offerLien.populateTransaction(lotId, facility))],
+    effects: [{ label: WORDS.offeredTo, after: lender.name }, finalEffect(WORDS.mayDraw, BigInt(advanceAssets), unit)],
+    warnings: [
+      WORDS.lienWarning,
+      {
+        en: `The facility pays its sponsor ${sponsor}, and the sponsor pays you. No contract enforces that, so agree on it first.`,
+        ja: `ファシリティはスポンサー ${sponsor} に支払い、スポンサーがあなたに支払います。コントラクトはこれを強制しないため、事前に合意してください。`,
+      },
+      ...(lien === undefined || isOffered ? [] : [WORDS.movedWarning]),
+      ...obstacleTexts(obstacles, unit),
+      ...countryWarnings(countryText(await registry.country(lotId)), lender.countries),
+    ],
+    preview: { lotId, facility, pledged: isOffered },
+    outcome: () => ({ pledged: true }),
+  };
+}
+
+/** `name` is shown in place of the facility's address. */
+export async function planOfferWithdrawal(context: ActionContext, lotId: bigint, name?: string): Promise<Plan> {
+  const lien = await lienOf(context, lotId);
+  const call = () => context.contracts.registry.offerLien.populateTransaction(lotId, ZeroAddress);
+  return {
+    steps: lien === undefined ? [] : [await stepOf(WORDS.withdrawOffer, call())],
+    effects: [{ label: WORDS.offeredTo, before: name ?? lien ?? WORDS.nobody, after: WORDS.nobody }],
+    preview: { lotId, withdrawnFrom: lien ?? null },
+  };
+}
+
+/** The amount is the sum of all draws on the lot. So an interrupted command can be run again and draws nothing twice. */
+export const drawOnLot = defineAction({
+  group: "operator",
+  name: "draw",
+  title: DRAW_STEPS.draw,
+  about: "draw a facility's money on a pledged lot, and withdraw it; needs the key of the facility's sponsor",
+  fields: {
+    lot: lotField,
+    facility: facilityField("default: the one to which the lot is offered or pledged"),
+    amount: optional(
+      textField(
+        { en: "Drawn on this lot in all", ja: "このロットの引き出し額の合計" },
+        "amount to have drawn on the lot in all; default: as much as the facility advances",
+        "amount",
+      ),
+    ),
+    payOperator: switchField(DRAW_STEPS.pay, "pass what this run draws on to the lot's operator"),
+  },
+  isRepeatable: true,
+  async plan(context, { lot: lotId, facility, amount, payOperator = false }) {
+    const lien = await lienOf(context, lotId);
+    const lender = await lenderNamed(context, facility ?? lien);
+    const { drawnAssets, advanceAssets } = await advanceNow(context, lender, lotId);
+    const openAssets =
+      amount === undefined
+        ? BigInt(advanceAssets)
+        : typedAssets(amount, await unitOf(context, lender.asset)) - BigInt(drawnAssets);
+    const assets = openAssets > 0n ? openAssets : 0n;
+    const plan = await planDraw(context, lotId, lender, { assets, owedAssets: payOperator ? assets : 0n });
+    return { ...plan, warnings: payOperator && assets === 0n ? [WORDS.unpaidWarning] : [] };
+  },
+});
+
+/**
+ * The sponsor draws `assets` more, withdraws its claim, and pays `owedAssets` to the lot's operator. The claim may hold
+ * draws on other lots too, so it is not withdrawn to the operator.
+ */
+export async function planDraw(
+  context: ActionContext,
+  lotId: bigint,
+  lender: Lender,
+  { assets, owedAssets }: { readonly assets: bigint; readonly owedAssets: bigint },
+): Promise<Plan> {
+  const { contracts, account } = context;
+  const facility = contracts.facility(lender.address);
+  const [{ operator }, advance, unit, claimedAssets] = await Promise.all([
+    contracts.registry.lot(lotId),
+    advanceNow(context, lender, lotId),
+    unitOf(context, lender.asset),
+    facility.claimableAssets(account),
+  ]);
+  const [drawnAssets, escrowAssets] = [BigInt(advance.drawnAssets), BigInt(advance.escrowAssets)];
+  const lead = { en: "Nothing can be drawn.", ja: "引き出せません。" };
+  if (assets > 0n || drawnAssets === 0n) demandNoObstacle("Operator_CannotDraw", lead, advance.obstacles, unit);
+  const withdrawnAssets = claimedAssets + assets;
+  const paidAssets = operator.toLowerCase() === account.toLowerCase() ? 0n : owedAssets;
+  const payment = () => contracts.classToken(lender.asset).transfer.populateTransaction(operator, paidAssets);
+  return {
+    steps: [
+      ...(assets > 0n ? [await stepOf(DRAW_STEPS.draw, facility.draw.populateTransaction(lotId, assets))] : []),
+      ...(withdrawnAssets > 0n
+        ? [await stepOf(DRAW_STEPS.withdraw, facility.withdraw.populateTransaction(account))]
+        : []),
+      ...(paidAssets > 0n ? [await stepOf(DRAW_STEPS.pay, payment())] : []),
+    ],
+    effects: [
+      finalEffect(WORDS.drawAmount, assets, unit),
+      { label: WORDS.drawn, before: exact(drawnAssets, unit), after: exact(drawnAssets + assets, unit) },
+      { label: WORDS.escrow, before: exact(escrowAssets, unit), after: exact(escrowAssets - assets, unit) },
+      ...(assets === 0n ? [{ label: WORDS.claim, after: exact(claimedAssets, unit) }] : []),
+      paidAssets === assets || paidAssets === 0n
+        ? { label: WORDS.paidTo, after: paidAssets > 0n ? operator : account }
+        : { label: DRAW_STEPS.pay, after: exact(paidAssets, unit) },
+    ],
+    preview: { lotId, facility: lender.address, drawnAssets, withdrawnAssets: 0n, paidAssets: 0n },
+    outcome: async () => ({ drawnAssets: await facility.drawnAssets(lotId), withdrawnAssets, paidAssets }),
+  };
+}
+
+/** Withdraws what the sponsor has drawn and left in a facility. */
+export async function planDrawnWithdrawal(context: ActionContext, address: string, asset: string): Promise<Plan> {
+  const { contracts, account } = context;
+  const facility = contracts.facility(address);
+  const assets = await facility.claimableAssets(account);
+  return {
+    steps: assets === 0n ? [] : [await stepOf(DRAW_STEPS.withdraw, facility.withdraw.populateTransaction(account))],
+    effects: [{ label: WORDS.claim, after: exact(assets, await unitOf(context, asset)) }],
+  };
+}
+
+const STARTS = {
+  startFunding: {
+    name: "start-funding",
+    title: { en: "End the raise", ja: "募集を終了" },
+    about: "end a facility's raise, so that its sponsor can draw",
+    before: WORDS.Raising,
+    after: WORDS.Funding,
+  },
+  startPerforming: {
+    name: "start-performing",
+    title: { en: "End the draws", ja: "引き出しを終了" },
+    about: "end a facility's draws; what is not drawn goes back to its investors",
+    before: WORDS.Funding,
+    after: WORDS.Performing,
+  },
+};
+
+export type Start = keyof typeof STARTS;
+
+export const START_ACTIONS = (["startFunding", "startPerforming"] as const).map((start) => {
+  const { name, title, about } = STARTS[start];
+  return defineAction({
+    group: "operator",
+    name,
+    title,
+    about,
+    fields: { facility: facilityField(ONLY_ONE) },
+    plan: async (context, { facility }) => planStart(context, start, await lenderNamed(context, facility)),
+  });
+});
+
+/** Moves a facility on to its next state. */
+export async function planStart(
+  context: ActionContext,
+  start: Start,
+  lender: Pick<Lender, "address" | "asset">,
+): Promise<Plan> {
+  const facility = context.contracts.facility(lender.address);
+  const { title, before, after } = STARTS[start];
+  const left = formatterOf(await unitOf(context, lender.asset)).amount(await facility.escrowAssets());
+  const warning = {
+    en: `Nothing can be drawn afterwards. The ${left} that are left fill the reserve or go back to the investors.`,
+    ja: `以後は引き出せません。残りの ${left} は準備金に充てられるか、投資家に返還されます。`,
+  };
+  return {
+    steps: [await stepOf(title, facility[start].populateTransaction())],
+    effects: [{ label: WORDS.state, before, after }],
+    warnings: start === "startPerforming" ? [warning] : [],
+    preview: { facility: lender.address, started: false },
+    outcome: () => ({ started: true }),
+  };
+}
+
+export const releaseLot = defineAction({
+  group: "operator",
+  name: "release",
+  title: WORDS.release,
+  about: "end a facility's lien on a lot, when its investors are repaid and the lot's lease is over",
+  fields: { lot: lotField },
+  isRepeatable: true,
+  async plan(context, { lot: lotId }) {
+    const { registry } = context.contracts;
+    await registry.lot(lotId); // refuses an unknown lot
+    const holder = await registry.lienHolder(lotId);
+    if (holder !== ZeroAddress) return await planRelease(context, lotId, await lenderNamed(context, holder));
+    return { steps: [], effects: [{ label: WORDS.lien, after: WORDS.nobody }], preview: { lotId, released: true } };
+  },
+});
+
+/** Ends the lien. Anyone may do this. */
+export async function planRelease(context: ActionContext, lotId: bigint, lender: Lender): Promise<Plan> {
+  const { releaseObstacles } = await advanceNow(context, lender, lotId);
+  const lead = {
+    en: `${lender.name} cannot release lot ${lotId} yet.`,
+    ja: `ロット ${lotId} の担保はまだ解除できません。`,
+  };
+  demandNoObstacle("Operator_CannotRelease", lead, releaseObstacles, await unitOf(context, lender.asset));
+  return {
+    steps: [await stepOf(WORDS.release, context.contracts.facility(lender.address).release.populateTransaction(lotId))],
+    effects: [{ label: WORDS.lien, before: lender.name, after: WORDS.nobody, tone: "good" }],
+    preview: { lotId, released: false },
+    outcome: () => ({ released: true }),
+  };
+}

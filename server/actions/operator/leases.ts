@@ -1,0 +1,268 @@
+import { getAddress, isAddress } from "ethers";
+
+import { momentReadings } from "../../protocol/files/readings.ts";
+import {
+  earliestWindowAt,
+  leftHourCount,
+  MAINTENANCE_REASON_WORDS,
+  MAINTENANCE_REASONS,
+  MAX_MAINTENANCE_HOUR_COUNT,
+  WINDOW_FAULT_WORDS,
+  windowFaultText,
+  windowFrom,
+  type MaintenanceWindow,
+} from "../../protocol/leasing/maintenance.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import { demandContract } from "../../protocol/systemContracts.ts";
+import { EPOCH_SEC } from "../../protocol/units.ts";
+import { chainTimeAt, defineAction, stepOf, type Field } from "../action.ts";
+import { choiceField, optional, textField, wholeField } from "../fields.ts";
+import { change, time } from "../figures.ts";
+import { approvalSteps, holdingOf, unitOf, walletEffect } from "../wallet.ts";
+import { bothLanguages, coveringHolding, exact, finalEffect, formatterOf } from "./amounts.ts";
+
+// What the two parties do in a lease that is on the chain: invoices, rent, notice and maintenance.
+
+export const LEASE = { en: "Lease", ja: "リース" };
+export const LEASE_CONTRACT = { en: "the lease contract", ja: "リースコントラクト" };
+
+const WORDS = {
+  settle: { en: "Make the invoice", ja: "請求書を発行" },
+  periods: { en: "Months invoiced", ja: "請求済みの月数" },
+  pay: { en: "Pay", ja: "支払う" },
+  payment: { en: "Payment", ja: "支払額" },
+  left: { en: "Still to pay", ja: "残額" },
+  lateFees: { en: "Late fees", ja: "遅延損害金" },
+  terminate: { en: "Give notice", ja: "解約を予告" },
+  endsAt: { en: "Ends", ja: "終了日" },
+  exitFee: { en: "Fee per remaining month", ja: "残りの月あたりの解約金" },
+  collect: { en: "Collect the rent", ja: "賃料を受け取る" },
+  waiting: { en: "In the lease contract", ja: "リースコントラクト内" },
+  agree: { en: "Agree", ja: "同意する" },
+  hoursAYear: { en: "Hours a year", ja: "年間の時間数" },
+  agreeWarning: {
+    en: "You can raise the hours later, but never lower them.",
+    ja: "時間数は後から増やせますが、減らすことはできません。",
+  },
+  announce: { en: "Announce", ja: "予告する" },
+  from: { en: "From", ja: "開始" },
+  until: { en: "Until", ja: "終了" },
+  reason: { en: "Reason", ja: "理由" },
+  hoursLeft: { en: "Hours left in that year", ja: "その年度の残り時間" },
+  announceWarning: {
+    en: "A window cannot be taken back. Its hours count whether or not it is used.",
+    ja: "予告は取り消せません。使用したかどうかにかかわらず、時間数に数えられます。",
+  },
+};
+
+const leaseField = wholeField(LEASE, "id of the lease", "id");
+
+export const settleLease = defineAction({
+  group: "lease",
+  name: "settle",
+  title: { en: "Invoice the past month", ja: "終了した月の請求書を発行" },
+  about: "invoice the next month, once it is over and final; anyone may",
+  fields: { lease: leaseField },
+  async plan({ contracts: { leases } }, { lease: leaseId }) {
+    const { settledCount } = (await leases.lease(leaseId)).status;
+    return {
+      steps: [await stepOf(WORDS.settle, leases.settle.populateTransaction(leaseId, settledCount))],
+      effects: [{ label: WORDS.periods, before: String(settledCount), after: String(settledCount + 1n) }],
+      preview: { leaseId, month: Number(settledCount) + 1, settled: false },
+      outcome: () => ({ settled: true }),
+    };
+  },
+});
+
+export const payInvoice = defineAction({
+  group: "lease",
+  name: "pay",
+  title: { en: "Pay an invoice", ja: "請求書を支払う" },
+  about: "pay what is left of an invoice, with its late fee",
+  fields: { lease: leaseField, month: wholeField({ en: "Month", ja: "月" }, "month of the lease; the first is 1") },
+  isRepeatable: true,
+  async plan(context, { lease: leaseId, month }) {
+    demand(month > 0n, "Config_Month", {
+      en: "The months of a lease count from 1.",
+      ja: "リースの月は 1 から数えます。",
+    });
+    const { leases } = context.contracts;
+    const token = await leases.assetOf(leaseId);
+    const [leftAssets, , lateFeeAssets] = await leases.receivable(leaseId, month - 1n);
+    const dueAssets = leftAssets + lateFeeAssets;
+    const held = await coveringHolding(context, token, dueAssets);
+    const approvals = await approvalSteps(
+      context,
+      held,
+      dueAssets,
+      context.deployment.addresses.leases,
+      LEASE_CONTRACT,
+    );
+    const payment = await stepOf(WORDS.pay, leases.pay.populateTransaction(leaseId, month - 1n, dueAssets));
+    return {
+      steps: dueAssets === 0n ? [] : [...approvals, payment],
+      effects: [
+        finalEffect(WORDS.payment, dueAssets, held),
+        { label: WORDS.left, ...change(leftAssets, -leftAssets, held), tone: "good" },
+        { label: WORDS.lateFees, ...change(lateFeeAssets, -lateFeeAssets, held) },
+        walletEffect(held, -dueAssets),
+      ],
+      preview: { leaseId, dueAssets, paid: false },
+      outcome: () => ({ paid: dueAssets > 0n }),
+    };
+  },
+});
+
+export const terminateLease = defineAction({
+  group: "lease",
+  name: "terminate",
+  title: WORDS.terminate,
+  about: "give notice as the lessee; the termination fee falls due",
+  fields: { lease: leaseField },
+  async plan(context, { lease: leaseId }) {
+    const { leases } = context.contracts;
+    const { exit, asset } = (await leases.lease(leaseId)).terms;
+    return {
+      steps: [await stepOf(WORDS.terminate, leases.terminate.populateTransaction(leaseId))],
+      effects: [
+        { label: WORDS.endsAt, before: null, after: time((await chainTimeAt(context)) + exit.noticeSec) },
+        { label: WORDS.exitFee, after: exact(exit.terminationFeeAssets, await unitOf(context, asset)) },
+      ],
+      preview: { leaseId, terminated: false },
+      outcome: () => ({ terminated: true }),
+    };
+  },
+});
+
+export const collectRent = defineAction({
+  group: "operator",
+  name: "collect",
+  title: WORDS.collect,
+  about: "collect the rent and other income that wait for this key in the lease contract",
+  fields: {
+    asset: optional(
+      textField({ en: "Token", ja: "トークン" }, "token of the rent; default: the settlement asset", "address"),
+    ),
+  },
+  isRepeatable: true,
+  async plan(context, { asset: given = context.deployment.addresses.asset }) {
+    demand(isAddress(given), "Config_Asset", {
+      en: "The asset must be the address of a token.",
+      ja: "トークンのアドレスを入力してください。",
+    });
+    const { leases } = context.contracts;
+    const asset = getAddress(given);
+    const [held, waitingAssets] = await Promise.all([
+      holdingOf(context, asset),
+      leases.collectableAssets(context.account, asset),
+    ]);
+    return {
+      steps: waitingAssets === 0n ? [] : [await stepOf(WORDS.collect, leases.collect.populateTransaction(asset))],
+      effects: [
+        { label: WORDS.waiting, ...change(waitingAssets, -waitingAssets, held) },
+        { ...walletEffect(held, waitingAssets), tone: "good" },
+      ],
+      preview: { asset, waitingAssets, collected: false },
+      outcome: () => ({ collected: waitingAssets > 0n }),
+    };
+  },
+});
+
+export const agreeToMaintenance = defineAction({
+  group: "lease",
+  name: "agree",
+  title: { en: "Agree to maintenance", ja: "メンテナンスに同意" },
+  about: "agree to hours of announced maintenance in each year, as the lessee; they can never be lowered",
+  fields: {
+    lease: leaseField,
+    hours: wholeField(WORDS.hoursAYear, `hours a year, at most ${MAX_MAINTENANCE_HOUR_COUNT}`, "count"),
+  },
+  isRepeatable: true,
+  async plan({ contracts }, { lease: leaseId, hours }) {
+    const maintenance = demandContract(contracts, "maintenance");
+    const agreed = await maintenance.agreedHourCount(leaseId);
+    return {
+      steps: agreed === hours ? [] : [await stepOf(WORDS.agree, maintenance.agree.populateTransaction(leaseId, hours))],
+      effects: [{ label: WORDS.hoursAYear, before: String(agreed), after: String(hours) }],
+      warnings: [WORDS.agreeWarning],
+      preview: { leaseId, agreedHourCount: Number(hours) },
+    };
+  },
+});
+
+const fromField: Field<bigint | "earliest"> = {
+  kind: "time",
+  label: WORDS.from,
+  about: 'its start at a full hour, such as 2026-03-14T02:00 (UTC), or "earliest"',
+  read(text) {
+    if (text === "earliest") return text;
+    const { first, second } = momentReadings(text);
+    demand(first !== undefined && first.ms === second?.ms, "Config_Hours", {
+      en: "The start must be a day and a time, such as 2026-03-14T02:00.",
+      ja: "開始は 2026-03-14T02:00 のように日付と時刻で入力してください。",
+    });
+    return BigInt(Math.floor(first.ms / 1000));
+  },
+};
+
+const REASON_NAMES = MAINTENANCE_REASONS.map((reason) => reason.toLowerCase());
+
+export const announceMaintenance = defineAction({
+  group: "lease",
+  name: "announce",
+  title: { en: "Announce maintenance", ja: "メンテナンスを予告" },
+  about: "announce a window of maintenance, at least two days ahead; it cannot be taken back",
+  fields: {
+    lease: leaseField,
+    from: fromField,
+    hours: wholeField({ en: "Hours", ja: "時間数" }, "its length", "count"),
+    reason: choiceField(WORDS.reason, "why the lot will be down", REASON_NAMES),
+  },
+  isRepeatable: ({ from }) => from !== "earliest",
+  async plan(context, { lease: leaseId, from, hours, reason }) {
+    const maintenance = demandContract(context.contracts, "maintenance");
+    const { terms, status } = await context.contracts.leases.lease(leaseId);
+    const [nowAt, endCount] = [await chainTimeAt(context), Number(status.endCount)];
+    const fromAt = from === "earliest" ? earliestWindowAt(terms.startAt, nowAt) : from;
+    const untilAt = fromAt + hours * EPOCH_SEC;
+    const periods = Array.from({ length: endCount }, async (_, periodIndex): Promise<MaintenanceWindow[]> => {
+      const found = await maintenance.windowsOf(leaseId, periodIndex);
+      return [...found].map((one) => ({ periodIndex, fromAt: one.fromAt, untilAt: one.untilAt }));
+    });
+    const windows = (await Promise.all(periods)).flat();
+    const effects = [
+      { label: WORDS.from, after: time(fromAt) },
+      { label: WORDS.until, after: time(untilAt) },
+    ];
+    const preview = () => ({ leaseId, from: minuteText(fromAt), until: minuteText(untilAt) });
+    if (windows.some((one) => one.fromAt === fromAt && one.untilAt === untilAt))
+      return { steps: [], effects, preview: preview() };
+    const agreedHourCount = Number(await maintenance.agreedHourCount(leaseId));
+    const lease = { startAt: terms.startAt, endCount, agreedHourCount, windows };
+    const window = windowFrom(lease, fromAt, Number(hours), nowAt);
+    if ("code" in window) {
+      const why = bothLanguages((to) =>
+        windowFaultText(window, WINDOW_FAULT_WORDS[to], formatterOf(context.asset).time),
+      );
+      throw new Refusal("Maintenance_BadWindow", why);
+    }
+    const reasonIndex = REASON_NAMES.indexOf(reason);
+    const leftCount = leftHourCount(lease, window.periodIndex);
+    const call = maintenance.announce.populateTransaction(leaseId, window.periodIndex, fromAt, untilAt, reasonIndex);
+    return {
+      steps: [await stepOf(WORDS.announce, call)],
+      effects: [
+        ...effects,
+        { label: WORDS.reason, after: MAINTENANCE_REASON_WORDS[MAINTENANCE_REASONS[reasonIndex]!] },
+        { label: WORDS.hoursLeft, before: String(leftCount), after: String(leftCount - Number(hours)) },
+      ],
+      warnings: [WORDS.announceWarning],
+      preview: preview(),
+    };
+  },
+});
+
+/** The form of a window's times in JSON. */
+function minuteText(at: bigint): string {
+  return `${new Date(Number(at) * 1000).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}

@@ -1,0 +1,252 @@
+import { ZeroAddress } from "ethers";
+
+import type { Hex } from "../../protocol/bytes.ts";
+import { REPLACEMENT_FAULT_WORDS, replaceBoard, type ReplacedRow } from "../../protocol/hardware/replacement.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import type { Board } from "../../protocol/telemetry/boardNames.ts";
+import type { KnownNode } from "../../protocol/telemetry/enrolment.ts";
+import { namedIdentityRoot } from "../../protocol/telemetry/identityTree.ts";
+import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field, type Plan } from "../action.ts";
+import { optional, wholeField } from "../fields.ts";
+import { time } from "../figures.ts";
+import { assetsField, bothLanguages, exact, finalEffect } from "./amounts.ts";
+import { liveLotWith, registeredId } from "./events.ts";
+
+// What an operator can change about a registered lot: a board, a wrong cost or day, or its end.
+
+export const LOT = { en: "Lot", ja: "ロット" };
+export const PUBLISH = { en: "Send the identities to the oracle", ja: "識別子をオラクルに送信" };
+
+const WORDS = {
+  state: { en: "State", ja: "状態" },
+  live: { en: "live", ja: "稼働" },
+  retired: { en: "retired", ja: "除却" },
+  retire: { en: "Retire the lot", ja: "ロットを除却" },
+  retireWarning: {
+    en: "A retired lot never comes back. Its boards can be registered in another lot.",
+    ja: "除却したロットは元に戻せません。ボードは別のロットに登録できます。",
+  },
+  cost: { en: "Right cost of the lot", ja: "正しい取得原価" },
+  day: { en: "Right first day of service", ja: "正しい供用開始日" },
+  newLot: { en: "a new id", ja: "新しい ID" },
+  register: { en: "Register the lot again", ja: "ロットを登録し直す" },
+  correctWarning: {
+    en: "The new lot needs its own attestation and bond, and its agents need its id. You can take the bond of the old lot back.",
+    ja: "新しいロットには改めて証明と保証金が必要で、エージェントには新しい ID が必要です。古いロットの保証金は取り戻せます。",
+  },
+  pledged: {
+    en: "The lot cannot be corrected: a lender has advanced money on its cost.",
+    ja: "貸し手がこのロットの取得原価に基づいて資金を出しているため、訂正できません。",
+  },
+  leased: {
+    en: "The lot is leased, so it cannot be corrected until its lease is over.",
+    ja: "リース中のため、リースが終了するまで訂正できません。",
+  },
+  frozen: {
+    en: "The lot is frozen. Replace the board that is in another lot.",
+    ja: "ロットは凍結されています。別のロットにもあるボードを交換してください。",
+  },
+  offered: {
+    en: "The lot is offered to a facility. Take the offer back first (rackbond operator pledge --withdraw).",
+    ja: "ロットはファシリティに申し出されています。先に申し出を取り下げてください。",
+  },
+  evidence: { en: "Evidence class", ja: "証拠クラス" },
+  swap: { en: "Register the new board", ja: "新しいボードを登録" },
+  keptWarning: {
+    en: "The other boards keep reporting for 14 days. Have the lot attested again by then. Only after that, give the new identities to the agent of this host.",
+    ja: "他のボードは14日間報告を続けます。それまでにロットの証明を受け直してください。このホストのエージェントに新しい識別子を渡すのは、その後です。",
+  },
+};
+
+export const lotField = wholeField(LOT, "id of the lot", "id");
+
+/** The start of a day in UTC; undefined if the text is no day after 1970. */
+export function dayStartAt(text: string): bigint | undefined {
+  const timeMs = Date.parse(`${text}T00:00:00Z`);
+  return /^\d{4}-\d{2}-\d{2}$/.test(text) && timeMs > 0 ? BigInt(timeMs / 1000) : undefined;
+}
+
+const dayField: Field<bigint> = {
+  kind: "date",
+  label: WORDS.day,
+  about: "the right first day of service, YYYY-MM-DD (UTC)",
+  read(text) {
+    const startAt = dayStartAt(text);
+    demand(startAt !== undefined, "Config_Commissioned", {
+      en: "The first day of service must be a day after 1970, as YYYY-MM-DD.",
+      ja: "供用開始日は 1970 年より後の日付を YYYY-MM-DD で入力してください。",
+    });
+    return startAt;
+  },
+};
+
+/** Refuses a first day of service that has not come, neither by the chain's clock nor by this machine's. */
+export async function demandCommissioned(context: ActionContext, commissionedAt: bigint): Promise<void> {
+  demand(commissionedAt <= (await chainTimeAt(context)) || commissionedAt <= Date.now() / 1000, "Config_Commissioned", {
+    en: "The first day of service is in the future. Register a lot when it is in service.",
+    ja: "供用開始日が未来の日付です。ロットは供用を開始してから登録してください。",
+  });
+}
+
+/** A lot as the registry has it. Refuses a lot of another operator. */
+export async function ownLot({ contracts, account: caller }: ActionContext, lotId: bigint) {
+  const lot = await contracts.registry.lot(lotId);
+  const { operator } = lot;
+  demand(operator.toLowerCase() === caller.toLowerCase(), "Registry_NotOperator", { lotId, caller, operator });
+  return lot;
+}
+
+export const retireLot = defineAction({
+  group: "operator",
+  name: "retire",
+  title: WORDS.retire,
+  about: "retire a lot permanently; its devices may then be registered in another lot",
+  fields: { lot: lotField },
+  isRepeatable: true,
+  async plan(context, { lot: lotId }) {
+    const { registry, leases } = context.contracts;
+    const retired = await registry.isRetired(lotId);
+    if (!retired) {
+      await ownLot(context, lotId);
+      // The registry would retire a leased lot, and the lease would lose it.
+      const leaseId = await leases.leaseOf(lotId);
+      demand(leaseId === 0n, "Lease_LotLeased", { lotId, leaseId });
+    }
+    return {
+      steps: retired ? [] : [await stepOf(WORDS.retire, registry.retireLot.populateTransaction(lotId))],
+      effects: [
+        { label: WORDS.state, before: retired ? WORDS.retired : WORDS.live, after: WORDS.retired, tone: "warn" },
+      ],
+      warnings: [WORDS.retireWarning],
+      preview: { lotId, retired },
+      outcome: () => ({ retired: true }),
+    };
+  },
+});
+
+export const correctLot = defineAction({
+  group: "operator",
+  name: "correct",
+  title: { en: "Correct the lot", ja: "ロットを訂正" },
+  about: "correct a wrong cost or day before it counts: retire the lot, and register it again with the same nodes",
+  fields: {
+    lot: lotField,
+    cost: optional(assetsField(WORDS.cost, "the right purchase price of the whole lot")),
+    commissioned: optional(dayField),
+  },
+  isRepeatable: true,
+  async plan(context, { lot: lotId, cost, commissioned }) {
+    demand(cost !== undefined || commissioned !== undefined, "Config_Missing", {
+      en: "Give the right cost, the right first day of service, or both.",
+      ja: "正しい取得原価か供用開始日、またはその両方を入力してください。",
+    });
+    const lot = await ownLot(context, lotId);
+    const terms = { costAssets: cost ?? lot.costAssets, commissionedAt: commissioned ?? lot.commissionedAt };
+    return await planCorrection(context, lotId, terms, () =>
+      liveLotWith(context, lot.operator, lot.siteId, lot.identityRoot),
+    );
+  },
+});
+
+/**
+ * Retires a lot and registers its devices again, because the registry never changes a cost or a day. The old lot goes
+ * first: two live lots with the same devices would be a duplicate. `findLive` finds the live lot with these devices.
+ */
+export async function planCorrection(
+  context: ActionContext,
+  lotId: bigint,
+  { costAssets, commissionedAt }: { readonly costAssets: bigint; readonly commissionedAt: bigint },
+  findLive: () => Promise<bigint | undefined>,
+): Promise<Plan> {
+  const { registry, leases } = context.contracts;
+  const lot = await ownLot(context, lotId);
+  await demandCommissioned(context, commissionedAt);
+  const isRetired = await registry.isRetired(lotId);
+  const liveId = isRetired ? await findLive() : lotId;
+  const live = liveId === undefined ? undefined : await registry.lot(liveId);
+  const effects = [
+    { ...finalEffect(WORDS.cost, costAssets, context.asset), before: exact(lot.costAssets, context.asset) },
+    { label: WORDS.day, before: time(lot.commissionedAt), after: time(commissionedAt) },
+  ];
+  if (live?.costAssets === costAssets && live.commissionedAt === commissionedAt) {
+    const preview = { lotId: liveId, costAssets, retiredLotId: isRetired ? lotId : null };
+    return { steps: [], effects, preview, outcome: () => ({ lotId: liveId }) };
+  }
+  demand(!isRetired || liveId === undefined, "Operator_Corrected", {
+    en: `Lot ${liveId} has the devices of lot ${lotId} now. Correct that one.`,
+    ja: `これらのボードは現在ロット ${liveId} にあります。そちらを訂正してください。`,
+  });
+  demand(!(await registry.isFrozen(lotId)), "Operator_CostCounts", WORDS.frozen);
+  if (!isRetired) {
+    demand((await registry.lienHolder(lotId)) === ZeroAddress, "Operator_CostCounts", WORDS.pledged);
+    demand((await leases.leaseOf(lotId)) === 0n, "Operator_CostCounts", WORDS.leased);
+    demand((await registry.lienOfferedTo(lotId)) === ZeroAddress, "Operator_CostCounts", WORDS.offered);
+  }
+  const figures = [lot.siteId, lot.modelId, lot.gpuCount, costAssets, commissionedAt, lot.identityRoot] as const;
+  const steps = [
+    ...(isRetired ? [] : [await stepOf(WORDS.retire, registry.retireLot.populateTransaction(lotId))]),
+    await stepOf(WORDS.register, registry.registerLot.populateTransaction(...figures)),
+  ];
+  return {
+    steps,
+    trials: steps, // a lot is not retired if it cannot be registered again
+    effects: [...effects, { label: LOT, before: String(lotId), after: WORDS.newLot }],
+    warnings: [WORDS.correctWarning],
+    preview: { lotId: null, costAssets, retiredLotId: lotId },
+    outcome: (receipts) => ({ lotId: registeredId(context, "LotRegistered", receipts) }),
+  };
+}
+
+export interface Replacing {
+  readonly lotId: bigint;
+  readonly row: ReplacedRow;
+  /** The lot's boards before the replacement, and the root under which they are published. */
+  readonly before: readonly Board[];
+  readonly formerRoot: string;
+  /** The nodes of the site's operator. */
+  readonly nodes: ReadonlyMap<Hex, KnownNode>;
+}
+
+/** Replaces one board: a swap to the root that differs in one leaf. The caller publishes the new identities. */
+export async function planReplacement(context: ActionContext, { lotId, row, before, formerRoot, nodes }: Replacing) {
+  const { registry } = context.contracts;
+  const lot = await ownLot(context, lotId);
+  const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
+  const rootOf = (boards: readonly Board[]) =>
+    namedIdentityRoot(boards, (nodeId) => {
+      const keyHash = keyHashes.get(nodeId);
+      demand(keyHash !== undefined, "Identities_UnknownNode", { lotId, nodeId });
+      return keyHash;
+    });
+  const wrongRoot = {
+    en: `These identities are not those of lot ${lotId}. If a replacement was interrupted, enter the same boards again.`,
+    ja: `この識別子はロット ${lotId} のものと一致しません。交換が中断された場合は、同じボードをもう一度入力してください。`,
+  };
+  demand(rootOf(before) === formerRoot, "Identities_WrongRoot", wrongRoot);
+  const replaced = replaceBoard(before, row);
+  if ("code" in replaced)
+    throw new Refusal(
+      "Operator_BadReplacement",
+      bothLanguages((to) => REPLACEMENT_FAULT_WORDS[to][replaced.code](replaced.name)),
+    );
+  const { boards, deviceIndex } = replaced;
+  const { name, nodeId } = boards[deviceIndex]!;
+  const identityRoot = rootOf(boards);
+  const isSwapped = identityRoot === lot.identityRoot;
+  demand(isSwapped || formerRoot === lot.identityRoot, "Identities_WrongRoot", wrongRoot);
+  const evidenceClass = String(await registry.evidenceClass(lotId));
+  const plan: Plan = {
+    steps: isSwapped ? [] : [await stepOf(WORDS.swap, registry.swapDevices.populateTransaction(lotId, identityRoot))],
+    effects: [
+      {
+        label: { en: `Board ${deviceIndex + 1}`, ja: `ボード ${deviceIndex + 1}` },
+        before: before[deviceIndex]!.name,
+        after: name,
+      },
+      { label: WORDS.evidence, before: evidenceClass, after: isSwapped ? evidenceClass : "0", tone: "warn" },
+    ],
+    warnings: [WORDS.keptWarning],
+    preview: { lotId, deviceIndex, name, nodeId, identityRoot },
+  };
+  return { plan, boards, board: boards[deviceIndex]!, identityRoot };
+}
