@@ -124,7 +124,7 @@ async function answerCalls(shell: Duplex): Promise<void> {
     received = "";
     const variables = Object.fromEntries(settings.map((one) => one.split(/=(.*)/s, 2) as [string, string]));
     const { code, out, said } = await runHere(folder, variables, args);
-    shell.write(`${code}\0${out}\0${said}\0`);
+    shell.write(`${String(code)}\0${out}\0${said}\0`);
   }
 }
 
