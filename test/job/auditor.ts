@@ -204,8 +204,8 @@ describe("an auditor on the command line", function () {
   });
 
   describe("saves working papers", () => {
-    const textOf = (path: string, papers = "papers") => readFileSync(join(folder.path, papers, path), "utf8");
-    const tableOf = (name: string, papers?: string) => parse(textOf(`${name}.csv`, papers), { bom: true }).slice(1);
+    const paperText = (path: string, papers = "papers") => readFileSync(join(folder.path, papers, path), "utf8");
+    const tableOf = (name: string, papers?: string) => parse(paperText(`${name}.csv`, papers), { bom: true }).slice(1);
     const units = (text = "") => (text.startsWith("-") ? -parseAssets(text.slice(1), 6) : parseAssets(text || "0", 6));
     const sumOf = (rows: string[][], place: number) => rows.reduce((sum, row) => sum + units(row[place]), 0n);
 
@@ -267,11 +267,11 @@ describe("an auditor on the command line", function () {
         world.cast.sponsor.address,
         "https://valor.example/",
       ]);
-      expect(textOf(`statements/${id(FINDINGS)}.txt`)).to.equal(FINDINGS);
+      expect(paperText(`statements/${id(FINDINGS)}.txt`)).to.equal(FINDINGS);
       expect(tableOf("statements")[0]!.slice(4, 7)).to.deep.equal(["qualified", "withdrawn", `'${FINDINGS}`]);
       const all = readdirSync(join(folder.path, "papers"))
         .filter((name) => name.endsWith(".csv"))
-        .map((name) => textOf(name))
+        .map((name) => paperText(name))
         .join();
       for (const { address } of [...world.cast.investors, world.cast.equity])
         expect(all).not.to.contain(address.slice(0, 12));
@@ -283,7 +283,7 @@ describe("an auditor on the command line", function () {
       for (const result of ["proven, not yet final", "did not report, proven"]) {
         const [, , , lot, index, , , , , , path] = sample.find((row) => row[9] === result)!;
         expect((await run(`auditor hour --proof papers/${path}`)).out).to.contain(`proven: lot ${lot}, index ${index}`);
-        folder.write("false.json", textOf(path!).replace(/"allocatedSec": "\d+"/g, '"allocatedSec": "1"'));
+        folder.write("false.json", paperText(path!).replace(/"allocatedSec": "\d+"/g, '"allocatedSec": "1"'));
         expect((await run("auditor hour --proof false.json")).code).to.equal(1);
       }
     });

@@ -98,8 +98,8 @@ function moveOf({ name, args }: VaultEvent, account: string, vault: string): Mov
     case "CancelRedeemClaim":
       return passed(args.controller, args.receiver, args.shares);
     case "Transfer": {
-      const isTold = [args.from, args.to].some((party) => party === ZeroAddress || party === vault);
-      return isTold ? undefined : passed(args.from, args.to, args.value);
+      const hasOwnEvent = [args.from, args.to].some((party) => party === ZeroAddress || party === vault);
+      return hasOwnEvent ? undefined : passed(args.from, args.to, args.value);
     }
   }
 }

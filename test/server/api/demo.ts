@@ -26,7 +26,7 @@ describe("the demo's routes", () => {
       askedCount++;
       return answer;
     };
-  const desk: DemoContext = {
+  const demoContext: DemoContext = {
     state: counted(
       Promise.resolve({
         time: { pace: "Steady", nowAt: "1", untilAt: "1", aheadSec: 0 },
@@ -53,7 +53,7 @@ describe("the demo's routes", () => {
 
   before(async () => {
     const config = testConfig({ corsOrigins: "*" });
-    demo = await buildApp({ config, sources: sampleSources(), demo: desk });
+    demo = await buildApp({ config, sources: sampleSources(), demo: demoContext });
     plain = await buildApp({ config, sources: sampleSources() });
   });
   beforeEach(() => (askedCount = 0));

@@ -188,8 +188,8 @@ export function requestsOf(
       ? fc.constant(undefined)
       : valuesOf(body.schema, known).chain((value) =>
           fc.oneof(
-            { arbitrary: fc.constant(textOf(value)), weight: 3 },
-            { arbitrary: spoilt(value).map(textOf), weight: 3 },
+            { arbitrary: fc.constant(parameterText(value)), weight: 3 },
+            { arbitrary: spoilt(value).map(parameterText), weight: 3 },
             { arbitrary: fc.constantFrom("", "{", "[", '{"a":1', '"', "\u0000", "[[[[".repeat(500)), weight: 1 },
           ),
         );
@@ -212,7 +212,7 @@ export function requestsOf(
   });
 }
 
-function textOf(value: unknown): string {
+function parameterText(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 

@@ -34,7 +34,8 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
   const keyHashOf = (nodeId: bigint) => hashes[Number(nodeId) - 1]!;
   const devices = (name: string, count = 3) =>
     Array.from({ length: count }, (_, index) => ({ name: `${name}-${index}`, nodeId: BigInt(1 + (index % 2)) }));
-  const textOf = (list: ReturnType<typeof devices>) => [...identityLines(list)].map((line) => `${line}\n`).join("");
+  const identitiesFile = (list: ReturnType<typeof devices>) =>
+    [...identityLines(list)].map((line) => `${line}\n`).join("");
   const [first, swapped, large] = [devices("FIRST"), devices("SWAPPED"), devices("LARGE", 3_000)];
   const [root, swappedRoot, largeRoot] = [first, swapped, large].map((list) => namedIdentityRoot(list, keyHashOf)) as [
     ...[Hex, Hex, Hex],
@@ -100,26 +101,26 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
     });
 
   it("keeps what makes a lot's root, of devices swapped in as well, and says so again the second time", async () => {
-    expect(await put(root, textOf(first))).to.equal("200 kept");
+    expect(await put(root, identitiesFile(first))).to.equal("200 kept");
     expect(await parseIdentities(files.open("identities", root))).to.deep.equal(first);
-    expect(await put(root, textOf(first))).to.equal("200 known");
+    expect(await put(root, identitiesFile(first))).to.equal("200 known");
     expect(await put(root, "what is there is not replaced\n")).to.equal("200 known");
-    expect(await put(swappedRoot, textOf(swapped))).to.equal("200 kept");
-    expect(await put(largeRoot, textOf(large))).to.equal("200 kept");
+    expect(await put(swappedRoot, identitiesFile(swapped))).to.equal("200 kept");
+    expect(await put(largeRoot, identitiesFile(large))).to.equal("200 kept");
     expect(await parseIdentities(files.open("identities", largeRoot))).to.have.length(3_000);
   });
 
   it("takes nothing of a root that no lot has, whatever its size, and keeps nothing that is not the root's", async () => {
-    expect(await put(keccakText("nobody's"), textOf(devices("MANY", 50_000)))).to.equal("404 Lot_Unknown");
+    expect(await put(keccakText("nobody's"), identitiesFile(devices("MANY", 50_000)))).to.equal("404 Lot_Unknown");
     const cases: [string, string][] = [
       ["", "422 Identities_None"],
-      [textOf(swapped), "422 Identities_WrongRoot"],
-      [textOf(first.slice(0, 2)), "422 Identities_WrongRoot"],
-      [textOf(devices("FIRST", 4)), "413 Identities_TooMany"],
-      [textOf(devices("MANY", 50_000)), "413 Lines_TooLong"],
-      [textOf([{ name: "FIRST-0", nodeId: 9n }]), "422 Identities_UnknownNode"],
-      [textOf(first).trimEnd(), "422 Lines_Truncated"],
-      [textOf(first).replaceAll(",", ", "), "422 Identities_NotCanonical"],
+      [identitiesFile(swapped), "422 Identities_WrongRoot"],
+      [identitiesFile(first.slice(0, 2)), "422 Identities_WrongRoot"],
+      [identitiesFile(devices("FIRST", 4)), "413 Identities_TooMany"],
+      [identitiesFile(devices("MANY", 50_000)), "413 Lines_TooLong"],
+      [identitiesFile([{ name: "FIRST-0", nodeId: 9n }]), "422 Identities_UnknownNode"],
+      [identitiesFile(first).trimEnd(), "422 Lines_Truncated"],
+      [identitiesFile(first).replaceAll(",", ", "), "422 Identities_NotCanonical"],
       ["x".repeat(5_000), "413 Lines_TooLong"],
       ["x".repeat(1_500), "422 Lines_LineTooLong"],
     ];
@@ -127,8 +128,8 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
       const answer = await put(root, text);
       expect(answer, text.slice(0, 60)).to.equal(expected);
     }
-    expect(await put(root, textOf(first), "text/csv")).to.equal("415 Request_UnsupportedType");
-    expect(await put("0x12", textOf(first))).to.equal("400 Request_Invalid");
+    expect(await put(root, identitiesFile(first), "text/csv")).to.equal("415 Request_UnsupportedType");
+    expect(await put("0x12", identitiesFile(first))).to.equal("400 Request_Invalid");
     expect(kept()).to.deep.equal([]);
   });
 
@@ -139,7 +140,7 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
       let outcome: Promise<unknown> | undefined;
       const isBegun = new Promise<void>((reached) => {
         async function* pieces() {
-          yield Buffer.from(textOf(first).slice(0, 50));
+          yield Buffer.from(identitiesFile(first).slice(0, 50));
           reached();
           await new Promise<void>((_, fail) => (breaks[place] = () => fail(new Error("aborted"))));
         }
@@ -150,7 +151,7 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
     const slow = await Promise.all(begun);
     // eslint-disable-next-line @typescript-eslint/require-await
     const pieces = async function* () {
-      yield Buffer.from(textOf(first));
+      yield Buffer.from(identitiesFile(first));
     };
     const refused = await sink.take(root, pieces(), "a").catch(codeOf);
     expect(refused).to.equal("Files_TooManyAtOnce");
@@ -163,7 +164,7 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
   it("leaves the disk its last bytes, and answers 404 where no files are kept", async () => {
     await app.close();
     await serve({ minFreeBytes: 2 ** 60 });
-    expect(await put(root, textOf(first))).to.equal("503 Files_DiskLow");
+    expect(await put(root, identitiesFile(first))).to.equal("503 Files_DiskLow");
     await app.close();
     app = await buildApp({ config: testConfig(), sources: sampleSources() });
     const headers = { "content-type": "application/x-ndjson" };

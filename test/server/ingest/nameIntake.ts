@@ -82,7 +82,7 @@ describe("PUT /v1/files/boards/{identityRoot}", () => {
     const { outcome, code } = answer.json<{ outcome?: string; code?: string }>();
     return `${answer.statusCode} ${outcome ?? code}`;
   };
-  const textOf = (lines: readonly string[]) => lines.map((line) => `${line}\n`).join("");
+  const joinedLines = (lines: readonly string[]) => lines.map((line) => `${line}\n`).join("");
   const signed = async (
     by: Wallet | typeof operator,
     list: readonly Board[] = boards,
@@ -91,7 +91,7 @@ describe("PUT /v1/files/boards/{identityRoot}", () => {
     const hash = new NamesHash();
     for (const board of list) hash.add(board);
     const names = { identityRoot: root, namesHash: hash.end(), signedAt: HEAD_AT, ...changed };
-    return textOf([await signNames(by, domain, names), ...list.map(boardLine)]);
+    return joinedLines([await signNames(by, domain, names), ...list.map(boardLine)]);
   };
 
   it("keeps names that the lot's operator signed, with the signature, and replaces them by later ones", async () => {
@@ -119,10 +119,10 @@ describe("PUT /v1/files/boards/{identityRoot}", () => {
     const [first, ...lines] = whole.trimEnd().split("\n");
     const swapped = [boards[1]!, boards[0]!];
     const cases: [string, string][] = [
-      [textOf(boards.map(boardLine)), "422 Names_NotSigned"],
-      [textOf([first!.replace('"version":1', '"version":2'), ...lines]), "422 Names_BadSignatureLine"],
+      [joinedLines(boards.map(boardLine)), "422 Names_NotSigned"],
+      [joinedLines([first!.replace('"version":1', '"version":2'), ...lines]), "422 Names_BadSignatureLine"],
       [whole.replaceAll("4A01", "4A09"), "422 Names_Changed"],
-      [textOf([first!, lines[0]!]), "422 Names_OtherBoards"],
+      [joinedLines([first!, lines[0]!]), "422 Names_OtherBoards"],
       [await signed(operator, swapped), "422 Names_OtherBoards"],
       [await signed(operator, boards, { identityRoot: soldRoot }), "422 Names_OtherRoot"],
       [await signed(operator, boards, { signedAt: HEAD_AT + 7_200n }), "422 Names_FromFuture"],

@@ -26,7 +26,7 @@ const at = Object.fromEntries(names.map((name, place) => [name, account(place + 
   string
 >;
 const RAY = 10n ** 27n;
-type Told = [contract: string, address: string, name: string, args: Record<string, Json>];
+type TestEvent = [contract: string, address: string, name: string, args: Record<string, Json>];
 
 describe("flows out of events", () => {
   let folder: string;
@@ -35,7 +35,7 @@ describe("flows out of events", () => {
   let block = 0n;
 
   /** One transaction in a block of its own, a day after the one before. */
-  const tell = async (...events: Told[]) => {
+  const addEvents = async (...events: TestEvent[]) => {
     block += 1n;
     await insertBlocks(store.db, [{ number: block, hash: word(Number(block)), time: block * 86_400n }]);
     await insertEvents(
@@ -51,19 +51,19 @@ describe("flows out of events", () => {
       })),
     );
   };
-  const moved = (from: string, to: string, value: string): Told => [
+  const moved = (from: string, to: string, value: string): TestEvent => [
     "classToken",
     at.token,
     "Transfer",
     { from, to, value },
   ];
-  const market = (name: string, args: Record<string, string>): Told => [
+  const market = (name: string, args: Record<string, string>): TestEvent => [
     "markets",
     at.markets,
     name,
     { id: word(7), ...args },
   ];
-  const traded = (seller: string, buyer: string, shares: string, priceAssets: string): Told => {
+  const traded = (seller: string, buyer: string, shares: string, priceAssets: string): TestEvent => {
     const price = { asset: at.asset, shares, priceAssets, accruedAssets: "0", feeAssets: "0" };
     return ["exchange", at.exchange, "Traded", { shareToken: at.token, seller, buyer, ...price }];
   };
@@ -81,19 +81,19 @@ describe("flows out of events", () => {
       deployment: { chainId: 1, addresses: at as object } as Deployment,
     });
     const settings = { asset: at.asset, classes: [{ name: "A", symbol: "A", terms: {} }] };
-    await tell([
+    await addEvents([
       "facilities",
       account(20),
       "FacilityCreated",
       { facility: at.facility, classTokens: [at.token], settings },
     ]);
-    await tell([
+    await addEvents([
       "markets",
       at.markets,
       "CreateMarket",
       { id: word(7), params: { loanToken: at.asset, collateralToken: at.token } },
     ]);
-    await tell(moved(ZeroAddress, at.holder, "1000"), moved(ZeroAddress, at.other, "1000"));
+    await addEvents(moved(ZeroAddress, at.holder, "1000"), moved(ZeroAddress, at.other, "1000"));
   });
 
   after(async () => {
@@ -103,14 +103,14 @@ describe("flows out of events", () => {
 
   it("leave collateral the account's, until it is seized for the debt that it repays", async () => {
     const posted = { caller: at.holder, onBehalf: at.holder, collateralShares: "600" };
-    await tell(market("SupplyCollateral", posted), moved(at.holder, at.markets, "600"));
+    await addEvents(market("SupplyCollateral", posted), moved(at.holder, at.markets, "600"));
     expect(shown(await newest())).to.equal("Posted 0 0 0 0 1000 1000");
     const back = { caller: at.holder, onBehalf: at.holder, receiver: at.holder, collateralShares: "100" };
-    await tell(market("WithdrawCollateral", back), moved(at.markets, at.holder, "100"));
+    await addEvents(market("WithdrawCollateral", back), moved(at.markets, at.holder, "100"));
     expect(shown(await newest())).to.equal("Returned 0 0 0 0 1000 1000");
     const seized = { caller: at.other, borrower: at.holder, seizedCollateralShares: "200", repaidAssets: "190" };
-    await tell(market("Borrow", { onBehalf: at.holder, assets: "180", shares: "18" }));
-    await tell(
+    await addEvents(market("Borrow", { onBehalf: at.holder, assets: "180", shares: "18" }));
+    await addEvents(
       market("Liquidate", { ...seized, repaidShares: "18", badDebtShares: "0" }),
       moved(at.markets, at.other, "200"),
     );
@@ -121,7 +121,7 @@ describe("flows out of events", () => {
 
   it("take the leverage helper for the account in the account's own transactions, and in no others", async () => {
     const bought = { caller: at.leverage, onBehalf: at.holder, collateralShares: "100" };
-    await tell(
+    await addEvents(
       traded(at.other, at.leverage, "100", "96"),
       moved(at.other, at.leverage, "100"),
       market("SupplyCollateral", bought),
@@ -133,7 +133,7 @@ describe("flows out of events", () => {
       "Posted 0 0 0 0 900 896",
     ]);
     const count = (await flows()).length;
-    await tell(
+    await addEvents(
       moved(at.other, at.leverage, "50"),
       market("SupplyCollateral", { caller: at.leverage, onBehalf: at.other, collateralShares: "50" }),
       ["leverage", at.leverage, "Leveraged", { id: word(7), account: at.other, postedShares: "50" }],
@@ -142,7 +142,7 @@ describe("flows out of events", () => {
   });
 
   it("tell a sale by the trade before the movement, and what has no price as a gift", async () => {
-    await tell(
+    await addEvents(
       ...[traded(at.holder, at.other, "10", "9"), moved(at.holder, account(99), "10")],
       ...[traded(at.holder, at.other, "10", "8"), moved(at.holder, at.other, "10")],
     );
@@ -150,19 +150,19 @@ describe("flows out of events", () => {
       "Sold -10 9 10 -1 890 886",
       "Sold -10 8 10 -2 880 876",
     ]);
-    await tell(moved(at.holder, at.other, "80"));
+    await addEvents(moved(at.holder, at.other, "80"));
     expect(shown(await newest())).to.equal("Sent -80 0 80 0 800 796");
-    await tell(moved(at.other, at.holder, "80"));
+    await addEvents(moved(at.other, at.holder, "80"));
     expect(shown(await newest())).to.equal("Received 80 0 0 0 880 796");
   });
 
   it("lose cost with what is written off, and end with nothing left over", async () => {
     const accrued = { interestAssets: "0", principalAssets: "0", interestPerShareRay: "0" };
-    await tell(["classToken", at.token, "Accrued", { ...accrued, principalPerShareRay: String(RAY / 2n) }]);
+    await addEvents(["classToken", at.token, "Accrued", { ...accrued, principalPerShareRay: String(RAY / 2n) }]);
     // The shares that were a gift cost nothing: what is repaid of them is a gain.
     expect(shown(await newest())).to.equal("Principal 0 0 400 40 880 396"); // no cash until it is claimed
     expect((await newest()).accruedAssets).to.equal("440");
-    await tell(["classToken", at.token, "LossAccrued", { lossAssets: "1", lossPerShareRay: String(RAY / 2n) }]);
+    await addEvents(["classToken", at.token, "LossAccrued", { lossAssets: "1", lossPerShareRay: String(RAY / 2n) }]);
     expect(shown(await newest())).to.equal("Loss 0 0 396 -396 880 0");
     const year = await model.taxYear(at.holder, 1970, "fifo");
     expect(year.totals[0]).to.include({ principalAssets: "440", lossAssets: "396", proceedsAssets: "207" });
@@ -171,7 +171,7 @@ describe("flows out of events", () => {
 
   describe("of a year, with the vault and loans", () => {
     const saver = account(30);
-    const vault = (name: string, args: Record<string, string>): Told => ["vault", at.vault, name, args];
+    const vault = (name: string, args: Record<string, string>): TestEvent => ["vault", at.vault, name, args];
     const fileOf = async (form: TaxForm, of = saver, year = 1970) =>
       taxFileOf(await model.taxBooks(of, year, "fifo"), form);
     const rowsOf = async (form: TaxForm, of = saver) =>
@@ -184,19 +184,19 @@ describe("flows out of events", () => {
     before(async () => {
       block = 40n;
       const [money, shares] = ["1000500000", "1000000000"];
-      await tell(
+      await addEvents(
         vault("Transfer", { from: ZeroAddress, to: saver, value: shares }),
         vault("Deposit", { sender: saver, owner: saver, assets: money, shares }),
       );
-      await tell(
+      await addEvents(
         vault("Transfer", { from: saver, to: at.vault, value: "400000000" }),
         vault("RedeemRequest", { owner: saver, controller: saver, shares: "400000000" }),
       );
-      await tell(vault("Withdraw", { receiver: saver, owner: saver, assets: "410200000", shares: "400000000" }));
-      await tell(market("Supply", { onBehalf: saver, assets: "100000000", shares: "100" }));
-      await tell(market("Withdraw", { onBehalf: saver, assets: "51000000", shares: "50" }));
-      await tell(market("Borrow", { onBehalf: saver, assets: "40000000", shares: "40" }));
-      await tell(market("Repay", { onBehalf: saver, assets: "40250000", shares: "40" }));
+      await addEvents(vault("Withdraw", { receiver: saver, owner: saver, assets: "410200000", shares: "400000000" }));
+      await addEvents(market("Supply", { onBehalf: saver, assets: "100000000", shares: "100" }));
+      await addEvents(market("Withdraw", { onBehalf: saver, assets: "51000000", shares: "50" }));
+      await addEvents(market("Borrow", { onBehalf: saver, assets: "40000000", shares: "40" }));
+      await addEvents(market("Repay", { onBehalf: saver, assets: "40250000", shares: "40" }));
     });
 
     it("have the vault's gain and the interest of both sides of a market", async () => {
@@ -257,9 +257,9 @@ describe("flows out of events", () => {
       const params = { loanToken: account(32), collateralToken: at.token };
       const lent = { id, caller: at.other, onBehalf: victim, assets: "9000000", shares: "9" };
       const kinds = async () => (await model.taxBooks(victim, 1970, "fifo")).entries.map(({ kind }) => kind);
-      await tell(["markets", at.markets, "CreateMarket", { id, params }], market("Supply", lent));
+      await addEvents(["markets", at.markets, "CreateMarket", { id, params }], market("Supply", lent));
       expect(await kinds()).to.deep.equal([]);
-      await tell(market("Withdraw", { ...lent, caller: victim }));
+      await addEvents(market("Withdraw", { ...lent, caller: victim }));
       expect(await kinds()).to.deep.equal(["Lent", "Withdrawn"]);
     });
 

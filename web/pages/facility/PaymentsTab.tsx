@@ -138,7 +138,7 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
   const shown = isWhole
     ? dates
     : dates.slice(Math.max(0, next - PAST_DATES), next < 0 ? dates.length : next + COMING_DATES);
-  const rows = shown.flatMap((date) => date.classes.filter(isSaid).map((of): Row => ({ date, of })));
+  const rows = shown.flatMap((date) => date.classes.filter(isShown).map((of): Row => ({ date, of })));
   const symbolOf = (classIndex: number) => facility.classes.find((one) => one.classIndex === classIndex)?.symbol;
   const isPaid = ({ date }: Row) => date.state === "Paid";
   const amount = (assets: string | null, missedAssets: string) => (
@@ -202,7 +202,7 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
 }
 
 /** Whether a class has a line for a date: only if it has a schedule or was paid something. */
-function isSaid({
+function isShown({
   interestDueAssets,
   principalDueAssets,
   interestPaidAssets,

@@ -52,7 +52,7 @@ export default function MarketPage() {
           <>
             <Notices market={market} formatter={formatter} />
             <Totals market={market} formatter={formatter} />
-            <Desk market={market} formatter={formatter} />
+            <AccountSection market={market} formatter={formatter} />
             <MarketHistory id={market.id} />
             <MarketLists market={market} formatter={formatter} />
             <Terms market={market} />
@@ -120,7 +120,7 @@ function Totals({ market, formatter }: { market: Market; formatter: MarketFormat
 }
 
 /** The visitor's position beside the actions for it. */
-function Desk({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
+function AccountSection({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
   const { words } = formatter;
   const { account } = useWallet();
   const [verb, setVerb] = useState<MarketVerb>("borrow");

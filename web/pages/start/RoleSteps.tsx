@@ -79,7 +79,7 @@ function Notes({ notes }: { notes: DemoNote[] }) {
   const words = useWords(startWords);
   const { language } = useLanguage();
   const decimalCount = useAnswer("/v1/summary").data?.assetDecimalCount;
-  const textOf = ({ kind, lotId, assets, code }: DemoNote) => {
+  const noteText = ({ kind, lotId, assets, code }: DemoNote) => {
     const amount = assets === null || decimalCount === undefined ? "" : amountText(assets, decimalCount, language);
     if (code === "Facility_WeakEvidence") return words.notAttested(lotId);
     return words[`note${kind}`](lotId, code ?? amount);
@@ -92,7 +92,7 @@ function Notes({ notes }: { notes: DemoNote[] }) {
             <Text span c="dimmed" inherit>
               <When at={note.at} />
             </Text>{" "}
-            {textOf(note)}
+            {noteText(note)}
           </Text>
         ))}
       </Stack>

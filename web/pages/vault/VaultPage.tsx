@@ -67,7 +67,7 @@ function Whole({ vault }: { vault: Vault }) {
         </Box>
       )}
       <Totals vault={vault} formatter={formatter} />
-      <Desk vault={vault} formatter={formatter} />
+      <AccountSection vault={vault} formatter={formatter} />
       <VaultLists formatter={formatter} />
       {formatter.outlook !== undefined && <VaultOffices outlook={formatter.outlook} formatter={formatter} />}
     </>
@@ -112,7 +112,7 @@ function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter 
 }
 
 /** The visitor's shares beside the actions for them. */
-function Desk({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
+function AccountSection({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
   const { words } = formatter;
   const { account } = useWallet();
   const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, vault));

@@ -71,7 +71,7 @@ function Standing({ gate, permission }: { gate: GateFacts; permission: Permissio
   const { language } = useLanguage();
   const { mayReceive, isFrozen, presented, requests } = permission;
   const open = requests.filter(({ state }) => state !== "Presented");
-  const textOf = () => {
+  const statusText = () => {
     if (isFrozen) return words.frozen;
     if (presented === null) return mayReceive ? words.listed : words.none;
     return mayReceive ? words.valid(timeText(presented.expiresAt, language, true)) : words.lapsed;
@@ -81,7 +81,7 @@ function Standing({ gate, permission }: { gate: GateFacts; permission: Permissio
     <>
       <Stack gap="xs" role="status">
         <Text fw={600} className={mayReceive ? "good" : ""}>
-          {textOf()}
+          {statusText()}
         </Text>
         {open.map((request) => (
           <OpenRequest key={request.provider} request={request} />
