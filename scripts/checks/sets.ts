@@ -30,8 +30,8 @@ export const LONG = [
   "server/readmodel/{events,leases,proofs}.ts",
   "server/agent/{day,delivery,gatewayDay,prometheus,wholeDay}.ts",
   // Commands, each started as a process.
-  "server/cli/{api,attest,audit,boards,deploy,evidence,falseNames,invest,keeper,measure,operator,oracle,prove}.ts",
-  "server/{agent/command,agent/run,cli/compute/verbs,notify/watch,setup}.ts",
+  "server/cli/{api,attest,audit,boards,deploy,evidence,falseNames,interruption,invest,keeper,measure,operator,oracle,prove}.ts",
+  "server/{actions/catalogue,agent/command,agent/run,cli/compute/verbs,notify/watch,setup}.ts",
   "docs/{commands,guides}.ts",
   // What runs the model checker or the compiler, or takes long to build or to install.
   "scripts/{mutate,prove}.ts",

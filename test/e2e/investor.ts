@@ -175,6 +175,20 @@ describe("investor's story", function () {
     expect(before - (await cash()), "it lost only the difference of the two prices").to.be.within(-UNIT, 50n * UNIT);
   });
 
+  it("sends shares with the plain form that every action has", async () => {
+    const receiver = stage.job.world.cast.investors[0]!.address;
+    const before = await senior().balanceOf(receiver);
+    await page.goto("/actions");
+    await page.getByRole("main").getByLabel("Action").first().click();
+    await page.getByRole("option", { name: "Transfer shares" }).click();
+    await page.getByRole("main").getByLabel("Class").first().fill("RB1A");
+    await field("Shares").fill("1.5");
+    await field("To").fill(receiver);
+    expect(await act("Preview")).to.include("A transfer cannot be undone");
+    expect((await senior().balanceOf(receiver)) - before).to.equal(1_500_000n);
+    expect(await field("Shares").inputValue(), "the form is empty again").to.equal("");
+  });
+
   it("gives itself a name, which stands beside its address", async () => {
     await page.goto("/profile");
     await field("Name").fill("Demo Investor");
