@@ -38,15 +38,16 @@ export function guardedSender(sender: RecordingSender, verb: string, isRepeatabl
     });
     const { verb: earlier, effects } = sender.unreported();
     if (effects.length > 0) {
-      const lines = [`"rackbond ${earlier ?? "…"}" did not come to its end. This has happened:`, ...effects];
+      const name = earlier === undefined ? "An earlier command" : `"rackbond ${earlier}"`;
+      const lines = [`${name} did not come to its end. This has happened:`, ...effects];
       process.stderr.write(`${lines.map(printable).join("\n  ")}\n`);
+      sender.reported();
       // The state files of older versions do not name their verb.
       if (!isRepeatable || (earlier ?? verb) !== verb) {
-        sender.reported();
         const code = CODES[verb.split(" ")[0]!] ?? "Send_Resumed";
         throw new Failure(
           code,
-          "the work of an interrupted command has now taken effect, in whole or in part, and nothing else was sent. " +
+          "the work of an interrupted command has now taken effect, in whole or in part. Nothing else was sent. " +
             "Check the transactions above. If they did what you wanted, you are done; if you run this command again, it is carried out in full",
         );
       }

@@ -3,7 +3,7 @@ import { inBoth } from "../../language.tsx";
 export const actionsWords = inBoth({
   en: {
     title: "All actions",
-    lead: "Every action of the command line, as a plain form. You see its effect before anything is sent.",
+    lead: "A plain form for each action that the portal shares with the command line. You see its effect before anything is sent.",
     action: "Action",
     choose: "Choose an action",
     command: "On the command line",
@@ -14,7 +14,7 @@ export const actionsWords = inBoth({
   },
   ja: {
     title: "すべての操作",
-    lead: "コマンドラインの各操作を、簡単なフォームから実行できます。送信する前に、その結果を確認できます。",
+    lead: "コマンドラインと共通の各操作を、簡単なフォームから実行できます。送信する前に、その結果を確認できます。",
     action: "操作",
     choose: "操作を選択してください",
     command: "コマンドラインでは",
