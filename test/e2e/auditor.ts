@@ -194,12 +194,12 @@ describe("an auditor", function () {
   it("saves the working papers", async () => {
     await page.goto("/audit/papers");
     const files = unzipSync(await saved("Save working papers"));
-    const textOf = (name: string) => strFromU8(files[name]!);
-    expect(textOf("working-papers.pdf").slice(0, 5)).to.equal("%PDF-");
-    expect(textOf("summary.csv")).to.contain(stage.performing).and.to.contain("25 sampled; no exceptions");
-    expect(textOf("summary.csv")).not.to.contain("EXCEPTIONS");
-    expect(textOf("payments.csv")).to.contain("balance × rate × days");
-    expect(textOf(`statements/${id(FINDINGS)}.txt`)).to.equal(FINDINGS);
+    const zippedText = (name: string) => strFromU8(files[name]!);
+    expect(zippedText("working-papers.pdf").slice(0, 5)).to.equal("%PDF-");
+    expect(zippedText("summary.csv")).to.contain(stage.performing).and.to.contain("25 sampled; no exceptions");
+    expect(zippedText("summary.csv")).not.to.contain("EXCEPTIONS");
+    expect(zippedText("payments.csv")).to.contain("balance × rate × days");
+    expect(zippedText(`statements/${id(FINDINGS)}.txt`)).to.equal(FINDINGS);
     expect(Object.keys(files).filter((name) => name.startsWith("proofs/"))).to.have.length(25);
   });
 });
