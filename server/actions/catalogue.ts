@@ -1,7 +1,12 @@
 import type { Action } from "./action.ts";
+import { BUYING_ACTIONS } from "./compute/buying.ts";
+import { HOLDING_ACTIONS } from "./compute/holding.ts";
+import { SELLING_ACTIONS } from "./compute/selling.ts";
 import { FILL_ACTIONS } from "./fills.ts";
 import { MARKET_ACTIONS } from "./markets.ts";
 import { ORDER_ACTIONS } from "./orders.ts";
+import { DELIVERING_ACTIONS } from "./power/delivering.ts";
+import { PAYING_ACTIONS } from "./power/paying.ts";
 import { SHARE_ACTIONS } from "./shares.ts";
 import { VAULT_ACTIONS } from "./vault.ts";
 import { withdrawStatement } from "./auditor/statements.ts";
@@ -28,6 +33,9 @@ export const CATALOGUE: readonly Action[] = [
   ...MARKET_ACTIONS,
 
   // compute
+  ...BUYING_ACTIONS,
+  ...HOLDING_ACTIONS,
+  ...SELLING_ACTIONS,
 
   // operator
   registerSite,
@@ -49,6 +57,8 @@ export const CATALOGUE: readonly Action[] = [
   announceMaintenance,
 
   // power
+  ...PAYING_ACTIONS,
+  ...DELIVERING_ACTIONS,
 
   // auditor
   withdrawStatement,

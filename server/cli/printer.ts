@@ -12,13 +12,16 @@ type Fields = Readonly<Record<string, unknown>>;
 /** How the fields of a command's results are named. Null hides a field from people. */
 export type Titles = Readonly<Record<string, string | null>>;
 
-/** A result as JSON, with whole numbers as strings. */
+/** A result as JSON, with whole numbers as strings. It is safe for a terminal. */
 export function jsonText(result: object, indentCount?: number): string {
-  return JSON.stringify(
-    result,
-    (_, value: unknown) => (typeof value === "bigint" ? String(value) : value),
-    indentCount,
-  );
+  const asText = (_: string, value: unknown) => (typeof value === "bigint" ? String(value) : value);
+  return JSON.stringify(result, asText, indentCount).split("\n").map(visible).join("\n");
+}
+
+/** Escapes the characters by which a stranger's text could begin a line, move the cursor, or hide or turn other text. */
+export function visible(text: string): string {
+  const escaped = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, (one) => one.split("").map(escaped).join(""));
 }
 
 /** Lines as text. They can hold other people's texts, which must not steer the terminal. */

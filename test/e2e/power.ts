@@ -5,8 +5,9 @@ import { expect } from "chai";
 import type { Wallet } from "ethers";
 import { chromium, type Browser, type Page } from "playwright-core";
 
-import { openProgrammes } from "../../server/cli/power/context.ts";
-import { settlePlan } from "../../server/cli/power/plans.ts";
+import { callsOf } from "../../server/actions/action.ts";
+import { planFromTexts } from "../../server/actions/fields.ts";
+import { SETTLE } from "../../server/actions/power/delivering.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Served } from "../server/agent/places.ts";
 import { LEASED, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
@@ -103,10 +104,12 @@ describe("an operator in a power programme", function () {
   it("sees both baselines, that they differ, and the income, also in Japanese; and leaves", async () => {
     await s.report(FROM + 5, outage(LEASED, { 4: 6n, 5: 6n, [FROM]: 2n, [FROM + 1]: 2n }, true));
     await s.reach(hour(FROM + 30));
-    const context = await openProgrammes(s.provider, s.deployment);
     const keeper = s.cast.keeper.connect(s.provider);
-    for (const call of (await settlePlan({ ...context, account: keeper.address }, 1n)).calls)
-      await send(keeper.sendTransaction(call));
+    const { deployment, provider, contracts } = s;
+    const asset = { symbol: "tUSD", decimalCount: 6 };
+    const context = { deployment, provider, contracts, asset, account: keeper.address };
+    for (const { to, data } of callsOf(await planFromTexts(SETTLE, context, { commitment: "1" })))
+      await send(keeper.sendTransaction({ to, data }));
     const results = page.getByRole("region", { name: "Commitments and results" });
     await results.getByText("Baselines differ").waitFor();
     expect(await results.innerText()).to.match(

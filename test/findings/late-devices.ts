@@ -21,7 +21,7 @@ describe("finding: the key of an allocation that got its devices late", () => {
 
     const keysAt = (nowAt: bigint) =>
       allocations({ book, nowAt } as never, { lot: 1n, device: 0n, authorizedKeys: true });
-    expect(keysAt(hour(2) - 1n)).to.equal("");
-    expect(keysAt(hour(2))).to.include(SSH_KEY);
+    expect(keysAt(hour(2) - 1n)).to.deep.equal([]);
+    expect(JSON.stringify(keysAt(hour(2)))).to.include(SSH_KEY);
   });
 });

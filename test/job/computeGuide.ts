@@ -50,7 +50,7 @@ describe("the guide to buying and selling GPU-hours", function () {
 
   /** Notes the names that the guide takes from what a command printed. */
   function note(command: string, out: string): void {
-    const [, first, second] = /^(?:series|rights): (\S+) ?(\S*)\ntransactions/m.exec(out) ?? [];
+    const [, first, second] = /^(?:series|rights): (\S+) ?(\S*)\nsent in/m.exec(out) ?? [];
     if (first === undefined) return;
     if (command.includes(" offer ")) names[names["SERIES"] === undefined ? "SERIES" : "MONTH"] = first;
     else if (command.includes(" split ")) names["LATER_RIGHT"] = second!;

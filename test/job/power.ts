@@ -23,6 +23,19 @@ const COMMANDS = [...GUIDE.matchAll(/^```sh follow\n([^]*?)^```/gm)].flatMap(([,
 const FROM = 38;
 const SHED = { SIMPLE: [3], PRICE: [1.5] };
 
+const MEMBERSHIP = "programmeId name siteId payer kind mwhCapAssets isJoined";
+/** The JSON fields of each verb that sends: those of its preview, and those of its outcome. */
+const FIELDS: Readonly<Record<string, readonly string[]>> = {
+  open: ["siteId kind name mwhCapAssets minEvidenceClass toleranceBps utcOffsetSec", "programmeId"],
+  join: [MEMBERSHIP],
+  leave: [MEMBERSHIP],
+  allow: ["leaseId formerHourCount hourCount"],
+  announce: ["programmeId paidAssets events", "eventIds"],
+  commit: ["eventId lotId kind fromAt untilAt offeredWh mwhPriceAssets mostAssets", "commitmentId windowsFile"],
+  settle: ["commitmentId eventId lotId offeredWh recordedMeterCount paidAssets", "commitment"],
+  reclaim: ["eventId to reclaimedAssets closesEvent"],
+};
+
 describe("the guide to power programmes", function () {
   this.timeout(600_000);
   let s: MarketStage;
@@ -56,8 +69,18 @@ describe("the guide to power programmes", function () {
     expect(code, `${command}\n${said}`).to.equal(0);
     return out;
   }
-  const done = async <T = Record<string, unknown>>(command: string) =>
-    JSON.parse(await shown(`${command} --json`)) as T;
+  /** The result of a command. That of a verb that sends must have exactly the promised fields. */
+  async function done<T = Record<string, unknown>>(command: string): Promise<T> {
+    const result = JSON.parse(await shown(`${command} --json`)) as { dryRun: boolean; preview: object };
+    const [preview, outcome = ""] = FIELDS[/power (\w+)/.exec(command)![1]!] ?? [];
+    if (preview !== undefined) {
+      const top = `dryRun preview ${result.dryRun ? "transactionCount" : `transactions gasUsed ${outcome}`}`;
+      const skipped = command.includes("--vtn") ? " skipped" : "";
+      expect(result, command).to.have.all.keys(top.trim().split(" "));
+      expect(result.preview, command).to.have.all.keys((preview + skipped).split(" "));
+    }
+    return result as T;
+  }
   async function refused(command: string, words: string, exitCode = 1) {
     const before = await s.provider.getBlockNumber();
     const { code, said } = await run(command);
@@ -89,7 +112,7 @@ describe("the guide to power programmes", function () {
     expect(await done(open)).to.include({ programmeId: "1" });
     const joining = next("join");
     await refused(joining.replace("OPERATOR", "PAYER"), `Only ${s.cast.operator.address} may do this`);
-    await refused(joining.replace("--programme 1", "--programme 9"), "there is no programme 9", 2);
+    await refused(joining.replace("--programme 1", "--programme 9"), "There is no programme 9", 2);
     await done(joining);
     await done(next("allow"));
     const { terms, isJoined } = await s.contracts.power!.programmeOf(1);
@@ -138,7 +161,7 @@ describe("the guide to power programmes", function () {
   });
 
   it("commits a lot, and tells its agents the hours, but not those of mining", async () => {
-    expect(await shown(next("list"))).to.match(/2 +1 +Open +2026-01-02 14:00:00 UTC .* 1500 +30 +45 +peak/);
+    expect(await shown(next("list"))).to.match(/2 +1 +Open +2026-01-02 14:00 UTC .* 1500 +30 +45 +peak/);
     const commit = next("commit");
     await refused(commit.replace("--kwh 12", "--kwh 31"), "at most 30000 Wh");
     await refused(commit.replace("windows.json", "deployment.json"), "not a list of committed hours", 2);
@@ -191,7 +214,7 @@ describe("the guide to power programmes", function () {
     expect(commitment).to.include({ ...energies, likeDayCount: 1, isFlagged: true, paidAssets: "10080000" });
     expect(await s.contracts.leases.collectableAssets(s.facility, s.deployment.addresses.asset)).to.equal(10_080_000n);
     await refused(settle, "Commitment 1 is settled already");
-    expect(await shown(settle.replace("--commitment 1", "--commitment 2"))).to.contain("paidKWh: 3.36");
+    expect(await shown(settle.replace("--commitment 1", "--commitment 2"))).to.contain("paid kWh: 3.36");
 
     const before = await s.coinOf(s.bob).balanceOf(s.bob);
     expect((await done(reclaim))["preview"]).to.include({ reclaimedAssets: "34920000" });

@@ -1,8 +1,9 @@
 import { expect } from "chai";
+import { accessKeyIn } from "../../server/actions/compute/accessKey.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { COMPUTE_REFUSALS } from "../../server/protocol/refusals/compute.ts";
 import { sentenceOf } from "../../server/protocol/refusals/telling.ts";
-import { typedCount, typedCountries, typedKey } from "../../web/pages/compute/typed.ts";
+import { typedCount, typedCountries } from "../../web/pages/compute/typed.ts";
 import { JAPANESE_COMPUTE_REFUSALS } from "../../web/words/computeRefusals.ts";
 
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
@@ -15,11 +16,11 @@ describe("the compute market's forms", () => {
   });
 
   it("publish a public key without its comment, and nothing else", () => {
-    expect(typedKey(` ${KEY} somebody@example.com\n`)).to.deep.equal({ key: KEY });
-    expect(typedKey("-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl")).to.deep.equal({ fault: "Private" });
-    expect(typedKey(`ssh-rsa AAAA${"B".repeat(1024)}`)).to.deep.equal({ fault: "TooLong" });
+    expect(accessKeyIn(` ${KEY} somebody@example.com\n`)).to.deep.equal({ key: KEY });
+    expect(accessKeyIn("-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl")).to.deep.equal({ fault: "Private" });
+    expect(accessKeyIn(`ssh-rsa AAAA${"B".repeat(1024)}`)).to.deep.equal({ fault: "TooLong" });
     for (const text of [`0x${"1".repeat(64)}`, `command="sh" ${KEY}`, `${KEY}\n${KEY}`, ""])
-      expect(typedKey(text), text).to.deep.equal({ fault: "Malformed" });
+      expect(accessKeyIn(text), text).to.deep.equal({ fault: "Malformed" });
   });
 
   it("read countries as codes", () => {

@@ -1,59 +1,82 @@
-import { toUtf8String } from "ethers";
+import { id as hashOf, isHexString, toUtf8String } from "ethers";
 import { Value } from "typebox/value";
 
-import { apiAt } from "../../base/apiClient.ts";
+import type { ActionContext, Field, Input, PortalApi } from "../../actions/action.ts";
+import { bookOf, factsOf, seriesOf } from "../../actions/compute/book.ts";
+import type { Purchase } from "../../actions/compute/buying.ts";
+import { GPUS, LIMIT, placeField, SPAN, spanOf } from "../../actions/compute/fields.ts";
+import { optional, switchField, textField } from "../../actions/fields.ts";
+import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { MatchSchema, type Match } from "../../protocol/api/compute/match.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
+import { AHEAD_HOUR_COUNT } from "../../protocol/compute/sale.ts";
+import { printable } from "../../protocol/printable.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import { modelNamed, seriesOf, type MarketContext } from "./context.ts";
-import { priceIn, spanOf, type SpanOptions } from "./input.ts";
 
 // Asks the API for the cheapest hours that meet a request. The API only chooses: what it chose is checked against the
 // chain, and the prices are the chain's.
 
-export interface MatchOptions extends SpanOptions {
-  readonly api?: string;
-  readonly model: string;
-  readonly gpus: bigint;
-  readonly price?: string;
-  readonly countries?: string;
-  readonly interconnect?: bigint;
-  readonly evidence?: bigint;
-  readonly efficiency?: bigint;
-  readonly oneSite?: boolean;
-  readonly unbroken?: boolean;
-}
+/** The id of a model, from its id, its name, or a part of the name that no other model has. */
+export const MODEL: Field<string> = {
+  kind: "name",
+  label: { en: "GPU model", ja: "GPUモデル" },
+  about: "model of the GPUs; a part of its name is enough",
+  async read(text, context) {
+    const { models } = await bookOf(context);
+    const exact = isHexString(text, 32) ? text.toLowerCase() : hashOf(text);
+    if (models.has(exact)) return exact;
+    const found = [...models].filter(([, name]) => name.toLowerCase().includes(text.toLowerCase()));
+    if (found.length === 1) return found[0]![0];
+    const names = (found.length === 0 ? [...models] : found).map(([, name]) => `"${name}"`).join(", ");
+    const shown = printable(text).slice(0, 80);
+    throw new Failure("Compute_UnknownModel", `"${shown}" does not name one model; choose from ${names}`);
+  },
+};
 
-/** GPUs for some hours of a series. */
-export interface Wanted {
-  readonly seriesId: bigint;
-  readonly fromAt: bigint;
-  readonly untilAt: bigint;
-  readonly gpuCount: bigint;
-}
+export const CONDITIONS = {
+  countries: optional(
+    textField({ en: "Countries", ja: "国" }, "countries in which the GPUs may be, such as US,CA", "codes"),
+  ),
+  interconnect: optional(
+    placeField(
+      { en: "Interconnect", ja: "インターコネクト" },
+      INTERCONNECTS,
+      `slowest network: ${INTERCONNECTS.join(", ")}`,
+    ),
+  ),
+  evidence: optional(
+    countField({ en: "Evidence class", ja: "証拠クラス" }, "lowest evidence class, 1 to 4", 1, 4, "class"),
+  ),
+  efficiency: optional(countField({ en: "Efficiency", ja: "効率" }, "fewest GPU-hours for a MWh at the wall", 1, 1e6)),
+  oneSite: switchField({ en: "One site", ja: "同じ拠点" }, "all GPUs are at one site"),
+  unbroken: switchField({ en: "The same GPUs", ja: "同じGPU" }, "each GPU is the same for all hours"),
+};
 
-const MAX_HOUR_COUNT = 168n;
+export const REQUEST = { model: MODEL, ...SPAN, gpus: GPUS, price: optional(LIMIT), ...CONDITIONS };
 
-export async function matched(context: MarketContext, options: MatchOptions): Promise<Wanted[]> {
-  const { api, gpus, price, interconnect, evidence, efficiency, oneSite, unbroken } = options;
-  if (api === undefined)
+type Request = Input<typeof REQUEST>;
+type Wanted = Omit<Purchase, "series"> & { readonly seriesId: bigint };
+
+export async function matched(context: ActionContext, request: Request): Promise<Purchase[]> {
+  const { model, gpus, price, interconnect, evidence, efficiency, oneSite, unbroken } = request;
+  if (context.api === undefined)
     throw new Failure("Config_NoApi", "matching needs the address of a portal or an API; give it with --api");
-  const span = spanOf(options, context.nowAt);
-  if (span.hourCount > MAX_HOUR_COUNT)
-    throw new Failure("Config_NoHours", `only the next ${MAX_HOUR_COUNT} hours are sold on the spot; bid for longer`);
-  const modelId = modelNamed(context, options.model);
-  const countries = options.countries?.toUpperCase().replaceAll(" ", "");
-  const match = await asked(api, {
-    model: modelId,
+  const span = await spanOf(context, request);
+  const hourCount = (span.untilAt - span.fromAt) / HOUR_SEC;
+  if (hourCount > AHEAD_HOUR_COUNT)
+    throw new Failure("Config_NoHours", `only the next ${AHEAD_HOUR_COUNT} hours are sold on the spot; bid for longer`);
+  const countries = request.countries?.toUpperCase().replaceAll(" ", "");
+  const match = await asked(context.api, {
+    model,
     gpuCount: gpus,
-    hourCount: span.hourCount,
+    hourCount,
     fromAt: span.fromAt,
     countries,
     minInterconnect: interconnect === undefined ? undefined : INTERCONNECTS[Number(interconnect)],
     minEvidenceClass: evidence,
-    maxPriceAssets: price === undefined ? undefined : priceIn("--price", price, context.asset),
+    maxPriceAssets: price,
     minGpuHoursPerMWh: efficiency,
     isOneSite: oneSite,
     isUnbroken: unbroken,
@@ -69,27 +92,31 @@ export async function matched(context: MarketContext, options: MatchOptions): Pr
     untilAt: BigInt(untilAt),
     gpuCount: BigInt(gpuCount),
   }));
-  const fault = await faultOf(context, wanted, { ...options, ...span, modelId, countries: countries?.split(",") });
+  const fault = await faultOf(context, wanted, { ...request, ...span, countries });
   if (fault !== undefined)
     throw new Failure("Compute_BadMatch", `the API's answer ${fault}, so it is not used; check --api and --deployment`);
-  return wanted;
+  const market = await bookOf(context);
+  return wanted.map(({ seriesId, ...hours }) => ({
+    ...hours,
+    series: factsOf(market, seriesOf(market, seriesId)),
+    maxPriceAssets: price,
+  }));
 }
-
-type Request = Omit<MatchOptions, "countries"> &
-  ReturnType<typeof spanOf> & { readonly modelId: string; readonly countries: string[] | undefined };
 
 /** How some purchases miss a request; undefined if they meet it. Efficiency is not checked. */
 async function faultOf(
-  context: MarketContext,
+  context: ActionContext,
   wanted: readonly Wanted[],
-  request: Request,
+  request: Request & Pick<Wanted, "fromAt" | "untilAt">,
 ): Promise<string | undefined> {
-  const { fromAt, untilAt, modelId, countries, interconnect = 0n, evidence = 0n } = request;
+  const { fromAt, untilAt, model: modelId, interconnect = 0n, evidence = 0n } = request;
+  const countries = request.countries?.split(",");
+  const { book } = await bookOf(context);
   const siteIds = new Set<bigint>();
   for (const one of wanted) {
-    if (context.book.series.get(rightOf(one.seriesId).seriesKey)?.seriesId !== one.seriesId)
-      return "has an unknown series";
-    const { terms } = seriesOf(context, one.seriesId);
+    const series = book.series.get(rightOf(one.seriesId).seriesKey);
+    if (series?.seriesId !== one.seriesId) return "has an unknown series";
+    const { terms } = series;
     if (terms.modelId !== modelId || terms.interconnect < interconnect || terms.minEvidenceClass < evidence)
       return "has GPUs of another grade";
     if (countries?.includes(toUtf8String(terms.country)) === false) return "has GPUs in another country";
@@ -105,11 +132,11 @@ async function faultOf(
   return undefined;
 }
 
-async function asked(api: string, fields: Record<string, string | bigint | boolean | undefined>): Promise<Match> {
+async function asked(api: PortalApi, fields: Record<string, string | bigint | boolean | undefined>): Promise<Match> {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) if (value !== undefined) query.set(name, String(value));
   // A newer API may tell more than this version knows.
-  const match = Value.Clean(MatchSchema, await apiAt(api).request("GET", `v1/compute/match?${query.toString()}`));
+  const match = Value.Clean(MatchSchema, await api.request("GET", `v1/compute/match?${query.toString()}`));
   if (Value.Check(MatchSchema, match)) return match;
   throw new Failure("Compute_BadMatch", "the API's answer is not a match; check --api");
 }

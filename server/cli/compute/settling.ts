@@ -1,22 +1,19 @@
 import type { ContractRunner } from "ethers";
 
+import { chainTimeAt } from "../../actions/action.ts";
+import { bookOf, headOf, marketOf, seriesOf, type SeriesFacts } from "../../actions/compute/book.ts";
 import type { KeeperAction, Turn } from "../../keeper/action.ts";
 import { seriesKeeper } from "../../keeper/compute/series.ts";
 import { openRecorder } from "../../keeper/meters.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { waitText } from "../../protocol/waits.ts";
-import type { Sender } from "../sender.ts";
-import { headOf, seriesNamed, type AccountContext } from "./context.ts";
+import type { VerbContext } from "../verb.ts";
 
-/** Does for one series what the keeper would, with the account's own gas. `say` gets each step before it is sent. */
-export async function settle(
-  context: AccountContext,
-  name: string,
-  sender: Sender | undefined,
-  say: (text: string) => void,
-): Promise<object> {
-  const { provider, deployment, nowAt } = context;
-  const series = seriesNamed(context, name);
+/** Does for one series what the keeper would, with the account's own gas. Each step is printed before it is sent. */
+export async function settle(context: VerbContext, facts: SeriesFacts): Promise<object> {
+  const { provider, deployment, sender, isDryRun } = context;
+  const series = seriesOf(await bookOf(context), facts.seriesId);
+  const say = (text: string) => (context.isJson ? process.stderr : process.stdout).write(`${text}\n`);
   const transactions: string[] = [];
   const runner: ContractRunner = {
     provider,
@@ -31,9 +28,8 @@ export async function settle(
   const keeper = seriesKeeper(contracts, contracts.compute!, openRecorder(contracts));
   const actions: KeeperAction[] = [];
   const waits: { readonly waits: string }[] = [];
-  const isDryRun = sender === undefined;
   const turn: Turn = {
-    nowAt,
+    nowAt: await chainTimeAt(context),
     isDryRun,
     actions,
     async act(action, send) {
@@ -46,16 +42,16 @@ export async function settle(
     defer: (wait) => void waits.push({ waits: waitText(wait) }),
   };
   await keeper.watch(series, turn);
-  const { isAuctionOpen, endAt } = await context.market.statusOf(series.seriesId);
+  const { isAuctionOpen, endAt } = await marketOf(context).statusOf(series.seriesId);
   // The keeper leaves an auction that was taken back to its errands.
   if (isAuctionOpen && endAt < series.terms.untilAt) await keeper.clear(series, turn);
   const wait = await keeper.settle(series, 0n, turn);
   if (wait !== undefined) turn.defer(wait);
   await keeper.count(series, turn);
-  const { settledUntilAt } = await context.market.statusOf(series.seriesId);
+  const { settledUntilAt } = await marketOf(context).statusOf(series.seriesId);
   return {
     dryRun: isDryRun,
-    ...headOf(context, series),
+    ...headOf(facts),
     stepCount: actions.length,
     settledUntilAt,
     waiting: waits,

@@ -1,33 +1,62 @@
 import { toUtf8String } from "ethers";
 
-import { plainText } from "../../exit/reasons.ts";
+import { chainTimeAt, type ActionContext, type Input } from "../../actions/action.ts";
+import { accessKeyIn } from "../../actions/compute/accessKey.ts";
+import {
+  bookOf,
+  factsOf,
+  headOf,
+  marketOf,
+  seriesOf,
+  type MarketBook,
+  type SeriesFacts,
+} from "../../actions/compute/book.ts";
+import { quoted } from "../../actions/compute/buying.ts";
+import { idField, SERIES, spanOf, type SPAN } from "../../actions/compute/fields.ts";
+import { optional, switchField } from "../../actions/fields.ts";
+import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { owedOf } from "../../model/compute/claims.ts";
 import { min } from "../../model/waterfall.ts";
 import { hoursOf, rightName, seriesName, type Allocation, type Series } from "../../protocol/compute/book.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
-import { authorizedLine, sshKeyOf } from "./accessKeys.ts";
-import { headOf, modelNamed, seriesNamed, seriesOf, type MarketContext } from "./context.ts";
+import { nextHourAt } from "../../protocol/compute/sale.ts";
+import { printable } from "../../protocol/printable.ts";
+import { MODEL } from "./matching.ts";
 
 // What the verbs show that only read.
 
-export async function list(
+export type MarketContext = ActionContext & MarketBook & { readonly nowAt: bigint };
+
+export async function withMarket(chain: Omit<ActionContext, "account">, account: string): Promise<MarketContext> {
+  const context = { ...chain, account, nowAt: await chainTimeAt(chain) };
+  return Object.assign(context, await bookOf(context));
+}
+
+export async function quote(
   context: MarketContext,
-  options: { readonly model?: string; readonly all?: boolean },
+  { series, gpus, ...hours }: Input<typeof SPAN> & { series: SeriesFacts; gpus: bigint },
 ): Promise<object> {
-  const { book, market, nextAt } = context;
-  const modelId = options.model === undefined ? undefined : modelNamed(context, options.model);
-  const isOfModel = ({ terms }: Series) => modelId === undefined || terms.modelId === modelId;
-  const chosen = [...book.series.values()].filter(
-    (one) => isOfModel(one) && (options.all === true || one.endAt > nextAt),
-  );
+  const { purchases } = await quoted(context, [{ series, ...(await spanOf(context, hours)), gpuCount: gpus }]);
+  return { ...purchases[0], ...seriesOf(context, series.seriesId).terms.service };
+}
+
+export const LIST = {
+  model: optional({ ...MODEL, about: "only this model; a part of its name is enough" }),
+  all: switchField({ en: "All", ja: "すべて" }, "also series that have ended"),
+};
+
+export async function list(context: MarketContext, { model, all }: Input<typeof LIST>): Promise<object> {
+  const [{ book }, market, nextAt] = [context, marketOf(context), nextHourAt(context.nowAt)];
+  const isOfModel = ({ terms }: Series) => model === undefined || terms.modelId === model;
+  const chosen = [...book.series.values()].filter((one) => isOfModel(one) && (all === true || one.endAt > nextAt));
   const series = await Promise.all(
     chosen.map(async (one) => {
       const { terms, endAt } = one;
       const { postedAssets, isBacked, isAuctionOpen } = await market.statusOf(one.seriesId);
       const onSale = isAuctionOpen ? "auction" : "spot";
       return {
-        ...headOf(context, one),
+        ...headOf(factsOf(context, one)),
         lotId: terms.lotId,
         country: toUtf8String(terms.country),
         evidenceClass: terms.minEvidenceClass,
@@ -60,15 +89,16 @@ function listingsOf(context: MarketContext) {
       const series = seriesOf(context, rightId);
       const { fromAt, untilAt, hourCount } = hoursOf(series, rightId);
       const gpuCount = min(listedCount, (series.balances.get(rightId)?.get(seller) ?? 0n) / hourCount);
-      if (gpuCount === 0n || fromAt < context.nextAt || untilAt > series.endAt) return [];
+      if (gpuCount === 0n || fromAt <= context.nowAt || untilAt > series.endAt) return [];
       return [{ listingId, right: rightName(rightId), rightId, fromAt, untilAt, gpuCount, priceAssets, seller }];
     },
   );
 }
 
 /** All that an account has in the market, as a buyer and as a seller. What is over and owed nothing is left out. */
-export async function positions(context: MarketContext, account: string): Promise<object> {
-  const { book, market, contracts, deployment } = context;
+export async function positions(context: MarketContext): Promise<object> {
+  const { book, account, contracts, deployment } = context;
+  const market = marketOf(context);
   const all = [...book.series.values()];
   const claims = all.flatMap((series) =>
     owedOf(series)
@@ -137,15 +167,17 @@ export async function positions(context: MarketContext, account: string): Promis
   };
 }
 
-export interface AllocationsOptions {
-  readonly lot?: bigint;
-  readonly series?: string;
-  readonly device?: bigint;
-  readonly authorizedKeys?: boolean;
-}
+export const ALLOCATIONS = {
+  lot: optional(idField({ en: "Lot", ja: "ロット" }, "id of the lot")),
+  series: optional(SERIES),
+  device: optional(
+    countField({ en: "Device", ja: "デバイス" }, "only the allocations of this device", 0, 2 ** 32 - 1, "index"),
+  ),
+  authorizedKeys: switchField({ en: "Keys", ja: "鍵" }, "print the key that has the device now, for sshd"),
+};
 
 /** The allocations of a lot or a series that have not ended, with the keys that its operator has to let in. */
-export function allocations(context: MarketContext, options: AllocationsOptions): object | string {
+export function allocations(context: MarketContext, options: Input<typeof ALLOCATIONS>): object | string[] {
   const { lot, device, authorizedKeys } = options;
   if ((lot === undefined) === (options.series === undefined))
     throw new Failure("Config_NoSource", "say whose allocations with either --lot or --series");
@@ -154,7 +186,7 @@ export function allocations(context: MarketContext, options: AllocationsOptions)
   const chosen =
     options.series === undefined
       ? [...context.book.series.values()].filter(({ terms }) => terms.lotId === lot)
-      : [seriesNamed(context, options.series)];
+      : [seriesOf(context, options.series.seriesId)];
   const isWanted = ({ deviceIndexes }: Allocation) => device === undefined || deviceIndexes?.includes(device) === true;
   const rows = chosen
     .flatMap(({ seriesId, endAt, allocations: own }) =>
@@ -168,17 +200,17 @@ export function allocations(context: MarketContext, options: AllocationsOptions)
           untilAt: min(untilAt, endAt),
           gpuCount,
           devices: deviceIndexes ?? [],
-          accessKey: sshKeyOf(accessKey) ?? null,
-          otherKey: sshKeyOf(accessKey) === undefined ? plainText(accessKey) : null,
+          accessKey: accessKeyIn(accessKey).key ?? null,
+          otherKey: accessKeyIn(accessKey).key === undefined ? printable(accessKey).slice(0, 300) : null,
         })),
     )
     .filter(({ fromAt, untilAt }) => untilAt > context.nowAt && untilAt > fromAt);
   if (authorizedKeys !== true) return { allocations: rows };
   return rows
     .filter(({ fromAt, accessKey }) => fromAt <= context.nowAt && accessKey !== null)
-    .map(
-      ({ accessKey, untilAt, allocationId }) =>
-        `${authorizedLine(accessKey!, untilAt, `allocation-${allocationId}`)}\n`,
-    )
-    .join("");
+    .map(({ accessKey, untilAt, allocationId }) => {
+      // OpenSSH reads the Z for UTC since version 9.1.
+      const time = new Date(Number(untilAt) * 1000).toISOString().slice(0, 16).replace(/\D/g, "");
+      return `expiry-time="${time}Z" ${accessKey} allocation-${allocationId}`;
+    });
 }

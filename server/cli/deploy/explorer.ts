@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import type { Source } from "../../deploy/sources.ts";
 import { ask } from "../../base/outbound.ts";
-import { visible } from "../govern/outline.ts";
+import { visible } from "../printer.ts";
 
 // Asks a block explorer to verify a contract's source. Blockscout offers the same three actions as Etherscan, but words
 // some answers differently. Both report most errors with HTTP status 200.

@@ -28,6 +28,9 @@ export interface Governance {
   readonly expirySec: number;
 }
 
+/** Makes the transaction of a verb for the account that acts. */
+export type Intent = (governance: Governance, from: string) => OfficeCall | Promise<OfficeCall>;
+
 /** The role that a call needs, and how one account has it. */
 export interface Access {
   readonly roleId: bigint;

@@ -1,21 +1,39 @@
+import { existsSync } from "node:fs";
+
 import { Argument, Command, InvalidArgumentError } from "commander";
 import { isHexString } from "ethers";
 
 import { OFFICES, type Office } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
-import { readDeployment, wholeNumber, withKey, withPlace, type PlaceOptions } from "../commandContext.ts";
+import {
+  readDeployment,
+  wholeNumber,
+  withKey,
+  withPlace,
+  type PlaceOptions,
+  type SendingOptions,
+} from "../commandContext.ts";
 import { handOverCommand } from "../deploy/command.ts";
 import { accountIn } from "../deploy/flags.ts";
 import { withNetwork } from "../deploy/network.ts";
-import { act, look, type ActingFlags } from "./acting.ts";
+import { demandPayable } from "../deploy/run.ts";
+import { runReading, runSending } from "../verb.ts";
+import { governanceOf, type Governance, type Intent } from "./authority.ts";
 import { namedContracts, officeFunctions } from "./names.ts";
 import { listOffices, renunciation, seating } from "./offices.ts";
-import { printOutline } from "./outline.ts";
+import { outlined, printOutline } from "./outline.ts";
 import { cancellation, execution, listProposals, showProposal, type SearchFlags } from "./proposals.ts";
-import { describeActs } from "./review.ts";
-import { readSafeFile } from "./safeFile.ts";
-import { proposing } from "./transactions.ts";
+import { describeActs, review } from "./review.ts";
+import { readSafeFile, writeSafeFile } from "./safeFile.ts";
+import { actsOf, proposing } from "./transactions.ts";
 import { parametersText, timeIn, typedCall } from "./typedCall.ts";
+
+/** The options of a verb that an office holder runs. With `from`, there is no key. */
+interface ActingFlags extends SendingOptions {
+  readonly from?: string;
+  readonly safeFile?: string;
+  readonly rehearsal?: boolean;
+}
 
 /** `rackbond govern` and its verbs (docs/guide/running/govern.md). */
 export function governCommand(): Command {
@@ -52,9 +70,9 @@ function addProposalVerbs(govern: Command): void {
     command.option("--from-block <number>", "ignore proposals before this block; that saves requests", wholeNumber);
   searching(reading(govern, "list", "list the proposals that wait or are ready"))
     .option("--all", "also those that were executed or cancelled, or have expired")
-    .action((flags: PlaceOptions & SearchFlags) => look(flags, (governance) => listProposals(governance, flags)));
+    .action((flags: PlaceOptions & SearchFlags) => show(flags, (governance) => listProposals(governance, flags)));
   searching(reading(govern, "show <id>", "show one proposal")).action((id: string, flags: PlaceOptions & SearchFlags) =>
-    look(flags, (governance) => showProposal(governance, id, flags)),
+    show(flags, (governance) => showProposal(governance, id, flags)),
   );
   searching(acting(govern, "execute <ids...>", "make the calls of your proposals, in one transaction")).action(
     (ids: string[], flags: ActingFlags & SearchFlags, own: Command) => act(flags, own, execution(ids, flags)),
@@ -68,7 +86,7 @@ function addOfficeVerbs(govern: Command): void {
   const changing = (name: string, description: string) =>
     acting(govern, name, description).addArgument(new Argument("<office>", "the office").choices(OFFICES));
   reading(govern, "offices", "list who holds which office, and with which delay").action((flags: PlaceOptions) =>
-    look(flags, listOffices),
+    show(flags, listOffices),
   );
   changing("grant", "give an account an office with its delay; proposes that if the administrator has a delay")
     .argument("<account>", "the new holder", accountIn)
@@ -99,7 +117,7 @@ function addPreparedVerbs(govern: Command): void {
     .argument("<to>", "the contract that it calls", accountIn)
     .argument("<data>", "its calldata", calldataIn)
     .action((from: string, to: string, data: string, flags: PlaceOptions) =>
-      look(flags, async (governance) => ({ calls: await describeActs(governance, from, { to, data }) })),
+      show(flags, async (governance) => ({ calls: await describeActs(governance, from, { to, data }) })),
     );
   acting(govern, "send <file>", "send the transaction in a Safe file with a key; read it first with --dry-run").action(
     (file: string, flags: ActingFlags, own: Command) =>
@@ -121,6 +139,41 @@ function acting(govern: Command, name: string, description: string): Command {
     .description(description)
     .option("--from <address>", "use no key: simulate from this account, and print the transaction for it", accountIn)
     .option("--safe-file <file>", "with --from: also write the transaction for Safe's Transaction Builder");
+}
+
+function show(flags: PlaceOptions, view: (governance: Governance) => Promise<object>): Promise<void> {
+  return runReading(flags, {}, async ({ deployment, provider }) =>
+    outlined(await view(await governanceOf(deployment, provider))),
+  );
+}
+
+/** Reviews a transaction. Then sends it with the key, or gives it to the holder who signs elsewhere. */
+async function act(flags: ActingFlags, command: Command, intent: Intent): Promise<void> {
+  const { from, safeFile, rehearsal = true } = flags;
+  if (from !== undefined)
+    return await show(flags, async (governance) => {
+      const { chainId } = governance.deployment;
+      // Only a file of the same kind is replaced: the deployment file may be in the same folder.
+      if (safeFile !== undefined && existsSync(safeFile)) readSafeFile(safeFile, chainId);
+      const result = await review(governance, from, await intent(governance, from), rehearsal);
+      if (safeFile === undefined || flags.dryRun === true) return result;
+      writeSafeFile(safeFile, chainId, from, result.transaction);
+      return { ...result, safeFile };
+    });
+  if (safeFile !== undefined) throw new Failure("Config_SafeFile", "--safe-file needs the Safe's address in --from");
+  await runSending(flags, command, { whose: "office" }, async ({ deployment, provider, account, sender }) => {
+    const governance = await governanceOf(deployment, provider);
+    const { to, data } = await intent(governance, account);
+    const result = await review(governance, account, { to, data }, rehearsal);
+    await demandPayable(provider, account, { name: "call", to, data, gasUnits: BigInt(result.gasUnits) });
+    if (sender === undefined) return outlined(result);
+    const receipt = await sender.send({ to, data });
+    const sent = { ...result, isSent: true, hash: receipt.hash, block: receipt.blockNumber };
+    if (!actsOf(governance, { to, data }).every(({ verb }) => verb === "propose")) return outlined(sent);
+    // The delay of a proposal counts from its block.
+    const nowAt = (await provider.getBlock(receipt.blockNumber))?.timestamp ?? governance.nowAt;
+    return outlined({ ...sent, calls: await describeActs({ ...governance, nowAt }, account, { to, data }) });
+  });
 }
 
 function printFunctions(flags: PlaceOptions): void {

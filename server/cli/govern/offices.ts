@@ -1,8 +1,7 @@
 import { ROLES, delayText, type Office } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
-import type { Intent } from "./acting.ts";
-import { accessOf, holdersOf, type Governance } from "./authority.ts";
+import { accessOf, holdersOf, type Governance, type Intent } from "./authority.ts";
 import { contractBy, roleName } from "./names.ts";
 import { timeText } from "./outline.ts";
 import { proposing, toAuthority, together } from "./transactions.ts";

@@ -1,16 +1,16 @@
+import { visible } from "../printer.ts";
+import { printVerbResult, type VerbResult } from "../verb.ts";
+
 /** A date has four digits for its year until then. */
 const YEAR_10000_AT = 253_402_300_800;
 
-/** Prints a nested result on standard output: one line of JSON, or indented lines. */
-export function printOutline(result: object, isJson: boolean): void {
-  const lines = isJson ? [JSON.stringify(result)] : linesOf(result);
-  process.stdout.write(`${lines.map(visible).join("\n")}\n`);
+/** A nested result with indented lines. Names stay as the contracts have them, because people sign by them. */
+export function outlined(json: object): VerbResult {
+  return { json, lines: linesOf(json).map(visible) };
 }
 
-/** Escapes the characters by which a stranger's text could begin a line, move the cursor, or hide or turn other text. */
-export function visible(text: string): string {
-  const escaped = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return text.replace(/[\p{C}\p{Zl}\p{Zp}]/gu, (one) => one.split("").map(escaped).join(""));
+export function printOutline(result: object, isJson: boolean): void {
+  printVerbResult(outlined(result), isJson);
 }
 
 export function timeText(timeAt: number): string {

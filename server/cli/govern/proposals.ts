@@ -1,8 +1,7 @@
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
-import type { Intent } from "./acting.ts";
-import { accessOf, isOpen, proposalsOf, type Governance, type Proposal } from "./authority.ts";
+import { accessOf, isOpen, proposalsOf, type Governance, type Intent, type Proposal } from "./authority.ts";
 import { roleName } from "./names.ts";
 import { timeText } from "./outline.ts";
 import { readableCall } from "./readableCall.ts";

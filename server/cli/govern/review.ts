@@ -143,3 +143,15 @@ async function keepAdministrator(governance: Governance, from: string, calls: re
       "this would leave the deployment without an administrator, for good; grant ADMIN to another account first, or in the same command",
     );
 }
+
+/** What a transaction does, after the chain has been asked whether it takes it. */
+export async function review(governance: Governance, from: string, { to, data }: OfficeCall, isRehearsed: boolean) {
+  const gasUnits = await simulate(governance, from, { to, data });
+  return {
+    calls: await describeActs(governance, from, { to, data }),
+    rehearsal: isRehearsed ? await rehearse(governance, from, { to, data }) : undefined,
+    transaction: { chainId: governance.deployment.chainId, from, to, value: "0", data },
+    gasUnits: String(gasUnits),
+    isSent: false,
+  };
+}

@@ -1,3 +1,4 @@
+import { lotIn, type Programmes } from "../../actions/power/book.ts";
 import { atMost } from "../../chain/atMost.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { Failure } from "../../base/failure.ts";
@@ -6,9 +7,9 @@ import { modeDone } from "../../model/power/record.ts";
 import type { ProgrammeKind } from "../../protocol/api/power.ts";
 import { emptyMeter, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { epochOf, epochStartAt } from "../../protocol/units.ts";
-import { lotIn, type PowerContext } from "./context.ts";
+import type { ChainContext } from "../verb.ts";
 import { readRecord } from "./dispatch.ts";
-import { epochsOf } from "./plans.ts";
+import { epochsOf } from "./windows.ts";
 
 const MODE_OF: Readonly<Record<ProgrammeKind, Mode>> = {
   DemandResponse: "demandResponse",
@@ -21,12 +22,12 @@ const FILINGS_AT_ONCE = 4;
  * The newest past hours of the dispatch helper's record beside what a lot did. Meters need not be Final. A commitment's
  * payment is shown at its first hour.
  */
-export async function compare(context: PowerContext, file: string, lotId: bigint, hourCount: number) {
+export async function compare(context: ChainContext, book: Programmes, file: string, lotId: bigint, hourCount: number) {
   const record = readRecord(file);
   if (record === undefined)
     throw new Failure("Config_Record", `there is no file ${file}; rackbond power dispatch --record makes it`);
   const { gpuCount } = await lotIn(context, lotId);
-  const advised = record.filter(({ epoch }) => epoch < epochOf(context.nowAt)).slice(-hourCount);
+  const advised = record.filter(({ epoch }) => epoch < epochOf(book.nowAt)).slice(-hourCount);
 
   const { telemetry } = context.contracts;
   const lastEpoch = await telemetry.lastEpoch();
@@ -37,7 +38,7 @@ export async function compare(context: PowerContext, file: string, lotId: bigint
       return [epoch, words === undefined ? emptyMeter(gpuCount) : unpackMeter(words)];
     }),
   );
-  const commitments = context.book.commitments
+  const commitments = book.commitments
     .filter((one) => BigInt(one.lotId) === lotId)
     .map((one) => ({ ...one, ...epochsOf(one) }));
 

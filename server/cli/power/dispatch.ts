@@ -18,8 +18,9 @@ import { parseRecord, recordText, standingAdvice, withAdvice, type RecordedHour 
 import { FileFault } from "../../protocol/files/text.ts";
 import { hourText } from "../../protocol/power/windows.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
+import { tableLines } from "../printer.ts";
+import { printVerbResult } from "../verb.ts";
 import { countFrom, numberFrom } from "./numbers.ts";
-import { tableLines } from "./table.ts";
 
 // `rackbond power dispatch`: advice for a site's idle power from a table of prices. It needs no chain and no key.
 
@@ -53,7 +54,7 @@ export function withDispatch(command: Command): Command {
     .option("--json", "print the result as one line of JSON")
     .action(async (options: Options) => {
       const result = await advise(options);
-      process.stdout.write(`${options.json === true ? JSON.stringify(result) : linesOf(result).join("\n")}\n`);
+      printVerbResult({ json: result, lines: linesOf(result) }, options.json === true);
     });
 }
 

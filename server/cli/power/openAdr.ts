@@ -1,8 +1,17 @@
 import { parseUnits } from "ethers";
 import { Value } from "typebox/value";
 
-import { Failure } from "../../base/failure.ts";
-import type { PowerEvent } from "../../protocol/api/power.ts";
+import type { ActionContext, Plan } from "../../actions/action.ts";
+import { EVENT, itemOf, readProgrammes, type Programmes } from "../../actions/power/book.ts";
+import {
+  announcedAs,
+  announcePlan,
+  checkAnnouncement,
+  demandPayer,
+  type Announcement,
+} from "../../actions/power/paying.ts";
+import { codeOf, Failure } from "../../base/failure.ts";
+import type { PowerEvent, Programme } from "../../protocol/api/power.ts";
 import { escrowAssets } from "../../protocol/power/amounts.ts";
 import {
   EventSchema,
@@ -13,24 +22,16 @@ import {
 } from "../../protocol/power/openAdr.ts";
 import { requestOf, type Agreed } from "../../protocol/power/request.ts";
 import { Refusal } from "../../protocol/refusal.ts";
-import type { Plan } from "../invest/plans.ts";
-import { eventIn, type PowerContext } from "./context.ts";
-import {
-  announcePlan,
-  announcedAs,
-  checkAnnouncement,
-  epochsOf,
-  ownProgramme,
-  type Announcement,
-  type Party,
-} from "./plans.ts";
+import { POWER_REFUSALS } from "../../protocol/refusals/power.ts";
+import { sentenceOf } from "../../protocol/refusals/telling.ts";
+import { epochStartAt } from "../../protocol/units.ts";
 import type { Ven } from "./ven.ts";
-import { wordsOf } from "./words.ts";
+import { epochsOf } from "./windows.ts";
 
 // Brings an OpenADR server's events to the chain, and the settled results back to the server.
 
 export interface Fetching {
-  readonly programmeId: bigint;
+  readonly programme: Programme;
   /** The program's id or name at the server; by default the programme's name on the chain. */
   readonly program: string | undefined;
   readonly agreed: Agreed;
@@ -39,31 +40,34 @@ export interface Fetching {
 }
 
 /** Announces each of the server's events that the chain does not have, the earliest first. Says why others are not. */
-export async function fetchedPlan(party: Party, ven: Ven, fetching: Fetching): Promise<Plan> {
-  const programme = ownProgramme(party, fetching.programmeId);
+export async function fetchedPlan(context: ActionContext, ven: Ven, fetching: Fetching): Promise<Plan> {
+  const { programme } = fetching;
+  demandPayer(context, programme);
+  const book = await readProgrammes(context);
   const program = await ven.program(fetching.program ?? programme.name);
   const skipped: { name: string; why: string }[] = [];
   const usable: Announcement[] = [];
   for (const event of await ven.events(program.id)) {
-    const known = announcedAs(party, programme, event.id);
+    const known = announcedAs(book, programme, event.id);
     try {
-      const one = announcementOf(party, event, program, fetching.agreed);
+      const one = announcementOf(context, event, program, fetching.agreed);
       if (known !== undefined && !isSame(known, one)) throw new UnusableEvent("it has other terms");
       if (known !== undefined) skipped.push({ name: event.id, why: `it is event ${known.eventId} already` });
       else {
-        checkAnnouncement(party, programme, one);
+        checkAnnouncement(book, programme, one);
         usable.push(one);
       }
     } catch (error) {
       if (!(error instanceof UnusableEvent || error instanceof Refusal)) throw error;
-      const why = error instanceof Refusal ? wordsOf(error, party.asset) : error.message;
+      const sentence = error instanceof Refusal ? sentenceOf(POWER_REFUSALS, error, context) : undefined;
+      const why = sentence === undefined ? error.message : `${sentence} (${codeOf(error)})`;
       const changed = known && `it was announced as event ${known.eventId}, which stays as it is, but now ${why}`;
       skipped.push({ name: event.id, why: changed ?? why });
     }
   }
   let leftAssets = fetching.budgetAssets;
   const chosen: Announcement[] = [];
-  for (const one of usable.sort((a, b) => Number(a.startEpoch - b.startEpoch))) {
+  for (const one of usable.sort((a, b) => Number(a.fromAt - b.fromAt))) {
     const assets = escrowAssets(one.wantedWh, one.mwhPriceAssets);
     if (assets > leftAssets) skipped.push({ name: one.name, why: "it costs more than is left of --budget" });
     else {
@@ -71,34 +75,40 @@ export async function fetchedPlan(party: Party, ven: Ven, fetching: Fetching): P
       chosen.push(one);
     }
   }
-  const { calls, preview } = await announcePlan(party, programme, chosen);
-  return { calls, preview: { ...preview, skipped } };
+  const plan = await announcePlan(context, programme, chosen);
+  const warnings = skipped.map(({ name, why }) => ({ en: `${name} is left out: ${why}`, ja: `${name}: ${why}` }));
+  return { ...plan, warnings, preview: { ...plan.preview, skipped } };
 }
 
-function announcementOf({ asset }: PowerContext, event: object, program: OpenAdrProgram, agreed: Agreed): Announcement {
+function announcementOf(
+  { asset }: ActionContext,
+  event: object,
+  program: OpenAdrProgram,
+  agreed: Agreed,
+): Announcement {
   if (!Value.Check(EventSchema, event)) {
     const [first] = Value.Errors(EventSchema, event);
     throw new UnusableEvent(`it is not an event of OpenADR 3.1: ${first?.instancePath} ${first?.message}`);
   }
   if (event.programID !== program.id) throw new UnusableEvent(`it belongs to the program ${event.programID}`);
-  const { priceUsdPerMWh, ...request } = requestOf(event, program, agreed);
+  const { priceUsdPerMWh, startEpoch, hourCount, wantedWh } = requestOf(event, program, agreed);
   const mwhPriceAssets = parseUnits(priceUsdPerMWh.toFixed(Math.min(asset.decimalCount, 6)), asset.decimalCount);
-  return { ...request, name: event.id, mwhPriceAssets };
+  const [fromAt, untilAt] = [epochStartAt(startEpoch), epochStartAt(startEpoch + hourCount)];
+  return { name: event.id, fromAt, untilAt, wantedWh, mwhPriceAssets };
 }
 
-function isSame(known: PowerEvent, { startEpoch, hourCount, wantedWh, mwhPriceAssets }: Announcement): boolean {
-  const hours = epochsOf(known);
-  const isSameTime = hours.startEpoch === startEpoch && hours.endEpoch === startEpoch + hourCount;
-  return isSameTime && BigInt(known.wantedWh) === wantedWh && BigInt(known.mwhPriceAssets) === mwhPriceAssets;
+function isSame(known: PowerEvent, one: Announcement): boolean {
+  const terms = ["fromAt", "untilAt", "wantedWh", "mwhPriceAssets"] as const;
+  return terms.every((name) => BigInt(known[name]) === one[name]);
 }
 
 /** The report on an event whose commitments are settled. The baseline is the lower one, by which the lot was paid. */
-export function settledReport(context: PowerContext, eventId: bigint, clientName: string) {
-  const event = eventIn(context, eventId);
+export function settledReport(book: Programmes, chainId: number, eventId: bigint, clientName: string) {
+  const event = itemOf(book.events, EVENT.label, eventId);
   const refuse = (why: string) => new Failure("Power_NoReport", `event ${eventId} cannot be reported: ${why}`);
   if (event.kind === "Mining") throw refuse("mining has no baseline");
   if (!Value.Check(ObjectIdSchema, event.name)) throw refuse("its name is not the id of an OpenADR event");
-  const all = context.book.commitments.filter((one) => one.eventId === event.eventId);
+  const all = book.commitments.filter((one) => one.eventId === event.eventId);
   const waiting = all.find(({ state }) => state === "Committed");
   if (waiting !== undefined) throw refuse(`commitment ${waiting.commitmentId} is not settled; settle it first`);
   const lots = all
@@ -109,7 +119,7 @@ export function settledReport(context: PowerContext, eventId: bigint, clientName
     });
   if (lots.length === 0) throw refuse("no lot was settled for it");
   const { startEpoch, endEpoch } = epochsOf(event);
-  const reportName = `rackbond-${context.deployment.chainId}-event-${eventId}`;
+  const reportName = `rackbond-${chainId}-event-${eventId}`;
   const hours = { startAt: Number(event.fromAt), hourCount: Number(endEpoch - startEpoch) };
   return { lots, report: reportOf({ ...hours, eventID: event.name, reportName, clientName, lots }) };
 }

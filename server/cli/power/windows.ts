@@ -1,13 +1,12 @@
 import { accessSync, constants } from "node:fs";
 import { dirname } from "node:path";
 
+import type { Programmes } from "../../actions/power/book.ts";
 import { readWindows } from "../../agent/commitments.ts";
 import { replaceFileSync } from "../../base/disk.ts";
 import { Failure, codeOf } from "../../base/failure.ts";
 import { windowsText, type CommittedWindow } from "../../protocol/power/windows.ts";
-import { DAY_SEC, epochOf } from "../../protocol/units.ts";
-import type { PowerContext } from "./context.ts";
-import { epochsOf } from "./plans.ts";
+import { DAY_SEC, EPOCH_SEC, epochOf } from "../../protocol/units.ts";
 
 /** An agent that was away still closes hours that are some days old. */
 const KEPT_SEC = 7n * DAY_SEC;
@@ -27,15 +26,20 @@ export function checkWindows(file: string): void {
  * out, because it pays only for GPUs that stay available. Agents run as another user, so everybody may read the file.
  */
 export function writeWindows(
-  { book, nowAt }: PowerContext,
+  { commitments, nowAt }: Programmes,
   file: string,
   lotIds: readonly bigint[],
 ): CommittedWindow[] {
-  const own = book.commitments
+  const own = commitments
     .filter(({ kind, lotId }) => kind !== "Mining" && lotIds.includes(BigInt(lotId)))
     .map((one) => ({ lotId: BigInt(one.lotId), ...epochsOf(one) }));
   const others = readWindows(file).filter(({ lotId }) => !lotIds.includes(lotId));
   const windows = [...others, ...own].filter(({ endEpoch }) => endEpoch > epochOf(nowAt - KEPT_SEC));
   replaceFileSync(file, windowsText(windows), 0o644);
   return windows;
+}
+
+/** The hours of a commitment or an event. */
+export function epochsOf({ fromAt, untilAt }: { readonly fromAt: string; readonly untilAt: string }) {
+  return { startEpoch: BigInt(fromAt) / EPOCH_SEC, endEpoch: BigInt(untilAt) / EPOCH_SEC };
 }

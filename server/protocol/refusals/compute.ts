@@ -24,7 +24,10 @@ export const COMPUTE_REFUSALS: Sentences = {
     `Another series has some of these GPUs from ${f.time("fromAt")} until ${f.time("untilAt")}. Choose other days or devices.`,
   Compute_TooManySeries: (f) => `The lot has ${f.text("maxCount")} series that are not settled. Settle one first.`,
   Compute_BondShort: (f) =>
-    `This needs a seller's bond of ${f.amount("neededAssets", "up")}, and the series has ${f.amount("bondAssets", "down")}. Ask for less, or have the bond raised.`,
+    `This needs a seller's bond of ${f.amount("neededAssets", "up")}, and the series has ${f.amount("bondAssets", "down")}. ` +
+    (f.has("freeAssets")
+      ? `${f.amount("freeAssets", "down")} of it are free; the rest stays until its hours are settled and refunded.`
+      : "Ask for less, or have the bond raised."),
   Compute_BadHour: (f) =>
     BigInt(f.text("earliestAt")) > BigInt(f.text("latestAt"))
       ? "No hour is possible for this now: it is too late, or more than 168 hours ahead."

@@ -141,6 +141,7 @@ export type WordedCode = keyof typeof OWN;
 /** Codes that mean the same as another one, and have the facts that its sentence needs. */
 const SAME_AS: Readonly<Record<string, WordedCode>> = {
   Invest_NotEnough: "Wallet_NotEnough",
+  Compute_NoMoney: "Wallet_NotEnough",
   Invest_NoCredential: "ERC7943CannotReceive",
   Market_MayNotHold: "ERC7943CannotReceive",
   Market_MayNotSend: "ERC7943CannotSend",

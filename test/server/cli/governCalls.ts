@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { dataSlice, getAddress, id } from "ethers";
-import { visible } from "../../../server/cli/govern/outline.ts";
+import { visible } from "../../../server/cli/printer.ts";
 import { readableCall } from "../../../server/cli/govern/readableCall.ts";
 import { checksumOf } from "../../../server/cli/govern/safeFile.ts";
 import { typedCall } from "../../../server/cli/govern/typedCall.ts";

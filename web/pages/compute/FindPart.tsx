@@ -1,20 +1,22 @@
 import { Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
+import { BUY, spotPlan } from "../../../server/actions/compute/buying.ts";
 import type { Match } from "../../../server/protocol/api/compute/match.ts";
 import { INTERCONNECTS } from "../../../server/protocol/compute/names.ts";
 import { AHEAD_HOUR_COUNT } from "../../../server/protocol/compute/sale.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
+import { hoursFacts } from "./facts.ts";
 import { CountField, Fields, HourField, unitsOr, useCount, useHour } from "./fields.tsx";
-import { marketAction } from "./marketAction.ts";
 import { SeriesLink } from "./SeriesLink.tsx";
-import { useFormatter, type Formatter } from "./formatter.tsx";
+import { useFormatter } from "./formatter.tsx";
 import { typedCountries } from "./typed.ts";
 
 type Query = Record<string, string | number | undefined>;
@@ -119,9 +121,7 @@ export function FindPart({ model }: { model: string }) {
               {words.total}: {formatter.cash(match.totalAssets)}
             </Text>
           )}
-          <ActionButton action={buying(formatter, match)} disabled={match?.isMatched !== true}>
-            {words.buyHours}
-          </ActionButton>
+          <ActionButton action={buying(model, match)} disabled={match?.isMatched !== true} />
         </Group>
       </Stack>
     </Section>
@@ -157,19 +157,11 @@ function Found({ match, gpuCount }: { match: Match; gpuCount: number }) {
   );
 }
 
-function buying(formatter: Formatter, match: Match | undefined) {
-  const { words, period, price, cash } = formatter;
-  const { purchases = [], totalAssets = "0" } = match ?? {};
-  return marketAction(formatter, words.buyHours, (market) => ({
-    transaction: market.buy.populateTransaction(purchases),
-    paidAssets: BigInt(totalAssets),
-    effects: [
-      ...purchases.map((one, place) => ({
-        label: `${place + 1}. ${period(one)}, ${words.lotIn(one.lotId, one.country)}`,
-        after: words.gpusAt(String(one.gpuCount), price(one.maxPriceAssets)),
-      })),
-      { label: words.total, after: cash(totalAssets) },
-    ],
-    warnings: [words.buyWarning],
+function buying(modelName: string, match: Match | undefined) {
+  const purchases = (match?.purchases ?? []).map((one) => ({
+    ...hoursFacts(one),
+    series: { ...one, modelName },
+    maxPriceAssets: BigInt(one.maxPriceAssets),
   }));
+  return planned(BUY.title, (context) => spotPlan(context, purchases));
 }

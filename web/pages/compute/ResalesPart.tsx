@@ -1,13 +1,15 @@
 import { Button, Group } from "@mantine/core";
+import { BUY, BUYING_TITLES } from "../../../server/actions/compute/buying.ts";
 import type { Listing } from "../../../server/protocol/api/compute/holdings.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
 import { useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { ChosenPanel, useChosen } from "./Chosen.tsx";
+import { hoursFacts } from "./facts.ts";
 import { CountField, Fields, useCount } from "./fields.tsx";
-import { marketAction, unitsOf } from "./marketAction.ts";
 import { SeriesLink } from "./SeriesLink.tsx";
 import { useFormatter } from "./formatter.tsx";
 
@@ -64,31 +66,23 @@ export function ResalesPart({ seriesId }: { seriesId?: string }) {
 }
 
 function BuyListing({ listing, isGone }: { listing: Listing; isGone: boolean }) {
-  const formatter = useFormatter();
-  const { words, period, price, cash } = formatter;
+  const { words, period } = useFormatter();
   const gpus = useCount(listing.gpuCount, listing.gpuCount);
-  const { listingId, askedAssets } = listing;
-  const action = marketAction(formatter, words.buyListing, (market) => {
-    const paidAssets = unitsOf(listing, gpus.count!) * BigInt(askedAssets);
-    return {
-      transaction: market.buyListed.populateTransaction(listingId, gpus.count!, askedAssets),
-      paidAssets,
-      effects: [
-        { label: period(listing), after: words.gpusAt(String(gpus.count), price(askedAssets)) },
-        { label: words.total, after: cash(paidAssets) },
-      ],
-      warnings: [words.buyWarning, ...(BigInt(askedAssets) > BigInt(listing.priceAssets) ? [words.dearerWarning] : [])],
-    };
-  });
+  const { listingId, series, priceAssets, askedAssets } = listing;
+  const action = planned(BUYING_TITLES.buyListed, (context) =>
+    BUY.plan(context, {
+      listing: { ...hoursFacts(listing), listingId: BigInt(listingId), series, priceAssets: BigInt(priceAssets) },
+      gpus: BigInt(gpus.count!),
+      price: BigInt(askedAssets),
+    }),
+  );
   return (
     <ChosenPanel title={`${listing.series.modelName} · ${period(listing)}`} isGone={isGone}>
       <Fields>
         <CountField label={words.gpus} input={gpus} />
       </Fields>
       <Group>
-        <ActionButton action={action} disabled={isGone || gpus.count === undefined}>
-          {words.buyListing}
-        </ActionButton>
+        <ActionButton action={action} disabled={isGone || gpus.count === undefined} />
       </Group>
     </ChosenPanel>
   );

@@ -7,7 +7,6 @@ export const computeWords = inBoth({
     lead: "Buy GPUs by the hour. You pay ahead into escrow, and get your money back for time that the meters do not show as delivered.",
     noMarket: "This deployment has no compute market",
     noMarketHint: "An older version made it. A deployment of this version has one.",
-    theMarket: "the compute market",
     yourHours: "Your hours",
     model: "GPU model",
     gpus: "GPUs",
@@ -21,15 +20,9 @@ export const computeWords = inBoth({
     state: "State",
     action: "Action",
     lotIn: (lotId: string, country: string) => `lot ${lotId}, ${country}`,
-    gpusAt: (count: string, price: string) => `${count} × ${price}`,
     countBetween: (least: string, most: string) => `Enter a whole number from ${least} to ${most}, in digits only`,
     accessKey: "Public SSH key",
     accessKeyHint: "The line of a file like id_ed25519.pub. It is published on the chain, without its comment.",
-    keyFaults: {
-      Private: "This is a private key. Never share it. Paste the file that ends in .pub.",
-      Malformed: "This is not a public SSH key. It must begin with its type, such as ssh-ed25519.",
-      TooLong: "This key is too long for the market. Use an Ed25519 key.",
-    },
 
     find: "Find hours",
     findLead: "The cheapest purchases that meet your request, over all series. They are bought together or not at all.",
@@ -51,8 +44,6 @@ export const computeWords = inBoth({
       "Enough GPUs are free, but your conditions or the sellers' bonds rule them out. Raise your price or ask for less.",
     notProven: "The search was cut short, so a cheaper set may exist.",
     purchases: "Purchases",
-    buyHours: "Buy these hours",
-    buyWarning: "You pay for these hours whether or not you use them. To get access, use them under “Your hours”.",
 
     onOffer: "Series on offer",
     onOfferLead: "A series is a range of a lot's GPUs for some days, with terms that never change.",
@@ -75,10 +66,7 @@ export const computeWords = inBoth({
     noResales: "No hours are listed for resale",
     firstPrice: "First price",
     choose: "Buy…",
-    buyListing: "Buy from this holder",
     gone: "These hours are no longer here.",
-    dearerWarning:
-      "You pay more than the first price. If hours are not delivered, you may get back less than you paid.",
 
     history: "Prices paid",
     historyLead: "Spot purchases by the time at which they were made.",
@@ -107,7 +95,6 @@ export const computeWords = inBoth({
     lead: "GPUを1時間単位で購入できます。代金は前払いでエスクローに預けられ、メーターで提供が確認できない時間の分は返金されます。",
     noMarket: "このデプロイにはGPU時間市場がありません",
     noMarketHint: "旧バージョンで作成されたデプロイです。このバージョンのデプロイには市場があります。",
-    theMarket: "GPU時間市場",
     yourHours: "保有GPU時間",
     model: "GPUモデル",
     gpus: "GPU数",
@@ -121,15 +108,9 @@ export const computeWords = inBoth({
     state: "状態",
     action: "操作",
     lotIn: (lotId: string, country: string) => `ロット ${lotId}・${country}`,
-    gpusAt: (count: string, price: string) => `${count} 基 × ${price}`,
     countBetween: (least: string, most: string) => `${least} から ${most} までの整数を数字だけで入力してください`,
     accessKey: "SSH公開鍵",
     accessKeyHint: "id_ed25519.pub などのファイルの1行です。コメントを除いてチェーン上に公開されます。",
-    keyFaults: {
-      Private: "これは秘密鍵です。絶対に共有しないでください。.pub で終わるファイルの内容を貼り付けてください。",
-      Malformed: "SSH公開鍵ではありません。ssh-ed25519 などの種類で始まる必要があります。",
-      TooLong: "この鍵は長すぎます。Ed25519 の鍵を使用してください。",
-    },
 
     find: "GPU時間を探す",
     findLead:
@@ -153,8 +134,6 @@ export const computeWords = inBoth({
       "GPUの空きは十分ですが、条件または売り手の保証金の制限に合いません。価格を上げるか、数量を減らしてください。",
     notProven: "探索を途中で打ち切ったため、より安い組み合わせがある可能性があります。",
     purchases: "購入内容",
-    buyHours: "このGPU時間を購入",
-    buyWarning: "使用の有無にかかわらず代金がかかります。アクセスするには「保有GPU時間」で使用を申し込んでください。",
 
     onOffer: "販売中のシリーズ",
     onOfferLead: "シリーズとは、ロットの一部のGPUを一定の日数、変更されない条件で販売するものです。",
@@ -177,9 +156,7 @@ export const computeWords = inBoth({
     noResales: "転売の出品はありません",
     firstPrice: "当初価格",
     choose: "購入…",
-    buyListing: "この保有者から購入",
     gone: "このGPU時間はもうありません。",
-    dearerWarning: "当初価格より高い価格です。提供されなかった場合、返金額が支払額を下回ることがあります。",
 
     history: "約定価格",
     historyLead: "スポット購入の価格を購入時刻ごとに示します。",

@@ -1,12 +1,13 @@
 import { NativeSelect, SimpleGrid, Textarea, TextInput } from "@mantine/core";
 import { useMemo, useState, type ReactNode } from "react";
+import { accessKeyIn, KEY_FAULTS } from "../../../server/actions/compute/accessKey.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { typedAmount } from "../../amount.ts";
 import type { AmountInput } from "../../components/AmountField.tsx";
 import { countText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useFormatter } from "./formatter.tsx";
-import { typedCount, typedKey } from "./typed.ts";
+import { typedCount } from "./typed.ts";
 
 // The fields of the compute market's forms. Each has a hook that holds its state, as `AmountField` has.
 
@@ -77,12 +78,12 @@ export function HourField({ label, input }: { label: string; input: ReturnType<t
 
 export function useKey() {
   const [text, set] = useState("");
-  const typed = typedKey(text);
-  return { text, set, key: "key" in typed ? typed.key : undefined, fault: "fault" in typed ? typed.fault : undefined };
+  return { text, set, ...accessKeyIn(text) };
 }
 
 export function KeyField({ input }: { input: ReturnType<typeof useKey> }) {
   const { words } = useFormatter();
+  const { language } = useLanguage();
   return (
     <Textarea
       label={words.accessKey}
@@ -92,7 +93,7 @@ export function KeyField({ input }: { input: ReturnType<typeof useKey> }) {
       classNames={{ input: "mono" }}
       value={input.text}
       onChange={(event) => input.set(event.currentTarget.value)}
-      error={input.text !== "" && input.fault !== undefined && words.keyFaults[input.fault]}
+      error={input.text !== "" && input.fault !== undefined && KEY_FAULTS[input.fault][language]}
       inputWrapperOrder={BELOW}
     />
   );

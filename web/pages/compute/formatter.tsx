@@ -5,14 +5,12 @@ import { InMoney } from "../../components/Money.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { amountText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fieldWords } from "../../words/field.ts";
 import { useMoney, type Money } from "../operator/money.ts";
 import { computeWords } from "./computeWords.ts";
 
 /** The token, the chain's time, and the texts and formats that the compute market's components and actions use. */
 export interface Formatter {
   words: (typeof computeWords)["en"];
-  field: (typeof fieldWords)["en"];
   money: Money;
   nowAt: number;
   /** The start of the first hour that has not begun. */
@@ -39,7 +37,6 @@ export function useFormatter(): Formatter {
 /** Shows its content once the market is known, or says that the deployment has none. */
 export function InMarket({ children }: { children: ReactNode }) {
   const words = useWords(computeWords) as Formatter["words"];
-  const field = useWords(fieldWords) as Formatter["field"];
   const { language } = useLanguage();
   const money = useMoney();
   const deployment = useAnswer("/v1/deployment").data;
@@ -54,7 +51,6 @@ export function InMarket({ children }: { children: ReactNode }) {
         const time = (at: bigint | number | string) => timeText(at, language);
         const formatter: Formatter = {
           words,
-          field,
           money,
           nowAt: Number(chainTimeAt),
           nextAt: Number(nextHourAt(BigInt(chainTimeAt))),

@@ -67,21 +67,21 @@ describe("rackbond compute", function () {
       [s.bob, `buy --series ${series} ${hours} --price 1.99`, /at 2 \w+ is above the limit of 1.99 /],
       [s.bob, `buy --series ${series} ${hours} --gpus 3 --price 2`, /Only 2 GPUs are free/],
       [s.bob, `buy --series ${series} --hours 1 --price 2`, /Choose a full hour from 2026-01-01 00:00 UTC/],
-      [saver, `buy --series ${series} ${hours} --price 2`, /this takes 4 \w+, and 0x\w+ has 0$/],
-      [s.bob, `buy --series abcdef ${hours} --price 2`, /there is no series abcdef/],
+      [saver, `buy --series ${series} ${hours} --price 2`, /You need 4 \w+; you have 0\.\s+Compute_NoMoney/],
+      [s.bob, `buy --series abcdef ${hours} --price 2`, /"abcdef": There is no such series/],
       [s.bob, `bid --series ${series} --price 2`, /no auction that is open/],
       [s.bob, `order --series ${series} --hours 2 --price 0.5 --key ${file("key.pub")}`, /must be at least 1 /],
-      [s.alice, `use --right ${right} --key ${file("key")}`, /is a private key, and nothing was sent/],
+      [s.alice, `use --right ${right} --key ${file("key")}`, /This is a private key.*Config_NoAccessKey/],
       [s.alice, `resell --right ${right} --price 3.01`, /above the limit of 3 /],
       [s.alice, `transfer --right ${right} --to ${s.facility}`, /does not accept rights/],
       [s.alice, `split --right ${right} --gpus 7 --at +70h`, /has 6 GPUs of this right, not 7/],
       [s.bob, `use --right ${right} --key ${file("key.pub")}`, /holds no right/],
-      [s.bob, "refund", /no refund is due/],
+      [s.bob, "refund", /No refund is due/],
       [s.bob, offer, new RegExp(`Only ${operator.address} may do this`)],
       [operator, offer.replace("lot 2", "lot 1"), /Lot 1 is leased from 2025-12-03 00:00 UTC until 2026-01-03/],
       [operator, offer.replace("lot 2", "lot 3"), /Another series has some of these GPUs/],
       [operator, `${offer} --auction-gpus 1 --bond 115`, /needs a seller's bond of 115.20 /],
-      [operator, `bond --series ${series} --withdraw 10000`, /9971.2 \w+ of the bond are free/],
+      [operator, `bond --series ${series} --withdraw 10000`, /9,971.20 \w+ of it are free/],
     ];
     const blockNumber = await s.provider.getBlockNumber();
     for (const [by, line, words] of cases) {
@@ -100,7 +100,9 @@ describe("rackbond compute", function () {
     expect(await json(`${line} --dry-run`, s.bob)).to.include({ dryRun: true, transactionCount: 2, decimalCount: 6 });
     expect(await s.provider.getBlockNumber()).to.equal(blockNumber);
     const out = await run(line, s.bob);
-    expect(out).to.match(new RegExp(`^paid: 8 \\w+\npaid at most: 10 \\w+\nrights: ${series}-4-6-2000000\n`, "m"));
+    expect(out)
+      .to.match(/^Total +8\.00 \w+\nPaid at most +10\.00 \w+\n/m)
+      .and.contain(`\nrights: ${series}-4-6-2000000\n`);
     expect(await s.coinOf(s.bob).allowance(s.bob, s.contracts.compute!)).to.equal(2n * USD);
     const { rights } = await json<{ rights: object[] }>(`positions --account ${s.bob.address}`);
     expect(rights).to.have.length(1);
@@ -120,7 +122,9 @@ describe("rackbond compute", function () {
       const dry = await json(`${line} --dry-run`, by);
       expect(fieldNames(dry), line).to.equal(fieldNames({ ...always, transactionCount: 0 }));
       const sent = await json(line, by);
-      expect(fieldNames(sent), line).to.equal(fieldNames({ ...always, ...namesIn(result), transactions: 0 }));
+      expect(fieldNames(sent), line).to.equal(
+        fieldNames({ ...always, ...namesIn(result), transactions: 0, gasUsed: 0 }),
+      );
       return sent;
     }
     const offered = await check(
@@ -213,7 +217,7 @@ describe("rackbond compute", function () {
     await once(api.listen(0, "127.0.0.1"), "listening");
     const line = `buy --api http://127.0.0.1:${(api.address() as AddressInfo).port} --model h100 ${hours} --price 2`;
     try {
-      expect(await run(`${line} --dry-run`, s.bob), "at the chain's price").to.match(/^paid: 4 /m);
+      expect(await run(`${line} --dry-run`, s.bob), "at the chain's price").to.match(/^Total +4\.00 /m);
       expect(await run(`${line} --countries JP`, s.bob)).to.contain("has GPUs in another country");
       expect(await run(`${line} --interconnect NVLink`, s.bob)).to.contain("has GPUs of another grade");
       purchases = [purchase, purchase];

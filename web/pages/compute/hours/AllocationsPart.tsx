@@ -1,13 +1,15 @@
+import { REFUND, refundPlan } from "../../../../server/actions/compute/holding.ts";
 import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { marketAction } from "../marketAction.ts";
+import { rightFacts } from "../facts.ts";
 import { useFormatter } from "../formatter.tsx";
-import { devicesText, refundAssets, useDeliveryColumns, useRefundCall } from "./delivery.tsx";
+import { devicesText, refundAssets, useDeliveryColumns } from "./delivery.tsx";
 import { hoursWords } from "./hoursWords.ts";
 
 /** An account's allocations, with their devices, delivery and refunds. */
@@ -17,7 +19,10 @@ export function AllocationsPart({ address }: { address: string }) {
   const asked = { params: { address } };
   const allocations = useList("/v1/compute/accounts/:address/allocations", "before", asked);
   const { series, gpus, hours, state, refund } = useDeliveryColumns();
-  const refundCall = useRefundCall();
+  const refunding = (row: Allocation) =>
+    planned(REFUND.title, (context) =>
+      refundPlan(context, [{ ...rightFacts(row), holder: context.account, allocationId: BigInt(row.allocationId) }]),
+    );
   const columns: Column<Allocation>[] = [
     hours,
     gpus,
@@ -31,17 +36,7 @@ export function AllocationsPart({ address }: { address: string }) {
       cell: (row) =>
         row.state === "Settled" &&
         !row.isRefunded &&
-        refundAssets(row.refund) > 0n && (
-          <ActionButton
-            size="compact-sm"
-            action={marketAction(formatter, words.takeRefund, (market) => ({
-              ...refundCall(row.refund),
-              transaction: market.refundAllocation.populateTransaction(row.allocationId),
-            }))}
-          >
-            {words.takeRefund}
-          </ActionButton>
-        ),
+        refundAssets(row.refund) > 0n && <ActionButton size="compact-sm" action={refunding(row)} />,
     },
   ];
   return (

@@ -1,8 +1,11 @@
 import { Alert, Button, Group } from "@mantine/core";
 import type { ReactNode } from "react";
+import { BUYING_TITLES, CANCEL } from "../../../../server/actions/compute/buying.ts";
+import { COLLECT } from "../../../../server/actions/compute/holding.ts";
 import type { Listing, OwnBid, PaidRefund, StandingOrder } from "../../../../server/protocol/api/compute/holdings.ts";
 import type { SeriesName } from "../../../../server/protocol/api/compute/series.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { useList, type ListAnswer } from "../../../api/api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -11,7 +14,6 @@ import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
 import { ChosenPanel, useChosen } from "../Chosen.tsx";
-import { marketAction } from "../marketAction.ts";
 import { seriesWords } from "../series/seriesWords.ts";
 import { SeriesLink } from "../SeriesLink.tsx";
 import { useFormatter } from "../formatter.tsx";
@@ -58,8 +60,7 @@ function OwnList<Row extends { eventId: string; series: SeriesName }>(props: Own
 }
 
 export function ListingsPart({ address }: { address: string }) {
-  const formatter = useFormatter();
-  const { words: market, period, price } = formatter;
+  const { words: market, period, price } = useFormatter();
   const words = useWords(hoursWords);
   const listings = useList("/v1/compute/listings", "before", { query: { seller: address } });
   const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
@@ -77,19 +78,14 @@ export function ListingsPart({ address }: { address: string }) {
     { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
     { key: "price", title: market.price, isFigure: true, cell: (row) => price(row.askedAssets) },
   ];
-  const withdrawing = ({ listingId, gpuCount }: Listing) =>
-    marketAction(formatter, words.withdrawListing, (contract) => ({
-      transaction: contract.delist.populateTransaction(listingId),
-      effects: [{ label: market.gpus, before: gpuCount, after: 0 }],
-    }));
+  const withdrawing = ({ listingId }: Listing) =>
+    planned(BUYING_TITLES.delist, (context) => CANCEL.plan(context, { listing: BigInt(listingId) }));
   return (
     <OwnList title={words.listings} of={listings} columns={columns}>
       {chosen && (
         <ChosenPanel key={chosen.listingId} title={period(chosen)} isGone={isGone}>
           <Group>
-            <ActionButton action={withdrawing(chosen)} disabled={isGone}>
-              {words.withdrawListing}
-            </ActionButton>
+            <ActionButton action={withdrawing(chosen)} disabled={isGone} />
           </Group>
         </ChosenPanel>
       )}
@@ -98,8 +94,7 @@ export function ListingsPart({ address }: { address: string }) {
 }
 
 export function OrdersPart({ address }: { address: string }) {
-  const formatter = useFormatter();
-  const { words: market, price } = formatter;
+  const { words: market, price } = useFormatter();
   const words = useWords(hoursWords);
   const { expires } = useWords(seriesWords);
   const orders = useList("/v1/compute/accounts/:address/orders", "before", { params: { address } });
@@ -112,14 +107,8 @@ export function OrdersPart({ address }: { address: string }) {
           <ActionButton
             size="compact-sm"
             variant="default"
-            action={marketAction(formatter, words.closeOrder, (contract) => ({
-              transaction: contract.closeOrder.populateTransaction(orderId),
-              paidAssets: -BigInt(heldAssets),
-              effects: [],
-            }))}
-          >
-            {words.closeOrder}
-          </ActionButton>
+            action={planned(BUYING_TITLES.closeOrder, (context) => CANCEL.plan(context, { order: BigInt(orderId) }))}
+          />
         ),
     },
     { key: "state", title: market.state, cell: (row) => words.orderStates[row.state] },
@@ -166,11 +155,7 @@ export function KeptPart() {
     String(await contracts.compute!.keptAssets(account)),
   );
   const keptAssets = BigInt(kept ?? 0);
-  const action = marketAction(formatter, words.collect, (market, { account }) => ({
-    transaction: market.collect.populateTransaction(account),
-    paidAssets: -keptAssets,
-    effects: [],
-  }));
+  const action = planned(COLLECT.title, (context) => COLLECT.plan(context, {}));
   return (
     <>
       {keptAssets > 0n && (
@@ -178,11 +163,7 @@ export function KeptPart() {
           {words.kept(formatter.cash(keptAssets))}
         </Alert>
       )}
-      {keptAssets > 0n && (
-        <ActionButton action={action} mb="xl">
-          {words.collect}
-        </ActionButton>
-      )}
+      {keptAssets > 0n && <ActionButton action={action} mb="xl" />}
     </>
   );
 }

@@ -1,18 +1,19 @@
 import { Group, Stack, Tabs, TextInput } from "@mantine/core";
 import { ZeroAddress, isAddress } from "ethers";
 import { useState, type ReactNode } from "react";
+import { REFUND, refundPlan, RESELL, SPLIT, TRANSFER, USE } from "../../../../server/actions/compute/holding.ts";
 import type { HeldRight } from "../../../../server/protocol/api/compute/holdings.ts";
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { useWords } from "../../../language.tsx";
 import { ChosenPanel } from "../Chosen.tsx";
+import { rightFacts } from "../facts.ts";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
-import { marketAction, unitsOf } from "../marketAction.ts";
 import { useFormatter } from "../formatter.tsx";
-import { useRefundCall } from "./delivery.tsx";
 import { hoursWords } from "./hoursWords.ts";
 
 interface FormProps {
@@ -28,11 +29,9 @@ export function RightForms({ right, isGone }: { right: HeldRight; isGone: boolea
   const formatter = useFormatter();
   const words = useWords(hoursWords);
   const gpus = useCount(right.gpuCount, right.gpuCount);
-  const refundCall = useRefundCall();
-  const refunding = marketAction(formatter, words.takeRefund, (market, { account }) => ({
-    ...refundCall(right.refund),
-    transaction: market.refundRight.populateTransaction(account, right.rightId),
-  }));
+  const refunding = planned(REFUND.title, (context) =>
+    refundPlan(context, [{ ...rightFacts(right), holder: context.account }]),
+  );
   const names = Object.keys(FORMS) as (keyof typeof FORMS)[];
   return (
     <ChosenPanel title={`${right.series.modelName} · ${formatter.period(right)}`} isGone={isGone}>
@@ -68,28 +67,19 @@ function Form({ action, isReady, children }: { action: Action; isReady: boolean;
     <Stack>
       {children}
       <Group>
-        <ActionButton action={action} disabled={!isReady}>
-          {action.title as string}
-        </ActionButton>
+        <ActionButton action={action} disabled={!isReady} />
       </Group>
     </Stack>
   );
 }
 
+function heldOf({ right, gpuCount }: FormProps) {
+  return { right: rightFacts(right), gpus: BigInt(gpuCount!) };
+}
+
 function UseForm({ right, gpuCount }: FormProps) {
-  const formatter = useFormatter();
-  const words = useWords(hoursWords);
   const key = useKey();
-  const hours = { fromAt: Math.max(formatter.nextAt, Number(right.fromAt)), untilAt: right.endAt };
-  const action = marketAction(formatter, words.useHours, (market) => ({
-    transaction: market.allocate.populateTransaction(right.rightId, gpuCount!, key.key!),
-    effects: [
-      { label: formatter.words.hours, after: formatter.period(hours) },
-      { label: formatter.words.gpus, after: gpuCount },
-      { label: formatter.words.accessKey, after: `…${key.key!.slice(-12)}` },
-    ],
-    warnings: [words.useWarning, ...(right.state === "Begun" ? [words.lateWarning] : [])],
-  }));
+  const action = planned(USE.title, (context) => USE.plan(context, { ...heldOf({ right, gpuCount }), key: key.key! }));
   return (
     <Form action={action} isReady={gpuCount !== undefined && key.key !== undefined}>
       <KeyField input={key} />
@@ -99,19 +89,14 @@ function UseForm({ right, gpuCount }: FormProps) {
 
 function ResellForm({ right, gpuCount }: FormProps) {
   const formatter = useFormatter();
-  const { money, price, cash, period } = formatter;
+  const { money, price } = formatter;
   const words = useWords(hoursWords);
   const asked = useAmountInput(money.decimalCount);
   const series = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId: right.series.seriesId } }).data;
   const firstAssets = BigInt(right.priceAssets);
-  const action = marketAction(formatter, words.list, (market) => ({
-    transaction: market.list.populateTransaction(right.rightId, gpuCount!, asked.units!),
-    effects: [
-      { label: period(right), after: formatter.words.gpusAt(String(gpuCount), price(asked.units!)) },
-      { label: words.proceeds, after: cash(unitsOf(right, gpuCount!) * asked.units!) },
-    ],
-    warnings: 2n * asked.units! < firstAssets ? [words.cheapWarning(price(firstAssets))] : [],
-  }));
+  const action = planned(RESELL.title, (context) =>
+    RESELL.plan(context, { ...heldOf({ right, gpuCount }), price: asked.units! }),
+  );
   return (
     <Form action={action} isReady={gpuCount !== undefined && asked.units !== undefined}>
       <Fields>
@@ -131,14 +116,9 @@ function SplitForm({ right, gpuCount }: FormProps) {
   const words = useWords(hoursWords);
   const { fromAt, untilAt } = right;
   const hour = useHour(Math.max(formatter.nextAt, Number(fromAt) + HOUR_SEC), Number(untilAt) - HOUR_SEC);
-  const parts = [
-    { fromAt, untilAt: hour.at },
-    { fromAt: hour.at, untilAt },
-  ];
-  const action = marketAction(formatter, words.splitHours, (market) => ({
-    transaction: market.split.populateTransaction(right.rightId, gpuCount!, hour.at),
-    effects: parts.map((part) => ({ label: formatter.period(part), after: `${formatter.words.gpus}: ${gpuCount}` })),
-  }));
+  const action = planned(SPLIT.title, (context) =>
+    SPLIT.plan(context, { ...heldOf({ right, gpuCount }), at: BigInt(hour.at) }),
+  );
   return (
     <Form action={action} isReady={gpuCount !== undefined && hour.firstAt <= hour.lastAt}>
       <Fields>
@@ -149,26 +129,11 @@ function SplitForm({ right, gpuCount }: FormProps) {
 }
 
 function TransferForm({ right, gpuCount }: FormProps) {
-  const formatter = useFormatter();
   const words = useWords(hoursWords);
   const [text, setText] = useState("");
   const to = text.trim();
   const isValid = /^0x/.test(to) && isAddress(to) && to !== ZeroAddress;
-  const action = marketAction(formatter, words.transferHours, (market, { account }) => ({
-    transaction: market.safeTransferFrom.populateTransaction(
-      account,
-      to,
-      right.rightId,
-      unitsOf(right, gpuCount!),
-      "0x",
-    ),
-    effects: [
-      { label: formatter.words.hours, after: formatter.period(right) },
-      { label: formatter.words.gpus, after: gpuCount },
-      { label: words.receiver, after: <span className="mono">{to}</span> },
-    ],
-    warnings: [words.transferWarning],
-  }));
+  const action = planned(TRANSFER.title, (context) => TRANSFER.plan(context, { ...heldOf({ right, gpuCount }), to }));
   return (
     <Form action={action} isReady={gpuCount !== undefined && isValid}>
       <TextInput

@@ -2,7 +2,6 @@ import type { Allocation, HeldRight, Refund } from "../../../../server/protocol/
 import type { Column } from "../../../components/DataTable.tsx";
 import { spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { seriesWords } from "../series/seriesWords.ts";
 import { SeriesLink } from "../SeriesLink.tsx";
 import { useFormatter } from "../formatter.tsx";
 import { hoursWords } from "./hoursWords.ts";
@@ -50,19 +49,4 @@ export function useDeliveryColumns() {
       },
     },
   } satisfies Record<string, Column<HeldRight | Allocation>>;
-}
-
-/** What a refund pays, and its parts. */
-export function useRefundCall() {
-  const { cash } = useFormatter();
-  const words = useWords(hoursWords);
-  const { penalty } = useWords(seriesWords);
-  return (refund: Refund) => ({
-    paidAssets: -refundAssets(refund),
-    effects: [
-      { label: words.fromEscrow, after: cash(refund.paidAssets) },
-      { label: words.fromIndex, after: cash(refund.indexAssets) },
-      { label: penalty, after: cash(refund.penaltyAssets) },
-    ],
-  });
 }

@@ -1,5 +1,6 @@
 import { Stack } from "@mantine/core";
 import { Fragment, type ReactNode } from "react";
+import { REASON_NAMES } from "../../../../server/actions/compute/selling.ts";
 import type { Bid, Series, SeriesDay } from "../../../../server/protocol/api/compute/series.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
@@ -106,7 +107,7 @@ export function TermsPart({ series }: { series: Series }) {
       {words.maintenanceOf(String(service.maintenanceCount), spanText(service.maintenanceSec, language))}
       {series.maintenance.map((window, place) => (
         <div key={place}>
-          {period(window)} · {words.reasons[window.reason]}
+          {period(window)} · {REASON_NAMES[window.reason][language]}
         </div>
       ))}
     </>

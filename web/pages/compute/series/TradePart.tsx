@@ -1,15 +1,17 @@
 import { Checkbox, Group, Stack, Tabs, Text } from "@mantine/core";
 import { useState } from "react";
+import { BID, BUY, ORDER, spotPlan } from "../../../../server/actions/compute/buying.ts";
 import type { Series } from "../../../../server/protocol/api/compute/series.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
+import { seriesFacts } from "../facts.ts";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
-import { marketAction, unitsOf } from "../marketAction.ts";
 import { useFormatter } from "../formatter.tsx";
 import { seriesWords } from "./seriesWords.ts";
 
@@ -44,26 +46,16 @@ export function TradePart({ series }: { series: Series }) {
 }
 
 function SpotForm({ series }: { series: Series }) {
-  const formatter = useFormatter();
-  const { words, nextAt, period, price, cash } = formatter;
+  const { words, nextAt } = useFormatter();
   const lastAt = Math.min(Number(series.endAt), nextAt + AHEAD_HOUR_COUNT * HOUR_SEC);
   const gpus = useCount(1, series.gpuCount);
   const start = useHour(Math.max(nextAt, Number(series.fromAt)), lastAt - HOUR_SEC);
   const end = useHour(start.at + HOUR_SEC, lastAt);
-  const action = marketAction(formatter, words.buyHours, async (market) => {
-    const hours = { seriesId: series.seriesId, fromAt: start.at, untilAt: end.at, gpuCount: gpus.count! };
-    const { priceAssets } = await market.quote(series.seriesId, start.at, end.at);
-    const paidAssets = unitsOf(hours, hours.gpuCount) * priceAssets;
-    return {
-      transaction: market.buy.populateTransaction([{ ...hours, maxPriceAssets: priceAssets }]),
-      paidAssets,
-      effects: [
-        { label: period(hours), after: words.gpusAt(String(hours.gpuCount), price(priceAssets)) },
-        { label: words.total, after: cash(paidAssets) },
-      ],
-      warnings: [words.buyWarning],
-    };
-  });
+  const action = planned(BUY.title, (context) =>
+    spotPlan(context, [
+      { series: seriesFacts(series), fromAt: BigInt(start.at), untilAt: BigInt(end.at), gpuCount: BigInt(gpus.count!) },
+    ]),
+  );
   return (
     <Stack>
       <Fields>
@@ -73,7 +65,7 @@ function SpotForm({ series }: { series: Series }) {
       </Fields>
       <Group>
         <ActionButton action={action} disabled={gpus.count === undefined || series.state === "Upcoming"}>
-          {series.state === "Upcoming" ? words.states.Upcoming : words.buyHours}
+          {series.state === "Upcoming" ? words.states.Upcoming : undefined}
         </ActionButton>
       </Group>
     </Stack>
@@ -81,8 +73,7 @@ function SpotForm({ series }: { series: Series }) {
 }
 
 function OrderForm({ series }: { series: Series }) {
-  const formatter = useFormatter();
-  const { words: market, money, nextAt, price, cash, time } = formatter;
+  const { words: market, money, nextAt } = useFormatter();
   const words = useWords(seriesWords);
   const gpus = useCount(1, series.gpuCount);
   const hours = useCount(1, AHEAD_HOUR_COUNT);
@@ -91,24 +82,17 @@ function OrderForm({ series }: { series: Series }) {
   const expiry = useHour(firstAt, Number(series.endAt), firstAt + DAY_SEC);
   const key = useKey();
   const [isAllOrNone, setAllOrNone] = useState(false);
-  const { capAssets } = series.pricing;
-  const action = marketAction(formatter, words.placeOrder, (contract) => {
-    const [gpuCount, hourCount, maxPriceAssets] = [gpus.count!, hours.count!, limit.units!];
-    const terms = { seriesId: series.seriesId, gpuCount, hourCount, maxPriceAssets, expiresAt: expiry.at, isAllOrNone };
-    const paidAssets = BigInt(gpuCount * hourCount) * maxPriceAssets;
-    return {
-      transaction: contract.placeOrder.populateTransaction(terms, key.key!),
-      paidAssets,
-      effects: [
-        { label: market.gpus, after: gpuCount },
-        { label: market.hourCount, after: hourCount },
-        { label: market.maxPrice, after: price(maxPriceAssets) },
-        { label: words.expires, after: time(expiry.at) },
-        { label: words.held, after: cash(paidAssets) },
-      ],
-      warnings: [words.orderWarning, ...(maxPriceAssets > BigInt(capAssets) ? [words.aboveCap(price(capAssets))] : [])],
-    };
-  });
+  const action = planned(ORDER.title, (context) =>
+    ORDER.plan(context, {
+      series: seriesFacts(series),
+      gpus: BigInt(gpus.count!),
+      hours: BigInt(hours.count!),
+      price: limit.units!,
+      key: key.key!,
+      expires: BigInt(expiry.at),
+      allOrNone: isAllOrNone,
+    }),
+  );
   return (
     <Stack>
       <Text size="sm">{words.orderLead}</Text>
@@ -124,33 +108,21 @@ function OrderForm({ series }: { series: Series }) {
         <ActionButton
           action={clearing(action, limit)}
           disabled={[gpus.count, hours.count, limit.units, key.key].includes(undefined)}
-        >
-          {words.placeOrder}
-        </ActionButton>
+        />
       </Group>
     </Stack>
   );
 }
 
 function BidForm({ series, auction }: { series: Series; auction: NonNullable<Series["auction"]> }) {
-  const formatter = useFormatter();
-  const { words: market, money, nowAt, period, price, cash, time } = formatter;
+  const { words: market, money, nowAt, price, time } = useFormatter();
   const words = useWords(seriesWords);
   const leastCount = Math.ceil(auction.gpuCount / BOOK_BID_COUNT);
   const gpus = useCount(leastCount, auction.gpuCount, leastCount);
   const offered = useAmountInput(money.decimalCount);
-  const action = marketAction(formatter, words.placeBid, (contract) => {
-    const paidAssets = unitsOf(series, gpus.count!) * offered.units!;
-    return {
-      transaction: contract.bid.populateTransaction(series.seriesId, gpus.count!, offered.units!),
-      paidAssets,
-      effects: [
-        { label: period(series), after: market.gpusAt(String(gpus.count), price(offered.units!)) },
-        { label: words.held, after: cash(paidAssets) },
-      ],
-      warnings: [words.bidWarning],
-    };
-  });
+  const action = planned(BID.title, (context) =>
+    BID.plan(context, { series: seriesFacts(series), gpus: BigInt(gpus.count!), price: offered.units! }),
+  );
   const isClosed = !auction.isOpen || nowAt >= Number(auction.closesAt);
   return (
     <Stack>
@@ -168,9 +140,7 @@ function BidForm({ series, auction }: { series: Series; auction: NonNullable<Ser
         <ActionButton
           action={clearing(action, offered)}
           disabled={isClosed || gpus.count === undefined || offered.units === undefined}
-        >
-          {words.placeBid}
-        </ActionButton>
+        />
       </Group>
     </Stack>
   );

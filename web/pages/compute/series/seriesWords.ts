@@ -22,15 +22,9 @@ export const seriesWords = inBoth({
       "The order buys from the next hour on, as soon as the price is within your limit. Its hours are used at once with your key.",
     expires: "Valid until",
     allOrNone: "All GPUs or none",
-    placeOrder: "Place the order",
-    held: "Paid now",
-    orderWarning: "You pay at your limit now. What the order does not spend comes back when it is filled or closed.",
-    aboveCap: (cap: string) => `Your limit is above this series' cap of ${cap}. Check the amount.`,
     bidLead: (time: string) =>
       `Bids are for the whole window, and all winners pay the lowest winning bid. The auction closes at ${time}.`,
     between: (least: string, most: string) => `From ${least} to ${most}`,
-    placeBid: "Place the bid",
-    bidWarning: "A bid cannot be withdrawn. What it does not need comes back when the auction is cleared.",
 
     auction: "Auction",
     auctionLead: (won: string, all: string) => `${won} of ${all} GPUs go to these bids.`,
@@ -60,14 +54,6 @@ export const seriesWords = inBoth({
     target: "Target utilization",
     step: "Largest price step per hour",
     escrow: "In escrow",
-    reasons: {
-      Firmware: "Firmware",
-      Hardware: "Hardware",
-      Network: "Network",
-      Power: "Power",
-      Cooling: "Cooling",
-      Other: "Other",
-    },
 
     days: "Settled days",
     daysLead: "A day is settled once its meters are final.",
@@ -98,15 +84,9 @@ export const seriesWords = inBoth({
       "価格が上限以下になり次第、次の正時からのGPU時間を購入します。購入したGPU時間は指定の鍵で直ちに使用されます。",
     expires: "有効期限",
     allOrNone: "全GPUがそろう場合のみ",
-    placeOrder: "注文する",
-    held: "今回の支払額",
-    orderWarning: "上限価格で前払いします。使われなかった分は、約定時または取り消し時に戻ります。",
-    aboveCap: (cap: string) => `指定の価格がこのシリーズの上限価格 ${cap} を超えています。金額を確認してください。`,
     bidLead: (time: string) =>
       `入札は提供期間全体が対象で、落札者は全員、最も低い落札価格を支払います。締切は ${time} です。`,
     between: (least: string, most: string) => `${least} から ${most} まで`,
-    placeBid: "入札する",
-    bidWarning: "入札は取り消せません。不要になった分はオークションの確定時に戻ります。",
 
     auction: "オークション",
     auctionLead: (won: string, all: string) => `${all} 基のうち ${won} 基が以下の入札に配分されます。`,
@@ -136,14 +116,6 @@ export const seriesWords = inBoth({
     target: "目標利用率",
     step: "1時間あたりの最大変動幅",
     escrow: "エスクロー残高",
-    reasons: {
-      Firmware: "ファームウェア",
-      Hardware: "ハードウェア",
-      Network: "ネットワーク",
-      Power: "電源",
-      Cooling: "冷却",
-      Other: "その他",
-    },
 
     days: "精算済みの日",
     daysLead: "各日は、メーターの確定後に精算されます。",

@@ -1,9 +1,11 @@
 import { Alert, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
+import { OFFER, PARTS } from "../../../../server/actions/compute/offer.ts";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
 import { WAD } from "../../../../server/protocol/units.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { useAnswer, useList } from "../../../api/api.tsx";
 import { AmountField } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -11,10 +13,9 @@ import { Answered, Empty, Loading } from "../../../components/States.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { CountField, Fields } from "../../compute/fields.tsx";
-import { marketAction } from "../../compute/marketAction.ts";
 import { seriesWords } from "../../compute/series/seriesWords.ts";
 import { useFormatter } from "../../compute/formatter.tsx";
-import { PARTS, useOfferInputs, type PartName } from "./offerInputs.ts";
+import { useOfferInputs, type PartName } from "./offerInputs.ts";
 import { HourlyPowerFields, PowerPriceField } from "./PowerPrices.tsx";
 import { sellingWords } from "./sellingWords.ts";
 
@@ -58,43 +59,29 @@ export function OfferPart({ seller }: { seller: string }) {
 }
 
 function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint | undefined }) {
-  const formatter = useFormatter();
-  const { words: market, money, price, cash, period, time } = formatter;
+  const { words: market, money, price, cash } = useFormatter();
   const words = useWords(sellingWords);
   const named = useWords(seriesWords);
   const { language } = useLanguage();
   const { inputs, defaults, offer, ...form } = useOfferInputs(lot, indexAssets);
   const ifEmpty = (assets: bigint | undefined, text = price) =>
     assets === undefined ? undefined : words.ifEmpty(text(assets));
-  const partField = (name: PartName, label: string) => {
-    const range = named.between(percentText(PARTS[name].least, language), percentText(PARTS[name].most, language));
+  const partField = (name: PartName) => {
+    const range = named.between(
+      percentText(PARTS[name].leastBps, language),
+      percentText(PARTS[name].mostBps, language),
+    );
     const hint = <span className={form.bpsOf(name) === undefined ? "bad" : ""}>{range}</span>;
-    return <AmountField label={label} input={inputs[name]} unit="%" hint={hint} />;
+    return <AmountField key={name} label={PARTS[name].label[language]} input={inputs[name]} unit="%" hint={hint} />;
   };
-  const action = marketAction(formatter, words.issue, (contract) => {
-    const { terms, floor, bondAssets } = offer!;
-    const { service, pricing, forward } = terms;
-    const { startAssets } = pricing;
+  const action = planned(OFFER.title, async (context) => {
+    const { warnings = [], ...plan } = await OFFER.plan(context, offer!);
+    const startAssets = offer!.price;
     const isFar =
       indexAssets !== undefined && (startAssets > FAR_FACTOR * indexAssets || FAR_FACTOR * startAssets < indexAssets);
-    const auction = { label: named.auction, after: `${forward.gpuCount} GPU · ${time(forward.closesAt)}` };
-    return {
-      transaction: contract.issue.populateTransaction(terms, floor, bondAssets),
-      paidAssets: bondAssets,
-      effects: [
-        { label: period(terms), after: `${terms.gpuCount} GPU · ${market.lotIn(lot.lotId, lot.country)}` },
-        ...(forward.gpuCount === 0 ? [] : [auction]),
-        { label: words.startPrice, after: price(startAssets) },
-        { label: words.leastPrice, after: price(floor.minAssets) },
-        { label: named.cap, after: price(pricing.capAssets) },
-        { label: words.powerPrice, after: inputs.power.rangeText },
-        { label: market.availability, after: percentText(service.availabilityBps, language) },
-        { label: named.refundCap, after: percentText(service.refundCapBps, language) },
-        { label: named.penalty, after: percentText(service.penaltyBps, language) },
-        { label: named.bond, after: cash(bondAssets) },
-      ],
-      warnings: [...(isFar ? [words.farWarning(price(indexAssets))] : []), words.bondWarning, words.leaseWarning],
-    };
+    if (!isFar) return { ...plan, warnings };
+    const far = words.farWarning(price(indexAssets));
+    return { ...plan, warnings: [{ en: far, ja: far }, ...warnings] };
   });
   return (
     <>
@@ -114,7 +101,7 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
           unit={money.unit}
           hint={indexAssets === undefined ? undefined : words.index(price(indexAssets))}
         />
-        <AmountField label={words.leastPrice} input={inputs.least} unit={money.unit} hint={ifEmpty(defaults.least)} />
+        <AmountField label={words.leastPrice} input={inputs.least} unit={money.unit} hint={ifEmpty(defaults.floor)} />
         <AmountField label={named.cap} input={inputs.cap} unit={money.unit} hint={ifEmpty(defaults.cap)} />
         <AmountField label={named.bond} input={inputs.bond} unit={money.unit} hint={ifEmpty(defaults.bond, cash)} />
         <PowerPriceField input={inputs.power} />
@@ -133,21 +120,14 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
         <Fields>
           <CountField label={words.firstDevice} input={inputs.firstDevice} />
           <CountField label={named.evidence} input={inputs.evidence} />
-          {partField("availability", market.availability)}
-          {partField("flexibility", named.flexibility)}
-          {partField("refundCap", named.refundCap)}
-          {partField("penalty", named.penalty)}
-          {partField("target", named.target)}
-          {partField("step", named.step)}
+          {(Object.keys(PARTS) as PartName[]).map(partField)}
           <CountField label={words.noticeHours} input={inputs.notice} />
           <CountField label={words.maintenanceCount} input={inputs.maintenanceCount} />
           <CountField label={words.maintenanceHours} input={inputs.maintenanceHours} />
         </Fields>
       </details>
       <Group>
-        <ActionButton action={action} disabled={offer === undefined}>
-          {words.issue}
-        </ActionButton>
+        <ActionButton action={action} disabled={offer === undefined} />
       </Group>
     </>
   );

@@ -1,7 +1,8 @@
 import { useState } from "react";
+import { bondOf, limitsFor, PARTS, type Offer } from "../../../../server/actions/compute/offer.ts";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
-import { AHEAD_HOUR_COUNT, bondFor } from "../../../../server/protocol/compute/sale.ts";
+import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { textOfAmount } from "../../../amount.ts";
 import { useAmountInput } from "../../../components/AmountField.tsx";
@@ -16,16 +17,6 @@ const MAX_DAY_COUNT = 31;
 const AUCTION_LEAD_SEC = 12 * HOUR_SEC;
 const POWER_CENTS = 8_000;
 const PERCENT_DIGIT_COUNT = 2;
-
-/** The terms that are parts of a whole: the default in per cent, and the range that the contract takes in basis points. */
-export const PARTS = {
-  availability: { first: "99", least: 0n, most: 10_000n },
-  flexibility: { first: "0", least: 0n, most: 5_000n },
-  refundCap: { first: "150", least: 10_000n, most: 20_000n },
-  penalty: { first: "10", least: 0n, most: 10_000n },
-  target: { first: "80", least: 1n, most: 9_999n },
-  step: { first: "2", least: 0n, most: 500n },
-} as const;
 
 export type PartName = keyof typeof PARTS;
 
@@ -59,12 +50,12 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     cap: useAmountInput(decimalCount),
     bond: useAmountInput(decimalCount),
     power: usePowerPrices(new Array<number>(24).fill(POWER_CENTS)),
-    availability: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.availability.first),
-    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.flexibility.first),
-    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.refundCap.first),
-    penalty: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.penalty.first),
-    target: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.target.first),
-    step: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.step.first),
+    availability: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.availability.byDefault),
+    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.flexibility.byDefault),
+    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.refundCap.byDefault),
+    penalty: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.penalty.byDefault),
+    target: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.target.byDefault),
+    step: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.step.byDefault),
     notice: useCount(24, 720),
     maintenanceCount: useCount(1, 72, 0),
     maintenanceHours: useCount(4, 72),
@@ -72,69 +63,42 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
 
   const bpsOf = (name: PartName) => {
     const bps = unitsOr(inputs[name]);
-    return bps !== undefined && PARTS[name].least <= bps && bps <= PARTS[name].most ? Number(bps) : undefined;
+    return bps !== undefined && PARTS[name].leastBps <= bps && bps <= PARTS[name].mostBps ? bps : undefined;
   };
-  const secOf = ({ count }: typeof inputs.notice) => (count === undefined ? undefined : count * HOUR_SEC);
-  const service = complete({
-    availabilityBps: bpsOf("availability"),
-    flexibilityBps: bpsOf("flexibility"),
-    refundCapBps: bpsOf("refundCap"),
-    penaltyBps: bpsOf("penalty"),
-    noticeSec: secOf(inputs.notice),
-    maintenanceCount: inputs.maintenanceCount.count,
-    maintenanceSec: secOf(inputs.maintenanceHours),
-  });
-  const startAssets = inputs.start.units;
-  const defaults = { least: startAssets && (startAssets + 1n) / 2n, cap: startAssets && 2n * startAssets };
-  const pricing = complete({
-    startAssets,
-    capAssets: unitsOr(inputs.cap, defaults.cap),
-    targetBps: bpsOf("target"),
-    stepBps: bpsOf("step"),
-  });
+  const whole = ({ count }: typeof inputs.days, times = 1) => (count === undefined ? undefined : BigInt(count * times));
+  const price = inputs.start.units;
+  const limits = price === undefined ? undefined : limitsFor(price);
   const firstAt = Date.parse(`${firstDay}T00:00:00Z`) / 1000;
-  const values = complete({
-    fromAt: firstAt > 0 ? firstAt : undefined,
-    dayCount: inputs.days.count,
-    gpuCount: inputs.gpus.count,
-    firstDeviceIndex: inputs.firstDevice.count,
-    auctionedCount: inputs.auctioned.count,
-    minEvidenceClass: inputs.evidence.count,
-    service,
-    pricing,
-    floor: complete({ minAssets: unitsOr(inputs.least, defaults.least), centsPerMWh: inputs.power.centsPerMWh }),
+  const terms = complete({
+    lot: BigInt(lot.lotId),
+    from: firstAt > 0 ? BigInt(firstAt) : undefined,
+    days: whole(inputs.days),
+    price,
+    floor: unitsOr(inputs.least, limits?.floor),
+    cap: unitsOr(inputs.cap, limits?.cap),
+    powerPrice: inputs.power.centsPerMWh?.map(BigInt),
+    gpus: whole(inputs.gpus),
+    firstDevice: whole(inputs.firstDevice),
+    evidence: whole(inputs.evidence),
+    interconnect: BigInt(INTERCONNECTS.findIndex((name) => name === interconnect)),
+    availability: bpsOf("availability"),
+    flexibility: bpsOf("flexibility"),
+    refundCap: bpsOf("refundCap"),
+    penalty: bpsOf("penalty"),
+    target: bpsOf("target"),
+    step: bpsOf("step"),
+    notice: whole(inputs.notice, HOUR_SEC),
+    maintenanceWindows: whole(inputs.maintenanceCount),
+    maintenanceLength: whole(inputs.maintenanceHours, HOUR_SEC),
+    auctionGpus: whole(inputs.auctioned),
   });
-
-  const series = values && {
-    floor: values.floor,
-    terms: {
-      lotId: lot.lotId,
-      seller: lot.operator,
-      firstDeviceIndex: values.firstDeviceIndex,
-      gpuCount: values.gpuCount,
-      fromAt: values.fromAt,
-      untilAt: values.fromAt + values.dayCount * DAY_SEC,
-      country: new TextEncoder().encode(lot.country),
-      minEvidenceClass: values.minEvidenceClass,
-      interconnect: INTERCONNECTS.findIndex((name) => name === interconnect),
-      modelId: lot.modelId,
-      asset: money.asset,
-      service: values.service,
-      pricing: values.pricing,
-      forward: {
-        gpuCount: values.auctionedCount,
-        closesAt: values.auctionedCount === 0 ? 0 : values.fromAt - AUCTION_LEAD_SEC,
-      },
-    },
-  };
-  // The default bond covers the auction at the cap, and at the start price all hours that the spot sale can have open.
-  const coveredAssets =
-    values &&
-    BigInt(values.auctionedCount * values.dayCount * 24) * values.pricing.capAssets +
-      BigInt(Math.max(0, values.gpuCount - values.auctionedCount) * Math.min(values.dayCount * 24, AHEAD_HOUR_COUNT)) *
-        values.pricing.startAssets;
-  const bond = values && bondFor(coveredAssets!, values.service);
-  const bondAssets = unitsOr(inputs.bond, bond);
+  // The form's default bond covers the hours that the spot sale can have open at once.
+  const firstBond = terms && bondOf(terms, terms.gpus, BigInt(Math.min(Number(terms.days) * 24, AHEAD_HOUR_COUNT)));
+  const bond = unitsOr(inputs.bond, firstBond);
+  const offer: Offer | undefined =
+    terms === undefined || bond === undefined
+      ? undefined
+      : { ...terms, bond, auctionCloses: terms.auctionGpus === 0n ? undefined : terms.from - BigInt(AUCTION_LEAD_SEC) };
   return {
     inputs,
     bpsOf,
@@ -142,7 +106,7 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     setFirstDay,
     interconnect,
     setInterconnect,
-    defaults: { ...defaults, bond },
-    offer: series === undefined || bondAssets === undefined ? undefined : { ...series, bondAssets },
+    defaults: { ...limits, bond: firstBond },
+    offer,
   };
 }

@@ -1,8 +1,10 @@
 import { Button, NativeSelect, Stack } from "@mantine/core";
 import { useState } from "react";
+import { COMMIT } from "../../../../server/actions/power/delivering.ts";
 import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
 import { KWH_DECIMAL_COUNT, mostOfferedWh } from "../../../../server/protocol/power/amounts.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { useList } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
@@ -10,13 +12,11 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import type { Money } from "../money.ts";
 import { Hours } from "./Figures.tsx";
-import { commitAction } from "./powerActions.tsx";
 import { powerWords } from "./powerWords.ts";
 
 /** Commits one of the account's lots at the event's site. */
-export function CommitForm({ event, money, onClose }: { event: PowerEvent; money: Money; onClose: () => void }) {
+export function CommitForm({ event, onClose }: { event: PowerEvent; onClose: () => void }) {
   const words = useWords(powerWords);
   const { account } = useWallet();
   const own = useList("/v1/lots", "after", account === undefined ? null : { query: { operator: account, limit: 200 } });
@@ -25,6 +25,9 @@ export function CommitForm({ event, money, onClose }: { event: PowerEvent; money
   const lot = lots.find(({ lotId }) => lotId === chosenId) ?? lots[0];
   const offer = useAmountInput(KWH_DECIMAL_COUNT);
   const mostWh = lot === undefined ? 0n : mostOfferedWh(lot, event);
+  const action = planned(words.commitTitle(event.eventId), (context) =>
+    COMMIT.plan(context, { event, lot: BigInt(lot!.lotId), kwh: offer.units! }),
+  );
   return (
     <Section
       title={words.commitTitle(event.eventId)}
@@ -48,10 +51,7 @@ export function CommitForm({ event, money, onClose }: { event: PowerEvent; money
               }))}
             />
             <AmountField label={words.offer} input={offer} unit="kWh" most={mostWh} mostLabel={words.most} />
-            <ActionButton
-              action={clearing(commitAction(words, event, lot!.lotId, offer.units ?? 0n, money), offer)}
-              disabled={offer.units === undefined || offer.units > mostWh}
-            >
+            <ActionButton action={clearing(action, offer)} disabled={offer.units === undefined || offer.units > mostWh}>
               {words.preview}
             </ActionButton>
           </Stack>

@@ -1,13 +1,14 @@
 import { Group, TextInput } from "@mantine/core";
 import { useState } from "react";
+import { ALLOW } from "../../../../server/actions/power/delivering.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import type { Answers } from "../../../api/answers.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
-import { allowAction } from "./powerActions.tsx";
 import { powerWords } from "./powerWords.ts";
 
 interface LeasedLot {
@@ -59,6 +60,9 @@ function AllowForm({ leaseId }: { leaseId: string }) {
   const [text, set] = useState("");
   const digits = text.normalize("NFKC").trim();
   const isCount = /^\d{1,6}$/.test(digits);
+  const action = planned(words.allowTitle(leaseId), (context) =>
+    ALLOW.plan(context, { lease: BigInt(leaseId), hours: BigInt(digits) }),
+  );
   return (
     <Group gap="xs" wrap="nowrap" align="flex-start" justify="flex-end">
       <TextInput
@@ -71,11 +75,7 @@ function AllowForm({ leaseId }: { leaseId: string }) {
         onChange={({ currentTarget }) => set(currentTarget.value)}
         error={digits !== "" && !isCount && words.notHours}
       />
-      <ActionButton
-        size="xs"
-        disabled={!isCount}
-        action={clearing(allowAction(words, leaseId, Number(digits)), { set })}
-      >
+      <ActionButton size="xs" disabled={!isCount} action={clearing(action, { set })}>
         {words.allow}
       </ActionButton>
     </Group>

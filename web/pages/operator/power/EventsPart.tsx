@@ -89,7 +89,7 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
       </Section>
       {chosen !== undefined && (
         <Opened key={chosenId}>
-          <CommitForm event={chosen} money={money} onClose={() => choose(undefined)} />
+          <CommitForm event={chosen} onClose={() => choose(undefined)} />
         </Opened>
       )}
     </>

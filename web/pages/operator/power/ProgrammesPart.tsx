@@ -1,5 +1,7 @@
+import { JOIN, LEAVE } from "../../../../server/actions/power/delivering.ts";
 import type { Programme } from "../../../../server/protocol/api/power.ts";
 import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -10,7 +12,6 @@ import { useWords } from "../../../language.tsx";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
 import { Named } from "./Figures.tsx";
-import { membershipAction } from "./powerActions.tsx";
 import { powerWords } from "./powerWords.ts";
 
 interface ProgrammesPartProps {
@@ -26,9 +27,10 @@ export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartPr
   const programmes = useList("/v1/power/programmes", "before", { query });
   const buttonOf = (programme: Programme) => {
     const isJoining = !programme.isJoined;
-    const action = membershipAction(words, programme, isJoining);
+    const title = (isJoining ? words.joinTitle : words.leaveTitle)(programme.programmeId);
+    const action = planned(title, (context) => (isJoining ? JOIN : LEAVE).plan(context, { programme }));
     return (
-      <ActionButton action={action} size="xs" variant={isJoining ? "filled" : "default"} aria-label={action.title}>
+      <ActionButton action={action} size="xs" variant={isJoining ? "filled" : "default"} aria-label={title}>
         {isJoining ? words.join : words.leave}
       </ActionButton>
     );

@@ -10,7 +10,6 @@ export const powerWords = inBoth({
     noContract: "This deployment has no power programmes",
     noContractHint: "An older version made it. Power programmes need a deployment of this version.",
     kinds: { DemandResponse: "Demand response", EnergySale: "Energy sale", Mining: "Mining" },
-    kind: "Kind",
     site: "Site",
     lot: "Lot",
     lease: "Lease",
@@ -33,7 +32,6 @@ export const powerWords = inBoth({
     leave: "Leave",
     joinTitle: (id: string) => `Join programme ${id}`,
     leaveTitle: (id: string) => `Leave programme ${id}`,
-    leaveWarning: "What is committed already is still settled. No further lot can be committed.",
 
     events: "Events",
     eventsLead: "A lot can be committed until its event begins. Delivering less than offered costs no penalty.",
@@ -52,11 +50,6 @@ export const powerWords = inBoth({
     most: "At most",
     preview: "Preview",
     close: "Close",
-    earnsAtMost: "The lot earns at most",
-    curtailWarning: (lotId: string) =>
-      `Stop the work in these hours, but leave the hosts on: time that is not reported counts as full load. For the agents' file of committed hours, run: rackbond power windows --lots ${lotId}`,
-    miningWarning: "Only GPUs that stay available and idle are paid for. Do not switch them off.",
-    finalWarning: "A commitment cannot be withdrawn.",
 
     results: "Commitments and results",
     resultsLead:
@@ -79,8 +72,6 @@ export const powerWords = inBoth({
     allow: "Allow hours",
     allowTitle: (id: string) => `Allow hours for lease ${id}`,
     allowHint: "This replaces the present number. Enter 0 to allow none.",
-    allowWarning:
-      "The operator chooses the hours. Your work may be stopped in them, and the lease's fixed rent is still due.",
     notHours: "Enter a whole number of hours",
   },
   ja: {
@@ -92,7 +83,6 @@ export const powerWords = inBoth({
     noContract: "この環境には電力プログラムがありません",
     noContractHint: "旧バージョンで構築された環境です。電力プログラムには、現在のバージョンで構築した環境が必要です。",
     kinds: { DemandResponse: "デマンドレスポンス", EnergySale: "売電", Mining: "マイニング" },
-    kind: "種類",
     site: "拠点",
     lot: "ロット",
     lease: "リース",
@@ -115,7 +105,6 @@ export const powerWords = inBoth({
     leave: "脱退する",
     joinTitle: (id: string) => `プログラム ${id} に参加`,
     leaveTitle: (id: string) => `プログラム ${id} から脱退`,
-    leaveWarning: "応募済みのロットは引き続き精算されます。新たな応募はできなくなります。",
 
     events: "イベント",
     eventsLead: "イベントの開始まで、ロットで応募できます。供出量が応募量に届かなくても、違約金はありません。",
@@ -134,11 +123,6 @@ export const powerWords = inBoth({
     most: "上限",
     preview: "プレビュー",
     close: "閉じる",
-    earnsAtMost: "ロットの収益の上限",
-    curtailWarning: (lotId: string) =>
-      `この時間帯は処理を止め、ホストの電源は入れたままにしてください。報告のない時間は最大負荷として扱われます。エージェント用の時間帯ファイルは次のコマンドで作成します: rackbond power windows --lots ${lotId}`,
-    miningWarning: "支払の対象は、稼働可能なまま使われていない GPU だけです。電源を切らないでください。",
-    finalWarning: "応募は取り消せません。",
 
     results: "応募と結果",
     resultsLead:
@@ -161,7 +145,6 @@ export const powerWords = inBoth({
     allow: "時間数を許可",
     allowTitle: (id: string) => `リース ${id} の時間数を許可`,
     allowHint: "現在の時間数を置き換えます。許可しない場合は 0 を入力してください。",
-    allowWarning: "時間帯は運用者が選びます。その間は処理が止まることがあり、固定賃料は通常どおり発生します。",
     notHours: "時間数を整数で入力してください",
   },
 });

@@ -1,0 +1,110 @@
+import { toUtf8String } from "ethers";
+
+import type { SeriesName } from "../../protocol/api/compute/series.ts";
+import { hoursOf, seriesName, type Book, type Floor, type Series } from "../../protocol/compute/book.ts";
+import { rightOf } from "../../protocol/compute/rights.ts";
+import { printable } from "../../protocol/printable.ts";
+import { demandContract } from "../../protocol/systemContracts.ts";
+import { readBook } from "../../protocol/systemEvents.ts";
+import type { ActionContext } from "../action.ts";
+
+// What the plans need to know of a series, a right or a listing. The contract has no view for it, so a field reads it
+// from the chain's events, and the portal's pages take it from the API.
+
+export interface SeriesFacts extends SeriesName {
+  readonly fromAt: bigint;
+  readonly untilAt: bigint;
+  /** The end of the window, or the hour from which it was ended early. */
+  readonly endAt: bigint;
+  /** The end of its auction; 0 without one. */
+  readonly closesAt: bigint;
+  readonly capAssets: bigint;
+  readonly floor: Floor;
+  /** The windows of maintenance that can still be announced. */
+  readonly leftWindowCount: bigint;
+}
+
+/** GPUs for some hours. */
+export interface RightFacts {
+  readonly rightId: bigint;
+  readonly gpuCount: bigint;
+  readonly fromAt: bigint;
+  readonly untilAt: bigint;
+  /** `untilAt`, or the hour from which the hours were taken back. */
+  readonly endAt: bigint;
+  /** What the first buyer paid for a GPU-hour. */
+  readonly priceAssets: bigint;
+}
+
+export interface ListingFacts extends Pick<RightFacts, "fromAt" | "untilAt" | "priceAssets"> {
+  readonly listingId: bigint;
+  readonly series: SeriesName;
+}
+
+export interface MarketBook {
+  readonly book: Book;
+  /** The names of the models by their ids. */
+  readonly models: ReadonlyMap<string, string>;
+}
+
+type Place = Pick<ActionContext, "contracts" | "deployment" | "provider">;
+
+/** Refuses a deployment without a compute market. */
+export function marketOf({ contracts }: Pick<Place, "contracts">) {
+  return demandContract(contracts, "compute");
+}
+
+const books = new WeakMap<Place, MarketBook>();
+
+/** The market by the chain's events. They are read once for a context. */
+export async function bookOf(context: Place): Promise<MarketBook> {
+  if (!books.has(context)) {
+    marketOf(context);
+    const [book, models] = await Promise.all([readBook(context.provider, context.deployment), modelsOf(context)]);
+    books.set(context, { book, models });
+  }
+  return books.get(context)!;
+}
+
+async function modelsOf({ contracts: { registry }, deployment }: Place): Promise<Map<string, string>> {
+  const added = await registry.queryFilter(registry.filters.ModelAdded(), deployment.startBlock);
+  return new Map(added.map(({ args }) => [args.modelId, printable(args.name)]));
+}
+
+/** The series of a right, or the series with an id. */
+export function seriesOf({ book }: Pick<MarketBook, "book">, rightId: bigint | string): Series {
+  return book.series.get(rightOf(BigInt(rightId)).seriesKey)!;
+}
+
+export function factsOf({ models }: MarketBook, { seriesId, terms, floor, endAt, maintenance }: Series): SeriesFacts {
+  return {
+    seriesId: String(seriesId),
+    lotId: String(terms.lotId),
+    modelName: models.get(terms.modelId) ?? terms.modelId,
+    country: toUtf8String(terms.country),
+    fromAt: terms.fromAt,
+    untilAt: terms.untilAt,
+    endAt,
+    closesAt: terms.forward.closesAt,
+    capAssets: terms.pricing.capAssets,
+    floor,
+    leftWindowCount: terms.service.maintenanceCount - BigInt(maintenance.length),
+  };
+}
+
+/** The rights that an account holds as tokens. */
+export function rightsOf({ book }: MarketBook, account: string): RightFacts[] {
+  return [...book.series.values()].flatMap((series) =>
+    [...series.balances].flatMap(([rightId, holders]) => {
+      const { hourCount, ...hours } = hoursOf(series, rightId);
+      const units = holders.get(account);
+      const endAt = hours.untilAt < series.endAt ? hours.untilAt : series.endAt;
+      return units === undefined ? [] : [{ ...hours, endAt, rightId, gpuCount: units / hourCount }];
+    }),
+  );
+}
+
+/** The fields that name a series in a result. */
+export function headOf({ seriesId, modelName }: SeriesName) {
+  return { series: seriesName(BigInt(seriesId)), seriesId, model: modelName };
+}

@@ -1,0 +1,181 @@
+import { hoursOf, rightName, seriesName, type Series } from "../../protocol/compute/book.ts";
+import { nextHourAt } from "../../protocol/compute/sale.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import type { Unit } from "../../protocol/refusals/telling.ts";
+import { HOUR_SEC, formatAssets, parseScaled } from "../../protocol/units.ts";
+import { chainTimeAt, type ActionContext, type Field, type Input } from "../action.ts";
+import { optional } from "../fields.ts";
+import type { Text } from "../figures.ts";
+import { badValue, countField, hourField } from "../quantities.ts";
+import { accessKeyIn, KEY_FAULTS } from "./accessKey.ts";
+import { bookOf, factsOf, rightsOf, seriesOf, type ListingFacts, type RightFacts, type SeriesFacts } from "./book.ts";
+import { LABELS } from "./plan.ts";
+
+// The fields of the compute market's actions.
+
+const MAX_PRICE_ASSETS = 2n ** 72n - 1n;
+const MAX_ASSETS = 2n ** 128n - 1n;
+
+/** Whole tokens as base units. */
+export function assetsIn(text: string, { decimalCount, symbol }: Unit, most = MAX_ASSETS): bigint {
+  const isAmount = /^\d{1,30}(\.\d+)?$/.test(text) && (text.split(".")[1] ?? "").length <= decimalCount;
+  const assets = isAmount ? parseScaled(text, decimalCount) : null;
+  if (assets === null) {
+    const en = `Write ${symbol} like 2.50, with at most ${decimalCount} decimals.`;
+    throw badValue(text, en, `2.50 の形で、小数点以下 ${decimalCount} 桁までです。`, "Config_NoAmount");
+  }
+  if (assets > most) throw badValue(text, "It is too large.", "大きすぎます。", "Config_NoAmount");
+  return assets;
+}
+
+/** The price of one GPU-hour. */
+export function priceIn(text: string, asset: Unit): bigint {
+  const assets = assetsIn(text, asset, MAX_PRICE_ASSETS);
+  if (assets > 0n) return assets;
+  throw badValue(text, "The price of a GPU-hour must be above 0.", "価格は 0 より大きい値です。", "Config_NoAmount");
+}
+
+/** Per cent in a range, as basis points. */
+export function percentIn(text: string, leastBps: bigint, mostBps: bigint): bigint {
+  const [, digits] = /^(\d{1,3}(?:\.\d{1,2})?)\s*%?$/.exec(text) ?? [];
+  const bps = digits === undefined ? null : parseScaled(digits, 2);
+  if (bps !== null && leastBps <= bps && bps <= mostBps) return bps;
+  const [least, most] = [formatAssets(leastBps, 2), formatAssets(mostBps, 2)];
+  const en = `It must be per cent from ${least} to ${most}, with at most two decimals.`;
+  throw badValue(text, en, `${least} % から ${most} % まで、小数点以下2桁までです。`);
+}
+
+/** Dollars for a MWh, once or for each hour of a UTC day, as 24 prices in cents. */
+export function powerPricesIn(text: string): readonly bigint[] {
+  const prices = text.split(",").map((one) => one.trim());
+  if ([1, 24].includes(prices.length) && prices.every((one) => /^\d{1,7}(\.\d{1,2})?$/.test(one)))
+    return Array.from({ length: 24 }, (_, hour) => parseScaled(prices[hour % prices.length]!, 2)!);
+  const en = "Give dollars for a MWh like 45.50: one price, or 24 with commas between them.";
+  throw badValue(text, en, "MWhあたりのドルを 45.50 の形で、1個、またはカンマ区切りで24個入力してください。");
+}
+
+export function assetsField(label: Text, about: string): Field<bigint> {
+  return { kind: "amount", label, about, read: (text, { asset }) => assetsIn(text, asset) };
+}
+
+export function priceField(label: Text, about: string): Field<bigint> {
+  return { kind: "amount", label, about, read: (text, { asset }) => priceIn(text, asset) };
+}
+
+export function idField(label: Text, about: string): Field<bigint> {
+  return countField(label, about, 1, Number.MAX_SAFE_INTEGER, "id");
+}
+
+export function gpusField(about: string, label: Text = LABELS.gpus): Field<bigint> {
+  return countField(label, about, 1, 65_535);
+}
+
+/** One of some names, whatever its case, as its place among them. */
+export function placeField(label: Text, names: readonly string[], about = names.join(", ")): Field<bigint> {
+  const read = (text: string) => {
+    const place = names.findIndex((name) => name.toLowerCase() === text.toLowerCase());
+    demand(place !== -1, "Config_NoChoice", { text: text.slice(0, 60), choices: names.join(", ") });
+    return BigInt(place);
+  };
+  return { kind: "kind", label, about, read, suggest: () => Promise.resolve([...names]) };
+}
+
+export const GPUS = { ...gpusField("number of GPUs"), byDefault: "1" };
+export const LIMIT = priceField(LABELS.maxPrice, "most to pay for one GPU-hour");
+
+/** The command line names a file, and reads it. No refusal repeats the text, which may be a secret. */
+export const KEY: Field<string> = {
+  kind: "file",
+  label: LABELS.accessKey,
+  about: "public SSH key that the operator lets onto the devices; everybody can see it",
+  read(text) {
+    const { key, fault } = accessKeyIn(text);
+    if (key === undefined) throw new Refusal("Config_NoAccessKey", KEY_FAULTS[fault!]);
+    return key;
+  },
+};
+
+/** A series by its id in decimal, as the API has it, or by the first hexadecimal digits of that. */
+export const SERIES: Field<SeriesFacts> = {
+  kind: "name",
+  label: { en: "Series", ja: "シリーズ" },
+  about: 'name or id of the series, as "list" shows it',
+  suggest: async (context) => [...(await bookOf(context)).book.series.values()].map((one) => seriesName(one.seriesId)),
+  async read(text, context) {
+    const market = await bookOf(context);
+    const digits = text.toLowerCase().replace(/^0x/, "");
+    const isIt = ({ seriesId }: Series) =>
+      String(seriesId) === text || (digits.length >= 6 && seriesId.toString(16).padStart(64, "0").startsWith(digits));
+    const found = [...market.book.series.values()].filter(isIt);
+    if (found.length === 1) return factsOf(market, found[0]!);
+    const en =
+      found.length === 0
+        ? 'There is no such series; "rackbond compute list --all" shows their names.'
+        : 'Several series begin so. Give the whole id, which "rackbond compute list --json" shows.';
+    throw badValue(text, en, "シリーズを特定できません。ID 全体を入力してください。", "Compute_UnknownSeries");
+  },
+};
+
+/** One of the account's rights, by its name or id. */
+export const RIGHT: Field<RightFacts> = {
+  kind: "name",
+  label: { en: "Right", ja: "保有GPU時間" },
+  about: 'name or id of the right, as "positions" shows it',
+  suggest: async (context) => rightsOf(await bookOf(context), context.account).map(({ rightId }) => rightName(rightId)),
+  async read(text, context) {
+    const held = rightsOf(await bookOf(context), context.account);
+    const found = held.filter(({ rightId }) => [rightName(rightId), String(rightId)].includes(text));
+    // Anybody can send the account a right, also one whose series was made to have the same short name.
+    if (found.length === 1) return found[0]!;
+    const en =
+      found.length === 0
+        ? `${context.account} holds no right of this name; "rackbond compute positions" shows its rights.`
+        : `${context.account} holds several rights of this name; "rackbond compute positions --json" shows their ids.`;
+    throw badValue(text, en, "保有GPU時間を特定できません。ID を入力してください。", "Compute_UnknownRight");
+  },
+};
+
+export const LISTING_ID = idField({ en: "Resale", ja: "転売" }, "id of the resale");
+
+export const LISTING: Field<ListingFacts> = {
+  ...LISTING_ID,
+  about: "buy from another holder",
+  async read(text, context, earlier) {
+    const listingId = await LISTING_ID.read(text, context, earlier);
+    const market = await bookOf(context);
+    const listing = market.book.listings.get(listingId);
+    if (listing === undefined) throw notListed(listingId);
+    const series = seriesOf(market, listing.rightId);
+    return { ...hoursOf(series, listing.rightId), listingId, series: factsOf(market, series) };
+  },
+};
+
+export function notListed(listingId: bigint): Refusal {
+  return new Refusal("Compute_NotListed", {
+    en: `Listing ${listingId} is not open; "rackbond compute list" shows the others.`,
+    ja: `出品 ${listingId} は終了しています。`,
+  });
+}
+
+/** The fields that name some hours. */
+export const SPAN = {
+  from: optional(
+    hourField(LABELS.start, 'first hour, such as "2027-01-04 14:00" or "tomorrow 09:00"; default: the next'),
+  ),
+  hours: optional(countField(LABELS.hourCount, "number of hours", 1, 744)),
+  until: optional(hourField(LABELS.end, "end of the last hour, in place of --hours")),
+};
+
+export async function spanOf(context: Pick<ActionContext, "provider">, { from, until, hours }: Input<typeof SPAN>) {
+  demand((until === undefined) !== (hours === undefined), "Config_NoHours", {
+    en: "Say how long with either --hours or --until.",
+    ja: "時間数と終了のどちらか一方を入力してください。",
+  });
+  const fromAt = from ?? nextHourAt(await chainTimeAt(context));
+  const untilAt = until ?? fromAt + hours! * HOUR_SEC;
+  demand(untilAt > fromAt, "Config_NoHours", {
+    en: "The end must be later than the start.",
+    ja: "終了は開始より後にしてください。",
+  });
+  return { fromAt, untilAt };
+}

@@ -1,0 +1,175 @@
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { filingAt } from "../../protocol/filingAt.ts";
+import { earnedAssets, mostOfferedWh } from "../../protocol/power/amounts.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
+import { filingCall } from "../../protocol/telemetry/report.ts";
+import { defineAction, stepOf, type Plan } from "../action.ts";
+import { wholeField } from "../fields.ts";
+import { amount } from "../figures.ts";
+import { countField, period } from "../quantities.ts";
+import { COMMITMENT, EVENT, eventsIn, itemOf, lotIn, powerOf, PROGRAMME, readProgrammes } from "./book.ts";
+import { energy, energyField, KIND, KIND_NAMES, SITE } from "./terms.ts";
+
+// How a site takes part in a programme: joining, its lessees' consent, committing a lot, and being paid.
+
+const LOT = { en: "Lot", ja: "ロット" };
+const ALLOWED = { en: "Hours still allowed", ja: "許可の残り時間数" };
+const JOINED = { en: "Joined", ja: "参加中" };
+const NOT_JOINED = { en: "Not joined", ja: "未参加" };
+
+function membership(isJoined: boolean) {
+  const title = isJoined
+    ? { en: "Join a programme", ja: "プログラムに参加" }
+    : { en: "Leave a programme", ja: "プログラムから脱退" };
+  const leaving = {
+    en: "What is committed already is still settled. No further lot can be committed.",
+    ja: "応募済みのロットは引き続き精算されます。新たな応募はできなくなります。",
+  };
+  return defineAction({
+    group: "power",
+    name: isJoined ? "join" : "leave",
+    title,
+    about: isJoined
+      ? "join a programme that is offered to your site"
+      : "leave a programme; what is committed is still settled",
+    fields: { programme: PROGRAMME },
+    async plan(context, { programme: { programmeId, name, siteId, payer, kind, mwhCapAssets } }) {
+      const [before, after] = isJoined ? [NOT_JOINED, JOINED] : [JOINED, NOT_JOINED];
+      return {
+        steps: [await stepOf(title, powerOf(context)[isJoined ? "join" : "quit"].populateTransaction(programmeId))],
+        effects: [
+          { label: KIND, after: KIND_NAMES[kind] },
+          { label: { en: "Payer", ja: "支払者" }, after: payer },
+          { label: { en: `${SITE.en} ${siteId}`, ja: `${SITE.ja} ${siteId}` }, before, after },
+        ],
+        warnings: isJoined ? [] : [leaving],
+        preview: { programmeId, name, siteId, payer, kind, mwhCapAssets, isJoined },
+      };
+    },
+  });
+}
+
+export const JOIN = membership(true);
+export const LEAVE = membership(false);
+
+export const ALLOW = defineAction({
+  group: "power",
+  name: "allow",
+  title: { en: "Allow hours", ja: "時間数を許可" },
+  about: "say for how many more hours the lot of your lease can be committed",
+  fields: {
+    lease: wholeField({ en: "Lease", ja: "リース" }, "id of the lease", "id"),
+    hours: countField(ALLOWED, "number of hours; 0 for none", 0, 1_000_000),
+  },
+  async plan(context, { lease: leaseId, hours: hourCount }): Promise<Plan> {
+    const power = powerOf(context);
+    const formerHourCount = await power.allowedHourCount(leaseId);
+    const warning = {
+      en: "The operator chooses the hours. Your work may be stopped in them, and the lease's fixed rent is still due.",
+      ja: "時間帯は運用者が選びます。その間は処理が止まることがあり、固定賃料は通常どおり発生します。",
+    };
+    return {
+      steps: [await stepOf(ALLOW.title, power.allow.populateTransaction(leaseId, hourCount))],
+      effects: [{ label: ALLOWED, before: String(formerHourCount), after: String(hourCount) }],
+      warnings: hourCount === 0n ? [] : [warning],
+      preview: { leaseId, formerHourCount, hourCount },
+    };
+  },
+});
+
+export const COMMIT = defineAction({
+  group: "power",
+  name: "commit",
+  title: { en: "Commit a lot", ja: "ロットで応募" },
+  about: "commit a lot to an event that has not begun",
+  fields: {
+    event: EVENT,
+    lot: wholeField(LOT, "id of the lot", "id"),
+    kwh: energyField(
+      { en: "Offered, in kWh", ja: "応募量(kWh)" },
+      "most energy for which the lot is paid, over all hours",
+    ),
+  },
+  async plan(context, { event, lot: lotId, kwh: offeredWh }): Promise<Plan> {
+    const power = powerOf(context);
+    const { eventId, kind, fromAt, untilAt, mwhPriceAssets } = event;
+    const { openWh } = await power.eventOf(eventId);
+    const maxWh = mostOfferedWh(await lotIn(context, lotId), { ...event, openWh: String(openWh) });
+    demand(offeredWh <= maxWh, "Power_BadEnergy", { maxWh });
+    const mostAssets = earnedAssets(offeredWh, BigInt(mwhPriceAssets));
+    const mining = {
+      en: "Only GPUs that stay available and idle are paid for. Do not switch them off.",
+      ja: "支払の対象は、稼働可能なまま使われていない GPU だけです。電源を切らないでください。",
+    };
+    const curtailing = {
+      en: `Stop the work in these hours, but leave the hosts on: time that is not reported counts as full load. For the agents' file of committed hours, run: rackbond power windows --lots ${lotId}`,
+      ja: `この時間帯は処理を止め、ホストの電源は入れたままにしてください。報告のない時間は最大負荷として扱われます。エージェント用の時間帯ファイルは次のコマンドで作成します: rackbond power windows --lots ${lotId}`,
+    };
+    const earning = { en: "The lot earns at most", ja: "ロットの収益の上限" };
+    return {
+      steps: [await stepOf(COMMIT.title, power.commit.populateTransaction(eventId, lotId, offeredWh))],
+      effects: [
+        { label: LOT, after: String(lotId) },
+        { label: { en: "Hours", ja: "時間帯" }, after: period(event) },
+        {
+          label: { en: "Still wanted", ja: "残りの募集量" },
+          before: energy(openWh),
+          after: energy(openWh - offeredWh),
+        },
+        { label: earning, after: amount(mostAssets, context.asset), tone: "good" },
+      ],
+      warnings: [
+        kind === "Mining" ? mining : curtailing,
+        { en: "A commitment cannot be withdrawn.", ja: "応募は取り消せません。" },
+      ],
+      preview: { eventId, lotId, kind, fromAt, untilAt, offeredWh, mwhPriceAssets, mostAssets },
+      outcome: (receipts) => ({
+        commitmentId: eventsIn(context, receipts).find((one) => one.name === "LotCommitted")?.args.commitmentId,
+      }),
+    };
+  },
+});
+
+/** Records the meters that are missing, and settles. */
+export const SETTLE = defineAction({
+  group: "power",
+  name: "settle",
+  title: { en: "Settle a commitment", ja: "応募を精算する" },
+  about: "measure a commitment and pay it; anyone can, and the keeper does",
+  fields: { commitment: COMMITMENT },
+  async plan(context, { commitment: { commitmentId, eventId, lotId, offeredWh } }): Promise<Plan> {
+    const power = powerOf(context);
+    const { telemetry } = context.contracts;
+    const tried = await answerOrRefusal(power.settle.staticCall(commitmentId));
+    if (tried instanceof Refusal && !tried.code.startsWith("Telemetry_")) throw tried;
+    const paidAssets = tried instanceof Refusal ? null : tried;
+    // The newest comes first: if it is not Final yet, nothing is sent.
+    const epochs = [...new Set(await power.meterEpochs(commitmentId))].sort((a, b) => Number(b - a));
+    demand(paidAssets !== null || epochs[0]! <= (await telemetry.lastEpoch()), "Power_NotReported", {
+      en: "The oracles have not reported all hours that are measured. Try again later.",
+      ja: "計測対象の時間がまだすべて報告されていません。後でやり直してください。",
+    });
+    const records = [];
+    for (const epoch of paidAssets === null ? epochs : []) {
+      if (!((await answerOrRefusal(telemetry.meterAt(lotId, epoch))) instanceof Refusal)) continue;
+      const filing = await filingAt(telemetry, epoch);
+      const place = filing.meters.findIndex((meter) => meter.lotId === BigInt(lotId));
+      const label = { en: `Record the meter of epoch ${epoch}`, ja: `エポック ${epoch} のメーターを記録` };
+      if (place !== -1)
+        records.push(await stepOf(label, telemetry.record.populateTransaction(epoch, filingCall(filing), [place])));
+    }
+    return {
+      steps: [...records, await stepOf(SETTLE.title, power.settle.populateTransaction(commitmentId))],
+      effects: [
+        { label: LOT, after: lotId },
+        { label: { en: "Income", ja: "収益" }, after: paidAssets === null ? null : amount(paidAssets, context.asset) },
+      ],
+      preview: { commitmentId, eventId, lotId, offeredWh, recordedMeterCount: records.length, paidAssets },
+      outcome: async () => ({
+        commitment: itemOf((await readProgrammes(context)).commitments, COMMITMENT.label, BigInt(commitmentId)),
+      }),
+    };
+  },
+});
+
+export const DELIVERING_ACTIONS = [JOIN, LEAVE, ALLOW, COMMIT, SETTLE];
