@@ -7,8 +7,8 @@ import type { Unit } from "../../protocol/refusals/telling.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { stepOf, type ActionContext, type Effect, type LateStep, type Plan } from "../action.ts";
 import type { Language } from "../figures.ts";
-import { approvalSteps, unitOf } from "../wallet.ts";
-import { coveringHolding, finalEffect, formatterOf } from "./amounts.ts";
+import { approvalSteps, holdingOf, unitOf } from "../wallet.ts";
+import { finalEffect, formatterOf } from "./amounts.ts";
 import { LEASE, LEASE_CONTRACT } from "./leases.ts";
 
 // A lease before it is on the chain: its lessee signs the draft, and the operator opens it. The portal's server keeps the
@@ -25,6 +25,10 @@ const WORDS = {
   state: { en: "State", ja: "状態" },
   void: { en: "Void your signature", ja: "署名を無効にする" },
   withdraw: { en: "Withdraw", ja: "取り下げる" },
+  lacksBalance: {
+    en: "Your balance is too low for the payment at the start. Add money to your wallet.",
+    ja: "残高が開始時の支払額に足りません。ウォレットに入金してください。",
+  },
   otherTerms: {
     en: "The server gave terms that are not those of this draft. Nothing was signed.",
     ja: "サーバーが返した条件は、この草案のものではありません。署名は行われていません。",
@@ -75,7 +79,7 @@ export async function planSigning(context: ActionContext, draft: LeaseDraft): Pr
   const domain = await checkedDomain(context, draft);
   demand(terms.lessee.toLowerCase() === address.toLowerCase(), "Draft_NotLessee", { lessee: terms.lessee, address });
   const assets = openingAssets(terms);
-  const [held, unit] = await Promise.all([coveringHolding(context, terms.asset, assets), unitOfTerms(context, terms)]);
+  const [held, unit] = await Promise.all([holdingOf(context, terms.asset), unitOfTerms(context, terms)]);
   const sign: LateStep = {
     label: WORDS.sign,
     async run(signer) {
@@ -87,6 +91,7 @@ export async function planSigning(context: ActionContext, draft: LeaseDraft): Pr
   return {
     steps: [...(await approvalSteps(context, held, assets, deployment.addresses.leases, LEASE_CONTRACT)), sign],
     effects: [...paymentEffects(draft, unit), ...termEffects(terms, unit), { label: WORDS.digest, after: draftId }],
+    warnings: held.units < assets ? [WORDS.lacksBalance] : [],
     preview: { draftId, terms, openingAssets: assets, signed: false },
     outcome: () => ({ draftId, signed: true }),
   };

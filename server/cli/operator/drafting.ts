@@ -4,7 +4,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { ZeroAddress } from "ethers";
 
 import { chainTimeAt, type Plan } from "../../actions/action.ts";
-import { twoMeanings } from "../../actions/operator/amounts.ts";
+import { coveringHolding, twoMeanings } from "../../actions/operator/amounts.ts";
 import {
   DRAFT_STATES,
   planDraftWithdrawal,
@@ -17,7 +17,7 @@ import { Failure } from "../../base/failure.ts";
 import type { LeaseDraft } from "../../protocol/api/drafts.ts";
 import { countryText, hexOf } from "../../protocol/bytes.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
-import { termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
+import { openingAssets, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
 import { DRAFT_FAULT_WORDS } from "../../protocol/leasing/draftFaultWords.ts";
 import {
   USUAL,
@@ -105,7 +105,7 @@ export function addDrafting(lease: Command): void {
   verb("sign", "lessee")
     .description("sign a draft as its lessee, and allow the lease contract to take deposit and advance rent")
     .requiredOption("--draft <id>", "id of the draft, which is the hash of its terms", draftIdOf)
-    .action(acting(["Drafted", "Signed"], planSigning, true));
+    .action(acting(["Drafted", "Signed"], planCoveredSigning, true));
   chosen(verb("open", "operator"))
     .description("open a lease that its lessee has signed")
     .action(acting(["Signed"], planOpening, false));
@@ -204,6 +204,13 @@ async function list(options: SendingOptions, command: Command): Promise<void> {
     }
     return { json: { drafts }, lines: drafts.length === 0 ? ["there are no drafts"] : lines };
   });
+}
+
+/** A command does not ask before it signs, so it refuses where the plan only warns. */
+async function planCoveredSigning(context: KeyContext, signed: LeaseDraft): Promise<Plan> {
+  const plan = await planSigning(context, signed);
+  await coveringHolding(context, signed.terms.asset, openingAssets(signed.terms));
+  return plan;
 }
 
 /** The draft that the options name, in one of some states. */
