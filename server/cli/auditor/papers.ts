@@ -5,6 +5,7 @@ import { unzipSync } from "fflate";
 
 import { Failure } from "../../base/failure.ts";
 import type { PapersQuery } from "../../protocol/api/papers.ts";
+import { readTable } from "../../protocol/files/table.ts";
 import type { VerbResult } from "../verb.ts";
 import { facilityNamed, openApi, type ApiOptions } from "./portalApi.ts";
 
@@ -50,9 +51,23 @@ export async function savePapers(options: PapersOptions): Promise<VerbResult> {
   const exceptionCount = Number(headers["x-exception-count"]);
   const paths = Object.keys(files);
   const found = exceptionCount === 0 ? "no exceptions" : `exceptions: ${exceptionCount}, see summary.csv`;
+  const arrears = arrearsIn(files["summary.csv"]);
   return {
-    json: { facility: address, folder: out, files: paths, exceptionCount },
-    lines: [`${name}: ${paths.length} files in ${out}; begin with ${join(out, "working-papers.pdf")}`, found],
+    json: { facility: address, folder: out, files: paths, exceptionCount, arrears },
+    lines: [
+      ...(arrears === null ? [] : [arrears]),
+      `${name}: ${paths.length} files in ${out}; begin with ${join(out, "working-papers.pdf")}`,
+      found,
+    ],
     isAmiss: exceptionCount !== 0,
   };
+}
+
+/** What the papers' summary says of arrears in their period; null if there were none, or if it does not say. */
+function arrearsIn(summary: Uint8Array | undefined): string | null {
+  const rows: string[][] = [];
+  if (summary !== undefined) readTable(summary, {}, (cells) => rows.push(cells) > 0);
+  const text = rows.find(([item]) => item === "Arrears")?.[1] ?? "none";
+  if (text === "none") return null;
+  return text.startsWith("none") ? `Arrears: ${text}` : text;
 }

@@ -17,6 +17,7 @@ import { send } from "../../../server/protocol/contracts.ts";
 import { DAY_SEC, formatAssets } from "../../../server/protocol/units.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import { needs } from "../../needs.ts";
+import { runHere } from "../../worlds/commands.ts";
 import {
   FIRST_PAYMENT_AT,
   advanceTo,
@@ -148,6 +149,17 @@ describe("a facility in arrears", () => {
     needs(this, hasPoppler(), "install Debian's poppler-utils");
     const words = wordsOf(await fileOf("/reports/2026-02.pdf"));
     expect(words.slice(0, words.indexOf("State"))).to.include(`In arrears ${exactText(totalOf(1), 6, 0)} tUSD`);
+  });
+
+  it("begins what `rackbond auditor papers` prints with those of its period", async () => {
+    const firstLine = async (out: string, ...period: string[]) => {
+      const args = ["auditor", "papers", "--api", program.apiUrl, "--out", out, ...period];
+      return (await runHere(world.folder, {}, args)).out.split("\n")[0];
+    };
+    expect(await firstLine("february", "--to", "2026-02-28")).to.contain(
+      `IN ARREARS: ${exactText(totalOf(1), 6)} tUSD`,
+    );
+    expect(await firstLine("all")).to.equal("Arrears: none at the end of the period, but some during it");
   });
 
   it("begins the working papers with them, and does not call an unpaid step paid", async function () {
