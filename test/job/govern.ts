@@ -234,7 +234,7 @@ describe("governing by command", function () {
     const nonce = await stage.provider.getTransactionCount(DEPLOYER.address);
     const args = ["govern", "call", "facilities.pause"];
     await stage.run(args, { atRequest: 1, method: "eth_sendRawTransaction", when: "before" });
-    expect((await run(DEPLOYER, args)).said).to.contain("nothing else was sent");
+    expect((await run(DEPLOYER, args)).said).to.contain("Nothing else was sent");
     expect(await contracts().facilities.isPaused()).to.equal(true);
     expect(await stage.provider.getTransactionCount(DEPLOYER.address)).to.equal(nonce + 1);
   });
