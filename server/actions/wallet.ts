@@ -21,13 +21,23 @@ export function isApproval({ data }: Pick<Call, "data">): boolean {
 /** A token's symbol and decimals. ERC-20 makes both optional, so a token without them is counted in base units. */
 export async function unitOf({ contracts }: Pick<ActionContext, "contracts">, token: string): Promise<Unit> {
   const coin = contracts.classToken(token); // only functions of ERC-20 are used
-  try {
-    const [symbol, decimals] = await Promise.all([coin.symbol(), coin.decimals()]);
-    return { symbol: symbol.replace(/\p{C}/gu, " ").slice(0, 40), decimalCount: Number(decimals) };
-  } catch (error) {
-    if (!["CALL_EXCEPTION", "BAD_DATA"].includes((error as { code?: string }).code ?? "")) throw error;
-    return { symbol: `base units of ${token}`, decimalCount: 0 };
-  }
+  const [symbol, decimals] = await Promise.all([coin.symbol().catch(noAnswer), coin.decimals().catch(noAnswer)]);
+  if (decimals === undefined) return { symbol: `base units of ${token}`, decimalCount: 0 };
+  return {
+    symbol: symbol?.replace(/\p{C}/gu, " ").slice(0, 40) ?? `units of ${token}`,
+    decimalCount: Number(decimals),
+  };
+}
+
+/**
+ * Lets a token fail to answer, but not a node. ethers reports a node's own errors, such as a rate limit, as failed calls
+ * too. Taking one for a token without decimals would read a typed price as base units.
+ */
+function noAnswer(error: unknown): undefined {
+  const { code, data, info } = error as { code?: string; data?: string | null; info?: { error?: unknown } };
+  const isReverted = data != null || /revert|opcode|out of gas/i.test(JSON.stringify(info?.error ?? null));
+  if (code === "BAD_DATA" || (code === "CALL_EXCEPTION" && isReverted)) return undefined;
+  throw error;
 }
 
 /** The account's balance of a token; by default of the settlement token. */

@@ -1,7 +1,15 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+
 import { expect } from "chai";
+import { Contract, JsonRpcProvider, toBeHex } from "ethers";
 import { network } from "hardhat";
 
-import { approvalSteps } from "../../../server/actions/wallet.ts";
+import type { ActionContext } from "../../../server/actions/action.ts";
+import { approvalSteps, unitOf } from "../../../server/actions/wallet.ts";
+import { INTERFACES } from "../../../server/protocol/contracts.ts";
 
 const ALLOW = "Allow the market to use your USD";
 
@@ -30,5 +38,46 @@ describe("an approval", () => {
       for (const { to, data } of steps) await owner.sendTransaction({ to, data });
       expect(await token.allowance(owner, spender)).to.equal(7n);
     }
+  });
+});
+
+describe("the unit of a token", () => {
+  const TOKEN = `0x${"11".repeat(20)}`;
+  const ABI = INTERFACES.classToken;
+  const SIX = { result: toBeHex(6, 32) };
+  const USD = { result: ABI.encodeFunctionResult("symbol", ["USD"]) };
+  const REVERTED = { error: { code: -32000, message: "execution reverted" } };
+  const BUSY = { error: { code: -32005, message: "too many requests" } };
+
+  /** Asks a node that has these answers. */
+  async function unitWith(symbol: object, decimals: object) {
+    const node = createServer((request, response) => {
+      void json(request).then((body) => {
+        const { id, params } = body as { id: number; params: [{ data: string }] };
+        const answer = params[0].data === ABI.encodeFunctionData("symbol") ? symbol : decimals;
+        response.end(JSON.stringify({ jsonrpc: "2.0", id, ...answer }));
+      });
+    }).listen(0, "127.0.0.1");
+    await once(node, "listening");
+    const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;
+    const provider = new JsonRpcProvider(url, 1, { staticNetwork: true, batchMaxCount: 1 });
+    try {
+      const contracts = { classToken: (at: string) => new Contract(at, ABI, provider) };
+      return await unitOf({ contracts } as unknown as ActionContext, TOKEN);
+    } finally {
+      provider.destroy();
+      node.close();
+    }
+  }
+
+  it("has its decimals with or without a symbol, and is the base unit without decimals", async () => {
+    expect(await unitWith(USD, SIX)).to.deep.equal({ symbol: "USD", decimalCount: 6 });
+    expect(await unitWith(REVERTED, SIX)).to.deep.equal({ symbol: `units of ${TOKEN}`, decimalCount: 6 });
+    for (const none of [REVERTED, { result: "0x" }])
+      expect(await unitWith(USD, none)).to.deep.equal({ symbol: `base units of ${TOKEN}`, decimalCount: 0 });
+  });
+
+  it("is not guessed when the node fails, because typed amounts are read in it", async () => {
+    expect(await unitWith(USD, BUSY).catch(() => "failed")).to.equal("failed");
   });
 });
