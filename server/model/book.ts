@@ -1,5 +1,4 @@
 import { fillOf, type Fill, type Order } from "../protocol/fill.ts";
-import { demand } from "../protocol/refusal.ts";
 import { WAD } from "../protocol/units.ts";
 
 // The order book of one class against one token, and the fills that buy or sell a number of shares from it.
@@ -50,22 +49,6 @@ export function assetsAt(shares: bigint, atPriceWad: bigint, isSell: boolean): b
 
 /** An order usually allows accrued interest of up to 1 / `MAX_ACCRUED_PARTS` of its price. */
 export const MAX_ACCRUED_PARTS = 50n;
-
-/** The fields of an order that its maker chooses. */
-export interface OrderDraft extends Omit<Order, "assets" | "maxAccruedAssets"> {
-  readonly priceWad: bigint;
-  /** The most accrued interest per share that is paid on top of the price; 0: none. */
-  readonly maxAccruedWad: bigint;
-}
-
-/** Makes an order from a draft. */
-export function orderOf(draft: OrderDraft): Order {
-  const { priceWad: atPriceWad, maxAccruedWad, ...rest } = draft;
-  demand(draft.shares > 0n, "Order_NoShares", {});
-  const assets = assetsAt(draft.shares, atPriceWad, draft.isSell);
-  demand(assets > 0n, "Order_NoPrice", { shares: draft.shares, priceWad: atPriceWad });
-  return { ...rest, assets, maxAccruedAssets: assetsAt(draft.shares, maxAccruedWad, true) };
-}
 
 /**
  * Sorts offers into a book: the lowest ask and the highest bid come first. Offers of the same price keep their order,

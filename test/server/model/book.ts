@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import fc from "fast-check";
-import { assetsAt, bookOf, orderOf, planOf, priceWad, type Offer } from "../../../server/model/book.ts";
+import { amountsAt } from "../../../server/actions/orders.ts";
+import { assetsAt, bookOf, planOf, priceWad, type Offer } from "../../../server/model/book.ts";
 import type { Order } from "../../../server/protocol/fill.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { WAD } from "../../../server/protocol/units.ts";
@@ -92,16 +93,14 @@ describe("plan of fills", () => {
     expect(planOf([], 5n, null, 0n, BOB)).to.deep.include({ shares: 0n, missingShares: 5n, totalAssets: 0n }));
 });
 
-describe("order of a draft", () => {
-  const draft = { ...offer({}).order, priceWad: WAD, maxAccruedWad: 0n };
-
+describe("an order at a price", () => {
   it("never sells below its price or buys above it, in whole or in part", () => {
     const size = fc.bigInt(1n, 10n ** 15n);
     fc.assert(
       fc.property(size, fc.bigInt(1n, 10n ** 19n), fc.boolean(), fc.bigInt(1n, 100n), (shares, atWad, isSell, part) => {
         const assets = assetsAt(shares, atWad, isSell);
         fc.pre(assets > 0n);
-        const order = orderOf({ ...draft, shares, priceWad: atWad, isSell });
+        const order = amountsAt(shares, atWad, isSell, false);
         expect(order.assets).to.equal(assets);
         const exact = shares * atWad;
         expect(isSell ? assets * WAD >= exact : assets * WAD <= exact).to.equal(true);
@@ -116,16 +115,12 @@ describe("order of a draft", () => {
     );
   });
 
-  it("refuses one without shares, and one that would cost nothing", () => {
-    expect(() => orderOf({ ...draft, shares: 0n })).to.throw(Refusal, "Order_NoShares");
-    expect(() => orderOf({ ...draft, isSell: false, shares: 1n, priceWad: WAD - 1n })).to.throw(
-      Refusal,
-      "Order_NoPrice",
-    );
+  it("is refused if it would cost nothing", () => {
+    expect(() => amountsAt(1n, WAD - 1n, false, false)).to.throw(Refusal, "Order_NoPrice");
   });
 
-  it("allows accrued interest up to its limit per share, or none", () => {
-    expect(orderOf(draft).maxAccruedAssets).to.equal(0n);
-    expect(orderOf({ ...draft, maxAccruedWad: WAD / 3n }).maxAccruedAssets).to.equal(34n);
+  it("allows accrued interest of up to 2 % of its price, or none", () => {
+    expect(amountsAt(100n, WAD, true, false).maxAccruedAssets).to.equal(0n);
+    expect(amountsAt(100n, WAD, true, true).maxAccruedAssets).to.equal(2n);
   });
 });
