@@ -4,7 +4,7 @@ import { Option, type Command } from "commander";
 
 import type { Plan } from "../../actions/action.ts";
 import { CLASS_FIELDS } from "../../actions/classes.ts";
-import { amountOf, readFields, optional, planFromTexts } from "../../actions/fields.ts";
+import { addressIn, amountOf, readFields, optional, planFromTexts } from "../../actions/fields.ts";
 import { bookIn, fillsPlan } from "../../actions/fills.ts";
 import { amountsAt, cancel, cancelPlan, order, orderPlan } from "../../actions/orders.ts";
 import { unitOf } from "../../actions/wallet.ts";
@@ -18,6 +18,8 @@ import type { CalendarDate } from "../../protocol/api/facilities.ts";
 import type { FacilityValue } from "../../protocol/api/values.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import type { Order } from "../../protocol/order.ts";
+import { printable } from "../../protocol/printable.ts";
+import { demand } from "../../protocol/refusal.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { jsonText, tableLines } from "../printer.ts";
 import {
@@ -206,12 +208,22 @@ async function place(context: VerbContext, options: Options): Promise<VerbResult
 
 async function fillPlan(context: VerbContext, options: Options): Promise<Plan> {
   const offer = orderIn(options.order!);
-  const { shareToken: token } = offer.order;
+  const { shareToken: token, asset, isSell } = offer.order;
+  // The exchange trades any token, and anyone can make one with the symbol of a real one.
+  const offered = isSell ? token : asset;
+  demand(await isKnown(context, offered), "Invest_UnknownToken", { address: offered });
   const fillShares =
     options.shares === undefined
       ? (await context.contracts.exchange.statusOf(offer.order, offer.signature, context.account)).fillableShares
       : amountOf(options.shares, (await unitOf(context, token)).decimalCount);
   return await fillsPlan(context, [{ offer, fillShares }]);
+}
+
+/** Whether the deployment file has this token: as a class, as the vault, or as the money of the system or a facility. */
+async function isKnown({ contracts, deployment: { addresses, facilities } }: VerbContext, token: string) {
+  const assets = await Promise.all(facilities.map(({ address }) => contracts.facility(address).asset()));
+  const known = [addresses.asset, addresses.vault, ...assets, ...facilities.flatMap(({ classTokens }) => classTokens)];
+  return known.map(addressIn).includes(addressIn(token));
 }
 
 /** Reads a signed order from a file that `order` wrote. */
@@ -220,6 +232,6 @@ function orderIn(file: string): { order: Order; signature: string } {
     const signed = readJsonFile(file) as SignedOrder;
     return { order: orderOfTerms(signed.order), signature: signed.signature };
   } catch (error) {
-    throw new Failure("Config_NoOrder", `${file} is not a signed order: ${messageOf(error)}`);
+    throw new Failure("Config_NoOrder", `${file} is not a signed order: ${printable(messageOf(error))}`);
   }
 }

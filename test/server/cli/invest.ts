@@ -255,4 +255,17 @@ describe("rackbond invest", function () {
     }
     await done("npm run rackbond -- invest fill --order buy.json", other);
   });
+
+  it("fills no order from a file that gives a token which the deployment does not know", async () => {
+    for (const [side, given] of [
+      ["buy", "asset"],
+      ["sell", "shareToken"],
+    ] as const) {
+      const signed = JSON.parse(readFileSync(join(stage.folder, `${side}.json`), "utf8")) as { order: object };
+      const order = { ...signed.order, [given]: investor.address };
+      writeFileSync(join(stage.folder, "imitation.json"), JSON.stringify({ ...signed, order }));
+      const { code, said } = await run("npm run rackbond -- invest fill --order imitation.json", other);
+      expect([code, said.includes("Invest_UnknownToken")], said).to.deep.equal([1, true]);
+    }
+  });
 });
