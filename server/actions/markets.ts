@@ -220,7 +220,8 @@ function moving(verb: MarketVerb) {
         ({ market }: { market: MarketPlace }) => market.params.loanToken,
       );
   const asked = verb === "repay" || verb.startsWith("withdraw") ? orAll(field) : field;
-  const head = { group: "invest", ...VERBS[verb], title: MARKET_TITLES[verb] } as const;
+  const isRepeatable = (texts: Readonly<Record<string, string>>) => (texts["amount"] ?? texts["shares"]) === "all";
+  const head = { group: "invest", ...VERBS[verb], title: MARKET_TITLES[verb], isRepeatable } as const;
   return isOfShares(verb)
     ? defineAction({
         ...head,
@@ -247,6 +248,7 @@ export const claimIncome = defineAction({
   title: MARKET_TITLES.claimIncome,
   about: "pay out the income of your collateral",
   fields: MARKET_FIELDS,
+  isRepeatable: true,
   async plan(context, { market }) {
     const { contracts, account } = context;
     const [gotAssets, cash] = await Promise.all([
@@ -268,6 +270,7 @@ export const repayFromIncome = defineAction({
   title: MARKET_TITLES.repayFromIncome,
   about: "repay your loan with the income of your collateral",
   fields: MARKET_FIELDS,
+  isRepeatable: true,
   async plan(context, { market }) {
     const { contracts, account } = context;
     const [incomeAssets, { totals, position }, cash] = await Promise.all([

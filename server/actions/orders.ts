@@ -220,6 +220,7 @@ export const cancel = defineAction({
   title: { en: "Cancel orders", ja: "注文の取消" },
   about: "cancel one of your orders, or all",
   api: "optional",
+  isRepeatable: true,
   fields: {
     hash: optional(textField(WORDS.hash, "hash of an order in the book; needs --api", "hash")),
     all: switchField(WORDS.cancelAll, "every order that you have signed so far"),

@@ -104,6 +104,7 @@ const refund = defineAction({
   title: WORDS.refund,
   about: "take back your subscriptions to the facility of a class, after its raise failed",
   fields: CLASS_FIELDS,
+  isRepeatable: true,
   plan: (context, input) => refundPlan(context, input.class.facility),
 });
 
@@ -113,6 +114,7 @@ export const claim = defineAction({
   title: { en: "Claim the payments of a class", ja: "クラスの支払いを受け取る" },
   about: "claim the payments of a class",
   fields: CLASS_FIELDS,
+  isRepeatable: true,
   async plan(context, { class: { facility, token } }) {
     const { account } = context;
     const shares = context.contracts.classToken(token);

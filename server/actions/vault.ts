@@ -204,6 +204,7 @@ export const take = defineAction({
   title: { en: "Claim your redemption", ja: "償還金の受取" },
   about: "claim the money that the vault paid for your redeemed shares",
   fields: {},
+  isRepeatable: true,
   async plan(context) {
     const { account } = context;
     const { vault } = context.contracts;

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
@@ -12,7 +13,7 @@ import { connectFirst } from "../chain/provider.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { feeRules, openGasKey } from "./gasKey.ts";
-import { guardedSender, verbName, type VerbSender } from "./interruption.ts";
+import { guardedSender, invocationOf, noteOf, type VerbSender } from "./interruption.ts";
 import { hasUnfinished, openSender, type RecordingSender } from "./sender.ts";
 
 // Shared by the commands of a person with a key: their options, and what is opened for a verb.
@@ -91,6 +92,17 @@ export async function withContext(
 ): Promise<void> {
   const closing = openClosing();
   const opened: RecordingSender[] = [];
+  const stateFile = resolve(options.state);
+  const tellEffects = (lead: string) => {
+    const effects = opened.flatMap((own) => [...own.unreported().effects, ...own.unsettled()]);
+    if (effects.length === 0) return;
+    const where = `This is kept in ${stateFile}. A command with another state file, as in another folder, does not know of it.`;
+    process.stderr.write(`${[lead, ...effects].join("\n  ")}\n${where}\n`);
+  };
+  const onInterrupt = () => {
+    tellEffects("The command was stopped after this:");
+    process.kill(process.pid, "SIGINT");
+  };
   try {
     const deployment = readDeployment(options.deployment);
     const key = await openGasKey(options.gasKey, command);
@@ -99,26 +111,34 @@ export async function withContext(
     closing.add(() => provider.destroy());
     const signer = new GasSigner(key, provider);
     const { chainId } = deployment;
-    const stateFile = resolve(options.state);
-    if (options.dryRun === true && hasUnfinished(stateFile, chainId, signer.address))
-      process.stderr.write("An interrupted command may have taken effect. The next command that sends will say so.\n");
+    const invocation = invocationOf(command, deployment.id, signer.address);
+    const isInDoubt = hasUnfinished(stateFile, chainId, signer.address) || existsSync(noteOf(stateFile, invocation));
+    if (options.dryRun === true && isInDoubt)
+      process.stderr.write("An interrupted command may have taken effect. Without --dry-run you are told more.\n");
     const sender = (isRepeatable = false) => {
       const rules = { ...finalityAsked(options), ...feeRules() };
       const own = openSender({ provider, signer, chainId, stateFile, isRecording: true, ...rules });
       closing.add(() => own.close());
       opened.push(own);
-      return guardedSender(own, verbName(command), isRepeatable);
+      process.once("SIGINT", onInterrupt);
+      return guardedSender(own, stateFile, invocation, isRepeatable);
     };
     const contracts = contractsAt(deployment.addresses, provider);
     print(await work({ deployment, provider, signer, contracts, sender }), options.json === true);
+    await flushed(process.stdout);
     for (const own of opened) if (own.isBegun()) own.reported();
   } catch (error) {
-    const effects = opened.flatMap((own) => own.unreported().effects);
-    if (effects.length > 0) process.stderr.write(`${["The command failed after this:", ...effects].join("\n  ")}\n`);
+    tellEffects("The command failed after this:");
     throw error;
   } finally {
+    process.off("SIGINT", onInterrupt);
     await closing.close();
   }
+}
+
+/** Waits until a stream has taken all that was written to it. Throws if it could not, such as a closed pipe. */
+function flushed(stream: NodeJS.WriteStream): Promise<void> {
+  return new Promise((done, fail) => void stream.write("", (error) => (error == null ? done() : fail(error))));
 }
 
 /** What `--confirmations` asks for. */

@@ -1,13 +1,19 @@
-import type { Command } from "commander";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 
-import { printable } from "../base/apiClient.ts";
+import type { Command } from "commander";
+import { id } from "ethers";
+
+import { replaceFileSync } from "../base/disk.ts";
 import { codeOf, Failure, messageOf } from "../base/failure.ts";
-import type { RecordingSender, Sender } from "./sender.ts";
+import { indented, jsonText, plainLines } from "./printer.ts";
+import type { Invocation, RecordingSender, Sender } from "./sender.ts";
 
 // The rule for commands that did not end well. What a command does is recorded in its state file until it has printed its
 // result. The next command that finds such a record says what has taken effect, and sends nothing, whatever it was asked:
-// it cannot know whether it is meant as a repetition. Only the same verb goes on, if it reads from the chain what is
-// still to do. Approvals are not recorded, because sending one twice does no harm.
+// it cannot know whether it is meant as a repetition. It moves the record to a note beside the state file. The
+// interrupted command itself stays refused until a person deletes that note, so a script that retries never pays twice.
+// Only a verb that reads from the chain what is still to do goes on by itself. Approvals are not recorded, because
+// sending one twice does no harm.
 
 /** The sender of a verb. Its `resume` follows the rule above. */
 export interface VerbSender extends Sender {
@@ -22,39 +28,70 @@ const CODES: Readonly<Record<string, string>> = {
   power: "Power_Resumed",
 };
 
+/** The options that say how a command runs. With other values it is still the same command. */
+const MANNER = ["api", "confirmations", "deployment", "dryRun", "gasKey", "json", "rpc", "state", "yes"];
+
+/** Identifies what a command asks of one account in one deployment. */
+export function invocationOf(command: Command, deploymentId: string, account: string): Invocation {
+  const verb = verbName(command);
+  const options = command.opts<Record<string, unknown>>();
+  const names = Object.keys(options).filter((name) => !MANNER.includes(name));
+  const asked = [deploymentId, account, verb, command.args, names.sort().map((name) => [name, options[name]])];
+  return { verb, digest: id(jsonText(asked)).slice(2, 14) };
+}
+
 /** The words that name a verb, such as "invest transfer". */
-export function verbName(command: Command): string {
+function verbName(command: Command): string {
   return command.parent?.parent == null ? command.name() : `${verbName(command.parent)} ${command.name()}`;
 }
 
-export function guardedSender(sender: RecordingSender, verb: string, isRepeatable: boolean): VerbSender {
-  let isResumed = false;
+/** The file that says what an interrupted command has done. */
+export function noteOf(stateFile: string, { digest }: Invocation): string {
+  return `${stateFile}.${digest}.txt`;
+}
+
+export function guardedSender(
+  sender: RecordingSender,
+  stateFile: string,
+  own: Invocation,
+  isRepeatable: boolean,
+): VerbSender {
+  const note = noteOf(stateFile, own);
+  const stop = () => {
+    const code = CODES[own.verb.split(" ")[0]!] ?? "Send_Resumed";
+    const remedy = existsSync(note)
+      ? `To have this command carried out once more, in full, delete ${note} first`
+      : "If you run this command again, it is carried out in full";
+    return new Failure(
+      code,
+      `an interrupted command has taken effect, or may have (${code}). Nothing else was sent. ` +
+        `Check what is listed above: if that is what you wanted, you are done. ${remedy}`,
+    );
+  };
   const resume = async () => {
-    if (isResumed) return undefined;
+    if (sender.isBegun()) return undefined;
     const receipt = await sender.resume().catch((error: unknown) => {
       if (codeOf(error) !== "Transaction_Reverted") throw error;
       process.stderr.write(`The last transaction of an interrupted command had no effect (${messageOf(error)}).\n`);
       return undefined;
     });
-    const { verb: earlier, effects } = sender.unreported();
+    // The state files of older versions do not name their command.
+    const { command: earlier, effects } = sender.unreported();
     if (effects.length > 0) {
-      const name = earlier === undefined ? "An earlier command" : `"rackbond ${earlier}"`;
-      const lines = [`${name} did not come to its end. This has happened:`, ...effects];
-      process.stderr.write(`${lines.map(printable).join("\n  ")}\n`);
+      const name = earlier === undefined ? "An earlier command" : `"rackbond ${earlier.verb}"`;
+      const report = plainLines([`${name} did not come to its end. This has happened:`, ...indented(effects)]);
+      const goesOn = isRepeatable && (earlier ?? own).verb === own.verb;
+      if (earlier !== undefined && !goesOn) replaceFileSync(noteOf(stateFile, earlier), report);
+      process.stderr.write(goesOn ? `${report}Going on with what is left.\n` : report);
       sender.reported();
-      // The state files of older versions do not name their verb.
-      if (!isRepeatable || (earlier ?? verb) !== verb) {
-        const code = CODES[verb.split(" ")[0]!] ?? "Send_Resumed";
-        throw new Failure(
-          code,
-          "the work of an interrupted command has now taken effect, in whole or in part. Nothing else was sent. " +
-            "Check the transactions above. If they did what you wanted, you are done; if you run this command again, it is carried out in full",
-        );
-      }
-      process.stderr.write("Going on with what is left.\n");
+      if (!goesOn) throw stop();
     }
-    sender.begin(verb);
-    isResumed = true;
+    if (isRepeatable) rmSync(note, { force: true });
+    else if (existsSync(note)) {
+      process.stderr.write(readFileSync(note, "utf8"));
+      throw stop();
+    }
+    sender.begin(own);
     return receipt;
   };
   return {

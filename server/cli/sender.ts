@@ -25,8 +25,8 @@ const StateSchema = Type.Object(
     sender: Type.String({ pattern: "^0x[0-9a-fA-F]{40}$" }),
     /** Signed transactions that may not be settled yet. All have the same nonce; the newest is last. */
     signed: Type.Array(Type.String({ pattern: "^0x[0-9a-f]+$" })),
-    /** The verb that is under way, and what it has done. Both go when it has printed its result. */
-    verb: Type.Optional(Type.String()),
+    /** The command that is under way, and what it has done. Both go when it has printed its result. */
+    command: Type.Optional(Type.Object({ verb: Type.String(), digest: Type.String({ pattern: "^[0-9a-f]+$" }) })),
     effects: Type.Optional(Type.Array(Type.String())),
   },
   { additionalProperties: false },
@@ -61,9 +61,15 @@ export interface Sender {
   close(): void;
 }
 
+/** A command as it was asked: its verb, and a hash of all that decides what it does. */
+export interface Invocation {
+  readonly verb: string;
+  readonly digest: string;
+}
+
 /** What a verb has done without having printed its result. */
 export interface Unreported {
-  readonly verb?: string | undefined;
+  readonly command?: Invocation | undefined;
   /** A sentence for each transaction or signed step. */
   readonly effects: readonly string[];
 }
@@ -71,10 +77,12 @@ export interface Unreported {
 /** A sender that can keep the effects of a verb in its state file (interruption.ts). */
 export interface RecordingSender extends Sender {
   unreported(): Unreported;
-  /** From now on, what is sent belongs to this verb. */
-  begin(verb: string): void;
+  /** A sentence for the transaction that is signed and not settled, if there is one. */
+  unsettled(): string[];
+  /** From now on, what is sent belongs to this command. */
+  begin(command: Invocation): void;
   isBegun(): boolean;
-  /** Records `effect` while `work` runs, and for good if it succeeds without a call that is still to be sent. */
+  /** Records `effect`, and takes it back if `work` only returns a call that is still to be sent, or is clearly refused. */
   during<T>(effect: string, work: () => Promise<T>): Promise<T>;
   /** Forgets the effects, because the user has been told them. */
   reported(): void;
@@ -103,6 +111,9 @@ const MAX_OFFERS = 8;
 const BEHIND_MS = 30_000;
 const LAST_POLL_MS = 4_000;
 
+/** After these failures nobody knows whether a server did what it was asked. */
+const UNANSWERED = ["Url_NoAnswer", "Api_NotJson", "Api_Failed"];
+
 const CAP = SETTINGS.maxFeeGwei.env;
 
 /** Opens the sender; refuses while another process uses its state file. */
@@ -118,17 +129,17 @@ export function openSender(options: SenderOptions): RecordingSender {
   }
   let isBegun = false;
   const store = (changed: Partial<State>) => {
-    const { signed, verb, effects } = { ...state, ...changed };
+    const { signed, command, effects } = { ...state, ...changed };
     // A file without unfinished work has the fields that older versions know.
-    const kept = signed.length + effects.length === 0 ? {} : { verb, effects };
+    const kept = signed.length + effects.length === 0 ? {} : { command, effects };
     replaceFileSync(stateFile, JSON.stringify({ version: 1, chainId, sender: signer.address, signed, ...kept }));
-    state = { signed, verb, effects };
+    state = { signed, command, effects };
   };
   const journal: Journal = {
     signed: () => state.signed,
     keep: (signed) => store({ signed }),
     settle(receipt) {
-      const effect = isRecording ? effectOf(Transaction.from(state.signed.at(-1)), receipt, isBegun) : [];
+      const effect = isRecording ? effectOf(Transaction.from(state.signed.at(-1)), receipt) : [];
       store({ signed: [], effects: [...state.effects, ...effect] });
     },
   };
@@ -137,21 +148,25 @@ export function openSender(options: SenderOptions): RecordingSender {
     close: unlock,
     unreported: () => state,
     isBegun: () => isBegun,
-    begin(verb) {
-      state = { ...state, verb };
+    unsettled: () =>
+      state.signed
+        .slice(-1)
+        .map((raw) => Transaction.from(raw))
+        .filter((sent) => !isApproval(sent))
+        .map(({ hash }) => `transaction ${hash!} was signed, and may take effect; the next command will see to it`),
+    begin(command) {
+      state = { ...state, command };
       isBegun = true;
     },
     async during(effect, work) {
       const { effects } = state;
       store({ effects: [...effects, effect] });
-      let isKept = false;
-      try {
-        const result = await work();
-        isKept = result === undefined;
-        return result;
-      } finally {
-        if (!isKept) store({ effects });
-      }
+      const result = await work().catch((error: unknown) => {
+        if (!UNANSWERED.includes(codeOf(error) ?? "")) store({ effects });
+        throw error;
+      });
+      if (result !== undefined) store({ effects });
+      return result;
     },
     reported() {
       if (state.effects.length > 0) store({ effects: [] });
@@ -160,13 +175,13 @@ export function openSender(options: SenderOptions): RecordingSender {
 }
 
 /** The sentence for a settled transaction; none if sending it again does no harm. */
-function effectOf(sent: Transaction, receipt: TransactionReceipt | undefined, isOwn: boolean): string[] {
+function effectOf(sent: Transaction, receipt: TransactionReceipt | undefined): string[] {
   if (isApproval(sent) || receipt?.status === 0) return [];
   if (receipt !== undefined) return [`transaction ${receipt.hash} took effect in block ${receipt.blockNumber}`];
-  // A wallet that speeds a transaction up replaces it with one that does the same. A running command says so itself.
-  return isOwn
-    ? []
-    : [`transaction ${sent.hash!} was replaced by another with nonce ${sent.nonce}, which may have done the same`];
+  // A node can be late with a receipt, and a wallet that speeds a transaction up replaces it with one that does the same.
+  return [
+    `transaction ${sent.hash!} has no receipt, but its nonce ${sent.nonce} is used: by itself, or by another that may have done the same`,
+  ];
 }
 
 /** Whether a state file holds work of this key that no command has reported. */
@@ -316,7 +331,7 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
       if (receipt === undefined)
         throw new Failure(
           "Send_NonceTaken",
-          `another program sent a transaction from ${signer.address} (nonce ${nonce}), so this one was not carried out; run the command again`,
+          `another program sent a transaction from ${signer.address} (nonce ${nonce}), or the node is late with the receipt of this one; look at the transactions of this account before you run the command again`,
         );
       return receipt;
     },
@@ -345,7 +360,7 @@ function readState(file: string, chainId: number, sender: string): State {
   }
   if (!validator.Check(state))
     throw new Failure("Send_State", `${file} is not a state file of this command; name another with --state`);
-  const { signed, verb, effects = [] } = state;
+  const { signed, command, effects = [] } = state;
   if (signed.length + effects.length === 0) return FINISHED;
   if (state.chainId !== chainId || state.sender !== sender) {
     const whose = `chain ${state.chainId} and sender ${state.sender}, not of ${chainId} and ${sender}`;
@@ -354,5 +369,5 @@ function readState(file: string, chainId: number, sender: string): State {
       `${file} keeps an unfinished transaction of ${whose}; name another file with --state`,
     );
   }
-  return { signed, verb, effects };
+  return { signed, command, effects };
 }

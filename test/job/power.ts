@@ -129,7 +129,7 @@ describe("the guide to power programmes", function () {
     const signed = [Transaction.from((await s.provider.getTransaction(transactions.at(-1)!))!).serialized];
     const state = { version: 1, chainId: s.deployment.chainId, sender: s.bob.address, signed };
     writeFileSync(join(s.folder, "rackbond-payer.json"), JSON.stringify(state));
-    await refused(announce, "of an interrupted command has now taken effect");
+    await refused(announce, "an interrupted command has taken effect");
     expect(await s.coinOf(s.bob).balanceOf(s.deployment.addresses.power!)).to.equal(36n * USD);
   });
 

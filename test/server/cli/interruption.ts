@@ -1,4 +1,7 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -16,7 +19,7 @@ import { FREE, startMarket } from "../../worlds/market.ts";
 // A command is stopped while it sends, and run again. It must never do the thing twice without having said so.
 
 const USD = 10n ** 6n;
-const STOPPED = "of an interrupted command has now taken effect";
+const STOPPED = "an interrupted command has taken effect, or may have";
 
 interface Place {
   readonly folder: string;
@@ -54,7 +57,9 @@ async function interrupted(
     throw new Error("killed");
   };
   try {
-    expect((await runIn(place, by, line)).said).to.include("rackbond: killed");
+    const { said } = await runIn(place, by, line);
+    expect(said).to.include("rackbond: killed");
+    if (!isApproval(last!)) expect(said).to.include(`transaction ${last!.hash!} was signed, and may take effect`);
   } finally {
     prototype.broadcastTransaction = broadcast;
   }
@@ -101,7 +106,7 @@ describe("an interrupted command", function () {
     };
   });
   beforeEach(async () => {
-    rmSync(join(world.folder, "state.json"), { force: true });
+    for (const name of readdirSync(world.folder)) if (name.startsWith("state.json")) rmSync(join(world.folder, name));
     await Promise.all([receivedShares(), program.follow()]);
   });
   after(async () => {
@@ -164,10 +169,16 @@ describe("an interrupted command", function () {
     });
   });
 
-  it("is told once: the next command is carried out, and leaves a state file that older versions open", async () => {
-    expectStopped(await repeated(world, investor, transfer, "before"));
+  it("stays refused for a script that retries, until its note is deleted; another command is carried out", async () => {
+    const { said } = await repeated(world, investor, transfer, "before");
+    expectStopped(await runIn(world, investor, `${transfer} --json`));
+    expect((await runIn(world, investor, `${transfer} --dry-run`)).said).to.include("may have taken effect");
+    expect((await runIn(world, investor, transfer.replace("--shares 10", "--shares 3"))).code).to.equal(0);
+    expectStopped(await runIn(world, investor, transfer));
+    expect(await receivedShares()).to.equal(13n);
+    rmSync(/delete (\S+) first/.exec(said)![1]!);
     expect((await runIn(world, investor, transfer)).code).to.equal(0);
-    expect(await receivedShares()).to.equal(20n);
+    expect(await receivedShares()).to.equal(10n);
     const state: unknown = JSON.parse(readFileSync(join(world.folder, "state.json"), "utf8"));
     expect(state).to.deep.equal({
       version: 1,
@@ -188,7 +199,8 @@ describe("an interrupted command", function () {
       while (running.child.exitCode === null && (await world.provider.getTransactionCount(investor.address)) === nonce)
         await sleep(50);
       running.child.kill(signal);
-      await running.ended;
+      const { code, said } = await running.ended;
+      expect([code, said.includes("was signed, and may take effect")]).to.deep.equal([null, signal === "SIGINT"]);
       expect((await runIn(world, investor, `${transfer} --dry-run`)).said).to.include("may have taken effect");
       expectStopped(await runIn(world, investor, transfer));
       expect(await receivedShares()).to.equal(10n);
@@ -206,6 +218,44 @@ describe("an interrupted command", function () {
     expect(first.said).to.match(/failed after this:\n {2}transaction 0x\w+ took effect/);
     expectStopped(await runIn(world, investor, transfer));
     expect(await receivedShares()).to.equal(10n);
+  });
+
+  it("is stopped if nobody could read its result", async () => {
+    const running = startProcess(world.folder, variablesOf(world, investor), argsOf(`${transfer} --json`));
+    running.child.stdout.destroy();
+    expect((await running.ended).code).to.equal(1);
+    expectStopped(await runIn(world, investor, transfer));
+    expect(await receivedShares()).to.equal(10n);
+  });
+
+  it("is stopped if the node counted its transaction, but had no receipt of it yet", async () => {
+    const { prototype } = AbstractProvider;
+    const receiptOf = Reflect.get(prototype, "getTransactionReceipt");
+    prototype.getTransactionReceipt = () => Promise.resolve(null);
+    const first = await runIn(world, investor, transfer).finally(() => (prototype.getTransactionReceipt = receiptOf));
+    expect(first.code).to.equal(1);
+    expectStopped(await runIn(world, investor, transfer));
+    expect(await receivedShares()).to.equal(10n);
+  });
+
+  it("is stopped if the portal took its order without an answer, and not if the portal refused it", async () => {
+    let postCount = 0;
+    const portal = createServer((request, response) => {
+      if (request.method === "GET") response.end(JSON.stringify({ id: world.deployment.id }));
+      else if (++postCount > 1) request.socket.destroy();
+      else response.writeHead(422).end(JSON.stringify({ code: "Order_TooMany", detail: "too many" }));
+    }).listen(0, "127.0.0.1");
+    try {
+      await once(portal, "listening");
+      const api = `http://127.0.0.1:${(portal.address() as AddressInfo).port}`;
+      const order = `invest order --class 0 --side sell --shares 10 --price 9 --api ${api}`;
+      expect((await runIn(world, investor, order)).said).to.include("too many");
+      expect((await runIn(world, investor, order)).code).to.equal(1);
+      expectStopped(await runIn(world, investor, order));
+      expect(postCount).to.equal(2);
+    } finally {
+      portal.close();
+    }
   });
 
   it("is stopped between two calls of one plan, and goes on if it can tell what is left", async () => {
@@ -234,6 +284,8 @@ describe("an interrupted command", function () {
     const other = await runIn(world, investor, "exit repay --yes");
     expectStopped(other);
     expect(other.said).to.include('"rackbond invest transfer" did not come to its end');
+    expectStopped(await runIn(world, investor, transfer));
+    expect(await receivedShares()).to.equal(10n);
   });
 
   it("stops if its transaction was replaced, because a wallet may have sped it up", async () => {
@@ -241,7 +293,7 @@ describe("an interrupted command", function () {
     await (await investor.connect(world.provider).sendTransaction({ to, data, nonce })).wait();
     const again = await runIn(world, investor, transfer);
     expectStopped(again);
-    expect(again.said).to.include("was replaced by another");
+    expect(again.said).to.include("may have done the same");
     expect(await receivedShares()).to.equal(10n);
   });
 
