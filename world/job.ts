@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../server/base/closing.ts";
+import { replaceFileSync } from "../server/base/disk.ts";
 import { messageOf } from "../server/base/failure.ts";
 import {
   connectChain,
@@ -28,11 +29,16 @@ import { writeDay } from "./history.ts";
 import type { RunOptions } from "./options.ts";
 import { SCRAPE_SEC, scrapesByHour } from "./scraping.ts";
 import { dateText, paymentReport } from "./statement.ts";
-import { monthStartAt, paymentAt, takeTimeline } from "./timeline.ts";
+import { monthStartAt, paymentAt, takeTimeline, timelineUntil } from "./timeline.ts";
 import { buildWorld, type World } from "./world.ts";
 
 // The running system of the main job: a local chain, one facility scaled from a real deal, GPU telemetry hour by hour,
 // and each month the rent on its way from the lessees to the investors. The caller drives the clock.
+
+/** Holds how many payment dates the runs with a folder have reported. */
+const PAYMENTS_FILE = "payments.reported";
+/** Holds the end of the newest day that they have closed. */
+const DAY_FILE = "day.closed";
 
 /** An hour that has passed, or the last of several that were written in bulk. */
 export interface Hour {
@@ -86,9 +92,10 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
   try {
     const { followsWallClock = false, hasDemo = false, historyMonths, liveHours = Infinity } = options;
     const isNew = !existsSync(join(folder.path, "world.json"));
-    const timeline = takeTimeline(folder.path, followsWallClock ? wallAt() : undefined, historyMonths);
+    const nowAt = wallAt();
+    const timeline = takeTimeline(folder.path, followsWallClock ? nowAt : undefined, historyMonths);
     const { genesisAt, startAt } = timeline;
-    if (historyMonths !== undefined && !isNew)
+    if (historyMonths !== undefined && startAt !== timelineUntil(nowAt, historyMonths).startAt)
       say(`--history is for a new world; this folder's began on ${dateText(startAt)}`);
     const fleet = fleetOf({ ...options, startAt });
     // The database is created while the contracts are deployed. If that fails, the program's start reports why.
@@ -153,10 +160,14 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       provider,
       actors: actorsOf(world, fleet, provider, onRefusal),
       demo,
-      payments: reportedIn(folder.path),
+      payments: numberIn(folder.path, PAYMENTS_FILE) ?? 0,
       doHoldersAct: true,
       say,
     };
+    // The last run may have been killed between the report of a day's last hour and the close of that day.
+    const openAt = Number(program.nextEpoch()) * HOUR_SEC;
+    const closedAt = numberIn(folder.path, DAY_FILE) ?? openAt;
+    if (openAt % DAY_SEC === 0 && closedAt < openAt) await turns.run(() => closeDay(run, openAt));
     const lastAt = () => clock?.dueUntilAt() ?? paymentAt(timeline, options.months - 1);
     return {
       world,
@@ -258,7 +269,7 @@ async function afterReport(run: Run, firstEpoch: bigint, closed: ClosedEpoch, is
   const endAt = (Number(epoch) + 1) * HOUR_SEC;
   const hours = epoch === firstEpoch ? `epoch ${epoch}` : `epochs ${firstEpoch} to ${epoch}`;
   for (const refusal of closed.refusals) say(`${hours}: ${refusal.message}`);
-  if (endAt % DAY_SEC === 0) run.payments = await closeDay(run, endAt + DAY_CLOSE_SEC, run.payments);
+  if (endAt % DAY_SEC === 0) await closeDay(run, endAt);
   else if (await demo?.hasBuyers()) await program.keep(BigInt(endAt));
   return { isBulk, hourCount: Number(epoch - firstEpoch) + 1, endAt, epoch, closed };
 }
@@ -280,10 +291,11 @@ async function observeHour(program: Program, host: Exporter, endAt: number): Pro
 }
 
 /** Runs once a day: the keeper does what is due, lessees pay, and after a payment date the holders act. */
-async function closeDay(run: Run, at: number, reported: number): Promise<number> {
+async function closeDay(run: Run, endAt: number): Promise<void> {
   const { program, world, say, provider, actors } = run;
   const [place] = world.deployment.facilities;
   if (place === undefined) throw new Error("the deployment has no facility");
+  const at = endAt + DAY_CLOSE_SEC;
   await advanceTo(provider, at);
   await actors.endDay(at);
   await program.keep(BigInt(at));
@@ -292,7 +304,7 @@ async function closeDay(run: Run, at: number, reported: number): Promise<number>
   // Reports every date that the chain has paid but this folder has not reported. So a run that was killed between the
   // two catches up.
   const paid = Number(await program.contracts.facility(place.address).paymentCount());
-  for (let index = reported; index < paid; index++) {
+  for (let index = run.payments; index < paid; index++) {
     const story = run.doHoldersAct ? await actors.afterPayment(index) : [];
     const lines = await paymentReport(
       program.contracts,
@@ -302,19 +314,17 @@ async function closeDay(run: Run, at: number, reported: number): Promise<number>
       monthOf(run.startAt, index),
     );
     say([...lines, ...story.map((line) => `  ${line}`)].join("\n"));
-    writeFileSync(reportedFile(run.folder), String(index + 1));
+    replaceFileSync(join(run.folder, PAYMENTS_FILE), String(index + 1), 0o644);
   }
+  replaceFileSync(join(run.folder, DAY_FILE), String(endAt), 0o644);
   await program.follow();
-  return paid;
+  run.payments = paid;
 }
 
-function reportedFile(folder: string): string {
-  return join(folder, "payments.reported");
-}
-
-/** How many payment dates the runs with this folder have reported. */
-function reportedIn(folder: string): number {
-  return existsSync(reportedFile(folder)) ? Number(readFileSync(reportedFile(folder), "utf8")) : 0;
+/** The number in a file of the run's folder; undefined if there is no such file. */
+function numberIn(folder: string, name: string): number | undefined {
+  const file = join(folder, name);
+  return existsSync(file) ? Number(readFileSync(file, "utf8")) : undefined;
 }
 
 /** The last epoch before the month that a payment date pays for, and the last epoch of that month. */

@@ -5,7 +5,7 @@ import { expect } from "chai";
 
 import { startClock } from "../../world/clock.ts";
 import { readOptions } from "../../world/options.ts";
-import { takeTimeline, timelineUntil } from "../../world/timeline.ts";
+import { paymentAt, takeTimeline, timelineUntil } from "../../world/timeline.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 
 const at = (text: string) => Date.parse(`${text}Z`) / 1000;
@@ -41,6 +41,16 @@ describe("the time of the main job", () => {
     it("has as many payment dates behind it as --history says", () => {
       const { historyMonths } = readOptions(["--history", "3"]);
       expect(timelineUntil(at("2026-12-25T18:00"), historyMonths).firstPaymentAt).to.equal(at("2026-10-25T00:00"));
+    });
+
+    it("has exactly so many behind it on every day of four years, also just after midnight", () => {
+      for (let nowAt = at("2027-01-01T00:10"); nowAt < at("2031-01-01T00:00"); nowAt += DAY_SEC) {
+        for (const monthCount of [2, 8]) {
+          const timeline = timelineUntil(nowAt, monthCount);
+          expect(paymentAt(timeline, monthCount - 1)).to.be.at.most(nowAt - HOUR_SEC);
+          expect(paymentAt(timeline, monthCount)).to.be.above(nowAt - HOUR_SEC);
+        }
+      }
     });
 
     it("has its first payment date behind it at any time of four years, and at most 41 days", () => {

@@ -34,7 +34,7 @@ export interface RunningDemo extends DemoContext {
 export interface ReportingHost {
   readonly exporter: Exporter;
   readonly nodeId: bigint;
-  /** When its lot was first seen attested. */
+  /** When its lot was attested. */
   readonly sinceAt: number;
 }
 
@@ -110,17 +110,26 @@ export function openDemo(options: DemoOptions): RunningDemo {
     }
   };
 
+  /** The chain says this, so that a restarted run has the same hosts in an hour as the run before it. */
+  const attestedAt = async (lotId: bigint): Promise<number> => {
+    const { registry } = program().contracts;
+    const attestations = await registry.queryFilter(registry.filters.Attested(lotId));
+    return (await attestations.at(-1)!.getBlock()).timestamp;
+  };
+
   const findReporting = async () => {
     const { registry } = program().contracts;
     const found = new Map<string, ReportingHost>();
-    const sinceAt = await headAt(provider);
     for (const { lotId, operator, identityRoot, evidenceClass } of await lots.liveLots(scene)) {
       const place = ownLotIds.indexOf(lotId);
       const host = place < 0 ? lots.visitorHost(scene, operator) : lots.ownHost(scene, place);
       if (evidenceClass === 0n || host.identityRoot !== identityRoot) continue;
       const { nodeId, revoked } = await registry.nodes(operator, host.keyHash);
       if (nodeId === 0n || revoked) continue;
-      found.set(identityRoot, reporting.get(identityRoot) ?? { exporter: host.exporter, nodeId, sinceAt });
+      found.set(
+        identityRoot,
+        reporting.get(identityRoot) ?? { exporter: host.exporter, nodeId, sinceAt: await attestedAt(lotId) },
+      );
     }
     reporting = found;
   };
