@@ -1,7 +1,10 @@
+import { enableCompileCache } from "node:module";
+import { join } from "node:path";
+
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
 import { calledAs } from "../world/calledAs.ts";
 import type { FleetLot } from "../world/fleet.ts";
-import { startJob, type Hour, type Job } from "../world/job.ts";
+import type { Hour, Job } from "../world/job.ts";
 import { readOptions, type RunOptions } from "../world/options.ts";
 import { startProgress, type Progress, type Rows } from "../world/progress.ts";
 import { letRun } from "../world/running.ts";
@@ -17,6 +20,11 @@ async function main(options: RunOptions): Promise<void> {
   const onSignal = () => (isStopping = true);
   process.once("SIGINT", onSignal);
   process.once("SIGTERM", onSignal);
+
+  // Most of the program is loaded after this, so that later starts need not strip its types and compile it again.
+  // The installed package has no types, and writes nothing into its own folder.
+  if (import.meta.filename.endsWith(".ts")) enableCompileCache(join(import.meta.dirname, "../cache/node"));
+  const { startJob } = await import("../world/job.ts");
 
   const progress = startProgress(PLAIN_LINE_HOURS);
   const job = await startJob(options, (text) => progress.say(text));

@@ -61,14 +61,21 @@ export function generateHost(options: GeneratedHost): Exporter {
   // Cumulative mJ at the start of each hour, computed on demand: [gpu][hour].
   const energyMJ = gpus.map((_, gpu) => [BigInt(Math.floor(draw("boot", gpu, 0) * 1e13))]);
 
-  const loadAt = (gpu: number, hour: number) => {
+  const drawLoad = (gpu: number, hour: number) => {
     const level = draw("job", gpu, Math.floor((hour + hostIndex * gpuCount + gpu) / JOB_HOURS));
     const jitter = (draw("jitter", gpu, hour) - 0.5) * 0.04;
     const percentile = 100 * Math.min(1, Math.max(0, level + jitter));
     return {
+      hour,
       powerMW: Math.round((quantile(quantiles.powerW, percentile) / quantiles.tdpW) * tdpW * 1000),
       smActive: quantile(quantiles.smActivePct, percentile) / 100,
     };
+  };
+  // An hour's load is needed several times in a row.
+  const newestLoads = gpus.map((_, gpu) => drawLoad(gpu, 0));
+  const loadAt = (gpu: number, hour: number) => {
+    const newest = newestLoads[gpu]!;
+    return newest.hour === hour ? newest : (newestLoads[gpu] = drawLoad(gpu, hour));
   };
   const isInOutage = (hour: number) => {
     for (let began = Math.max(0, hour - LONGEST_OUTAGE_HOURS + 1); began <= hour; began++) {

@@ -22,6 +22,11 @@ function loadLibrary(): typeof Library | undefined {
 
 /** A private key for ethers that signs with the library. */
 export class FastSigningKey extends SigningKey {
+  /** ethers asks for this each time that a wallet is connected to a provider. */
+  override get publicKey(): string {
+    return library === undefined ? super.publicKey : hexlify(library.publicKeyCreate(getBytes(this.privateKey), false));
+  }
+
   override sign(digest: BytesLike): Signature {
     if (library === undefined) return super.sign(digest);
     const { signature, recid } = library.ecdsaSign(getBytes(digest), getBytes(this.privateKey));

@@ -18,6 +18,7 @@ describe("libsecp256k1", () => {
       const key = id(`key ${index}`);
       const signature = new FastSigningKey(key).sign(digest);
       expect(signature.serialized, digest).to.equal(new SigningKey(key).sign(digest).serialized);
+      expect(new FastSigningKey(key).publicKey).to.equal(new SigningKey(key).publicKey);
       expect(recoverSigner(digest, signature), digest).to.equal(computeAddress(key));
     }
   });

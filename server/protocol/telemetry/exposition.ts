@@ -42,6 +42,7 @@ function at(pattern: RegExp, text: string, position: number): RegExpExecArray | 
 }
 
 function unescape(text: string): string {
+  if (!text.includes("\\")) return text;
   return text.replace(/\\([\\"n])/g, (_, letter: string) => (letter === "n" ? "\n" : letter));
 }
 
