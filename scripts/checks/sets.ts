@@ -31,7 +31,7 @@ export const LONG = [
   "server/agent/{day,delivery,gatewayDay,prometheus,wholeDay}.ts",
   // Commands, each started as a process.
   "server/cli/{api,attest,audit,boards,deploy,evidence,falseNames,interruption,invest,keeper,measure,operator,oracle,prove}.ts",
-  "server/{actions/catalogue,agent/command,agent/run,cli/compute/verbs,notify/watch,setup}.ts",
+  "server/{actions/catalogue,actions/forms,agent/command,agent/run,cli/compute/verbs,notify/watch,setup}.ts",
   "docs/{commands,guides}.ts",
   // What runs the model checker or the compiler, or takes long to build or to install.
   "scripts/{mutate,prove}.ts",

@@ -162,10 +162,10 @@ export async function publishFindings(api: PortalApi, text: string, patienceMs =
 }
 
 /** The hash of an hour's report, or of its skip, from the chain's own events. */
-async function reportHashOf({ contracts: { telemetry } }: ActionContext, epoch: bigint): Promise<string> {
+async function reportHashOf({ contracts: { telemetry }, deployment }: ActionContext, epoch: bigint): Promise<string> {
   const [submitted, skipped, lastEpoch] = await Promise.all([
-    telemetry.queryFilter(telemetry.filters.Submitted(epoch)),
-    telemetry.queryFilter(telemetry.filters.Skipped(epoch)),
+    telemetry.queryFilter(telemetry.filters.Submitted(epoch), deployment.startBlock),
+    telemetry.queryFilter(telemetry.filters.Skipped(epoch), deployment.startBlock),
     telemetry.lastEpoch(),
   ]);
   const filed = [

@@ -133,9 +133,15 @@ export const BUY = defineAction({
   fields: { series: optional(SERIES), listing: optional(LISTING), ...SPAN, gpus: GPUS, price: LIMIT },
   async plan(context, { series, listing, gpus, price, ...hours }): Promise<Plan> {
     demand((series === undefined) !== (listing === undefined), "Config_NoSource", ONE_SOURCE);
-    if (series === undefined) return await resalePlan(context, listing!, gpus, price);
-    const span = await spanOf(context, hours);
-    return await spotPlan(context, [{ series, ...span, gpuCount: gpus, maxPriceAssets: price }]);
+    if (series !== undefined)
+      return await spotPlan(context, [
+        { series, ...(await spanOf(context, hours)), gpuCount: gpus, maxPriceAssets: price },
+      ]);
+    demand((hours.from ?? hours.hours ?? hours.until) === undefined, "Config_NoHours", {
+      en: "A resale is bought for all of its hours. Give no start, length or end.",
+      ja: "転売は出品された時間帯すべてを購入します。開始・時間数・終了は空欄にしてください。",
+    });
+    return await resalePlan(context, listing!, gpus, price);
   },
 });
 

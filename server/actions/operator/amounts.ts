@@ -1,5 +1,5 @@
 import { exactSpan } from "../../protocol/leasing/termLines.ts";
-import { demand, Refusal } from "../../protocol/refusal.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import type { Unit } from "../../protocol/refusals/telling.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { amountWords } from "../../protocol/wording/amountWords.ts";
@@ -7,7 +7,7 @@ import { countryName } from "../../protocol/wording/countries.ts";
 import { amountIn } from "../../protocol/wording/typedAmount.ts";
 import type { ActionContext, Effect, Field } from "../action.ts";
 import { amount, figureText, time, type Figure, type Language, type Text } from "../figures.ts";
-import { holdingOf, type Holding } from "../wallet.ts";
+import { demandHeld, holdingOf, unitOf, type Holding } from "../wallet.ts";
 
 // An operator's amounts are large and often final. They are read without guessing, and shown with every digit.
 
@@ -70,10 +70,27 @@ export function assetsField(label: Text, about: string): Field<bigint> {
   return { kind: "amount", label, about, read: (text, { asset }) => typedAssets(text, asset) };
 }
 
+/** A token's unit. Anyone can repeat a symbol, so another token than the settlement token is named with its address. */
+export async function namedUnitOf(context: ActionContext, token: string): Promise<Unit> {
+  if (token.toLowerCase() === context.deployment.addresses.asset.toLowerCase()) return context.asset;
+  const { symbol, decimalCount } = await unitOf(context, token);
+  return { symbol: `${symbol} (${token})`, decimalCount };
+}
+
 /** The account's balance of a token. Refuses one that is less than it is about to pay. */
 export async function coveringHolding(context: ActionContext, token: string, askedUnits: bigint): Promise<Holding> {
-  const held = await holdingOf(context, token);
-  const { units: heldUnits, symbol, decimalCount } = held;
-  demand(askedUnits <= heldUnits, "Operator_LacksAssets", { token, askedUnits, heldUnits, symbol, decimalCount });
+  const held = { ...(await holdingOf(context, token)), ...(await namedUnitOf(context, token)) };
+  demandHeld(held, askedUnits, "Operator_LacksAssets");
   return held;
+}
+
+/** A warning if the account pays what `owner` owes. The contracts take anybody's money, also for a mistyped id. */
+export function strangerWarnings({ account }: ActionContext, owner: string): Text[] {
+  if (owner.toLowerCase() === account.toLowerCase()) return [];
+  return [
+    {
+      en: `You are paying for another account, ${owner}. Check the id.`,
+      ja: `別のアカウント ${owner} の分を支払います。ID を確認してください。`,
+    },
+  ];
 }

@@ -3,7 +3,7 @@ import { defineAction, stepOf } from "../action.ts";
 import { optional } from "../fields.ts";
 import { change, time } from "../figures.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
-import { assetsField, coveringHolding, exact, finalEffect } from "./amounts.ts";
+import { assetsField, coveringHolding, exact, finalEffect, strangerWarnings } from "./amounts.ts";
 import { lotField } from "./lots.ts";
 
 const WORDS = {
@@ -34,7 +34,7 @@ export const postBond = defineAction({
   async plan(context, { lot: lotId, amount }) {
     const { registry, bonds } = context.contracts;
     const { addresses } = context.deployment;
-    await registry.lot(lotId); // refuses an unknown lot
+    const { operator } = await registry.lot(lotId);
     const bondId = await bonds.lotBondId(lotId);
     const [standingAssets, requiredAssets] = await Promise.all([
       bonds.standingAssets(bondId),
@@ -51,6 +51,7 @@ export const postBond = defineAction({
         { label: WORDS.standing, ...change(standingAssets, assets, held), tone: "good" },
         walletEffect(held, -assets),
       ],
+      warnings: strangerWarnings(context, operator),
       preview: { lotId, bondId, requiredAssets, postedAssets: 0n, standingAssets },
       outcome: async () => ({ postedAssets: assets, standingAssets: await bonds.standingAssets(bondId) }),
     };

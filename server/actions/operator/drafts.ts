@@ -7,8 +7,8 @@ import type { Unit } from "../../protocol/refusals/telling.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { stepOf, type ActionContext, type Effect, type LateStep, type Plan } from "../action.ts";
 import type { Language } from "../figures.ts";
-import { approvalSteps, holdingOf, unitOf } from "../wallet.ts";
-import { finalEffect, formatterOf } from "./amounts.ts";
+import { approvalSteps, holdingOf } from "../wallet.ts";
+import { finalEffect, formatterOf, namedUnitOf } from "./amounts.ts";
 import { LEASE, LEASE_CONTRACT } from "./leases.ts";
 
 // A lease before it is on the chain: its lessee signs the draft, and the operator opens it. The portal's server keeps the
@@ -42,13 +42,6 @@ export const DRAFT_STATES = {
   Withdrawn: { en: "withdrawn", ja: "取り下げ済み" },
 };
 
-/** The token of a lease. Anyone can repeat a symbol, so another token than the settlement token is named with its address. */
-export async function unitOfTerms(context: ActionContext, { asset }: Pick<ShownTerms, "asset">): Promise<Unit> {
-  if (asset.toLowerCase() === context.deployment.addresses.asset.toLowerCase()) return context.asset;
-  const { symbol, decimalCount } = await unitOf(context, asset);
-  return { symbol: `${symbol} (${asset})`, decimalCount };
-}
-
 /** Every term of a lease. */
 export function termEffects(terms: ShownTerms, unit: Unit): Effect[] {
   const linesIn = (language: Language) =>
@@ -79,7 +72,7 @@ export async function planSigning(context: ActionContext, draft: LeaseDraft): Pr
   const domain = await checkedDomain(context, draft);
   demand(terms.lessee.toLowerCase() === address.toLowerCase(), "Draft_NotLessee", { lessee: terms.lessee, address });
   const assets = openingAssets(terms);
-  const [held, unit] = await Promise.all([holdingOf(context, terms.asset), unitOfTerms(context, terms)]);
+  const [held, unit] = await Promise.all([holdingOf(context, terms.asset), namedUnitOf(context, terms.asset)]);
   const sign: LateStep = {
     label: WORDS.sign,
     async run(signer) {
@@ -109,7 +102,7 @@ export async function planOpening(context: ActionContext, draft: LeaseDraft): Pr
     effects: [
       { label: LEASE, after: String(leaseId) },
       { label: WORDS.lessee, after: terms.lessee },
-      ...paymentEffects(draft, await unitOfTerms(context, terms)),
+      ...paymentEffects(draft, await namedUnitOf(context, terms.asset)),
       { label: WORDS.payee, after: terms.payee },
     ],
     preview: { draftId, leaseId: null },

@@ -9,8 +9,7 @@ import { countryName } from "../../protocol/wording/countries.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { optional, switchField, textField } from "../fields.ts";
 import type { Text } from "../figures.ts";
-import { unitOf } from "../wallet.ts";
-import { bothLanguages, exact, finalEffect, formatterOf, typedAssets } from "./amounts.ts";
+import { bothLanguages, exact, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
 import { advanceNow, lenderNamed, lienOf } from "./lenders.ts";
 import { lotField } from "./lots.ts";
 
@@ -56,10 +55,11 @@ export const DRAW_STEPS = {
 };
 
 const ONLY_ONE = "needed if the deployment file does not have exactly one";
+const FACILITY = { en: "Facility", ja: "ファシリティ" };
 
 function facilityField(byDefault: string) {
   const about = `address or name of the facility; ${byDefault}`;
-  return optional(textField({ en: "Facility", ja: "ファシリティ" }, about, "address"));
+  return optional(textField(FACILITY, about, "address"));
 }
 
 /** What is in the way of a draw or a release, as sentences. */
@@ -113,7 +113,7 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
   const { address: facility, sponsor } = lender;
   const lien = await lienOf(context, lotId);
   const { advanceAssets, obstacles } = await advanceNow(context, lender, lotId);
-  const unit = await unitOf(context, lender.asset);
+  const unit = await namedUnitOf(context, lender.asset);
   const isOffered = lien === facility;
   return {
     steps: isOffered ? [] : [await stepOf(WORDS.offer, registry.offerLien.populateTransaction(lotId, facility))],
@@ -170,7 +170,7 @@ export const drawOnLot = defineAction({
     const openAssets =
       amount === undefined
         ? BigInt(advanceAssets)
-        : typedAssets(amount, await unitOf(context, lender.asset)) - BigInt(drawnAssets);
+        : typedAssets(amount, await namedUnitOf(context, lender.asset)) - BigInt(drawnAssets);
     const assets = openAssets > 0n ? openAssets : 0n;
     const plan = await planDraw(context, lotId, lender, { assets, owedAssets: payOperator ? assets : 0n });
     return { ...plan, warnings: payOperator && assets === 0n ? [WORDS.unpaidWarning] : [] };
@@ -192,7 +192,7 @@ export async function planDraw(
   const [{ operator }, advance, unit, claimedAssets] = await Promise.all([
     contracts.registry.lot(lotId),
     advanceNow(context, lender, lotId),
-    unitOf(context, lender.asset),
+    namedUnitOf(context, lender.asset),
     facility.claimableAssets(account),
   ]);
   const [drawnAssets, escrowAssets] = [BigInt(advance.drawnAssets), BigInt(advance.escrowAssets)];
@@ -230,7 +230,7 @@ export async function planDrawnWithdrawal(context: ActionContext, address: strin
   const assets = await facility.claimableAssets(account);
   return {
     steps: assets === 0n ? [] : [await stepOf(DRAW_STEPS.withdraw, facility.withdraw.populateTransaction(account))],
-    effects: [{ label: WORDS.claim, after: exact(assets, await unitOf(context, asset)) }],
+    effects: [{ label: WORDS.claim, after: exact(assets, await namedUnitOf(context, asset)) }],
   };
 }
 
@@ -261,7 +261,11 @@ export const START_ACTIONS = (["startFunding", "startPerforming"] as const).map(
     title,
     about,
     fields: { facility: facilityField(ONLY_ONE) },
-    plan: async (context, { facility }) => planStart(context, start, await lenderNamed(context, facility)),
+    async plan(context, { facility }) {
+      const lender = await lenderNamed(context, facility);
+      const plan = await planStart(context, start, lender);
+      return { ...plan, effects: [{ label: FACILITY, after: `${lender.name} (${lender.address})` }, ...plan.effects] };
+    },
   });
 });
 
@@ -273,7 +277,7 @@ export async function planStart(
 ): Promise<Plan> {
   const facility = context.contracts.facility(lender.address);
   const { title, before, after } = STARTS[start];
-  const left = formatterOf(await unitOf(context, lender.asset)).amount(await facility.escrowAssets());
+  const left = formatterOf(await namedUnitOf(context, lender.asset)).amount(await facility.escrowAssets());
   const warning = {
     en: `Nothing can be drawn afterwards. The ${left} that are left fill the reserve or go back to the investors.`,
     ja: `以後は引き出せません。残りの ${left} は準備金に充てられるか、投資家に返還されます。`,
@@ -310,7 +314,7 @@ export async function planRelease(context: ActionContext, lotId: bigint, lender:
     en: `${lender.name} cannot release lot ${lotId} yet.`,
     ja: `ロット ${lotId} の担保はまだ解除できません。`,
   };
-  demandNoObstacle("Operator_CannotRelease", lead, releaseObstacles, await unitOf(context, lender.asset));
+  demandNoObstacle("Operator_CannotRelease", lead, releaseObstacles, await namedUnitOf(context, lender.asset));
   return {
     steps: [await stepOf(WORDS.release, context.contracts.facility(lender.address).release.populateTransaction(lotId))],
     effects: [{ label: WORDS.lien, before: lender.name, after: WORDS.nobody, tone: "good" }],

@@ -18,8 +18,16 @@ import { EPOCH_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type Field } from "../action.ts";
 import { choiceField, optional, textField, wholeField } from "../fields.ts";
 import { change, time } from "../figures.ts";
-import { approvalSteps, holdingOf, unitOf, walletEffect } from "../wallet.ts";
-import { bothLanguages, coveringHolding, exact, finalEffect, formatterOf } from "./amounts.ts";
+import { approvalSteps, walletEffect } from "../wallet.ts";
+import {
+  bothLanguages,
+  coveringHolding,
+  exact,
+  finalEffect,
+  formatterOf,
+  namedUnitOf,
+  strangerWarnings,
+} from "./amounts.ts";
 
 // What the two parties do in a lease that is on the chain: invoices, rent, notice and maintenance.
 
@@ -87,7 +95,7 @@ export const payInvoice = defineAction({
       ja: "リースの月は 1 から数えます。",
     });
     const { leases } = context.contracts;
-    const token = await leases.assetOf(leaseId);
+    const { asset: token, lessee } = (await leases.lease(leaseId)).terms;
     const [leftAssets, , lateFeeAssets] = await leases.receivable(leaseId, month - 1n);
     const dueAssets = leftAssets + lateFeeAssets;
     const held = await coveringHolding(context, token, dueAssets);
@@ -107,6 +115,7 @@ export const payInvoice = defineAction({
         { label: WORDS.lateFees, ...change(lateFeeAssets, -lateFeeAssets, held) },
         walletEffect(held, -dueAssets),
       ],
+      warnings: strangerWarnings(context, lessee),
       preview: { leaseId, dueAssets, paid: false },
       outcome: () => ({ paid: dueAssets > 0n }),
     };
@@ -126,7 +135,7 @@ export const terminateLease = defineAction({
       steps: [await stepOf(WORDS.terminate, leases.terminate.populateTransaction(leaseId))],
       effects: [
         { label: WORDS.endsAt, before: null, after: time((await chainTimeAt(context)) + exit.noticeSec) },
-        { label: WORDS.exitFee, after: exact(exit.terminationFeeAssets, await unitOf(context, asset)) },
+        { label: WORDS.exitFee, after: exact(exit.terminationFeeAssets, await namedUnitOf(context, asset)) },
       ],
       preview: { leaseId, terminated: false },
       outcome: () => ({ terminated: true }),
@@ -153,7 +162,7 @@ export const collectRent = defineAction({
     const { leases } = context.contracts;
     const asset = getAddress(given);
     const [held, waitingAssets] = await Promise.all([
-      holdingOf(context, asset),
+      coveringHolding(context, asset, 0n),
       leases.collectableAssets(context.account, asset),
     ]);
     return {

@@ -4,14 +4,13 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { ZeroAddress } from "ethers";
 
 import { chainTimeAt, type Plan } from "../../actions/action.ts";
-import { coveringHolding, twoMeanings } from "../../actions/operator/amounts.ts";
+import { coveringHolding, namedUnitOf, twoMeanings } from "../../actions/operator/amounts.ts";
 import {
   DRAFT_STATES,
   planDraftWithdrawal,
   planOpening,
   planSigning,
   termEffects,
-  unitOfTerms,
 } from "../../actions/operator/drafts.ts";
 import { Failure } from "../../base/failure.ts";
 import type { LeaseDraft } from "../../protocol/api/drafts.ts";
@@ -200,7 +199,7 @@ async function list(options: SendingOptions, command: Command): Promise<void> {
     for (const { draftId, state, terms } of drafts) {
       lines.push(`draft ${draftId} of lot ${terms.lotId}: ${DRAFT_STATES[state].en}`);
       if (state === "Drafted" || state === "Signed")
-        lines.push(...linesOfTerms(terms, await unitOfTerms(context, terms)));
+        lines.push(...linesOfTerms(terms, await namedUnitOf(context, terms.asset)));
     }
     return { json: { drafts }, lines: drafts.length === 0 ? ["there are no drafts"] : lines };
   });

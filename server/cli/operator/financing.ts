@@ -1,9 +1,8 @@
 import type { Command } from "commander";
 
-import { formatterOf } from "../../actions/operator/amounts.ts";
+import { formatterOf, namedUnitOf } from "../../actions/operator/amounts.ts";
 import { countryWarnings, drawOnLot, obstacleTexts, START_ACTIONS } from "../../actions/operator/financing.ts";
 import { advanceNow, lenderNamed, lendersOf } from "../../actions/operator/lenders.ts";
-import { unitOf } from "../../actions/wallet.ts";
 import type { Advance } from "../../protocol/api/operators.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import type { Unit } from "../../protocol/refusals/telling.ts";
@@ -42,7 +41,7 @@ async function advance(options: AdvanceOptions, command: Command): Promise<void>
     );
     const country = countryText(await registry.country(lotId));
     const lines: string[] = [];
-    for (const one of advances) lines.push(...advanceLines(one, country, await unitOf(context, one.asset)));
+    for (const one of advances) lines.push(...advanceLines(one, country, await namedUnitOf(context, one.asset)));
     return {
       json: { lotId, advances },
       lines: lines.length > 0 ? lines : ["no facility raises money or funds lots now"],

@@ -1,7 +1,6 @@
 import type { Command } from "commander";
 
-import { formatterOf } from "../../actions/operator/amounts.ts";
-import { unitOfTerms } from "../../actions/operator/drafts.ts";
+import { formatterOf, namedUnitOf } from "../../actions/operator/amounts.ts";
 import { agreeToMaintenance, payInvoice, terminateLease } from "../../actions/operator/leases.ts";
 import type { Invoice, Lease } from "../../protocol/api/leases.ts";
 import type { Maintenance } from "../../protocol/api/operators.ts";
@@ -34,7 +33,7 @@ async function show(options: SendingOptions & { readonly lease: bigint }, comman
     const lease = await portal.request<Lease>("GET", path);
     const maintenance = await portal.request<Maintenance>("GET", `${path}/maintenance`);
     const invoices = await portal.list<Invoice>(`${path}/invoices`, "after");
-    const unit = await unitOfTerms(context, lease);
+    const unit = await namedUnitOf(context, lease.asset);
     const { time } = formatterOf(unit);
     return {
       json: { lease, maintenance, invoices },

@@ -21,7 +21,8 @@ export function ActionForm({ action }: { action: Action }) {
   return (
     <>
       <Text size="sm" c="dimmed">
-        {words.command}: <Code>{`rackbond ${action.group} ${action.name}`}</Code>
+        {words.command}:{" "}
+        <Code>{`rackbond ${action.group === "lease" ? "operator lease" : action.group} ${action.name}`}</Code>
       </Text>
       {Object.entries(action.fields).map(([name, field]) => (
         <FieldInput

@@ -7,7 +7,7 @@ const MOST_DECIMALS = 18;
 
 /** What a visitor typed, as the text that the field reads; or the two meanings of an amount such as 1.000. */
 export function fieldText({ kind }: Field, typed: string, locale: string): string | readonly [string, string] {
-  const amount = kind === "amount" ? amountIn(typed, MOST_DECIMALS, locale) : undefined;
+  const amount = kind === "amount" || kind === "energy" ? amountIn(typed, MOST_DECIMALS, locale) : undefined;
   if (amount?.kind === "two") return amount.meanings;
   return amount?.kind === "amount" ? formatAssets(amount.units, MOST_DECIMALS) : typed.trim();
 }
