@@ -203,6 +203,7 @@ export const REFUND = defineAction({
   fields: {
     series: optional({ ...SERIES, about: "have the refunds of all holders of this series paid, which frees its bond" }),
   },
+  isRepeatable: true,
   async plan(context, { series }): Promise<Plan> {
     const { provider, account } = context;
     const market = await bookOf(context);
@@ -232,6 +233,7 @@ export const COLLECT = defineAction({
   title: { en: "Collect", ja: "受け取る" },
   about: "take your income, and payments that the token once refused",
   fields: { to: optional(receiverField("account that gets the refused payments, if yours is still frozen")) },
+  isRepeatable: true,
   async plan(context, { to = context.account }): Promise<Plan> {
     const { contracts, deployment, account } = context;
     const { asset } = deployment.addresses;

@@ -137,6 +137,7 @@ export const SETTLE = defineAction({
   title: { en: "Settle a commitment", ja: "応募を精算する" },
   about: "measure a commitment and pay it; anyone can, and the keeper does",
   fields: { commitment: COMMITMENT },
+  isRepeatable: true,
   async plan(context, { commitment: { commitmentId, eventId, lotId, offeredWh } }): Promise<Plan> {
     const power = powerOf(context);
     const { telemetry } = context.contracts;

@@ -213,6 +213,7 @@ export const RECLAIM = defineAction({
   title: { en: "Take back an event's escrow", ja: "イベントの預託金を回収する" },
   about: "take back the escrow that no lot can earn; this closes the event",
   fields: { event: EVENT, to: optional(RECEIVER) },
+  isRepeatable: true,
   async plan(context, { event: { eventId, reclaimableAssets, state }, to = context.account }): Promise<Plan> {
     const closing = { en: "This closes the event for further lots.", ja: "このイベントの募集は終了します。" };
     return {

@@ -65,7 +65,7 @@ export function computeCommand(): Command {
   const fields = { series: SERIES };
   const about = "clear, doubt or void a series, record its meters and settle its days, as the keeper does";
   withFields(keyed(command, "settle", about), fields).action((options: SendingOptions, own: Command) =>
-    runSending(options, own, STYLE, async (context) => {
+    runSending(options, own, { ...STYLE, isRepeatable: true }, async (context) => {
       const { series } = await readFields(fields, context, textsOf(options, fields));
       return resultOf(await settle(context, series), context);
     }),

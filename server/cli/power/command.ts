@@ -62,7 +62,10 @@ export function powerCommand(): Command {
   );
   const planned = (whose: string, action: Action, plan: (context: VerbContext, options: Options) => Promise<Plan>) =>
     addAction(command, { whose }, action).action((options: Options, own: Command) =>
-      runSending(options, own, { whose }, async (context) => context.carryOut(await plan(context, options))),
+      // A server's events that are on the chain already are left out.
+      runSending(options, own, { whose, isRepeatable: options.vtn !== undefined }, async (context) =>
+        context.carryOut(await plan(context, options)),
+      ),
     );
   type View = (book: Programmes, options: Options, chain: ChainContext) => object | Promise<object>;
   const reading = (name: string, about: string, view: View) =>

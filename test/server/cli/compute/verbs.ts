@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import type { Wallet } from "ethers";
+import { Transaction, type Wallet } from "ethers";
 
 import { rightName, seriesName } from "../../../../server/protocol/compute/book.ts";
 import { send } from "../../../../server/protocol/contracts.ts";
@@ -187,6 +187,27 @@ describe("rackbond compute", function () {
     expect((await s.coinOf(s.alice).balanceOf(s.alice)) - before).to.equal(48n * USD);
     await json(`bond --series ${series} --withdraw all`, operator);
     expect(await s.coinOf(s.alice).balanceOf(s.contracts.compute!)).to.equal(0n);
+  });
+
+  it("goes on with refunds after an interruption, and pays none twice", async () => {
+    const { operator } = s.cast;
+    const { transactions } = await json<{ transactions: string[] }>(
+      `reclaim --series ${series} --from 2026-01-01`,
+      operator,
+    );
+    // The state of a command that was killed before it saw its transaction in a block.
+    const signed = [Transaction.from((await s.provider.getTransaction(transactions[0]!))!).serialized];
+    const state = { version: 1, chainId: s.deployment.chainId, sender: operator.address, signed };
+    const again = (line: string) => {
+      writeFileSync(file("killed.json"), JSON.stringify(state));
+      return run(`${line} --series ${series} --state killed.json`, operator);
+    };
+    const before = await s.coinOf(s.alice).balanceOf(s.alice);
+    expect(await again("refund")).to.contain("sent in 0x");
+    expect(await again("refund")).to.contain("No refund is due");
+    expect(await again("settle")).not.to.match(/^refused/);
+    expect(await again("bond --add 1")).to.contain("Nothing else was sent");
+    expect((await s.coinOf(s.alice).balanceOf(s.alice)) - before).to.equal(48n * USD);
   });
 
   it("gives sshd and the terminal nothing of a key that is not a plain one, and no key before its hour", async () => {
