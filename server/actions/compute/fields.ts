@@ -83,7 +83,7 @@ export function placeField(label: Text, names: readonly string[], about = names.
 export const GPUS = { ...gpusField("number of GPUs"), byDefault: "1" };
 export const LIMIT = priceField(LABELS.maxPrice, "most to pay for one GPU-hour");
 
-/** The command line names a file, and reads it. No refusal repeats the text, which may be a secret. */
+/** The text of a public key, which the command line reads from a file. No refusal repeats the text, which may be a secret. */
 export const KEY: Field<string> = {
   kind: "file",
   label: LABELS.accessKey,

@@ -1,5 +1,6 @@
 import { getAddress, isAddress } from "ethers";
 
+import { utcText } from "../../protocol/calendar.ts";
 import { momentReadings } from "../../protocol/files/readings.ts";
 import {
   earliestWindowAt,
@@ -243,7 +244,7 @@ export const announceMaintenance = defineAction({
       { label: WORDS.from, after: time(fromAt) },
       { label: WORDS.until, after: time(untilAt) },
     ];
-    const preview = () => ({ leaseId, from: minuteText(fromAt), until: minuteText(untilAt) });
+    const preview = () => ({ leaseId, from: utcText(fromAt), until: utcText(untilAt) });
     if (windows.some((one) => one.fromAt === fromAt && one.untilAt === untilAt))
       return { steps: [], effects, preview: preview() };
     const agreedHourCount = Number(await maintenance.agreedHourCount(leaseId));
@@ -270,8 +271,3 @@ export const announceMaintenance = defineAction({
     };
   },
 });
-
-/** The form of a window's times in JSON. */
-function minuteText(at: bigint): string {
-  return `${new Date(Number(at) * 1000).toISOString().slice(0, 16).replace("T", " ")} UTC`;
-}

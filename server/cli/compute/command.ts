@@ -1,11 +1,11 @@
 import { Command, type Option } from "commander";
 import { ZeroAddress } from "ethers";
 
-import type { Action, Fields, Input, Plan } from "../../actions/action.ts";
+import { defineAction, type Action, type Field, type Fields, type Input } from "../../actions/action.ts";
 import { BUY, ONE_SOURCE, ORDER, quoted, spotPlan } from "../../actions/compute/buying.ts";
-import { GPUS, LIMIT, SERIES, SPAN } from "../../actions/compute/fields.ts";
+import { GPUS, KEY, SERIES, SPAN } from "../../actions/compute/fields.ts";
 import { USE } from "../../actions/compute/holding.ts";
-import { optional, planFromTexts, readFields } from "../../actions/fields.ts";
+import { optional, readFields } from "../../actions/fields.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
 import { withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
@@ -19,7 +19,6 @@ import {
   textsOf,
   withFields,
   type ChainContext,
-  type VerbContext,
   type VerbResult,
   type VerbStyle,
 } from "../verb.ts";
@@ -50,17 +49,32 @@ const STYLE: VerbStyle = {
 const API = ["--api <url>", "address of the portal, which finds the cheapest hours"] as const;
 const MAX_KEY_FILE_BYTES = 16_384;
 
+const KEY_FILE: Field<string> = {
+  ...KEY,
+  read: async (file, context, earlier) => KEY.read(await readBounded(file, MAX_KEY_FILE_BYTES), context, earlier),
+};
+
+const BUY_OR_MATCH = defineAction({
+  ...BUY,
+  fields: {
+    ...BUY.fields,
+    model: optional({ ...MODEL, about: "buy what matching finds for this model: all of it, or nothing" }),
+    ...CONDITIONS,
+  },
+  async plan(context, { model, ...input }) {
+    if (model === undefined) return await BUY.plan(context, input);
+    demand((input.series ?? input.listing) === undefined, "Config_NoSource", ONE_SOURCE);
+    return await spotPlan(context, await matched(context, { ...input, model }));
+  },
+});
+
 /** `rackbond compute` and its verbs. */
 export function computeCommand(): Command {
   const command = new Command("compute").description("buy, resell and use GPU-hours, and sell those of your lots");
   addViews(command);
   addBuy(command);
   for (const action of [ORDER, USE] as Action[])
-    addPlanned(command, action, async (context, options) => {
-      const texts = textsOf(options, action.fields);
-      const key = await readBounded(texts["key"]!, MAX_KEY_FILE_BYTES);
-      return await planFromTexts(action, context, { ...texts, key });
-    });
+    addAction(command, STYLE, { ...action, fields: { ...action.fields, key: KEY_FILE } });
   addActions(command, STYLE);
   const fields = { series: SERIES };
   const about = "clear, doubt or void a series, record its meters and settle its days, as the keeper does";
@@ -85,24 +99,9 @@ function optionOf(verb: Command, name: string): Option {
   return verb.options.find((option) => option.attributeName() === name)!;
 }
 
-/** Adds the verb of an action whose plan needs more than the texts of its fields. */
-function addPlanned(parent: Command, action: Action, plan: (context: VerbContext, options: object) => Promise<Plan>) {
-  return addAction(parent, STYLE, action).action((options: SendingOptions, own: Command) =>
-    runSending(options, own, STYLE, async (context) => context.carryOut(await plan(context, options))),
-  );
-}
-
 function addBuy(parent: Command): void {
-  const fields = { ...REQUEST, price: LIMIT };
-  const verb = addPlanned(parent, BUY, async (context, options) => {
-    if (!("model" in options)) return await planFromTexts(BUY, context, textsOf(options, BUY.fields));
-    demand(!("series" in options || "listing" in options), "Config_NoSource", ONE_SOURCE);
-    return await spotPlan(context, await matched(context, await readFields(fields, context, textsOf(options, fields))));
-  });
-  const model = optional({ ...MODEL, about: "buy what matching finds for this model: all of it, or nothing" });
-  withFields(verb.option(...API), { model, ...CONDITIONS });
-  optionOf(verb, "series").conflicts(Object.keys(CONDITIONS));
-  optionOf(verb, "listing").conflicts([...Object.keys(CONDITIONS), ...Object.keys(SPAN)]);
+  const verb = addAction(parent, STYLE, BUY_OR_MATCH).option(...API);
+  for (const name of ["series", "listing"]) optionOf(verb, name).conflicts(Object.keys(CONDITIONS));
 }
 
 /** Adds a verb that only reads. A list of lines that it returns is printed as it is. */

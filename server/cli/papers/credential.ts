@@ -1,9 +1,11 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { getAddress, isAddress } from "ethers";
 
+import { chainTimeAt } from "../../actions/action.ts";
 import { planPresenting } from "../../actions/credentials.ts";
 import { printable, type ApiClient } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
+import { min } from "../../model/waterfall.ts";
 import type { Summary } from "../../protocol/api/api.ts";
 import {
   HOLDER_CATEGORIES,
@@ -130,10 +132,9 @@ const sign: Verb = async (options, context, portal) => {
   if (country === undefined || category === undefined)
     throw new Failure("Credential_NoRequest", `no request of ${holder} waits; give --country and --category`);
   // The API checks the credential at its own newest block.
-  const { chainTimeAt: issuedAt } = await portal.request<Summary>("GET", "v1/summary");
-  const chainAt = BigInt((await context.provider.getBlock("latest"))!.timestamp);
+  const summary = await portal.request<Summary>("GET", "v1/summary");
   // A credential from the future would outlast a revocation.
-  const fromAt = BigInt(issuedAt) < chainAt ? BigInt(issuedAt) : chainAt;
+  const fromAt = min(BigInt(summary.chainTimeAt), await chainTimeAt(context));
   const times = { issuedAt: String(fromAt), expiresAt: String(addMonths(fromAt, Number(months))) };
   const credential = { ...times, holder, provider: context.signer.address, country, category };
   demandCategory(category, (await portal.request<GateFacts>("GET", "v1/gate")).minCategory);

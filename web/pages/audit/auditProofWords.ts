@@ -18,7 +18,6 @@ export const proofWords = inBoth({
     hourHint: (last: string) => `The newest reported hour is ${last}`,
     noHour: "No hour has been reported yet.",
     get: "Prove it",
-    getting: "Loading the proof …",
     absent: "This GPU is not in the report for this hour.",
     drop: "Drop a proof file here or choose one",
     choose: "Choose a file",
@@ -106,7 +105,6 @@ export const proofWords = inBoth({
     transaction: "Transaction",
     identityRoot: "Identity root",
     node: (nodeId: string) => `Node ${nodeId}`,
-    sequence: (index: string) => `Reading ${index} of this node`,
     factsFailed: "The values could not be read from the chain",
   },
   ja: {
@@ -125,7 +123,6 @@ export const proofWords = inBoth({
     hourHint: (last: string) => `報告済みの最新の時間は ${last} です`,
     noHour: "まだ報告がありません。",
     get: "証明する",
-    getting: "証明を取得しています …",
     absent: "この GPU は、この時間の報告に含まれていません。",
     drop: "証明ファイルをここにドロップするか、選択してください",
     choose: "ファイルを選択",
@@ -210,7 +207,6 @@ export const proofWords = inBoth({
     transaction: "トランザクション",
     identityRoot: "識別子ルート",
     node: (nodeId: string) => `ノード ${nodeId}`,
-    sequence: (index: string) => `このノードの第 ${index} 計測値`,
     factsFailed: "チェーンから値を読み取れませんでした",
   },
 });

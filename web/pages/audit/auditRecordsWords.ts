@@ -84,10 +84,8 @@ export const recordsWords = inBoth({
     closed: "nobody (closed)",
     delay: (span: string) => `after ${span}`,
     noDelay: "immediately",
-    functionCount: (count: string) => `${count} functions`,
     filter: "Find a function, role or account",
     noMatch: "Nothing matches your search",
-    anyone: "Anyone",
     // statements
     statements: "Audit statements",
     statementsLead:
@@ -212,10 +210,8 @@ export const recordsWords = inBoth({
     closed: "なし(閉鎖中)",
     delay: (span: string) => `${span}後`,
     noDelay: "即時",
-    functionCount: (count: string) => `${count} 関数`,
     filter: "関数、役割、アカウントを検索",
     noMatch: "検索に一致するものがありません",
-    anyone: "誰でも",
     statements: "監査意見",
     statementsLead:
       "監査人が、コントラクトの一定期間の履歴について確認した結果に署名し、チェーンに記録したものです。各意見には、対象となる最後の報告が示されています。",
