@@ -1,13 +1,18 @@
 // Runs one of Hardhat's test runners in this process: node scripts/suite.ts mocha|solidity [files]. If SUITE_BUILT is
-// set, the contracts are not compiled before; the Solidity tests always are. It exits when the runner is done, even if
-// a test left something open.
+// set, the contracts are not compiled before; the Solidity tests always are. If SUITE_TIMES names a file, each
+// test file's time is written there. It exits when the runner is done, even if a test left something open.
 import hre from "hardhat";
+import { timingReporter } from "./checks/timingReporter.ts";
 
 // A busy machine is no reason for a server in a test to refuse requests.
 process.env["RACKBOND_MAX_DELAY_MS"] ??= "60000";
 
 const [runner = "mocha", ...testFiles] = process.argv.slice(2);
 const noCompile = process.env["SUITE_BUILT"] === "true";
+const timesFile = process.env["SUITE_TIMES"];
+// Tests that start a runner of their own must not write to this file.
+delete process.env["SUITE_TIMES"];
+if (timesFile !== undefined) hre.config.test.mocha.reporter = timingReporter(timesFile);
 const result: unknown = await hre.tasks.getTask(["test", runner]).run({ testFiles, noCompile });
 const success = typeof result === "object" && result !== null && "success" in result && result.success === true;
 process.exit(success ? 0 : 1);

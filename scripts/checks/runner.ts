@@ -69,10 +69,28 @@ export interface RunOptions {
 
 /** Runs the tests of one runner (all, or those in `files`) and shows what they print. */
 export async function runTests(runner: Runner, files: string[] = [], options: RunOptions = {}): Promise<Outcome> {
+  const args = [...TEST_PROCESS.execArgv, SUITE, runner, ...files];
+  const env = { ...TEST_PROCESS.env, ...options.env };
+  const { output, code, isLate } = await runNode(`The ${runner} runner`, args, { ...options, env });
+  const reported = outcomeOf(output);
+  const outcome = { ...judge(reported, code), isLate };
+  if (!isLate && outcome.passed + outcome.skipped === 0) console.error(`The ${runner} runner did not run any test.`);
+  if (code !== 0 && !isLate && outcome.failed !== reported?.failed)
+    console.error(`The ${runner} runner ended with ${code ?? "a signal"}.`);
+  return outcome;
+}
+
+/** Runs a script of package.json, which counts as one test, and shows what it prints. */
+export async function runScript(name: string, options: RunOptions = {}): Promise<Outcome> {
+  const { code, isLate } = await runNode(`npm run ${name}`, ["--run", name], options);
+  return { passed: code === 0 ? 1 : 0, failed: code === 0 ? 0 : 1, skipped: 0, isLate };
+}
+
+async function runNode(what: string, args: string[], options: RunOptions) {
   const { env = {}, root, limitMs = LIMIT_MS, isWhole = false, shown = process.stdout } = options;
-  const child = spawn(process.execPath, [...TEST_PROCESS.execArgv, SUITE, runner, ...files], {
+  const child = spawn(process.execPath, args, {
     cwd: root,
-    env: { ...process.env, ...TEST_PROCESS.env, ...env },
+    env: { ...process.env, ...env },
     stdio: ["ignore", "pipe", isWhole ? "pipe" : "inherit"],
   });
   const streams = [child.stdout, child.stderr].filter((stream) => stream !== null);
@@ -97,12 +115,6 @@ export async function runTests(runner: Runner, files: string[] = [], options: Ru
   const isLate = limit.signal.aborted;
   for (const stream of streams) stream.destroy();
   if (isWhole) shown.write(output);
-
-  const reported = outcomeOf(output);
-  const outcome = { ...judge(reported, code), isLate };
-  if (isLate) console.error(`The ${runner} runner took more than ${limitMs / 60_000} minutes and was stopped.`);
-  if (!isLate && outcome.passed + outcome.skipped === 0) console.error(`The ${runner} runner did not run any test.`);
-  if (code !== 0 && !isLate && outcome.failed !== reported?.failed)
-    console.error(`The ${runner} runner ended with ${code ?? "a signal"}.`);
-  return outcome;
+  if (isLate) console.error(`${what} took more than ${limitMs / 60_000} minutes and was stopped.`);
+  return { output, code, isLate };
 }

@@ -82,6 +82,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "scripts/compat": [...BASE, "server/store", "scripts/packages", "world", "scripts"],
   // Its providers answer the calls that the programs make to public chains.
   "scripts/rehearse": [...BASE, "server/chain", "server/model", "scripts/chaos", "world", "simulate", "scripts"],
+  // It starts the PostgreSQL that the tests of a run share.
+  "scripts/test.ts": ["scripts", "test"],
   // The main job composes the whole program; it enters the server by this door, and deploys as the command does.
   world: [...BASE, "server/model", "server/local.ts", "server/deploy"],
   simulate: [...BASE, "server/model", "server/local.ts", "server/deploy", "world"],

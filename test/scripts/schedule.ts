@@ -1,0 +1,87 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { expect } from "chai";
+import { runScript, runTests } from "../../scripts/checks/runner.ts";
+import { SHORT_SEC, groupsOf, longestFirst, shortFilesOf } from "../../scripts/checks/schedule.ts";
+import { readTimes, slowestLines, writeTimes } from "../../scripts/checks/times.ts";
+import { put } from "../../scripts/packages/files.ts";
+import { ROOT, read } from "../architecture/project.ts";
+
+const time = (elapsedSec: number, testCount = 1) => ({ elapsedSec, processorSec: elapsedSec / 2, testCount });
+
+describe("the queue of tests", () => {
+  it("gives npm test new files, and the quickest tests that fit into its time", () => {
+    const times = { slow: time(30), many: time(SHORT_SEC - 20, 1000), quick: time(10, 100), middle: time(10, 2) };
+    const short = shortFilesOf(["slow", "many", "new", "quick", "middle"], times);
+    expect(short).to.deep.equal(["many", "new", "quick", "middle"]);
+  });
+
+  it("has each file once, in groups of one folder and at most a minute, and a longer file alone", () => {
+    const times = { "a/1": time(40), "a/2": time(100), "a/3": time(30), "a/4": time(20), "b/1": time(1) };
+    expect(groupsOf(["b/1", "a/4", "a/3", "a/2", "a/1", "a/new"], times)).to.deep.equal([
+      ["a/1", "a/4"],
+      ["a/2"],
+      ["a/3", "a/new"],
+      ["b/1"],
+    ]);
+  });
+
+  it("begins with the longest job", () => {
+    const jobs = [{ names: ["a"] }, { names: ["b", "c"] }, { names: ["lint"] }];
+    const order = longestFirst(jobs, { a: time(30), b: time(20), c: time(20), lint: time(200) });
+    expect(order).to.deep.equal(jobs.toReversed());
+  });
+
+  it("has a recorded time for all but a few files", () => {
+    const recorded = readTimes(join(ROOT, "test/times.json"));
+    const unknown = read("test/", ".ts")
+      .filter(({ path, text }) => !path.startsWith("test/e2e/") && /\bdescribe\(/.test(text) && !(path in recorded))
+      .map(({ path }) => path);
+    expect(unknown, "run npm run check, and copy cache/times.json to test/times.json").to.have.length.below(10);
+  });
+});
+
+describe("the times of a run", () => {
+  let folder: string;
+  before(() => (folder = mkdtempSync(join(tmpdir(), "rackbond-times-"))));
+  after(() => rmSync(folder, { recursive: true, force: true }));
+
+  it("are those of each file, with the processor time of the programs that it ran", async () => {
+    const suite = (body: string) => `describe("a", () => { it("works", async () => { ${body} }); });\n`;
+    const burn = "while (process.cpuUsage().user < 400_000);";
+    put(folder, "waits.mjs", suite("await new Promise((done) => setTimeout(done, 300));").repeat(2));
+    put(
+      folder,
+      "starts.mjs",
+      suite(`(await import("node:child_process")).execFileSync(process.execPath, ["-e", "${burn}"]);`),
+    );
+    const timesFile = join(folder, "run.json");
+    const files = ["waits.mjs", "starts.mjs"].map((name) => join(folder, name));
+    const env = { SUITE_BUILT: "true", SUITE_TIMES: timesFile };
+    await runTests("mocha", files, { env, shown: new PassThrough().resume() });
+    const [starts, waits] = Object.values(readTimes(timesFile));
+    expect([starts!.testCount, waits!.testCount]).to.deep.equal([1, 2]);
+    expect(waits!.elapsedSec).to.be.at.least(0.6);
+    expect(waits!.processorSec).to.be.below(0.4);
+    if (process.platform === "linux") expect(starts!.processorSec).to.be.at.least(0.4);
+  });
+
+  it("are kept to a tenth of a second, and shown with the slowest first", () => {
+    const file = join(folder, "kept.json");
+    writeTimes(file, { quick: time(1.04), slow: time(90, 3), middle: time(20) });
+    expect(readTimes(file)["quick"]).to.deep.equal({ elapsedSec: 1, processorSec: 0.5, testCount: 1 });
+    expect(slowestLines(readTimes(file), 2)).to.deep.equal([
+      "  elapsed  processor  the 2 slowest of 3",
+      "     90 s       45 s  slow",
+      "     20 s       10 s  middle",
+    ]);
+  });
+
+  it("count a check as one test, which fails by its exit code", async () => {
+    put(folder, "package.json", JSON.stringify({ scripts: { good: "exit 0", bad: "exit 3" } }));
+    expect(await runScript("good", { root: folder })).to.include({ passed: 1, failed: 0 });
+    expect(await runScript("bad", { root: folder })).to.include({ passed: 0, failed: 1 });
+  });
+});
