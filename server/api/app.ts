@@ -83,6 +83,8 @@ export interface AppOptions {
   readonly sources: Sources & Sinks;
   /** Answers the requests of the other oracles, if the program is one of several. */
   readonly peers?: PeerSources;
+  /** An oracle has no routes for orders, drafts and the like: what it stored would reach nobody who uses the portal. */
+  readonly isOracle?: boolean;
   /** The demo, which only the main job has. */
   readonly demo?: DemoContext | undefined;
   /** Where log lines go; standard error by default, since standard output carries results. */
@@ -161,7 +163,6 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     maxPerClient: Math.ceil(config.maxStreams / 10),
   });
   metricsRoutes(app, metrics(app, { sources, answers: kept, streams, version: VERSION }));
-  fleetMetricsRoutes(app, fleetMetrics(sources));
   streamRoutes(app, streams);
   sessionRoutes(app, await sessions(app, { config, sources, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config, options.demo !== undefined);
@@ -170,14 +171,17 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   historyRoutes(app, sources);
   lotRoutes(app, sources);
   marketRoutes(app, sources);
-  exchangeRoutes(app, sources);
   vaultRoutes(app, sources);
   registryRoutes(app, sources);
   accessRoutes(app, sources);
-  credentialRoutes(app, sources);
-  draftRoutes(app, sources);
-  operatorRoutes(app, sources);
-  prospectusRoutes(app, sources);
+  if (options.isOracle !== true) {
+    fleetMetricsRoutes(app, fleetMetrics(sources));
+    exchangeRoutes(app, sources);
+    credentialRoutes(app, sources);
+    draftRoutes(app, sources);
+    operatorRoutes(app, sources);
+    prospectusRoutes(app, sources);
+  }
   leaseRoutes(app, sources);
   powerRoutes(app, sources);
   computeRoutes(app, sources.compute);

@@ -128,6 +128,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     config,
     sources: { ...sources, readings: intake, identities, names, evidence },
     peers: { peer: oracle.peer, files },
+    isOracle: true,
   });
   closing.add(() => app.close());
   closing.add(() => transmitter.stop());

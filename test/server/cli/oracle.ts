@@ -22,6 +22,23 @@ describe("rackbond oracle", function () {
   });
   after(() => world.stop());
 
+  async function startOracle() {
+    const { cast, folder } = world;
+    const variables = {
+      DATABASE_URL: await databaseOf(join(folder, "oracle")),
+      RACKBOND_DATA: "oracle",
+      RACKBOND_PORT: "0",
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: world.rpcUrl,
+      RACKBOND_PEERS: "http://127.0.0.1:9",
+      RACKBOND_MAX_FEE_GWEI: "3",
+      RACKBOND_BUMP_AFTER_SEC: "1",
+      RACKBOND_REPORT_KEY: `plain:${cast.oracles[0]!.privateKey}`,
+      RACKBOND_GAS_KEY: `plain:${cast.transmitter.privateKey}`,
+    };
+    return await startService(folder, variables, "oracle");
+  }
+
   it("offers no more for gas than RACKBOND_MAX_FEE_GWEI, and more of it after RACKBOND_BUMP_AFTER_SEC", async () => {
     const { provider, cast, deployment, folder } = world;
     const sender = cast.transmitter.address.toLowerCase() as Hex;
@@ -36,19 +53,7 @@ describe("rackbond oracle", function () {
     await provider.send("hardhat_setNextBlockBaseFeePerGas", [`0x${baseFeeWei.toString(16)}`]);
     await provider.send("evm_mine", []);
     await provider.send("evm_setAutomine", [false]);
-    const variables = {
-      DATABASE_URL: await databaseOf(join(folder, "oracle")),
-      RACKBOND_DATA: "oracle",
-      RACKBOND_PORT: "0",
-      RACKBOND_DEPLOYMENT: "deployment.json",
-      RACKBOND_RPC_URL: world.rpcUrl,
-      RACKBOND_PEERS: "http://127.0.0.1:9",
-      RACKBOND_MAX_FEE_GWEI: "3",
-      RACKBOND_BUMP_AFTER_SEC: "1",
-      RACKBOND_REPORT_KEY: `plain:${cast.oracles[0]!.privateKey}`,
-      RACKBOND_GAS_KEY: `plain:${cast.transmitter.privateKey}`,
-    };
-    const { printed, stop } = await startService(folder, variables, "oracle");
+    const { printed, stop } = await startOracle();
     try {
       const offered = new Set<bigint>();
       const look = async () => {
@@ -63,6 +68,17 @@ describe("rackbond oracle", function () {
       expect([...offered], printed.said).to.deep.equal([27n * 10n ** 8n, 297n * 10n ** 7n]);
     } finally {
       expect((await stop()).code, printed.said).to.equal(0);
+    }
+  });
+
+  it("answers about the registry, and has no routes for orders", async () => {
+    const { url, stop } = await startOracle();
+    try {
+      const statusOf = async (method: string, path: string) => (await fetch(`${url}${path}`, { method })).status;
+      expect(await statusOf("GET", "/v1/nodes")).to.equal(200);
+      expect([await statusOf("GET", "/v1/orders"), await statusOf("POST", "/v1/orders")]).to.deep.equal([404, 404]);
+    } finally {
+      await stop();
     }
   });
 });
