@@ -1,5 +1,6 @@
 import { createServer, type RequestListener, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { Socket, type AddressInfo, type TcpNetConnectOpts } from "node:net";
+import { mock } from "node:test";
 
 import { expect } from "chai";
 
@@ -22,8 +23,16 @@ describe("outbound requests", () => {
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     port = (server.address() as AddressInfo).port;
+    // If a guard is broken, its test fails here, and connects to nothing but the server above.
+    const connect = Reflect.get(Socket.prototype, "connect") as (this: Socket, ...args: unknown[]) => Socket;
+    mock.method(Socket.prototype, "connect", function (this: Socket, ...args: unknown[]) {
+      const [options] = args.flat() as [TcpNetConnectOpts];
+      if (Number(options.port) !== port) throw new Error("a guard let a request pass");
+      return connect.apply(this, args);
+    });
   });
   after(() => {
+    mock.restoreAll();
     server.closeAllConnections();
     server.close();
   });

@@ -84,13 +84,15 @@ describe("rackbond agent", () => {
 
   it("refuses wrong settings before it does anything, by their names", async function () {
     const { env } = await place();
+    // Without a key the agent cannot start, so it asks no other machine even if it accepts the address.
+    const keyless = { RACKBOND_AGENT_KEY: "pem:missing.pem" };
     const wrong: [Record<string, string>, string][] = [
       [{ RACKBOND_AGENT_INTERVAL_SEC: "0" }, "RACKBOND_AGENT_INTERVAL_SEC"],
-      [{ RACKBOND_AGENT_EXPORTER: "http://169.254.169.254/latest" }, "RACKBOND_AGENT_EXPORTER"],
+      [{ ...keyless, RACKBOND_AGENT_EXPORTER: "http://192.0.2.1/metrics" }, "RACKBOND_AGENT_EXPORTER"],
       [{ RACKBOND_AGENT_WALL_URL: "http://127.0.0.1/" }, "RACKBOND_AGENT_WALL_METRIC"],
       [{ RACKBOND_AGENT_EXPORTER_USER: "a" }, "RACKBOND_AGENT_EXPORTER_PASSWORD_FILE"],
       [{ RACKBOND_AGENT_NODE_ID: "gpu-a-01" }, "RACKBOND_AGENT_NODE_ID"],
-      [{ RACKBOND_AGENT_EXPORTER: "http://exporter.example:9400/metrics" }, "set --exporter-http yes"],
+      [{ ...keyless, RACKBOND_AGENT_EXPORTER: "http://exporter.example:9400/metrics" }, "set --exporter-http yes"],
       [
         { RACKBOND_AGENT_EXPORTER_HTTP: "yes", RACKBOND_AGENT_EXPORTER_TOKEN_FILE: "token" },
         "RACKBOND_AGENT_EXPORTER_HTTP",
