@@ -22,7 +22,7 @@ const PROGRAM = `
   import { inspect } from "node:util";
   import { Registry, Gauge } from "${import.meta.resolve("prom-client")}";
   import pino from "${import.meta.resolve("pino")}";
-  import { loadConfig } from "${SERVER}config.ts";
+  import { loadConfig } from "${SERVER}base/config.ts";
   import { openSigner } from "${SERVER}keys/signer.ts";
   import { markedSigner } from "${SERVER}keys/marks.ts";
   const log = pino({ level: "trace" }, pino.destination({ dest: 2, sync: true }));
