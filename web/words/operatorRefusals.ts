@@ -41,7 +41,5 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
   Maintenance_BadWindow: (f) => `${f.time("earliestAt")} から ${f.time("latestAt")} の間で指定してください。`,
   Maintenance_Overlap: (f) => `${f.time("fromAt")} から ${f.time("untilAt")} の予告と重なっています。`,
   Maintenance_TooManyWindows: (f) => `予告できるのは1か月に ${f.text("maxCount")} 件までです。`,
-  Operator_LacksAssets: (f) =>
-    `${f.amount("askedUnits", "up")} が必要ですが、残高は ${f.number("heldUnits", "down")} です。`,
   Bonds_UnderRequired: (f) => `この保証金は現在 ${f.amount("requiredAssets", "up")} を維持する必要があります。`,
 };

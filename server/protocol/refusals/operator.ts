@@ -36,6 +36,5 @@ export const OPERATOR_REFUSALS = {
   Maintenance_BadWindow: (f) => `The window must lie between ${f.time("earliestAt")} and ${f.time("latestAt")}.`,
   Maintenance_Overlap: (f) => `The window overlaps the one from ${f.time("fromAt")} to ${f.time("untilAt")}.`,
   Maintenance_TooManyWindows: (f) => `A month can have at most ${f.text("maxCount")} windows.`,
-  Operator_LacksAssets: (f) => `You need ${f.amount("askedUnits", "up")}; you have ${f.number("heldUnits", "down")}.`,
   Bonds_UnderRequired: (f) => `The bond has to hold ${f.amount("requiredAssets", "up")} while it is relied on.`,
 } satisfies Sentences;

@@ -142,6 +142,7 @@ export type WordedCode = keyof typeof OWN;
 const SAME_AS: Readonly<Record<string, WordedCode>> = {
   Invest_NotEnough: "Wallet_NotEnough",
   Compute_NoMoney: "Wallet_NotEnough",
+  Operator_LacksAssets: "Wallet_NotEnough",
   Invest_NoCredential: "ERC7943CannotReceive",
   Market_MayNotHold: "ERC7943CannotReceive",
   Market_MayNotSend: "ERC7943CannotSend",
