@@ -53,14 +53,19 @@ export function tableLines(
 }
 
 /** The effects of a plan as a table, then its warnings and its steps. */
-export function planLines({ effects, warnings = [], steps }: Plan): string[] {
+export function planLines(plan: Plan): string[] {
+  const { effects, steps } = plan;
   const hasBefore = effects.some(({ before }) => before !== undefined);
   const rows = effects.map(({ label, before = "", after }) => [label, before, after].map(figureText));
   return [
     ...(hasBefore ? tableLines(["", "now", "after"], rows, 1) : rows.map(([label, , after]) => `${label!}: ${after!}`)),
-    ...warnings.map(({ en }) => `Note: ${en}`),
+    ...warningLines(plan),
     ...steps.map(({ label }, place) => `Step ${place + 1}: ${label.en}`),
   ];
+}
+
+export function warningLines({ warnings = [] }: Plan): string[] {
+  return warnings.map(({ en }) => `Note: ${en}`);
 }
 
 /**

@@ -22,7 +22,7 @@ import { sentenceOf, type Sentences } from "../protocol/refusals/telling.ts";
 import { readDeployment, withContext, withKey, type PlaceOptions, type SendingOptions } from "./commandContext.ts";
 import { feeRules } from "./gasKey.ts";
 import type { VerbSender } from "./interruption.ts";
-import { fieldLines, jsonText, plainLines, planLines, type Titles } from "./printer.ts";
+import { fieldLines, jsonText, plainLines, planLines, warningLines, type Titles } from "./printer.ts";
 import { affordableFees } from "./sender.ts";
 
 // The one path of every verb: settle what an interrupted command left, plan, try, show, send, print.
@@ -237,6 +237,7 @@ async function carryOut(context: VerbContext, style: VerbStyle, plan: Plan): Pro
   const calls = callsOf(plan);
   await tryPlan(context, plan);
   await demandGas(context, calls, style.noGasCode);
+  if (context.isJson) process.stderr.write(plainLines(warningLines(plan)));
   if (sender === undefined) {
     const lines = [...planLines(plan), DRY_RUN];
     return await resultOf({ dryRun: true, preview, transactionCount: calls.length }, lines);

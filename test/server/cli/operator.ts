@@ -214,7 +214,9 @@ describe("rackbond operator", () => {
     await run("bond", "--lot", "1");
     const correct = (...args: string[]) => run("correct", "--lot", "1", ...args);
     expect((await correct()).code).to.equal(2);
-    expect((await correct("--cost", "2000000", "--dry-run")).result).to.include({ dryRun: true, lotId: null });
+    const tried = await correct("--cost", "2000000", "--dry-run");
+    expect(tried.result).to.include({ dryRun: true, lotId: null });
+    expect(tried.said, "the plan's warning beside the JSON").to.match(/^Note: /m);
     for (const attempt of ["first", "again"]) {
       const { result, said } = await correct("--cost", "2000000");
       expect(result, `${attempt}: ${said}`).to.include({
