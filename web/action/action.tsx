@@ -48,7 +48,7 @@ export interface Plan {
   /** Facts that the visitor should know before confirming. */
   warnings?: readonly Label[];
   /** Called after the last step. */
-  finish?(): Promise<void>;
+  finish?: (() => Promise<void>) | undefined;
 }
 
 export interface Action {
@@ -146,6 +146,9 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
   // What was sent is still followed. A new preview would invite the visitor to send it again.
   const onSwitched = () => void (isBusy ? undefined : preview());
   const closeButton = useRef<HTMLButtonElement>(null);
+  // A plan has nothing to do if its action must wait, as a bond does after its notice.
+  const hasWork = (plan: Plan) => plan.steps.length > 0 || plan.finish !== undefined;
+  const canConfirm = stage.name === "planned" && hasWork(stage.plan) && isOnChain !== false;
   const isOver = stage.name === "done" || stage.name === "failed";
   useEffect(() => {
     if (isOver) closeButton.current?.focus(); // the button that had the focus is gone
@@ -210,7 +213,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
             {stage.name === "done" ? words.close : words.cancel}
           </Button>
           {(stage.name === "planned" || stage.name === "planning" || stage.name === "running") && (
-            <Button onClick={() => void confirm()} disabled={stage.name !== "planned" || isOnChain === false}>
+            <Button onClick={() => void confirm()} disabled={!canConfirm}>
               {words.confirm}
             </Button>
           )}

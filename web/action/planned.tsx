@@ -52,9 +52,7 @@ export function planned(
           before: before === undefined ? undefined : <FigureText figure={before} />,
           after: <FigureText figure={after} />,
         })),
-        async finish() {
-          if (onOutcome !== undefined) onOutcome((await plan.outcome?.(receipts)) ?? {});
-        },
+        finish: onOutcome && (async () => onOutcome((await plan.outcome?.(receipts)) ?? {})),
       };
     },
   };
