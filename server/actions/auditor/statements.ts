@@ -72,6 +72,8 @@ export interface Stating {
   readonly subjectName: Figure;
   readonly fromEpoch: bigint;
   readonly toEpoch: bigint;
+  /** The hash of the last hour's report. Without it all blocks are searched, which a wallet's node may refuse. */
+  readonly headHash?: string | undefined;
   readonly opinion: Opinion;
   readonly findings: string;
   /** Called when the statement is on the chain, before its text is published. */
@@ -89,7 +91,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
     subject,
     fromEpoch,
     toEpoch,
-    headHash: await reportHashOf(context, toEpoch),
+    headHash: stating.headHash ?? (await reportHashOf(context, toEpoch)),
     findingsHash: keccakText(findings),
     opinion: BigInt(OPINIONS.indexOf(opinion)),
     signedAt: await chainTimeAt(context),

@@ -6,11 +6,12 @@ import { OPINIONS, type Opinion } from "../../../server/protocol/audit/auditStat
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { ask, useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
+import { found } from "./evidence.ts";
 import { epochIn, hourText } from "./hourField.ts";
 
 /** The form in which an auditor writes, signs and records a statement. */
@@ -46,11 +47,13 @@ export function StatementForm() {
   const plan = async (context: ActionContext) => {
     const { planPublishing, planStatement } = await import("../../../server/actions/auditor/statements.ts");
     if (unpublished.current === findings) return planPublishing(context, findings);
+    const head = await found(ask("/v1/epochs/:epoch", { params: { epoch: String(epochIn(toHour)) } }));
     return await planStatement(context, {
       subject,
       subjectName: subjects.find(({ value }) => value === subject)?.label ?? subject,
       fromEpoch: BigInt(epochIn(fromHour)),
       toEpoch: BigInt(epochIn(toHour)),
+      headHash: head?.reportHash,
       opinion,
       findings,
       onRecorded: () => (unpublished.current = findings),
