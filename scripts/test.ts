@@ -72,7 +72,7 @@ process.exitCode = sum.failed === 0 ? 0 : 1;
 function testFiles(): string[] {
   return globSync("test/**/*.ts", { cwd: ROOT })
     .map((file) => file.replaceAll(sep, "/"))
-    .filter((file) => !file.startsWith("test/e2e/") && /\bdescribe\(/.test(readFileSync(join(ROOT, file), "utf8")))
+    .filter((file) => !file.startsWith("test/e2e/") && /^describe\(/m.test(readFileSync(join(ROOT, file), "utf8")))
     .sort();
 }
 

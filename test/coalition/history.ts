@@ -114,12 +114,11 @@ const linesOf = (moves: readonly Move[]) =>
 
 /** Returns the source of a test for test/findings that reproduces a violation. */
 export function testOf({ message, moves }: Break): string {
+  // A line that begins with "describe" would make this file count as a file of tests.
   return `import { expect } from "chai";
 import { playOnce } from "../coalition/coalition.ts";
 
-// ${message}
-
-describe("Finding: WHAT THE GROUP DID", () => {
+// ${message}\n\ndescribe("Finding: WHAT THE GROUP DID", () => {
   it("takes nothing from anyone", async () => {
     const found = await playOnce([
 ${linesOf(moves)}    ]);

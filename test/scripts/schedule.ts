@@ -37,7 +37,7 @@ describe("the queue of tests", () => {
   it("has a recorded time for all but a few files", () => {
     const recorded = readTimes(join(ROOT, "test/times.json"));
     const unknown = read("test/", ".ts")
-      .filter(({ path, text }) => !path.startsWith("test/e2e/") && /\bdescribe\(/.test(text) && !(path in recorded))
+      .filter(({ path, text }) => !path.startsWith("test/e2e/") && /^describe\(/m.test(text) && !(path in recorded))
       .map(({ path }) => path);
     expect(unknown, "run npm run check, and copy cache/times.json to test/times.json").to.have.length.below(10);
   });
