@@ -225,7 +225,7 @@ describe("the guide for operators", function () {
       const { draftId } = await done(`lease draft --lot ${lotId} --lessee ${lessee.address} ${terms} --api $API`, own);
       await done(`lease sign --draft ${draftId} --api $API`, lessee);
       const { leaseId } = await done(`lease open --lot ${lotId} --api $API`, own);
-      await refused(`retire --lot ${lotId}`, own, "Lease_LotLeased");
+      expect((await operator(`retire --lot ${lotId} --dry-run`, own)).out).to.include(`Lease ${leaseId} has this lot`);
       const announce = `lease announce --lease ${leaseId} --from earliest --hours 5 --reason cooling`;
       await refused(announce, own, "Only 0 agreed hours are left");
       await done(`lease agree --lease ${leaseId} --hours 10`, lessee);

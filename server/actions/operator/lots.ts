@@ -22,6 +22,10 @@ const WORDS = {
   live: { en: "live", ja: "稼働" },
   retired: { en: "retired", ja: "除却" },
   retire: { en: "Retire the lot", ja: "ロットを除却" },
+  leasedWarning: (leaseId: bigint) => ({
+    en: `Lease ${leaseId} has this lot and loses it: all its later hours count as down. End the lease first.`,
+    ja: `このロットはリース ${leaseId} の対象です。除却すると以後の時間はすべて停止として扱われます。先にリースを終了してください。`,
+  }),
   retireWarning: {
     en: "A retired lot never comes back. Its boards can be registered in another lot.",
     ja: "除却したロットは元に戻せません。ボードは別のロットに登録できます。",
@@ -106,18 +110,14 @@ export const retireLot = defineAction({
   async plan(context, { lot: lotId }) {
     const { registry, leases } = context.contracts;
     const retired = await registry.isRetired(lotId);
-    if (!retired) {
-      await ownLot(context, lotId);
-      // The registry would retire a leased lot, and the lease would lose it.
-      const leaseId = await leases.leaseOf(lotId);
-      demand(leaseId === 0n, "Lease_LotLeased", { lotId, leaseId });
-    }
+    if (!retired) await ownLot(context, lotId);
+    const leaseId = retired ? 0n : await leases.leaseOf(lotId);
     return {
       steps: retired ? [] : [await stepOf(WORDS.retire, registry.retireLot.populateTransaction(lotId))],
       effects: [
         { label: WORDS.state, before: retired ? WORDS.retired : WORDS.live, after: WORDS.retired, tone: "warn" },
       ],
-      warnings: [WORDS.retireWarning],
+      warnings: [...(leaseId === 0n ? [] : [WORDS.leasedWarning(leaseId)]), WORDS.retireWarning],
       preview: { lotId, retired },
       outcome: () => ({ retired: true }),
     };
