@@ -69,7 +69,7 @@ export function withKey(command: Command, whose: string, stateFile = `rackbond-$
     )
     .option(
       "--state <file>",
-      "file that keeps unfinished transactions, so that an interrupted command can be run again",
+      "file that keeps unfinished transactions, so that none is sent twice after an interruption",
       stateFile,
     )
     .addOption(

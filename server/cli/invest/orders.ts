@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 
 import { Option, type Command } from "commander";
+import { isError } from "ethers";
 
 import type { Plan } from "../../actions/action.ts";
 import { CLASS_FIELDS } from "../../actions/classes.ts";
@@ -211,7 +212,7 @@ async function fillPlan(context: VerbContext, options: Options): Promise<Plan> {
   const { shareToken: token, asset, isSell } = offer.order;
   // The exchange trades any token, and anyone can make one with the symbol of a real one.
   const offered = isSell ? token : asset;
-  demand(await isKnown(context, offered), "Invest_UnknownToken", { address: offered });
+  demand((await knownTokens(context, token)).includes(addressIn(offered)), "Invest_UnknownToken", { address: offered });
   const fillShares =
     options.shares === undefined
       ? (await context.contracts.exchange.statusOf(offer.order, offer.signature, context.account)).fillableShares
@@ -219,11 +220,30 @@ async function fillPlan(context: VerbContext, options: Options): Promise<Plan> {
   return await fillsPlan(context, [{ offer, fillShares }]);
 }
 
-/** Whether the deployment file has this token: as a class, as the vault, or as the money of the system or a facility. */
-async function isKnown({ contracts, deployment: { addresses, facilities } }: VerbContext, token: string) {
-  const assets = await Promise.all(facilities.map(({ address }) => contracts.facility(address).asset()));
-  const known = [addresses.asset, addresses.vault, ...assets, ...facilities.flatMap(({ classTokens }) => classTokens)];
-  return known.map(addressIn).includes(addressIn(token));
+/** The deployment's classes, its vault and their money, with the facility of an order's class if the file is older. */
+async function knownTokens(context: VerbContext, classToken: string): Promise<string[]> {
+  const { contracts, deployment } = context;
+  const places = [...deployment.facilities, ...(await placesOf(context, classToken))];
+  const assets = await Promise.all(places.map(({ address }) => contracts.facility(address).asset()));
+  const { asset, vault } = deployment.addresses;
+  return [asset, vault, ...assets, ...places.flatMap(({ classTokens }) => classTokens)].map(addressIn);
+}
+
+/** The facility that a token names, with its real classes; none unless the deployment's factory has made it. */
+async function placesOf({ contracts }: VerbContext, token: string) {
+  const address = await contracts
+    .classToken(token)
+    .facility()
+    .catch((error: unknown) => {
+      if (isError(error, "CALL_EXCEPTION") || isError(error, "BAD_DATA")) return undefined;
+      throw error;
+    });
+  if (address === undefined || !(await contracts.facilities.isFacility(address))) return [];
+  const facility = contracts.facility(address);
+  const length = Number(await facility.classCount());
+  return [
+    { address, classTokens: await Promise.all(Array.from({ length }, (_, index) => facility.classToken(index))) },
+  ];
 }
 
 /** Reads a signed order from a file that `order` wrote. */

@@ -15,7 +15,7 @@ export const INVEST: VerbStyle = {
     Invest_UnknownFacility: () =>
       "The deployment file has no such facility. Check the address, or fetch the file again.",
     Invest_UnknownToken: () =>
-      "This order would give you a token that is not in the deployment file, and may be an imitation. If its facility is new, fetch the deployment file again.",
+      "This order would give you a token that does not belong to this deployment, and may be an imitation. Check the order and the deployment file.",
     Invest_WhichClass: (f) =>
       f.text("classCount") === "0"
         ? `No class has the symbol ${f.text("symbol")}; invest facilities lists them.`

@@ -162,7 +162,7 @@ export function proveCommand(): Command {
     .option("--bounty-to <address>", "address that receives the bounties; default: the treasury")
     .option(
       "--state <file>",
-      "file that keeps unfinished transactions, so that an interrupted command can be run again",
+      "file that keeps unfinished transactions, so that none is sent twice after an interruption",
       "rackbond-prove.json",
     )
     .option("--allow-private", "allow files from this machine and from private networks")

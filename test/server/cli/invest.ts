@@ -268,4 +268,10 @@ describe("rackbond invest", function () {
       expect([code, said.includes("Invest_UnknownToken")], said).to.deep.equal([1, true]);
     }
   });
+
+  it("fills an order for a class whose facility is newer than the deployment file", async () => {
+    const deployment = JSON.parse(readFileSync(join(stage.folder, "deployment.json"), "utf8")) as object;
+    writeFileSync(join(stage.folder, "older.json"), JSON.stringify({ ...deployment, facilities: [] }));
+    await done("npm run rackbond -- invest fill --order sell.json --deployment older.json --dry-run", other);
+  });
 });
