@@ -42,7 +42,8 @@ export function invocationOf(command: Command, deploymentId: string, account: st
 
 /** The words that name a verb, such as "invest transfer". */
 function verbName(command: Command): string {
-  return command.parent?.parent == null ? command.name() : `${verbName(command.parent)} ${command.name()}`;
+  const { parent } = command;
+  return parent?.parent ? `${verbName(parent)} ${command.name()}` : command.name();
 }
 
 /** The file that says what an interrupted command has done. */

@@ -8,7 +8,7 @@ import type { Wallet } from "ethers";
 import { send } from "../../server/protocol/contracts.ts";
 import { SSH_KEY } from "../server/cli/compute/keys.ts";
 import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
-import { type Served } from "../server/agent/places.ts";
+import type { Served } from "../server/agent/places.ts";
 import { serveApi } from "../server/power/servedApi.ts";
 import { runShell } from "../worlds/commands.ts";
 

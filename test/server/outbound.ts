@@ -27,7 +27,7 @@ describe("outbound requests", () => {
     const connect = Reflect.get(Socket.prototype, "connect") as (this: Socket, ...args: unknown[]) => Socket;
     mock.method(Socket.prototype, "connect", function (this: Socket, ...args: unknown[]) {
       const [options] = args.flat() as [TcpNetConnectOpts];
-      if (Number(options.port) !== port) throw new Error("a guard let a request pass");
+      if (String(options.port) !== String(port)) throw new Error("a guard let a request pass");
       return connect.apply(this, args);
     });
   });

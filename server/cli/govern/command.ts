@@ -150,8 +150,8 @@ function show(flags: PlaceOptions, view: (governance: Governance) => Promise<obj
 /** Reviews a transaction. Then sends it with the key, or gives it to the holder who signs elsewhere. */
 async function act(flags: ActingFlags, command: Command, intent: Intent): Promise<void> {
   const { from, safeFile, rehearsal = true } = flags;
-  if (from !== undefined)
-    return await show(flags, async (governance) => {
+  if (from !== undefined) {
+    await show(flags, async (governance) => {
       const { chainId } = governance.deployment;
       // Only a file of the same kind is replaced: the deployment file may be in the same folder.
       if (safeFile !== undefined && existsSync(safeFile)) readSafeFile(safeFile, chainId);
@@ -160,6 +160,8 @@ async function act(flags: ActingFlags, command: Command, intent: Intent): Promis
       writeSafeFile(safeFile, chainId, from, result.transaction);
       return { ...result, safeFile };
     });
+    return;
+  }
   if (safeFile !== undefined) throw new Failure("Config_SafeFile", "--safe-file needs the Safe's address in --from");
   await runSending(flags, command, { whose: "office" }, async ({ deployment, provider, account, sender }) => {
     const governance = await governanceOf(deployment, provider);

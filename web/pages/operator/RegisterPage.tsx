@@ -97,6 +97,7 @@ function SendPart({ missing, given, onEnrolled }: SendPartProps) {
         <ActionButton
           disabled={given === undefined}
           action={{
+            // eslint-disable-next-line react-hooks/refs -- the plan is made when the dialog opens, not while rendering
             ...planned(words.registerTitle(count(given?.list.names.length ?? 0)), async (context) => {
               if (given === undefined) throw new Error(missing.join(", "));
               const { planEnrolling } = await import("./register/enrolAction.ts");
