@@ -35,7 +35,7 @@ export async function unitOf({ contracts }: Pick<ActionContext, "contracts">, to
  */
 function noAnswer(error: unknown): undefined {
   const { code, data, info } = error as { code?: string; data?: string | null; info?: { error?: unknown } };
-  const isReverted = data != null || /revert|opcode|out of gas/i.test(JSON.stringify(info?.error ?? null));
+  const isReverted = typeof data === "string" || /revert|opcode|out of gas/i.test(JSON.stringify(info?.error ?? null));
   if (code === "BAD_DATA" || (code === "CALL_EXCEPTION" && isReverted)) return undefined;
   throw error;
 }

@@ -138,7 +138,7 @@ export async function withContext(
 
 /** Waits until a stream has taken all that was written to it. Throws if it could not, such as a closed pipe. */
 function flushed(stream: NodeJS.WriteStream): Promise<void> {
-  return new Promise((done, fail) => void stream.write("", (error) => (error == null ? done() : fail(error))));
+  return new Promise((done, fail) => void stream.write("", (error) => (error ? fail(error) : done())));
 }
 
 /** What `--confirmations` asks for. */
