@@ -108,7 +108,9 @@ const status: Verb = async (_options, context, portal) => {
 
 const present: Verb<VerbContext> = async (_options, context, portal) => {
   const { requests } = await permissionOf(context, portal);
-  const { credential = null, signature = null } = requests.find(({ state }) => state === "Signed") ?? {};
+  const inState = (wanted: CredentialRequest["state"]) => requests.find(({ state }) => state === wanted);
+  // A repeated command ends the same way, whether or not the API has seen the first one's transaction.
+  const { credential = null, signature = null } = inState("Signed") ?? inState("Presented") ?? {};
   if (credential === null || signature === null)
     throw new Failure("Credential_NotSigned", "no signed credential waits for you; see `rackbond credential status`");
   return await context.carryOut(await planPresenting(context, credential, signature));

@@ -161,6 +161,10 @@ describe("an interrupted command", function () {
       expect(signed.code, signed.said).to.equal(0);
       const again = await repeated(world, holder, `credential present ${api}`);
       expect(again.code, again.said).to.equal(0);
+      await program.follow();
+      const later = await runIn(world, holder, `credential present ${api}`);
+      expect(later.code, later.said).to.equal(0);
+      expect(await world.provider.getTransactionCount(holder.address)).to.equal(1);
     });
 
     it("exit, which goes on by itself", async () => {
