@@ -12,7 +12,7 @@ import type { Registry } from "../chain/registry.ts";
 import type { Files } from "../store/files.ts";
 import { openIdentityIndex } from "./registry/identityIndex.ts";
 import { openNameIndex } from "./registry/nameIndex.ts";
-import { accessNow, operationsBefore, rolesNow, type AccessFilter } from "./access/access.ts";
+import { accessNow, kindsOf, operationsBefore, rolesNow, type AccessFilter } from "./access/access.ts";
 import { openDeployedCode } from "./access/deployedCode.ts";
 import { alertsNow, type AlertFilter } from "./registry/alerts.ts";
 import { bondPage, bondsOf, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
@@ -47,7 +47,8 @@ export function factSources(options: FactsOptions) {
   const recent = openRecent(view);
   const index = openIdentityIndex(options.files);
   const names = openNameIndex(options.files);
-  const deployedCode = openDeployedCode(provider, deployment.addresses);
+  const codeOf = openDeployedCode(provider, deployment.addresses);
+  const deployedCode = async () => codeOf((await view((now) => kindsOf(now, deployment))).keys());
   let domain: Domain | undefined;
   const leaseDomain = async (): Promise<Domain> => {
     if (domain !== undefined) return domain;

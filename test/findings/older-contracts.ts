@@ -45,4 +45,16 @@ describe("the API on contracts of an older version", () => {
       );
     expect(lacks("gate", INTERFACES.registry.getFunction("attestSeen").selector)).to.equal(true);
   });
+
+  it("reads the functions of a class token from the contract that it is a clone of", async () => {
+    const [kept, lacking] = ["readmit", "freeSeatOf"].map((name) => INTERFACES.classToken.getFunction(name).selector);
+    const behind = "ab".repeat(20);
+    const codes = {
+      token: `0x363d3d373d3d3d363d73${behind}5af43d82803e903d91602b57fd5bf3`,
+      [`0x${behind}`]: `0x63${kept.slice(2)}`,
+    };
+    const send = (_: string, [address]: [string]) => Promise.resolve(codes[address] ?? "0x");
+    const lacks = await openDeployedCode({ send }, {} as Addresses)(["token"]);
+    expect([lacks("token", kept), lacks("token", lacking)]).to.deep.equal([false, true]);
+  });
 });
