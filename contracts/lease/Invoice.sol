@@ -9,6 +9,7 @@ import {BPS, EPOCH_SEC, LeaseId, LotId, WAD, mulDivDown, mulDivUp} from "../unit
 import {ILeases} from "./ILeases.sol";
 import {ILotIncome, IMaintenance} from "./ILotIncome.sol";
 import {IRateIndex} from "./IRateIndex.sol";
+import {Receivable} from "./Receivable.sol";
 import {skippedSec} from "./skippedTime.sol";
 
 /// @title Computes what a lessee owes from the terms, the two meters at a period's ends, and time.
@@ -155,13 +156,16 @@ library Invoice {
         if (isAwaited && block.timestamp <= dueAt) return Math.min(dayIndex, (endAt + DAY_SEC - 1) / DAY_SEC);
     }
 
-    /// @notice The number of a lease's periods that had ended when a day began, and the time until which a payment date
-    /// waits for the rent of the last of them. Both are 0 if it does not wait any more.
-    function awaited(
+    /// @notice The latest time until which a payment date of `payee` waits for a lease's rent; 0 if it does not wait.
+    /// Only the last period that had ended when the day began matters.
+    function awaitedUntilAt(
         ILeases.Terms storage terms,
         ILeases.Status storage status,
+        mapping(uint32 periodIndex => Receivable) storage receivables,
+        address payee,
         uint256 dayAt
-    ) external view returns (uint256 endedCount, uint256 untilAt) {
+    ) external view returns (uint256 untilAt) {
+        uint256 endedCount;
         dayAt -= dayAt % DAY_SEC;
         (uint256 startAt, uint256 endAt) = (terms.startAt, status.endAt);
         if (endAt != 0 && endAt <= dayAt) {
@@ -172,7 +176,36 @@ library Invoice {
             endAt = periodStartAt(terms, endedCount);
         }
         untilAt = endAt + RENT_WAIT_SEC;
-        if (endedCount == 0 || block.timestamp >= untilAt) return (0, 0);
+        if (endedCount == 0 || block.timestamp >= untilAt) return 0;
+        if (endedCount > status.settledCount) return status.payee == payee ? untilAt : 0;
+        Receivable storage r = receivables[uint32(endedCount - 1)];
+        if (r.assets == 0 || r.payee != payee || block.timestamp > r.dueAt) return 0;
+        return Math.min(untilAt, r.dueAt + 1);
+    }
+
+    /// @notice See `ILeases.unpaidAssets`.
+    function unpaidAssets(
+        ILeases.Status storage status,
+        mapping(uint32 periodIndex => Receivable) storage receivables,
+        address payee
+    ) external view returns (uint256[5] memory agesAssets) {
+        // A termination fee and damages have the number after the last period, or after all periods. Only a lease
+        // that was cut short has them. An appraisal asks for a hundred leases, so nothing else is read.
+        (uint256 settledCount, uint256 endCount) = (status.settledCount, status.endCount);
+        uint256 count = settledCount < 3 ? 2 + settledCount : 5;
+        unchecked {
+            for (uint256 i = status.endAt == 0 && !status.isInDefault ? 2 : 0; i < count; ++i) {
+                uint256 periodIndex =
+                    i == 0
+                        ? endCount
+                        : i == 1
+                            ? status.periodCount
+                            : settledCount + 1 - i;
+                if (i == 1 && periodIndex == endCount) continue;
+                Receivable storage r = receivables[uint32(periodIndex)];
+                if (r.assets > 0 && r.payee == payee) agesAssets[ageOf(r.dueAt)] += r.assets;
+            }
+        }
     }
 
     /// @notice See `ILeases.stalledAssets`.
@@ -273,6 +306,12 @@ library Invoice {
     /// @dev The late fee on the unpaid part of a receivable for `lateSec` seconds, rounded down.
     function lateFeeAssets(uint256 leftAssets, uint256 lateFeeBps, uint256 lateSec) internal pure returns (uint256) {
         return mulDivDown(leftAssets, lateFeeBps * lateSec, BPS * YEAR_SEC);
+    }
+
+    /// @dev The late fee of a receivable if it were paid now.
+    function lateFeeOf(ILeases.Terms storage terms, Receivable storage r) internal view returns (uint256) {
+        uint256 lateSec = Math.saturatingSub(block.timestamp, r.countedAt);
+        return r.lateFeeAssets + lateFeeAssets(r.assets, terms.payment.lateFeeBps, lateSec);
     }
 
     /// @dev The age group, as in `ageing`, of a receivable that is due at `dueAt`.

@@ -9,9 +9,10 @@ import {EPOCH_SEC, LeaseId, LotId, mulDivDown} from "../units.sol";
 import {ILeases, ILienholder, ILister} from "./ILeases.sol";
 import {Invoice} from "./Invoice.sol";
 import {isFacilityOf, requireSilence} from "./letting.sol";
+import {Receivable} from "./Receivable.sol";
 
-/// @title Ends leases early, by notice, default, purchase or a sale in enforcement, and hands a lot over to the
-/// lessee that bought it. A linked library that works on the storage of the leases.
+/// @title Decides when a lease ends: by notice, default, purchase, a sale in enforcement or a renewal. It also hands
+/// a lot over to the lessee that bought it. A linked library that works on the storage of the leases.
 library LeaseEnds {
     using LowLevelCall for address;
 
@@ -30,6 +31,7 @@ library LeaseEnds {
         ILeases.Status storage status,
         LeaseId leaseId
     ) external returns (uint256 feeAssets) {
+        _checkOwnRunning(terms, status, leaseId);
         (uint256 endAt, uint256 latestAt) = (_noticeEndAt(terms), Invoice.endOf(terms, status));
         require(endAt < latestAt, ILeases.Lease_TooLate(leaseId, endAt, latestAt));
         _checkEarliest(terms, leaseId, endAt);
@@ -39,21 +41,29 @@ library LeaseEnds {
 
     /// @notice Ends a lease in default with this hour. Returns the damages, and the number of their invoice: like a
     /// fee's, that of the first period that they cut off, which is cut off only once; else the one after all periods.
-    /// A rest that the deposit secures many times over, such as a late fee that grew while a payment was on its way,
-    /// cuts no lease short.
+    /// The deposit joins the escrow.
     function endByDefault(
         ILeases.Terms storage terms,
         ILeases.Status storage status,
-        LeaseId leaseId
+        Receivable storage shown,
+        LeaseId leaseId,
+        uint32 periodIndex
     ) external returns (uint32 feeIndex, uint256 damagesAssets) {
-        (uint256 owedAssets, uint256 depositAssets) = (status.owedAssets, status.depositAssets);
-        require(
-            owedAssets * SECURED_COUNT > depositAssets || block.timestamp >= Invoice.endOf(terms, status),
-            ILeases.Lease_DepositSecures(leaseId, owedAssets, depositAssets)
-        );
+        _checkDefault(terms, status, shown, leaseId, periodIndex);
         damagesAssets = _damagesAssets(terms, status);
         uint32 cutCount = _cut(terms, status, Invoice.hourEndAt(block.timestamp));
         feeIndex = cutCount == 0 ? status.periodCount : status.endCount;
+        uint256 depositAssets = status.depositAssets;
+        (status.isInDefault, status.depositAssets) = (true, 0);
+        status.prepaidAssets += depositAssets;
+        emit ILeases.Defaulted(
+            leaseId,
+            periodIndex,
+            status.endAt,
+            status.endCount,
+            depositAssets,
+            status.prepaidAssets
+        );
     }
 
     /// @notice Ends a lease with this hour, because the caller, its lessee, buys the lot. Returns whether the payee
@@ -64,6 +74,7 @@ library LeaseEnds {
         LeaseId leaseId,
         IRegistry registry
     ) external returns (bool isPaidAtOnce) {
+        _checkOwnRunning(terms, status, leaseId);
         require(terms.exit.purchaseAssets > 0, ILeases.Lease_NoOption(leaseId));
         _checkEarliest(terms, leaseId, block.timestamp);
         require(status.owedAssets == 0, ILeases.Lease_Owing(leaseId, status.owedAssets));
@@ -84,6 +95,40 @@ library LeaseEnds {
         endOptions(terms, status.purchaser, leaseId, registry);
         _cut(terms, status, block.timestamp - (block.timestamp % EPOCH_SEC) + SUBORDINATE_SEC);
         emit ILeases.SubordinateEnded(leaseId, status.endAt, status.endCount);
+    }
+
+    /// @notice Prolongs the caller's lease by the renewal periods in its terms.
+    function renew(ILeases.Terms storage terms, ILeases.Status storage status, LeaseId leaseId) external {
+        _checkOwnRunning(terms, status, leaseId);
+        uint32 moreCount = terms.exit.renewalPeriodCount;
+        bool isFirst = status.periodCount == terms.periodCount;
+        require(moreCount > 0 && isFirst && status.endAt == 0, ILeases.Lease_NoOption(leaseId));
+        status.periodCount += moreCount;
+        status.endCount += moreCount;
+        emit ILeases.Renewed(leaseId, status.periodCount);
+    }
+
+    /// @notice Empties escrow and deposit of a lease that is over and owes nothing. Returns what the lessee gets.
+    function refund(
+        ILeases.Terms storage terms,
+        ILeases.Status storage status,
+        LeaseId leaseId
+    ) external returns (uint256 assets) {
+        (uint32 settledCount, uint32 endCount) = (status.settledCount, status.endCount);
+        require(settledCount == endCount, ILeases.Lease_NotEnded(leaseId, settledCount, endCount));
+        require(status.owedAssets == 0, ILeases.Lease_Owing(leaseId, status.owedAssets));
+        assets = status.prepaidAssets + status.depositAssets;
+        require(assets > 0, ILeases.Lease_ZeroAssets(leaseId));
+        (status.prepaidAssets, status.depositAssets) = (0, 0);
+        emit ILeases.Refunded(leaseId, terms.lessee, assets);
+    }
+
+    /// @notice Whether the caller, a lot's operator, can let the lot after this lease: it is none, is over, or has
+    /// ended by a default. If a lessee has bought the lot, only that lessee can let it.
+    function isFree(ILeases.Terms storage terms, ILeases.Status storage status) external view returns (bool) {
+        bool isOver = status.settledCount == status.endCount;
+        if (status.isInDefault) isOver = block.timestamp >= Invoice.endOf(terms, status);
+        return isOver && (status.purchaser == address(0) || status.purchaser == msg.sender);
     }
 
     /// @notice Whether the purchaser is the lot's operator. A lot that was passed to the leases contract is first
@@ -157,6 +202,42 @@ library LeaseEnds {
         uint32 endCount = uint32(Invoice.begunCount(terms.startAt, endAt));
         cutCount = status.endCount - endCount;
         (status.endAt, status.endCount) = (uint64(endAt), endCount);
+    }
+
+    /// @dev Reverts unless the caller is the lessee, and the lease runs, has no default and no purchaser.
+    function _checkOwnRunning(
+        ILeases.Terms storage terms,
+        ILeases.Status storage status,
+        LeaseId leaseId
+    ) private view {
+        require(msg.sender == terms.lessee, ILeases.Lease_NotLessee(leaseId, msg.sender));
+        require(!status.isInDefault, ILeases.Lease_InDefault(leaseId));
+        require(status.purchaser == address(0), ILeases.Lease_Bought(leaseId, status.purchaser));
+        uint256 endAt = Invoice.endOf(terms, status);
+        require(block.timestamp < endAt, ILeases.Lease_TooLate(leaseId, block.timestamp, endAt));
+    }
+
+    /// @dev Reverts unless a receivable shows a default. A rest that the deposit secures many times over, such as a
+    /// late fee that grew while a payment was on its way, cuts no lease short.
+    function _checkDefault(
+        ILeases.Terms storage terms,
+        ILeases.Status storage status,
+        Receivable storage shown,
+        LeaseId leaseId,
+        uint32 periodIndex
+    ) private view {
+        require(!status.isInDefault, ILeases.Lease_InDefault(leaseId));
+        require(shown.assets > 0, ILeases.Lease_NotOwed(leaseId, periodIndex));
+        uint256 curableUntilAt = shown.dueAt + terms.payment.cureSec;
+        require(block.timestamp >= curableUntilAt, ILeases.Lease_CureOpen(leaseId, periodIndex, curableUntilAt));
+        require(
+            status.prepaidAssets < shown.assets + Invoice.lateFeeOf(terms, shown),
+            ILeases.Lease_EscrowPays(leaseId, periodIndex, status.prepaidAssets)
+        );
+        require(
+            status.owedAssets * SECURED_COUNT > status.depositAssets || block.timestamp >= Invoice.endOf(terms, status),
+            ILeases.Lease_DepositSecures(leaseId, status.owedAssets, status.depositAssets)
+        );
     }
 
     /// @dev Reverts if an early end, or a purchase, is earlier than the terms allow.

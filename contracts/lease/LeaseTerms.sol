@@ -66,6 +66,17 @@ library LeaseTerms {
     uint256 private constant MAX_ASSETS = type(uint128).max;
     uint8 private constant MAX_DECIMAL_COUNT = 18;
 
+    // `LeaseEnds` uses this event and these errors. They are declared here because programs read them from this
+    // library's ABI.
+
+    /// @notice See `ILeases.OptionsEnded`.
+    event OptionsEnded(LeaseId indexed leaseId);
+
+    error Lease_NotEnded(LeaseId leaseId, uint32 settledCount, uint32 endCount);
+    error Lease_NotHandedOver(LeaseId leaseId, address purchaser, address operator);
+    error Lease_PriceTooLow(LeaseId leaseId, uint256 assets, uint256 leastAssets);
+    error Lease_TooEarly(LeaseId leaseId, uint256 askedAt, uint256 earliestAt);
+
     /// @notice Reverts if terms are not valid, whoever signed them. Returns the decimals of an index-linked lease's
     /// token, else 0.
     function check(ILeases.Terms calldata terms, IRegistry registry) external view returns (uint8 assetDecimalCount) {

@@ -16,6 +16,7 @@ import {Category, ILotHours, ILotIncome} from "./ILotIncome.sol";
 import {Invoice} from "./Invoice.sol";
 import {LeaseEnds} from "./LeaseEnds.sol";
 import {LeaseTerms} from "./LeaseTerms.sol";
+import {Receivable} from "./Receivable.sol";
 
 /// @title Turns metered GPU time into rent: one lease per lot, one invoice per month, no claim form.
 /// @notice
@@ -75,14 +76,6 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     struct Lease {
         Terms terms;
         Status status;
-    }
-
-    struct Receivable {
-        uint192 assets; // still to pay
-        uint64 dueAt;
-        address payee;
-        uint64 countedAt; // late fees are computed up to this time
-        uint256 lateFeeAssets; // the unpaid part of these late fees
     }
 
     /// A price that is held until its lot is handed over.
@@ -212,7 +205,8 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         LotId lotId = terms.lotId;
         require(msg.sender == registry.lot(lotId).operator, Lease_NotOperator(lotId, msg.sender));
         bytes32 termsHash = _unused(terms);
-        require(_isFree(lotId), Lease_LotLeased(lotId, leaseOf[lotId]));
+        Lease storage last = _leases[leaseOf[lotId]];
+        require(LeaseEnds.isFree(last.terms, last.status), Lease_LotLeased(lotId, leaseOf[lotId]));
         // A lessee that lets the lot it bought is its operator, so the seller gets the held price.
         _freePrice(leaseOf[lotId], address(0));
         uint8 assetDecimalCount = LeaseTerms.check(terms, registry);
@@ -310,22 +304,15 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// Lease_EscrowPays, Lease_DepositSecures.
     function declareDefault(LeaseId leaseId, uint32 periodIndex) external nonReentrant {
         Lease storage l = _having(leaseId, periodIndex);
-        require(!l.status.isInDefault, Lease_InDefault(leaseId));
-        (uint256 assets, uint256 dueAt, uint256 lateFeeAssets) = receivable(leaseId, periodIndex);
-        require(assets > 0, Lease_NotOwed(leaseId, periodIndex));
-        uint256 curableUntilAt = dueAt + l.terms.payment.cureSec;
-        require(block.timestamp >= curableUntilAt, Lease_CureOpen(leaseId, periodIndex, curableUntilAt));
-        Status storage status = l.status;
-        uint256 escrowAssets = status.prepaidAssets;
-        require(escrowAssets < assets + lateFeeAssets, Lease_EscrowPays(leaseId, periodIndex, escrowAssets));
-
-        (uint32 feeIndex, uint256 damagesAssets) = LeaseEnds.endByDefault(l.terms, status, leaseId);
-        uint256 depositAssets = status.depositAssets;
-        escrowAssets += depositAssets;
-        (status.isInDefault, status.depositAssets, status.prepaidAssets) = (true, 0, escrowAssets);
-        ++defaultCount[status.payee][l.terms.asset];
+        (uint32 feeIndex, uint256 damagesAssets) = LeaseEnds.endByDefault(
+            l.terms,
+            l.status,
+            _receivables[leaseId][periodIndex],
+            leaseId,
+            periodIndex
+        );
+        ++defaultCount[l.status.payee][l.terms.asset];
         _free(leaseId);
-        emit Defaulted(leaseId, periodIndex, status.endAt, status.endCount, depositAssets, escrowAssets);
         _payFromEscrow(leaseId, periodIndex);
         _invoiceFee(leaseId, feeIndex, damagesAssets);
     }
@@ -334,7 +321,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// periods that will never begin is invoiced.
     /// @dev Errors: Lease_Unknown, Lease_NotLessee, Lease_InDefault, Lease_Bought, Lease_TooLate, Lease_TooEarly.
     function terminate(LeaseId leaseId) external nonReentrant {
-        Lease storage l = _ownRunning(leaseId);
+        Lease storage l = _known(leaseId);
         uint256 feeAssets = LeaseEnds.endByNotice(l.terms, l.status, leaseId);
         _free(leaseId);
         _invoiceFee(leaseId, l.status.endCount, feeAssets);
@@ -344,7 +331,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// @dev Errors: Lease_Unknown, Lease_NotLessee, Lease_InDefault, Lease_Bought, Lease_TooLate, Lease_NoOption,
     /// Lease_TooEarly, Lease_Owing, Lease_PriceTooLow, Settlement_WrongAmount.
     function purchase(LeaseId leaseId) external nonReentrant {
-        Lease storage l = _ownRunning(leaseId);
+        Lease storage l = _known(leaseId);
         uint256 assets = l.terms.exit.purchaseAssets;
         (address payee, address asset) = (l.status.payee, l.terms.asset);
         bool isPaidAtOnce = LeaseEnds.endByPurchase(l.terms, l.status, leaseId, registry);
@@ -364,13 +351,8 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// @notice Prolongs the caller's lease by the renewal periods in its terms, once.
     /// @dev Errors: Lease_Unknown, Lease_NotLessee, Lease_InDefault, Lease_Bought, Lease_TooLate, Lease_NoOption.
     function renew(LeaseId leaseId) external nonReentrant {
-        Lease storage l = _ownRunning(leaseId);
-        uint32 moreCount = l.terms.exit.renewalPeriodCount;
-        bool isFirst = l.status.periodCount == l.terms.periodCount;
-        require(moreCount > 0 && isFirst && l.status.endAt == 0, Lease_NoOption(leaseId));
-        l.status.periodCount += moreCount;
-        l.status.endCount += moreCount;
-        emit Renewed(leaseId, l.status.periodCount);
+        Lease storage l = _known(leaseId);
+        LeaseEnds.renew(l.terms, l.status, leaseId);
     }
 
     /// @notice Makes what is left of escrow and deposit collectable by the lessee, once the lease is over and owes
@@ -378,14 +360,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// @dev Errors: Lease_Unknown, Lease_NotEnded, Lease_Owing, Lease_ZeroAssets when nothing is left.
     function refund(LeaseId leaseId) external nonReentrant {
         Lease storage l = _known(leaseId);
-        (uint32 settledCount, uint32 endCount) = (l.status.settledCount, l.status.endCount);
-        require(settledCount == endCount, Lease_NotEnded(leaseId, settledCount, endCount));
-        require(l.status.owedAssets == 0, Lease_Owing(leaseId, l.status.owedAssets));
-        uint256 assets = l.status.prepaidAssets + l.status.depositAssets;
-        require(assets > 0, Lease_ZeroAssets(leaseId));
-        (l.status.prepaidAssets, l.status.depositAssets) = (0, 0);
-        collectableAssets[l.terms.lessee][l.terms.asset] += assets;
-        emit Refunded(leaseId, l.terms.lessee, assets);
+        collectableAssets[l.terms.lessee][l.terms.asset] += LeaseEnds.refund(l.terms, l.status, leaseId);
     }
 
     /// @inheritdoc ILeases
@@ -515,25 +490,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// @inheritdoc ILeases
     function unpaidAssets(LeaseId leaseId, address payee) external view returns (uint256[5] memory agesAssets) {
         Status storage status = _leases[leaseId].status;
-        if (status.owedAssets == 0) return agesAssets;
-        // A termination fee and damages have the number after the last period, or after all periods. Only a lease
-        // that was cut short has them. An appraisal asks for a hundred leases, so nothing else is read.
-        (uint256 settledCount, uint256 endCount) = (status.settledCount, status.endCount);
-        mapping(uint32 => Receivable) storage receivables = _receivables[leaseId];
-        uint256 count = settledCount < 3 ? 2 + settledCount : 5;
-        unchecked {
-            for (uint256 i = status.endAt == 0 && !status.isInDefault ? 2 : 0; i < count; ++i) {
-                uint256 periodIndex =
-                    i == 0
-                        ? endCount
-                        : i == 1
-                            ? status.periodCount
-                            : settledCount + 1 - i;
-                if (i == 1 && periodIndex == endCount) continue;
-                Receivable storage r = receivables[uint32(periodIndex)];
-                if (r.assets > 0 && r.payee == payee) agesAssets[Invoice.ageOf(r.dueAt)] += r.assets;
-            }
-        }
+        if (status.owedAssets != 0) return Invoice.unpaidAssets(status, _receivables[leaseId], payee);
     }
 
     /// @inheritdoc ILeases
@@ -641,10 +598,10 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     function receivable(
         LeaseId leaseId,
         uint32 periodIndex
-    ) public view returns (uint256 assets, uint256 dueAt, uint256 lateFeeAssets) {
+    ) external view returns (uint256 assets, uint256 dueAt, uint256 lateFeeAssets) {
         Lease storage l = _having(leaseId, periodIndex);
         Receivable storage r = _receivables[leaseId][periodIndex];
-        return (r.assets, r.dueAt, _lateFeeAssets(l, r));
+        return (r.assets, r.dueAt, Invoice.lateFeeOf(l.terms, r));
     }
 
     /// @notice The digest a lessee signs to accept the terms.
@@ -688,29 +645,10 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         require(leaseId == NONE, Lease_TermsUsed(leaseId));
     }
 
-    /// @dev Whether the caller, the lot's operator, can let the lot: it was never let, or its last lease is over or
-    /// ended by a default. If a lessee has bought the lot, only that lessee can let it.
-    function _isFree(LotId lotId) private view returns (bool) {
-        Lease storage last = _leases[leaseOf[lotId]];
-        address purchaser = last.status.purchaser;
-        bool isOver = last.status.settledCount == last.status.endCount;
-        if (last.status.isInDefault) isOver = block.timestamp >= _endAt(last);
-        return isOver && (purchaser == address(0) || purchaser == msg.sender);
-    }
-
     /// @dev A lease that still has a period to settle; reverts for any other.
     function _live(LeaseId leaseId) private view returns (Lease storage l) {
         l = _known(leaseId);
         require(l.status.settledCount < l.status.endCount, Lease_Ended(leaseId));
-    }
-
-    /// @dev The caller's own lease; reverts if its time is over, if it is in default, or if the lot was bought.
-    function _ownRunning(LeaseId leaseId) private view returns (Lease storage l) {
-        l = _known(leaseId);
-        require(msg.sender == l.terms.lessee, Lease_NotLessee(leaseId, msg.sender));
-        require(!l.status.isInDefault, Lease_InDefault(leaseId));
-        require(l.status.purchaser == address(0), Lease_Bought(leaseId, l.status.purchaser));
-        require(block.timestamp < _endAt(l), Lease_TooLate(leaseId, block.timestamp, _endAt(l)));
     }
 
     /// @dev Invoices a period: the escrow pays what it can, the rest becomes a receivable of the payee.
@@ -760,7 +698,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         Receivable storage r = _receivables[leaseId][periodIndex];
         if (r.assets == 0) return p;
         p.payee = r.payee;
-        uint256 lateFeeAssets = _lateFeeAssets(l, r);
+        uint256 lateFeeAssets = Invoice.lateFeeOf(l.terms, r);
         p.lateFeeAssets = Math.min(assets, lateFeeAssets);
         p.lateFeeLeftAssets = lateFeeAssets - p.lateFeeAssets;
         p.paidAssets = Math.min(assets - p.lateFeeAssets, r.assets);
@@ -856,21 +794,10 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     }
 
     /// @dev The latest time until which a payment date of `payee` waits for a lease's rent; 0 if it does not wait.
-    function _awaitedUntilAt(LeaseId leaseId, address payee, uint256 dayAt) private view returns (uint256 untilAt) {
+    function _awaitedUntilAt(LeaseId leaseId, address payee, uint256 dayAt) private view returns (uint256) {
         if (leaseId == NONE) return 0;
         Lease storage l = _leases[leaseId];
-        uint256 endedCount;
-        (endedCount, untilAt) = Invoice.awaited(l.terms, l.status, dayAt);
-        if (endedCount == 0) return 0;
-        if (endedCount > l.status.settledCount) return l.status.payee == payee ? untilAt : 0;
-        Receivable storage r = _receivables[leaseId][uint32(endedCount - 1)];
-        if (r.assets == 0 || r.payee != payee || block.timestamp > r.dueAt) return 0;
-        return Math.min(untilAt, r.dueAt + 1);
-    }
-
-    function _lateFeeAssets(Lease storage l, Receivable storage r) private view returns (uint256) {
-        uint256 lateSec = Math.saturatingSub(block.timestamp, r.countedAt);
-        return r.lateFeeAssets + Invoice.lateFeeAssets(r.assets, l.terms.payment.lateFeeBps, lateSec);
+        return Invoice.awaitedUntilAt(l.terms, l.status, _receivables[leaseId], payee, dayAt);
     }
 
     function _endAt(Lease storage l) private view returns (uint256) {
