@@ -9,6 +9,7 @@ import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/Reentrancy
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
 import {wasStarved} from "../accounts.sol";
+import {IBonded} from "../registry/IBonded.sol";
 import {ICreditor} from "../registry/ICreditor.sol";
 import {ICopies} from "../registry/ICopies.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
@@ -53,7 +54,7 @@ import {IWindows} from "./IWindows.sol";
 ///
 /// Roles
 /// - The AccessManager restricts `slash` to contracts that decide faults. Anyone can slash for a duplicate.
-contract Bonds is IBonds, AccessManaged, ReentrancyGuardTransient {
+contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
     using Settlement for IERC20;
 
@@ -443,6 +444,11 @@ contract Bonds is IBonds, AccessManaged, ReentrancyGuardTransient {
     /// @inheritdoc IBonds
     function requiredLotAssets(LotId lotId) public view returns (uint256) {
         return mulDivUp(registry.lot(lotId).costAssets, lotBondBps, BPS);
+    }
+
+    /// @inheritdoc IBonded
+    function isBonded(LotId lotId) external view returns (bool) {
+        return standingAssets(lotBondId(lotId)) >= requiredLotAssets(lotId);
     }
 
     /// @inheritdoc IBonds
