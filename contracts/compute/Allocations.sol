@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {EPOCH_SEC, LotId} from "../units.sol";
-import {Book, ComputeBook, Series} from "./ComputeBook.sol";
+import {AHEAD_HOUR_COUNT, Book, ComputeBook, Series} from "./ComputeBook.sol";
 import {Allocation, IComputeMarket} from "./IComputeMarket.sol";
 import {Right, rightOf} from "./rights.sol";
 import {Cursor, Sales, Step, Timeline} from "./Timeline.sol";
@@ -65,6 +65,37 @@ library Allocations {
             if (hourAt < series.timeOf(cursor.hourIndex) || hourAt >= series.timeOf(series.endIndex)) continue;
             series.sales.skip(cursor, (hourAt - series.terms.fromAt) / EPOCH_SEC + 1);
             gpuCount += cursor.spotCount + series.forwardCount;
+        }
+    }
+
+    /// @notice See `ILotHours.mostSoldGpuCount`.
+    function mostSoldGpuCount(
+        Book storage book,
+        LotId lotId,
+        uint256[2] memory timesAt,
+        bool isCurtailment
+    ) external view returns (uint256 gpuCount) {
+        uint256[] memory soldCounts = new uint256[]((timesAt[1] - timesAt[0]) / EPOCH_SEC);
+        uint160[] storage keys = book.lots[lotId].seriesKeys;
+        for (uint256 i; i < keys.length; ++i) {
+            Series storage series = book.series[keys[i]];
+            if (!isCurtailment || series.terms.service.flexibilityBps == 0) _addSold(series, timesAt[0], soldCounts);
+        }
+        for (uint256 i; i < soldCounts.length; ++i) gpuCount = Math.max(gpuCount, soldCounts[i]);
+    }
+
+    /// @dev Adds what a series has sold to the counts of the hours from `fromAt` on. Each spot sale moves the price's
+    /// cursor, so none lies further ahead of it than hours are for sale.
+    function _addSold(Series storage series, uint256 fromAt, uint256[] memory soldCounts) private view {
+        Cursor memory cursor = series.priced;
+        uint256 horizonIndex = cursor.hourIndex + AHEAD_HOUR_COUNT;
+        uint256 forwardCount = series.isAuctionOpen ? series.terms.forward.gpuCount : series.forwardCount;
+        for (uint256 i; i < soldCounts.length; ++i) {
+            uint256 hourAt = fromAt + i * EPOCH_SEC;
+            if (hourAt < series.terms.fromAt || hourAt >= series.timeOf(series.endIndex)) continue;
+            uint256 index = (hourAt - series.terms.fromAt) / EPOCH_SEC;
+            if (index < horizonIndex) series.sales.skip(cursor, index + 1);
+            soldCounts[i] += forwardCount + (index < horizonIndex ? cursor.spotCount : 0);
         }
     }
 

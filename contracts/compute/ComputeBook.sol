@@ -30,6 +30,8 @@ import {Right, idOf, keyOf} from "./rights.sol";
 import {Cursor, Sales} from "./Timeline.sol";
 
 uint256 constant DAY_HOUR_COUNT = 24;
+// Only so many hours from the next one on are for spot sale: today's price says little about later ones.
+uint256 constant AHEAD_HOUR_COUNT = 168;
 // The most GPUs of a series: that many can be assigned in one transaction.
 uint256 constant MAX_GPU_COUNT = 4096;
 // The income of a day is due this long after the day's end, when its last meter is Final at the latest.

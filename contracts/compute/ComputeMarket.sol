@@ -346,6 +346,16 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     }
 
     /// @inheritdoc ILotHours
+    function mostSoldGpuCount(
+        LotId lotId,
+        uint256 fromAt,
+        uint256 untilAt,
+        bool isCurtailment
+    ) external view returns (uint256) {
+        return Allocations.mostSoldGpuCount(_book, lotId, [fromAt, untilAt], isCurtailment);
+    }
+
+    /// @inheritdoc ILotHours
     function awaitedUntilAt(LotId lotId, uint256 dayAt) external view returns (uint256 untilAt) {
         uint256 unsettledAt = _book.lots[lotId].unsettledAt;
         if (unsettledAt == 0 || unsettledAt + INCOME_DUE_SEC > dayAt) return 0;

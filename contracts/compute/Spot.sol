@@ -5,7 +5,7 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
 import {EPOCH_SEC} from "../units.sol";
-import {Book, ComputeBook, Series} from "./ComputeBook.sol";
+import {AHEAD_HOUR_COUNT, Book, ComputeBook, Series} from "./ComputeBook.sol";
 import {IComputeMarket, Order, OrderTerms, Purchase} from "./IComputeMarket.sol";
 import {Prices} from "./Prices.sol";
 import {Right, hourCountOf, idOf, keyOf} from "./rights.sol";
@@ -16,9 +16,6 @@ import {Cursor, Sales, Step, Timeline} from "./Timeline.sol";
 library Spot {
     using Settlement for IERC20;
     using Timeline for Sales;
-
-    // Only so many hours from the next one on are for sale: today's price says little about later ones.
-    uint256 private constant AHEAD_HOUR_COUNT = 168;
 
     /// @notice See `ComputeMarket.buy`.
     function buy(Book storage book, Purchase memory purchase) external returns (uint256 rightId) {

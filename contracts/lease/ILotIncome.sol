@@ -52,6 +52,15 @@ interface ILotHours {
     /// @notice The number of the lot's GPUs that are sold for an hour whose day is not settled yet.
     function soldGpuCount(LotId lotId, uint256 hourAt) external view returns (uint256);
 
+    /// @notice The most GPUs of the lot that are sold for one of some hours that have not begun. An open auction counts
+    /// as sold. A series with flexibility allows for curtailment, and does not count against it.
+    function mostSoldGpuCount(
+        LotId lotId,
+        uint256 fromAt,
+        uint256 untilAt,
+        bool isCurtailment
+    ) external view returns (uint256);
+
     /// @notice The latest time until which a payment date waits for the lot's sold days to be settled; 0 if it does not
     /// wait.
     function awaitedUntilAt(LotId lotId, uint256 dayAt) external view returns (uint256 untilAt);

@@ -9,6 +9,7 @@ import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, LeaseId, LotId} from "../units.sol";
 import {ILeases, ILienholder} from "./ILeases.sol";
 import {ILotHours, ILotIncome} from "./ILotIncome.sol";
+import {IPowerHours} from "./IPowerHours.sol";
 import {askConsent, isFacilityOf, lettingOf} from "./letting.sol";
 
 /// @title Checks, hashes and stores the terms of leases, and asks lien holders and payees whether they accept them. A
@@ -280,12 +281,13 @@ library LeaseTerms {
         return payee == registry.lienHolder(lotId) || isFacilityOf(ILeases(address(this)).factory(), payee);
     }
 
-    /// @dev Reverts if the compute market has issued hours of the lot in the lease's time, renewal included.
+    /// @dev Reverts if hours of the lot in the lease's time, renewal included, are issued on the compute market or
+    /// committed to a power event.
     function _checkUnissued(ILeases.Terms calldata terms) private view {
-        (address compute, , ) = ILotIncome(address(this)).links();
-        if (compute == address(0)) return;
+        (address compute, address power, ) = ILotIncome(address(this)).links();
         uint256 endAt = addMonths(terms.startAt, terms.periodCount + terms.exit.renewalPeriodCount);
-        ILotHours(compute).requireUnissued(terms.lotId, terms.startAt, endAt);
+        if (compute != address(0)) ILotHours(compute).requireUnissued(terms.lotId, terms.startAt, endAt);
+        if (power != address(0)) IPowerHours(power).requireUncommitted(terms.lotId, terms.startAt, endAt, false);
     }
 
     /// @dev Limits the length and the start of a lease. Otherwise two accomplices could keep a pledged lot let, and its

@@ -52,8 +52,8 @@ struct Commitment {
 /// What the meters show for a commitment: energy at the wall, over all hours of the event. Mining has no baselines.
 struct Measurement {
     uint256 sameDayWh;
-    uint256 likeDaysWh;
-    uint256 likeDayCount;
+    uint256 likeDaysWh; // the lower of the like days before the event and of those before its announcement …
+    uint256 likeDayCount; // … and their number
     uint256 usedWh; // for a curtailment, with the highest draw for GPU time that was not reported
     uint256 deliveredWh;
     bool isFlagged; // the baselines disagree
@@ -88,6 +88,7 @@ interface IPower {
         uint256 offeredWh,
         uint256 freeGpuCount
     );
+    event LotUncommitted(uint256 indexed commitmentId, uint256 indexed eventId, LotId indexed lotId);
     /// `paidWh` is the lower of delivered and offered.
     event CommitmentSettled(
         uint256 indexed commitmentId,
@@ -114,10 +115,12 @@ interface IPower {
     /// The lot's lessee has not allowed that many hours.
     error Power_HoursNotAllowed(LeaseId leaseId, uint256 hourCount, uint256 allowedCount);
     error Power_HourTaken(LotId lotId, uint256 hourAt);
-    /// The lot has a lease, or all its GPUs are sold for one of the hours.
+    /// All GPUs of the lot are sold for one of the hours, or it has a lease and is offered for mining.
     error Power_NothingIdle(LotId lotId);
     error Power_TooEarly(uint256 earliestAt);
     error Power_TooLate(uint256 latestAt);
     error Power_NotOpen(uint256 commitmentId);
     error Power_NothingLeft(uint256 eventId);
+    /// This commitment lies on a like day, and what it earns is added to the baseline.
+    error Power_SettleFirst(uint256 commitmentId);
 }

@@ -6,15 +6,16 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
-import {BitMaps} from "@openzeppelin/contracts/utils/structs/BitMaps.sol";
 import {DAY_SEC} from "../calendar.sol";
 import {ILeases} from "../lease/ILeases.sol";
 import {Category, ILotHours, ILotIncome} from "../lease/ILotIncome.sol";
+import {IPowerHours} from "../lease/IPowerHours.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {Settlement} from "../settlement.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {BPS, EPOCH_SEC, LeaseId, LotId, SiteId, mulDivDown, mulDivUp} from "../units.sol";
-import {Baselines, Span} from "./Baselines.sol";
+import {Baselines, LikeDays, Span} from "./Baselines.sol";
+import {Calendar} from "./Calendars.sol";
 import {
     Commitment,
     EventTerms,
@@ -41,22 +42,37 @@ interface ISites {
 ///   a lot is committed twice, so no Wh is paid twice.
 /// - Income goes through the leases to the holder of the lot's lien, or else to its operator.
 ///
+/// Capacity
+/// - A lot offers only the power of GPUs that are not sold. The leases and the compute market ask before they promise
+///   an hour, and refuse one that is committed.
+///
 /// Roles and liveness
 /// - There is no admin, no pause and no fee. A payer's programme binds nobody until the site's operator joins, and an
 ///   event binds no lot until its operator commits it. A leased lot needs its lessee's consent too.
-/// - Anyone may settle. The payer cannot take back what a commitment may earn, until 60 days after the event.
-/// - Loops run over the hours of an event (≤ 24) on the days before it (≤ 45).
-contract Power is IPower, ReentrancyGuardTransient {
-    using BitMaps for BitMaps.BitMap;
+/// - Anyone may settle, whatever has become of the lot. The payer cannot take back what a commitment may earn, until
+///   60 days after the event.
+/// - Loops run over the hours of an event (≤ 24) on its like days (≤ 20).
+contract Power is IPower, IPowerHours, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
     using Settlement for IERC20;
+
+    /// What is kept of an event beside its `PowerEvent`.
+    struct Announcement {
+        uint64 announcedAt;
+        bool isClosed; // the payer has reclaimed what was not committed
+    }
+
+    /// What is kept of a commitment beside its `Commitment`.
+    struct Record {
+        address buyer; // the payer of a curtailment; 0 for mining
+        uint32 gpuCount; // that were not sold
+        uint64 paidHourWh; // for each hour of the event, once it is settled
+    }
 
     uint256 public constant SETTLEMENT_SEC = 60 days;
     uint256 private constant MAX_AHEAD_SEC = 31 days;
     uint256 private constant MAX_NAME_BYTE_COUNT = 128;
     int256 private constant MAX_OFFSET_SEC = 14 hours;
-    uint256 private constant LIKE_DAY_COUNT = 10;
-    uint256 private constant LOOK_BACK_DAY_COUNT = 45;
     uint256 private constant MWH_WH = 1e6;
 
     IERC20 public immutable asset;
@@ -75,9 +91,9 @@ contract Power is IPower, ReentrancyGuardTransient {
     mapping(uint256 programmeId => Programme) private _programmes;
     mapping(uint256 eventId => PowerEvent) private _events;
     mapping(uint256 commitmentId => Commitment) private _commitments;
-    // The epochs for which a lot is committed: to anybody, and to each payer.
-    mapping(LotId lotId => BitMaps.BitMap) private _taken;
-    mapping(LotId lotId => mapping(address payer => BitMaps.BitMap)) private _takenBy;
+    mapping(uint256 eventId => Announcement) private _announcements;
+    mapping(uint256 commitmentId => Record) private _records;
+    mapping(LotId lotId => Calendar) private _calendars;
 
     constructor(IERC20Metadata asset_, IRegistry registry_, ITelemetry telemetry_, ILeases leases_) {
         (asset, registry, telemetry, leases) = (asset_, registry_, telemetry_, leases_);
@@ -144,12 +160,14 @@ contract Power is IPower, ReentrancyGuardTransient {
         uint256 assets = mulDivUp(terms.wantedWh, assetsPerMWh, MWH_WH);
         eventId = ++eventCount;
         _events[eventId] = PowerEvent(terms, terms.wantedWh, uint128(assets), 0);
+        _announcements[eventId].announcedAt = uint64(block.timestamp);
         emit EventAnnounced(eventId, terms.programmeId, terms, assets, name);
         asset.pullExact(msg.sender, assets);
     }
 
     /// @notice Commits the caller's lot to an event that has not begun. Giving up less than offered costs nothing.
-    /// @param offeredWh the most for which the lot is paid; it is kept from the other lots of the site
+    /// @param offeredWh the most for which the lot is paid; it is kept from the other lots of the site. It is lowered
+    /// to what the unsold GPUs could give up, so that no purchase of a few GPUs makes the call fail.
     function commit(
         uint64 eventId,
         LotId lotId,
@@ -161,21 +179,42 @@ contract Power is IPower, ReentrancyGuardTransient {
         _requireCaller(registry.lot(lotId).operator);
         _checkLot(lotId, programme.terms);
         Span memory span = _spanOf(entry.terms, lotId);
-        uint256 mostWh = Math.min(entry.openWh, _mostWh(span));
+        uint256 mostWh = Math.min(entry.openWh, _mostWh(span, span.gpuCount));
         require(offeredWh != 0 && offeredWh <= mostWh, Power_BadEnergy(offeredWh, mostWh));
-        uint32 freeGpuCount = programme.terms.kind == ProgrammeKind.Mining ? _freeGpuCount(span) : 0;
-
+        bool isMining = programme.terms.kind == ProgrammeKind.Mining;
+        uint32 gpuCount = _unsoldGpuCount(span, isMining);
+        offeredWh = uint64(Math.min(offeredWh, _mostWh(span, gpuCount)));
         _useAllowance(span);
-        _take(span, programme.payer);
+        requireUncommitted(lotId, entry.terms.fromAt, entry.terms.untilAt, false);
+
+        commitmentId = ++commitmentCount;
+        _calendars[lotId].turn(span.fromEpoch, span.untilEpoch, commitmentId, isMining);
         entry.openWh -= offeredWh;
         entry.reservedAssets += _priceOf(entry, offeredWh);
-        commitmentId = ++commitmentCount;
-        _commitments[commitmentId] = Commitment(eventId, lotId, offeredWh, freeGpuCount, false);
-        emit LotCommitted(commitmentId, eventId, lotId, offeredWh, freeGpuCount);
+        _records[commitmentId] = Record(isMining ? address(0) : programme.payer, gpuCount, 0);
+        if (!isMining) gpuCount = 0;
+        _commitments[commitmentId] = Commitment(eventId, lotId, offeredWh, gpuCount, false);
+        emit LotCommitted(commitmentId, eventId, lotId, offeredWh, gpuCount);
     }
 
-    /// @notice Measures a commitment, and passes what it earned to the lot's payee through the leases. The lot
-    /// must still be at the site, with the evidence that the programme asks for.
+    /// @notice Withdraws a commitment of the caller's lot before its event begins, whoever made it. The hours can be
+    /// sold or let again. Hours that a lessee allowed stay used: it may have withdrawn its consent since.
+    function uncommit(uint256 commitmentId) external nonReentrant {
+        (Span memory span, Programme storage programme) = _known(commitmentId);
+        Commitment storage commitment = _commitments[commitmentId];
+        PowerEvent storage entry = _events[commitment.eventId];
+        _requireCaller(registry.lot(span.lotId).operator);
+        require(block.timestamp < entry.terms.fromAt, Power_TooLate(entry.terms.fromAt));
+
+        _calendars[span.lotId].turn(span.fromEpoch, span.untilEpoch, 0, programme.terms.kind == ProgrammeKind.Mining);
+        if (!_announcements[commitment.eventId].isClosed) entry.openWh += commitment.offeredWh;
+        entry.reservedAssets -= _priceOf(entry, commitment.offeredWh);
+        (commitment.offeredWh, commitment.isSettled) = (0, true);
+        emit LotUncommitted(commitmentId, commitment.eventId, span.lotId);
+    }
+
+    /// @notice Measures a commitment, and passes what it earned to the lot's payee through the leases. The payer's
+    /// commitments on its like days are settled first, so that the order of the calls changes nobody's income.
     /// @dev Errors: Telemetry_NotRecorded. `meterEpochs` names all the meters that are needed.
     function settle(uint256 commitmentId) external nonReentrant returns (uint256 assets) {
         Commitment storage commitment = _commitments[commitmentId];
@@ -183,12 +222,13 @@ contract Power is IPower, ReentrancyGuardTransient {
         PowerEvent storage entry = _events[commitment.eventId];
         require(block.timestamp < _lapsedAt(entry), Power_TooLate(_lapsedAt(entry)));
         (LotId lotId, ProgrammeTerms storage terms) = (commitment.lotId, _programmes[entry.terms.programmeId].terms);
-        _checkLot(lotId, terms);
-        Measurement memory measurement = measure(commitmentId);
+        (Measurement memory measurement, uint256 awaitedId) = _measure(commitmentId);
+        require(awaitedId == 0, Power_SettleFirst(awaitedId));
         uint256 paidWh = Math.min(measurement.deliveredWh, commitment.offeredWh);
         assets = _priceOf(entry, paidWh);
 
         commitment.isSettled = true;
+        _records[commitmentId].paidHourWh = uint64((paidWh * EPOCH_SEC) / (entry.terms.untilAt - entry.terms.fromAt));
         entry.reservedAssets -= _priceOf(entry, commitment.offeredWh);
         entry.escrowAssets -= uint128(assets);
         emit CommitmentSettled(commitmentId, commitment.eventId, lotId, measurement, paidWh, assets);
@@ -205,13 +245,15 @@ contract Power is IPower, ReentrancyGuardTransient {
         assets = entry.escrowAssets - entry.reservedAssets;
         require(assets != 0, Power_NothingLeft(eventId));
         (entry.openWh, entry.escrowAssets) = (0, entry.reservedAssets);
+        _announcements[eventId].isClosed = true;
         emit EscrowReclaimed(eventId, to, assets);
         asset.safeTransfer(to, assets);
     }
 
     // Views
 
-    /// @notice A programme, an event or a commitment. Zeros if there is none.
+    /// @notice A programme, an event or a commitment. Zeros if there is none. A withdrawn commitment offers nothing, and
+    /// counts as settled.
     function programmeOf(uint256 programmeId) external view returns (Programme memory) {
         return _programmes[programmeId];
     }
@@ -223,20 +265,15 @@ contract Power is IPower, ReentrancyGuardTransient {
     }
 
     /// @notice What the meters show for a commitment, once its last hour that counts is over.
-    function measure(uint256 commitmentId) public view returns (Measurement memory) {
-        (Span memory span, Programme storage programme) = _known(commitmentId);
-        bool isMining = programme.terms.kind == ProgrammeKind.Mining;
-        uint256 earliestAt = (span.untilEpoch + (isMining ? 0 : Baselines.AFTER_HOUR_COUNT)) * EPOCH_SEC;
-        require(block.timestamp >= earliestAt, Power_TooEarly(earliestAt));
-        if (isMining) return Baselines.idle(span, _commitments[commitmentId].freeGpuCount);
-        return Baselines.curtailed(span, _likeDayCounts(span, programme), programme.terms.toleranceBps);
+    function measure(uint256 commitmentId) external view returns (Measurement memory measurement) {
+        (measurement, ) = _measure(commitmentId);
     }
 
     /// @notice The epochs whose meters a commitment needs, in no order. They are certain once the event has begun.
     function meterEpochs(uint256 commitmentId) external view returns (uint256[] memory meteredEpochs) {
         (Span memory span, Programme storage programme) = _known(commitmentId);
         bool isMining = programme.terms.kind == ProgrammeKind.Mining;
-        uint256[] memory dayCounts = isMining ? new uint256[](0) : _likeDayCounts(span, programme);
+        uint256[] memory dayCounts = isMining ? new uint256[](0) : _joint(_likeDays(commitmentId));
         meteredEpochs = new uint256[](isMining ? 2 : 6 + 2 * dayCounts.length);
         (uint256 first, uint256 last) = (span.fromEpoch - 1, span.untilEpoch - 1);
         (meteredEpochs[0], meteredEpochs[1]) = (first, last);
@@ -247,6 +284,19 @@ contract Power is IPower, ReentrancyGuardTransient {
             uint256 hourCount = dayCounts[i] * Baselines.DAY_HOUR_COUNT;
             (meteredEpochs[6 + 2 * i], meteredEpochs[7 + 2 * i]) = (first - hourCount, last - hourCount);
         }
+    }
+
+    /// @inheritdoc IPowerHours
+    function requireUncommitted(LotId lotId, uint256 fromAt, uint256 untilAt, bool isFlexible) public view {
+        // No event ends later, and a lease may run for years.
+        uint256 untilEpoch = Math.min(untilAt, block.timestamp + MAX_AHEAD_SEC + DAY_SEC) / EPOCH_SEC;
+        uint256 epoch = _calendars[lotId].firstTaken(fromAt / EPOCH_SEC, untilEpoch, isFlexible);
+        require(epoch >= untilEpoch, Power_HourTaken(lotId, epoch * EPOCH_SEC));
+    }
+
+    /// @inheritdoc IPowerHours
+    function committedHours(LotId lotId, uint256 fromAt, bool isFlexible) external view returns (uint256 bits) {
+        return _calendars[lotId].bitsFrom(fromAt / EPOCH_SEC, isFlexible);
     }
 
     // Internal
@@ -260,44 +310,52 @@ contract Power is IPower, ReentrancyGuardTransient {
         emit HoursAllowed(leaseId, allowedCount - hourCount);
     }
 
-    function _take(Span memory span, address payer) private {
-        for (uint256 epoch = span.fromEpoch; epoch < span.untilEpoch; ++epoch) {
-            require(!_taken[span.lotId].get(epoch), Power_HourTaken(span.lotId, epoch * EPOCH_SEC));
-            _taken[span.lotId].set(epoch);
-            _takenBy[span.lotId][payer].set(epoch);
+    /// @return measurement counts nothing for the commitments on like days that are still open
+    /// @return awaitedId one of these commitments; 0 if there is none
+    function _measure(uint256 commitmentId) private view returns (Measurement memory measurement, uint256 awaitedId) {
+        (Span memory span, Programme storage programme) = _known(commitmentId);
+        bool isMining = programme.terms.kind == ProgrammeKind.Mining;
+        uint256 earliestAt = (span.untilEpoch + (isMining ? 0 : Baselines.AFTER_HOUR_COUNT)) * EPOCH_SEC;
+        require(block.timestamp >= earliestAt, Power_TooEarly(earliestAt));
+        if (isMining) return (Baselines.idle(span, _commitments[commitmentId].freeGpuCount), 0);
+        LikeDays[2] memory sets = _likeDays(commitmentId);
+        awaitedId = Math.max(_addBack(span, sets[0], programme.payer), _addBack(span, sets[1], programme.payer));
+        measurement = Baselines.curtailed(span, sets, programme.terms.toleranceBps);
+    }
+
+    /// @dev The like days before a commitment's event, and those before its announcement.
+    function _likeDays(uint256 commitmentId) private view returns (LikeDays[2] memory sets) {
+        (Span memory span, Programme storage programme) = _known(commitmentId);
+        uint256 announcedAt = _announcements[_commitments[commitmentId].eventId].announcedAt;
+        sets[0].backCounts = Baselines.likeDays(span, span.fromEpoch * EPOCH_SEC, programme.terms.utcOffsetSec);
+        sets[1].backCounts = Baselines.likeDays(span, announcedAt, programme.terms.utcOffsetSec);
+    }
+
+    /// @dev Adds to like days the energy that a payer has bought in them. Other payers' does not count, because an
+    /// operator can be a payer too. Returns a commitment that may still add to it, or 0.
+    function _addBack(Span memory span, LikeDays memory set, address payer) private view returns (uint256 awaitedId) {
+        Calendar storage calendar = _calendars[span.lotId];
+        for (uint256 i; i < set.backCounts.length; ++i) {
+            for (uint256 epoch = span.fromEpoch; epoch < span.untilEpoch; ++epoch) {
+                uint256 id = calendar.commitmentIds[epoch - set.backCounts[i] * Baselines.DAY_HOUR_COUNT];
+                if (_records[id].buyer != payer) continue;
+                set.paidWh += _records[id].paidHourWh;
+                Commitment storage earlier = _commitments[id];
+                if (!earlier.isSettled && block.timestamp < _lapsedAt(_events[earlier.eventId])) awaitedId = id;
+            }
         }
     }
 
-    /// @dev How many days before the event its like days lie. Only this payer's events rule a day out: otherwise an
-    /// operator could hide its quiet days behind events that it pays to itself.
-    function _likeDayCounts(Span memory span, Programme storage programme) private view returns (uint256[] memory all) {
-        uint256 firstEpoch = telemetry.firstEpoch(span.lotId);
-        uint256 backCount = firstEpoch == 0 ? 0 : Math.saturatingSub(span.fromEpoch, firstEpoch);
-        backCount = Math.min(backCount / Baselines.DAY_HOUR_COUNT, LOOK_BACK_DAY_COUNT);
-        uint256 dayIndex = uint256(int256(span.fromEpoch * EPOCH_SEC) + programme.terms.utcOffsetSec) / DAY_SEC;
-        uint256[LIKE_DAY_COUNT] memory found;
-        uint256 count;
-        for (uint256 back = 1; back <= backCount && count < LIKE_DAY_COUNT; ++back) {
-            if (_isWeekend(dayIndex - back) != _isWeekend(dayIndex)) continue;
-            if (!_wasTaken(span, programme.payer, back * Baselines.DAY_HOUR_COUNT)) found[count++] = back;
-        }
-        all = new uint256[](count);
-        for (uint256 i; i < count; ++i) all[i] = found[i];
-    }
-
-    function _wasTaken(Span memory span, address payer, uint256 backHourCount) private view returns (bool) {
-        for (uint256 epoch = span.fromEpoch; epoch < span.untilEpoch; ++epoch) {
-            if (_takenBy[span.lotId][payer].get(epoch - backHourCount)) return true;
-        }
-        return false;
-    }
-
-    /// @dev The GPUs of a lot that are sold for none of the hours. Reverts if there is none; a lease has them all.
-    function _freeGpuCount(Span memory span) private view returns (uint32) {
-        uint256 soldCount = leases.leaseOf(span.lotId) == LeaseId.wrap(0) ? 0 : span.gpuCount;
+    /// @dev The fewest GPUs of a lot that are unsold in one of the hours. Reverts if there is none. A lessee can allow
+    /// curtailment, but no mining.
+    function _unsoldGpuCount(Span memory span, bool isMining) private view returns (uint32) {
         (address compute, , ) = ILotIncome(address(leases)).links();
-        for (uint256 epoch = span.fromEpoch; compute != address(0) && epoch < span.untilEpoch; ++epoch) {
-            soldCount = Math.max(soldCount, ILotHours(compute).soldGpuCount(span.lotId, epoch * EPOCH_SEC));
+        uint256 soldCount;
+        if (isMining && leases.leaseOf(span.lotId) != LeaseId.wrap(0)) {
+            soldCount = span.gpuCount;
+        } else if (compute != address(0)) {
+            (uint256 fromAt, uint256 untilAt) = (span.fromEpoch * EPOCH_SEC, span.untilEpoch * EPOCH_SEC);
+            soldCount = ILotHours(compute).mostSoldGpuCount(span.lotId, fromAt, untilAt, !isMining);
         }
         require(soldCount < span.gpuCount, Power_NothingIdle(span.lotId));
         return uint32(span.gpuCount - soldCount);
@@ -357,14 +415,18 @@ contract Power is IPower, ReentrancyGuardTransient {
         require(msg.sender == allowed, Power_NotAllowed(msg.sender, allowed));
     }
 
-    /// @dev More than a lot could give up.
-    function _mostWh(Span memory span) private pure returns (uint256) {
-        return mulDivDown(span.gpuCount * span.tdpW * (span.untilEpoch - span.fromEpoch), Baselines.MOST_DRAW_BPS, BPS);
+    /// @dev More than some GPUs of a lot could give up.
+    function _mostWh(Span memory span, uint256 gpuCount) private pure returns (uint256) {
+        return mulDivDown(gpuCount * span.tdpW * (span.untilEpoch - span.fromEpoch), Baselines.MOST_DRAW_BPS, BPS);
     }
 
-    /// @dev Day 0, 1 January 1970, was a Thursday.
-    function _isWeekend(uint256 dayIndex) private pure returns (bool) {
-        return (dayIndex + 3) % 7 >= 5;
+    /// @dev The days of both sets, each once. The second set begins no later in time than the first.
+    function _joint(LikeDays[2] memory sets) private pure returns (uint256[] memory all) {
+        (uint256[] memory late, uint256[] memory early) = (sets[0].backCounts, sets[1].backCounts);
+        uint256 sharedCount;
+        while (sharedCount < early.length && early[sharedCount] <= late[late.length - 1]) ++sharedCount;
+        all = new uint256[](late.length + early.length - sharedCount);
+        for (uint256 i; i < all.length; ++i) all[i] = i < late.length ? late[i] : early[i - late.length + sharedCount];
     }
 
     function _categoryOf(ProgrammeKind kind) private pure returns (Category) {

@@ -1,14 +1,13 @@
 import { expect } from "chai";
-import { ZeroHash, id } from "ethers";
+import { MaxUint256, ZeroHash, id } from "ethers";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { LOT_1, LOT_2, openLease } from "../enforcement-world.ts";
 import { DAY, US, USD } from "../facility-world.ts";
 import { MODEL } from "../reports.ts";
-import { attestNow } from "../seen.ts";
-import { ALL, computeStage, hour, type Stage } from "./stage.ts";
+import { ALL, computeStage, hour, SERVICE, type Stage } from "./stage.ts";
 
 // Alice is the payer. The lot has 8 GPUs of 700 W and draws 8 kW unless a test says otherwise. Hour 0 is midnight of a
-// Monday, and the event has two hours from 14:00 on the Wednesday of the third week.
+// Monday, and the event has two hours from 14:00 on the Wednesday of the third week. It is announced that morning.
 
 const [DEMAND_RESPONSE, ENERGY_SALE, MINING] = [0, 1, 2];
 const FROM = 16 * 24 + 14;
@@ -58,7 +57,8 @@ describe("Power", () => {
     await s.power.connect(by).announce(eventOf(programmeId, from), "event");
     return s.power.eventCount();
   };
-  const committed = async (changed: Partial<typeof TERMS> = {}, offeredWh = 30_000) => {
+  const committed = async (changed: Partial<typeof TERMS> = {}, offeredWh = 30_000, announcedIndex = FROM - 10) => {
+    await s.reach(hour(announcedIndex));
     await operator().commit(await announced(await joined(changed)), LOT_1, offeredWh);
     return s.power.commitmentCount();
   };
@@ -212,6 +212,86 @@ describe("Power", () => {
     });
   });
 
+  describe("hours that others promise", () => {
+    const DAY_OF_EVENT = { fromAt: hour(16 * 24), untilAt: hour(17 * 24) };
+    const FLEXIBLE = { service: { ...SERVICE, flexibilityBps: 1_000 } };
+    const offeredWh = async (kind: number) => (await s.power.commitmentOf(await committed({ kind }))).offeredWh;
+
+    it("are offered only for the GPUs that no series has sold in any of the hours", async () => {
+      const first = await s.issue({ ...DAY_OF_EVENT, gpuCount: 4 });
+      const second = await s.issue({ ...DAY_OF_EVENT, firstDeviceIndex: 4, gpuCount: 4 });
+      await s.reach(hour(FROM - 100));
+      await s.buy(s.bob, first, FROM - 1, FROM + 1, 3);
+      await s.buy(s.bob, second, FROM, FROM + 2, 2);
+      await s.buy(s.bob, first, FROM + 1, FROM + 3, 1);
+      expect(await offeredWh(DEMAND_RESPONSE)).to.equal(3 * 2 * 2_100);
+    });
+
+    it("count an open auction as sold", async () => {
+      await s.issue({ ...DAY_OF_EVENT, forward: { gpuCount: 6, closesAt: hour(15 * 24) } });
+      expect(await offeredWh(DEMAND_RESPONSE)).to.equal(2 * 2 * 2_100);
+    });
+
+    for (const [kind, wh] of [
+      [ENERGY_SALE, 30_000],
+      [MINING, 2 * 2_100],
+    ] as const)
+      it(`count flexible GPUs as sold only against mining: kind ${kind}`, async () => {
+        const seriesId = await s.issue({ ...DAY_OF_EVENT, ...FLEXIBLE });
+        await s.reach(hour(FROM - 20));
+        await s.buy(s.bob, seriesId, FROM, FROM + 2, 7);
+        expect(await offeredWh(kind)).to.equal(wh);
+      });
+
+    it("are not let while they are committed", async () => {
+      const commitmentId = await committed();
+      const lease = () => openLease(s, s.carol, { payee: s.sponsor.address, startAt: hour(16 * 24) });
+      await refuses(lease(), "HourTaken").withArgs(LOT_1, hour(FROM));
+      await operator().uncommit(commitmentId);
+      await lease();
+    });
+
+    it("are told to those who ask, across the words of the calendar", async () => {
+      const from = FROM + 255 - ((hour(FROM) / 3600) % 256);
+      await s.reach(hour(FROM - 10));
+      await operator().commit(await announced(await joined(), from), LOT_1, 1);
+      await operator().commit(await announced(await joined({ kind: MINING }), from + 2), LOT_1, 1);
+      expect(await s.power.committedHours(LOT_1, hour(from - 3), false)).to.equal(0b1111000);
+      expect(await s.power.committedHours(LOT_1, hour(from + 1), true)).to.equal(0b110);
+      await s.power.requireUncommitted(LOT_1, hour(-999), hour(from), false);
+      await s.power.requireUncommitted(LOT_1, hour(from + 4), MaxUint256, false);
+      await s.power.requireUncommitted(LOT_1, hour(0), hour(from + 2), true);
+      await refuses(s.power.requireUncommitted(LOT_1, hour(0), MaxUint256, true), "HourTaken").withArgs(
+        LOT_1,
+        hour(from + 2),
+      );
+    });
+  });
+
+  describe("uncommit", () => {
+    it("frees the hours, the energy and the escrow, once, for the lot's operator alone", async () => {
+      const commitmentId = await committed({ kind: MINING });
+      await refuses(payer().uncommit(commitmentId), "NotAllowed");
+      await expect(operator().uncommit(commitmentId)).to.emit(s.power, "LotUncommitted").withArgs(1, 1, LOT_1);
+      expect([...(await s.power.eventOf(1))].slice(1)).to.deep.equal([50_000, 50n * USD, 0]);
+      for (const isFlexible of [false, true])
+        expect(await s.power.committedHours(LOT_1, hour(FROM), isFlexible)).to.equal(0);
+      await refuses(operator().uncommit(commitmentId), "NotOpen");
+      await refuses(s.power.settle(commitmentId), "NotOpen");
+      await operator().commit(1, LOT_1, 1);
+      await s.time.setNextBlockTimestamp(hour(FROM));
+      await refuses(operator().uncommit(2), "TooLate");
+    });
+
+    it("does not open an event again that the payer has closed", async () => {
+      const commitmentId = await committed();
+      await payer().reclaim(1, s.alice);
+      await operator().uncommit(commitmentId);
+      await refuses(operator().commit(1, LOT_1, 1), "BadEnergy");
+      expect(await s.gainOf(s.alice, () => payer().reclaim(1, s.alice))).to.equal(30n * USD);
+    });
+  });
+
   describe("a curtailment", () => {
     it("is measured against three hours before and two after, one hour away", async () => {
       const around: Record<number, number> = {
@@ -271,16 +351,72 @@ describe("Power", () => {
 
     it("has weekends as the like days of an event that is on a weekend by the site's clock", async () => {
       // Monday 02:00 UTC is Sunday evening in Texas.
+      await s.reach(hour(14 * 24));
       const eventId = await announced(await joined({ utcOffsetSec: -6 * 3600 }), 14 * 24 + 2);
       await operator().commit(eventId, LOT_1, 1);
       expect(await likeDaysOf(1n)).to.deep.equal([1, 7, 8, 14, 15, 21, 22, 28, 29, 35]);
     });
 
-    it("leaves out the days of the payer's own events, but not those that the operator paid itself", async () => {
-      const commitmentId = await committed();
-      await operator().commit(await announced(1n, FROM - 23), LOT_1, 1);
-      await operator().commit(await announced(await joined({}, s.mallory), FROM - 48, s.mallory), LOT_1, 1);
-      expect(await likeDaysOf(commitmentId)).to.deep.equal([2, 5, 6, 7, 8, 9, 12, 13, 14, 15]);
+    it("also has the ten weekdays whose hours were over when it was announced", async () => {
+      const late = [1, 2, 5, 6, 7, 8, 9, 12, 13, 14];
+      const before = await s.networkHelpers.takeSnapshot();
+      expect(await likeDaysOf(await committed({}, 1, FROM - 5 * 24 + 1))).to.deep.equal([...late, 15, 16, 19]);
+      await before.restore();
+      expect(await likeDaysOf(await committed({}, 1, FROM - 5 * 24 + 2))).to.deep.equal([...late, 15, 16]);
+    });
+
+    for (const [sinceWh, likeDays] of [
+      [9_000, 16_000],
+      [7_000, 15_600],
+    ] as const)
+      it(`takes the lower set of like days, if the lot draws ${sinceWh} W since the announcement`, async () => {
+        const commitmentId = await committed({}, 30_000, FROM - 60);
+        const load = during({ wh: 0 }, (index) => (index >= FROM - 60 ? { wh: sinceWh } : {}));
+        expect(await measured(commitmentId, load)).to.include({ likeDays, days: 10 });
+      });
+
+    it("pays nothing to a lot that began to report after the announcement", async () => {
+      const commitmentId = await committed({}, 30_000, 0);
+      expect(await measured(commitmentId, during({ wh: 0 }))).to.include({ days: 0, delivered: 0 });
+    });
+
+    describe("on the day after another", () => {
+      const load = during({ wh: 0 }, (index) => ([-24, -23].includes(index - FROM) ? { wh: 0 } : {}));
+      /** Commitment 1 is the earlier one. It offers 10,000 of the 16,000 Wh that the lot gives up. */
+      const both = async (by: typeof s.alice, kind = DEMAND_RESPONSE) => {
+        await s.reach(hour(FROM - 30));
+        await operator().commit(await announced(await joined({ kind }, by), FROM - 24, by), LOT_1, 10_000);
+        await committed();
+        for (const id of [1n, 2n]) await meter(id, load);
+      };
+
+      it("adds back what the payer has paid for, and waits until that is known", async () => {
+        await both(s.alice);
+        await refuses(s.power.settle(2), "SettleFirst").withArgs(1);
+        await s.power.settle(1);
+        expect(await s.power.settle.staticCall(2)).to.equal(15_400n * 1_000n);
+      });
+
+      it("does not wait for a commitment that has lapsed", async () => {
+        await both(s.alice);
+        await s.reach(hour(FROM - 22) + 60 * DAY);
+        expect(await s.power.settle.staticCall(2)).to.equal(14_400n * 1_000n);
+      });
+
+      for (const what of ["another payer", "mining"])
+        it(`adds nothing back for ${what}`, async () => {
+          await (what === "mining" ? both(s.alice, MINING) : both(s.mallory));
+          expect(await s.power.settle.staticCall(2)).to.equal(14_400n * 1_000n);
+          await expect(s.power.settle(1)).to.emit(s.leases, "Remitted");
+          expect(await s.power.settle.staticCall(2)).to.equal(14_400n * 1_000n);
+        });
+    });
+
+    it("leaves skipped hours out of the event and of its baselines", async () => {
+      const skipped = [FROM + 1, FROM - 3, FROM - 24];
+      for (const index of skipped) await s.meters.skip(hour(index) / 3600);
+      const load: Load = (index) => (skipped.includes(index) ? { wh: 0, down: ALL } : during({ wh: 1_000 })(index));
+      expect(await measured(await committed(), load)).to.include({ sameDay: 8_000, likeDays: 8_000, used: 1_000 });
     });
 
     it("takes the like days that a young lot has, and rounds their mean down", async () => {
@@ -346,6 +482,7 @@ describe("Power", () => {
       });
 
     it("pays for no more than was offered, rounded down", async () => {
+      await s.reach(hour(FROM - 10));
       await payer().announce({ ...eventOf(await joined()), assetsPerMWh: 1_500n }, "");
       await operator().commit(1, LOT_1, 1_000);
       await meter(1n, during({ wh: 0 }));
@@ -373,17 +510,14 @@ describe("Power", () => {
       await refuses(s.power.measure(2), "NotOpen");
     });
 
-    it("waits while the lot is elsewhere, or has boards that nobody has seen", async () => {
+    it("pays a lot that has since got other boards, and has moved", async () => {
       const commitmentId = await committed();
       await meter(commitmentId, during({ wh: 0 }));
       const own = s.registry.connect(s.sponsor);
       await own.swapDevices(LOT_1, id("other boards"));
-      await refuses(s.power.settle(commitmentId), "EvidenceLow");
-      await attestNow(s.registry, LOT_1, 3, 2n ** 40n, id("report"));
-      await s.power.settle.staticCall(commitmentId);
       await own.registerSite(US, ZeroHash);
       await own.moveLot(LOT_1, 2);
-      await refuses(s.power.settle(commitmentId), "OtherSite");
+      expect(await s.power.settle.staticCall(commitmentId)).to.equal(16n * USD);
     });
   });
 
