@@ -3,7 +3,7 @@ import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import { SPREAD_BPS } from "../server/deploy/parameters.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import type { Scenario } from "./scenario.ts";
-import { monthAt } from "./scenario.ts";
+import { conductOf, monthAt } from "./scenario.ts";
 import { assetsOf, centsOf } from "../server/model/dealFigures.ts";
 import { fund, openLease, type Scene, type Stage } from "./stage.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
@@ -40,6 +40,9 @@ export interface Tenants {
 }
 
 const POCKET_ASSETS = 10n ** 20n;
+
+/** Of the longest month. */
+const MONTH_HOUR_COUNT = 744;
 
 /** A rating is renewed every year, and valid a little longer. */
 const RATING_SEC = 400 * DAY_SEC;
@@ -112,6 +115,15 @@ export function tenantsOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
     one.unpaid.delete(period);
   };
 
+  /** The lessee consents to what the scenario curtails. Otherwise it would be downtime. */
+  const agreeToCurtailment = async ({ leaseIndex, leaseId }: Tenancy, month: number) => {
+    const { curtailedBps } = conductOf(deal, scenario, deal.leases[leaseIndex]!.lot, month);
+    const hourCount = Math.ceil((MONTH_HOUR_COUNT * curtailedBps) / 10_000);
+    const maintenance = as(parties.lessees[leaseIndex]!).maintenance!;
+    if (hourCount > 0 && hourCount > (await maintenance.curtailedHourCount(leaseId)))
+      await chain.send(() => maintenance.agreeCurtailment(leaseId, hourCount));
+  };
+
   return {
     async buy(month) {
       const story: string[] = [];
@@ -142,6 +154,7 @@ export function tenantsOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
       for (const one of tenancies) {
         if (isOver(one) || month < one.startMonth + one.settled) continue;
         const period = one.settled;
+        await agreeToCurtailment(one, month);
         await reporter.record(later(startAt, month));
         await rates?.fix(month);
         await reporter.record(Math.min(later(startAt, month + 1), one.endAt));

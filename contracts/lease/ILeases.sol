@@ -253,6 +253,8 @@ interface ILeases {
     error Lease_EscrowPays(LeaseId leaseId, uint32 periodIndex, uint256 prepaidAssets);
     /// The lease runs, and its deposit is at least a hundred times all that it owes.
     error Lease_DepositSecures(LeaseId leaseId, uint256 owedAssets, uint256 depositAssets);
+    /// The lease runs, and a month's rent is at least a hundred times all that it owes.
+    error Lease_SmallRest(LeaseId leaseId, uint256 owedAssets, uint256 monthAssets);
     error Lease_InDefault(LeaseId leaseId);
     error Lease_Bought(LeaseId leaseId, address purchaser);
     error Lease_TooEarly(LeaseId leaseId, uint256 askedAt, uint256 earliestAt);
@@ -295,6 +297,10 @@ interface ILeases {
         Statement statement,
         Payment payment
     );
+
+    /// @notice The oracles have filed nothing valid after `meteredUntilAt`. The invoice of this period, which follows,
+    /// counts its later hours as skipped.
+    event MetersMissed(LeaseId indexed leaseId, uint32 indexed periodIndex, uint256 meteredUntilAt);
 
     /// @notice A termination fee, or the damages of a default, were invoiced under the first number of a period that
     /// no other invoice of the lease has or will have.

@@ -69,8 +69,11 @@ interface ILotHours {
     function firmAssets(LotId lotId, address asset) external view returns (uint256);
 }
 
-/// @title What an invoice asks about announced maintenance.
+/// @title What an invoice asks about the downtime that a lessee has agreed to.
 interface IMaintenance {
+    /// @notice The hours of each period for which the lessee has agreed to curtailment outside the power programmes.
+    function curtailedHourCount(LeaseId leaseId) external view returns (uint256);
+
     /// @notice The GPU time that a lease's lot was down in announced windows of a period, up to the period's end.
     function excusedGpuSec(LeaseId leaseId, uint32 periodIndex, uint256 untilAt) external view returns (uint256);
 }

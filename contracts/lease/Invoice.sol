@@ -8,6 +8,7 @@ import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {BPS, EPOCH_SEC, LeaseId, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
 import {ILeases} from "./ILeases.sol";
 import {ILotIncome, IMaintenance} from "./ILotIncome.sol";
+import {IPowerHours} from "./IPowerHours.sol";
 import {IRateIndex} from "./IRateIndex.sol";
 import {Receivable} from "./Receivable.sol";
 import {skippedSec} from "./skippedTime.sol";
@@ -35,8 +36,9 @@ import {skippedSec} from "./skippedTime.sol";
 ///
 /// Curtailed time is neither downtime nor delivered time: it is subtracted from the required time, so a fully curtailed
 /// period has an availability of 10,000. A lot that has never reported has no GPUs on its meter and an availability of
-/// 0. Hours that the oracles skipped, and time that the lot was down in announced maintenance, are added to the
-/// curtailed time.
+/// 0. Curtailed time is the operator's word, so it counts only for a day and the hours that the lessee consented to;
+/// the rest is downtime. Hours that the oracles skipped, and time that the lot was down in announced maintenance, are
+/// added to it. Three days after a take-or-pay period's end, hours that are not filed or are halted count as skipped.
 /// gpuCount is that of the later meter, even if the lot changed within the period. The meter's allocated time is never
 /// more than its available time, so metered time was both.
 /// creditBps is that of the last step whose availability is above the measured one. In a valid table this is the
@@ -86,6 +88,13 @@ library Invoice {
     /// @notice How long after a period's end its index may still be fixed; then the floor counts.
     uint256 public constant INDEX_WAIT_SEC = 10 days;
 
+    // A base rent waits this long for the oracles: as long as a report may take, so that a payment date gets the rent
+    // in time. Only the oracles decide which hours are filed, so no party can cause this.
+    uint256 private constant METER_WAIT_SEC = 3 days;
+
+    // In each period, a lot may be curtailed for this many hours without its lessee's consent.
+    uint256 private constant FREE_HOUR_COUNT = 24;
+
     // Gas for reading a day's rate. A caller that provides too little, so that the read fails, has not enough left to
     // settle the period.
     uint256 private constant INDEX_GAS_UNITS = 100_000;
@@ -100,7 +109,7 @@ library Invoice {
         Subject memory p,
         IRegistry registry,
         ITelemetry telemetry
-    ) external view returns (ILeases.Statement memory) {
+    ) external returns (ILeases.Statement memory) {
         ILeases.Terms memory terms = stored;
         Span memory span;
         span.periodSec = p.untilAt - p.fromAt;
@@ -115,13 +124,16 @@ library Invoice {
                 ILeases.Lease_IndexNotFixed(p.leaseId, p.periodIndex, floorFromAt)
             );
         }
-        ITelemetry.Meter memory from = _meterAt(telemetry, terms.lotId, p.fromAt);
-        ITelemetry.Meter memory to = _meterAt(telemetry, terms.lotId, p.untilAt);
-        to.curtailedGpuSec += uint64(to.gpuCount * skippedSec(telemetry, p.fromAt, p.untilAt));
-        (, , address maintenance) = ILotIncome(address(this)).links();
-        if (maintenance != address(0)) {
-            to.curtailedGpuSec += uint64(IMaintenance(maintenance).excusedGpuSec(p.leaseId, p.periodIndex, p.untilAt));
+        uint256 meteredUntilAt = p.untilAt;
+        if (terms.pricing == ILeases.Pricing.TakeOrPay && block.timestamp >= p.untilAt + METER_WAIT_SEC) {
+            meteredUntilAt = Math.min(p.untilAt, telemetry.filedUntilAt());
+            if (meteredUntilAt < p.untilAt) emit ILeases.MetersMissed(p.leaseId, p.periodIndex, meteredUntilAt);
         }
+        ITelemetry.Meter memory from = _meterAt(telemetry, terms.lotId, Math.min(p.fromAt, meteredUntilAt));
+        ITelemetry.Meter memory to = _meterAt(telemetry, terms.lotId, meteredUntilAt);
+        uint256 gpuSec = _curtailedGpuSec(p, terms.lotId, to.gpuCount, to.curtailedGpuSec - from.curtailedGpuSec);
+        gpuSec += _excusedGpuSec(p, telemetry, to.gpuCount, meteredUntilAt);
+        to.curtailedGpuSec = from.curtailedGpuSec + uint64(gpuSec);
         return compute(terms, from, to, span);
     }
 
@@ -339,6 +351,50 @@ library Invoice {
         (Date memory from, Date memory to) = (dateOf(startAt), dateOf(endAt));
         uint256 monthCount = 12 * to.year + to.month - 12 * from.year - from.month;
         return addMonths(startAt, monthCount) < endAt ? monthCount + 1 : monthCount;
+    }
+
+    /// @dev The part of a period's curtailed time that is no downtime.
+    function _curtailedGpuSec(
+        Subject memory p,
+        LotId lotId,
+        uint256 gpuCount,
+        uint256 reportedGpuSec
+    ) private view returns (uint256) {
+        uint256 hourCount = FREE_HOUR_COUNT;
+        if (reportedGpuSec <= gpuCount * hourCount * EPOCH_SEC) return reportedGpuSec;
+        (, address power, address maintenance) = ILotIncome(address(this)).links();
+        if (maintenance != address(0)) hourCount += IMaintenance(maintenance).curtailedHourCount(p.leaseId);
+        if (power != address(0)) hourCount += _committedHourCount(IPowerHours(power), lotId, p.fromAt, p.untilAt);
+        return Math.min(reportedGpuSec, gpuCount * hourCount * EPOCH_SEC);
+    }
+
+    /// @dev The hours for which a lot was committed to power events. A leased lot needs its lessee's consent for each.
+    function _committedHourCount(
+        IPowerHours power,
+        LotId lotId,
+        uint256 fromAt,
+        uint256 untilAt
+    ) private view returns (uint256 hourCount) {
+        for (; fromAt < untilAt; fromAt += 256 * EPOCH_SEC) {
+            uint256 laterCount = Math.saturatingSub(256, (untilAt - fromAt) / EPOCH_SEC);
+            for (uint256 bits = power.committedHours(lotId, fromAt, false) << laterCount; bits != 0; bits &= bits - 1) {
+                ++hourCount;
+            }
+        }
+    }
+
+    /// @dev The time of a period that no meter has counted, and that the lot was down in announced maintenance.
+    function _excusedGpuSec(
+        Subject memory p,
+        ITelemetry telemetry,
+        uint256 gpuCount,
+        uint256 meteredUntilAt
+    ) private view returns (uint256 gpuSec) {
+        if (meteredUntilAt <= p.fromAt) return gpuCount * (p.untilAt - p.fromAt);
+        gpuSec = gpuCount * (skippedSec(telemetry, p.fromAt, meteredUntilAt) + p.untilAt - meteredUntilAt);
+        (, , address maintenance) = ILotIncome(address(this)).links();
+        if (maintenance == address(0)) return gpuSec;
+        gpuSec += IMaintenance(maintenance).excusedGpuSec(p.leaseId, p.periodIndex, meteredUntilAt);
     }
 
     /// @dev The Final meter at a full hour: that of the epoch that ends there.

@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
+import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {isContract} from "../accounts.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
@@ -20,8 +21,10 @@ library LeaseEnds {
     uint256 private constant SUBORDINATE_SEC = 30 days;
     // For this long after a lease's end, an unsettled last period delays the end of a purchase.
     uint256 private constant UNSETTLED_SEC = 365 days;
-    // A running lease is not in default while its deposit is this many times all that it owes.
+    // A running lease is not in default while its deposit, or a month's rent, is this many times all that it owes.
     uint256 private constant SECURED_COUNT = 100;
+    // A month's rent by the hour is that of one GPU for this many hours.
+    uint256 private constant MONTH_HOUR_COUNT = 720;
     // Gas for the hand-over of a lot: many times what a facility needs.
     uint256 private constant HAND_OVER_GAS_UNITS = 2_000_000;
 
@@ -169,9 +172,13 @@ library LeaseEnds {
         // The call always gets this much gas, because with less it would fail. A payee that uses it all up and does not
         // hand the lot over cannot block the end of the purchase.
         require(gasleft() > 2 * HAND_OVER_GAS_UNITS, ILeases.Lease_NoAnswer(payee));
-        // The caller then checks in the registry whether the lot was handed over.
+        // The caller then checks in the registry whether the lot was handed over. A payee may be unable to, as with a
+        // frozen lot. But nobody may make it fail by asking from within one of its own transfers.
         // solhint-disable-next-line no-empty-blocks
-        try ILienholder(payee).completePurchase{gas: HAND_OVER_GAS_UNITS}(terms.lotId) {} catch {}
+        try ILienholder(payee).completePurchase{gas: HAND_OVER_GAS_UNITS}(terms.lotId) {} catch (bytes memory reason) {
+            bool isLocked = bytes4(reason) == ReentrancyGuardTransient.ReentrancyGuardReentrantCall.selector;
+            require(!isLocked, ILeases.Lease_NoAnswer(payee));
+        }
     }
 
     /// @notice Ends the lessee's options, for the holder of the lot's lien that sells the lot.
@@ -217,8 +224,8 @@ library LeaseEnds {
         require(block.timestamp < endAt, ILeases.Lease_TooLate(leaseId, block.timestamp, endAt));
     }
 
-    /// @dev Reverts unless a receivable shows a default. A rest that the deposit secures many times over, such as a
-    /// late fee that grew while a payment was on its way, cuts no lease short.
+    /// @dev Reverts unless a receivable shows a default. A small rest, such as a late fee that grew while a
+    /// payment was on its way, cuts no lease short.
     function _checkDefault(
         ILeases.Terms storage terms,
         ILeases.Status storage status,
@@ -234,10 +241,15 @@ library LeaseEnds {
             status.prepaidAssets < shown.assets + Invoice.lateFeeOf(terms, shown),
             ILeases.Lease_EscrowPays(leaseId, periodIndex, status.prepaidAssets)
         );
+        if (block.timestamp >= Invoice.endOf(terms, status)) return;
+        (uint256 owedAssets, uint256 depositAssets) = (status.owedAssets, status.depositAssets);
         require(
-            status.owedAssets * SECURED_COUNT > status.depositAssets || block.timestamp >= Invoice.endOf(terms, status),
-            ILeases.Lease_DepositSecures(leaseId, status.owedAssets, status.depositAssets)
+            owedAssets * SECURED_COUNT > depositAssets,
+            ILeases.Lease_DepositSecures(leaseId, owedAssets, depositAssets)
         );
+        uint256 monthAssets =
+            terms.baseRentAssets + MONTH_HOUR_COUNT * (terms.gpuHourRateAssets + terms.index.floorAssets);
+        require(owedAssets * SECURED_COUNT > monthAssets, ILeases.Lease_SmallRest(leaseId, owedAssets, monthAssets));
     }
 
     /// @dev Reverts if an early end, or a purchase, is earlier than the terms allow.

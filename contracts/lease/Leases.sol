@@ -53,9 +53,10 @@ import {Receivable} from "./Receivable.sol";
 ///   income, so a donation changes nothing.
 /// - The payee gets the price of a lot once the lot is handed over. If that has not happened after 30 days, the price
 ///   can go back to the lessee. A facility that the lessee signed for as payee gets the price at once.
-/// - An invoice is paid from the lease's prepaid escrow first; the rest is a receivable of its payee. Payments beyond a
-///   receivable and its late fee go to the escrow. When a lease is over and owes nothing, the lessee gets back what is
-///   left of escrow and deposit.
+/// - An invoice is paid from the lease's prepaid escrow first; the rest is a receivable of its payee. The escrow pays
+///   invoices in the order in which they were made, so no payee gets ahead of another. Payments beyond a receivable and
+///   its late fee go to the escrow. When a lease is over and owes nothing, the lessee gets back what is left of escrow
+///   and deposit.
 /// - Termination fees and damages are prices, like that of a lot: they replace rent to come, and never count as rent.
 /// - A default costs the lessee the base rent and the fee that a notice at that moment would have left it to pay.
 /// - Every rounding is against the payee (see Invoice). A late fee is computed when something is paid, and is paid
@@ -63,7 +64,8 @@ import {Receivable} from "./Receivable.sol";
 ///
 /// LIVENESS
 /// - Periods are settled in order, each once its meters are recorded, however late: the counters are cumulative. If the
-///   index is not fixed, the period waits until ten days after its end; then the floor counts.
+///   index is not fixed, the period waits until ten days after its end; then the floor counts. A base rent waits only
+///   three days for the oracles; then the hours that they have not filed count as skipped.
 /// - No function pays two parties, so an account that a token has frozen blocks nobody else. What it is owed stays
 ///   recorded.
 /// - Functions that change state loop only over the SLA table, the countries and a lease's periods (at most 240).
@@ -106,6 +108,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
 
     LeaseId private constant NONE = LeaseId.wrap(0);
     LeaseId private constant WITHDRAWN = LeaseId.wrap(type(uint64).max);
+    uint32 private constant NO_INDEX = type(uint32).max;
 
     /// @notice The hardware registry, which holds the lots.
     IRegistry public immutable registry;
@@ -150,6 +153,8 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     mapping(LeaseId leaseId => Sale) private _sales;
     mapping(LeaseId leaseId => Lease) private _leases;
     mapping(LeaseId leaseId => mapping(uint32 periodIndex => Receivable)) private _receivables;
+    // The numbers of a lease's receivables, the oldest first. A fee is older than the periods before its number.
+    mapping(LeaseId leaseId => uint32[]) private _queues;
     // The last lease of a lot that is no longer the live one.
     mapping(LotId lotId => LeaseId) private _lastOf;
     // Payments by payee, token and the day that they belong to.
@@ -289,19 +294,21 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         IERC20(l.terms.asset).pullExact(msg.sender, assets);
     }
 
-    /// @notice Pays what is owed for a period from the lease's escrow, as far as the escrow covers it.
+    /// @notice Pays what is owed for a period from the lease's escrow, as far as the escrow covers it. Older
+    /// receivables are paid first.
     /// @dev Errors: Lease_Unknown, Lease_UnknownPeriod, Lease_ZeroAssets when nothing is owed or nothing is prepaid.
     function payFromEscrow(LeaseId leaseId, uint32 periodIndex) external nonReentrant {
-        _having(leaseId, periodIndex);
-        require(_payFromEscrow(leaseId, periodIndex), Lease_ZeroAssets(leaseId));
+        Lease storage l = _having(leaseId, periodIndex);
+        require(l.status.prepaidAssets > 0 && _receivables[leaseId][periodIndex].assets > 0, Lease_ZeroAssets(leaseId));
+        _payFromEscrow(leaseId, periodIndex);
     }
 
     /// @notice Shows a default by a receivable that is still unpaid `cureSec` after its due time and that the escrow
     /// cannot pay. The lease ends with this hour and damages are invoiced (see `LeaseEnds`). The deposit
-    /// joins the escrow, which pays this receivable and then the damages. A lease that is over can also be in default,
+    /// joins the escrow, which pays the receivables and then the damages. A lease that is over can also be in default,
     /// so that its deposit pays.
     /// @dev Errors: Lease_Unknown, Lease_UnknownPeriod, Lease_InDefault, Lease_NotOwed, Lease_CureOpen,
-    /// Lease_EscrowPays, Lease_DepositSecures.
+    /// Lease_EscrowPays, Lease_DepositSecures, Lease_SmallRest.
     function declareDefault(LeaseId leaseId, uint32 periodIndex) external nonReentrant {
         Lease storage l = _having(leaseId, periodIndex);
         (uint32 feeIndex, uint256 damagesAssets) = LeaseEnds.endByDefault(
@@ -313,7 +320,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         );
         ++defaultCount[l.status.payee][l.terms.asset];
         _free(leaseId);
-        _payFromEscrow(leaseId, periodIndex);
+        _payFromEscrow(leaseId, NO_INDEX);
         _invoiceFee(leaseId, feeIndex, damagesAssets);
     }
 
@@ -651,10 +658,12 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         require(l.status.settledCount < l.status.endCount, Lease_Ended(leaseId));
     }
 
-    /// @dev Invoices a period: the escrow pays what it can, the rest becomes a receivable of the payee.
+    /// @dev Invoices a period: the escrow pays what older receivables leave it, and the rest becomes a receivable of
+    /// the payee.
     function _invoice(LeaseId leaseId, uint32 periodIndex, uint256 dueAssets) private returns (Payment memory payment) {
         Lease storage l = _leases[leaseId];
         (address payee, address asset) = (l.status.payee, l.terms.asset);
+        _payFromEscrow(leaseId, NO_INDEX);
         payment.paidAssets = Math.min(l.status.prepaidAssets, dueAssets);
         payment.leftAssets = dueAssets - payment.paidAssets;
         payment.dueAt = uint64(block.timestamp + l.terms.payment.dueSec);
@@ -671,6 +680,7 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
             payment.dueAt,
             0
         );
+        _queues[leaseId].push(periodIndex);
         receivableAssets[payee][asset] += payment.leftAssets;
         _dueAssets[payee][asset][payment.dueAt / Invoice.WEEK_SEC] += payment.leftAssets;
     }
@@ -682,13 +692,17 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         emit FeeInvoiced(leaseId, periodIndex, _leases[leaseId].status.payee, feeAssets, payment);
     }
 
-    function _payFromEscrow(LeaseId leaseId, uint32 periodIndex) private returns (bool isPaid) {
+    /// @dev Lets the escrow pay the receivables, the oldest first, and stops after the one with the number `lastIndex`.
+    function _payFromEscrow(LeaseId leaseId, uint32 lastIndex) private {
         Status storage status = _leases[leaseId].status;
-        Reduction memory r = _reduce(leaseId, periodIndex, status.prepaidAssets);
-        isPaid = r.lateFeeAssets + r.paidAssets > 0;
-        status.prepaidAssets -= r.lateFeeAssets + r.paidAssets;
-        r.prepaidAssets = status.prepaidAssets;
-        if (isPaid) emit PaidFromEscrow(leaseId, periodIndex, r);
+        for (uint256 i = 0; status.prepaidAssets > 0 && status.owedAssets > 0; ++i) {
+            uint32 periodIndex = _queues[leaseId][i];
+            Reduction memory r = _reduce(leaseId, periodIndex, status.prepaidAssets);
+            if (r.payee == address(0)) continue;
+            r.prepaidAssets = status.prepaidAssets -= r.lateFeeAssets + r.paidAssets;
+            emit PaidFromEscrow(leaseId, periodIndex, r);
+            if (periodIndex == lastIndex) return;
+        }
     }
 
     /// @dev Computes the late fee, then uses up to `assets` to pay it and the receivable. The payee can collect what

@@ -18,6 +18,8 @@ import {skippedSec} from "./skippedTime.sol";
 /// - An invoice treats the time that the lot was down inside a window like curtailed time: it is neither downtime nor
 ///   delivered. The meters at the window's ends decide, so a window hides no downtime outside it. They must be recorded
 ///   before the period is settled; anyone can record them.
+/// - The lessee can also agree to hours of curtailment in each period, for a power programme that is not on this chain.
+///   It can raise that number too, and never lower it.
 contract Maintenance is IMaintenance {
     enum Reason {
         Firmware,
@@ -37,6 +39,7 @@ contract Maintenance is IMaintenance {
     /// @notice The most hours a year that can be agreed, and the most windows in one period.
     uint256 public constant MAX_HOUR_COUNT = 720;
     uint256 public constant MAX_WINDOW_COUNT = 8;
+    uint256 private constant PERIOD_HOUR_COUNT = 744; // of the longest period
 
     ILeases public immutable leases;
     IRegistry public immutable registry;
@@ -46,7 +49,11 @@ contract Maintenance is IMaintenance {
     mapping(LeaseId leaseId => mapping(uint256 yearIndex => uint256)) public announcedHourCount;
     mapping(LeaseId leaseId => mapping(uint32 periodIndex => Window[])) private _windows;
 
+    /// @inheritdoc IMaintenance
+    mapping(LeaseId leaseId => uint256) public curtailedHourCount;
+
     event Agreed(LeaseId indexed leaseId, uint256 hourCount);
+    event CurtailmentAgreed(LeaseId indexed leaseId, uint256 hourCount);
     event Announced(LeaseId indexed leaseId, uint32 periodIndex, uint64 fromAt, uint64 untilAt, Reason reason);
 
     error Maintenance_NotLessee(LeaseId leaseId, address caller);
@@ -63,14 +70,16 @@ contract Maintenance is IMaintenance {
 
     /// @notice Agrees to `hourCount` hours of maintenance in each year of the caller's lease.
     function agree(LeaseId leaseId, uint256 hourCount) external {
-        require(msg.sender == leases.lesseeOf(leaseId), Maintenance_NotLessee(leaseId, msg.sender));
-        uint256 agreedCount = agreedHourCount[leaseId];
-        require(
-            hourCount > agreedCount && hourCount <= MAX_HOUR_COUNT,
-            Maintenance_BadHours(hourCount, agreedCount, MAX_HOUR_COUNT)
-        );
+        _requireRaise(leaseId, hourCount, agreedHourCount[leaseId], MAX_HOUR_COUNT);
         agreedHourCount[leaseId] = hourCount;
         emit Agreed(leaseId, hourCount);
+    }
+
+    /// @notice Agrees to `hourCount` hours of curtailment in each period of the caller's lease, from its next invoice.
+    function agreeCurtailment(LeaseId leaseId, uint256 hourCount) external {
+        _requireRaise(leaseId, hourCount, curtailedHourCount[leaseId], PERIOD_HOUR_COUNT);
+        curtailedHourCount[leaseId] = hourCount;
+        emit CurtailmentAgreed(leaseId, hourCount);
     }
 
     /// @notice Announces a window inside one period of a lease on the caller's lot.
@@ -130,6 +139,14 @@ contract Maintenance is IMaintenance {
         // An invoice excuses skipped hours anyway.
         uint256 meteredSec = untilAt - fromAt - skippedSec(telemetry, fromAt, untilAt);
         return Math.saturatingSub(to.gpuCount * meteredSec, upGpuSec);
+    }
+
+    function _requireRaise(LeaseId leaseId, uint256 hourCount, uint256 agreedCount, uint256 maxCount) private view {
+        require(msg.sender == leases.lesseeOf(leaseId), Maintenance_NotLessee(leaseId, msg.sender));
+        require(
+            hourCount > agreedCount && hourCount <= maxCount,
+            Maintenance_BadHours(hourCount, agreedCount, maxCount)
+        );
     }
 
     function _requireBetween(Window memory window, uint256 earliestAt, uint256 latestAt) private pure {

@@ -13,6 +13,7 @@ contract MockMeters is ITelemetry {
     mapping(LotId lotId => uint64) public firstEpoch;
     mapping(uint64 epoch => bool) public skipped;
     uint64 public reportedUntilAt;
+    uint64 public filedUntilAt = type(uint64).max;
     uint64[] private _skips;
 
     function record(LotId lotId, uint64 epoch, Meter calldata meter) external {
@@ -29,6 +30,10 @@ contract MockMeters is ITelemetry {
 
     function setReportedUntil(uint64 reportedUntilAt_) external {
         reportedUntilAt = reportedUntilAt_;
+    }
+
+    function setFiledUntil(uint64 filedUntilAt_) external {
+        filedUntilAt = filedUntilAt_;
     }
 
     function skippedCount(uint64 epoch) external view returns (uint64 count) {

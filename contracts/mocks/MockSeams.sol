@@ -23,6 +23,7 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
     address[] public classToken;
     uint256[] public owedAssets;
     uint64 public reportedUntilAt;
+    uint64 public filedUntilAt = type(uint64).max;
     uint32 public paymentCount;
     uint256 private _price;
     bool private _stale;

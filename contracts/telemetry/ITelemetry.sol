@@ -34,6 +34,9 @@ interface ITelemetry {
     /// permanent once a meter of this epoch or a later one is recorded.
     function skippedCount(uint64 epoch) external view returns (uint64);
 
+    /// @notice The end of the newest hour that is filed, by a report or a skip, and not halted, in unix seconds.
+    function filedUntilAt() external view returns (uint64);
+
     /// @notice The end of the newest period that a quorum has reported on (submitted or Final), in unix seconds. It
     /// says how recent the telemetry is.
     function reportedUntilAt() external view returns (uint64);

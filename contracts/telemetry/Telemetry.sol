@@ -425,6 +425,13 @@ contract Telemetry is ITelemetry, IReports, EIP712, AccessManaged {
         return _isTakenBack(first.epoch, first.rollbackCount) ? 0 : first.epoch;
     }
 
+    /// @inheritdoc ITelemetry
+    function filedUntilAt() external view returns (uint64) {
+        uint64 nextEpoch = lastEpoch + 1;
+        if (_isHalted && _haltedFromEpoch < nextEpoch) nextEpoch = _haltedFromEpoch;
+        return uint64(nextEpoch * EPOCH_SEC);
+    }
+
     /// @notice The epoch from which the telemetry is halted, or 0.
     function haltedFromEpoch() external view returns (uint64) {
         return _isHalted ? _haltedFromEpoch : 0;

@@ -104,7 +104,11 @@ library Meters {
         for (uint256 i = 0; i < COVERAGE_DAYS; ++i) {
             uint256 midnightAt = dayAt - i * DAY_SEC;
             uint256 count = _meterAt(telemetry, lotId, midnightAt).reportingCount;
-            reportingCount += midnightAt < testedFromAt ? lot.gpuCount : count;
+            // An hour that the oracles skipped is required of nobody.
+            uint64 epoch = _epochTo(midnightAt);
+            bool isTested =
+                midnightAt >= testedFromAt && telemetry.skippedCount(epoch) == telemetry.skippedCount(epoch - 1);
+            reportingCount += isTested ? count : lot.gpuCount;
         }
         // No meter counts more GPUs than the lot has, so this is at most 10,000.
         return uint16((reportingCount * BPS) / (lot.gpuCount * COVERAGE_DAYS));

@@ -143,7 +143,7 @@ export const FAULTS: readonly PlantedFault[] = [
   {
     name: "hours that the oracles skipped count as downtime",
     file: "contracts/lease/Invoice.sol",
-    find: "skippedSec(telemetry, p.fromAt, p.untilAt)",
+    find: "skippedSec(telemetry, p.fromAt, meteredUntilAt)",
     replace: "0",
     moves: "the oracles skip two days",
   },

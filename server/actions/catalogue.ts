@@ -14,6 +14,7 @@ import { withdrawStatement } from "./auditor/statements.ts";
 import { postBond, takeBondBack } from "./operator/bonds.ts";
 import { drawOnLot, pledgeLot, releaseLot, START_ACTIONS } from "./operator/financing.ts";
 import {
+  agreeToCurtailment,
   agreeToMaintenance,
   announceMaintenance,
   collectRent,
@@ -60,6 +61,7 @@ export const CATALOGUE: readonly Action[] = [
   terminateLease,
   defaultLease,
   purchaseLeasedLot,
+  agreeToCurtailment,
   agreeToMaintenance,
   announceMaintenance,
 

@@ -1,4 +1,4 @@
-import { meterTimesOf } from "../chain/periodMeters.ts";
+import { meteredPartOf, meterTimesOf } from "../chain/periodMeters.ts";
 import { recordMeter } from "./meters.ts";
 import { leasesOf, type Choice } from "./places.ts";
 import { attempt, attemptPaying, timeOf, type Exit, type Holder } from "./steps.ts";
@@ -33,9 +33,10 @@ export async function invoice(exit: Exit, leaseId: bigint): Promise<boolean> {
   for (let period = status.settledCount; period < status.endCount; period++) {
     const { fromAt, untilAt } = await leases.periodAt(leaseId, period);
     if (untilAt > nowAt) break;
-    const timesAt = await meterTimesOf(exit.contracts, { leaseId, periodIndex: period }, { fromAt, untilAt });
+    const metered = await meteredPartOf(exit.contracts, terms, { fromAt, untilAt }, nowAt);
+    const timesAt = await meterTimesOf(exit.contracts, { leaseId, periodIndex: period }, metered);
     // The last meter comes first: without it, the others are of no use.
-    for (const timeAt of new Set([untilAt, ...timesAt]))
+    for (const timeAt of new Set([metered.untilAt, ...timesAt]))
       if (!(await recordMeter(exit, terms.lotId, timeAt))) return false;
     const text = `invoice period ${period} of lease ${leaseId}`;
     if (!(await attempt(exit, text, leases.settle.populateTransaction(leaseId, period)))) return false;
@@ -54,7 +55,8 @@ export async function unpaidOf({ contracts: { leases } }: Holder, leaseId: bigin
     if (assets > 0n) unpaid.push({ period, dueAt, assets: assets + lateFeeAssets });
     leftAssets -= assets;
   }
-  return unpaid;
+  // A fee is older than the periods before its number.
+  return unpaid.sort((a, b) => Number(a.dueAt - b.dueAt));
 }
 
 /** Collects what waits for the account in the leases. */

@@ -1,5 +1,5 @@
 import type { ILeases } from "../../types/lease/Leases.ts";
-import { isSecured } from "../model/lease.ts";
+import { isSmallRest } from "../model/lease.ts";
 import { max, min } from "../model/waterfall.ts";
 import { isOlder } from "../older/marks.ts";
 import { send, type Contracts } from "../protocol/contracts.ts";
@@ -35,7 +35,8 @@ export function arrearsKeeper({ leases, facilities, registry }: Contracts, dustA
       if (assets > 0n) unpaid.push({ period, dueAt, assets: assets + lateFeeAssets });
       leftAssets -= assets;
     }
-    return unpaid;
+    // A fee is older than the periods before its number.
+    return unpaid.sort((a, b) => Number(a.dueAt - b.dueAt));
   };
 
   /** The rent of a day on which all GPUs are used, with an index at its floor. */
@@ -69,7 +70,7 @@ export function arrearsKeeper({ leases, facilities, registry }: Contracts, dustA
     if (shown === undefined) return;
     // A lease that is over has no rent to lose, and only a default lets its deposit pay.
     const isOver = status.settledCount === status.endCount;
-    if (!isOver && isSecured(status.owedAssets, status.depositAssets)) return;
+    if (!isOver && isSmallRest(status.owedAssets, status.depositAssets, terms)) return;
     const leastAssets = max(isOver ? 0n : await dayRentOf(terms), await dustAssets());
     const overdueAssets = overdue.reduce((sum, { assets }) => sum + assets, 0n);
     // What the lessee owes an earlier payee is no reason to end the facility's lease.
@@ -87,10 +88,7 @@ export function arrearsKeeper({ leases, facilities, registry }: Contracts, dustA
 
   return async (leaseId: bigint, turn: Turn): Promise<void> => {
     await payFromEscrow(leaseId, turn);
-    const doneCount = turn.actions.length;
     await declareDefault(leaseId, turn);
-    // The deposit has joined the escrow, and may cover more than the invoice that was shown.
-    if (turn.actions.length > doneCount) await payFromEscrow(leaseId, turn);
     await refund(leaseId, turn);
   };
 }

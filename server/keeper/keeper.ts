@@ -6,7 +6,7 @@ import type { Deployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, waitText, type RentCause, type Wait } from "../protocol/waits.ts";
 import { nextPaymentOf, rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
-import { meterTimesOf } from "../chain/periodMeters.ts";
+import { meteredPartOf, meterTimesOf } from "../chain/periodMeters.ts";
 import type { Act, Isolate, KeeperAction, KeeperResult, LotWait, Turn } from "./action.ts";
 import { bondsKeeper } from "./bonds.ts";
 import { arrearsKeeper } from "./arrears.ts";
@@ -126,7 +126,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
           if (untilAt > turn.nowAt) break;
           open.periodIndex = period;
           open.endedAt = untilAt;
-          const timesAt = await meterTimesOf(contracts, { leaseId, periodIndex: period }, { fromAt, untilAt });
+          const metered = await meteredPartOf(contracts, terms, { fromAt, untilAt }, turn.nowAt);
+          const timesAt = await meterTimesOf(contracts, { leaseId, periodIndex: period }, metered);
           open.cause = (await recorder.record(lotId, timesAt, turn)) ?? (await settle(leaseId, period, turn));
           if (open.cause !== undefined) break;
           open.periodIndex = undefined;

@@ -6,6 +6,8 @@ import { max, min, minus } from "./waterfall.ts";
 // Computes the amount that a lessee owes for one period (docs/rules/leases.md). Every rounding is against the payee.
 
 const WH_PER_KWH = 1000n;
+/** In each period, a lot may be curtailed for this long without its lessee's consent. */
+export const FREE_CURTAILED_SEC = 24n * HOUR_SEC;
 
 export interface InvoicePeriod {
   readonly fromAt: bigint;
@@ -22,6 +24,8 @@ export interface InvoicePeriod {
   readonly maintenanceGpuSec?: bigint;
   /** The time before `endAt` that the oracles skipped. It counts like curtailed time of all GPUs. */
   readonly skippedSec?: bigint;
+  /** The longest time for which the lot may have been curtailed. More is downtime. Undefined: all that the meters show. */
+  readonly mostCurtailedSec?: bigint | undefined;
 }
 
 /** The terms that decide an invoice. */
@@ -40,7 +44,11 @@ export interface Statement {
 export function invoice(terms: InvoicedTerms, period: InvoicePeriod, from: LeaseMeter, to: LeaseMeter): Statement {
   const rentAssets = rentOf(terms, period, to.allocatedGpuSec - from.allocatedGpuSec);
   const excusedGpuSec = (period.maintenanceGpuSec ?? 0n) + to.gpuCount * (period.skippedSec ?? 0n);
-  const excused = { ...to, curtailedGpuSec: to.curtailedGpuSec + excusedGpuSec };
+  const reportedGpuSec = to.curtailedGpuSec - from.curtailedGpuSec;
+  const { mostCurtailedSec } = period;
+  const curtailedGpuSec =
+    mostCurtailedSec === undefined ? reportedGpuSec : min(reportedGpuSec, to.gpuCount * mostCurtailedSec);
+  const excused = { ...to, curtailedGpuSec: from.curtailedGpuSec + curtailedGpuSec + excusedGpuSec };
   const slaCreditAssets = ceilDiv(rentAssets * creditBps(terms, period.endAt - period.fromAt, from, excused), BPS);
   const { bonusAssets, creditAssets } = efficiencyOf(terms.efficiency, rentAssets, from, to);
   const efficiencyCreditAssets = min(creditAssets, rentAssets - slaCreditAssets);

@@ -1,6 +1,6 @@
 import { addMonths } from "../protocol/calendar.ts";
 import { BPS, HOUR_SEC } from "../protocol/units.ts";
-import { invoice, type Statement } from "./invoice.ts";
+import { FREE_CURTAILED_SEC, invoice, type Statement } from "./invoice.ts";
 import type { LeaseMeter, LeaseTerms } from "./types.ts";
 import { max, min } from "./waterfall.ts";
 
@@ -13,7 +13,9 @@ const YEAR_SEC = 360n * 86_400n;
 const HAND_OVER_SEC = 30n * 86_400n;
 const SUBORDINATE_SEC = 30n * 86_400n;
 const RENT_WAIT_SEC = 15n * 86_400n;
+const METER_WAIT_SEC = 3n * 86_400n;
 const SECURED_COUNT = 100n;
+const MONTH_HOUR_COUNT = 720n;
 
 export interface Receivable {
   readonly payee: string;
@@ -33,6 +35,8 @@ export interface Lease {
    * period.
    */
   readonly receivables: (Receivable | undefined)[];
+  /** The numbers of the receivables, in the order of their invoices. */
+  readonly queue: number[];
   /** The rent that each payee received, including termination fees and damages. */
   readonly rentAssets: Map<string, bigint>;
   /** The termination fees and damages among that. They are prices, and no income. */
@@ -78,6 +82,7 @@ export function openLease(terms: LeaseTerms, payee: string): Lease {
   return {
     terms,
     receivables: [],
+    queue: [],
     rentAssets: new Map(),
     feeAssets: new Map(),
     payee,
@@ -160,6 +165,14 @@ export function isSettleable(lease: Lease, nowAt: bigint, indexWad: bigint | und
   return nowAt >= (mustWait ? endAt + INDEX_WAIT_SEC : endAt);
 }
 
+/**
+ * The time up to which the invoice of a period that ends at `endAt` reads meters. Its later hours count as skipped.
+ * The oracles have filed the hours up to `filedUntilAt`, and none of these is halted.
+ */
+export function meteredUntilAt(isTakeOrPay: boolean, endAt: bigint, nowAt: bigint, filedUntilAt: bigint): bigint {
+  return isTakeOrPay && nowAt >= endAt + METER_WAIT_SEC ? min(endAt, filedUntilAt) : endAt;
+}
+
 /** The escrow of a lease whose next period is not settled although no payment date waits for it any more; else 0. */
 export function stalledAssets(lease: Lease, nowAt: bigint): bigint {
   if (lease.settledCount >= lease.periodCount) return 0n;
@@ -183,6 +196,7 @@ export function settle(
     isRenewed: index >= lease.terms.periodCount,
     indexWad,
     skippedSec,
+    mostCurtailedSec: FREE_CURTAILED_SEC,
   };
   const statement = invoice(lease.terms, period, from, to);
   lease.settledCount = index + 1;
@@ -190,16 +204,18 @@ export function settle(
   return statement;
 }
 
-/** Makes an amount due to the payee. Escrow pays first, and the rest becomes a receivable. */
+/** Makes an amount due to the payee. Escrow pays what older receivables leave it, and the rest is a receivable. */
 function owe(lease: Lease, nowAt: bigint, index: number, assets: bigint): void {
-  if (assets === 0n) return;
   const { payee } = lease;
+  payFromEscrow(lease, nowAt);
+  if (assets === 0n) return;
   const paid = min(assets, lease.escrowAssets);
   lease.escrowAssets -= paid;
   credit(lease, index, payee, paid);
   if (paid === assets) return;
   const dueAt = nowAt + lease.terms.payment.dueSec;
   lease.receivables[index] = { payee, leftAssets: assets - paid, dueAt, lateFeeAssets: 0n, countedAt: dueAt };
+  lease.queue.push(index);
 }
 
 /** Books what was paid for an invoice. */
@@ -220,8 +236,13 @@ export function pay(lease: Lease, nowAt: bigint, periodIndex: number, assets: bi
   lease.escrowAssets += assets - payReceivable(lease, nowAt, periodIndex, assets);
 }
 
-export function payFromEscrow(lease: Lease, nowAt: bigint, periodIndex: number): void {
-  lease.escrowAssets -= payReceivable(lease, nowAt, periodIndex, lease.escrowAssets);
+/** The escrow pays the receivables, the oldest first. It stops after the one of `lastIndex`, if that is given. */
+export function payFromEscrow(lease: Lease, nowAt: bigint, lastIndex?: number): void {
+  for (const index of lease.queue) {
+    if (lease.escrowAssets === 0n) return;
+    lease.escrowAssets -= payReceivable(lease, nowAt, index, lease.escrowAssets);
+    if (index === lastIndex) return;
+  }
 }
 
 export function prepay(lease: Lease, assets: bigint): void {
@@ -285,7 +306,7 @@ export function terminate(lease: Lease, nowAt: bigint): boolean {
   if (endAt < periodStartAt(lease, minPeriodCount)) return false;
   const feeAssets = terminationFee(lease, endAt);
   endEarly(lease, endAt);
-  owe(lease, nowAt, lease.periodCount, feeAssets);
+  if (feeAssets > 0n) owe(lease, nowAt, lease.periodCount, feeAssets);
   return true;
 }
 
@@ -299,20 +320,26 @@ export function declareDefault(lease: Lease, nowAt: bigint, periodIndex: number)
   if (nowAt < receivable.dueAt + lease.terms.payment.cureSec) return false;
   if (owedOn(lease, periodIndex, nowAt) <= lease.escrowAssets) return false;
   const owedAssets = lease.receivables.reduce((sum, one) => sum + (one?.leftAssets ?? 0n), 0n);
-  if (nowAt < leaseEndAt(lease) && isSecured(owedAssets, lease.depositAssets)) return false;
+  if (nowAt < leaseEndAt(lease) && isSmallRest(owedAssets, lease.depositAssets, lease.terms)) return false;
   lease.isDefaulted = true;
   lease.escrowAssets += lease.depositAssets;
   lease.depositAssets = 0n;
-  payFromEscrow(lease, nowAt, periodIndex);
   const [damagesAssets, countBefore] = [damages(lease, nowAt), lease.periodCount];
   endEarly(lease, endOfHour(nowAt));
   owe(lease, nowAt, lease.periodCount < countBefore ? lease.periodCount : wholeCount(lease), damagesAssets);
   return true;
 }
 
-/** Whether a deposit is so much more than all that a lease owes that no default cuts the lease short. */
-export function isSecured(owedAssets: bigint, depositAssets: bigint): boolean {
-  return owedAssets * SECURED_COUNT <= depositAssets;
+/** Whether a lease owes so little, beside its deposit or a month's rent, that no default cuts it short. */
+export function isSmallRest(
+  owedAssets: bigint,
+  depositAssets: bigint,
+  terms: Pick<LeaseTerms, "baseRentAssets" | "gpuHourRateAssets"> & {
+    readonly index: { readonly floorAssets: bigint };
+  },
+): boolean {
+  const monthAssets = terms.baseRentAssets + MONTH_HOUR_COUNT * (terms.gpuHourRateAssets + terms.index.floorAssets);
+  return owedAssets * SECURED_COUNT <= max(depositAssets, monthAssets);
 }
 
 /** The number of periods before any early end. */

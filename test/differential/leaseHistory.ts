@@ -190,8 +190,10 @@ export class LeaseHistory {
     }
     const [fromAt, untilAt] = [model.periodStartAt(lease, index), model.periodEndAt(lease, index)];
     const from = this.record(lotIndex, fromAt, lease);
-    const to = this.record(lotIndex, untilAt, lease);
-    const skippedSec = this.skip(fromAt, untilAt);
+    const meteredAt = this.file(lease, fromAt, untilAt);
+    const to = this.record(lotIndex, meteredAt, lease);
+    const skippedSec = this.skip(fromAt, meteredAt) + untilAt - meteredAt;
+    if (meteredAt < untilAt) player.count("meters missed");
     const wrong = index + random.whole(1, 2);
     if (random.chance(0.1)) this.attempt(LESSEE, "settle", [leaseId, wrong], false);
     this.attempt(ANYONE, "settle", [leaseId, index], true);
@@ -210,6 +212,14 @@ export class LeaseHistory {
     if (lease.isRenewed && index >= lease.terms.periodCount) player.count("renewed period");
     if (untilAt < model.periodStartAt(lease, index + 1)) player.count("cut period");
     if (lease.terms.pricing === "IndexLinked" && indexWad === undefined) player.count("index never fixed");
+  }
+
+  /** Sometimes lets the oracles stop within a period. Returns the time up to which its invoice reads meters. */
+  private file(lease: model.Lease, fromAt: bigint, untilAt: bigint): bigint {
+    const { player, random } = this;
+    const filedAt = random.chance(0.3) ? untilAt - random.big(0, Number((untilAt - fromAt) / HOUR)) * HOUR : untilAt;
+    player.queue(ANYONE, this.world.meters, "setFiledUntil", [filedAt]);
+    return model.meteredUntilAt(lease.terms.pricing === "TakeOrPay", untilAt, player.nowAt, filedAt);
   }
 
   /** Sometimes skips an hour at an edge of a period, or beside it. Returns all skipped time of the period. */

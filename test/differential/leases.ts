@@ -23,6 +23,7 @@ const EVENTS = [
   "damages with rent",
   "endSubordinate",
   "skipped hours",
+  "meters missed",
   "terminate",
   "purchase",
   "renew",

@@ -6,10 +6,10 @@ import { DAY } from "../contracts/facility-world.ts";
 // A late fee can grow while a payment is on its way. A stranger could end the lease for that, with all its firm rent.
 
 describe("Finding: one unpaid unit ended a lease with a large deposit", () => {
-  const owing = async (leftAssets: bigint) => {
+  const owing = async (leftAssets: bigint, depositAssets = RENT) => {
     const w = await enforcementWorld();
     await w.perform();
-    const leaseId = await openLease(w, w.mallory, { payment: { ...NO_CLAUSES.payment, depositAssets: RENT } });
+    const leaseId = await openLease(w, w.mallory, { payment: { ...NO_CLAUSES.payment, depositAssets } });
     await settle(w, leaseId, 0n);
     await w.leases.connect(w.mallory).pay(leaseId, 0n, RENT - leftAssets);
     await w.networkHelpers.time.increase(100 * DAY);
@@ -26,6 +26,15 @@ describe("Finding: one unpaid unit ended a lease with a large deposit", () => {
       .to.emit(leases, "Defaulted")
       .and.not.to.emit(leases, "FeeInvoiced");
     expect((await leases.lease(leaseId)).status.owedAssets).to.equal(0n);
+  });
+
+  it("shows none for a hundredth of a month's rent without a deposit, and one for a unit more", async () => {
+    const { leases, leaseId } = await owing(RENT / 100n, 0n);
+    await expect(leases.declareDefault(leaseId, 0n))
+      .to.be.revertedWithCustomError(leases, "Lease_SmallRest")
+      .withArgs(leaseId, RENT / 100n, RENT);
+    const more = await owing(RENT / 100n + 1n, 0n);
+    await expect(more.leases.declareDefault(more.leaseId, 0n)).to.emit(more.leases, "Defaulted");
   });
 
   it("shows one for a unit more", async () => {

@@ -69,6 +69,17 @@ describe("declareSilence, after two reports", () => {
     expect(silent).to.deep.equal(plain(await telemetry.meterAt(1, epoch + 1n)));
   });
 
+  it("is not needed to know up to which hour meters are filed and not halted", async () => {
+    const { telemetry, epoch } = await fresh();
+    expect(await telemetry.filedUntilAt()).to.equal((epoch + 1n) * HOUR_SEC);
+    await telemetry.halt(epoch + 5n);
+    expect(await telemetry.filedUntilAt()).to.equal((epoch + 1n) * HOUR_SEC);
+    await telemetry.halt(epoch);
+    expect(await telemetry.filedUntilAt()).to.equal(epoch * HOUR_SEC);
+    await telemetry.resolve(false);
+    expect(await telemetry.filedUntilAt()).to.equal((epoch + 1n) * HOUR_SEC);
+  });
+
   it("is refused in a halt, and void after it, when late reports are possible", async () => {
     const { telemetry, epoch, declareAt, lacks, record } = await fresh();
     await declareAt(SILENT_AT);

@@ -43,6 +43,16 @@ describe("Finding: a price that a facility had counted on went back to the lesse
     expect(await facility.collectionsAssets()).to.equal(1_100_000n * unit + 1n);
   });
 
+  it("does not go back when the lessee asks from within a transfer of the facility", async () => {
+    const w = await boughtWorld();
+    const { asset, facility, leases } = w;
+    await settle(w, w.dear, 0n);
+    await asset.setHook(leases, leases.interface.encodeFunctionData("endPurchase", [w.dear]));
+    await facility.connect(w.sponsor).withdraw(w.sponsor, { gasLimit: 10_000_000 });
+    expect(await asset.hookResult()).to.equal(leases.interface.encodeErrorResult("Lease_NoAnswer", [facility.target]));
+    expect(await leases.collectableAssets(w.mallory, asset)).to.equal(0n);
+  });
+
   it("does not go back before the last period is settled, which the hand-over waits for", async () => {
     const w = await boughtWorld();
     await expect(w.leases.connect(w.mallory).endPurchase(w.dear))

@@ -107,10 +107,15 @@ contract LeasesPlayer {
         _meter.allocatedGpuSec += uint64(wholeGpuSec / 3);
         _record(untilAt);
         if (block.timestamp < untilAt) vm.warp(untilAt);
-        uint256 before = status.owedAssets;
+        (uint256 before, uint256 feeAssets) = (status.owedAssets, _openFeeAssets(leaseId));
         leases.settle(leaseId, status.settledCount);
         (, ILeases.Status memory later) = _current();
-        dueAssets += status.prepaidAssets - later.prepaidAssets + later.owedAssets - before;
+        dueAssets +=
+            status.prepaidAssets -
+            later.prepaidAssets +
+            later.owedAssets -
+            before -
+            _bookFees(leaseId, feeAssets);
         ++doneCount[this.settle.selector];
     }
 
@@ -134,10 +139,11 @@ contract LeasesPlayer {
     function payFromEscrow(uint32 periodIndex) external {
         (LeaseId leaseId, ILeases.Status memory status) = _current();
         periodIndex %= status.periodCount;
-        (uint256 leftAssets, , uint256 feeAssets) = leases.receivable(leaseId, periodIndex);
+        (uint256 leftAssets, , ) = leases.receivable(leaseId, periodIndex);
         if (status.prepaidAssets == 0 || leftAssets == 0) return;
+        uint256 feeAssets = _openFeeAssets(leaseId);
         leases.payFromEscrow(leaseId, periodIndex);
-        lateFeeAssets += status.prepaidAssets < feeAssets ? status.prepaidAssets : feeAssets;
+        _bookFees(leaseId, feeAssets);
         ++doneCount[this.payFromEscrow.selector];
     }
 
@@ -150,13 +156,12 @@ contract LeasesPlayer {
             vm.warp(dueAt + 5 days);
             (, , feeAssets) = leases.receivable(leaseId, periodIndex);
         }
-        if (status.prepaidAssets >= leftAssets + feeAssets || status.owedAssets * 100 <= status.depositAssets) return;
+        if (status.prepaidAssets >= leftAssets + feeAssets || _isSmallRest(leaseId)) return;
+        feeAssets = _openFeeAssets(leaseId);
         uint256 noticeAssets = _noticeCostAssets(leaseId);
         uint256 invoicedAssets = _invoicedAssets(leaseId);
         leases.declareDefault(leaseId, periodIndex);
-        uint256 escrowAssets = status.prepaidAssets + status.depositAssets;
-        uint256 paidFeeAssets = escrowAssets < feeAssets ? escrowAssets : feeAssets;
-        lateFeeAssets += paidFeeAssets;
+        uint256 paidFeeAssets = _bookFees(leaseId, feeAssets);
         dueAssets += _invoicedAssets(leaseId) - paidFeeAssets - invoicedAssets;
         if (noticeAssets != 0) ++comparedCount;
         if (_costAssets(leaseId) - paidFeeAssets < noticeAssets) ++cheaperCount;
@@ -166,8 +171,10 @@ contract LeasesPlayer {
     function terminate() external {
         (LeaseId leaseId, ILeases.Status memory status) = _current();
         if (_noticeCostAssets(leaseId) == 0) return;
+        uint256 feeAssets = _openFeeAssets(leaseId);
         vm.prank(address(_wallet));
         leases.terminate(leaseId);
+        _bookFees(leaseId, feeAssets);
         _cutOff(leaseId, status);
         ++doneCount[this.terminate.selector];
     }
@@ -251,8 +258,10 @@ contract LeasesPlayer {
     /// @dev Gives notice and reverts with what the lease then costs, so that nothing of it stays.
     function tryNotice(LeaseId leaseId) external {
         if (msg.sender != address(this)) return;
+        uint256 feeAssets = _openFeeAssets(leaseId);
         vm.prank(address(_wallet));
         leases.terminate(leaseId);
+        _bookFees(leaseId, feeAssets);
         revert Cost(_costAssets(leaseId));
     }
 
@@ -285,6 +294,28 @@ contract LeasesPlayer {
             (uint256 fromAt, uint256 untilAt) = leases.periodAt(leaseId, i);
             assets += (leases.rentAt(leaseId, i) * (untilAt - fromAt)) / (addMonths(terms.startAt, i + 1) - fromAt);
         }
+    }
+
+    /// @dev The late fees of all receivables of a lease, if they were paid now.
+    function _openFeeAssets(LeaseId leaseId) private view returns (uint256 assets) {
+        (, ILeases.Status memory status) = leases.lease(leaseId);
+        for (uint32 i = 0; i < status.periodCount + (status.isInDefault ? 1 : 0); ++i) {
+            (, , uint256 feeAssets) = leases.receivable(leaseId, i);
+            assets += feeAssets;
+        }
+    }
+
+    /// @dev Books the late fees that the escrow has paid in this second, of `openAssets`.
+    function _bookFees(LeaseId leaseId, uint256 openAssets) private returns (uint256 paidAssets) {
+        paidAssets = openAssets - _openFeeAssets(leaseId);
+        lateFeeAssets += paidAssets;
+    }
+
+    function _isSmallRest(LeaseId leaseId) private view returns (bool) {
+        (ILeases.Terms memory terms, ILeases.Status memory status) = leases.lease(leaseId);
+        uint256 hundredAssets = 100 * status.owedAssets;
+        uint256 monthAssets = terms.baseRentAssets + 720 * terms.gpuHourRateAssets;
+        return hundredAssets <= status.depositAssets || hundredAssets <= monthAssets;
     }
 
     /// @dev What a lease owes, and has paid with late fees.

@@ -50,9 +50,13 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
     `リース ${f.text("leaseId")} の前払残高でその請求書を支払えるため、債務不履行にはなりません。`,
   Lease_DepositSecures: (f) =>
     `リース ${f.text("leaseId")} の未払額は敷金の100分の1以下のため、期間満了までは債務不履行になりません。`,
+  Lease_SmallRest: (f) =>
+    `リース ${f.text("leaseId")} の未払額は月額賃料の100分の1以下のため、期間満了までは債務不履行になりません。`,
+  Lease_CurtailmentNotCapped: () => "旧コントラクトでは出力抑制の時間に上限がないため、同意は不要です。",
   Lease_InDefault: (f) => `リース ${f.text("leaseId")} はすでに債務不履行です。`,
   Lease_TooEarly: (f) => `実行できるのは ${f.time("earliestAt")} からです。`,
-  Maintenance_NotLessee: (f) => `メンテナンスに同意できるのは、リース ${f.text("leaseId")} の賃借人だけです。`,
+  Maintenance_NotLessee: (f) =>
+    `メンテナンスや出力抑制に同意できるのは、リース ${f.text("leaseId")} の賃借人だけです。`,
   Maintenance_NotOperator: (f) =>
     `メンテナンスを予告できるのは、リース ${f.text("leaseId")} のロットの運用者だけです。`,
   Maintenance_BadHours: (f) =>

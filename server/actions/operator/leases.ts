@@ -66,6 +66,12 @@ const WORDS = {
   waiting: { en: "In the lease contract", ja: "リースコントラクト内" },
   agree: { en: "Agree", ja: "同意する" },
   hoursAYear: { en: "Hours a year", ja: "年間の時間数" },
+  hoursAMonth: { en: "Hours a month", ja: "月間の時間数" },
+  agreeCurtailment: { en: "Agree to curtailment", ja: "出力抑制に同意" },
+  curtailmentWarning: {
+    en: "You get no credit for these hours if the operator reports them as curtailed. They can never be lowered.",
+    ja: "運用者が出力抑制として報告した場合、この時間分の減額はありません。時間数を後から減らすことはできません。",
+  },
   agreeWarning: {
     en: "You can raise the hours later, but never lower them.",
     ja: "時間数は後から増やせますが、減らすことはできません。",
@@ -248,6 +254,27 @@ export const agreeToMaintenance = defineAction({
       effects: [{ label: WORDS.hoursAYear, before: String(agreed), after: String(hours) }],
       warnings: [WORDS.agreeWarning],
       preview: { leaseId, agreedHourCount: Number(hours) },
+    };
+  },
+});
+
+export const agreeToCurtailment = defineAction({
+  group: "lease",
+  name: "agree-curtailment",
+  title: WORDS.agreeCurtailment,
+  about: "agree to hours of curtailment in each month, as the lessee, for a power programme that is not on the chain",
+  fields: { lease: leaseField, hours: wholeField(WORDS.hoursAMonth, "hours a month, at most 744", "count") },
+  isRepeatable: true,
+  async plan({ contracts }, { lease: leaseId, hours }) {
+    const maintenance = demandContract(contracts, "maintenance");
+    demand(!(await isOlder("leases", contracts.leases)), "Lease_CurtailmentNotCapped", { leaseId });
+    const agreed = await maintenance.curtailedHourCount(leaseId);
+    const call = () => maintenance.agreeCurtailment.populateTransaction(leaseId, hours);
+    return {
+      steps: agreed === hours ? [] : [await stepOf(WORDS.agreeCurtailment, call())],
+      effects: [{ label: WORDS.hoursAMonth, before: String(agreed), after: String(hours) }],
+      warnings: [WORDS.curtailmentWarning],
+      preview: { leaseId, curtailedHourCount: Number(hours) },
     };
   },
 });

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 
 import { formatterOf, namedUnitOf } from "../../actions/operator/amounts.ts";
-import { agreeToMaintenance, payInvoice, terminateLease } from "../../actions/operator/leases.ts";
+import { agreeToCurtailment, agreeToMaintenance, payInvoice, terminateLease } from "../../actions/operator/leases.ts";
 import type { Invoice, Lease } from "../../protocol/api/leases.ts";
 import type { Maintenance } from "../../protocol/api/operators.ts";
 import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
@@ -21,7 +21,7 @@ export function addLeasing(command: Command): void {
     .requiredOption("--lease <id>", "id of the lease", wholeNumber)
     .addOption(apiOption("which has the invoices").makeOptionMandatory())
     .action(show);
-  for (const action of [payInvoice, terminateLease, agreeToMaintenance])
+  for (const action of [payInvoice, terminateLease, agreeToMaintenance, agreeToCurtailment])
     addAction(lease, { ...OPERATOR, whose: "lessee" }, action);
   addActions(lease, OPERATOR);
 }

@@ -4,9 +4,9 @@ import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { Hours } from "../compute/power.ts";
-import { invoice, maintenanceGpuSec, type InvoicedTerms } from "../invoice.ts";
+import { FREE_CURTAILED_SEC, invoice, maintenanceGpuSec, type InvoicedTerms } from "../invoice.ts";
 import { damages, terminationFee, type Course } from "../lease.ts";
-import { min } from "../waterfall.ts";
+import { max, min, minus, sum } from "../waterfall.ts";
 import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 
 // Replays the leases, and makes every invoice again: rents, termination fees and damages.
@@ -22,12 +22,18 @@ interface Lease {
   readonly maintenance: Hours[];
   /** The termination fee or the damages of its newest early end. */
   feeAssets: bigint;
+  /** The hours of curtailment in each period that its lessee has agreed to. */
+  curtailedHourCount: bigint;
+  /** The end of the meters, if the next invoice goes without some. */
+  meteredUntilAt: bigint | undefined;
 }
 
 /** The rules in which versions of the leases differ. */
 export interface RentRules {
   /** The time between two full hours that no invoice requires, because the oracles did not report it. */
   skippedSec(facts: Facts, fromAt: bigint, untilAt: bigint): bigint;
+  /** The longest curtailed time of a period that is no downtime; undefined if there is no limit. */
+  mostCurtailedSec(consentedSec: bigint): bigint | undefined;
   damagesAssets(lease: Course, nowAt: bigint): bigint;
 }
 
@@ -37,6 +43,7 @@ export const RENT_RULES: RentRules = {
     for (let at = fromAt; at < untilAt; at += HOUR_SEC) if (!facts.isReported(at)) sec += HOUR_SEC;
     return sec;
   },
+  mostCurtailedSec: (consentedSec) => FREE_CURTAILED_SEC + consentedSec,
   damagesAssets: damages,
 };
 
@@ -61,14 +68,34 @@ export function rentAuditor(
   rules = RENT_RULES,
 ): (event: IncomeEvent) => Rent | undefined {
   const leases = new Map<bigint, Lease>();
+  const powerEvents = new Map<bigint, Hours>();
+  const commitments = new Map<bigint, Hours & { readonly lotId: bigint }>();
   const isSame = (one: string, other: string) => one.toLowerCase() === other.toLowerCase();
 
-  const invoiced = ({ terms, endAt: earlyAt, maintenance }: Lease, args: ArgsOf<"leases", "Invoiced">): Rent => {
+  const committedSec = (lotId: bigint, fromAt: bigint, untilAt: bigint) =>
+    sum(
+      [...commitments.values()]
+        .filter((one) => one.lotId === lotId)
+        .map((one) => minus(min(one.untilAt, untilAt), max(one.fromAt, fromAt))),
+    );
+
+  const notePower = ({ contract, name, args }: IncomeEvent): void => {
+    if (contract !== "power") return;
+    if (name === "EventAnnounced") powerEvents.set(args.eventId, args.terms);
+    else if (name === "LotCommitted")
+      commitments.set(args.commitmentId, { ...powerEvents.get(args.eventId)!, lotId: args.lotId });
+    else if (name === "LotUncommitted") commitments.delete(args.commitmentId);
+  };
+
+  const invoiced = (lease: Lease, args: ArgsOf<"leases", "Invoiced">): Rent => {
+    const { terms, endAt: earlyAt, maintenance } = lease;
     const { leaseId, periodIndex, payee, statement } = args;
     const { lotId, startAt } = terms;
     const [fromAt, untilAt] = [addMonths(startAt, Number(periodIndex)), addMonths(startAt, Number(periodIndex) + 1)];
     const endAt = min(untilAt, earlyAt ?? untilAt);
-    const meterAt = (at: bigint) => facts.meterAt(lotId, at);
+    const meteredAt = lease.meteredUntilAt ?? endAt;
+    lease.meteredUntilAt = undefined;
+    const meterAt = (at: bigint) => facts.meterAt(lotId, min(at, meteredAt));
     const skippedSecOf = (from: bigint, until: bigint) => rules.skippedSec(facts, from, until);
     const isOwnIndex = isSame(terms.index.source, money.computeIndex);
     const indexWad = isOwnIndex ? facts.indexWad(facts.lot(lotId).modelId, fromAt) : statement.indexWad;
@@ -78,8 +105,11 @@ export function rentAuditor(
       endAt,
       isRenewed: periodIndex >= terms.periodCount,
       indexWad: indexWad === 0n ? undefined : indexWad,
-      maintenanceGpuSec: maintenanceGpuSec(maintenance, { fromAt, endAt }, meterAt, skippedSecOf),
-      skippedSec: skippedSecOf(fromAt, endAt),
+      maintenanceGpuSec: maintenanceGpuSec(maintenance, { fromAt, endAt: meteredAt }, meterAt, skippedSecOf),
+      skippedSec: skippedSecOf(fromAt, meteredAt) + endAt - max(fromAt, meteredAt),
+      mostCurtailedSec: rules.mostCurtailedSec(
+        lease.curtailedHourCount * HOUR_SEC + committedSec(lotId, fromAt, endAt),
+      ),
     };
     const expected = invoice(invoicedTerms(terms, money.oneAssets), period, meterAt(fromAt), meterAt(endAt));
     const { slaCreditAssets, bonusAssets, excessCreditAssets: efficiencyCreditAssets, dueAssets } = statement;
@@ -90,8 +120,13 @@ export function rentAuditor(
   };
 
   return (event) => {
-    if (event.contract === "maintenance" && event.name === "Announced")
-      leases.get(event.args.leaseId)?.maintenance.push(event.args);
+    notePower(event);
+    if (event.contract === "maintenance") {
+      const lease = leases.get(event.args.leaseId);
+      if (event.name === "Announced") lease?.maintenance.push(event.args);
+      else if (event.name === "CurtailmentAgreed" && lease !== undefined)
+        lease.curtailedHourCount = event.args.hourCount;
+    }
     if (event.contract !== "leases" || !("leaseId" in event.args)) return undefined;
     const { name, args } = event;
     if (name === "Opened" && isSame(args.terms.asset, money.asset))
@@ -101,9 +136,12 @@ export function rentAuditor(
         periodCount: Number(args.terms.periodCount),
         maintenance: [],
         feeAssets: 0n,
+        curtailedHourCount: 0n,
+        meteredUntilAt: undefined,
       });
     const lease = leases.get(event.args.leaseId);
     if (lease === undefined) return undefined;
+    if (name === "MetersMissed") lease.meteredUntilAt = args.meteredUntilAt;
     if (name === "Renewed") lease.periodCount = Number(args.periodCount);
     if (name === "Terminated") lease.feeAssets = terminationFee(courseOf(lease), args.endAt);
     if (name === "Defaulted") lease.feeAssets = rules.damagesAssets(courseOf(lease), event.blockAt);

@@ -45,9 +45,14 @@ export const OPERATOR_REFUSALS = {
   Lease_EscrowPays: (f) => `The escrow of lease ${f.text("leaseId")} covers that invoice, so there is no default.`,
   Lease_DepositSecures: (f) =>
     `Lease ${f.text("leaseId")} owes at most a hundredth of its deposit, so there is no default before its end.`,
+  Lease_SmallRest: (f) =>
+    `Lease ${f.text("leaseId")} owes at most a hundredth of a month's rent, so there is no default before its end.`,
+  Lease_CurtailmentNotCapped: () =>
+    "This deployment runs on older contracts, which excuse all curtailed time. There is nothing to agree to.",
   Lease_InDefault: (f) => `Lease ${f.text("leaseId")} is in default already.`,
   Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
-  Maintenance_NotLessee: (f) => `Only the lessee of lease ${f.text("leaseId")} can agree to maintenance.`,
+  Maintenance_NotLessee: (f) =>
+    `Only the lessee of lease ${f.text("leaseId")} can agree to maintenance or curtailment.`,
   Maintenance_NotOperator: (f) =>
     `Only the operator of the lot of lease ${f.text("leaseId")} can announce maintenance.`,
   Maintenance_BadHours: (f) => `The hours must be above ${f.text("agreedCount")}, and at most ${f.text("maxCount")}.`,

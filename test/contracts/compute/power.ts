@@ -202,6 +202,20 @@ describe("Power", () => {
       await refuses(operator().commit(await announced(1n, FROM + 4), LOT_1, 1), "HoursNotAllowed");
     });
 
+    it("lets an invoice excuse a day of curtailment and the period's committed hours, and no more", async () => {
+      const leaseId = await openLease(s, s.carol, { payee: s.sponsor.address }); // from hour -72 to hour 672
+      await s.power.connect(s.carol).allow(leaseId, 100);
+      await s.reach(hour(100));
+      const programmeId = await joined();
+      for (const from of [183, FROM, 671]) await operator().commit(await announced(programmeId, from), LOT_1, 1);
+      await s.meters.record(LOT_1, hour(-72) / 3600 - 1, emptyMeter(8n));
+      await s.meters.record(LOT_1, hour(672) / 3600 - 1, { ...emptyMeter(8n), curtailedGpuSec: 744 * ALL });
+      await s.reach(hour(672));
+      await s.leases.settle(leaseId, 0);
+      const [invoiced] = await s.leases.queryFilter(s.leases.filters.Invoiced(leaseId));
+      expect(invoiced!.args.statement.curtailedGpuSec).to.equal((24 + 5) * ALL);
+    });
+
     it("sells no hour of a lot twice, to any payer or programme", async () => {
       await committed();
       await refuses(operator().commit(1, LOT_1, 1), "HourTaken");

@@ -58,6 +58,14 @@ describe("Leases: announced maintenance", () => {
       expect(places).to.deep.equal([leases.target, lots.target, meters.target]);
     });
 
+    it("lets only the lessee raise the hours of curtailment, up to 744", async () => {
+      const { maintenance, operator, lessee, refuses } = await maintained();
+      const agree = (hourCount: number) => maintenance.connect(lessee).agreeCurtailment(1, hourCount);
+      await refuses(maintenance.connect(operator).agreeCurtailment(1, 1), "NotLessee", 1, operator);
+      await expect(agree(10)).to.emit(maintenance, "CurtailmentAgreed").withArgs(1, 10);
+      for (const hourCount of [10, 745]) await refuses(agree(hourCount), "BadHours", hourCount, 10, 744);
+    });
+
     it("raises the hours up to 720, and never lowers them", async () => {
       const { maintenance, lessee, refuses } = await maintained(48);
       const byLessee = maintenance.connect(lessee);
@@ -177,6 +185,21 @@ describe("Leases: announced maintenance", () => {
       await meter({ 0: {}, 100: { down: 24 }, 148: { down: 24 }, 672: { down: 48 } });
       const { availabilityBps, dueAssets } = await settle();
       expect([availabilityBps, dueAssets]).to.deep.equal([9_285n, (BASE * 3n) / 4n]); // 624 of 672 hours
+    });
+
+    it("takes curtailed time beyond a day and the agreed hours for downtime", async () => {
+      for (const [agreedCount, excusedCount] of [
+        [0, 24],
+        [100, 124],
+        [744, 672],
+      ] as const) {
+        const { maintenance, lessee, meter, settle } = await maintained(0);
+        if (agreedCount > 0) await maintenance.connect(lessee).agreeCurtailment(1, agreedCount);
+        await meter({ 0: {}, 672: { curtailed: 672 } });
+        const { curtailedGpuSec, dueAssets } = await settle();
+        expect(curtailedGpuSec).to.equal(excusedCount * GPU_COUNT * HOUR);
+        expect(dueAssets).to.equal(excusedCount === 672 ? BASE : (BASE * 3n) / 4n);
+      }
     });
 
     it("excuses curtailed hours in a window once", async () => {

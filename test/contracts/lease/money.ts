@@ -176,8 +176,8 @@ describe("Leases: money", () => {
       await expect(leases.refund(1))
         .to.be.revertedWithCustomError(leases, "Lease_Owing")
         .withArgs(1, 2n * BASE);
-      await leases.payFromEscrow(1, 2);
-      await leases.connect(lessee).pay(1, 1, BASE + 2n);
+      await leases.payFromEscrow(1, 1);
+      await leases.connect(lessee).pay(1, 2, BASE + 2n);
       await expect(leases.refund(1)).to.emit(leases, "Refunded").withArgs(1, lessee, 2n);
     });
   });

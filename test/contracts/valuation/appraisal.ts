@@ -76,6 +76,13 @@ describe("Valuation: what a facility asks", () => {
         await record(1, FIRST_DAY_AT + BigInt(day) * DAY_SEC, { reportingCount });
     }
 
+    it("takes all GPUs for reporting at a midnight whose hour the oracles skipped", async () => {
+      const { valuation, meters } = world;
+      await week([7n, 7n, 7n, 7n, 7n, 0n, 0n]);
+      for (const hourIndex of [-25n, -23n, 0n]) await meters.skip(LAST_DAY_AT / 3600n - 1n + hourIndex);
+      expect(await valuation.coverageBps(1, LAST_DAY_AT)).to.equal(8571n); // 42 ÷ 49
+    });
+
     it("sums what reported at seven midnights over what is registered, rounded down", async () => {
       const { valuation } = world;
       await week([7n, 7n, 7n, 7n, 7n, 7n, 7n]);

@@ -29,6 +29,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   "lease pay": "leaseId dueAssets paid:boolean",
   "lease terminate": "leaseId terminated:boolean",
   "lease agree": "leaseId agreedHourCount:number",
+  "lease agree-curtailment": "leaseId curtailedHourCount:number",
   "lease announce": "leaseId from until",
 };
 
