@@ -15,14 +15,16 @@ interface OfferFacts {
   readonly power?: readonly number[];
   readonly sellable?: number | undefined;
   readonly site?: number;
+  readonly host?: number;
 }
 
 /** An offer with the contract's price: the posted one, or the mean cost of power if that is more. */
-function offerOf({ freeCounts, posted, power = [], sellable, site = 0 }: OfferFacts, unit = 1n): Offer {
+function offerOf({ freeCounts, posted, power = [], sellable, site = 0, host = 1 }: OfferFacts, unit = 1n): Offer {
   const meanOf = (costs: number[]) => Math.ceil(costs.reduce((sum, cost) => sum + cost, 0) / Math.max(1, costs.length));
   return {
     siteId: String(site),
     freeCounts,
+    hostGpuCount: host,
     capAssets: 9n * unit * BigInt(Math.ceil(posted / 5)),
     sellableAssets: sellable === undefined ? undefined : BigInt(sellable) * unit,
     priceOf: (from, until) => BigInt(Math.max(posted, meanOf(power.slice(from, until)))) * unit,
@@ -44,7 +46,9 @@ function bruteForce(offers: readonly Offer[], request: Request): [bigint, number
     const assets = spent.reduce((sum, one) => sum + one);
     if (best !== undefined && assets > best[0]) return;
     if (gpu === gpuCount) {
-      const count = new Set(taken.map(String)).size;
+      const purchases = [...Map.groupBy(taken, String).values()];
+      if (purchases.some((gpus) => gpus.length % offers[gpus[0]![0]]!.hostGpuCount! !== 0)) return;
+      const count = purchases.length;
       if (best === undefined || assets < best[0] || count < best[1]) best = [assets, count];
       return;
     }
@@ -82,6 +86,7 @@ const CASES = between(1, 4).chain((hourCount) => {
     power: fc.oneof(fc.constant([]), byHour(between(0, 11))),
     sellable: maybe(between(0, 30)),
     site: between(0, 1),
+    host: fc.constantFrom(1, 1, 1, 2),
   });
   return fc.record({
     offers: fc.array(said, { minLength: 2, maxLength: 3 }),
@@ -118,6 +123,17 @@ describe("the matching", function () {
         seen.betterThanGreedy += 1;
     }
     for (const [name, count] of Object.entries(seen)) expect(count, name).to.be.above(RUNS / 40);
+  });
+
+  it("leaves the cheapest GPU out if the rest would be a part of a host", async () => {
+    const offers = [
+      offerOf({ freeCounts: [1], posted: 1 }),
+      offerOf({ freeCounts: [16], posted: 2, host: 8 }),
+      offerOf({ freeCounts: [8], posted: 5 }),
+    ];
+    const counts = async (gpuCount: number) =>
+      (await match(offers, { gpuCount, hourCount: 1 }, solver)).pieces?.map((piece) => piece.gpuCount);
+    expect([await counts(8), await counts(9), await counts(4)]).to.deep.equal([[8], [1, 8], [1, 3]]);
   });
 
   // The dear offer is the only one in the first hour, and the greedy match stays with it.

@@ -1,4 +1,4 @@
-import { MAX_PIECE_COUNT, assetsOf, mostOf, type Offer, type Piece, type Request } from "./offer.ts";
+import { MAX_PIECE_COUNT, assetsOf, inWholeHosts, mostOf, type Offer, type Piece, type Request } from "./offer.ts";
 
 /**
  * Fills the earliest hour that lacks GPUs from the cheapest offer, for as many hours as that offer can, until no hour
@@ -26,7 +26,8 @@ function longest(offer: Offer, lacking: readonly number[], request: Request): Om
   let until = from;
   while (until < lacking.length && lacking[until]! > 0 && offer.freeCounts[until]! > 0) until++;
   for (const shortest = request.isUnbroken === true ? lacking.length : from + 1; until >= shortest; until--) {
-    const gpuCount = Math.min(mostOf(offer, from, until, request.maxPriceAssets), ...lacking.slice(from, until));
+    const lackingCount = inWholeHosts(offer, Math.min(...lacking.slice(from, until)));
+    const gpuCount = Math.min(mostOf(offer, from, until, request.maxPriceAssets), lackingCount);
     if (gpuCount > 0) return [{ from, until, gpuCount }];
   }
   return [];

@@ -35,8 +35,9 @@ export async function match<T extends Offer>(
   let method: Matched<T>["method"] = "greedy";
   if (enough.length === 0) return { pieces, method, isOptimal: true, mostGpuCount };
   const cuts = cutsOf(enough.flat(), request);
-  // If all purchases have the same hours, the cheapest offers are the cheapest set.
-  if (cuts.hours.length === 2 && !found.includes(undefined))
+  // If all purchases have the same hours and any size, the cheapest offers are the cheapest set.
+  const isDivisible = enough.flat().every(({ hostGpuCount = 1 }) => hostGpuCount === 1);
+  if (cuts.hours.length === 2 && isDivisible && !found.includes(undefined))
     return { pieces, method, isOptimal: cuts.isComplete, mostGpuCount };
   const program = programOf(enough.flat(), request, cuts.hours);
   if (program === undefined) return { pieces, method, isOptimal: cuts.isComplete, mostGpuCount };

@@ -5,6 +5,8 @@ export interface Offer {
   readonly siteId: string;
   /** By hour. */
   readonly freeCounts: readonly number[];
+  /** Each purchase has a multiple of so many GPUs; by default any number. */
+  readonly hostGpuCount?: number;
   /** The series sells nothing above this price. */
   readonly capAssets: bigint;
   /** The sum that its bond lets it sell; undefined if there is no limit. */
@@ -33,13 +35,21 @@ export interface Piece<T extends Offer = Offer> {
 /** The most purchases of a match, so that one transaction can make them all. */
 export const MAX_PIECE_COUNT = 32;
 
+/** The most GPUs in whole hosts of an offer, up to a number. */
+export function inWholeHosts({ hostGpuCount = 1 }: Offer, gpuCount: number): number {
+  return gpuCount - (gpuCount % hostGpuCount);
+}
+
 /** The GPUs that one purchase of these hours can have: 0 if its price is too high. */
 export function mostOf(offer: Offer, from: number, until: number, maxPriceAssets = offer.capAssets): number {
   const priceAssets = offer.priceOf(from, until);
   if (priceAssets > offer.capAssets || priceAssets > maxPriceAssets) return 0;
   const freeCount = Math.min(...offer.freeCounts.slice(from, until));
-  if (offer.sellableAssets === undefined) return freeCount;
-  return Math.min(freeCount, Number(offer.sellableAssets / (priceAssets * BigInt(until - from))));
+  const coveredCount =
+    offer.sellableAssets === undefined
+      ? freeCount
+      : Number(offer.sellableAssets / (priceAssets * BigInt(until - from)));
+  return inWholeHosts(offer, Math.min(freeCount, coveredCount));
 }
 
 export function assetsOf(pieces: readonly Piece[]): bigint {
@@ -71,6 +81,7 @@ export function meets(pieces: readonly Piece[], request: Request): boolean {
     groupsOf([...byOffer.keys()], request).length === 1 &&
     hours.every((hour) => countIn(pieces, hour) === gpuCount) &&
     pieces.every(({ offer, from, until }) => mostOf(offer, from, until, maxPriceAssets) > 0) &&
+    pieces.every((piece) => inWholeHosts(piece.offer, piece.gpuCount) === piece.gpuCount) &&
     [...byOffer].every(
       ([{ freeCounts, sellableAssets }, own]) =>
         hours.every((hour) => countIn(own, hour) <= freeCounts[hour]!) &&

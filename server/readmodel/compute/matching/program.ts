@@ -1,10 +1,10 @@
-import { MAX_PIECE_COUNT, groupsOf, mostOf, type Offer, type Piece, type Request } from "./offer.ts";
+import { MAX_PIECE_COUNT, groupsOf, inWholeHosts, mostOf, type Offer, type Piece, type Request } from "./offer.ts";
 
-// The matching as a mixed-integer program, in the LP format. For each purchase that can be made, x is its GPUs and y
-// whether it is made. For each group of offers, z is whether the match takes that group.
+// The matching as a mixed-integer program, in the LP format. For each purchase that can be made, x is its hosts of h GPUs
+// and y whether it is made. For each group of offers, z is whether the match takes that group.
 //
-//   in each group, between two cuts   Σ x = GPUs × z        one group   Σ z = 1
-//   in each offer, between two cuts   Σ x ≤ free GPUs       its bond    Σ cost × x ≤ sellable
+//   in each group, between two cuts   Σ h x = GPUs × z      one group   Σ z = 1
+//   in each offer, between two cuts   Σ h x ≤ free GPUs     its bond    Σ cost × x ≤ sellable
 //   for each purchase                 x ≤ most × y          in all      Σ y ≤ 32
 
 export interface Program<T extends Offer> {
@@ -16,9 +16,12 @@ export interface Program<T extends Offer> {
   piecesOf(values: Readonly<Record<string, number>>): Piece<T>[];
 }
 
-interface Choice<T extends Offer> extends Piece<T> {
+interface Choice<T extends Offer> extends Omit<Piece<T>, "gpuCount"> {
   readonly place: number;
-  /** For one GPU. */
+  readonly hostGpuCount: number;
+  /** The most hosts that it can have. */
+  readonly hostCount: number;
+  /** For one host. */
   readonly assets: bigint;
 }
 
@@ -39,7 +42,7 @@ export function programOf<T extends Offer>(
   // Every cost is a multiple of the unit, so half a unit more lets no dearer set in.
   const costAtMost = (some: readonly Choice<T>[], assets: bigint) =>
     `${cost(some)} <= ${((Math.floor(Number(assets) / unit) + 0.5) * unit) / scale}`;
-  const gpus = (some: readonly Choice<T>[]) => sum(some, ({ place }) => `x${place}`);
+  const gpus = (some: readonly Choice<T>[]) => sum(some, ({ hostGpuCount, place }) => `${hostGpuCount} x${place}`);
   const made = sum(choices, ({ place }) => `y${place}`);
   const starts = cuts.slice(0, -1);
   const byOffer = Map.groupBy(choices, ({ offer }) => offer);
@@ -54,16 +57,16 @@ export function programOf<T extends Offer>(
       const some = during(own, hour);
       if (some.length > 1 && freeCount < request.gpuCount) rows.push(`${gpus(some)} <= ${freeCount}`);
     }
-    const mostAssets = own.reduce((total, { assets, gpuCount }) => total + assets * BigInt(gpuCount), 0n);
+    const mostAssets = own.reduce((total, { assets, hostCount }) => total + assets * BigInt(hostCount), 0n);
     if (sellableAssets !== undefined && sellableAssets < mostAssets) rows.push(costAtMost(own, sellableAssets));
   }
-  for (const { place, gpuCount } of choices) rows.push(`x${place} - ${gpuCount} y${place} <= 0`);
+  for (const { place, hostCount } of choices) rows.push(`x${place} - ${hostCount} y${place} <= 0`);
 
   const text = (aim: string, more: readonly string[]) =>
     [
       ["Minimize", `aim: ${aim}`, "Subject To"],
       [...rows, ...more].map((row, place) => `r${place}: ${row}`),
-      ["Bounds", ...choices.map(({ place, gpuCount }) => `0 <= x${place} <= ${gpuCount}`)],
+      ["Bounds", ...choices.map(({ place, hostCount }) => `0 <= x${place} <= ${hostCount}`)],
       ["Generals", ...choices.map(({ place }) => `x${place}`)],
       ["Binaries", ...choices.map(({ place }) => `y${place}`), ...groups.map((_, place) => `z${place}`), "End"],
     ]
@@ -74,30 +77,32 @@ export function programOf<T extends Offer>(
     fewest: (assets) => text(made, [costAtMost(choices, assets)]),
     piecesOf: (values) =>
       choices
-        .map(({ offer, from, until, place }) => ({
+        .map(({ offer, from, until, place, hostGpuCount }) => ({
           offer,
           from,
           until,
-          gpuCount: Math.round(values[`x${place}`] ?? 0),
+          gpuCount: hostGpuCount * Math.round(values[`x${place}`] ?? 0),
         }))
         .filter(({ gpuCount }) => gpuCount > 0),
   };
 }
 
-/** The purchases that can be made, each with the most GPUs that it can have. */
+/** The purchases that can be made. */
 function choicesOf<T extends Offer>(offers: readonly T[], request: Request, cuts: readonly number[]): Choice<T>[] {
   const choices: Choice<T>[] = [];
   for (const offer of offers)
     for (const [index, from] of cuts.entries())
       for (const until of cuts.slice(index + 1)) {
-        const gpuCount = Math.min(request.gpuCount, mostOf(offer, from, until, request.maxPriceAssets));
-        const assets = offer.priceOf(from, until) * BigInt(until - from);
-        if (gpuCount > 0) choices.push({ offer, from, until, gpuCount, assets, place: choices.length });
+        const { hostGpuCount = 1 } = offer;
+        const mostCount = mostOf(offer, from, until, request.maxPriceAssets);
+        const hostCount = Math.min(inWholeHosts(offer, request.gpuCount), mostCount) / hostGpuCount;
+        const assets = offer.priceOf(from, until) * BigInt((until - from) * hostGpuCount);
+        if (hostCount > 0) choices.push({ offer, from, until, hostGpuCount, hostCount, assets, place: choices.length });
       }
   return choices;
 }
 
-function during<T extends Piece>(pieces: readonly T[], hour: number): T[] {
+function during<T extends Pick<Piece, "from" | "until">>(pieces: readonly T[], hour: number): T[] {
   return pieces.filter(({ from, until }) => from <= hour && hour < until);
 }
 
