@@ -80,6 +80,22 @@ export function timeText(at: bigint | number | string, spoken: Spoken, isDateOnl
   return `${dateFormat(spoken, clock).format(date)} UTC`;
 }
 
+/**
+ * Unix seconds in a time zone, by default the visitor's, with UTC beside it. A date of UTC is named only if it is another
+ * one.
+ */
+export function localTimeText(at: bigint | number | string, spoken: Spoken, timeZone?: string): string {
+  const date = new Date(Number(at) * 1000);
+  const day = { month: "short", day: "numeric" } as const;
+  const clock = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
+  const [local, utc] = [timeZone, "UTC"].map((zone) => {
+    const text = (parts: Intl.DateTimeFormatOptions) => dateFormat(spoken, { ...parts, timeZone: zone }).format(date);
+    return { day: text(day), clock: text(clock), zoned: text({ ...day, ...clock, timeZoneName: "short" }) };
+  });
+  if (local!.clock === utc!.clock) return timeText(at, spoken);
+  return `${local!.zoned} (${local!.day === utc!.day ? "" : `${utc!.day} `}${utc!.clock} UTC)`;
+}
+
 /** The start of an epoch, which is an hour of UTC. */
 export function epochText(epoch: bigint | number | string, spoken: Spoken): string {
   return timeText(BigInt(epoch) * 3600n, spoken);

@@ -5,6 +5,7 @@ import {
   bpsOfWad,
   countText,
   epochText,
+  localTimeText,
   percentText,
   priceText,
   shortHex,
@@ -14,6 +15,24 @@ import {
 } from "../../web/format.ts";
 
 describe("what the portal shows", () => {
+  describe("of an hour to choose", () => {
+    const at = Date.UTC(2026, 10, 1, 5) / 1000;
+
+    it("is the visitor's time with UTC beside it, and UTC's date if that is another", () => {
+      expect(localTimeText(at, "ja", "Asia/Tokyo")).to.equal("11月1日 14:00 JST (05:00 UTC)");
+      expect(localTimeText(at, "en", "Asia/Kolkata")).to.equal("Nov 1, 10:30 GMT+5:30 (05:00 UTC)");
+      expect(localTimeText(at, "en", "America/Los_Angeles")).to.equal("Oct 31, 22:00 PDT (Nov 1 05:00 UTC)");
+      expect(localTimeText(at, "en", "Europe/London")).to.equal(timeText(at, "en"));
+    });
+
+    it("tells the two hours apart that a clock shows when summer time ends", () => {
+      expect([at, at + 3600].map((one) => localTimeText(one, "en", "America/New_York"))).to.deep.equal([
+        "Nov 1, 01:00 EDT (05:00 UTC)",
+        "Nov 1, 01:00 EST (06:00 UTC)",
+      ]);
+    });
+  });
+
   describe("of an amount", () => {
     it("is exact, grouped and cut, never rounded up", () => {
       expect(amountText("1787040000000", 6, "en")).to.equal("1,787,040.00");

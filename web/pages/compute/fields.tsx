@@ -4,7 +4,7 @@ import { accessKeyIn, KEY_FAULTS } from "../../../server/actions/compute/accessK
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { typedAmount } from "../../amount.ts";
 import type { AmountInput } from "../../components/AmountField.tsx";
-import { countText, timeText } from "../../format.ts";
+import { countText, localTimeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useFormatter } from "./formatter.tsx";
 import { typedCount } from "./typed.ts";
@@ -55,6 +55,7 @@ export function useHour(firstAt: number, lastAt: number, preferredAt = firstAt) 
   return { firstAt, lastAt, set, at: Math.max(firstAt, Math.min(lastAt, chosenAt ?? preferredAt)) };
 }
 
+/** The hours are those of UTC. In some time zones they begin at half past. */
 export function HourField({ label, input }: { label: string; input: ReturnType<typeof useHour> }) {
   const { language } = useLanguage();
   const { firstAt, lastAt } = input;
@@ -62,7 +63,7 @@ export function HourField({ label, input }: { label: string; input: ReturnType<t
     () =>
       Array.from({ length: Math.max(1, (lastAt - firstAt) / HOUR_SEC + 1) }, (_, place) => {
         const at = firstAt + place * HOUR_SEC;
-        return { value: String(at), label: timeText(at, language) };
+        return { value: String(at), label: localTimeText(at, language) };
       }),
     [firstAt, lastAt, language],
   );
