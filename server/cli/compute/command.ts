@@ -2,7 +2,7 @@ import { Command, type Option } from "commander";
 import { ZeroAddress } from "ethers";
 
 import { defineAction, type Action, type Field, type Fields, type Input } from "../../actions/action.ts";
-import { BUY, ONE_SOURCE, ORDER, quoted, spotPlan } from "../../actions/compute/buying.ts";
+import { BUY, ONE_SOURCE, ORDER, spotPlan } from "../../actions/compute/buying.ts";
 import { GPUS, KEY, SERIES, SPAN } from "../../actions/compute/fields.ts";
 import { USE } from "../../actions/compute/holding.ts";
 import { optional, readFields } from "../../actions/fields.ts";
@@ -22,7 +22,7 @@ import {
   type VerbResult,
   type VerbStyle,
 } from "../verb.ts";
-import { CONDITIONS, matched, MODEL, REQUEST } from "./matching.ts";
+import { CONDITIONS, MATCH, matched, MODEL, shownMatch } from "./matching.ts";
 import { settle } from "./settling.ts";
 import { ALLOCATIONS, allocations, LIST, list, positions, quote, withMarket, type MarketContext } from "./views.ts";
 
@@ -43,6 +43,9 @@ const STYLE: VerbStyle = {
     maintenanceCount: "maintenance windows",
     maintenanceSec: "longest maintenance",
     keptAssets: "refused payments",
+    premiumAssets: "premium at your risk",
+    weekAvailabilityBps: "available, 7 days",
+    fourWeekAvailabilityBps: "28 days",
   },
 };
 
@@ -125,9 +128,7 @@ function addViews(parent: Command): void {
   addView(parent, "list", "show the series, auctions and resales that have hours to come", LIST, list);
   const hours = { series: SERIES, ...SPAN, gpus: GPUS };
   addView(parent, "quote", "show the price and the terms of some hours", hours, quote);
-  addView(parent, "match", "find the cheapest hours that meet a request", REQUEST, async (context, request) =>
-    quoted(context, await matched(context, request)),
-  ).option(...API);
+  addView(parent, "match", "find the cheapest hours that meet a request", MATCH, shownMatch).option(...API);
   const about = "show who may use which devices, with their access keys";
   optionOf(addView(parent, "allocations", about, ALLOCATIONS, allocations), "authorizedKeys").conflicts("json");
 

@@ -1,19 +1,21 @@
-import { id as hashOf, isHexString, toUtf8String } from "ethers";
+import { id as hashOf, isHexString, toUtf8String, ZeroAddress } from "ethers";
+import { Type, type Static } from "typebox";
 import { Value } from "typebox/value";
 
 import type { ActionContext, Field, Input, PortalApi } from "../../actions/action.ts";
 import { bookOf, factsOf, seriesOf } from "../../actions/compute/book.ts";
-import type { Purchase } from "../../actions/compute/buying.ts";
-import { GPUS, LIMIT, placeField, SPAN, spanOf } from "../../actions/compute/fields.ts";
-import { optional, switchField, textField } from "../../actions/fields.ts";
+import { quoted, type Purchase } from "../../actions/compute/buying.ts";
+import { GPUS, LIMIT, percentIn, placeField, SPAN, spanOf } from "../../actions/compute/fields.ts";
+import { addressField, optional, switchField, textField } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
-import { MatchSchema, type Match } from "../../protocol/api/compute/match.ts";
+import { MatchSchema } from "../../protocol/api/compute/match.ts";
+import type { LotRecord } from "../../protocol/api/compute/series.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { AHEAD_HOUR_COUNT } from "../../protocol/compute/sale.ts";
 import { printable } from "../../protocol/printable.ts";
-import { HOUR_SEC } from "../../protocol/units.ts";
+import { BPS, HOUR_SEC } from "../../protocol/units.ts";
 
 // Asks the API for the cheapest hours that meet a request. The API only chooses: what it chose is checked against the
 // chain, and the prices are the chain's.
@@ -52,14 +54,75 @@ export const CONDITIONS = {
   efficiency: optional(countField({ en: "Efficiency", ja: "効率" }, "fewest GPU-hours for a MWh at the wall", 1, 1e6)),
   oneSite: switchField({ en: "One site", ja: "同じ拠点" }, "all GPUs are at one site"),
   unbroken: switchField({ en: "The same GPUs", ja: "同じGPU" }, "each GPU is the same for all hours"),
+  availability: optional<bigint>({
+    kind: "percent",
+    label: { en: "Measured availability", ja: "実測稼働率" },
+    about: "least availability of a lot, as measured over 7 and over 28 days",
+    read: (text) => percentIn(text, 0n, BPS),
+  }),
+  silent: switchField({ en: "Silent lots", ja: "報告のないロット" }, "also lots that send no readings"),
+  hosted: switchField({ en: "With a bastion", ja: "踏み台あり" }, "only series that let you in through a bastion"),
 };
 
 export const REQUEST = { model: MODEL, ...SPAN, gpus: GPUS, price: optional(LIMIT), ...CONDITIONS };
 
+export const MATCH = {
+  ...REQUEST,
+  buyer: optional(addressField({ en: "Buyer", ja: "買い手" }, "also series whose list of buyers has this account")),
+};
+
+/** What the command reads of an answer. An older API tells no records, and a newer one may tell more. */
+const {
+  purchases: { items: PURCHASE },
+  silentSeriesCount,
+  hostGpuCounts,
+} = MatchSchema.properties;
+const AnswerSchema = Type.Object({
+  ...Type.Pick(MatchSchema, ["isMatched", "seriesCount", "mostGpuCount"]).properties,
+  purchases: Type.Array(
+    Type.Object({
+      ...Type.Pick(PURCHASE, ["seriesId", "fromAt", "untilAt", "gpuCount"]).properties,
+      lotRecord: Type.Optional(PURCHASE.properties.lotRecord),
+    }),
+  ),
+  silentSeriesCount: Type.Optional(silentSeriesCount),
+  hostGpuCounts: Type.Optional(hostGpuCounts),
+});
+
+type Answer = Static<typeof AnswerSchema>;
 type Request = Input<typeof REQUEST>;
 type Wanted = Omit<Purchase, "series"> & { readonly seriesId: bigint };
 
-export async function matched(context: ActionContext, request: Request): Promise<Purchase[]> {
+/** What `match` shows: the purchases at the chain's prices, and how their lots have delivered. */
+export async function shownMatch(context: ActionContext, { buyer, ...request }: Input<typeof MATCH>): Promise<object> {
+  const purchases = await matched(context, request, buyer);
+  const lots = new Map(purchases.map(({ series, lotRecord }) => [series.lotId, lotRecord]));
+  const shown = await quoted(context, purchases);
+  return {
+    ...shown,
+    purchases: shown.purchases.map((one, at) => ({ ...one, lotId: purchases[at]!.series.lotId })),
+    lots: [...lots].flatMap(([lotId, record]) => (record === undefined ? [] : recordRow(lotId, record))),
+  };
+}
+
+function recordRow(lotId: string, { isSilent, week, fourWeeks, complaintCount, burnedAssets }: LotRecord) {
+  return {
+    lotId,
+    isSilent,
+    weekAvailabilityBps: week.availabilityBps,
+    fourWeekAvailabilityBps: fourWeeks.availabilityBps,
+    measuredHourCount: fourWeeks.hourCount,
+    complaintCount,
+    burnedAssets,
+  };
+}
+
+/** The purchases that the API finds for a request. */
+export async function matched(
+  context: ActionContext,
+  request: Request,
+  buyer = context.account,
+): Promise<(Purchase & { readonly lotRecord: LotRecord | undefined })[]> {
   const { model, gpus, price, interconnect, evidence, efficiency, oneSite, unbroken } = request;
   if (context.api === undefined)
     throw new Failure("Config_NoApi", "matching needs the address of a portal or an API; give it with --api");
@@ -80,13 +143,15 @@ export async function matched(context: ActionContext, request: Request): Promise
     minGpuHoursPerMWh: efficiency,
     isOneSite: oneSite,
     isUnbroken: unbroken,
+    minAvailabilityBps: request.availability,
+    // An older API refuses parameters that it does not know.
+    allowsSilent: request.silent === true || undefined,
+    isHosted: request.hosted === true || undefined,
+    buyer: buyer === ZeroAddress ? undefined : buyer,
   });
-  if (!match.isMatched)
-    throw new Failure(
-      "Compute_NoMatch",
-      `nothing meets this request: ${match.seriesCount} series fit it, with ${match.mostGpuCount} GPUs free in the tightest hour; ask for less, or allow more`,
-    );
-  const wanted = match.purchases.map(({ seriesId, fromAt, untilAt, gpuCount }) => ({
+  if (!match.isMatched) throw new Failure("Compute_NoMatch", `nothing meets this request: ${lackOf(match)}`);
+  const wanted = match.purchases.map(({ seriesId, fromAt, untilAt, gpuCount, lotRecord }) => ({
+    lotRecord,
     seriesId: BigInt(seriesId),
     fromAt: BigInt(fromAt),
     untilAt: BigInt(untilAt),
@@ -103,7 +168,15 @@ export async function matched(context: ActionContext, request: Request): Promise
   }));
 }
 
-/** How some purchases miss a request; undefined if they meet it. Efficiency is not checked. */
+function lackOf({ seriesCount, mostGpuCount, silentSeriesCount: silentCount = 0, hostGpuCounts: sizes = [] }: Answer) {
+  return [
+    `${seriesCount} series fit it, with ${mostGpuCount} GPUs free in the tightest hour; ask for less, or allow more`,
+    ...(sizes.length > 0 ? [`series with a bastion sell whole hosts of ${sizes.join(" or ")} GPUs`] : []),
+    ...(silentCount > 0 ? [`--silent adds ${silentCount} series of lots that send no readings`] : []),
+  ].join("; ");
+}
+
+/** How some purchases miss a request; undefined if they meet it. Efficiency and the lots' records are not checked. */
 async function faultOf(
   context: ActionContext,
   wanted: readonly Wanted[],
@@ -132,11 +205,10 @@ async function faultOf(
   return undefined;
 }
 
-async function asked(api: PortalApi, fields: Record<string, string | bigint | boolean | undefined>): Promise<Match> {
+async function asked(api: PortalApi, fields: Record<string, string | bigint | boolean | undefined>): Promise<Answer> {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) if (value !== undefined) query.set(name, String(value));
-  // A newer API may tell more than this version knows.
-  const match = Value.Clean(MatchSchema, await api.request("GET", `v1/compute/match?${query.toString()}`));
-  if (Value.Check(MatchSchema, match)) return match;
+  const match = Value.Clean(AnswerSchema, await api.request("GET", `v1/compute/match?${query.toString()}`));
+  if (Value.Check(AnswerSchema, match)) return match;
   throw new Failure("Compute_BadMatch", "the API's answer is not a match; check --api");
 }

@@ -87,10 +87,11 @@ function listingsOf(context: MarketContext) {
   return [...context.book.listings.values()].flatMap(
     ({ listingId, rightId, seller, gpuCount: listedCount, priceAssets }) => {
       const series = seriesOf(context, rightId);
-      const { fromAt, untilAt, hourCount } = hoursOf(series, rightId);
+      const { fromAt, untilAt, hourCount, priceAssets: firstAssets } = hoursOf(series, rightId);
       const gpuCount = min(listedCount, (series.balances.get(rightId)?.get(seller) ?? 0n) / hourCount);
       if (gpuCount === 0n || fromAt <= context.nowAt || untilAt > series.endAt) return [];
-      return [{ listingId, right: rightName(rightId), rightId, fromAt, untilAt, gpuCount, priceAssets, seller }];
+      const prices = { priceAssets, premiumAssets: priceAssets - min(priceAssets, firstAssets) };
+      return [{ listingId, right: rightName(rightId), rightId, fromAt, untilAt, gpuCount, ...prices, seller }];
     },
   );
 }

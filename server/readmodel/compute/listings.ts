@@ -5,7 +5,8 @@ import type { View } from "../../chain/events.ts";
 import { EVENT_ID } from "../eventIds.ts";
 import type { PageBefore } from "../pages.ts";
 import { UNTIL_AT, issued } from "./issued.ts";
-import type { MarketNow } from "./marketNow.ts";
+import { largest, type MarketNow } from "./marketNow.ts";
+import { recordsOf } from "./records.ts";
 import { shownHours, timesOf, withSeries, type StoredRight } from "./rights.ts";
 
 // Rights that are listed for resale. A listed right stays with its seller, who may have used or moved it since.
@@ -50,12 +51,20 @@ export async function listingsBefore(view: View, page: PageBefore<bigint>, { ser
      where "gpuCount" > 0 order by "eventId"::int8 desc limit $5`,
     [view.head.time, seriesId ?? null, seller ?? null, page.before ?? null, page.limit],
   );
-  return await withSeries(view, rows);
+  const listings = await withSeries(view, rows);
+  const records = await recordsOf(
+    view,
+    listings.map(({ series }) => series.terms.lotId),
+  );
+  return listings.map((listing) => ({ ...listing, lotRecord: records.get(listing.series.terms.lotId)! }));
 }
 
 /** A listing with the GPUs that can be bought now, which may be none. */
-export async function shownListing(now: MarketNow, stored: ListingRow & StoredRight): Promise<Listing> {
-  const { listingId, eventId, seller, askedAssets } = stored;
+export async function shownListing(
+  now: MarketNow,
+  stored: ListingRow & StoredRight & Pick<Listing, "lotRecord">,
+): Promise<Listing> {
+  const { listingId, eventId, seller, askedAssets, lotRecord } = stored;
   const [hours, status, heldUnits] = await Promise.all([
     shownHours(now, stored),
     now.market.statusOf(stored.series.seriesId),
@@ -64,5 +73,6 @@ export async function shownListing(now: MarketNow, stored: ListingRow & StoredRi
   const { fromAt, untilAt } = timesOf(stored);
   const heldCount = Number((heldUnits * HOUR_SEC) / (untilAt - fromAt));
   const gpuCount = status.isBacked && untilAt <= status.endAt ? Math.min(stored.gpuCount, heldCount) : 0;
-  return { listingId, eventId, seller, ...hours, gpuCount, askedAssets };
+  const premiumAssets = String(largest(0n, BigInt(askedAssets) - BigInt(hours.priceAssets)));
+  return { listingId, eventId, seller, ...hours, gpuCount, askedAssets, premiumAssets, lotRecord };
 }

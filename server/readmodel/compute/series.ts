@@ -1,5 +1,5 @@
 import type { LotDetail } from "../../protocol/api/api.ts";
-import type { Series } from "../../protocol/api/compute/series.ts";
+import type { LotRecord, Series } from "../../protocol/api/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { MAINTENANCE_REASONS } from "../../protocol/leasing/maintenance.ts";
@@ -13,12 +13,14 @@ import { lotsWith } from "../registry/lots.ts";
 import { auctionsOf, type AuctionBook } from "./auctions.ts";
 import type { Issued } from "./issued.ts";
 import { largest, type MarketNow, type Status } from "./marketNow.ts";
+import { recordsOf } from "./records.ts";
 
 // Series: terms and notices from events, with the supply, the funds and the price that the contract has at the block.
 
 /** What the events say about a series. */
 export interface StoredSeries extends Issued {
   readonly lot: LotDetail;
+  readonly lotRecord: LotRecord;
   readonly auction: AuctionBook | undefined;
   readonly maintenance: Series["maintenance"];
 }
@@ -27,6 +29,7 @@ const WEEK_DAY_COUNT = 7;
 
 export async function storedSeries(view: View, series: readonly Issued[]): Promise<StoredSeries[]> {
   const lots = await lotsOf(view, series);
+  const records = await recordsOf(view, [...lots.keys()]);
   const auctions = await auctionsOf(view, series);
   const announced = eventSql("compute", "MaintenanceAnnounced", "e");
   const { rows } = await view.db.query<{ args: EventArgs<"compute", "MaintenanceAnnounced"> }>(
@@ -38,6 +41,7 @@ export async function storedSeries(view: View, series: readonly Issued[]): Promi
   return series.map((one) => ({
     ...one,
     lot: lots.get(one.terms.lotId)!,
+    lotRecord: records.get(one.terms.lotId)!,
     auction: auctions.get(one.seriesId),
     maintenance: (windows.get(one.seriesId) ?? []).map(({ args: { fromAt, untilAt, reason } }) => ({
       fromAt,
@@ -115,6 +119,8 @@ export async function shownSeries(now: MarketNow, stored: StoredSeries): Promise
             firmHourAssets: String(status.firmHourAssets),
           },
     maintenance: stored.maintenance,
+    lotRecord: stored.lotRecord,
+    hosting: null,
   };
 }
 

@@ -105,7 +105,7 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
     async curves(model: string, hourAt?: bigint) {
       const stored = await ofModel(model, async (now) => {
         const wanted = { model, hourCount: 1, fromAt: firstHourOf(now.head, hourAt, 1) };
-        const stocks = await stocksOf(now, wanted);
+        const { stocks } = await stocksOf(now, wanted);
         const seriesIds = stocks.map(({ seriesId }) => seriesId);
         return { head: now.head, wanted, stocks, orders: await demandOf(now, seriesIds, wanted.fromAt) };
       });
@@ -119,10 +119,10 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
       demandContract(addresses, "compute");
       const stored = await ofModel(request.model, async (now) => {
         const wanted = { ...request, fromAt: firstHourOf(now.head, request.fromAt, request.hourCount) };
-        return { head: now.head, wanted, stocks: await stocksOf(now, wanted) };
+        return { head: now.head, wanted, ...(await stocksOf(now, wanted)) };
       });
       if (stored === undefined) return undefined;
-      const { head, wanted, stocks } = stored;
+      const { head, wanted, stocks, silentSeriesCount } = stored;
       const offers = await offersOf(await marketAt(head), stocks, wanted);
       const { pieces = [], method, isOptimal, mostGpuCount } = await match(offers, request, solver);
       return {
@@ -135,6 +135,10 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
         seriesCount: offers.length,
         mostGpuCount,
         purchases: pieces.toSorted((a, b) => a.from - b.from).map((piece) => purchaseOf(piece, wanted.fromAt)),
+        silentSeriesCount,
+        hostGpuCounts: [...new Set(offers.map(({ hostGpuCount }) => hostGpuCount))]
+          .filter((gpuCount) => gpuCount > 1)
+          .sort((a, b) => a - b),
       };
     },
 
@@ -172,5 +176,8 @@ function purchaseOf(piece: Piece<SeriesOffer>, firstAt: bigint): Match["purchase
     siteId: offer.siteId,
     country: offer.country,
     assets: String(assetsOf([piece])),
+    lotRecord: offer.lotRecord,
+    hostGpuCount: offer.hostGpuCount,
+    hasBastion: offer.hasBastion,
   };
 }

@@ -1,3 +1,4 @@
+import type { LotRecord } from "../../protocol/api/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS, type Interconnect } from "../../protocol/compute/names.ts";
 import { powerAssets, salesCoveredBy } from "../../protocol/compute/sale.ts";
@@ -10,6 +11,7 @@ import { countsByHour, soldSpans } from "./hours.ts";
 import { ISSUED, issued, lastsBeyond, modelIdOf, type Issued } from "./issued.ts";
 import { largest, type MarketNow } from "./marketNow.ts";
 import type { Offer } from "./matching/offer.ts";
+import { recordsOf } from "./records.ts";
 import { lotsOf } from "./series.ts";
 
 // What the series of a grade sell on the spot in some hours.
@@ -23,11 +25,17 @@ export interface Wanted {
   readonly minInterconnect?: Interconnect | undefined;
   readonly minEvidenceClass?: number | undefined;
   readonly minGpuHoursPerMWh?: bigint | undefined;
+  readonly minAvailabilityBps?: number | undefined;
+  readonly isHosted?: boolean | undefined;
+  /** Without these two, the series of silent lots and those with a list of buyers are left out. */
+  readonly allowsSilent?: boolean | undefined;
+  readonly buyer?: string | undefined;
 }
 
 /** What the events say about a series that has some of the hours. */
 export interface Stock extends Issued {
   readonly siteId: string;
+  readonly lotRecord: LotRecord;
   /** By hour: the GPUs that are sold on the spot. */
   readonly soldCounts: readonly number[];
 }
@@ -36,22 +44,26 @@ export interface SeriesOffer extends Offer {
   readonly seriesId: string;
   readonly lotId: string;
   readonly country: string;
+  readonly lotRecord: LotRecord;
+  readonly hostGpuCount: number;
+  readonly hasBastion: boolean;
 }
 
 /** The most series that one answer asks the contract about. Those with the lowest stored price come first. */
 export const MAX_STOCK_COUNT = 500;
 const MWH = 1_000_000n;
 
-export async function stocksOf(view: View, wanted: Wanted): Promise<Stock[]> {
+/** The series that may sell some of the hours, and the number of those that are left out because their lots are silent. */
+export async function stocksOf(view: View, wanted: Wanted): Promise<{ stocks: Stock[]; silentSeriesCount: number }> {
   const { fromAt, hourCount, countries, minInterconnect = "Ethernet", minEvidenceClass = 0 } = wanted;
   const repriced = eventSql("compute", "Repriced", "r");
-  const { rows } = await view.db.query<Issued>(
+  const { rows: graded } = await view.db.query<Issued>(
     `${ISSUED} and ${issued.text("terms.modelId")} = $1 and ${lastsBeyond("$2::int8")}
        and ${issued.text("terms.fromAt")}::int8 < $3 and ($4::text[] is null or ${issued.text("terms.country")} = any($4))
        and ${issued.text("terms.interconnect")}::int4 >= $5 and ${issued.text("terms.minEvidenceClass")}::int4 >= $6
      order by coalesce((select ${repriced.text("postedAssets")} from events r where ${repriced.is}
          and ${repriced.text("seriesId")} = ${issued.text("seriesId")} order by r.block desc, r.log_index desc limit 1),
-       ${issued.text("terms.pricing.startAssets")})::numeric, e.block, e.log_index limit ${MAX_STOCK_COUNT}`,
+       ${issued.text("terms.pricing.startAssets")})::numeric, e.block, e.log_index`,
     [
       modelIdOf(wanted.model),
       fromAt,
@@ -61,14 +73,26 @@ export async function stocksOf(view: View, wanted: Wanted): Promise<Stock[]> {
       minEvidenceClass,
     ],
   );
+  const records = await recordsOf(
+    view,
+    graded.map(({ terms }) => terms.lotId),
+  );
+  const recorded = graded.map((row) => ({ ...row, lotRecord: records.get(row.terms.lotId)! }));
+  const heard = recorded.filter(({ lotRecord }) => wanted.allowsSilent === true || !lotRecord.isSilent);
+  const rows = heard.filter(({ lotRecord }) => isAvailable(lotRecord, wanted)).slice(0, MAX_STOCK_COUNT);
   const lots = await lotsOf(view, rows);
   const seriesIds = rows.map(({ seriesId }) => seriesId);
   const sold = Map.groupBy(await soldSpans(view, seriesIds, fromAt), ({ seriesId }) => seriesId);
-  return rows.map((row) => ({
+  const stocks = rows.map((row) => ({
     ...row,
     siteId: lots.get(row.terms.lotId)!.siteId,
     soldCounts: countsByHour(sold.get(row.seriesId) ?? [], fromAt, hourCount),
   }));
+  return { stocks, silentSeriesCount: recorded.length - heard.length };
+}
+
+function isAvailable({ week, fourWeeks }: LotRecord, { minAvailabilityBps = 0 }: Wanted): boolean {
+  return [week, fourWeeks].every(({ availabilityBps }) => (availabilityBps ?? 0) >= minAvailabilityBps);
 }
 
 /** The offers of those series that the contract would sell now. */
@@ -101,6 +125,9 @@ async function offerOf(now: MarketNow, stock: Stock, wanted: Wanted): Promise<Se
     lotId: terms.lotId,
     country: countryText(terms.country),
     siteId,
+    lotRecord: stock.lotRecord,
+    hostGpuCount: 1,
+    hasBastion: false,
     freeCounts,
     capAssets: BigInt(terms.pricing.capAssets),
     sellableAssets: salesCoveredBy(status.funds.bondAssets - status.lockedAssets, terms.service),

@@ -183,6 +183,8 @@ describe("the compute market in the API", function () {
         ["2", 1],
         ["1", 3],
       ]);
+      const premiums = (await api.list<holdings.Listing>("/v1/compute/listings")).map((one) => one.premiumAssets);
+      expect(premiums).to.deep.equal(["0", usd(1)]);
       await alice.delist(2);
       await alice.allocate(rightId, 1, "");
       expect(await listed()).to.deep.equal([["1", 2]]);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { BrowserProvider, getAddress, toBeHex, type Addressable } from "ethers";
+import { BrowserProvider, getAddress, toBeHex, type Addressable, type JsonRpcApiProvider } from "ethers";
 
 import { buildApp } from "../../../server/api/app.ts";
 import { contractsAfter } from "../../../server/chain/contractsAt.ts";
@@ -11,8 +11,7 @@ import type { Problem } from "../../../server/protocol/api/api.ts";
 import type { Challenge } from "../../../server/protocol/api/session.ts";
 import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS, isOptional } from "../../../server/protocol/systemContracts.ts";
-import { readModel } from "../../../server/readmodel/readmodel.ts";
-import type { Signer } from "../../contracts/capital-values.ts";
+import { readModel, type ReadModelOptions } from "../../../server/readmodel/readmodel.ts";
 import { computeStage } from "../../contracts/compute/stage.ts";
 import { sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
@@ -21,10 +20,15 @@ import { silentParts } from "../readmodel/silent.ts";
 
 // The API over the contracts of the compute market's own tests, whose meters and index the tests set.
 
-export type Served = Awaited<ReturnType<typeof serve>>;
+export type Served = Awaited<ReturnType<typeof serveChain>>;
+
+interface Signer {
+  readonly address: string;
+  signMessage(message: string): Promise<string>;
+}
 
 /** `isOlder`: the API of a deployment that has no market. */
-export async function serve(isOlder = false) {
+export async function serve(isOlder = false): Promise<Served> {
   const s = await computeStage();
   const node = s.ethers.provider;
   const provider = new BrowserProvider(
@@ -42,7 +46,16 @@ export async function serve(isOlder = false) {
   const chainId = Number((await provider.getNetwork()).chainId);
   const sample = sampleSources().deployment() as Deployment;
   const deployment: Deployment = { ...sample, chainId, startBlock: 1, addresses: addresses as Addresses };
+  const served = await serveChain(provider, deployment);
+  return { ...served, stop: () => served.stop().finally(() => provider.destroy()) };
+}
 
+/** The API over any chain. Without `proofs` it has no published readings. */
+export async function serveChain(
+  provider: JsonRpcApiProvider,
+  deployment: Deployment,
+  proofs: ReadModelOptions["proofs"] = silentParts.proofs,
+) {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-compute-"));
   const store = await openStoreIn(folder);
   const follower = startFollower({ store, provider, deployment, canShrink: true });
@@ -51,6 +64,7 @@ export async function serve(isOlder = false) {
     store,
     follower,
     deployment,
+    proofs,
     contractsAfter: (block) => contractsAfter(provider, deployment.addresses, block),
   });
   const app = await buildApp({
@@ -88,7 +102,6 @@ export async function serve(isOlder = false) {
       await app.close();
       await follower.stop();
       await store.close();
-      provider.destroy();
       rmSync(folder, { recursive: true, force: true });
     },
   };

@@ -1,4 +1,4 @@
-import { NativeSelect } from "@mantine/core";
+import { Checkbox, NativeSelect } from "@mantine/core";
 import { useState } from "react";
 import { useAnswer, useList } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -50,13 +50,21 @@ export default function ComputePage() {
 function OfModel({ model }: { model: string }) {
   const words = useWords(computeWords);
   const series = useList("/v1/compute/series", "before", { query: { model, isOpen: "true" } });
+  const [allowsSilent, setAllowsSilent] = useState(false);
+  const offered = { ...series, data: series.data?.filter(({ lotRecord }) => allowsSilent || !lotRecord.isSilent) };
   return (
     <>
-      <FindPart model={model} />
+      <Checkbox
+        mb="md"
+        label={words.allowsSilent}
+        checked={allowsSilent}
+        onChange={(event) => setAllowsSilent(event.currentTarget.checked)}
+      />
+      <FindPart model={model} allowsSilent={allowsSilent} />
       <Section title={words.onOffer} lead={words.onOfferLead}>
-        <SeriesTable of={series} empty={<Empty title={words.noSeries}>{words.noSeriesLead}</Empty>} />
+        <SeriesTable of={offered} empty={<Empty title={words.noSeries}>{words.noSeriesLead}</Empty>} />
       </Section>
-      <ResalesPart />
+      <ResalesPart allowsSilent={allowsSilent} />
       <HistoryPart model={model} />
       <CurvesPart model={model} />
       <ForwardsPart model={model} />

@@ -1,4 +1,4 @@
-import { Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
+import { Button, Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
 import { BUY, spotPlan } from "../../../server/actions/compute/buying.ts";
@@ -6,6 +6,7 @@ import type { Match } from "../../../server/protocol/api/compute/match.ts";
 import { INTERCONNECTS } from "../../../server/protocol/compute/names.ts";
 import { AHEAD_HOUR_COUNT } from "../../../server/protocol/compute/sale.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
+import { BPS } from "../../../server/protocol/units.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
@@ -13,8 +14,10 @@ import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { hoursFacts } from "./facts.ts";
 import { CountField, Fields, HourField, unitsOr, useCount, useHour } from "./fields.tsx";
+import { AccessText, useRecordColumns } from "./record.tsx";
 import { SeriesLink } from "./SeriesLink.tsx";
 import { useFormatter } from "./formatter.tsx";
 import { typedCountries } from "./typed.ts";
@@ -22,9 +25,10 @@ import { typedCountries } from "./typed.ts";
 type Query = Record<string, string | number | undefined>;
 
 const TYPING_MS = 400;
+const PERCENT_DIGIT_COUNT = 2;
 
 /** A request for hours, the purchases that the API matches it with, and the button that buys them. */
-export function FindPart({ model }: { model: string }) {
+export function FindPart({ model, allowsSilent }: { model: string; allowsSilent: boolean }) {
   const formatter = useFormatter();
   const { words, money, nextAt } = formatter;
   const gpus = useCount(1, 99_999);
@@ -32,10 +36,15 @@ export function FindPart({ model }: { model: string }) {
   const start = useHour(nextAt, nextAt + (AHEAD_HOUR_COUNT - (hours.count ?? 1)) * HOUR_SEC);
   const limit = useAmountInput(money.decimalCount);
   const efficiency = useCount("", 1_000_000);
+  const availability = useAmountInput(PERCENT_DIGIT_COUNT);
+  const leastBps = unitsOr(availability, 0n);
+  const isPercent = leastBps !== undefined && leastBps <= BPS;
+  const { account } = useWallet();
   const [values, setValues] = useState({
     countries: "",
     interconnect: "Ethernet",
     evidence: "1",
+    isHosted: false,
     isOneSite: false,
     isUnbroken: false,
   });
@@ -45,6 +54,7 @@ export function FindPart({ model }: { model: string }) {
     hours.count !== undefined &&
     countries !== undefined &&
     !efficiency.isMalformed &&
+    isPercent &&
     unitsOr(limit, 0n) !== undefined;
   const query: Query = {
     model,
@@ -58,6 +68,10 @@ export function FindPart({ model }: { model: string }) {
     minGpuHoursPerMWh: efficiency.count,
     isOneSite: String(values.isOneSite),
     isUnbroken: String(values.isUnbroken),
+    minAvailabilityBps: leastBps?.toString(),
+    isHosted: String(values.isHosted),
+    allowsSilent: String(allowsSilent),
+    buyer: account,
   };
   const typed = isComplete ? JSON.stringify(query) : "";
   const [asked] = useDebouncedValue(typed, TYPING_MS);
@@ -98,6 +112,17 @@ export function FindPart({ model }: { model: string }) {
               onChange={(event) => setValues({ ...values, evidence: event.currentTarget.value })}
             />
             <CountField label={words.efficiency} input={efficiency} />
+            <AmountField
+              label={words.minAvailability}
+              input={availability}
+              unit="%"
+              hint={<span className={isPercent ? "" : "bad"}>0 – 100</span>}
+            />
+            <Checkbox
+              label={words.hosted}
+              checked={values.isHosted}
+              onChange={(event) => setValues({ ...values, isHosted: event.currentTarget.checked })}
+            />
             <Checkbox
               label={words.oneSite}
               checked={values.isOneSite}
@@ -112,7 +137,7 @@ export function FindPart({ model }: { model: string }) {
         </details>
         {isComplete && (
           <Answered of={{ ...answer, data: match }}>
-            {(found) => <Found match={found} gpuCount={gpus.count!} />}
+            {(found) => <Found match={found} gpuCount={gpus.count!} onCount={(count) => gpus.set(String(count))} />}
           </Answered>
         )}
         <Group justify="flex-end">
@@ -128,15 +153,24 @@ export function FindPart({ model }: { model: string }) {
   );
 }
 
-function Found({ match, gpuCount }: { match: Match; gpuCount: number }) {
+function Found({ match, gpuCount, onCount }: { match: Match; gpuCount: number; onCount: (count: number) => void }) {
   const { words, period, price, cash } = useFormatter();
-  const { isMatched, seriesCount, mostGpuCount } = match;
+  const { isMatched, seriesCount, mostGpuCount, silentSeriesCount } = match;
+  const unevenCount = match.hostGpuCounts.find((count) => gpuCount % count !== 0);
   const columns: Column<Match["purchases"][number]>[] = [
     { key: "series", title: words.series, cell: (row) => <SeriesLink of={row} /> },
     { key: "gpus", title: words.gpus, isFigure: true, cell: (row) => row.gpuCount },
-    { key: "hours", title: words.hours, cell: period },
+    { key: "hours", title: words.hours, wraps: true, cell: period },
     { key: "price", title: words.price, isFigure: true, cell: (row) => price(row.maxPriceAssets) },
     { key: "total", title: words.total, isFigure: true, cell: (row) => cash(row.assets) },
+    ...useRecordColumns(),
+    { key: "access", title: words.access, cell: (row) => <AccessText {...row} /> },
+  ];
+  const wholeCount = unevenCount === undefined ? gpuCount : Math.ceil(gpuCount / unevenCount) * unevenCount;
+  const notes = [
+    ...(match.purchases.some(({ hasBastion }) => !hasBastion) ? [words.noBastionHint] : []),
+    ...(silentSeriesCount > 0 ? [words.silentHint(String(silentSeriesCount))] : []),
+    ...(isMatched && !match.isOptimal ? [words.notProven] : []),
   ];
   const lack = mostGpuCount < gpuCount ? words.tooFewHint(String(mostGpuCount)) : words.limitedHint;
   return (
@@ -148,11 +182,19 @@ function Found({ match, gpuCount }: { match: Match; gpuCount: number }) {
         rowKey={({ seriesId, fromAt, untilAt }) => `${seriesId} ${fromAt} ${untilAt}`}
         empty={<Empty title={words.noMatch}>{seriesCount === 0 ? words.noSeriesHint : lack}</Empty>}
       />
-      {isMatched && !match.isOptimal && (
-        <Text size="sm" c="dimmed">
-          {words.notProven}
-        </Text>
+      {unevenCount !== undefined && (
+        <Group gap="xs">
+          <Text size="sm">{words.hostsHint(String(unevenCount))}</Text>
+          <Button size="compact-sm" variant="default" onClick={() => onCount(wholeCount)}>
+            {words.askFor(String(wholeCount))}
+          </Button>
+        </Group>
       )}
+      {notes.map((note) => (
+        <Text key={note} size="sm" c="dimmed">
+          {note}
+        </Text>
+      ))}
     </>
   );
 }

@@ -10,11 +10,12 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { ChosenPanel, useChosen } from "./Chosen.tsx";
 import { hoursFacts } from "./facts.ts";
 import { CountField, Fields, useCount } from "./fields.tsx";
+import { useRecordColumns } from "./record.tsx";
 import { SeriesLink } from "./SeriesLink.tsx";
 import { useFormatter } from "./formatter.tsx";
 
 /** The rights that are listed for resale: all, or those of one series. */
-export function ResalesPart({ seriesId }: { seriesId?: string }) {
+export function ResalesPart({ seriesId, allowsSilent = true }: { seriesId?: string; allowsSilent?: boolean }) {
   const { words, period, price } = useFormatter();
   const listings = useList("/v1/compute/listings", "before", { query: { seriesId } });
   const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
@@ -39,6 +40,13 @@ export function ResalesPart({ seriesId }: { seriesId?: string }) {
       sortBy: (row) => BigInt(row.askedAssets),
     },
     { key: "first", title: words.firstPrice, isFigure: true, cell: (row) => price(row.priceAssets) },
+    {
+      key: "premium",
+      title: words.premium,
+      isFigure: true,
+      cell: ({ premiumAssets }) => (premiumAssets === "0" ? "—" : <span className="warn">{price(premiumAssets)}</span>),
+    },
+    ...useRecordColumns(),
   ];
   return (
     <Section title={words.resales} lead={words.resalesLead}>
@@ -47,7 +55,7 @@ export function ResalesPart({ seriesId }: { seriesId?: string }) {
           <DataTable
             caption={words.resales}
             columns={columns}
-            rows={rows}
+            rows={rows.filter(({ lotRecord }) => allowsSilent || !lotRecord.isSilent)}
             rowKey={(row) => row.listingId}
             more={listings}
             empty={

@@ -1,32 +1,33 @@
+import { Button } from "@mantine/core";
 import type { ReactNode } from "react";
 import type { Series } from "../../../server/protocol/api/compute/series.ts";
 import type { ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Answered } from "../../components/States.tsx";
-import { percentText } from "../../format.ts";
-import { useLanguage } from "../../language.tsx";
+import { AccessText, useRecordColumns } from "./record.tsx";
 import { SeriesLink } from "./SeriesLink.tsx";
 import { useFormatter } from "./formatter.tsx";
 
 interface SeriesTableProps {
   of: ListAnswer<Series>;
   empty: ReactNode;
-  /** Columns that take the place of the grade. */
+  /** Columns that take the place of the lot's record and the grade. */
   own?: Column<Series>[];
 }
 
 /** Series with their next price. */
 export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
   const { words, price, period } = useFormatter();
-  const { language } = useLanguage();
   const grade: Column<Series>[] = [
-    { key: "interconnect", title: words.interconnect, cell: (row) => row.grade.interconnect },
+    ...useRecordColumns(),
     {
-      key: "availability",
-      title: words.availability,
-      isFigure: true,
-      cell: ({ service }) => percentText(service.availabilityBps, language),
+      key: "access",
+      title: words.access,
+      cell: ({ hosting }) => (
+        <AccessText hasBastion={(hosting?.bastion ?? null) !== null} hostGpuCount={hosting?.hostGpuCount ?? 1} />
+      ),
     },
+    { key: "interconnect", title: words.interconnect, cell: (row) => row.grade.interconnect },
   ];
   const columns: Column<Series>[] = [
     { key: "series", title: words.series, cell: (row) => <SeriesLink of={{ ...row, country: row.grade.country }} /> },
@@ -44,6 +45,7 @@ export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
       isFigure: true,
       cell: ({ spot, gpuCount }) => `${spot?.freeGpuCount ?? "—"} / ${gpuCount}`,
     },
+    ...(own === undefined ? grade : []),
     {
       key: "window",
       title: words.window,
@@ -51,10 +53,10 @@ export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
       cell: ({ fromAt, endAt }) => period({ fromAt, untilAt: endAt }),
       sortBy: ({ fromAt }) => Number(fromAt),
     },
-    ...(own ?? grade),
+    ...(own ?? []),
   ];
   return (
-    <Answered of={answer} empty={empty}>
+    <Answered of={answer} empty={answer.hasMore ? <Button onClick={answer.more}>{words.onOffer}</Button> : empty}>
       {(rows) => (
         <DataTable caption={words.series} columns={columns} rows={rows} rowKey={(row) => row.seriesId} more={answer} />
       )}

@@ -4,7 +4,7 @@ import { inBoth } from "../../language.tsx";
 export const computeWords = inBoth({
   en: {
     title: "GPU-hours",
-    lead: "Buy GPUs by the hour. You pay ahead into escrow, and get your money back for time that the meters do not show as delivered.",
+    lead: "Buy GPUs by the hour. You pay ahead into escrow, and time that is shown to be missing is refunded.",
     noMarket: "This deployment has no compute market",
     noMarketHint: "An older version made it. A deployment of this version has one.",
     yourHours: "Your hours",
@@ -24,6 +24,17 @@ export const computeWords = inBoth({
     accessKey: "Public SSH key",
     accessKeyHint: "The line of a file like id_ed25519.pub. It is published on the chain, without its comment.",
 
+    measured: "Available, 7 / 28 days",
+    overHours: (count: string) => `${count} h measured`,
+    silent: "Sends no readings",
+    allowsSilent: "Include lots that send no readings",
+    complaints: "Complaints",
+    burned: (amount: string) => `${amount} burned`,
+    access: "Access",
+    byBastion: "SSH bastion",
+    noBastion: "No bastion",
+    hostsOf: (count: string) => `hosts of ${count} GPUs`,
+
     find: "Find hours",
     findLead: "The cheapest purchases that meet your request, over all series. They are bought together or not at all.",
     maxPrice: "Highest price per GPU-hour",
@@ -35,13 +46,18 @@ export const computeWords = inBoth({
     minInterconnect: "Interconnect, at least",
     minEvidence: "Evidence class, at least",
     efficiency: "GPU-hours per MWh, at least",
+    minAvailability: "Measured availability, at least",
+    hosted: "Only with a bastion",
     oneSite: "All GPUs at one site",
     unbroken: "The same GPUs for all hours",
     noMatch: "Nothing meets this request",
     noSeriesHint: "No series of this kind sells these hours. Try other hours or fewer conditions.",
     tooFewHint: (count: string) => `In the tightest hour, ${count} GPUs are free. Ask for fewer GPUs or other hours.`,
-    limitedHint:
-      "Enough GPUs are free, but your conditions or the sellers' bonds rule them out. Raise your price or ask for less.",
+    limitedHint: "Enough GPUs are free, but your conditions or the sellers' terms rule them out.",
+    hostsHint: (count: string) => `Some series sell only whole hosts of ${count} GPUs.`,
+    askFor: (count: string) => `Ask for ${count} GPUs`,
+    silentHint: (count: string) => `Series left out because their lots send no readings: ${count}.`,
+    noBastionHint: "Without a bastion, you have to arrange with the seller how you get onto the GPUs.",
     notProven: "The search was cut short, so a cheaper set may exist.",
     purchases: "Purchases",
 
@@ -62,9 +78,11 @@ export const computeWords = inBoth({
     },
 
     resales: "Resales",
-    resalesLead: "Hours that their holders offer. A refund goes by the first price, not by the one that you pay.",
+    resalesLead:
+      "Hours that their holders offer. A stop and a refund go by the first price, so a premium is at your own risk.",
     noResales: "No hours are listed for resale",
     firstPrice: "First price",
+    premium: "Premium, at your risk",
     choose: "Buy…",
     gone: "These hours are no longer here.",
 
@@ -92,7 +110,7 @@ export const computeWords = inBoth({
   },
   ja: {
     title: "GPU時間",
-    lead: "GPUを1時間単位で購入できます。代金は前払いでエスクローに預けられ、メーターで提供が確認できない時間の分は返金されます。",
+    lead: "GPUを1時間単位で購入できます。代金は前払いでエスクローに預けられ、未提供と確認された時間の分は返金されます。",
     noMarket: "このデプロイにはGPU時間市場がありません",
     noMarketHint: "旧バージョンで作成されたデプロイです。このバージョンのデプロイには市場があります。",
     yourHours: "保有GPU時間",
@@ -112,6 +130,17 @@ export const computeWords = inBoth({
     accessKey: "SSH公開鍵",
     accessKeyHint: "id_ed25519.pub などのファイルの1行です。コメントを除いてチェーン上に公開されます。",
 
+    measured: "実測稼働率(7日 / 28日)",
+    overHours: (count: string) => `計測 ${count} 時間`,
+    silent: "計測値の報告なし",
+    allowsSilent: "計測値を報告していないロットも含める",
+    complaints: "苦情",
+    burned: (amount: string) => `${amount} を焼却`,
+    access: "接続",
+    byBastion: "SSH踏み台",
+    noBastion: "踏み台なし",
+    hostsOf: (count: string) => `ホスト単位(${count} 基)`,
+
     find: "GPU時間を探す",
     findLead:
       "すべてのシリーズから、条件を満たす最安の組み合わせを探します。全部まとめて購入するか、何も購入しないかのどちらかです。",
@@ -124,14 +153,19 @@ export const computeWords = inBoth({
     minInterconnect: "インターコネクトの下限",
     minEvidence: "証拠クラスの下限",
     efficiency: "MWhあたりのGPU時間の下限",
+    minAvailability: "実測稼働率の下限",
+    hosted: "踏み台のあるシリーズのみ",
     oneSite: "すべてのGPUを同じ拠点にする",
     unbroken: "全期間を同じGPUにする",
     noMatch: "条件を満たす組み合わせがありません",
     noSeriesHint: "この時間帯を販売している該当シリーズがありません。時間帯を変えるか、条件を減らしてください。",
     tooFewHint: (count: string) =>
       `空きが最も少ない時間のGPUは ${count} 基です。GPU数を減らすか、時間帯を変えてください。`,
-    limitedHint:
-      "GPUの空きは十分ですが、条件または売り手の保証金の制限に合いません。価格を上げるか、数量を減らしてください。",
+    limitedHint: "GPUの空きは十分ですが、指定の条件または売り手の販売条件に合いません。",
+    hostsHint: (count: string) => `一部のシリーズは ${count} 基のホスト単位でのみ販売されます。`,
+    askFor: (count: string) => `${count} 基で探す`,
+    silentHint: (count: string) => `計測値を報告していないロットのシリーズ ${count} 件を除外しました。`,
+    noBastionHint: "踏み台がない場合、GPUへの接続方法は売り手と個別に取り決める必要があります。",
     notProven: "探索を途中で打ち切ったため、より安い組み合わせがある可能性があります。",
     purchases: "購入内容",
 
@@ -152,9 +186,11 @@ export const computeWords = inBoth({
     },
 
     resales: "転売",
-    resalesLead: "保有者が出品しているGPU時間です。返金は、お支払いの価格ではなく当初価格に基づきます。",
+    resalesLead:
+      "保有者が出品しているGPU時間です。停止時の返金も未提供分の返金も当初価格に基づくため、上乗せ分は買い手のリスクです。",
     noResales: "転売の出品はありません",
     firstPrice: "当初価格",
+    premium: "上乗せ分(返金対象外)",
     choose: "購入…",
     gone: "このGPU時間はもうありません。",
 

@@ -61,6 +61,12 @@ export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
       step("prove", "/audit"),
       step("papers", "/audit/papers"),
     ],
+    buyer: [
+      step("rent", "/compute"),
+      step("connect", "/compute/hours"),
+      step("measure", "/compute/hours"),
+      step("stop", "/compute/hours"),
+    ],
   };
   return (
     <Opened takesFocus={takesFocus}>

@@ -13,7 +13,7 @@ import type { ComputeSources } from "../../../readmodel/compute/sources.ts";
 import type { Api } from "../../http.ts";
 import { answers } from "../../openapi.ts";
 import { unknown } from "../../problems.ts";
-import { beforeOf, flagOf, givenNumber, offsetPage } from "../parameters.ts";
+import { beforeOf, flagOf, givenAddress, givenNumber, offsetPage } from "../parameters.ts";
 
 /** What the hours of a GPU model cost: for a request, in the past, now and ahead. */
 export function priceRoutes(app: Api, sources: ComputeSources): void {
@@ -46,6 +46,10 @@ export function priceRoutes(app: Api, sources: ComputeSources): void {
         minGpuHoursPerMWh: givenNumber(query.minGpuHoursPerMWh, "minGpuHoursPerMWh"),
         isOneSite: flagOf(query.isOneSite),
         isUnbroken: flagOf(query.isUnbroken),
+        allowsSilent: flagOf(query.allowsSilent),
+        minAvailabilityBps: Number(query.minAvailabilityBps ?? 0),
+        isHosted: flagOf(query.isHosted),
+        buyer: givenAddress(query.buyer, "buyer"),
       });
       return known(found, query);
     },

@@ -1,6 +1,6 @@
 import { Type, type Static } from "typebox";
 import { Address, Amount, Count, Hash, PageLimit, U64, UnixTime, oneOf, orNull, strict } from "../../schemaTypes.ts";
-import { BidSchema, RightId, SeriesNameSchema } from "./series.ts";
+import { BidSchema, LotRecordSchema, RightId, SeriesNameSchema } from "./series.ts";
 
 // The REST API's answers about what accounts have in the compute market.
 
@@ -95,6 +95,12 @@ export const ListingSchema = Type.Object(
     ...hours,
     gpuCount: Type.Integer({ ...Count, description: "GPUs that are listed and that the seller still holds" }),
     askedAssets: Type.String({ ...Amount, description: "the price of a GPU-hour in this resale" }),
+    premiumAssets: Type.String({
+      ...Amount,
+      description:
+        "what that is above the first price; the buyer's risk, because a stop and a refund go by the first price",
+    }),
+    lotRecord: LotRecordSchema,
   },
   strict,
 );

@@ -1,7 +1,18 @@
 import { Type, type Static } from "typebox";
 import { INTERCONNECTS } from "../../compute/names.ts";
-import { Amount, Count, CountryCode, Flag, U64, UnixTime, oneOf, strict, queryChoice } from "../../schemaTypes.ts";
-import { ModelName, RightId } from "./series.ts";
+import {
+  Address,
+  Amount,
+  Count,
+  CountryCode,
+  Flag,
+  U64,
+  UnixTime,
+  oneOf,
+  strict,
+  queryChoice,
+} from "../../schemaTypes.ts";
+import { LotRecordSchema, ModelName, RightId } from "./series.ts";
 
 // A request for GPU-hours, and the purchases that meet it.
 
@@ -22,6 +33,17 @@ export const MatchQuerySchema = Type.Object(
     isUnbroken: Type.Optional(
       Type.Unsafe<"true" | "false">({ ...Flag, description: "every purchase has all hours, so no job has to move" }),
     ),
+    allowsSilent: Type.Optional(
+      Type.Unsafe<"true" | "false">({ ...Flag, description: "also lots of which the newest report has no reading" }),
+    ),
+    minAvailabilityBps: Type.Optional(
+      Type.String({
+        pattern: "^(0|[1-9][0-9]{0,3}|10000)$",
+        description: "the least measured over 7 and over 28 days",
+      }),
+    ),
+    isHosted: Type.Optional(Type.Unsafe<"true" | "false">({ ...Flag, description: "only series with a bastion" })),
+    buyer: Type.Optional(Type.String({ ...Address, description: "also series whose list of buyers has this account" })),
   },
   strict,
 );
@@ -38,6 +60,9 @@ const PurchaseSchema = Type.Object(
     siteId: U64,
     country: CountryCode,
     assets: Amount,
+    lotRecord: LotRecordSchema,
+    hostGpuCount: Count,
+    hasBastion: Type.Boolean(),
   },
   strict,
 );
@@ -55,6 +80,13 @@ export const MatchSchema = Type.Object(
     seriesCount: Type.Integer({ ...Count, description: "series of this grade that sell some of these hours" }),
     mostGpuCount: Type.Integer({ ...Count, description: "GPUs that these series have free in the tightest hour" }),
     purchases: Type.Array(PurchaseSchema),
+    silentSeriesCount: Type.Integer({
+      ...Count,
+      description: "series that were left out because their lots are silent",
+    }),
+    hostGpuCounts: Type.Array(Count, {
+      description: "the sizes of the hosts, of the series that sell only whole ones",
+    }),
   },
   strict,
 );

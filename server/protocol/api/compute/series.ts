@@ -31,6 +31,42 @@ export const SeriesNameSchema = Type.Object(
   strict,
 );
 
+const MeasuredSchema = Type.Object(
+  {
+    hourCount: Type.Integer({ ...Count, description: "the reported hours since the lot was first attested" }),
+    availabilityBps: Type.Union([Bps, Type.Null()], {
+      description: "the part of these hours in which the lot's GPUs were available; null if there is no such hour",
+    }),
+  },
+  strict,
+);
+
+/** How a lot has delivered, over all its series. */
+export const LotRecordSchema = Type.Object(
+  {
+    isSilent: Type.Boolean({ description: "the newest report has no reading of the lot" }),
+    week: MeasuredSchema,
+    fourWeeks: MeasuredSchema,
+    complaintCount: Count,
+    burnedAssets: Type.String({ ...Amount, description: "the fees that its buyers burned with their complaints" }),
+  },
+  strict,
+);
+
+/** How the buyers of a series get onto its hosts. */
+export const HostingSchema = Type.Object(
+  {
+    hostGpuCount: Type.Integer({ ...Count, description: "rights are sold and moved in multiples of this" }),
+    bastion: Type.Union([Type.Object({ endpoint: Type.String(), hostKey: Type.String() }, strict), Type.Null()], {
+      description: "its address as user@host:port, and its SSH host key; null if the seller's texts are malformed",
+    }),
+    daemon: Type.String({ ...Address, description: "the account that may pause sales and waive fees" }),
+    isPaused: Type.Boolean(),
+    hasBuyerList: Type.Boolean(),
+  },
+  strict,
+);
+
 /** A bid of an auction. Before the clearing, `wonGpuCount` is what it would win now. */
 export const BidSchema = Type.Object(
   { eventId: U64, placedAt: UnixTime, gpuCount: Count, priceAssets: Amount, wonGpuCount: Count },
@@ -134,6 +170,8 @@ export const SeriesSchema = Type.Object(
     maintenance: Type.Array(
       Type.Object({ fromAt: UnixTime, untilAt: UnixTime, reason: oneOf(MAINTENANCE_REASONS) }, strict),
     ),
+    lotRecord: LotRecordSchema,
+    hosting: orNull(HostingSchema),
   },
   strict,
 );
@@ -196,6 +234,8 @@ export const SeriesHoursQuerySchema = Type.Object(
 );
 
 export type SeriesName = Static<typeof SeriesNameSchema>;
+export type LotRecord = Static<typeof LotRecordSchema>;
+export type Hosting = Static<typeof HostingSchema>;
 export type Bid = Static<typeof BidSchema>;
 export type Series = Static<typeof SeriesSchema>;
 export type SeriesHour = Static<typeof SeriesHourSchema>;

@@ -8,6 +8,7 @@ import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { computeWords } from "../computeWords.ts";
+import { AccessText, useRecordTexts } from "../record.tsx";
 import { ResalesPart } from "../ResalesPart.tsx";
 import { InMarket, useFormatter } from "../formatter.tsx";
 import { AuctionPart, DaysPart, SalesPart, TermsPart } from "./SeriesParts.tsx";
@@ -42,7 +43,8 @@ export default function SeriesPage() {
 function OneSeries({ series }: { series: Series }) {
   const { words: market, price, cash, time, period } = useFormatter();
   const words = useWords(seriesWords);
-  const { seriesId, spot, funds, doubtedAt } = series;
+  const { available, over, burned } = useRecordTexts();
+  const { seriesId, spot, funds, doubtedAt, lotRecord, hosting } = series;
   return (
     <>
       <Stack mb="xl">
@@ -63,10 +65,26 @@ function OneSeries({ series }: { series: Series }) {
           >
             {cash(funds.bondAssets)}
           </Figure>
+          {(["week", "fourWeeks"] as const).map((span) => (
+            <Figure key={span} label={words.measured[span]} note={over(lotRecord[span])}>
+              {available(lotRecord[span])}
+            </Figure>
+          ))}
+          <Figure label={market.complaints} note={burned(lotRecord)}>
+            {lotRecord.complaintCount}
+          </Figure>
+          <Figure label={market.access} isText note={hosting?.hasBuyerList === true ? words.buyerList : undefined}>
+            <AccessText hasBastion={(hosting?.bastion ?? null) !== null} hostGpuCount={hosting?.hostGpuCount ?? 1} />
+          </Figure>
         </Figures>
+        {lotRecord.isSilent && (
+          <Alert color="red" title={market.silent}>
+            {words.silent}
+          </Alert>
+        )}
         {series.suspendedBy !== null && (
           <Alert color="yellow" title={series.suspendedBy}>
-            {words.suspended}
+            {hosting?.isPaused === true ? words.paused : words.suspended}
           </Alert>
         )}
         {doubtedAt !== null && <Alert color="yellow">{words.doubted(time(doubtedAt))}</Alert>}

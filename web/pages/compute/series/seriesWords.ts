@@ -9,6 +9,10 @@ export const seriesWords = inBoth({
     cap: "Cap",
     bond: "Seller's bond",
     covers: (amount: string) => `covers further sales of ${amount}`,
+    measured: { week: "Available, 7 days", fourWeeks: "Available, 28 days" },
+    buyerList: "Only for buyers on the seller's list",
+    silent: "The newest report has no reading of this lot. Its GPUs may be off.",
+    paused: "The seller has paused its sales. Hours that are sold are still owed.",
     suspended:
       "The series sells nothing now. Its lot may lack evidence, its floor may be above its cap, or the holder of its lien may refuse.",
     doubted: (time: string) =>
@@ -62,7 +66,7 @@ export const seriesWords = inBoth({
     soldUnits: "GPU-hours sold",
     income: "Income",
     refunds: "To be refunded",
-    undelivered: "Not delivered (GPU time of the lot)",
+    undelivered: "Not delivered (GPU time)",
   },
   ja: {
     title: (name: string) => `シリーズ ${name}`,
@@ -71,6 +75,10 @@ export const seriesWords = inBoth({
     cap: "上限価格",
     bond: "売り手の保証金",
     covers: (amount: string) => `あと ${amount} の販売が可能`,
+    measured: { week: "実測稼働率(7日)", fourWeeks: "実測稼働率(28日)" },
+    buyerList: "売り手のリストにある買い手のみ",
+    silent: "最新の報告にこのロットの計測値がありません。GPUが停止している可能性があります。",
+    paused: "売り手が販売を一時停止しています。販売済みのGPU時間の提供義務は続きます。",
     suspended:
       "このシリーズは現在販売されていません。ロットの証拠の不足、下限価格が上限価格を超えていること、担保権者の拒否などが原因です。",
     doubted: (time: string) =>
@@ -124,6 +132,6 @@ export const seriesWords = inBoth({
     soldUnits: "販売GPU時間",
     income: "収入",
     refunds: "返金対象",
-    undelivered: "未提供(ロットのGPU時間)",
+    undelivered: "未提供(GPU時間)",
   },
 });
