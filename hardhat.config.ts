@@ -20,6 +20,7 @@ const cheap = { ...solc, settings: { ...solc.settings, viaIR: true } };
 // The leases fit by that way only.
 const slim = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 20 } } };
 const lean = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 700 } } };
+const trim = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 2500 } } };
 const contracts = {
   compilers: [solc],
   overrides: {
@@ -35,7 +36,7 @@ const contracts = {
     "contracts/lease/Leases.sol": slim,
     "contracts/registry/Registry.sol": small,
     "contracts/telemetry/Telemetry.sol": cheap,
-    "contracts/valuation/Valuation.sol": cheap,
+    "contracts/valuation/Valuation.sol": trim,
     "test/invariants/valuation.t.sol": small,
     "test/invariants/vault.t.sol": small,
   },
