@@ -34,6 +34,8 @@ export interface ChainReader {
   decimalCountOf(token: string): Promise<number>;
   /** Whether the deployment's leases are of an older version. */
   hasOlderLeases(): Promise<boolean>;
+  /** Whether the deployment has power programmes of an older version. */
+  hasOlderPower(): Promise<boolean>;
   readonly byteCount: () => number;
 }
 
@@ -211,6 +213,12 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
     async decimalCountOf(token) {
       const data = INTERFACES.classToken.encodeFunctionData("decimals");
       return Number(await send("eth_call", [{ to: token, data }, "latest"]));
+    },
+
+    async hasOlderPower() {
+      const { power } = deployment.addresses;
+      const runner = { provider: null, call };
+      return power !== undefined && (await isOlder("power", { runner, getAddress: () => Promise.resolve(power) }));
     },
 
     hasOlderLeases() {

@@ -47,28 +47,33 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
     knownCount = count;
   };
 
-  const settle = async (id: bigint, subject: string, turn: Turn): Promise<Rest> => {
+  /** Dust is settled only if another commitment waits for it. */
+  const settle = async (id: bigint, turn: Turn, isAwaited = false): Promise<Rest> => {
     const { nowAt, act } = turn;
     const { isSettled, offeredWh, assetsPerMWh, untilAt, programmeId } = await termsOf(power, id);
-    const isDust = (offeredWh * assetsPerMWh) / WH_PER_MWH < (await dustAssets());
+    const isDust = !isAwaited && (offeredWh * assetsPerMWh) / WH_PER_MWH < (await dustAssets());
     const done = { untilAt: nowAt + HOUR_SEC, isDone: true };
     if (isSettled || isDust || nowAt >= untilAt + LAPSE_SEC) return done;
     const lastAt = untilAt + ((await power.programmeOf(programmeId)).terms.kind === MINING ? 0n : AFTER_SEC);
     if (nowAt < lastAt) return { untilAt: lastAt };
     const obstacle = await recorder.prepare(() => power.settle.staticCall(id), lastAt, turn);
+    if (obstacle instanceof Refusal && obstacle.code === "Power_SettleFirst") {
+      const earlier = await settle(BigInt(obstacle.facts["commitmentId"]!), turn, true);
+      return earlier.isDone === true ? { untilAt: 0n } : earlier;
+    }
     if (obstacle instanceof Refusal) return { untilAt: nowAt + REST_SEC, cause: causeOf(obstacle) };
     if (obstacle !== undefined) return { untilAt: "untilAt" in obstacle ? obstacle.untilAt : 0n, cause: obstacle };
-    await act({ verb: "settle", subject }, () => send(power.settle(id)));
+    await act({ verb: "settle", subject: subjectOf(id) }, () => send(power.settle(id)));
     return turn.isDryRun ? { untilAt: 0n } : done;
   };
 
   return async (turn: Turn): Promise<void> => {
     await noteNew(turn.nowAt);
     for (const [id, before] of open) {
-      const subject = `power commitment ${id}`;
+      const subject = subjectOf(id);
       if (turn.nowAt >= before.untilAt) {
         open.set(id, { untilAt: turn.nowAt + REST_SEC }); // stays if the attempt fails
-        await turn.isolate(subject, async () => void open.set(id, await settle(id, subject, turn)));
+        await turn.isolate(subject, async () => void open.set(id, await settle(id, turn)));
         // A commitment is dropped only after it was seen done twice, because a re-org may undo a settlement.
         if (before.isDone === true && open.get(id)!.isDone === true) open.delete(id);
       }
@@ -76,6 +81,10 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
       if (cause !== undefined) turn.defer({ subject, cause });
     }
   };
+}
+
+function subjectOf(commitmentId: bigint): string {
+  return `power commitment ${commitmentId}`;
 }
 
 async function termsOf(power: Power, commitmentId: bigint) {

@@ -10,7 +10,7 @@ import { planFromTexts } from "../../server/actions/fields.ts";
 import { SETTLE } from "../../server/actions/power/delivering.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Served } from "../server/agent/places.ts";
-import { LEASED, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
+import { FREE, LEASED, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
 import { serveApi } from "../server/power/servedApi.ts";
 import { confirmAll, connect, settled } from "./visiting.ts";
 import { injectWallet } from "./wallet.ts";
@@ -20,6 +20,7 @@ import { injectWallet } from "./wallet.ts";
 
 const FROM = 28;
 const PATIENCE_MS = 120_000;
+const SHEDDING = outage(LEASED, { 4: 6n, 5: 6n, [FROM]: 2n, [FROM + 1]: 2n }, true);
 
 describe("an operator in a power programme", function () {
   this.timeout(600_000);
@@ -78,6 +79,7 @@ describe("an operator in a power programme", function () {
   });
 
   it("commits a leased lot once its lessee has allowed the hours", async () => {
+    await s.report(6, SHEDDING);
     const payer = s.as(s.bob).power!;
     await send(s.coinOf(s.bob).approve(payer.target, 45n * USD));
     const hours = { fromAt: hour(FROM), untilAt: hour(FROM + 2) };
@@ -101,8 +103,15 @@ describe("an operator in a power programme", function () {
     await page.getByRole("region", { name: "Leased lots" }).getByRole("cell", { name: "38" }).waitFor();
   });
 
+  it("withdraws another lot from the event", async () => {
+    await send(s.as(s.cast.operator).power!.commit(1, FREE, 1_000));
+    await press("Withdraw lot 3 from event 1");
+    await confirmAll(page);
+    await page.getByRole("region", { name: "Commitments and results" }).getByText("Withdrawn").waitFor();
+  });
+
   it("sees both baselines, that they differ, and the income, also in Japanese; and leaves", async () => {
-    await s.report(FROM + 5, outage(LEASED, { 4: 6n, 5: 6n, [FROM]: 2n, [FROM + 1]: 2n }, true));
+    await s.report(FROM + 5, SHEDDING);
     await s.reach(hour(FROM + 30));
     const keeper = s.cast.keeper.connect(s.provider);
     const { deployment, provider, contracts } = s;

@@ -102,26 +102,25 @@ describe("the income of a facility", function () {
 
     const [power, own] = [s.as(payer).power!, s.as(operator).power!];
     await send(s.coinOf(payer).approve(power, MaxUint256));
-    const events = [
-      [38, 40, 5_000n],
-      [43, 44, 1_000n],
-      [4, 6, 100n],
-    ] as const;
-    for (const [kind, [from, until, price]] of events.entries()) {
-      const id = kind + 1;
+    const commit = async (kind: number, from: number, until: number, price: bigint) => {
+      const id = (await power.programmeCount()) + 1n;
       const limits = { minEvidenceClass: 3, toleranceBps: 500, utcOffsetSec: 0, capAssetsPerMWh: 9_000n * USD };
       await send(power.open({ siteId: 1, kind, ...limits }, ""));
       await send(own.join(id));
       const hours = { fromAt: hour(from), untilAt: hour(until) };
       await send(power.announce({ programmeId: id, ...hours, wantedWh: 10_000, assetsPerMWh: price * USD }, ""));
       await send(own.commit(id, PLEDGED, 10_000));
-    }
+    };
+    await commit(2, 4, 6, 100n);
 
     await keep(hour(-24));
     await s.buy(bob, seriesId, 25, 35, 2);
     const doings = [outage(PLEDGED, { 30: 4n }), outage(PLEDGED, { 38: 4n, 39: 4n, 43: 4n }, true), flaky];
     doings.push(outage(LEASED, { 10: 0n }));
     await s.report(24, ...doings);
+    // A curtailment needs a like day before its announcement.
+    await commit(0, 38, 40, 5_000n);
+    await commit(1, 43, 44, 1_000n);
     await s.fix(0, 2_111_111n);
     const order = { seriesId: otherId, gpuCount: 2, hourCount: 7, maxPriceAssets: 4n * USD, expiresAt: hour(30) };
     await send(s.marketOf(bob).placeOrder({ ...order, isAllOrNone: true }, "key"));

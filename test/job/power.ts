@@ -14,14 +14,16 @@ import vectors from "../vectors/dispatch.json" with { type: "json" };
 import { runShell } from "../worlds/commands.ts";
 
 // The guide to power programmes, followed to the letter on a chain, with an OpenADR server and the API beside it. A lot
-// draws 6,720 Wh an hour. The server's event has two hours from 14:00 on Friday 2 January, so Thursday is its like day.
-// The tests are one story, and go on from each other.
+// draws 6,720 Wh an hour. The server's event has two hours from 14:00 on Friday 2 January, so Thursday is its like day
+// if it is announced on Thursday evening. The tests are one story, and go on from each other.
 
 const ROOT = join(import.meta.dirname, "../..");
 const GUIDE = readFileSync(join(ROOT, "docs/guide/power.md"), "utf8");
 const COMMANDS = [...GUIDE.matchAll(/^```sh follow\n([^]*?)^```/gm)].flatMap(([, body]) => body!.trim().split("\n"));
 const FROM = 38;
 const SHED = { SIMPLE: [3], PRICE: [1.5] };
+
+const SHEDDING = outage(LEASED, { 14: 6n, 15: 6n, [FROM]: 2n, [FROM + 1]: 2n }, true);
 
 const MEMBERSHIP = "programmeId name siteId payer kind mwhCapAssets isJoined";
 /** The JSON fields of each verb that sends: those of its preview, and those of its outcome. */
@@ -32,6 +34,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
   allow: ["leaseId formerHourCount hourCount"],
   announce: ["programmeId paidAssets events", "eventIds"],
   commit: ["eventId lotId kind fromAt untilAt offeredWh mwhPriceAssets mostAssets", "commitmentId windowsFile"],
+  uncommit: ["commitmentId eventId lotId fromAt untilAt offeredWh", "windowsFile"],
   settle: ["commitmentId eventId lotId offeredWh recordedMeterCount paidAssets", "commitment"],
   reclaim: ["eventId to reclaimedAssets closesEvent"],
 };
@@ -134,6 +137,7 @@ describe("the guide to power programmes", function () {
   });
 
   it("announces each event of the server once, within the budget, and says why not the others", async () => {
+    await s.report(16, SHEDDING);
     const dear = eventOf("dear", hour(60), ...Array.from({ length: 21 }, () => SHED));
     const others = [eventOf("tariff", hour(0), { PRICE: [0.1] }), { ...eventOf("broken", hour(0)), intervals: 7 }];
     vtn.events = [dear, eventOf("peak", hour(FROM), SHED, SHED), ...others];
@@ -208,11 +212,21 @@ describe("the guide to power programmes", function () {
     ]);
   });
 
+  it("withdraws a commitment, and takes its hours from the agents", async () => {
+    await send(s.as(s.cast.operator).power!.commit(2, FREE, 1_000));
+    expect(await done(power("windows --lots 3 --windows windows.json"))).to.include({ windowCount: 3 });
+    const uncommit = next("uncommit");
+    await refused(uncommit.replace("OPERATOR", "PAYER"), `Only ${s.cast.operator.address} may do this`);
+    await done(uncommit);
+    expect(readWindows(join(s.folder, "windows.json"))).to.have.length(2);
+    await refused(uncommit, "or was withdrawn");
+  });
+
   it("settles once the meters are Final, by the lower baseline; reclaims the rest, and reports once", async () => {
     const [settle, reclaim, report] = [next("settle"), next("reclaim"), next("report")];
     await refused(settle, "The hours that are measured end at 2026-01-02 19:00 UTC");
     await refused(report, "commitment 1 is not settled");
-    await s.report(FROM + 5, outage(LEASED, { 14: 6n, 15: 6n, [FROM]: 2n, [FROM + 1]: 2n }, true));
+    await s.report(FROM + 5, SHEDDING);
     await refused(settle, "can still be challenged");
     await s.reach(hour(FROM + 30));
     const { commitment } = await done<{ commitment: Commitment }>(settle);
@@ -261,8 +275,8 @@ describe("the guide to power programmes", function () {
       power("list"),
     );
     for (const [name, items] of Object.entries(listed)) expect((await list(name)).items).to.deep.equal(items);
-    expect(listed.commitments.map(({ state }) => state)).to.deep.equal(["Lapsed", "Settled", "Settled"]);
-    expect(listed.commitments[1]).to.include({ kind: "Mining", freeGpuCount: 8, sameDayWh: null, isFlagged: null });
+    expect(listed.commitments.map(({ state }) => state)).to.deep.equal(["Withdrawn", "Lapsed", "Settled", "Settled"]);
+    expect(listed.commitments[2]).to.include({ kind: "Mining", freeGpuCount: 8, sameDayWh: null, isFlagged: null });
     for (const { eventId, openWh, escrowAssets } of listed.events) {
       const stored = await s.contracts.power!.eventOf(eventId);
       expect([openWh, escrowAssets]).to.deep.equal([stored.openWh, stored.escrowAssets].map(String));
@@ -280,7 +294,7 @@ describe("the guide to power programmes", function () {
       `operator=${s.cast.operator.address}`,
       `operator=${s.bob.address}`,
     ];
-    expect(await Promise.all(queries.map(idsOf))).to.deep.equal(["1", "3,2", "2", "3,2,1", ""]);
+    expect(await Promise.all(queries.map(idsOf))).to.deep.equal(["1", "4,3,2", "2", "4,3,2,1", ""]);
     expect((await list("events?limit=2")).next).to.equal("2");
     expect((await list("allowances")).items).to.deep.equal([{ leaseId: "1", hourCount: 38 }]);
   });

@@ -113,17 +113,20 @@ describe("gas of the hot paths", () => {
     const terms = { siteId: 1, kind: 0, minEvidenceClass: 3, toleranceBps: 2_000, utcOffsetSec: 0 };
     await verb("open", payer.open({ ...terms, capAssetsPerMWh: 5_000n * USD }, "programme"));
     await verb("join", operator.join(1));
+    await s.reach(hour(390));
     const hours = { fromAt: hour(398), untilAt: hour(400) };
     await verb("announce", payer.announce({ programmeId: 1, ...hours, wantedWh: 50_000, assetsPerMWh: 1_000n * USD }, "event"));
     await verb("commit, 2 hours", operator.commit(1, 1, 30_000));
+    await verb("uncommit, 2 hours", operator.uncommit(1));
+    await operator.commit(1, 1, 30_000);
     await s.record([1]);
-    const metered = (await s.power.meterEpochs(1)).map((epoch) => Number(epoch) + 1 - hour(0) / 3600);
+    const metered = (await s.power.meterEpochs(2)).map((epoch) => Number(epoch) + 1 - hour(0) / 3600);
     for (const until of metered) {
       const facilityEnergyWh = 8_000 * until - (until >= 400 ? 14_000 : 0);
       await s.meters.record(1, hour(until) / 3600 - 1, { ...emptyMeter(8n), availableGpuSec: until * ALL, facilityEnergyWh });
     }
     await s.reach(hour(403));
-    await verb("settle, ten like days", s.power.settle(1));
+    await verb("settle, ten like days", s.power.settle(2));
     await verb("reclaim", payer.reclaim(1, s.alice));
     await verb("quit", operator.quit(1));
   });

@@ -25,12 +25,14 @@ export const JAPANESE_POWER_REFUSALS: Sentences<keyof typeof POWER_REFUSALS> = {
   Power_HoursNotAllowed: (f) =>
     `イベントは ${f.text("hourCount")} 時間ですが、リース ${f.text("leaseId")} の賃借人の許可は ${f.text("allowedCount")} 時間です。賃借人に追加の許可を依頼してください。`,
   Power_HourTaken: (f) =>
-    `ロット ${f.text("lotId")} は ${f.time("hourAt")} にすでに応募しています。別のロットを選んでください。`,
+    `ロット ${f.text("lotId")} は ${f.time("hourAt")} に電力イベントへ応募しています。別の時間帯かロットを選んでください。`,
   Power_NothingIdle: (f) =>
-    `ロット ${f.text("lotId")} はリース中か完売のため、マイニングに回せる電力がありません。別のロットを選んでください。`,
+    `ロット ${f.text("lotId")} はリース中か完売のため、供出できる電力がありません。別のロットを選んでください。`,
   Power_TooEarly: (f) => `計測の対象時間は ${f.time("earliestAt")} に終わります。確定した後にお試しください。`,
   Power_TooLate: (f) => `実行できたのは ${f.time("latestAt")} より前までです。`,
-  Power_NotOpen: (f) => `応募 ${f.text("commitmentId")} はすでに精算されています。`,
+  Power_NotOpen: (f) => `応募 ${f.text("commitmentId")} は精算済みか、取り消されています。`,
+  Power_SettleFirst: (f) =>
+    `応募 ${f.text("commitmentId")} の支払対象量がベースラインに含まれます。先にその応募を精算してください。`,
   Power_NothingLeft: (f) =>
     `イベント ${f.text("eventId")} に取り戻せる資金はありません。応募済みの分は精算を待っています。`,
 };

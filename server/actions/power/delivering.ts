@@ -1,19 +1,22 @@
+import { isOlder } from "../../older/marks.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
+import type { PowerEvent } from "../../protocol/api/power.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { earnedAssets, mostOfferedWh } from "../../protocol/power/amounts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { filingCall } from "../../protocol/telemetry/report.ts";
-import { defineAction, stepOf, type Plan } from "../action.ts";
+import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { wholeField } from "../fields.ts";
 import { amount } from "../figures.ts";
 import { countField, period } from "../quantities.ts";
 import { COMMITMENT, EVENT, eventsIn, itemOf, lotIn, powerOf, PROGRAMME, readProgrammes } from "./book.ts";
 import { energy, energyField, KIND, KIND_NAMES, SITE } from "./terms.ts";
 
-// How a site takes part in a programme: joining, its lessees' consent, committing a lot, and being paid.
+// How a site takes part in a programme: joining, its lessees' consent, committing a lot or taking it back, and being paid.
 
 const LOT = { en: "Lot", ja: "ロット" };
 const ALLOWED = { en: "Hours still allowed", ja: "許可の残り時間数" };
+const HOURS = { en: "Hours", ja: "時間帯" };
 const JOINED = { en: "Joined", ja: "参加中" };
 const NOT_JOINED = { en: "Not joined", ja: "未参加" };
 
@@ -77,6 +80,11 @@ export const ALLOW = defineAction({
   },
 });
 
+/** The GPUs of a lot that are sold in an event's hours, and whose power is therefore not offered. */
+async function soldGpuCount({ contracts: { compute } }: ActionContext, lotId: bigint, event: PowerEvent) {
+  return (await compute?.mostSoldGpuCount(lotId, event.fromAt, event.untilAt, event.kind !== "Mining")) ?? 0n;
+}
+
 export const COMMIT = defineAction({
   group: "power",
   name: "commit",
@@ -90,12 +98,26 @@ export const COMMIT = defineAction({
       "most energy for which the lot is paid, over all hours",
     ),
   },
-  async plan(context, { event, lot: lotId, kwh: offeredWh }): Promise<Plan> {
+  async plan(context, { event, lot: lotId, kwh: askedWh }): Promise<Plan> {
     const power = powerOf(context);
     const { eventId, kind, fromAt, untilAt, mwhPriceAssets } = event;
     const { openWh } = await power.eventOf(eventId);
-    const maxWh = mostOfferedWh(await lotIn(context, lotId), { ...event, openWh: String(openWh) });
-    demand(offeredWh <= maxWh, "Power_BadEnergy", { maxWh });
+    const [{ gpuCount, tdpW }, open] = [await lotIn(context, lotId), { ...event, openWh: String(openWh) }];
+    const maxWh = mostOfferedWh({ gpuCount, tdpW }, open);
+    demand(askedWh <= maxWh, "Power_BadEnergy", { maxWh });
+    const isFinal = await isOlder("power", power);
+    const soldCount = isFinal ? 0n : await soldGpuCount(context, lotId, event);
+    demand(soldCount < gpuCount, "Power_NothingIdle", { lotId });
+    const unsoldWh = mostOfferedWh({ gpuCount: gpuCount - soldCount, tdpW }, open);
+    const offeredWh = askedWh < unsoldWh ? askedWh : unsoldWh;
+    const lowered = {
+      en: `${soldCount} of the lot's GPUs are sold in these hours, so it offers only the power of the others.`,
+      ja: `この時間帯は GPU ${soldCount} 基が販売済みのため、残りの GPU の電力だけで応募します。`,
+    };
+    const taking = {
+      en: "The lot's hours cannot be let or sold while they are committed. You can withdraw until the event begins.",
+      ja: "応募中の時間帯は、ロットのリースも販売もできません。イベントの開始まで取り消せます。",
+    };
     const mostAssets = earnedAssets(offeredWh, BigInt(mwhPriceAssets));
     const mining = {
       en: "Only GPUs that stay available and idle are paid for. Do not switch them off.",
@@ -110,7 +132,7 @@ export const COMMIT = defineAction({
       steps: [await stepOf(COMMIT.title, power.commit.populateTransaction(eventId, lotId, offeredWh))],
       effects: [
         { label: LOT, after: String(lotId) },
-        { label: { en: "Hours", ja: "時間帯" }, after: period(event) },
+        { label: HOURS, after: period(event) },
         {
           label: { en: "Still wanted", ja: "残りの募集量" },
           before: energy(openWh),
@@ -120,12 +142,43 @@ export const COMMIT = defineAction({
       ],
       warnings: [
         kind === "Mining" ? mining : curtailing,
-        { en: "A commitment cannot be withdrawn.", ja: "応募は取り消せません。" },
+        ...(offeredWh < askedWh ? [lowered] : []),
+        isFinal ? { en: "A commitment cannot be withdrawn.", ja: "応募は取り消せません。" } : taking,
       ],
       preview: { eventId, lotId, kind, fromAt, untilAt, offeredWh, mwhPriceAssets, mostAssets },
       outcome: (receipts) => ({
         commitmentId: eventsIn(context, receipts).find((one) => one.name === "LotCommitted")?.args.commitmentId,
       }),
+    };
+  },
+});
+
+export const UNCOMMIT = defineAction({
+  group: "power",
+  name: "uncommit",
+  title: { en: "Withdraw a commitment", ja: "応募を取り消す" },
+  about: "withdraw a commitment of your lot before its event begins",
+  fields: { commitment: COMMITMENT },
+  async plan(context, { commitment }): Promise<Plan> {
+    const power = powerOf(context);
+    const { commitmentId, eventId, lotId, fromAt, untilAt, offeredWh } = commitment;
+    demand(!(await isOlder("power", power)), "Power_NoUncommit", {
+      en: "An older version made this deployment, and its commitments cannot be withdrawn. Delivering less costs no penalty.",
+      ja: "旧バージョンで構築された環境のため、応募は取り消せません。供出量が応募量に届かなくても違約金はありません。",
+    });
+    const warning = {
+      en: `Hours that a lessee allowed are not given back. Renew the agents' file of committed hours: rackbond power windows --lots ${lotId}`,
+      ja: `賃借人が許可した時間数は戻りません。エージェント用の時間帯ファイルを更新してください: rackbond power windows --lots ${lotId}`,
+    };
+    return {
+      steps: [await stepOf(UNCOMMIT.title, power.uncommit.populateTransaction(commitmentId))],
+      effects: [
+        { label: LOT, after: lotId },
+        { label: HOURS, after: period(commitment) },
+        { label: { en: "Offered", ja: "応募量" }, before: energy(BigInt(offeredWh)), after: energy(0n) },
+      ],
+      warnings: [warning],
+      preview: { commitmentId, eventId, lotId, fromAt, untilAt, offeredWh },
     };
   },
 });
@@ -173,4 +226,4 @@ export const SETTLE = defineAction({
   },
 });
 
-export const DELIVERING_ACTIONS = [JOIN, LEAVE, ALLOW, COMMIT, SETTLE];
+export const DELIVERING_ACTIONS = [JOIN, LEAVE, ALLOW, COMMIT, UNCOMMIT, SETTLE];

@@ -3,7 +3,7 @@ import { Command } from "commander";
 import type { Action, Plan } from "../../actions/action.ts";
 import { amountOf, planFromTexts, readFields } from "../../actions/fields.ts";
 import { lotIn, PROGRAMME, readProgrammes, type Programmes } from "../../actions/power/book.ts";
-import { ALLOW, COMMIT, JOIN, LEAVE, SETTLE } from "../../actions/power/delivering.ts";
+import { ALLOW, COMMIT, JOIN, LEAVE, SETTLE, UNCOMMIT } from "../../actions/power/delivering.ts";
 import { ANNOUNCE } from "../../actions/power/paying.ts";
 import { Failure } from "../../base/failure.ts";
 import { readSecret } from "../../keys/secrets.ts";
@@ -81,6 +81,7 @@ export function powerCommand(): Command {
   addAction(command, { whose: "lessee" }, ALLOW);
   addAction(command, { whose: "sender" }, SETTLE);
   planned("operator", COMMIT, commit).option(...WINDOWS);
+  planned("operator", UNCOMMIT, uncommit).option(...WINDOWS);
   const announcing = withServer(planned("payer", ANNOUNCE, announce))
     .option("--program <name>", "with --vtn: id or name of the server's program; default: the programme's name")
     .option("--budget <amount>", "with --vtn: the most that this run pays into escrow")
@@ -166,16 +167,25 @@ async function announce(context: VerbContext, options: Options): Promise<Plan> {
   });
 }
 
-/** Commits a lot, and then tells its agents the hours. */
 async function commit(context: VerbContext, options: Options): Promise<Plan> {
   checkWindows(options.windows);
   const input = await readFields(COMMIT.fields, context, textsOf(options, COMMIT.fields));
-  const plan = await COMMIT.plan(context, input);
+  return withWindows(context, await COMMIT.plan(context, input), options.windows, input.lot);
+}
+
+async function uncommit(context: VerbContext, options: Options): Promise<Plan> {
+  checkWindows(options.windows);
+  const input = await readFields(UNCOMMIT.fields, context, textsOf(options, UNCOMMIT.fields));
+  return withWindows(context, await UNCOMMIT.plan(context, input), options.windows, BigInt(input.commitment.lotId));
+}
+
+/** A plan that ends with telling the agents of a lot its committed hours. */
+function withWindows(context: VerbContext, plan: Plan, windowsFile: string, lotId: bigint): Plan {
   return {
     ...plan,
     async outcome(receipts) {
-      writeWindows(await readProgrammes(context), options.windows, [input.lot]);
-      return { ...(await plan.outcome?.(receipts)), windowsFile: options.windows };
+      writeWindows(await readProgrammes(context), windowsFile, [lotId]);
+      return { ...(await plan.outcome?.(receipts)), windowsFile };
     },
   };
 }

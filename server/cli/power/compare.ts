@@ -39,7 +39,7 @@ export async function compare(context: ChainContext, book: Programmes, file: str
     }),
   );
   const commitments = book.commitments
-    .filter((one) => BigInt(one.lotId) === lotId)
+    .filter((one) => BigInt(one.lotId) === lotId && one.state !== "Withdrawn")
     .map((one) => ({ ...one, ...epochsOf(one) }));
 
   const hours = advised.map((hour) => {

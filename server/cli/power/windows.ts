@@ -31,7 +31,7 @@ export function writeWindows(
   lotIds: readonly bigint[],
 ): CommittedWindow[] {
   const own = commitments
-    .filter(({ kind, lotId }) => kind !== "Mining" && lotIds.includes(BigInt(lotId)))
+    .filter(({ kind, state, lotId }) => kind !== "Mining" && state !== "Withdrawn" && lotIds.includes(BigInt(lotId)))
     .map((one) => ({ lotId: BigInt(one.lotId), ...epochsOf(one) }));
   const others = readWindows(file).filter(({ lotId }) => !lotIds.includes(lotId));
   const windows = [...others, ...own].filter(({ endEpoch }) => endEpoch > epochOf(nowAt - KEPT_SEC));

@@ -5,7 +5,7 @@ import { min } from "../waterfall.ts";
 import { INCOME_CATEGORIES, byIncomeCategory, type IncomeCategory } from "../../protocol/leasing/incomeCategories.ts";
 import { openFacts, type Findings, type IncomeEvent } from "./facts.ts";
 import { marketAuditor } from "./market.ts";
-import { powerAuditor } from "./power.ts";
+import { powerAuditor, type PowerRules } from "./power.ts";
 import { rentAuditor, type Money, type RentRules } from "./rent.ts";
 
 // Recomputes every lot's income from the chain's events and the reported meters, and compares it with what the contracts
@@ -33,6 +33,8 @@ export interface IncomeAudit {
   readonly facilities: readonly string[];
   /** Those of today's leases, if none are given. */
   readonly rentRules?: RentRules | undefined;
+  /** Those of today's power programmes, if none are given. */
+  readonly powerRules?: PowerRules | undefined;
   readonly onDifference: OnDifference;
 }
 
@@ -44,7 +46,8 @@ interface Due {
   readonly dayAt: bigint;
 }
 
-export function auditIncome({ events, filed, money, facilities, rentRules, onDifference }: IncomeAudit): IncomeTotals {
+export function auditIncome(audit: IncomeAudit): IncomeTotals {
+  const { events, filed, money, facilities, rentRules, onDifference } = audit;
   const facts = openFacts(filed, money.oneAssets);
   const [lots, payees] = [new Map<bigint, Income>(), new Map<string, Income>()];
   const dues: Due[] = [];
@@ -99,7 +102,7 @@ export function auditIncome({ events, filed, money, facilities, rentRules, onDif
     }
   };
 
-  const takers = [marketAuditor(facts, findings), powerAuditor(facts, findings)];
+  const takers = [marketAuditor(facts, findings), powerAuditor(facts, findings, audit.powerRules)];
   const rentOf = rentAuditor(facts, findings, money, rentRules);
   let invoiceCount = 0;
   for (const event of events) {

@@ -30,6 +30,7 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
   const events = new Map<string, PowerEvent>();
   const commitments = new Map<string, Commitment>();
   const allowances = new Map<string, Allowance>();
+  const reclaimedIds = new Set<string>();
   for (const { name, args } of all) {
     switch (name) {
       case "ProgrammeOpened":
@@ -57,6 +58,12 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
         commitments.set(args.commitmentId, committed(args, event));
         break;
       }
+      case "LotUncommitted": {
+        const [event, commitment] = [events.get(args.eventId)!, commitments.get(args.commitmentId)!];
+        if (!reclaimedIds.has(args.eventId)) event.openWh = plus(event.openWh, commitment.offeredWh);
+        commitment.state = "Withdrawn";
+        break;
+      }
       case "CommitmentSettled": {
         const event = events.get(args.eventId)!;
         event.escrowAssets = minus(event.escrowAssets, args.assets);
@@ -67,6 +74,7 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
       }
       case "EscrowReclaimed": {
         const event = events.get(args.eventId)!;
+        reclaimedIds.add(args.eventId);
         event.openWh = "0";
         event.escrowAssets = minus(event.escrowAssets, args.assets);
         event.reclaimedAssets = plus(event.reclaimedAssets, args.assets);
@@ -79,7 +87,7 @@ export function powerBookOf(all: readonly NamedEvent<"power">[], nowAt: bigint):
     event.reclaimableAssets = event.escrowAssets;
   }
   for (const commitment of commitments.values()) {
-    if (commitment.state === "Settled") continue;
+    if (commitment.state !== "Committed") continue;
     const event = events.get(commitment.eventId)!;
     if (nowAt >= BigInt(event.untilAt) + SETTLEMENT_SEC) commitment.state = "Lapsed";
     else

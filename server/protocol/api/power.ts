@@ -20,7 +20,7 @@ import {
 export const PROGRAMME_KINDS = ["DemandResponse", "EnergySale", "Mining"] as const;
 export type ProgrammeKind = (typeof PROGRAMME_KINDS)[number];
 export const POWER_EVENT_STATES = ["Open", "Closed", "Running", "Over"] as const;
-export const COMMITMENT_STATES = ["Committed", "Settled", "Lapsed"] as const;
+export const COMMITMENT_STATES = ["Committed", "Settled", "Lapsed", "Withdrawn"] as const;
 
 const Name = Type.String({ description: "chosen by the payer, and checked by nobody" });
 

@@ -20,12 +20,15 @@ export const POWER_REFUSALS = {
     `Lot ${f.text("lotId")} has evidence class ${f.text("evidenceClass")}, and the programme needs ${f.text("minEvidenceClass")}. Ask an auditor to attest it.`,
   Power_HoursNotAllowed: (f) =>
     `The event has ${f.text("hourCount")} hours, and the lessee of lease ${f.text("leaseId")} allows ${f.text("allowedCount")}. Ask the lessee to allow more.`,
-  Power_HourTaken: (f) => `Lot ${f.text("lotId")} is committed for ${f.time("hourAt")} already. Choose another lot.`,
+  Power_HourTaken: (f) =>
+    `Lot ${f.text("lotId")} is committed to a power event for ${f.time("hourAt")}. Choose other hours or another lot.`,
   Power_NothingIdle: (f) =>
-    `Lot ${f.text("lotId")} is leased or sold out, so it has no power for mining. Choose another lot.`,
+    `Lot ${f.text("lotId")} is leased or sold out, so it has no power to offer. Choose another lot.`,
   Power_TooEarly: (f) => `The hours that are measured end at ${f.time("earliestAt")}. Try again when they are Final.`,
   Power_TooLate: (f) => `This was possible only before ${f.time("latestAt")}.`,
-  Power_NotOpen: (f) => `Commitment ${f.text("commitmentId")} is settled already.`,
+  Power_NotOpen: (f) => `Commitment ${f.text("commitmentId")} is settled already, or was withdrawn.`,
+  Power_SettleFirst: (f) =>
+    `What commitment ${f.text("commitmentId")} earns is part of this one's baseline. Settle that one first.`,
   Power_NothingLeft: (f) =>
     `Event ${f.text("eventId")} has nothing to reclaim. Committed money waits for its settlement.`,
 } satisfies Sentences;

@@ -258,18 +258,13 @@ describe("the keeper in the compute market", function () {
       expect(await turn()).to.deep.equal({ did: [], waits: [] });
     });
 
-    it("settles a power commitment once its meters are Final and its lot has its evidence, but no dust", async () => {
+    it("settles a power commitment once its meters are Final, also if its lot has lost its evidence, but no dust", async () => {
       const ofPower = (lines: string[]) => lines.filter((text) => /power|record lot 3/.test(text));
       const turn = s.keeper();
       expect(ofPower((await turn(hour(49))).waits)).to.deep.equal([
         `power commitment 1: the report of hour ${epochBefore(41)} can still be challenged; it is final at 2026-01-03 17:01 UTC`,
       ]);
-      const waiting = await s.mark();
       await send(s.as(s.cast.auditor).registry.revokeAttestation(FREE, 3));
-      expect(ofPower((await turn(hour(67))).waits)).to.deep.equal([
-        "power commitment 1: a contract refuses it (Power_EvidenceLow)",
-      ]);
-      await waiting();
       expect(ofPower((await turn(hour(68))).did)).to.deep.equal([
         ...[41, 40].map((index) => `record lot 3, epoch ${epochBefore(index)}`),
         "settle power commitment 1",
@@ -287,6 +282,25 @@ describe("the keeper in the compute market", function () {
       const { leases } = s.contracts;
       expect((await leases.queryFilter(leases.filters.Invoiced()))[0]!.args.statement.dueAssets).to.equal(RENT);
     });
+  });
+
+  it("settles a power commitment that is dust if the baseline of another waits for it", async () => {
+    const [payer, own] = [s.as(s.bob).power!, s.as(s.cast.operator).power!];
+    const limits = { minEvidenceClass: 3, toleranceBps: 0, utcOffsetSec: 0, capAssetsPerMWh: 100n * USD };
+    await send(payer.open({ siteId: 1, kind: 0, ...limits }, ""));
+    await send(own.join(1));
+    await send(s.coinOf(s.bob).approve(payer, USD));
+    for (const [place, wantedWh] of [1, 5_000].entries()) {
+      const hours = { fromAt: hour(5 + 24 * place), untilAt: hour(6 + 24 * place) };
+      await send(payer.announce({ programmeId: 1, ...hours, wantedWh, assetsPerMWh: 100n * USD }, ""));
+      await send(own.commit(place + 1, FREE, wantedWh));
+    }
+    await s.report(33);
+    const turn = s.keeper();
+    const did = [...(await turn(hour(58))).did, ...(await turn()).did];
+    expect(did.filter((text) => text.includes("power"))).to.deep.equal(
+      [1, 2].map((id) => `settle power commitment ${id}`),
+    );
   });
 
   it("says that a payment date waits for a series' day, and for which report", async () => {

@@ -4,6 +4,7 @@ import { settleDay, type Day } from "../../../server/model/compute/days.ts";
 import { curtailment, idlePower, likeDays, powerIncome } from "../../../server/model/compute/power.ts";
 import { refundOf } from "../../../server/model/compute/refunds.ts";
 import { maintenanceGpuSec } from "../../../server/model/invoice.ts";
+import { OLDER_POWER_RULES } from "../../../server/older/power.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { DAY_SEC, HOUR_SEC, WAD } from "../../../server/protocol/units.ts";
 
@@ -91,16 +92,26 @@ describe("the model of a power commitment", () => {
     meterAt: (at: bigint) => meterOf(hours)(at / HOUR_SEC),
   });
 
-  it("takes ten days of the same kind by the site's clock, except those with an event of the same payer", () => {
+  it("takes ten days of the same kind by the site's clock, with what the payer has paid for in them", () => {
     const fromAt = BigInt(Date.UTC(2026, 7, 18, 2) / 1000); // Tuesday in UTC, Monday evening in Texas
     const event = { fromAt, untilAt: fromAt + HOUR_SEC };
-    const taken = [{ fromAt: fromAt - 4n * DAY_SEC, untilAt: fromAt - 4n * DAY_SEC + HOUR_SEC }];
-    const backOf = (firstAt: bigint) =>
-      likeDays(event, { utcOffsetSec: -5n * HOUR_SEC, firstAt, taken }).map((day) =>
-        Number((fromAt - day.fromAt) / DAY_SEC),
-      );
-    expect(backOf(0n)).to.deep.equal([3, 5, 6, 7, 10, 11, 12, 13, 14, 17]);
-    expect(backOf(fromAt - 5n * DAY_SEC)).to.deep.equal([3, 5]);
+    const paid = [{ fromAt: fromAt - 4n * DAY_SEC, untilAt: fromAt - 4n * DAY_SEC + 3n * HOUR_SEC, paidWh: 100n }];
+    const calendarOf = (firstAt: bigint) => ({ utcOffsetSec: -5n * HOUR_SEC, firstAt });
+    const backOf = (days: readonly { fromAt: bigint }[]) => days.map((day) => Number((fromAt - day.fromAt) / DAY_SEC));
+    expect(backOf(likeDays(event, calendarOf(0n)))).to.deep.equal([3, 4, 5, 6, 7, 10, 11, 12, 13, 14]);
+    const young = calendarOf(fromAt - 5n * DAY_SEC);
+    expect(likeDays(event, young, paid).map(({ paidWh }) => paidWh)).to.deep.equal([0n, 33n, 0n]);
+    expect(backOf(likeDays(event, young, [], fromAt - 3n * DAY_SEC))).to.deep.equal([4, 5]);
+    const older = OLDER_POWER_RULES.likeDaySets({ ...event, announcedAt: 0n }, calendarOf(0n), paid);
+    for (const days of older) expect(backOf(days)).to.deep.equal([3, 5, 6, 7, 10, 11, 12, 13, 14, 17]);
+  });
+
+  it("takes the lower set of like days, and leaves skipped hours out", () => {
+    const skippedSec = (fromAt: bigint, untilAt: bigint) =>
+      fromAt <= 35n * HOUR_SEC && 35n * HOUR_SEC < untilAt ? HOUR_SEC : 0n;
+    const lot = { ...lotOf({ 1: { wh: 0 }, 34: { wh: 900 }, 35: { down: 10, wh: 0 } }), skippedSec };
+    const measurement = curtailment(lot, [hoursOf(10, 12)], 1_000n, [{ ...hoursOf(1, 3), paidWh: 2_000n }]);
+    expect(measurement).to.include({ sameDayWh: 8_000n, likeDaysWh: 5_000n, usedWh: 900n, deliveredWh: 4_100n });
   });
 
   it("pays by the lower baseline, flags a raised one, and counts a silent GPU with three times its design power", () => {

@@ -1,5 +1,8 @@
 import { Stack, Text } from "@mantine/core";
+import { UNCOMMIT } from "../../../../server/actions/power/delivering.ts";
 import type { Commitment } from "../../../../server/protocol/api/power.ts";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -7,17 +10,34 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
 import { Energy, Named } from "./Figures.tsx";
 import { powerWords } from "./powerWords.ts";
 
-const TONES = { Committed: "news", Settled: "good", Lapsed: "plain" } as const;
+const TONES = { Committed: "news", Settled: "good", Lapsed: "plain", Withdrawn: "plain" } as const;
 
-/** The committed lots, with both baselines and the income of those that are settled. */
+/** The committed lots, with both baselines and the income of those that are settled. An operator withdraws its own here. */
 export function ResultsPart({ operator, money }: { operator: string | undefined; money: Money }) {
   const words = useWords(powerWords);
   const commitments = useList("/v1/power/commitments", "before", { query: { operator, limit: 20 } });
+  const { account } = useWallet();
+  const own = useList("/v1/lots", "after", account === undefined ? null : { query: { operator: account, limit: 200 } });
+  const events = useList("/v1/power/events", "before", { query: { operator, limit: 200 } });
+  const canWithdraw = ({ state, lotId, eventId }: Commitment) =>
+    state === "Committed" &&
+    own.data?.some((lot) => lot.lotId === lotId) === true &&
+    events.data?.some((event) => event.eventId === eventId && ["Open", "Closed"].includes(event.state)) === true;
+  const buttonOf = (commitment: Commitment) => {
+    const title = words.withdrawTitle(commitment.lotId, commitment.eventId);
+    const action = planned(title, (context) => UNCOMMIT.plan(context, { commitment }));
+    return (
+      <ActionButton action={action} size="xs" variant="default" aria-label={title}>
+        {words.withdraw}
+      </ActionButton>
+    );
+  };
   return (
     <Section title={words.results} lead={words.resultsLead}>
       <Answered of={commitments} empty={<Empty title={words.noResults} />}>
@@ -75,10 +95,11 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
               {
                 key: "state",
                 title: words.state,
-                cell: ({ state, isFlagged }) => (
+                cell: (one) => (
                   <Stack gap={4} align="flex-start">
-                    <Mark tone={TONES[state]}>{words.commitmentStates[state]}</Mark>
-                    {isFlagged === true && <Mark tone="warn">{words.flagged}</Mark>}
+                    <Mark tone={TONES[one.state]}>{words.commitmentStates[one.state]}</Mark>
+                    {one.isFlagged === true && <Mark tone="warn">{words.flagged}</Mark>}
+                    {canWithdraw(one) && buttonOf(one)}
                   </Stack>
                 ),
               },

@@ -34,7 +34,8 @@ export const powerWords = inBoth({
     leaveTitle: (id: string) => `Leave programme ${id}`,
 
     events: "Events",
-    eventsLead: "A lot can be committed until its event begins. Delivering less than offered costs no penalty.",
+    eventsLead:
+      "A lot can be committed, and withdrawn, until its event begins. Delivering less than offered costs no penalty.",
     noEvents: "No events",
     noEventsHint: "The payer of a programme announces them once the site has joined.",
     event: "Event",
@@ -53,7 +54,7 @@ export const powerWords = inBoth({
 
     results: "Commitments and results",
     resultsLead:
-      "A lot is paid for the lower baseline less what it used, up to its offer. One baseline is the load in the hours around the event, the other the load in the same hours on up to ten like days. Mining has no baselines.",
+      "A lot is paid for the lower baseline less what it used, up to its offer. One baseline is the load in the hours around the event, the other the load in the same hours on up to ten like days, before the event or before its announcement, whichever is lower. Mining has no baselines.",
     noResults: "No lot is committed",
     offeredEnergy: "Offered",
     sameDay: "Same-day baseline",
@@ -62,7 +63,9 @@ export const powerWords = inBoth({
     used: "Used",
     paidEnergy: "Paid for",
     income: "Income",
-    commitmentStates: { Committed: "Committed", Settled: "Settled", Lapsed: "Lapsed" },
+    commitmentStates: { Committed: "Committed", Settled: "Settled", Lapsed: "Lapsed", Withdrawn: "Withdrawn" },
+    withdraw: "Withdraw",
+    withdrawTitle: (lotId: string, eventId: string) => `Withdraw lot ${lotId} from event ${eventId}`,
     flagged: "Baselines differ",
 
     consent: "Leased lots",
@@ -107,7 +110,8 @@ export const powerWords = inBoth({
     leaveTitle: (id: string) => `プログラム ${id} から脱退`,
 
     events: "イベント",
-    eventsLead: "イベントの開始まで、ロットで応募できます。供出量が応募量に届かなくても、違約金はありません。",
+    eventsLead:
+      "イベントの開始まで、ロットでの応募と取り消しができます。供出量が応募量に届かなくても、違約金はありません。",
     noEvents: "イベントはありません",
     noEventsHint: "拠点がプログラムに参加すると、支払者がイベントを告知できます。",
     event: "イベント",
@@ -126,7 +130,7 @@ export const powerWords = inBoth({
 
     results: "応募と結果",
     resultsLead:
-      "低い方のベースラインから使用量を引いた量に対して、応募量を上限に支払われます。ベースラインは、イベント前後の負荷と、類似日(最大 10 日)の同じ時間帯の負荷の 2 つです。マイニングにベースラインはありません。",
+      "低い方のベースラインから使用量を引いた量に対して、応募量を上限に支払われます。ベースラインは、イベント前後の負荷と、類似日(最大 10 日)の同じ時間帯の負荷の 2 つです。類似日は、イベント前と告知前のうち低い方を使います。マイニングにベースラインはありません。",
     noResults: "応募はありません",
     offeredEnergy: "応募量",
     sameDay: "当日ベースライン",
@@ -135,7 +139,9 @@ export const powerWords = inBoth({
     used: "使用量",
     paidEnergy: "支払対象量",
     income: "収益",
-    commitmentStates: { Committed: "応募済み", Settled: "精算済み", Lapsed: "失効" },
+    commitmentStates: { Committed: "応募済み", Settled: "精算済み", Lapsed: "失効", Withdrawn: "取消済み" },
+    withdraw: "取り消す",
+    withdrawTitle: (lotId: string, eventId: string) => `イベント ${eventId} へのロット ${lotId} の応募を取り消す`,
     flagged: "ベースラインに乖離",
 
     consent: "リース中のロット",
