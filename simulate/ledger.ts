@@ -60,7 +60,7 @@ export function ledgerOf(stage: Stage): Ledger {
    */
   let rent = { openAssets: 0n, laterAssets: 0n };
   /** What the principal account paid on the current date, and what of it each class got ahead of its schedule. */
-  let used = { assets: 0n, prepaid: new Map<number, bigint>() };
+  let used = { assets: 0n, refilledAssets: 0n, prepaid: new Map<number, bigint>() };
   let [inAssets, claimedAssets, outAssets] = [0n, 0n, 0n];
 
   const count = (log: Log) => {
@@ -80,13 +80,13 @@ export function ledgerOf(stage: Stage): Ledger {
     const { netAssets, serviceAssets } = (cover?.args ?? { netAssets: 0n, serviceAssets: 0n }) as unknown as {
       [name in keyof PaidDate]: bigint;
     };
-    const cashAssets = collectionsAssets + before.reserveAssets + before.trappedAssets;
+    const rentAssets = rent.openAssets - rent.laterAssets;
+    const cashAssets = rentAssets - used.refilledAssets + used.assets + before.reserveAssets + before.trappedAssets;
     const reserveBeforeAssets = before.reserveAssets;
     before = { reserveAssets, trappedAssets };
-    const rentAssets = rent.openAssets - rent.laterAssets;
     rent = { openAssets: rent.laterAssets, laterAssets: 0n };
     const { assets: principalAssets, prepaid } = used;
-    used = { assets: 0n, prepaid: new Map() };
+    used = { assets: 0n, refilledAssets: 0n, prepaid: new Map() };
     return {
       principalAssets,
       paymentIndex: Number(paymentIndex),
@@ -151,6 +151,7 @@ export function ledgerOf(stage: Stage): Ledger {
         if (event.name === "StateChanged") state = FACILITY_STATES[Number(args["to"])]!;
         if (event.name === "CoverTested") cover = event;
         if (event.name === "PrincipalUsed") used.assets = args["priceAssets"]! + args["foundAssets"]!;
+        if (event.name === "DeficiencyChanged") used.refilledAssets = args["refilledAssets"]!;
         if (event.name === "ClassPrepaid") used.prepaid.set(Number(args["classIndex"]), args["assets"]!);
         if (event.name === "StepPaid") steps.push(event);
         if (event.name === "PaymentMade") {
@@ -232,6 +233,8 @@ function wordsOf(event: LogDescription, lots: string[], classes: string[]): stri
       return `${lot()} is offered for sale, starting at ${args["startAssets"]! / 1_000_000n} dollars`;
     case "LotSold":
       return `${lot()} is sold for ${args["priceAssets"]! / 1_000_000n} dollars`;
+    case "OperatorPaid":
+      return `the buyer pays another ${args["assets"]! / 1_000_000n} dollars to the operator of ${lot()}`;
     case "LotPurchased":
       return `${lot()} now belongs to the lessee`;
     case "Redeemed":

@@ -37,7 +37,7 @@ export interface Stage {
 /** The stage before there is a facility. */
 export type Scene = Pick<Stage, "deal" | "chain" | "addresses" | "parties" | "as">;
 
-/** Deploys the contracts and registers the lots, before the deal's first day. */
+/** Deploys the contracts and registers and bonds the lots, before the deal's first day. */
 export async function setScene(deal: Deal, chain: Chain): Promise<Scene> {
   const { startAt } = calendarOf(deal);
   const parties = partiesOf(deal, chain.signers);
@@ -51,6 +51,7 @@ export async function setScene(deal: Deal, chain: Chain): Promise<Scene> {
   const as = speaking(addresses);
   const scene = { deal, chain, addresses, parties, as };
   await registerLots(scene, startAt);
+  await postBonds(scene);
   await admit(scene, startAt);
   return scene;
 }
@@ -80,6 +81,16 @@ async function registerLots({ deal, chain, parties, as }: Scene, startAt: number
     const auditor = as(parties.auditor);
     const untilAt = startAt + YEARS_SEC;
     await chain.send(() => auditor.registry.attest(index + 1, lot.evidenceClass, untilAt, id("inventory")));
+  }
+}
+
+async function postBonds(scene: Scene): Promise<void> {
+  const { deal, chain, addresses, parties, as } = scene;
+  const { bonds } = as(parties.operator);
+  for (let lotId = 1; lotId <= deal.lots.length; lotId++) {
+    const [bondId, assets] = await Promise.all([bonds.lotBondId(lotId), bonds.requiredLotAssets(lotId)]);
+    await fund(scene, parties.operator, addresses.bonds, assets);
+    await chain.send(() => bonds.post(bondId, assets));
   }
 }
 
@@ -118,7 +129,9 @@ export async function createFacility(
     leaseId: await listableLeaseOf(as(parties.admin), lotId, addresses.asset),
   });
   const listings = await Promise.all(deal.lots.map((_, index) => listingOf(BigInt(index + 1))));
-  const receipt = await chain.send(() => facilities.createWithTerms(settings, listedTerms(listings, terms.datesAt)));
+  const receipt = await chain.send(() =>
+    facilities.createWithTerms(settings, listedTerms(addresses.bonds, listings, terms.datesAt)),
+  );
   for (const log of receipt.logs) {
     const event = facilities.interface.parseLog(log);
     if (event?.name !== "FacilityCreated") continue;

@@ -48,7 +48,7 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
   let isStrained = false;
   let isFunded = false;
   const offered = new Set<bigint>();
-  const auctions = new Map<bigint, { startedAt: number; startAssets: bigint }>();
+  const auctions = new Map<bigint, { startedAt: number; startAssets: bigint; floorAssets: bigint }>();
   const openBreaches = new Set<string>();
 
   const coverage = async (month: number) => {
@@ -134,8 +134,9 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
       if (running !== undefined && (chain.nowAt() < running.startedAt + durationSec || offerAt(lotId) < Infinity))
         continue;
       if (!(await isShort())) return;
-      await chain.send(() => facility.startAuction(lotId));
-      auctions.set(lotId, { startedAt: chain.nowAt(), startAssets: await facility.auctionPriceAssets(lotId) });
+      const { logs } = await chain.send(() => facility.startAuction(lotId));
+      const [, startAssets, floorAssets] = facility.interface.parseLog(logs[0]!)!.args.toArray() as bigint[];
+      auctions.set(lotId, { startedAt: chain.nowAt(), startAssets: startAssets!, floorAssets: floorAssets! });
     }
     // Each buyer buys in the second in which the price falls to its bid. The earliest sale comes first.
     const offers = lotIds.map((lotId) => ({ lotId, at: offerAt(lotId) })).sort((one, other) => one.at - other.at);
@@ -148,12 +149,11 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
 
   /** When the price of a lot that is up falls to its bid; `Infinity` if the bid is below the floor. */
   const offerAt = (lotId: bigint): number => {
-    const { startedAt, startAssets } = auctions.get(lotId)!;
-    const floor = (startAssets * terms.auction.floorBps) / BPS;
+    const { startedAt, startAssets, floorAssets } = auctions.get(lotId)!;
     const bid = bidOf(lotId);
-    if (bid < floor) return Infinity;
+    if (bid < floorAssets) return Infinity;
     const fall = startAssets > bid ? startAssets - bid : 0n;
-    return startedAt + 1 + Math.ceil(Number(fall) / (Number(startAssets - floor) / durationSec));
+    return startedAt + 1 + Math.ceil(Number(fall) / (Number(startAssets - floorAssets) / durationSec));
   };
 
   /** Hands the lots that lessees bought over to them. The price of a listed lease is held until then. */

@@ -215,7 +215,9 @@ async function createFacility(
     raiseUntilAt: genesisAt + DAY_SEC,
     firstPaymentAt,
   });
-  return createdIn(await send(admin.facilities.createWithTerms({ ...settings, callableAt }, listedTerms(listings))));
+  return createdIn(
+    await send(admin.facilities.createWithTerms({ ...settings, callableAt }, listedTerms(addresses.bonds, listings))),
+  );
 }
 
 async function raise(options: SeedOptions, facility: string, seniorParts: bigint[], residual: bigint): Promise<void> {

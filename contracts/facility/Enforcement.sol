@@ -20,10 +20,16 @@ library Enforcement {
     uint256 private constant YEAR_SEC = 365 days;
     LeaseId private constant NONE = LeaseId.wrap(0);
 
+    // `Sales` emits these events. They are declared here because clients decode them with this library's ABI.
+    event LotVacant(LotId indexed lotId, LeaseId indexed leaseId, uint256 saleFromAt);
+    event AuctionStarted(LotId indexed lotId, uint256 startAssets, uint256 floorAssets);
+    event LotSold(LotId indexed lotId, address indexed buyer, uint256 priceAssets, uint256 collectionsAssets);
+
     // Lots
 
     /// @notice See `Facility.release`.
     function release(Book storage book, LotId lotId) external {
+        if (book.state == State.Refunding) return _giveBack(book, lotId);
         book.requirePaying();
         book.requireRepaid();
         // Until the residual class is repaid, the price of a lot belongs to it.
@@ -40,7 +46,7 @@ library Enforcement {
 
     /// @notice See `Facility.completePurchase`.
     function completePurchase(Book storage book, LotId lotId) external {
-        require(book.isLive(), IFacility.Facility_WrongState(book.state));
+        require(book.isLive() || book.state == State.Refunding, IFacility.Facility_WrongState(book.state));
         LeaseId leaseId = book.leases.leaseOf(lotId);
         address purchaser = book.leases.purchaserOf(leaseId);
         require(purchaser != address(0), IFacility.Facility_NotBought(lotId, leaseId));
@@ -175,6 +181,16 @@ library Enforcement {
     }
 
     // Internal
+
+    /// @dev Gives a lot and the rent of its lease back to the operator, after a failed raise.
+    function _giveBack(Book storage book, LotId lotId) private {
+        LeaseId leaseId = book.leases.leaseOf(lotId);
+        book.requireNotBought(lotId, leaseId);
+        book.unpledge(lotId);
+        emit IFacility.Released(lotId);
+        book.registry.releaseLien(lotId);
+        if (leaseId != NONE) book.leases.assign(leaseId, book.registry.lot(lotId).operator);
+    }
 
     /// @dev Passes a lot and its lease to the facility that redeems this one. A lessee whose lease is listed keeps that
     /// protection.

@@ -82,6 +82,8 @@ contract Facilities is IFacilities, AccessManaged {
     event LettingRuled(address indexed facility, LettingRules rules);
     /// The table of a new facility's payment dates.
     event DatesSet(address indexed facility, uint64[] datesAt);
+    /// A new facility draws on a lot only while it has the bond that these bonds require.
+    event BondsRequired(address indexed facility, address bonds);
     /// A new facility lists a lot, as it is now. `leaseId` is 0 if it lists no lease with it.
     event LotListed(address indexed facility, LotId indexed lotId, LeaseId indexed leaseId, IRegistry.Lot lot);
     /// A new facility lists a lease, as it is now.
@@ -144,14 +146,21 @@ contract Facilities is IFacilities, AccessManaged {
         Facility(facility).setLetting(rules);
     }
 
-    /// @notice Creates a facility with rules for lettings, listed lots and leases, and a table of payment dates; each
-    /// may be empty. All that is listed is published, so that subscribers can read it before they pay.
+    /// @notice Creates a facility with rules for lettings, listed lots and leases, a table of payment dates, and
+    /// the bonds that a draw needs; each may be empty. All of it is published, so that subscribers can read it before
+    /// they pay. An auction must last a day at least, so that bidders have time.
     function createWithTerms(
         Settings calldata settings,
         DealTerms calldata terms
     ) external restricted returns (address facility) {
         facility = _create(settings);
+        AuctionTerms calldata auction = settings.auction;
+        require(
+            auction.durationSec >= DAY_SEC,
+            Facilities_BadAuction(auction.startBps, auction.floorBps, auction.durationSec)
+        );
         emit LettingRuled(facility, terms.letting);
+        if (address(terms.bonds) != address(0)) emit BondsRequired(facility, address(terms.bonds));
         if (terms.datesAt.length != 0) {
             _checkDates(settings, terms.datesAt);
             emit DatesSet(facility, terms.datesAt);

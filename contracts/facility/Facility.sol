@@ -7,6 +7,7 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {ILeases, ILienholder, Letting} from "../lease/ILeases.sol";
+import {IBonded} from "../registry/IBonded.sol";
 import {ICreditor} from "../registry/ICreditor.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId, WAD, mulDivDown} from "../units.sol";
@@ -32,7 +33,7 @@ import {Step, StepList} from "./Waterfall.sol";
 /// @title One SPV: raises money in classes, lends it against pledged lots, and pays the classes from the lots' rent.
 ///
 /// Life. Raising → Funding → Performing ⇄ CashTrap → EarlyAmortisation → Enforcement → Closed; Refunding from Raising,
-/// or from Funding while nothing was drawn. The rules, to the unit, are docs/rules/deal.md.
+/// or from Funding while nothing was drawn or a listed lot is missing. The rules, to the unit, are docs/rules/deal.md.
 /// Shape. This contract holds the book, the entry points and the views. The logic is in one library for each phase
 /// (Setup, Raise, Payments, Covenants, Sales, Enforcement). The libraries are linked at deployment and work on the one
 /// book below.
@@ -40,14 +41,16 @@ import {Step, StepList} from "./Waterfall.sol";
 /// recorded claims of the sponsor and the fee payees, income set aside for the classes. The token balance is never
 /// below their sum. Only `sync` reads the balance: it books a surplus in the principal account and emits an event.
 /// Income. Only rent is income. All other money replaces collateral, so the principal account pays the residual class
-/// nothing while a senior class is owed anything. A closed facility still collects, and pays at once.
+/// nothing while a senior class is owed anything. What it pays in place of rent, later rent gives back before the
+/// residual class is paid. A closed facility still collects, and pays at once.
 /// Draws. Money leaves escrow only for a pledged lot whose evidence class is high enough, and whose live lease, if it
 /// has one, pays this facility in its token. The limit is the advance rate of its cost, and for an old lot that is not
-/// listed also its book value. A facility that lists lots lends on no other. The initial reserve is not drawn.
+/// listed also its book value. A facility that lists lots lends on no other, and pays its sponsor nothing
+/// until all of them are pledged. The terms can require a lot's bond. The initial reserve is not drawn.
 /// Lettings. A pledged lot is let only for rent in the facility's token, not in enforcement, and within the rules for
 /// lettings. Only a listed lease binds the classes: whoever buys a lot in enforcement can end any other.
 /// Prices. A lessee pays at least its lot's release price, unless its option is listed. A price falls with time only in
-/// enforcement, and only while anyone can pay it.
+/// enforcement, and only while anyone can pay it. With terms, an auction's surplus goes to the lot's operator.
 /// Undrawn escrow. When performing starts, undrawn escrow fills the reserve. The rest goes back to the classes in
 /// proportion to their principal, so the ratio of senior to residual money stays as agreed.
 /// Interest. Each senior class accrues interest by the second from the start of funding, on its outstanding principal
@@ -126,15 +129,15 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         Raise.startFunding(_book);
     }
 
-    /// @notice Cancels the deal, as long as nothing was drawn. Only the sponsor, or an account that the access manager
-    /// allows.
+    /// @notice Cancels the deal, as long as nothing was drawn or a listed lot is missing. Only the sponsor, or an
+    /// account that the access manager allows.
     function cancel() external nonReentrant {
         if (msg.sender != _book.sponsor) _checkCanCall(msg.sender, msg.data);
         Raise.cancel(_book);
     }
 
-    /// @notice Declares the raise failed: a class is below its minimum after the deadline, or nothing was drawn by the
-    /// first payment date. Anyone may call.
+    /// @notice Declares the raise failed: a class is below its minimum after the deadline, or by the first payment date
+    /// nothing was drawn or a listed lot is missing. Anyone may call.
     function declareFailed() external nonReentrant {
         Raise.declareFailed(_book);
     }
@@ -159,9 +162,9 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         Raise.refinance(_book, old, draws);
     }
 
-    /// @notice Ends funding, if at least one draw was made: when no more can be drawn, when the sponsor calls, or from
-    /// the first payment date on. Undrawn escrow fills the reserve as far as agreed; the rest goes back to the classes
-    /// as principal, in proportion to theirs.
+    /// @notice Ends funding, if at least one draw was made and no listed lot is missing: when no more can be drawn,
+    /// when the sponsor calls, or from the first payment date on. Undrawn escrow fills the reserve as far as agreed; the
+    /// rest goes back to the classes as principal, in proportion to theirs.
     function startPerforming() external nonReentrant {
         Raise.startPerforming(_book);
     }
@@ -169,7 +172,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     // Collecting and paying
 
     /// @notice Collects the money that waits for this facility in the leases, and books exactly what arrived; anyone
-    /// may call. After the close it pays the classes at once.
+    /// may call. After the close it pays the classes at once, and after a failed raise the sponsor.
     function collect() external nonReentrant returns (uint256 assets) {
         return Payments.collect(_book);
     }
@@ -185,8 +188,9 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         Payments.distribute(_book);
     }
 
-    /// @notice Pays the caller's recorded claim to `to`.
+    /// @notice Pays the caller's recorded claim to `to`. In funding it reverts while a listed lot is missing.
     function withdraw(address to) external nonReentrant returns (uint256 assets) {
+        if (_book.state == State.Funding) _book.requirePool();
         assets = _book.claimableAssets[msg.sender];
         require(assets != 0, Facility_NothingToWithdraw(msg.sender));
         _book.claimableAssets[msg.sender] = 0;
@@ -267,7 +271,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     // Enforcement and the end
 
     /// @notice Releases a lot from its lien once the senior classes are paid, the residual class's principal is repaid
-    /// and no lease on the lot is live; anyone may call.
+    /// and no lease on the lot is live, or after a failed raise; anyone may call.
     function release(LotId lotId) external nonReentrant {
         Enforcement.release(_book, lotId);
     }
@@ -293,7 +297,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
 
     /// @notice Buys a lot in its auction at the current price, for at most `maxAssets`. The gate must have verified the
     /// caller. The buyer gets the lot and the rent of its lease from the next invoice on. In enforcement a lease
-    /// that is not listed ends within 30 days.
+    /// that is not listed ends within 30 days. If `paysSurplus`, the caller pays the surplus to the lot's operator.
     function buy(LotId lotId, uint256 maxAssets) external nonReentrant returns (uint256 priceAssets) {
         return Sales.buy(_book, lotId, maxAssets, false);
     }
@@ -341,6 +345,17 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     /// @notice The hardware registry, which holds the liens on the lots.
     function registry() external view returns (IRegistry) {
         return _book.registry;
+    }
+
+    /// @notice The bonds whose required bond a draw needs; zero if it needs none.
+    function bonds() external view returns (IBonded) {
+        return _book.bonds;
+    }
+
+    /// @notice Whether an auction's surplus, the price beyond the classes' claim, goes to the lot's operator. It does in
+    /// a facility of `createWithTerms`; in any other it is the residual class's.
+    function paysSurplus() external view returns (bool) {
+        return _book.paysSurplus;
     }
 
     /// @notice The target that the reserve is filled to.
@@ -410,6 +425,11 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     /// @inheritdoc IFacility
     function principalAssets() external view returns (uint256) {
         return _book.principalAssets();
+    }
+
+    /// @inheritdoc IFacility
+    function deficiencyAssets() external view returns (uint256) {
+        return _book.deficiencyAssets;
     }
 
     /// @inheritdoc IFacility
@@ -532,6 +552,11 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     /// @notice How many lots were listed when the facility was created.
     function listedCount() external view returns (uint256) {
         return _book.listedCount;
+    }
+
+    /// @notice How many listed lots were never pledged.
+    function missingLotCount() external view returns (uint256) {
+        return _book.missingLotCount;
     }
 
     /// @inheritdoc IFacility

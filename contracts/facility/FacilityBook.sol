@@ -5,6 +5,7 @@ import {DayCount, periodInterestAssets, spreadInterestAssets} from "../annuity.s
 import {DAY_SEC, addMonths, days30360} from "../calendar.sol";
 import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
+import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
@@ -64,6 +65,7 @@ struct Margin {
 /// The latest auction of a lot.
 struct Auction {
     uint256 startAssets;
+    uint256 floorAssets;
     uint64 startedAt; // 0: there was no auction
     uint32 round; // the book's `offerRound` at the start; a later round voids the auction
 }
@@ -73,6 +75,7 @@ struct LotBook {
     uint128 drawnAssets; // all classes together raise less than 2^99
     LeaseId listedLeaseId; // 0: none
     bool isListed;
+    bool isMissing; // it is listed, and was never pledged
     bool isPledged;
     uint8 placeIndex; // in the book's `lotIds`, while it is pledged
 }
@@ -116,12 +119,16 @@ struct Book {
     uint64 repaidAt; // when the payment ran that left the senior classes repaid; 0: none has
     uint32 offerRound; // how many times all auctions were voided
     DateTable dates;
+    uint8 missingLotCount; // listed lots that were never pledged
+    bool paysSurplus; // what an auction brings beyond the classes' claim goes to the lot's operator
+    IBonded bonds;
     // All money is in one of: escrow (raised, not drawn), rent, the principal account (prices and found money),
     // reserve, trapped, claims of the sponsor and the fee payees, and income of the classes not yet claimed.
     uint256 escrowAssets;
     uint256 rentAssets; // collected, and counted by no payment date yet
     uint256 priceAssets;
     uint256 foundAssets;
+    uint256 deficiencyAssets; // no money: what the principal account paid in place of rent and has not got back
     uint256 reserveAssets;
     uint256 trappedAssets;
     uint256 totalClaimableAssets;
@@ -181,6 +188,11 @@ library Books {
     function requireNoneDue(Book storage book) internal view {
         uint256 dueAt = paymentAt(book, book.paymentCount);
         require(block.timestamp < dueAt, IFacility.Facility_PaymentDue(book.paymentCount, dueAt, block.timestamp));
+    }
+
+    /// @dev Reverts while a listed lot was never pledged.
+    function requirePool(Book storage book) internal view {
+        require(book.missingLotCount == 0, IFacility.Facility_PoolIncomplete(book.missingLotCount));
     }
 
     /// @dev Reverts if the lessee has bought the lot and waits for it to be handed over.
@@ -269,7 +281,7 @@ library Books {
             book.foundAssets += foundAssets;
             emit IFacility.PrincipalBooked(priceAssets, foundAssets);
         }
-        if (book.state != State.Enforcement || cashAssets(book) < claimAssets(book)) return;
+        if (book.state != State.Enforcement || allCashAssets(book) < claimAssets(book)) return;
         ++book.offerRound;
         emit IFacility.OffersVoided();
     }
@@ -290,13 +302,14 @@ library Books {
         return book.state >= State.Performing && book.state <= State.Enforcement;
     }
 
-    /// @dev Whether the classes can still get back what they paid in, because nothing was drawn.
+    /// @dev Whether the classes can still get back what they paid in, because nothing was drawn, or because a listed lot
+    /// is missing and the sponsor has not been paid.
     function isRefundable(Book storage book) internal view returns (bool) {
         State state = book.state;
         return
             state == State.Raising ||
             state == State.Refunding ||
-            (state == State.Funding && book.totalDrawnAssets == 0);
+            (state == State.Funding && (book.totalDrawnAssets == 0 || book.missingLotCount != 0));
     }
 
     /// @dev Whether rent can be collected and interest accrues.
@@ -446,9 +459,13 @@ library Books {
         return collectionsAssets(book) + book.reserveAssets + book.trappedAssets;
     }
 
-    /// @dev The cash with what waits in the leases to be collected.
+    /// @dev The cash with all that waits for the facility in the leases: to be collected, or for the hand-over of a
+    /// lot. It decides whether a default can be declared, a lot can be sold, and auctions are void.
     function allCashAssets(Book storage book) internal view returns (uint256) {
-        return cashAssets(book) + book.leases.collectableAssets(address(this), book.asset);
+        return
+            cashAssets(book) +
+            book.leases.collectableAssets(address(this), book.asset) +
+            book.leases.heldAssets(address(this), book.asset);
     }
 
     /// @dev The rent and the prices that `collect` would find in the leases.

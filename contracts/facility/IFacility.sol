@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {DayCount} from "../annuity.sol";
 import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
+import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId} from "../units.sol";
 import {IAppraisal} from "./IAppraisal.sol";
@@ -113,7 +114,7 @@ struct LettingRules {
     uint32 maxUnpaidSec; // from an invoice until a default can be shown by it
 }
 
-/// A lot that may be drawn on, with the lease that binds the classes and whoever buys the lot from them.
+/// A lot that must be pledged, with the lease that binds the classes and whoever buys the lot from them.
 struct Listing {
     LotId lotId;
     LeaseId leaseId; // an open take-or-pay lease of the lot; 0: none
@@ -124,6 +125,7 @@ struct DealTerms {
     LettingRules letting;
     Listing[] listings; // lot ids rising; none: any lot may be drawn on, and every lease is subordinate
     uint64[] datesAt; // the payment dates from `firstPaymentAt` on; monthly dates follow the last
+    IBonded bonds; // a draw needs the bond that they require of its lot; zero: it needs none
 }
 
 /// The sum that a refinancing draws on a lot.
@@ -179,6 +181,8 @@ interface IFacility {
     event Subscribed(address indexed account, uint256 indexed classIndex, uint256 assets, uint256 raisedAssets);
     event FundingStarted(uint256 startedAt, uint256 escrowAssets);
     event RefundingStarted(uint256 escrowAssets, uint256 surplusAssets);
+    /// The raise failed before all listed lots were pledged. The sponsor's claim to its draws went back into escrow.
+    event DrawsUndone(uint256 assets);
     event Refunded(address indexed account, address indexed to, uint256 indexed classIndex, uint256 assets);
     event Pledged(LotId indexed lotId, uint256 costAssets, uint8 evidenceClass);
     event Drawn(LotId indexed lotId, uint256 assets, uint256 lotDrawnAssets, uint256 escrowAssets);
@@ -206,6 +210,12 @@ interface IFacility {
     error Facility_NotListed(LotId lotId);
     /// The lot's listed lease is over, in default, or ends early.
     error Facility_ListedLeaseEnded(LotId lotId, LeaseId leaseId);
+    /// The lot's listed lease has unpaid invoices. They would be paid from its deposit before the facility's.
+    error Facility_ListedLeaseOwes(LotId lotId, LeaseId leaseId, uint256 owedAssets);
+    /// So many listed lots are not pledged yet. Until they are, no money leaves the facility and it cannot perform.
+    error Facility_PoolIncomplete(uint256 missingLotCount);
+    /// The lot's bond holds less than is required, without the money that is unbonding.
+    error Facility_NotBonded(LotId lotId);
     error Facility_WeakEvidence(LotId lotId, uint256 evidenceClass, uint256 minEvidenceClass);
     error Facility_LeasePaysOther(LotId lotId, LeaseId leaseId, address payee);
     error Facility_RentInOther(LotId lotId, address asset);
@@ -230,6 +240,9 @@ interface IFacility {
     event PrincipalBooked(uint256 priceAssets, uint256 foundAssets);
     /// A payment date took money out of the principal account.
     event PrincipalUsed(uint256 indexed paymentIndex, uint256 priceAssets, uint256 foundAssets);
+    /// A payment date changed the deficiency. `refilledAssets` went into the principal account, as found money, in
+    /// place of the residual class.
+    event DeficiencyChanged(uint256 indexed paymentIndex, uint256 refilledAssets, uint256 deficiencyAssets);
     /// Prices repaid a class ahead of its schedule. The schedule as agreed is multiplied by `scaleRay` from now on.
     event ClassPrepaid(uint256 indexed paymentIndex, uint256 indexed classIndex, uint256 assets, uint256 scaleRay);
     /// The whole payment of a step, by the list and by the principal account.
@@ -317,7 +330,10 @@ interface IFacility {
     event AuctionStarted(LotId indexed lotId, uint256 startAssets, uint256 floorAssets);
     /// Cash has come to cover all classes in enforcement, so every auction must start again from the top.
     event OffersVoided();
+    /// `priceAssets` is what the facility got. If the buyer paid more, `OperatorPaid` follows.
     event LotSold(LotId indexed lotId, address indexed buyer, uint256 priceAssets, uint256 collectionsAssets);
+    /// A lot's price was more than the classes could claim, and the buyer paid the rest to the lot's operator.
+    event OperatorPaid(LotId indexed lotId, address indexed operator, uint256 assets);
     event LotRedeemed(LotId indexed lotId, address indexed facility);
     event ClassRedeemed(
         uint256 indexed classIndex,
@@ -379,6 +395,10 @@ interface IFacility {
     /// @notice The principal account: all money received that is not rent, and not paid out yet.
     function principalAssets() external view returns (uint256);
 
+    /// @notice What the principal account paid in place of rent and has not got back. Later rent refills the account by
+    /// this much before the residual class is paid.
+    function deficiencyAssets() external view returns (uint256);
+
     /// @notice The cash that counts in an exit value: undrawn escrow, reserve, principal account, and prices that wait
     /// in the leases. Rent and trapped cash do not count, because they can return to whoever paid them.
     function capitalAssets() external view returns (uint256);
@@ -407,7 +427,7 @@ interface IFacility {
     function missedAt(uint256 classIndex) external view returns (uint64);
 
     /// @notice How `assets`, all that the facility has, would be split among the classes now: by the enforcement list,
-    /// or by a refund if nothing was drawn yet. Reverts while another function of the facility runs.
+    /// or by a refund while the raise can still fail. Reverts while another function of the facility runs.
     function enforcementAssets(uint256 assets) external view returns (uint256[] memory classAssets);
 
     /// @notice How many payment dates were run.

@@ -39,7 +39,7 @@ library Payments {
 
     /// @notice See `Facility.collect`.
     function collect(Book storage book) public returns (uint256 assets) {
-        require(book.isLive() || book.state == State.Closed, IFacility.Facility_WrongState(book.state));
+        require(book.state != State.Raising, IFacility.Facility_WrongState(book.state));
         (uint256 rentAssets, uint256 priceAssets) = book.collectable();
         address asset = book.asset;
         uint256 balanceAssets = IERC20(asset).balanceOf(address(this));
@@ -48,6 +48,8 @@ library Payments {
         require(deliveredAssets == assets, Settlement_WrongAmount(asset, assets, deliveredAssets));
         if (book.state == State.Closed) {
             _recover(book, assets);
+        } else if (book.state == State.Refunding) {
+            book.credit(book.sponsor, assets);
         } else {
             // What is neither is the income of a lot that somebody has given to the facility.
             uint256 foundAssets = assets - rentAssets - priceAssets;
@@ -119,7 +121,8 @@ library Payments {
         Payday memory date = Payday(book.paymentCount++, dueAt, book.isEmpty());
         uint256 collectedAssets = book.collectionsAssets();
         Line[] memory lines = _runList(book, date);
-        _usePrincipal(book, lines, date.paymentIndex);
+        uint256 refilledAssets = _refill(book, lines[lines.length - 1]);
+        uint256 lentAssets = _usePrincipal(book, lines, date.paymentIndex);
         for (uint256 i = 0; i < lines.length; ++i) {
             Line memory line = lines[i];
             emit IFacility.StepPaid(date.paymentIndex, i, line.step, line.dueAssets, line.paidAssets);
@@ -131,6 +134,7 @@ library Payments {
             uint256 scaleRay = Schedules.scale(book, classIndex, date.paymentIndex, assets);
             emit IFacility.ClassPrepaid(date.paymentIndex, classIndex, assets, scaleRay);
         }
+        _bookDeficiency(book, date.paymentIndex, refilledAssets, lentAssets);
         if (book.repaidAt == 0 && book.seniorOwedAssets() == 0) book.repaidAt = uint64(block.timestamp);
         emit IFacility.PaymentMade(date.paymentIndex, dueAt, collectedAssets, book.reserveAssets, book.trappedAssets);
     }
@@ -266,10 +270,36 @@ library Payments {
         (book.rentAssets, book.reserveAssets, book.trappedAssets) = (0, reserveAssets, 0);
     }
 
+    /// @dev Moves what the list would pay the residual class into the principal account, up to the deficiency. Otherwise
+    /// a lessee that pays late would turn that account into the residual class's income.
+    function _refill(Book storage book, Line memory residual) private returns (uint256 assets) {
+        (assets, residual.paidAssets) = Waterfall.pay(book.deficiencyAssets, residual.paidAssets);
+        residual.dueAssets = residual.paidAssets;
+        if (assets != 0) book.foundAssets += assets;
+    }
+
+    /// @dev Books the deficiency after a date. It secures the senior classes, so it is never more than they are owed.
+    function _bookDeficiency(
+        Book storage book,
+        uint256 paymentIndex,
+        uint256 refilledAssets,
+        uint256 lentAssets
+    ) private {
+        uint256 beforeAssets = book.deficiencyAssets;
+        if (beforeAssets + lentAssets == 0) return;
+        uint256 assets = Math.min(beforeAssets - refilledAssets + lentAssets, book.seniorOwedAssets());
+        book.deficiencyAssets = assets;
+        if (assets != beforeAssets) emit IFacility.DeficiencyChanged(paymentIndex, refilledAssets, assets);
+    }
+
     /// @dev Adds the payments of the principal account to the lines: what is still due, then prepayments, and once the
-    /// senior classes are repaid the fees above their caps and the residual class.
-    function _usePrincipal(Book storage book, Line[] memory lines, uint256 paymentIndex) private {
-        if (book.principalAssets() == 0) return;
+    /// senior classes are repaid the fees above their caps and the residual class. Returns the first of these sums.
+    function _usePrincipal(
+        Book storage book,
+        Line[] memory lines,
+        uint256 paymentIndex
+    ) private returns (uint256 lentAssets) {
+        if (book.principalAssets() == 0) return 0;
         uint256[] memory staysAssets = new uint256[](book.classes.length - 1); // by class, once its dues are paid
         (uint256 paidAssets, uint256 prepaidAssets, uint256 restAssets) = _takePrincipal(
             book,
@@ -277,6 +307,7 @@ library Payments {
             staysAssets,
             paymentIndex
         );
+        lentAssets = paidAssets;
         for (uint256 i = 0; i < lines.length; ++i) {
             Line memory line = lines[i];
             StepKind kind = line.step.kind;

@@ -8,6 +8,7 @@ import {levelPaymentAssets} from "../annuity.sol";
 import {addMonths} from "../calendar.sol";
 import {ILeases, Letting} from "../lease/ILeases.sol";
 import {lettingOf} from "../lease/letting.sol";
+import {IBonded} from "../registry/IBonded.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, LeaseId, LotId, RAY, mulDivDown, mulDivUp} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
@@ -76,10 +77,7 @@ library Raise {
 
     /// @notice See `Facility.cancel`.
     function cancel(Book storage book) external {
-        require(
-            book.state == State.Raising || (book.state == State.Funding && book.totalDrawnAssets == 0),
-            IFacility.Facility_WrongState(book.state)
-        );
+        require(book.state != State.Refunding && book.isRefundable(), IFacility.Facility_WrongState(book.state));
         _startRefunding(book);
     }
 
@@ -90,7 +88,7 @@ library Raise {
             failed = failed || (block.timestamp > book.raiseUntilAt && _firstShort(book, false) != book.classes.length);
         } else {
             book.requireState(State.Funding);
-            failed = failed && book.totalDrawnAssets == 0;
+            failed = failed && book.isRefundable();
         }
         require(
             failed,
@@ -178,6 +176,7 @@ library Raise {
         uint256 priceAssets = IFacility(old).redemptionAssets();
         require(drawnAssets >= priceAssets, IFacility.Facility_WrongPrice(drawnAssets, priceAssets));
         for (uint256 i = 0; i < draws.length; ++i) _draw(book, lotIds[i], draws[i].assets);
+        book.requirePool();
         book.credit(book.sponsor, drawnAssets - priceAssets);
         emit IFacility.Refinanced(old, priceAssets, drawnAssets - priceAssets);
 
@@ -201,6 +200,7 @@ library Raise {
             may && book.totalDrawnAssets != 0,
             IFacility.Facility_CannotPerform(book.totalDrawnAssets, escrowAssets, book.firstPaymentAt)
         );
+        book.requirePool();
         uint256 sharingAssets = escrowAssets + book.totalDrawnAssets; // raised by the classes that have no part yet
         uint256 reserveAssets = escrowAssets < book.initialReserveAssets ? escrowAssets : book.initialReserveAssets;
         uint256 leftAssets = escrowAssets - reserveAssets;
@@ -255,10 +255,10 @@ library Raise {
         LotBook storage lot = book.lots[lotId];
         require(lot.isListed, IFacility.Facility_NotListed(lotId));
         LeaseId leaseId = lot.listedLeaseId;
-        require(
-            LeaseId.unwrap(leaseId) == 0 || book.leases.isIntact(lotId, leaseId),
-            IFacility.Facility_ListedLeaseEnded(lotId, leaseId)
-        );
+        if (LeaseId.unwrap(leaseId) == 0) return assets;
+        require(book.leases.isIntact(lotId, leaseId), IFacility.Facility_ListedLeaseEnded(lotId, leaseId));
+        uint256 owedAssets = book.leases.arrearsAssets(leaseId);
+        require(owedAssets == 0, IFacility.Facility_ListedLeaseOwes(lotId, leaseId, owedAssets));
     }
 
     /// @dev Makes sure that the rent of a lot that is let belongs to this facility. Reverts if the lease breaks the
@@ -294,10 +294,17 @@ library Raise {
         uint256 lotDrawnAssets = lot.drawnAssets + assets;
         uint256 limitAssets = _limitAssets(book, lotId, costAssets);
         require(lotDrawnAssets <= limitAssets, IFacility.Facility_OverAdvance(lotId, lotDrawnAssets, limitAssets));
+        // The lien then keeps the bond from being withdrawn.
+        IBonded bonds = book.bonds;
+        require(address(bonds) == address(0) || bonds.isBonded(lotId), IFacility.Facility_NotBonded(lotId));
 
         lot.drawnAssets = uint128(lotDrawnAssets); // fits, because it came out of escrow
         book.totalDrawnAssets += assets;
         book.escrowAssets -= assets;
+        if (lot.isMissing) {
+            lot.isMissing = false;
+            --book.missingLotCount;
+        }
         if (!lot.isPledged) {
             (lot.isPledged, lot.placeIndex) = (true, uint8(book.lotIds.length));
             book.lotIds.push(lotId);
@@ -318,6 +325,15 @@ library Raise {
     }
 
     function _startRefunding(Book storage book) private {
+        // The sponsor could not withdraw what it drew, so its claim is still all of it.
+        uint256 drawnAssets = book.totalDrawnAssets;
+        if (drawnAssets != 0) {
+            book.claimableAssets[book.sponsor] -= drawnAssets;
+            book.totalClaimableAssets -= drawnAssets;
+            book.escrowAssets += drawnAssets;
+            book.totalDrawnAssets = 0;
+            emit IFacility.DrawsUndone(drawnAssets);
+        }
         // Money that was found is no class's principal. It becomes the sponsor's claim.
         uint256 surplusAssets = book.collectionsAssets();
         (book.rentAssets, book.priceAssets, book.foundAssets) = (0, 0, 0);

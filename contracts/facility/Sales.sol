@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
+import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {ILeases} from "../lease/ILeases.sol";
 import {Settlement} from "../settlement.sol";
@@ -13,9 +14,10 @@ import {releasePriceAssets} from "./releasePrice.sol";
 /// @title Prices a facility's lots and sells them.
 /// @notice Runs as a linked library, on the facility's own book and money. In enforcement a lot's price falls with
 /// time. In every other state it follows the net debt and the lot's book value, which no party to the deal can lower
-/// for a moment.
+/// for a moment. With terms, the classes get a price up to what they can claim, and the lot's operator the rest.
 library Sales {
     using Books for Book;
+    using SafeERC20 for IERC20;
     using Settlement for IERC20;
 
     // How long a lot must stay vacant, once its lessee's default was shown, before it can be sold.
@@ -50,14 +52,14 @@ library Sales {
         uint256 floorAssets;
         if (book.state == State.Enforcement) {
             startAssets =
-                isAgain
-                    ? _floorAssets(book, auction.startAssets)
-                    : _partAssets(book.registry.lot(lotId).costAssets, book.auction.startBps);
-            floorAssets = _floorAssets(book, startAssets);
+                isAgain ? auction.floorAssets : _partAssets(book.registry.lot(lotId).costAssets, book.auction.startBps);
+            floorAssets = _partAssets(startAssets, book.auction.floorBps);
+            // Anyone can pay into an escrow, so it must not raise the floor.
+            if (!isAgain) startAssets += _waitingRentAssets(book, lotId);
         } else {
             startAssets = floorAssets = _offerAssets(book, lotId);
         }
-        book.auctions[lotId] = Auction(startAssets, uint64(block.timestamp), book.offerRound);
+        book.auctions[lotId] = Auction(startAssets, floorAssets, uint64(block.timestamp), book.offerRound);
         emit IFacility.AuctionStarted(lotId, startAssets, floorAssets);
     }
 
@@ -68,9 +70,11 @@ library Sales {
         priceAssets = auctionPriceAssets(book, lotId);
         require(priceAssets <= maxAssets, IFacility.Facility_PriceAbove(lotId, priceAssets, maxAssets));
 
+        uint256 keptAssets = book.paysSurplus ? Math.min(priceAssets, _claimAssets(book)) : priceAssets;
+        address operator = book.registry.lot(lotId).operator;
         book.unpledge(lotId);
-        book.receivePrincipal(priceAssets, 0);
-        emit IFacility.LotSold(lotId, msg.sender, priceAssets, book.collectionsAssets());
+        book.receivePrincipal(keptAssets, 0);
+        emit IFacility.LotSold(lotId, msg.sender, keptAssets, book.collectionsAssets());
         ILeases leases = book.leases;
         LeaseId leaseId = leases.leaseOf(lotId);
         bool isForeclosed = book.state == State.Enforcement && leases.factory() == book.factory;
@@ -82,7 +86,11 @@ library Sales {
         }
         book.registry.passLot(lotId, msg.sender);
         if (leaseId != NONE) leases.assign(leaseId, msg.sender);
-        IERC20(book.asset).pullExact(msg.sender, priceAssets);
+        IERC20(book.asset).pullExact(msg.sender, keptAssets);
+        if (keptAssets == priceAssets) return priceAssets;
+        // As the residual class's, the surplus would return to a holder that buys the lot.
+        emit IFacility.OperatorPaid(lotId, operator, priceAssets - keptAssets);
+        IERC20(book.asset).safeTransferFrom(msg.sender, operator, priceAssets - keptAssets);
     }
 
     // Views
@@ -95,7 +103,7 @@ library Sales {
         uint256 startAssets = auction.startAssets;
         uint256 durationSec = book.auction.durationSec;
         uint256 elapsedSec = Math.min(block.timestamp - auction.startedAt, durationSec);
-        return startAssets - mulDivDown(startAssets - _floorAssets(book, startAssets), elapsedSec, durationSec);
+        return startAssets - mulDivDown(startAssets - auction.floorAssets, elapsedSec, durationSec);
     }
 
     /// @notice See `Facility.forcedPriceAssets`.
@@ -140,8 +148,31 @@ library Sales {
     }
 
     /// @dev The money that is set off against the debt. Rent is not, because it can return to whoever paid it.
+    /// Once the senior classes are repaid all cash is, because all of it then repays the residual class's principal.
     function _setOffAssets(Book storage book) private view returns (uint256) {
+        if (book.seniorOwedAssets() == 0) return book.allCashAssets();
         return book.reserveAssets + book.priceAssets + book.waitingPriceAssets();
+    }
+
+    /// @dev The most that the classes can claim of a lot's value: the debt and the residual class's principal, less what
+    /// is set off.
+    function _claimAssets(Book storage book) private view returns (uint256) {
+        return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, _setOffAssets(book));
+    }
+
+    /// @dev The rent that a lot's listed lease holds for the lot's buyer: its escrow, or the base rent of the periods
+    /// that have ended and are not settled, if that is more.
+    function _waitingRentAssets(Book storage book, LotId lotId) private view returns (uint256 assets) {
+        ILeases leases = book.leases;
+        LeaseId leaseId = book.lots[lotId].listedLeaseId;
+        if (leaseId == NONE || leaseId != leases.leaseOf(lotId)) return 0;
+        (, ILeases.Status memory status) = leases.lease(leaseId);
+        for (uint32 i = status.settledCount; i < status.endCount; ++i) {
+            (, uint256 untilAt) = leases.periodAt(leaseId, i);
+            if (untilAt > block.timestamp) break;
+            assets += leases.rentAt(leaseId, i);
+        }
+        return Math.max(assets, status.prepaidAssets);
     }
 
     /// @dev Reverts if a lot may not be sold. Outside enforcement, either it has been vacant for `VACANT_SEC` since its
@@ -187,19 +218,8 @@ library Sales {
             if (otherId != lotId && !book.isBought(otherId)) drawnAssets += book.lots[otherId].drawnAssets;
         }
         if (drawnAssets == 0) (lotDrawnAssets, drawnAssets) = (1, 1);
-        (uint256 debtAssets, uint256 setOffAssets) = (_debtAssets(book), _setOffAssets(book));
-        // What is set off beyond the debt will be the residual class's.
-        uint256 residualAssets = Math.saturatingSub(
-            book.residual().outstandingAssets,
-            Math.saturatingSub(setOffAssets, debtAssets)
-        );
-        debtAssets = Math.saturatingSub(debtAssets, setOffAssets);
-        return releasePriceAssets(debtAssets, lotDrawnAssets, drawnAssets, bookAssets, residualAssets);
-    }
-
-    /// @dev The price at which an auction in enforcement stops falling.
-    function _floorAssets(Book storage book, uint256 startAssets) private view returns (uint256) {
-        return _partAssets(startAssets, book.auction.floorBps);
+        uint256 debtAssets = Math.saturatingSub(_debtAssets(book), _setOffAssets(book));
+        return releasePriceAssets(debtAssets, lotDrawnAssets, drawnAssets, bookAssets, _claimAssets(book) - debtAssets);
     }
 
     /// @dev A part of a sum, and at least one unit.

@@ -49,10 +49,12 @@ library Setup {
         require(msg.sender == book.factory, IFacility.Facility_Foreign(msg.sender));
         DealTerms memory terms = abi.decode(call[4:], (DealTerms));
         book.letting = terms.letting;
-        book.listedCount = uint8(terms.listings.length);
+        book.paysSurplus = true;
+        book.bonds = terms.bonds;
+        book.listedCount = book.missingLotCount = uint8(terms.listings.length);
         for (uint256 i = 0; i < terms.listings.length; ++i) {
             LotBook storage lot = book.lots[terms.listings[i].lotId];
-            (lot.isListed, lot.listedLeaseId) = (true, terms.listings[i].leaseId);
+            (lot.isListed, lot.isMissing, lot.listedLeaseId) = (true, true, terms.listings[i].leaseId);
         }
         if (terms.datesAt.length == 0) return;
         book.dateCount = uint16(terms.datesAt.length);

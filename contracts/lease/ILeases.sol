@@ -446,6 +446,9 @@ interface ILeases {
     /// come, and it has no default, no early end and no purchaser.
     function isIntact(LotId lotId, LeaseId leaseId) external view returns (bool);
 
+    /// @notice What a lease has left unpaid of its invoices, due or not, to all its payees.
+    function arrearsAssets(LeaseId leaseId) external view returns (uint256);
+
     /// @notice The lessee that bought the lot by the lease's purchase option and waits for the hand-over; 0 if there is
     /// none.
     function purchaserOf(LeaseId leaseId) external view returns (address);

@@ -541,6 +541,11 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     }
 
     /// @inheritdoc ILeases
+    function arrearsAssets(LeaseId leaseId) external view returns (uint256) {
+        return _leases[leaseId].status.owedAssets;
+    }
+
+    /// @inheritdoc ILeases
     function purchaserOf(LeaseId leaseId) public view returns (address) {
         return _isHandedOver[leaseId] ? address(0) : _leases[leaseId].status.purchaser;
     }

@@ -234,6 +234,10 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
         return cashAssets - _rentAssets;
     }
 
+    function deficiencyAssets() external pure returns (uint256) {
+        return 0;
+    }
+
     function capitalAssets() external view returns (uint256) {
         return cashAssets - _rentAssets;
     }

@@ -109,6 +109,13 @@ async function finance({ cast, provider, network, deployment, facility, as, run 
   }
   const own = as(cast.sponsor).facility(facility.address);
   await send(own.startFunding());
+  await fund(
+    { provider, addresses },
+    cast.operator,
+    addresses.bonds,
+    await as(cast.operator).bonds.requiredLotAssets(1),
+  );
+  await run(cast.operator, "operator bond", { lot: 1 });
   await run(cast.operator, "operator pledge", { lot: 1 });
   await run(cast.sponsor, "operator draw", { lot: 1, amount: COST });
   await send(own.startPerforming());

@@ -83,6 +83,8 @@ export interface FacilityOptions extends FacilityPlace {
   readonly terms: FacilityTerms;
   /** The lots and leases that the facility lists; none by default. */
   readonly listings?: readonly Listing[];
+  /** The factory is of the older contracts, and takes no terms. */
+  readonly isOlderFactory?: boolean;
   /** The chain's time. New value curves are dated with it. */
   readonly nowAt: number;
   /** The deal's GPU models that may lack their curve or their entry in the registry. */
@@ -148,13 +150,16 @@ export async function buildFacility(builder: Builder, options: FacilityOptions):
   return { facility: { address: facility, classTokens: [...classTokens], prices, markets: opened }, indexFeeds };
 }
 
-/** The call to the factory. Without a listing and a table of dates it is `create`, which older factories have too. */
+/** The call to the factory. An older one has only `create`. */
 function creationOf(options: FacilityOptions): string {
-  const { deal, terms, listings = [] } = options;
+  const { addresses, deal, terms, listings = [], isOlderFactory = false } = options;
   const settings = facilitySettings(deal, terms, options);
-  return listings.length === 0 && terms.datesAt === undefined
+  return isOlderFactory
     ? INTERFACES.facilities.encodeFunctionData("create", [settings])
-    : INTERFACES.facilities.encodeFunctionData("createWithTerms", [settings, listedTerms(listings, terms.datesAt)]);
+    : INTERFACES.facilities.encodeFunctionData("createWithTerms", [
+        settings,
+        listedTerms(addresses.bonds, listings, terms.datesAt),
+      ]);
 }
 
 /** The id of a market: the hash of its parameters. */

@@ -22,6 +22,7 @@ export type WardenVerb =
   | `${"declare" | "cure"}${"Ltv" | "Coverage" | "Country"}`
   | `declare${"Failed" | "Amortisation" | "InterestDefault" | "MaturityDefault" | "Vacant"}`
   | "startPerforming"
+  | "release"
   | "ratchet"
   | "completePurchase"
   | "startAuction"

@@ -51,6 +51,11 @@ class Review {
 
   async run(leaseIds: ReadonlyMap<bigint, readonly bigint[]>): Promise<void> {
     if (["Raising", "Funding"].includes(await this.state())) await this.endRaise();
+    // After a failed raise nobody gains by a lien, and it would keep the rent from the operator.
+    if ((await this.state()) === "Refunding")
+      for (const lotId of await this.parts.pledgedTo(this.address))
+        if ((await this.attempt("release", `lot ${lotId}`, [lotId])) !== undefined)
+          await this.attempt("completePurchase", `lot ${lotId}`, [lotId]);
     if (!PAYING_STATES.includes(await this.state())) return;
     const lotIds = await this.parts.pledgedTo(this.address);
     if (["Performing", "CashTrap"].includes(await this.state())) await this.testCovenants(lotIds);

@@ -1,5 +1,15 @@
 import { BPS } from "../protocol/units.ts";
-import { accruedAssets, dayOf, moneyOf, paymentAt, residualOf, type Facility, type Receipt } from "./facility.ts";
+import {
+  accruedAssets,
+  areSeniorsWhole,
+  cashAssets,
+  dayOf,
+  moneyOf,
+  paymentAt,
+  residualOf,
+  type Facility,
+  type Receipt,
+} from "./facility.ts";
 import { ceilDiv } from "./schedule.ts";
 import { max, min, minus, sum } from "./waterfall.ts";
 
@@ -20,6 +30,13 @@ export interface Surroundings {
   readonly bookValues?: ReadonlyMap<string, bigint>;
   /** By lot: the price of the purchase option of its listed lease, while that is its lease. */
   readonly listedOptions?: ReadonlyMap<string, bigint>;
+  /** By lot: its listed lease's escrow, or the base rent of that lease's ended, unsettled periods if that is more. */
+  readonly listedRents?: ReadonlyMap<string, bigint>;
+}
+
+/** All cash: the facility's own, and what waits for it in the leases. */
+export function allCashAssets(facility: Facility, { waiting = [], heldAssets = 0n }: Surroundings): bigint {
+  return cashAssets(facility) + moneyOf(waiting) + heldAssets;
 }
 
 export function bookValueOf({ lots }: Facility, lotId: string, { bookValues }: Surroundings): bigint {
@@ -31,7 +48,7 @@ export interface OfferedLot {
   readonly lotId: string;
   readonly costAssets: bigint;
   readonly bookAssets: bigint;
-  /** The lease that is listed with it is over, in default, bought or ends early. */
+  /** The lease that is listed with it is over, in default, bought, ends early or has unpaid invoices. */
   readonly isLeaseBroken?: boolean;
 }
 
@@ -55,8 +72,9 @@ export function netDebt(facility: Facility, nowAt: bigint, around: Surroundings 
 }
 
 /** The net debt, which is negative here if the reserve and the prices are more than the debt. */
-function balanceOf(facility: Facility, nowAt: bigint, { waiting = [], heldAssets = 0n }: Surroundings): bigint {
+function balanceOf(facility: Facility, nowAt: bigint, around: Surroundings): bigint {
   if (facility.state === "Closed") return 0n;
+  const { waiting = [], heldAssets = 0n } = around;
   let index = facility.nextIndex;
   while (dayOf(paymentAt(facility, index)) < dayOf(nowAt)) index++;
   const seniors = facility.classes.slice(0, -1).map((book, classIndex) => {
@@ -66,18 +84,23 @@ function balanceOf(facility: Facility, nowAt: bigint, { waiting = [], heldAssets
   const dateCount = BigInt(index - facility.nextIndex + 1);
   const fees = facility.fees.map((fee, place) => fee.dueAssets + dateCount * facility.terms.fees[place]!.fixedAssets);
   const prices = moneyOf(facility.receipts, "price") + moneyOf(waiting, "price") + heldAssets;
-  return sum(seniors) + sum(fees) - facility.reserveAssets - prices;
+  const setOff = areSeniorsWhole(facility) ? allCashAssets(facility, around) : facility.reserveAssets + prices;
+  return sum(seniors) + sum(fees) - setOff;
+}
+
+/** The most that the classes can claim of a lot's value. */
+export function claimAssets(facility: Facility, nowAt: bigint, around: Surroundings = {}): bigint {
+  return max(balanceOf(facility, nowAt, around) + residualOf(facility).outstandingAssets, 0n);
 }
 
 /** The release price of a pledged lot: its part of the net debt, or its book value as far as the classes are owed it. */
 export function releasePrice(facility: Facility, nowAt: bigint, lotId: string, around: Surroundings = {}): bigint {
-  const balance = balanceOf(facility, nowAt, around);
-  const debt = max(balance, 0n);
+  const debt = netDebt(facility, nowAt, around);
   const drawnOn = (one: string) => facility.drawnAssets.get(one) ?? 0n;
   const drawn = sum([...facility.lots].map(([one, { isBought }]) => (one === lotId || !isBought ? drawnOn(one) : 0n)));
   return max(
     drawn === 0n ? debt : ceilDiv(debt * drawnOn(lotId), drawn),
-    min(bookValueOf(facility, lotId, around), balance + residualOf(facility).outstandingAssets),
+    min(bookValueOf(facility, lotId, around), claimAssets(facility, nowAt, around)),
   );
 }
 

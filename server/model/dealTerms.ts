@@ -56,6 +56,7 @@ export function facilityTermsOf(deal: Deal, payees: readonly string[]): Facility
   return {
     firstPaymentAt: BigInt(firstPaymentAt),
     ...(datesAt && { datesAt }),
+    paysSurplus: true,
     anticipatedRepaymentAt: dateOf(deal.anticipatedRepaymentMonth),
     callableAt: dateOf(deal.callableMonth),
     reserveTargetAssets: assetsOf(reserve.target),

@@ -1,9 +1,8 @@
 import { BPS, DAY_SEC, YEAR_SEC } from "../protocol/units.ts";
-import { bookValueOf, releasePrice, type Surroundings } from "./collateral.ts";
+import { allCashAssets, bookValueOf, claimAssets, releasePrice, type Surroundings } from "./collateral.ts";
 import {
   accruedAssets,
   areSeniorsWhole,
-  cashAssets,
   collect,
   bookSale,
   dayOf,
@@ -31,10 +30,13 @@ const VACANT_SEC = 60n * DAY_SEC;
 /** Puts a lot without a live lease up for auction, for the first time or again. Returns whether that is allowed. */
 export function startAuction(facility: Facility, nowAt: bigint, lotId: string, around: Surroundings = {}): boolean {
   const lot = facility.lots.get(lotId);
-  const { durationSec, startBps } = facility.terms.auction;
+  const { durationSec, startBps, floorBps } = facility.terms.auction;
   if (lot === undefined || !isForSale(facility, nowAt, lot, around)) return false;
   if (lot.startedAt > 0n && nowAt < lot.startedAt + durationSec) return false;
-  lot.startAssets = lot.startedAt > 0n ? floorOf(facility, lot) : max((lot.costAssets * startBps) / BPS, 1n);
+  const isAgain = lot.startedAt > 0n;
+  const baseAssets = isAgain ? lot.floorAssets : max((lot.costAssets * startBps) / BPS, 1n);
+  lot.startAssets = baseAssets + (isAgain ? 0n : (around.listedRents?.get(lotId) ?? 0n));
+  lot.floorAssets = max((baseAssets * floorBps) / BPS, 1n);
   lot.startedAt = nowAt;
   return true;
 }
@@ -51,12 +53,8 @@ export function auctionPrice(
   if (lot === undefined || lot.startedAt === 0n) return undefined;
   if (facility.state !== "Enforcement")
     return [1n, releasePrice(facility, nowAt, lotId, around), bookValueOf(facility, lotId, around)].reduce(max);
-  const fall = lot.startAssets - floorOf(facility, lot);
+  const fall = lot.startAssets - lot.floorAssets;
   return lot.startAssets - (fall * min(nowAt - lot.startedAt, durationSec)) / durationSec;
-}
-
-function floorOf({ terms }: Facility, { startAssets }: LotBook): bigint {
-  return max((startAssets * terms.auction.floorBps) / BPS, 1n);
 }
 
 /** Makes all auctions count as never started. */
@@ -65,16 +63,19 @@ export function voidAuctions({ lots }: Facility): void {
 }
 
 /** Books money as `collect`, `sync` and a sale do. Cash that covers all classes stops the prices from falling. */
-export function bookMoney(facility: Facility, nowAt: bigint, receipts: readonly Receipt[]): void {
+export function bookMoney(
+  facility: Facility,
+  nowAt: bigint,
+  receipts: readonly Receipt[],
+  around: Surroundings = {},
+): void {
   for (const receipt of receipts) receive(facility, receipt);
-  if (facility.state === "Enforcement" && moneyOf(receipts) > 0n && areAllCovered(facility, nowAt))
+  if (facility.state === "Enforcement" && moneyOf(receipts) > 0n && areAllCovered(facility, nowAt, around))
     voidAuctions(facility);
 }
 
-function areAllCovered(facility: Facility, nowAt: bigint, waitingAssets = 0n): boolean {
-  return (
-    cashAssets(facility) + waitingAssets >= seniorOwedAssets(facility, nowAt) + residualOf(facility).outstandingAssets
-  );
+function areAllCovered(facility: Facility, nowAt: bigint, around: Surroundings): boolean {
+  return allCashAssets(facility, around) >= seniorOwedAssets(facility, nowAt) + residualOf(facility).outstandingAssets;
 }
 
 /** Notes that a lot is vacant: its lessee defaulted, and nobody has let it since. */
@@ -89,20 +90,15 @@ export function declareVacant(facility: Facility, nowAt: bigint, lotId: string):
  * Whether a lot may be sold: in enforcement, when only the residual class is left, or 60 days after a defaulted lessee
  * left it vacant. In all cases only while the cash, collected or not, does not cover the classes.
  */
-function isForSale(
-  facility: Facility,
-  nowAt: bigint,
-  { vacantAt, isBought }: LotBook,
-  { waiting = [] }: Surroundings,
-): boolean {
+function isForSale(facility: Facility, nowAt: bigint, { vacantAt, isBought }: LotBook, around: Surroundings): boolean {
   const isVacant = vacantAt > 0n && nowAt >= vacantAt + VACANT_SEC;
   const maySell = facility.state === "Enforcement" || areSeniorsWhole(facility) || isVacant;
-  return isRunning(facility) && maySell && !isBought && !areAllCovered(facility, nowAt, moneyOf(waiting));
+  return isRunning(facility) && maySell && !isBought && !areAllCovered(facility, nowAt, around);
 }
 
 /**
- * Sells a lot in an auction at its current price, and returns the price. `buy` and `buyLet` differ only in what becomes
- * of the lot's lease.
+ * Sells a lot in an auction at its current price, and returns the price. A facility with terms gets it up to the
+ * classes' claim, and the operator the rest. `buy` and `buyLet` differ only in what becomes of the lot's lease.
  */
 export function buyLot(
   facility: Facility,
@@ -112,7 +108,8 @@ export function buyLot(
 ): bigint | undefined {
   const assets = auctionPrice(facility, nowAt, lotId, around);
   if (assets === undefined || !isForSale(facility, nowAt, facility.lots.get(lotId)!, around)) return undefined;
-  bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets }]);
+  const keptAssets = facility.terms.paysSurplus === true ? min(assets, claimAssets(facility, nowAt, around)) : assets;
+  bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets: keptAssets }], around);
   leave(facility, nowAt, lotId);
   return assets;
 }

@@ -35,8 +35,9 @@ export interface LotBook {
   readonly costAssets: bigint;
   /** The last day whose coverage was proven, to open a breach or to cure one. */
   shownDayAt: bigint;
-  /** The start price and start time of its auction; 0 if there is none, or if it is void. */
+  /** The start price, floor and start time of its auction. The time is 0 if there is none, or if it is void. */
   startAssets: bigint;
+  floorAssets: bigint;
   startedAt: bigint;
   /** Its lessee has bought it, and it is not handed over yet. */
   isBought: boolean;
@@ -81,6 +82,8 @@ export interface Facility {
   escrowAssets: bigint;
   /** Rent and the principal account. */
   collectionsAssets: bigint;
+  /** What the principal account paid in place of rent and has not got back. */
+  deficiencyAssets: bigint;
   reserveAssets: bigint;
   trappedAssets: bigint;
   /** The money in the collections. */
@@ -132,6 +135,7 @@ export function openFacility(terms: FacilityTerms): Facility {
     state: "Raising",
     escrowAssets: 0n,
     collectionsAssets: 0n,
+    deficiencyAssets: 0n,
     reserveAssets: 0n,
     trappedAssets: 0n,
     receipts: [],
@@ -190,10 +194,16 @@ export function draw(facility: Facility, lotId: string, costAssets: bigint, asse
       costAssets,
       shownDayAt: 0n,
       startAssets: 0n,
+      floorAssets: 0n,
       startedAt: 0n,
       isBought: false,
       vacantAt: 0n,
     });
+}
+
+/** How many listed lots were never drawn on. While there is one, the sponsor is not paid and the raise can fail. */
+export function missingLotCount({ terms, drawnAssets }: Facility): number {
+  return (terms.listedLotIds ?? []).filter((lotId) => !drawnAssets.has(lotId)).length;
 }
 
 /**

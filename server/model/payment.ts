@@ -41,18 +41,26 @@ export function distribute(facility: Facility, nowAt = 0n): PaymentDate {
 }
 
 /**
- * Steps 6 and 7 of date k, on all receipts: the list runs on rent, reserve and trapped cash, and then the principal
- * account pays. Found money that nothing is due for stays.
+ * Steps 6 and 7 of date k, on all receipts: the list runs on rent, reserve and trapped cash, and refills the
+ * principal account before the Residual step. Then the account pays. Found money that nothing is due for stays.
  */
 export function payReceipts(facility: Facility, index: number, dueAt: bigint): PaidSteps {
   const { receipts, reserveAssets, trappedAssets } = facility;
   const basis = basisOf(facility, index, dueAt);
   const dues = duesOf(facility, basis);
   const list = runList(facility, dues, moneyOf(receipts, "rent") + reserveAssets + trappedAssets, basis);
-  const account = { priceAssets: moneyOf(receipts, "price"), foundAssets: moneyOf(receipts, "found") };
-  const { accountAssets, prepaidAssets, waitingAssets } = runAccount(facility, { ...dues, ...list }, account);
+  const refilledAssets = min(facility.deficiencyAssets, list.paidAssets.at(-1)!);
+  list.paidAssets[list.paidAssets.length - 1]! -= refilledAssets;
+  const account = { priceAssets: moneyOf(receipts, "price"), foundAssets: moneyOf(receipts, "found") + refilledAssets };
+  const { accountAssets, prepaidAssets, lentAssets, waitingAssets } = runAccount(
+    facility,
+    { ...dues, ...list },
+    account,
+  );
   const paidAssets = list.paidAssets.map((assets, place) => assets + accountAssets[place]!);
   paySteps(facility, dues.steps, paidAssets, list.keptAssets);
+  const owed = facility.classes.slice(0, -1).map((book) => book.outstandingAssets + book.interestDueAssets);
+  facility.deficiencyAssets = min(facility.deficiencyAssets - refilledAssets + lentAssets, sum(owed));
   facility.collectionsAssets -= moneyOf(receipts) - waitingAssets;
   facility.receipts = waitingAssets === 0n ? [] : [{ dayIndex: 0n, kind: "found", assets: waitingAssets }];
   const dueAssets = dues.dueAssets.map((assets, place) => assets + prepaidAssets[place]!);

@@ -14,18 +14,18 @@ export interface Account {
 }
 
 /**
- * What the account pays each step after the list, and the found money that waits for a later date. Prepayments scale
- * the schedules; the caller books the payments.
+ * What the account pays each step after the list, the part of it that the list left unpaid, and the found money that
+ * waits for a later date. Prepayments scale the schedules; the caller books the payments.
  */
 export function runAccount(
   facility: Facility,
   { steps, dueAssets, paidAssets }: PaidSteps,
   { priceAssets, foundAssets }: Account,
-): { accountAssets: bigint[]; prepaidAssets: bigint[]; waitingAssets: bigint } {
+): { accountAssets: bigint[]; prepaidAssets: bigint[]; lentAssets: bigint; waitingAssets: bigint } {
   const accountAssets = steps.map(() => 0n);
   const prepaidAssets = steps.map(() => 0n);
   let left = priceAssets + foundAssets;
-  if (left === 0n) return { accountAssets, prepaidAssets, waitingAssets: 0n };
+  if (left === 0n) return { accountAssets, prepaidAssets, lentAssets: 0n, waitingAssets: 0n };
   const add = (place: number, most: bigint) => {
     const assets = min(most, left);
     accountAssets[place]! += assets;
@@ -43,6 +43,7 @@ export function runAccount(
     }, 0n);
 
   payUnpaid("Fee", "Interest", "Principal");
+  const lentAssets = priceAssets + foundAssets - left;
 
   let prices = min(priceAssets, left); // found money was used first
   let areRepaid = true;
@@ -61,5 +62,5 @@ export function runAccount(
     payUnpaid("FeeExcess");
     add(steps.length - 1, left);
   }
-  return { accountAssets, prepaidAssets, waitingAssets: left };
+  return { accountAssets, prepaidAssets, lentAssets, waitingAssets: left };
 }

@@ -92,6 +92,7 @@ interface Play {
   /** The state that the chain's events give. The model's own state is in `facility`. */
   state: State;
   isDscrOpen: boolean;
+  deficiencyAssets: bigint;
   cover: { readonly netAssets: bigint; readonly serviceAssets: bigint } | undefined;
   /** The model's result for a payment date, until the chain's events about that date are complete. */
   run: PaymentDate | undefined;
@@ -125,6 +126,7 @@ export function replay(
     lotCosts: new Map(),
     state: "Raising",
     isDscrOpen: false,
+    deficiencyAssets: 0n,
     cover: undefined,
     run: undefined,
     before: undefined,
@@ -185,6 +187,10 @@ const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
   FundingStarted(play, event) {
     play.state = "Funding";
     model.startFunding(play.facility, amountOf(event, "startedAt"));
+  },
+  DrawsUndone({ facility, sponsor }, event) {
+    model.credit(facility, sponsor, -amountOf(event, "assets"));
+    facility.escrowAssets += amountOf(event, "assets");
   },
   RefundingStarted(play, event) {
     play.state = play.facility.state = "Refunding";
@@ -274,6 +280,9 @@ const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
       paidAssets: amountOf(event, "paidAssets"),
     });
   },
+  DeficiencyChanged(play, event) {
+    play.deficiencyAssets = amountOf(event, "deficiencyAssets");
+  },
   PaymentMade: compare,
   RecoveryPaid({ recoveries }, event) {
     const classIndex = indexOf(event, "classIndex");
@@ -316,7 +325,11 @@ function moneyRules(): MoneyRules {
         const lot = facility.lots.get(stringArgument(event, "lotId"));
         if (lot !== undefined) lot.isBought = true;
       },
-      Collected(facility, event) {
+      Collected(facility, event, sponsor) {
+        if (facility.state === "Refunding") {
+          model.credit(facility, sponsor, amountOf(event, "assets"));
+          return;
+        }
         model.collect(facility, amountOf(event, "rentAssets"));
         model.bookSale(facility, amountOf(event, "assets") - amountOf(event, "rentAssets"));
       },
@@ -408,6 +421,8 @@ function compare(play: Play, event: FacilityEvent): void {
     const [modelled, onChain] = [facility.breaches.isDscrOpen, play.isDscrOpen].map((isOpen) => BigInt(isOpen));
     figures.push({ name: "dscrBreach", modelled: modelled!, onChain: onChain! });
   }
+  if (facility.deficiencyAssets + play.deficiencyAssets > 0n)
+    figures.push({ name: "deficiencyAssets", modelled: facility.deficiencyAssets, onChain: play.deficiencyAssets });
   const state = { name: "state", modelled: facility.state, onChain: play.state };
   const besides = [...figures, ...steps.flatMap(({ due, paid }) => [due, paid])];
   const unequalCount = besides.filter(({ modelled, onChain }) => modelled !== onChain).length;

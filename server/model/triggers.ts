@@ -1,8 +1,7 @@
 import { BPS, DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
-import { bookValueOf, type Surroundings } from "./collateral.ts";
+import { allCashAssets, bookValueOf, type Surroundings } from "./collateral.ts";
 import { voidAuctions } from "./enforcement.ts";
 import {
-  cashAssets,
   dayOf,
   isRunning,
   moneyOf,
@@ -207,7 +206,7 @@ function overdueAssets(facility: Facility, nowAt: bigint, classIndex: number): b
 function areLotsIdle(facility: Facility, nowAt: bigint, around: Surroundings): boolean {
   const { waiting = [], stalledAssets = 0n } = around;
   if (facility.repaidAt === 0n || nowAt < facility.repaidAt + PATIENCE_SEC) return false;
-  if (residualOf(facility).outstandingAssets <= cashAssets(facility) + moneyOf(waiting) + stalledAssets) return false;
+  if (residualOf(facility).outstandingAssets <= allCashAssets(facility, around) + stalledAssets) return false;
   const recent = [...facility.rents, ...waiting].filter(({ dayIndex }) => dayIndex > dayOf(nowAt - PATIENCE_SEC));
   const books = [...facility.lots].map(([lotId, { isBought }]) =>
     isBought ? 0n : bookValueOf(facility, lotId, around),
@@ -231,9 +230,7 @@ function isCovered(facility: Facility, own: Step, owedAssets: bigint, around: Su
     .slice(0, place)
     .map(({ kind }, at) => (kind === "Reserve" ? paidAssets : dues.dueAssets)[at]!);
   const isKeptAbove = dues.steps.findIndex(({ kind }) => kind === "Principal") <= place;
-  return (
-    cashAssets(facility) + moneyOf(waiting) + stalledAssets >= owedAssets + sum(above) + (isKeptAbove ? keptAssets : 0n)
-  );
+  return allCashAssets(facility, around) + stalledAssets >= owedAssets + sum(above) + (isKeptAbove ? keptAssets : 0n);
 }
 
 /**

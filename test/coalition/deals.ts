@@ -96,8 +96,9 @@ export async function createDeal(system: System, sponsor: Signer, servicer: Sign
       return address;
     }
     const listings = listed.map(({ leaseId, terms }) => ({ lotId: terms.lotId, leaseId }));
-    const address = await facilities.createWithTerms.staticCall(settings, { letting, listings, datesAt: [] });
-    await facilities.createWithTerms(settings, { letting, listings, datesAt: [] });
+    const terms = { letting, listings, datesAt: [], bonds: ethers.ZeroAddress };
+    const address = await facilities.createWithTerms.staticCall(settings, terms);
+    await facilities.createWithTerms(settings, terms);
     return address;
   };
   const facility = await ethers.getContractAt("Facility", await create());

@@ -26,7 +26,7 @@ export async function addFacility(
   const dates: Record<string, number> = { raiseUntilAt: now + DAY, firstPaymentAt: now - (now % DAY) + 28 * DAY };
   const own = plain.map((value, i) => dates[types.components![i]!.name] ?? value) as never;
   const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
-  const terms = { letting, listings, datesAt: [] };
+  const terms = { letting, listings, datesAt: [], bonds: ethers.ZeroAddress };
   const facility = await ethers.getContractAt("Facility", await facilities.createWithTerms.staticCall(own, terms));
   await facilities.createWithTerms(own, terms);
   await w.asset.connect(dave).approve(facility, ethers.MaxUint256);

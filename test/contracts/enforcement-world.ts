@@ -1,5 +1,5 @@
 import type { ContractTransactionResponse, Signer } from "ethers";
-import { id, toBeHex } from "ethers";
+import { ZeroAddress, id, toBeHex } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import type { DealTermsStruct, Facility } from "../../types/facility/Facility.ts";
@@ -21,6 +21,7 @@ export const NO_TERMS: DealTermsStruct = {
   letting: { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 },
   listings: [],
   datesAt: [],
+  bonds: ZeroAddress,
 };
 
 export async function enforcementWorld(covenants: Partial<Settings["covenants"]> = {}, decimals = 6) {

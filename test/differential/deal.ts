@@ -51,7 +51,7 @@ export function randomDeal(random: Random, firstPaymentAt: bigint): FacilityTerm
     auction: {
       startBps: random.chance(0.5) ? random.big(500, 5_000) : random.big(5_000, 15_000),
       floorBps: random.big(1_000, 9_999),
-      durationSec: random.big(3_600, 30 * 86_400),
+      durationSec: random.big(86_400, 30 * 86_400),
     },
     performingSteps: performingSteps(random, seniorCount, fees.length, reserveTargetAssets > 0n),
     amortisationSteps: withFees(random, mixed(random, seniorCount), [], fees.length, seniorCount),

@@ -44,10 +44,11 @@ export function takeWaiting(player: FacilityPlayer, both: Both): void {
   book(player, both, both.waiting.splice(0));
 }
 
-function book(player: FacilityPlayer, { facility }: Both, receipts: readonly model.Receipt[]): void {
+function book(player: FacilityPlayer, both: Both, receipts: readonly model.Receipt[]): void {
+  const { facility } = both;
   const isOffering = () => [...facility.lots.values()].some(({ startedAt }) => startedAt > 0n);
   const wasOffering = isOffering();
-  bookMoney(facility, player.nowAt, receipts);
+  bookMoney(facility, player.nowAt, receipts, player.around(both));
   if (wasOffering && !isOffering()) player.count("auctions void");
   if (facility.state === "Closed" && receipts.length > 0) player.count("money after the close");
 }
@@ -94,7 +95,10 @@ export function payOut(player: FacilityPlayer, both: Both): boolean {
   takeWaiting(player, both);
   if (model.isEmpty(facility)) player.count("date of an empty facility");
   if (facility.nextIndex < (facility.terms.datesAt?.length ?? 0)) player.count("date of a table");
+  const { deficiencyAssets } = facility;
   const date = distribute(facility, player.nowAt);
+  if (deficiencyAssets > 0n && facility.deficiencyAssets === 0n && !model.areSeniorsWhole(facility))
+    player.count("deficiency refilled");
   const { steps, paidAssets } = date;
   if (WATCHED_DATES.has(date.index)) both.newDates.push(date);
   player.count("date");

@@ -1,3 +1,4 @@
+import { ZeroAddress } from "ethers";
 import { drawLimit } from "../../server/model/collateral.ts";
 import * as model from "../../server/model/facility.ts";
 import type { FacilityTerms } from "../../server/model/types.ts";
@@ -22,11 +23,13 @@ export async function create(player: FacilityPlayer, terms: FacilityTerms, raise
   const { datesAt = [], listedLotIds = [] } = terms;
   const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
   const listings = listedLotIds.map((lotId) => ({ lotId, leaseId: 0 }));
-  if (datesAt.length + listings.length === 0) await world.facilities.create(settings);
-  else await world.facilities.createWithTerms(settings, { letting, listings, datesAt: [...datesAt] });
+  const hasTerms = terms.paysSurplus === true || datesAt.length + listings.length > 0;
+  if (!hasTerms) await world.facilities.create(settings);
+  else
+    await world.facilities.createWithTerms(settings, { letting, listings, datesAt: [...datesAt], bonds: ZeroAddress });
   const [created] = await world.facilities.queryFilter(world.facilities.filters.FacilityCreated(), "latest");
   const { facility: address, classTokens } = created!.args;
-  const facility = model.openFacility(terms);
+  const facility = model.openFacility({ ...terms, paysSurplus: hasTerms });
   const { random } = player;
   const doomIndex = random.chance(0.35) ? random.whole(0, 24) : Infinity;
   const tokens = [...classTokens];
@@ -70,6 +73,7 @@ export async function raise(player: FacilityPlayer, terms: FacilityTerms): Promi
 
   player.nowAt += random.chance(0.7) ? random.big(1, 86_400) : random.big(0, 60) * DAY + 1n;
   draw(player, both);
+  completePool(player, both);
   await perform(player, both);
   return both;
 }
@@ -81,6 +85,20 @@ export async function perform(player: FacilityPlayer, both: Both): Promise<void>
   const around = () => player.around(both);
   await player.stage.watch(watchedLots(viewOf(player, both), player.world.settings.asset, around));
   player.nowAt += 1n;
+}
+
+/** Draws one unit on each listed lot that is missing. Until then the facility must refuse to perform. */
+function completePool(player: FacilityPlayer, both: Both): void {
+  const { facility, address } = both;
+  const costAssets = facility.escrowAssets + 2n;
+  for (const lotId of facility.terms.listedLotIds ?? []) {
+    if (facility.lots.has(lotId)) continue;
+    player.act(SPONSOR, both, "startPerforming", [], model.missingLotCount(facility) > 0);
+    player.count("listed lot missing");
+    player.queue(SPONSOR, player.world.pledges, "setLot", [lotId, costAssets, 4, address]);
+    player.act(SPONSOR, both, "draw", [lotId, 1n]);
+    model.draw(facility, lotId, costAssets, 1n);
+  }
 }
 
 function viewOf(player: FacilityPlayer, both: Both): Watched {
@@ -108,8 +126,10 @@ function draw(player: FacilityPlayer, both: Both): void {
     player.act(SPONSOR, both, "draw", [lotId, limit + 1n], true);
     if (limit === 0n) player.count("lot that cannot be drawn on");
     if (limit === bookAssets && limit < costAssets) player.count("draw limited by the book value");
-    const assets = random.chance(0.3) ? limit : min(wanted, limit);
-    if (assets === 0n) continue;
+    // A unit stays for each other listed lot.
+    const room = facility.escrowAssets - facility.terms.initialReserveAssets - BigInt(model.missingLotCount(facility));
+    const assets = min(random.chance(0.3) ? limit : min(wanted, limit), room);
+    if (assets <= 0n) continue;
     left -= min(assets, left / 2n);
     player.act(SPONSOR, both, "draw", [lotId, assets]);
     model.draw(facility, lotId, costAssets, assets);

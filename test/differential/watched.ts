@@ -49,6 +49,7 @@ function ledgerOf({ facility, address, calls }: Watched): Value[] {
     shows("cashAssets", () => facility.escrowAssets + model.cashAssets(facility)),
     shows("periodRentAssets", () => model.moneyOf(facility.receipts, "rent")),
     shows("principalAssets", () => model.principalAssets(facility)),
+    shows("deficiencyAssets", () => facility.deficiencyAssets),
     shows("paymentCount", () => BigInt(nextIndex())),
     shows("feesPaidAssets", () => facility.fees.reduce((sum, fee) => sum + fee.paidAssets, 0n)),
     shows("lotCount", () => BigInt(facility.lots.size)),

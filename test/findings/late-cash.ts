@@ -23,6 +23,8 @@ describe("Finding: cash of a late date that no date paid out", () => {
     expect(await facility.collectionsAssets()).to.equal(200_000n * unit);
     await w.toDate(2);
     await facility.distribute();
-    expect(await facility.collectionsAssets()).to.equal(0n);
+    // All its rent is used. A part of it has given back what the principal account paid.
+    expect(await facility.periodRentAssets()).to.equal(0n);
+    expect(await facility.collectionsAssets()).to.equal(neededAssets);
   });
 });

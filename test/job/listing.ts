@@ -113,6 +113,9 @@ describe("what a facility lists", function () {
     return (await done<{ advances: Advance[] }>(world.cast.operator, line)).advances[0]!;
   };
   const draw = async (lotId: bigint, facility: string) => {
+    const { operator } = world.cast;
+    await give(operator, operator.address, 10_000n * USD);
+    await done(operator, `operator bond --lot ${lotId}`);
     await send(as(world.cast.operator).registry.offerLien(lotId, facility));
     return BigInt(
       (await done<{ drawnAssets: string }>(world.cast.sponsor, `operator draw --lot ${lotId}`)).drawnAssets,
@@ -189,7 +192,8 @@ describe("what a facility lists", function () {
 
       it("lets the sponsor draw only on a listed lot, and never the reserve", async () => {
         await raise(listing);
-        expect((await advanceOf(lotId + 1n, listing)).obstacles.map(({ code }) => code)).to.deep.equal(["NotListed"]);
+        const other = await advanceOf(lotId + 1n, listing);
+        expect(other.obstacles.map(({ code }) => code)).to.deep.equal(["NotBonded", "NotListed"]);
         expect(await draw(lotId, listing)).to.equal(100_000n * USD);
         const { keptAssets, obstacles } = await advanceOf(lotId, listing);
         expect([keptAssets, obstacles[0]!.code]).to.deep.equal([String(5_000n * USD), "NoMoney"]);

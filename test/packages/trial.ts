@@ -26,7 +26,7 @@ Date.now = () => {
 export async function followTrial(folder: string, PATH: string): Promise<void> {
   const page = readFileSync("docs/guide/running/trial.md", "utf8");
   const blocks = [...page.matchAll(/^```sh trial( stays)?\n([^`]+)```/gm)];
-  expect(blocks.flatMap(([, , code]) => code!.trim().split("\n"))).to.have.length(12);
+  expect(blocks.flatMap(([, , code]) => code!.trim().split("\n"))).to.have.length(13);
   const script = blocks.map(([, stays, code], n) => {
     if (stays === undefined) return code!;
     const started = `until grep -q 'the trial runs\\|metrics are served' ${n}.log; do kill -0 $! || { cat ${n}.log; exit 1; }; sleep 0.2; done`;

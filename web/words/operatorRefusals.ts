@@ -21,7 +21,13 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
   Facility_NotListed: (f) =>
     `このファシリティは指定されたロットにのみ融資します。ロット ${f.text("lotId")} は指定されていません。`,
   Facility_ListedLeaseEnded: (f) =>
-    `ロット ${f.text("lotId")} とともに指定されたリース ${f.text("leaseId")} は、終了済み、債務不履行、または中途終了の予定です。別のロットで引き出してください。`,
+    `ロット ${f.text("lotId")} とともに指定されたリース ${f.text("leaseId")} は、終了済み、債務不履行、または中途終了の予定です。指定されたロットはすべて必要なため、このロットで未引き出しの場合はファシリティを取り消してください。`,
+  Facility_ListedLeaseOwes: (f) =>
+    `ロット ${f.text("lotId")} のリース ${f.text("leaseId")} には ${f.amount("owedAssets", "up")} の未払請求があります。支払い後に引き出してください。`,
+  Facility_PoolIncomplete: (f) =>
+    `指定されたロットのうち ${f.text("missingLotCount")} 件が未担保です。先にそれぞれのロットで引き出してください。`,
+  Facility_NotBonded: (f) =>
+    `ロット ${f.text("lotId")} には、ファシリティが求める保証金がありません。先に差し入れてください。`,
   Facility_LeaseNotListed: (f) =>
     `旧ファシリティはロット ${f.text("lotId")} のリース ${f.text("leaseId")} を指定しています。同じリースを指定したファシリティで借り換えてください。`,
   Facility_RentSuffices: (f) =>

@@ -1,4 +1,4 @@
-import { id, type Wallet } from "ethers";
+import { ZeroAddress, id, type Wallet } from "ethers";
 
 import type { LeaseDraft } from "../../server/protocol/api/drafts.ts";
 import { answerOr, answerOrRefusal, send } from "../../server/protocol/contracts.ts";
@@ -46,6 +46,7 @@ export async function draw(scene: Scene, { lotId, operator, costAssets }: SeenLo
   const escrowAssets = await facility.escrowAssets();
   // One lot takes half of what is left at most, so that the next visitor finds money too.
   const assets = advanceAssets < escrowAssets / 2n ? advanceAssets : escrowAssets / 2n;
+  if ((await answerOr(facility.bonds(), ZeroAddress)) !== ZeroAddress) await fillBond(scene, lotId);
   const refusal = await answerOrRefusal(facility.draw.staticCall(lotId, assets));
   if (refusal instanceof Refusal) {
     await scene.note({ kind: "NotDrawn", lotId, code: refusal.code });
@@ -54,6 +55,16 @@ export async function draw(scene: Scene, { lotId, operator, costAssets }: SeenLo
   await send(facility.draw(lotId, assets));
   await send(facility.withdraw(operator));
   await scene.note({ kind: "Drawn", lotId, assets });
+}
+
+/** A draw needs the lot's bond, so the sponsor posts what a visitor has not. */
+async function fillBond(scene: Scene, lotId: bigint): Promise<void> {
+  const { bonds } = scene.as(scene.cast.sponsor);
+  const bondId = await bonds.lotBondId(lotId);
+  const assets = (await bonds.requiredLotAssets(lotId)) - (await bonds.standingAssets(bondId));
+  if (assets <= 0n) return;
+  await fund(scene, scene.cast.sponsor, scene.addresses.bonds, assets);
+  await send(bonds.post(bondId, assets));
 }
 
 /** The lessees sign the drafts that name them, if the rent is reasonable, and have the money for the opening ready. */

@@ -46,7 +46,7 @@ export async function seedDemo(options: SeedOptions, seeded: Seeded): Promise<Pl
     // The reserve is a part of what the facility raises, so that its classes have round targets.
     const amounts = { initialReserveAssets, costAssets: offering.costAssets - initialReserveAssets };
     const settings = { ...facilitySettings(addresses, cast, { ...offering, ...amounts }), advanceBps };
-    const receipt = await send(admin.facilities.createWithTerms(settings, listedTerms(listings)));
+    const receipt = await send(admin.facilities.createWithTerms(settings, listedTerms(addresses.bonds, listings)));
     const { facility, classTokens } = createdIn(receipt);
     const prices = [];
     for (const index of classTokens.keys())

@@ -60,7 +60,8 @@ export async function prepareTrial(folder: string, say: (line: string) => void):
     }
     deployment = parseDeployment(JSON.parse(readFileSync(trial.at("deployment.json"), "utf8")));
     await seed(trial, deployment, provider);
-    await run("invest", "mint", "--amount", "1000000", "--to", addressOf(keys.investor));
+    for (const key of [keys.investor, keys.operator])
+      await run("invest", "mint", "--amount", "1000000", "--to", addressOf(key));
   } finally {
     await closing.close();
   }

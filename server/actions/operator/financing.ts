@@ -1,6 +1,7 @@
 import { ZeroAddress } from "ethers";
 
 import { countryText } from "../../protocol/bytes.ts";
+import { answerOr } from "../../protocol/contracts.ts";
 import type { Lender } from "../../protocol/financing/advance.ts";
 import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../protocol/financing/obstacleWords.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -26,6 +27,10 @@ const WORDS = {
     en: "From the first draw on, the facility holds the lien: it gets the lot's rent, and may sell the lot if it is not repaid.",
     ja: "最初の引き出し以降、ファシリティが担保権を持ちます。ロットの賃料を受け取り、返済されない場合はロットを売却できます。",
   },
+  surplusWarning: {
+    en: "If this facility sells the lot, its investors keep the whole price, also beyond what they are owed.",
+    ja: "このファシリティがロットを売却した場合、投資家は債権額を超える分も含めて代金の全額を受け取ります。",
+  },
   movedWarning: {
     en: "This replaces your offer to another facility.",
     ja: "他のファシリティへの申し出は、これに置き換わります。",
@@ -38,6 +43,10 @@ const WORDS = {
   unpaidWarning: {
     en: "Nothing is drawn now, so the operator is paid nothing. If an earlier attempt ended before it paid the operator, transfer that amount yourself.",
     ja: "今回は引き出しがないため、運用者には支払われません。前回が支払いの前に中断された場合は、その額をご自身で送金してください。",
+  },
+  poolWarning: {
+    en: "The facility pays nothing until all its listed lots are drawn on. The draw on the last one withdraws the whole sum; pay this lot's operator yourself then.",
+    ja: "掲載されたすべてのロットで引き出すまで、ファシリティは支払いません。最後のロットでの引き出し時に全額を受け取ります。このロットの運用者には、その際にご自身で送金してください。",
   },
   release: { en: "Release the lot", ja: "担保を解除" },
   lien: { en: "Lien", ja: "担保権" },
@@ -120,6 +129,7 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
     effects: [{ label: WORDS.offeredTo, after: lender.name }, finalEffect(WORDS.mayDraw, BigInt(advanceAssets), unit)],
     warnings: [
       WORDS.lienWarning,
+      ...((await answerOr(context.contracts.facility(facility).paysSurplus(), false)) ? [] : [WORDS.surplusWarning]),
       {
         en: `The facility pays its sponsor ${sponsor}, and the sponsor pays you. No contract enforces that, so agree on it first.`,
         ja: `ファシリティはスポンサー ${sponsor} に支払い、スポンサーがあなたに支払います。コントラクトはこれを強制しないため、事前に合意してください。`,
@@ -173,13 +183,17 @@ export const drawOnLot = defineAction({
         : typedAssets(amount, await namedUnitOf(context, lender.asset)) - BigInt(drawnAssets);
     const assets = openAssets > 0n ? openAssets : 0n;
     const plan = await planDraw(context, lotId, lender, { assets, owedAssets: payOperator ? assets : 0n });
-    return { ...plan, warnings: payOperator && assets === 0n ? [WORDS.unpaidWarning] : [] };
+    return {
+      ...plan,
+      warnings: [...(plan.warnings ?? []), ...(payOperator && assets === 0n ? [WORDS.unpaidWarning] : [])],
+    };
   },
 });
 
 /**
  * The sponsor draws `assets` more, withdraws its claim, and pays `owedAssets` to the lot's operator. The claim may hold
- * draws on other lots too, so it is not withdrawn to the operator.
+ * draws on other lots too, so it is not withdrawn to the operator. While another listed lot is missing, the claim stays
+ * in the facility.
  */
 export async function planDraw(
   context: ActionContext,
@@ -198,9 +212,15 @@ export async function planDraw(
   const [drawnAssets, escrowAssets] = [BigInt(advance.drawnAssets), BigInt(advance.escrowAssets)];
   const lead = { en: "Nothing can be drawn.", ja: "引き出せません。" };
   if (assets > 0n || drawnAssets === 0n) demandNoObstacle("Operator_CannotDraw", lead, advance.obstacles, unit);
-  const withdrawnAssets = claimedAssets + assets;
-  const paidAssets = operator.toLowerCase() === account.toLowerCase() ? 0n : owedAssets;
+  const isPledging = assets > 0n && drawnAssets === 0n;
+  const isHeld = advance.state === "Funding" && (await answerOr(facility.missingLotCount(), 0n)) > BigInt(isPledging);
+  const withdrawnAssets = isHeld ? 0n : claimedAssets + assets;
+  const paidAssets = isHeld || operator.toLowerCase() === account.toLowerCase() ? 0n : owedAssets;
   const payment = () => contracts.classToken(lender.asset).transfer.populateTransaction(operator, paidAssets);
+  const paid =
+    paidAssets === assets || paidAssets === 0n
+      ? { label: WORDS.paidTo, after: paidAssets > 0n ? operator : account }
+      : { label: DRAW_STEPS.pay, after: exact(paidAssets, unit) };
   return {
     steps: [
       ...(assets > 0n ? [await stepOf(DRAW_STEPS.draw, facility.draw.populateTransaction(lotId, assets))] : []),
@@ -213,11 +233,10 @@ export async function planDraw(
       finalEffect(WORDS.drawAmount, assets, unit),
       { label: WORDS.drawn, before: exact(drawnAssets, unit), after: exact(drawnAssets + assets, unit) },
       { label: WORDS.escrow, before: exact(escrowAssets, unit), after: exact(escrowAssets - assets, unit) },
-      ...(assets === 0n ? [{ label: WORDS.claim, after: exact(claimedAssets, unit) }] : []),
-      paidAssets === assets || paidAssets === 0n
-        ? { label: WORDS.paidTo, after: paidAssets > 0n ? operator : account }
-        : { label: DRAW_STEPS.pay, after: exact(paidAssets, unit) },
+      ...(assets === 0n || isHeld ? [{ label: WORDS.claim, after: exact(claimedAssets + assets, unit) }] : []),
+      ...(isHeld ? [] : [paid]),
     ],
+    warnings: isHeld ? [WORDS.poolWarning] : [],
     preview: { lotId, facility: lender.address, drawnAssets, withdrawnAssets: 0n, paidAssets: 0n },
     outcome: async () => ({ drawnAssets: await facility.drawnAssets(lotId), withdrawnAssets, paidAssets }),
   };
@@ -295,7 +314,8 @@ export const releaseLot = defineAction({
   group: "operator",
   name: "release",
   title: WORDS.release,
-  about: "end a facility's lien on a lot, when its investors are repaid and the lot's lease is over",
+  about:
+    "end a facility's lien on a lot, when its investors are repaid and the lot's lease is over, or its raise has failed",
   fields: { lot: lotField },
   isRepeatable: true,
   async plan(context, { lot: lotId }) {

@@ -13,7 +13,7 @@ import { readDeployment } from "../commandContext.ts";
 import { governanceOf, type Governance } from "../govern/authority.ts";
 import { printOutline } from "../govern/outline.ts";
 import { assign, turnsOf, type Candidates } from "../govern/turns.ts";
-import { chooseListings, listingsIn, listingsText, warningsOf } from "./facilityListing.ts";
+import { chooseListings, hasOlderFactory, listingsIn, listingsText, warningsOf } from "./facilityListing.ts";
 import { candidatesOf, handOut, openSteps } from "./facilityOffices.ts";
 import { demandTime, runRound, type Round, type RoundResult } from "./facilityRound.ts";
 import type { FacilityFlags } from "./flags.ts";
@@ -188,10 +188,11 @@ async function stateOf(flags: FacilityFlags, run: Run, governance: Governance, d
 
 async function optionsOf(
   flags: FacilityFlags,
-  { provider, deployment, assetDecimalCount }: Governance,
+  governance: Governance,
   { startBlock, options }: StepState,
   deal: Deal,
 ): Promise<Round["options"]> {
+  const { provider, deployment, assetDecimalCount } = governance;
   const { addresses, indexFeeds } = deployment;
   const { fundedAt } = calendarOf(deal);
   // Every run dates the curves with the time of the first, because a call must be executed exactly as it was proposed.
@@ -204,6 +205,7 @@ async function optionsOf(
     deal,
     terms: facilityTermsOf(deal, flags.payees ?? []),
     listings: listingsIn(options["listings"]),
+    isOlderFactory: await hasOlderFactory(governance),
     sponsor: flags.sponsor,
     raiseUntilAt: fundedAt,
     assetDecimalCount,

@@ -83,12 +83,15 @@ const REMEDIES = {
   NothingListed: "To list them, register the lots and open their leases first, and name the lots with --lots.",
   NoReserve: "Set reserve.initial in the deal file.",
   NoLtvCovenant: "Set covenants.maxLtvBps in the deal file.",
+  NoBonds: "Only a new deployment can require them.",
 };
 
 /** What the facility would lack, and where its listing falls short of the deal. */
 export async function warningsOf(governance: Governance, deal: Deal, listings: readonly Listing[]): Promise<string[]> {
+  const isOlder = await hasOlderFactory(governance);
   const cautions = cautionsOf({
-    isOlder: await hasOlderFactory(governance),
+    isOlder,
+    needsBonds: !isOlder,
     listedLotCount: listings.length,
     hasReserve: assetsOf(deal.reserve.initial) > 0n,
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,

@@ -15,7 +15,7 @@ export type Created = Awaited<ReturnType<FacilityOptions["created"]>>;
 const FACTORY: Interface = INTERFACES.facilities;
 const CREATED = INTERFACES.facilities.getEvent("FacilityCreated");
 /** The events that together repeat the arguments of a creation. */
-const CREATION_TOPICS = (["FacilityCreated", "LettingRuled", "LotListed", "DatesSet"] as const).map(
+const CREATION_TOPICS = (["FacilityCreated", "LettingRuled", "LotListed", "DatesSet", "BondsRequired"] as const).map(
   (name) => INTERFACES.facilities.getEvent(name).topicHash,
 );
 
@@ -68,7 +68,8 @@ function callOf(settings: unknown, logs: readonly Log[]): string {
   if (letting === undefined) return FACTORY.encodeFunctionData("create", [settings]);
   const listings = argumentsOf("LotListed").map(([lotId, leaseId]) => ({ lotId, leaseId }));
   const [datesAt = []] = argumentsOf("DatesSet").flat();
-  return FACTORY.encodeFunctionData("createWithTerms", [settings, { letting, listings, datesAt }]);
+  const [bonds = ZeroAddress] = argumentsOf("BondsRequired").flat();
+  return FACTORY.encodeFunctionData("createWithTerms", [settings, { letting, listings, datesAt, bonds }]);
 }
 
 /** Whether the chain shows the effect of a call of `buildFacility` or `facilityCalls`, other than the creation. */

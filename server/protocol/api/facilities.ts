@@ -145,6 +145,11 @@ export const FacilitySchema = Type.Object(
     listedLotIds: Type.Array(U64, { description: "the lots that it lists; if there are any, it takes no others" }),
     cover: orNull(CoverSchema),
     arrears: orNull(ArrearsSchema),
+    deficiencyAssets: Type.String({
+      ...Amount,
+      description:
+        "what the principal account paid in place of rent; rent refills it before the residual class is paid",
+    }),
   },
   strict,
 );

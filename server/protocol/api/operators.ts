@@ -41,6 +41,8 @@ export const DRAW_OBSTACLES = [
   "UnpaidTooLong",
   "NotListed",
   "ListedLeaseEnded",
+  "ListedLeaseOwes",
+  "NotBonded",
 ] as const;
 
 /** What keeps a facility from releasing a lot. */

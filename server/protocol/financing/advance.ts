@@ -96,6 +96,7 @@ export async function advanceOf(
     openAssets === 0n && obstacle("AllDrawn", drawnAssets, limitAssets),
     !isPledged && (await isIssuedAfter(contracts, lotId, nowAt + ISSUED_SEC)) && obstacle("HoursIssued"),
   ].filter((one) => one !== false);
+  if (!lender.isOlder) obstacles.push(...(await bondObstacles(contracts, address, lotId)));
   if (isListing) obstacles.push(...(await listingObstacles(contracts, address, lotId)));
   if (leaseId !== 0n) obstacles.push(...(await leaseObstacles(contracts, lender, leaseId, lot)));
   return {
@@ -135,8 +136,17 @@ async function listingObstacles(contracts: Contracts, address: string, lotId: bi
   const facility = contracts.facility(address);
   if (!(await facility.isListed(lotId))) return [obstacle("NotListed")];
   const leaseId = await facility.listedLeaseOf(lotId);
-  const isOpen = leaseId === 0n || (await contracts.leases.isIntact(lotId, leaseId));
-  return isOpen ? [] : [obstacle("ListedLeaseEnded", leaseId)];
+  if (leaseId === 0n) return [];
+  if (!(await contracts.leases.isIntact(lotId, leaseId))) return [obstacle("ListedLeaseEnded", leaseId)];
+  const owedAssets = await contracts.leases.arrearsAssets(leaseId);
+  return owedAssets === 0n ? [] : [obstacle("ListedLeaseOwes", owedAssets)];
+}
+
+async function bondObstacles(contracts: Contracts, address: string, lotId: bigint): Promise<Obstacle[]> {
+  const { bonds } = contracts;
+  if ((await contracts.facility(address).bonds()) === ZeroAddress || (await bonds.isBonded(lotId))) return [];
+  const standingAssets = await bonds.standingAssets(await bonds.lotBondId(lotId));
+  return [obstacle("NotBonded", standingAssets, await bonds.requiredLotAssets(lotId))];
 }
 
 /** Whether the compute market has an unsettled series of a lot that ends after a time. */
@@ -194,6 +204,7 @@ async function releaseObstacles(
   state: string,
   { lotId, leaseId }: { readonly lotId: bigint; readonly leaseId: bigint },
 ): Promise<Advance["releaseObstacles"]> {
+  if (state === "Refunding") return [];
   const facility = contracts.facility(address);
   const residualIndex = Number(await facility.classCount()) - 1;
   const owed = await Promise.all(Array.from({ length: residualIndex }, (_, index) => facility.owedAssets(index)));

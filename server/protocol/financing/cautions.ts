@@ -1,6 +1,6 @@
 // The protections that a facility lacks. The API, the portal and the commands all warn with these sentences.
 
-export const CAUTIONS = ["OlderContracts", "NothingListed", "NoReserve", "NoLtvCovenant"] as const;
+export const CAUTIONS = ["OlderContracts", "NothingListed", "NoReserve", "NoLtvCovenant", "NoBonds"] as const;
 
 export type Caution = (typeof CAUTIONS)[number];
 
@@ -11,15 +11,24 @@ export interface Protections {
   /** A reserve is funded at closing. */
   readonly hasReserve: boolean;
   readonly hasLtvCovenant: boolean;
+  /** A draw needs the lot's bond. */
+  readonly needsBonds: boolean;
 }
 
-export function cautionsOf({ isOlder, listedLotCount, hasReserve, hasLtvCovenant }: Protections): Caution[] {
+export function cautionsOf({
+  isOlder,
+  listedLotCount,
+  hasReserve,
+  hasLtvCovenant,
+  needsBonds,
+}: Protections): Caution[] {
   const applies: Record<Caution, boolean> = {
     OlderContracts: isOlder,
     // Older contracts cannot list anything, and their own caution says what that means.
     NothingListed: !isOlder && listedLotCount === 0,
     NoReserve: !hasReserve,
     NoLtvCovenant: !hasLtvCovenant,
+    NoBonds: !isOlder && !needsBonds,
   };
   return CAUTIONS.filter((caution) => applies[caution]);
 }
@@ -41,5 +50,9 @@ export const CAUTION_WORDS: Record<Caution, Readonly<Record<"en" | "ja", string>
   NoLtvCovenant: {
     en: "This facility has no loan-to-value covenant. The residual class goes on being paid even if the collateral is worth less than the senior debt.",
     ja: "このファシリティには LTV コベナンツがありません。担保の価値がシニア債務を下回っても、劣後持分への支払いは続きます。",
+  },
+  NoBonds: {
+    en: "This facility can draw on a lot that has no bond. If the lot's boards are pledged twice, no bond makes up for a part of the loss.",
+    ja: "このファシリティは、保証金のないロットでも引き出せます。ロットのボードが二重に担保提供されても、損失の一部を補填する保証金はありません。",
   },
 };

@@ -13,12 +13,13 @@ export interface Listing {
 
 const NO_LETTING_RULES = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
 
-/** The second argument of `createWithTerms`. Without `datesAt` the payment dates are monthly. */
-export function listedTerms(listings: readonly Listing[], datesAt: readonly bigint[] = []) {
+/** The second argument of `createWithTerms`. A draw needs the lot's bond. Without `datesAt` the dates are monthly. */
+export function listedTerms(bonds: string, listings: readonly Listing[], datesAt: readonly bigint[] = []) {
   return {
     letting: NO_LETTING_RULES,
     listings: listings.toSorted((one, other) => Number(one.lotId - other.lotId)),
     datesAt: [...datesAt],
+    bonds,
   };
 }
 

@@ -32,6 +32,8 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     NotListed: () => "The facility draws only on the lots that it lists, and this lot is not among them.",
     ListedLeaseEnded: (found) =>
       `The facility lists the lot with lease ${found}, which has ended, is in default or ends early.`,
+    ListedLeaseOwes: (found) => `The lot's listed lease has unpaid invoices of ${found}. They have to be paid first.`,
+    NotBonded: (found, needed) => `The lot's bond holds ${found}, and the facility needs ${needed}. Post the rest.`,
     NotPaying: () => "The facility has not begun to pay its investors.",
     SeniorsOwed: (found) => `The senior classes are still owed ${found}.`,
     ResidualOwed: (found) => `The residual class is still owed ${found}.`,
@@ -62,6 +64,10 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     NotListed: () => "ファシリティは掲載したロットに対してのみ引き出せますが、このロットは掲載されていません。",
     ListedLeaseEnded: (found) =>
       `ロットとともに掲載されたリース ${found} は、終了、債務不履行、または中途終了となっています。`,
+    ListedLeaseOwes: (found) =>
+      `ロットとともに掲載されたリースには ${found} の未払請求があります。先に支払いが必要です。`,
+    NotBonded: (found, needed) =>
+      `ロットの保証金は ${found} ですが、${needed} が必要です。不足額を差し入れてください。`,
     NotPaying: () => "ファシリティは投資家への支払いをまだ開始していません。",
     SeniorsOwed: (found) => `シニアノートへの未返済額が ${found} あります。`,
     ResidualOwed: (found) => `劣後持分への未返済額が ${found} あります。`,

@@ -18,7 +18,12 @@ export const OPERATOR_REFUSALS = {
   Facility_NotListed: (f) =>
     `The facility lends only on the lots that it lists, and lot ${f.text("lotId")} is not one of them.`,
   Facility_ListedLeaseEnded: (f) =>
-    `Lot ${f.text("lotId")} is listed with lease ${f.text("leaseId")}, which is over, in default or ends early. Draw on another lot.`,
+    `Lot ${f.text("lotId")} is listed with lease ${f.text("leaseId")}, which is over, in default or ends early. The facility needs every listed lot, so cancel it if this one was never drawn on.`,
+  Facility_ListedLeaseOwes: (f) =>
+    `Lease ${f.text("leaseId")} of lot ${f.text("lotId")} has unpaid invoices of ${f.amount("owedAssets", "up")}. Draw when they are paid.`,
+  Facility_PoolIncomplete: (f) =>
+    `Listed lots are not pledged yet: ${f.text("missingLotCount")}. Draw on each of them first.`,
+  Facility_NotBonded: (f) => `Lot ${f.text("lotId")} lacks the bond that the facility requires. Post it first.`,
   Facility_LeaseNotListed: (f) =>
     `The old facility lists lease ${f.text("leaseId")} of lot ${f.text("lotId")}. Refinance with a facility that lists it too.`,
   Facility_RentSuffices: (f) =>

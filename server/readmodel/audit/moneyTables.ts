@@ -29,6 +29,7 @@ const PARTS: Readonly<Record<LedgerPart, string>> = {
 
 const MOVEMENTS: Readonly<Record<string, string>> = {
   Subscribed: "Subscriptions",
+  DrawsUndone: "Draws undone",
   RefundingStarted: "Raise failed",
   Refunded: "Refunds",
   Drawn: "Drawn on lots",

@@ -20,6 +20,8 @@ export interface Books {
   principal: bigint;
   /** While a payment date is run: the part of that account which belongs to later dates. */
   laterPrincipal: bigint;
+  /** What that account paid in place of rent and has not got back. */
+  deficiency: bigint;
   reserve: bigint;
   trapped: bigint;
   feesPaid: bigint;
@@ -60,6 +62,7 @@ export function booksFrom(rows: readonly Row[]): Books {
     collections: 0n,
     principal: 0n,
     laterPrincipal: 0n,
+    deficiency: 0n,
     reserve: 0n,
     feesPaid: 0n,
     paymentCount: 0,
@@ -115,6 +118,10 @@ const BOOKINGS: Bookings = {
     books.drawn += BigInt(assets);
     books.escrow = BigInt(escrowAssets);
   },
+  DrawsUndone(books, { assets }) {
+    books.drawn -= BigInt(assets);
+    books.escrow += BigInt(assets);
+  },
   FundingStarted(books, { startedAt }) {
     books.state = "Funding";
     books.periodStartAt = BigInt(startedAt);
@@ -143,6 +150,10 @@ const BOOKINGS: Bookings = {
   },
   PrincipalUsed(books, { priceAssets, foundAssets }) {
     books.principal -= BigInt(priceAssets) + BigInt(foundAssets);
+  },
+  DeficiencyChanged(books, { refilledAssets, deficiencyAssets }) {
+    books.principal += BigInt(refilledAssets);
+    books.deficiency = BigInt(deficiencyAssets);
   },
   ClassPrepaid({ scales }, { paymentIndex, classIndex, scaleRay }) {
     const scale = { paymentIndex: Number(paymentIndex), scaleRay: BigInt(scaleRay) };

@@ -15,6 +15,8 @@ export interface Created {
   settings: Settings;
   /** The table of payment dates; null if there is none. */
   datesAt: string[] | null;
+  /** Whether a draw needs the lot's bond. */
+  needsBonds: boolean;
   createdAt: bigint;
   /** The place of the event on the chain. */
   block: bigint;
@@ -25,13 +27,16 @@ export interface Created {
 export const facilityCreated = eventSql("facilities", "FacilityCreated", "e");
 
 const datesSet = eventSql("facilities", "DatesSet", "d");
+const bondsRequired = eventSql("facilities", "BondsRequired", "r");
 
 /** The query for all facilities. A caller may append conditions that begin with "and". */
 export const CREATED = `select ${facilityCreated.text("facility")} address,
     ${facilityCreated.json("classTokens")} tokens, ${facilityCreated.json("settings")} settings, b.time "createdAt",
     e.block, e.log_index "logIndex",
     (select ${datesSet.json("datesAt")} from events d where ${datesSet.is} and d.block = e.block
-       and ${datesSet.text("facility")} = ${facilityCreated.text("facility")}) "datesAt"
+       and ${datesSet.text("facility")} = ${facilityCreated.text("facility")}) "datesAt",
+    exists (select from events r where ${bondsRequired.is} and r.block = e.block
+       and ${bondsRequired.text("facility")} = ${facilityCreated.text("facility")}) "needsBonds"
   from events e join blocks b on b.number = e.block where ${facilityCreated.is}`;
 
 /** A facility as it was created; undefined for an address that is no facility. */

@@ -62,6 +62,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
   const cautions = cautionsOf({
     isOlder,
     listedLotCount: listedLotIds.length,
+    needsBonds: created.needsBonds,
     hasReserve: settings.initialReserveAssets !== "0",
     hasLtvCovenant: settings.covenants.maxLtvBps !== "0",
   });
@@ -106,6 +107,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     listedLotIds,
     cover,
     arrears: arrearsOf(await arrearsHistory(view, created)),
+    deficiencyAssets: String(books.deficiency),
   };
 }
 

@@ -34,6 +34,14 @@ async function letLots(lotCount: bigint) {
     listings.push({ lotId, leaseId: await openLease(w, w.bob, terms) });
   }
   const draws = listings.map(({ lotId }) => ({ lotId, assets: (costAssets * 8n) / 10n }));
+  const rates = { unbondingSec: DAY, lotBondBps: 500, oracleBondAssets: 1, proverBountyBps: 1000 };
+  const telemetry = await ethers.deployContract("MockWindows", [3600, 3600]);
+  const bonds = await ethers.deployContract("Bonds", [
+    authority,
+    { asset: w.asset, registry, telemetry, treasury: w.admin, ...rates },
+  ]);
+  await w.asset.connect(w.bob).approve(bonds, ethers.MaxUint256);
+  for (const { lotId } of listings) await bonds.connect(w.bob).post(await bonds.lotBondId(lotId), costAssets / 20n);
   /** Draws on every lot, and runs the first date without rent. */
   const perform = async (facility: Facility) => {
     await w.subscribed(facility);
@@ -46,14 +54,14 @@ async function letLots(lotCount: bigint) {
     await w.runDate(facility);
     await networkHelpers.time.increaseTo(at("2027-02-15"));
   };
-  return { ...w, valued: { appraisal: await valuation.getAddress() }, listings, draws, perform };
+  return { ...w, valued: { appraisal: await valuation.getAddress() }, bonds, listings, draws, perform };
 }
 
 describe("Facility: the gas of one transaction", () => {
   it("is enough to list, pay and sell with a hundred let lots and sixty dates", async () => {
     const w = await letLots(100n);
     const datesAt = Array.from({ length: 60 }, (_, month) => Date.UTC(2027, month + 1, 0) / 1000);
-    const facility = await w.createdWith({ listings: w.listings, datesAt }, { ...EARLY, ...w.valued });
+    const facility = await w.createdWith({ listings: w.listings, datesAt, bonds: w.bonds }, { ...EARLY, ...w.valued });
     await w.perform(facility);
     await facility.declareInterestDefault(A);
     await facility.startAuction(102n);
@@ -72,7 +80,8 @@ describe("Facility: the gas of one transaction", () => {
     const value = { valueAssets: 0n, hardwareAssets: 0n, computedAt: at("2027-02-15"), maxAgeSec: DAY };
     await w.appraisal.setValue(facility, value);
     const later = { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31"), ...w.valued };
-    const next = await w.subscribed(await w.createdWith({ letting: { ...NO_TERMS.letting, minRentBps: 1 } }, later));
+    const letting = { ...NO_TERMS.letting, minRentBps: 1 };
+    const next = await w.subscribed(await w.createdWith({ letting, bonds: w.bonds }, later));
     await next.startFunding();
     await next.connect(w.sponsor).refinance(facility, w.draws);
     expect(await next.lotCount()).to.equal(50n);

@@ -94,6 +94,12 @@ describe("Facility: listed lots and leases", () => {
       await refuses([w.listings[0]!]);
     });
 
+    it("refuses an auction of less than a day", async () => {
+      const auction = { ...w.dealSettings.auction, durationSec: DAY - 1 };
+      await expect(create([], { auction })).to.be.revertedWithCustomError(w.facilities, "Facilities_BadAuction");
+      await create([], { auction: { ...auction, durationSec: DAY } });
+    });
+
     it("leaves nobody else a way to set terms", async () => {
       await expect(w.facility.setTerms(NO_TERMS))
         .to.be.revertedWithCustomError(w.facility, "Facility_Foreign")

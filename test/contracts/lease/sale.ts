@@ -160,7 +160,7 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     const leaseId = await letTo(w.sponsor.address);
     const settings = { ...w.dealSettings, raiseUntilAt: at("2027-01-10") };
     const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
-    const terms = { letting, listings: [{ lotId: LOT_1, leaseId }], datesAt: [] };
+    const terms = { letting, listings: [{ lotId: LOT_1, leaseId }], datesAt: [], bonds: ZeroAddress };
     const facility = await w.ethers.getContractAt(
       "Facility",
       await w.facilities.createWithTerms.staticCall(settings, terms),

@@ -82,6 +82,7 @@ const facility: api.Facility = {
   principalAssets: "0",
   cautions: [{ code: "NoReserve", text: "It has no reserve." }],
   listedLotIds: [],
+  deficiencyAssets: "0",
   createdAt: "1763000000",
   raiseUntilAt: "1763100000",
   firstPaymentAt: "1764000000",

@@ -74,6 +74,8 @@ function CashSection({ facility }: { facility: Facility }) {
           [words.reserveHeld, reserveAssets],
           [words.trapped, trappedAssets],
         ];
+  if (facility.deficiencyAssets !== "0")
+    shown.push([words.deficiency, facility.deficiencyAssets, words.deficiencyNote]);
   return (
     <Section title={state === "Closed" ? words.afterClose : words.cashHeld} isBare>
       <Figures>
