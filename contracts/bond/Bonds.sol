@@ -10,7 +10,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
 import {wasStarved} from "../accounts.sol";
 import {IBonded} from "../registry/IBonded.sol";
-import {ICreditor} from "../registry/ICreditor.sol";
+import {ICreditor, LOSS_OPEN} from "../registry/ICreditor.sol";
 import {ICopies} from "../registry/ICopies.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {ITenures} from "../registry/ITenures.sol";
@@ -28,7 +28,8 @@ import {IWindows} from "./IWindows.sol";
 ///   may post to it, and shares its losses.
 ///
 /// Money
-/// - Balance ≥ `ledgerAssets` = bonds + covers + claims + what was burned. Any other balance is ignored.
+/// - Balance ≥ `ledgerAssets` = bonds + covers + pending covers + claims + what was burned. Any other balance is
+///   ignored.
 /// - A bond is a pool of shares. A slash lowers the value of every share, also of those that are unbonding. Rounding is
 ///   never in favour of those who post or withdraw.
 /// - All payouts are claims that the receivers collect. So a receiver that the token refuses blocks nobody else.
@@ -51,6 +52,9 @@ import {IWindows} from "./IWindows.sol";
 ///   rest, in the order in which they were given. The insurer gets a cover back once it has expired and the unbonding
 ///   time has passed.
 /// - Covers pay a creditor that states its exposure, as a facility does, no more than that.
+/// - If a creditor also states its seniors' loss, the covers' money is pending here until that loss is final. It then
+///   pays the loss, and the rest returns to the insurers. An operator can make a duplicate at will; this way the
+///   covers pay it nothing, also not as the holder of the residual class.
 ///
 /// Roles
 /// - The AccessManager restricts `slash` to contracts that decide faults. Anyone can slash for a duplicate.
@@ -100,6 +104,18 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         uint256 coverIndex;
     }
 
+    /// What a cover has given for a loss that is not final yet.
+    struct Part {
+        uint256 coverIndex;
+        uint256 assets;
+    }
+
+    struct Pending {
+        uint256 assets;
+        uint256 settledCount; // of the parts
+        Part[] parts;
+    }
+
     // The top byte of a bond's id says whether it is a lot's or an oracle's.
     uint256 private constant KIND_SHIFT = 248;
     uint256 private constant TENURE_SHIFT = 64; // above the lot's id
@@ -133,6 +149,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     mapping(LotId => Cover[]) private _covers;
     mapping(bytes32 lossId => Loss) public losses;
     mapping(bytes32 lossId => bool) private _isRuled; // decided by `slash`, not by the proof of a duplicate
+    mapping(bytes32 lossId => Pending) private _pending;
 
     event Opened(IERC20 indexed asset, Settings settings);
     event Posted(bytes32 indexed bondId, address indexed owner, uint256 assets, uint256 shares);
@@ -160,6 +177,15 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     event CoverEnded(LotId indexed lotId, uint256 coverIndex, address indexed insurer, address to, uint256 assets);
     event LossUnmet(bytes32 indexed lossId, LotId indexed lotId, address indexed injured, uint256 assets);
     event LossMet(bytes32 indexed lossId, LotId indexed lotId, uint256 coverIndex, uint256 assets);
+    /// The money of the preceding `LossMet` events waits until the injured party's loss is final.
+    event LossPending(bytes32 indexed lossId, LotId indexed lotId, address indexed injured, uint256 assets);
+    event LossSettled(
+        bytes32 indexed lossId,
+        LotId indexed lotId,
+        uint256 coverIndex,
+        uint256 paidAssets,
+        uint256 returnedAssets
+    );
     event Credited(address indexed account, uint256 assets);
     event Claimed(address indexed account, address to, uint256 assets);
 
@@ -179,7 +205,8 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     error Bonds_CoverStands(LotId lotId, uint256 coverIndex, uint256 untilAt, uint256 nowAt);
     error Bonds_NotInsurer(LotId lotId, uint256 coverIndex, address caller);
     error Bonds_NoLoss(bytes32 lossId);
-    /// The creditor used most of the gas of the call. With more gas it might have stated its exposure.
+    error Bonds_LossOpen(bytes32 lossId, address creditor);
+    /// The creditor used most of the gas of the call. With more gas it might have answered.
     error Bonds_NoAnswer(address creditor);
     error Bonds_NothingToClaim(address account);
 
@@ -344,11 +371,13 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
 
     /// @notice Lets the injured party's covers pay a loss, in the order in which they were given. One call looks at
     /// `maxCoverCount` of the lot's covers at most. Anyone may call, until the loss is paid or no cover is left.
-    /// The loss is first cut to what the injured party can still lose.
+    /// The loss is first cut to what the injured party can still lose. If that party states its seniors' loss, the
+    /// money is pending until `settleLoss`.
     function meetLoss(bytes32 lossId, uint256 maxCoverCount) external nonReentrant returns (uint256 metAssets) {
         Loss storage loss = losses[lossId];
         require(loss.assets != 0, Bonds_NoLoss(lossId));
         uint256 leftAssets = Math.min(loss.assets, _exposureAssets(loss.injured));
+        (bool isPending, ) = _ask(loss.injured, abi.encodeCall(ICreditor.seniorLossAssets, ()));
         Cover[] storage covers = _covers[loss.lotId];
         bool isRuled = _isRuled[lossId];
         uint256 coverIndex = loss.coverIndex;
@@ -362,10 +391,39 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
             cover.assets -= paidAssets;
             leftAssets -= paidAssets;
             metAssets += paidAssets;
+            if (isPending) _pending[lossId].parts.push(Part(coverIndex, paidAssets));
             emit LossMet(lossId, loss.lotId, coverIndex, paidAssets);
         }
         (loss.coverIndex, loss.assets) = (coverIndex, leftAssets);
-        _credit(loss.injured, metAssets);
+        if (!isPending) {
+            _credit(loss.injured, metAssets);
+        } else if (metAssets != 0) {
+            _pending[lossId].assets += metAssets;
+            emit LossPending(lossId, loss.lotId, loss.injured, metAssets);
+        }
+    }
+
+    /// @notice Pays the final loss of the injured party's seniors from the covers' pending money, in the order in which
+    /// they were given. The insurers can claim the rest. One call settles `maxCoverCount` covers at most. Anyone may
+    /// call.
+    function settleLoss(bytes32 lossId, uint256 maxCoverCount) external nonReentrant returns (uint256 paidAssets) {
+        Pending storage pending = _pending[lossId];
+        require(pending.assets != 0, Bonds_NoLoss(lossId));
+        (LotId lotId, address injured) = (losses[lossId].lotId, losses[lossId].injured);
+        uint256 lostAssets = ICreditor(injured).seniorLossAssets();
+        require(lostAssets != LOSS_OPEN, Bonds_LossOpen(lossId, injured));
+        lostAssets = Math.saturatingSub(lostAssets, claimableAssets[injured]);
+        uint256 endCount = Math.min(Math.saturatingAdd(pending.settledCount, maxCoverCount), pending.parts.length);
+        for (uint256 i = pending.settledCount; i < endCount; ++i) {
+            Part memory part = pending.parts[i];
+            uint256 assets = Math.min(part.assets, lostAssets - paidAssets);
+            paidAssets += assets;
+            pending.assets -= part.assets;
+            emit LossSettled(lossId, lotId, part.coverIndex, assets, part.assets - assets);
+            _credit(_covers[lotId][part.coverIndex].insurer, part.assets - assets);
+        }
+        pending.settledCount = endCount;
+        _credit(injured, paidAssets);
     }
 
     /// @notice Returns the rest of a cover to its insurer, once the cover has expired and the time to pay earlier
@@ -480,6 +538,11 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     /// it.
     function coverAt(LotId lotId, uint256 coverIndex) external view returns (Cover memory) {
         return _covers[lotId][coverIndex];
+    }
+
+    /// @notice The covers' money that waits for `settleLoss`.
+    function pendingAssets(bytes32 lossId) external view returns (uint256) {
+        return _pending[lossId].assets;
     }
 
     /// @notice The id of the loss that a fault's slash left unpaid.
@@ -622,15 +685,16 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
 
     /// @dev What a creditor can still lose beyond its claim here. There is no limit for one that does not say.
     function _exposureAssets(address creditor) private view returns (uint256) {
+        (bool isAnswered, uint256 assets) = _ask(creditor, abi.encodeCall(ICreditor.exposureAssets, ()));
+        return isAnswered ? Math.saturatingSub(assets, claimableAssets[creditor]) : type(uint256).max;
+    }
+
+    /// @dev Asks a creditor for a sum. A wallet or another contract gives no answer.
+    function _ask(address creditor, bytes memory question) private view returns (bool isAnswered, uint256 assets) {
         uint256 gasUnits = gasleft();
-        (bool isDone, bytes32 answer, ) = LowLevelCall.staticcallReturn64Bytes(
-            creditor,
-            abi.encodeCall(ICreditor.exposureAssets, ())
-        );
-        if (isDone && LowLevelCall.returnDataSize() == 32)
-            return Math.saturatingSub(uint256(answer), claimableAssets[creditor]);
+        (bool isDone, bytes32 answer, ) = LowLevelCall.staticcallReturn64Bytes(creditor, question);
+        if (isDone && LowLevelCall.returnDataSize() == 32) return (true, uint256(answer));
         require(!wasStarved(gasUnits), Bonds_NoAnswer(creditor));
-        return type(uint256).max;
     }
 
     function _orTreasury(address account) private view returns (address) {

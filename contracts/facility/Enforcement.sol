@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
+import {LOSS_OPEN} from "../registry/ICreditor.sol";
 import {BPS, LeaseId, LotId, mulDivUp} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
 import {Book, Books, Class} from "./FacilityBook.sol";
@@ -169,6 +170,14 @@ library Enforcement {
             heldAssets += book.capitalAssets();
         }
         return Math.saturatingSub(assets, heldAssets);
+    }
+
+    /// @notice See `ICreditor.seniorLossAssets`. It is final after the close, or once the seniors are repaid.
+    function seniorLossAssets(Book storage book) external view returns (uint256 assets) {
+        if (book.state != State.Closed) return book.isPaying() && book.seniorOwedAssets() == 0 ? 0 : LOSS_OPEN;
+        for (uint256 i = 0; i + 1 < book.classes.length; ++i) assets += book.unpaidAssets[i];
+        uint256 foundAssets = Math.saturatingSub(IERC20(book.asset).balanceOf(address(this)), book.ledgerAssets());
+        return Math.saturatingSub(assets, foundAssets);
     }
 
     /// @notice See `Facility.callPremiumAssets`.

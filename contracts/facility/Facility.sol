@@ -448,6 +448,11 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return Enforcement.exposureAssets(_book);
     }
 
+    /// @inheritdoc ICreditor
+    function seniorLossAssets() external view returns (uint256) {
+        return Enforcement.seniorLossAssets(_book);
+    }
+
     /// @notice Money in the reserve.
     function reserveAssets() external view returns (uint256) {
         return _book.reserveAssets;

@@ -4,6 +4,7 @@ import { slashOwed } from "../protocol/audit/duplicateProof.ts";
 import { send, trial, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
+import { Refusal } from "../protocol/refusal.ts";
 import type { Turn } from "./action.ts";
 import { follower, QUIET_SEC } from "./follower.ts";
 
@@ -11,7 +12,7 @@ import { follower, QUIET_SEC } from "./follower.ts";
 // §8, §9). Strangers can make duplicates and losses of their own, so only those of the deployment's facilities count.
 
 const CONTRACTS = ["registry", "bonds", "disputes"] as const;
-const EVENTS = ["DuplicateProven", "LossUnmet", "Credited", "Disputed", "Decided"];
+const EVENTS = ["DuplicateProven", "LossUnmet", "LossPending", "Credited", "Disputed", "Decided"];
 /** After an action the keeper looks in every turn for this long, because one step leads to the next. */
 const BUSY_SEC = 600n;
 /** The covers that one transaction looks at. */
@@ -24,16 +25,19 @@ function openCases() {
   const duplicates = new Map<bigint, string>();
   /** By loss: the injured party. */
   const losses = new Map<string, string>();
+  /** The losses for which money of covers has been set aside. */
+  const pending = new Set<string>();
   const disputeIds = new Set<bigint>();
   const credited = new Set<string>();
   const add = (event: PlainEvent<(typeof CONTRACTS)[number]>) => {
     if (event.name === "DuplicateProven") duplicates.set(event.args.lotId, event.args.lienHolder.toLowerCase());
     else if (event.name === "LossUnmet") losses.set(event.args.lossId, event.args.injured.toLowerCase());
+    else if (event.name === "LossPending") pending.add(event.args.lossId);
     else if (event.name === "Credited") credited.add(event.args.account.toLowerCase());
     else if (event.name === "Disputed") disputeIds.add(event.args.disputeId);
     else if (event.name === "Decided") disputeIds.delete(event.args.disputeId);
   };
-  return { duplicates, losses, disputeIds, credited, add };
+  return { duplicates, losses, pending, disputeIds, credited, add };
 }
 
 /** Returns the keeper's turn for bonds, covers and disputes. `dustAssets` gives the least sum for which it pays gas. */
@@ -55,6 +59,12 @@ export function bondsKeeper(contracts: Contracts, deployment: Deployment, dustAs
     await act({ verb: "meet", subject }, () => send(bonds.meetLoss(lossId, COVER_COUNT)));
   };
 
+  const settle = async (lossId: string, subject: string, { act }: Turn) => {
+    // The bonds refuse while the facility's loss is open, and when nothing is left to settle.
+    if ((await trial(bonds.settleLoss.staticCall(lossId, COVER_COUNT))) instanceof Refusal) return;
+    await act({ verb: "settle", subject }, () => send(bonds.settleLoss(lossId, COVER_COUNT)));
+  };
+
   const close = async (disputeId: bigint, subject: string, { act, nowAt }: Turn) => {
     const { state, deadlineAt } = await disputes.disputes(disputeId);
     if ((state !== OPEN && state !== ANSWERED) || nowAt < deadlineAt) return;
@@ -70,15 +80,18 @@ export function bondsKeeper(contracts: Contracts, deployment: Deployment, dustAs
     const { nowAt, actions } = turn;
     const isBusy = nowAt < busyUntilAt;
     if (!isBusy && lookedAt !== undefined && lookedAt <= nowAt && nowAt < lookedAt + QUIET_SEC) return;
-    const { duplicates, losses, disputeIds, credited } = await follow(nowAt, () => !isBusy);
+    const { duplicates, losses, pending, disputeIds, credited } = await follow(nowAt, () => !isBusy);
     const own = new Set(deployment.facilities.map(({ address }) => address.toLowerCase()));
     const keep = (subject: string, work: (subject: string) => Promise<void>) =>
       turn.isolate(subject, () => work(subject));
     const doneCount = actions.length;
     for (const [lotId, holder] of duplicates)
       if (own.has(holder)) await keep(`bond of lot ${lotId}`, (subject) => slash(lotId, subject, turn));
-    for (const [lossId, injured] of losses)
-      if (own.has(injured)) await keep(`loss ${lossId}`, (subject) => meet(lossId, subject, turn));
+    for (const [lossId, injured] of losses) {
+      if (!own.has(injured)) continue;
+      await keep(`loss ${lossId}`, (subject) => meet(lossId, subject, turn));
+      if (pending.has(lossId)) await keep(`covers for loss ${lossId}`, (subject) => settle(lossId, subject, turn));
+    }
     for (const disputeId of disputeIds)
       await keep(`dispute ${disputeId}`, (subject) => close(disputeId, subject, turn));
     for (const { address } of deployment.facilities.filter((one) => credited.has(one.address.toLowerCase()))) {

@@ -3,10 +3,11 @@ import { id } from "ethers";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { identifiedLeaf, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
-import { A, B, LOT_1, R, enforcementWorld, openLease } from "../contracts/enforcement-world.ts";
+import { A, AUCTION, B, LOT_1, R, enforcementWorld, openLease } from "../contracts/enforcement-world.ts";
 import { MODEL } from "../contracts/reports.ts";
 
-// An operator can make a duplicate at will. What a cover pays beyond the classes' claims goes to the residual class.
+// An operator can make a duplicate at will. Whatever a cover pays beyond the seniors' real loss goes to the residual
+// class, which the operator may hold.
 
 describe("Finding: a cover paid a lot's cost to a facility that was owed nothing", () => {
   const insured = async () => {
@@ -60,7 +61,8 @@ describe("Finding: a cover paid a lot's cost to a facility that was owed nothing
       expect((await bonds.losses(lossId)).assets).to.equal(0n);
       return 500_000n * unit - (await bonds.coverAt(LOT, 0)).assets;
     };
-    return { ...w, coverPaid };
+    const lossId = async () => (await bonds.queryFilter(bonds.filters.LossPending())).at(-1)!.args.lossId;
+    return { ...w, bonds, insurer, coverPaid, lossId, LOT };
   };
 
   it("keeps the insurer's money", async () => {
@@ -85,5 +87,48 @@ describe("Finding: a cover paid a lot's cost to a facility that was owed nothing
     const owedAssets =
       (await facility.owedAssets(A)) + (await facility.owedAssets(B)) + (await facility.outstandingAssets(R));
     expect(paidAssets).to.equal(owedAssets - 900_000n * unit);
+  });
+
+  it("gives the insurer all back if the seniors are repaid after the duplicate", async () => {
+    const w = await insured();
+    const { facility, bonds, insurer, unit } = w;
+    expect(await w.coverPaid()).to.equal(500_000n * unit);
+    const lossId = await w.lossId();
+    expect(await bonds.claimableAssets(facility)).to.equal(0n);
+    await expect(bonds.settleLoss(lossId, 1)).to.be.revertedWithCustomError(bonds, "Bonds_LossOpen");
+    await w.deposit(1_000_000n * unit); // stands for a year of rent
+    for (let i = 0; i < 12; ++i) {
+      await w.networkHelpers.time.increaseTo((await facility.paymentAt(i)) + 16n * 86_400n);
+      await facility.distribute();
+    }
+    await bonds.settleLoss(lossId, 1);
+    expect(await bonds.claimableAssets(facility)).to.equal(0n);
+    await expect(bonds.claim(insurer)).to.changeTokenBalance(w.ethers, w.asset, insurer, 500_000n * unit);
+    await expect(bonds.settleLoss(lossId, 1)).to.be.revertedWithCustomError(bonds, "Bonds_NoLoss");
+    expect(await bonds.ledgerAssets()).to.equal(0n);
+  });
+
+  it("pays the seniors what they lack at the close, and the residual class nothing", async () => {
+    const w = await insured();
+    const { facility, bonds, insurer, alice: buyer, unit } = w;
+    await w.coverPaid();
+    const lossId = await w.lossId();
+    await w.enforceNow();
+    for (const lotId of [LOT_1, w.LOT]) await facility.startAuction(lotId);
+    await w.networkHelpers.time.increase(AUCTION.durationSec);
+    await w.asset.mint(buyer, 1_000_000n * unit);
+    await w.asset.connect(buyer).approve(facility, 1_000_000n * unit);
+    for (const lotId of [LOT_1, w.LOT]) await facility.connect(buyer).buy(lotId, 1_000_000n * unit);
+    await expect(bonds.settleLoss(lossId, 9)).to.be.revertedWithCustomError(bonds, "Bonds_LossOpen");
+    await w.runDate(facility);
+    await facility.close();
+    const lostAssets = await facility.seniorLossAssets();
+    expect(lostAssets).to.be.within(300_000n * unit, 500_000n * unit);
+    await bonds.settleLoss(lossId, 9);
+    expect(await bonds.claimableAssets(insurer)).to.equal(500_000n * unit - lostAssets);
+    await bonds.claim(facility);
+    expect(await facility.seniorLossAssets()).to.equal(0n);
+    const paid = await w.incomes(facility.sync());
+    expect(paid.map(([income]) => income > 0n)).to.deep.equal([true, true, false]);
   });
 });

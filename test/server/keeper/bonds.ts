@@ -42,15 +42,17 @@ async function deployed() {
 
 describe("the keeper and bonds", () => {
   let w: Awaited<ReturnType<typeof deployed>>;
+  let facilities: { address: string }[];
   let keep: (turn: Turn) => Promise<void>;
 
   beforeEach(async () => {
     w = await networkHelpers.loadFixture(deployed);
+    facilities = [{ address: w.injured.address }];
     const deployment = {
       chainId: 31337,
       startBlock: 0,
       addresses: { registry: w.registry.target, bonds: w.bonds.target, disputes: w.disputes.target },
-      facilities: [{ address: w.injured.address }],
+      facilities,
     } as unknown as Deployment;
     // The keeper reads refusals as ethers reports them, which Hardhat's own provider does not.
     const request = (call: { method: string; params?: unknown }) =>
@@ -101,6 +103,21 @@ describe("the keeper and bonds", () => {
     expect(await w.coin.balanceOf(w.injured)).to.equal((LOT_BOND * 9n) / 10n + COVER);
     await w.bonds.connect(w.insurer).giveCover(4, 1n, FAR_AT);
     expect(await verbs(), "a cover that came after the proof").to.deep.equal([]);
+  });
+
+  it("settles the covers of a facility once its seniors' loss is final, and not before", async () => {
+    const creditor = await ethers.deployContract("MockCreditor");
+    facilities.push({ address: await creditor.getAddress() });
+    await w.registry.connect(w.operator).offerLien(4, creditor);
+    await creditor.takeLien(w.registry, 4);
+    for (const insurer of [w.insurer, w.stranger]) await w.bonds.connect(insurer).giveCover(4, COVER, FAR_AT);
+    await freeze();
+    expect(await verbs()).to.deep.equal(["slash", "meet", "claim"]);
+    await creditor.setSeniorLoss(COVER + 1n);
+    expect(await verbs()).to.deep.equal(["settle", "claim"]);
+    expect(await w.coin.balanceOf(creditor)).to.equal((LOT_BOND * 9n) / 10n + COVER + 1n);
+    expect(await w.bonds.claimableAssets(w.insurer)).to.equal(0n);
+    expect(await w.bonds.claimableAssets(w.stranger)).to.equal(COVER - 1n);
   });
 
   it("pays no gas for a creditor that is no facility of the deployment", async () => {
