@@ -10,7 +10,7 @@ interface ICopies {
     /// show with which root it came.
     /// @param a The device's leaves in the roots of one lot, the oldest first. As long as no root is left out, they
     /// show that the device was in the lot all the time. The first leaf may be that of another device, at the same
-    /// index of the root before: it shows that the device came in with the next root.
+    /// index of an earlier root: it shows that the device came in after that root.
     /// @param b The same device in another lot.
     function proveCopy(
         IRegistry.Identified[] calldata a,

@@ -73,8 +73,8 @@ interface IRegistry {
     function formerRootSec() external view returns (uint64);
 
     /// @notice Shows that one device is in two lots at once, or at two indices of one lot, and freezes the lot at
-    /// fault. At least one lot must have level 1 in force. A root that was replaced, or retired with its lot, counts
-    /// for `formerRootSec` longer, with the levels that were in force at its end.
+    /// fault. At least one lot must have level 1 in force, or a lien must bind the device. A root that was replaced, or
+    /// retired with its lot, counts for `formerRootSec` longer, with the levels that were in force at its end.
     /// @param bountyTo Receives the bounty; stored for the contract that slashes the operator's bond.
     function proveDuplicate(
         Identified calldata a,

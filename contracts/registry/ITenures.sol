@@ -16,7 +16,7 @@ interface ITenures {
     function tenureAt(LotId lotId, uint256 timeAt) external view returns (uint64 tenureIndex, address operator);
 
     /// @notice The tenure in which the lot's last proven duplicate began. The bond of that tenure's operator answers
-    /// for it. `NO_TENURE` if no operator of the lot is to blame.
+    /// for it. `NO_TENURE` if no operator of the lot is to blame, or the proof did not show which.
     function tenureAtFault(LotId lotId) external view returns (uint64 tenureIndex);
 
     /// @notice The tenure in which the lot's last duplicate was proven. If a lien was held then, that tenure's bond

@@ -46,9 +46,9 @@ import {Attestation, Book, Lien, LienEnd, RegistryBooks, Sale, Standing} from ".
 ///
 /// Roles
 /// - Anyone can register sites and prove duplicates. A site's operator registers its lots and nodes.
-/// - Models, attestations and the end of a freeze are restricted by the AccessManager. Only three fields of a
-///   registered lot ever change: the operator (by a sale), the site and the identity root (both by the operator). No
-///   lot is ever removed.
+/// - Models, attestations, the end of a freeze and the striking of a root are restricted by the AccessManager. Only
+///   three fields of a registered lot ever change: the operator (by a sale), the site and the identity root (both by
+///   the operator). No lot is ever removed.
 contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     using Checkpoints for Checkpoints.Trace160;
     using Duplicates for Book;
@@ -117,6 +117,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     event DevicesSwapped(LotId indexed lotId, bytes32 identityRoot);
     event LotRetired(LotId indexed lotId);
     event Unfrozen(LotId indexed lotId);
+    event RootStruck(LotId indexed lotId, bytes32 identityRoot);
     event LotPassed(LotId indexed lotId, address indexed operator, address indexed seller);
     event LienOffered(LotId indexed lotId, address indexed to);
     event LienTaken(LotId indexed lotId, address indexed holder);
@@ -223,6 +224,13 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         emit Unfrozen(lotId);
     }
 
+    /// @notice Strikes a root whose leaves are withheld, or that was attested wrongly. No lien binds its devices any
+    /// more. If it is a former root, a device counts as being in the lot up to then only if its leaves show that.
+    function strikeRoot(LotId lotId, bytes32 identityRoot) external restricted {
+        require(_book.strike(lotId, identityRoot), Registry_BadRoot(lotId, identityRoot));
+        emit RootStruck(lotId, identityRoot);
+    }
+
     // Registration
 
     /// @notice Registers a site of the caller.
@@ -306,9 +314,8 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     }
 
     /// @notice Replaces devices of the caller's lot, by a new identity root. Levels 1 and 2 are voided, because nobody
-    /// has seen or attested the new devices. The lot answers for the old ones for `formerRootSec`. A lien on the lot
-    /// binds them until `formerRootSec` after its end. A device that stays must keep its index; at another index it
-    /// counts as new.
+    /// has seen or attested the new devices. The lot answers for the old ones for `formerRootSec`. If a lien binds
+    /// them, they stay bound. A device that stays must keep its index; at another index it counts as new.
     function swapDevices(LotId lotId, bytes32 identityRoot) external {
         Lot storage entry = _requireOwn(lotId);
         require(identityRoot != 0 && identityRoot != entry.identityRoot, Registry_BadRoot(lotId, identityRoot));
@@ -375,7 +382,8 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         Standing storage standing = _book.standings[lotId];
         require(!standing.isFrozen, RegistryBooks.Registry_Frozen(lotId));
         ++standing.lienCount;
-        _book.liens[lotId] = Lien(address(0), msg.sender);
+        _book.liens[lotId] = Lien(address(0), msg.sender, 0);
+        _book.bind(lotId);
         emit LienTaken(lotId, msg.sender);
     }
 
@@ -511,7 +519,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     /// @notice Whether a lien that is held on a lot binds the devices that were swapped out of it with a former root.
     /// Another lot that takes them in is at fault.
     function isBound(LotId lotId, bytes32 identityRoot) external view returns (bool) {
-        uint256 lienIndex = _book.formers[lotId][identityRoot].lienIndex;
+        uint256 lienIndex = _book.bindings[lotId][identityRoot].lienIndex;
         return lienIndex != 0 && _book.lienEnds[lotId][lienIndex].endedAt == 0;
     }
 
@@ -567,7 +575,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     /// @dev Ends a lien and offers it to `to`. Devices that were swapped out under it stay bound for a while longer.
     function _endLien(LotId lotId, address to) private {
         _book.lienEnds[lotId][_book.standings[lotId].lienCount] = LienEnd(uint64(block.timestamp), _book.rootCount);
-        _book.liens[lotId] = Lien(to, address(0));
+        _book.liens[lotId] = Lien(to, address(0), 0);
     }
 
     function _requireSeen(LotId lotId, Seen calldata seen) private view {
@@ -590,11 +598,10 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         _requireLive(lotId);
         require(level != 0 && level <= LEVEL_COUNT, Registry_BadLevel(level));
         require(expiresAt > block.timestamp, Registry_AttestationExpired(lotId, expiresAt, block.timestamp));
-        Standing storage standing = _book.standings[lotId];
-        if (level <= 2 && standing.evidencedAt == 0) standing.evidencedAt = uint40(block.timestamp);
         _endGrace(lotId, level);
         _book.attestations[lotId][level] = Attestation(msg.sender, expiresAt, evidenceHash);
         _valuedUntil[lotId][level - 1] = expiresAt;
+        if (level <= 2) _book.noteAttested(lotId);
         emit Attested(lotId, level, expiresAt, msg.sender, evidenceHash);
     }
 

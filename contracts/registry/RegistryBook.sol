@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Checkpoints} from "@openzeppelin/contracts/utils/structs/Checkpoints.sol";
+
 import {LotId} from "../units.sol";
 import {IRegistry} from "./IRegistry.sol";
 
@@ -15,7 +17,7 @@ struct Attestation {
 // Root indexes number all roots of all lots by age, from 1.
 struct Standing {
     uint40 rootIndex; // of the lot's root
-    uint40 firstRootIndex; // of the root at its registration
+    uint40 firstRootIndex; // of the root at its registration, or of the one after the youngest that was struck
     uint40 evidencedAt; // when level 1 or 2 was first attested
     uint40 lienCount; // number of liens ever taken on it
     uint40 changeCount; // swaps, moves, and node revocations at former sites
@@ -25,15 +27,21 @@ struct Standing {
 }
 
 /// A former identity root: one that was replaced by a swap, or that of a retired lot. All fields are as of the
-/// root's end.
+/// root's latest end.
 struct Former {
     uint40 rootIndex;
     uint40 endCount; // number of roots at its end: no younger root was ever in use beside it
     uint40 endedAt;
     uint40 firstIndex; // of the lot's youngest root that had level 1
     uint40 secondIndex; // of the lot's youngest root that had level 2
-    uint40 lienIndex; // of the lien that binds the devices swapped out; 0: none
-    bool isProven; // it, or its lot, was proven at fault: it cannot be used in a proof again
+    bool isProven; // it, or its lot, was proven at fault: it cannot be at fault again
+}
+
+/// The hold of a lien on the devices of a root. Nothing that the operator does changes it while the lien lasts.
+struct Binding {
+    uint40 lienIndex; // 0: none
+    uint40 rootIndex; // the root's first under this lien, if it was swapped out and in again
+    uint40 fromCount; // number of roots when the binding began
 }
 
 /// The evidence of devices that stay in a lot over swaps: the youngest former root that had each level, and until
@@ -61,6 +69,7 @@ struct Sale {
 struct Lien {
     address offeredTo;
     address holder;
+    uint40 fromCount; // number of roots when it began to bind the root in use; 0: it does not
 }
 
 /// The registry's record of lots, which the proofs of duplicates share.
@@ -69,6 +78,10 @@ struct Book {
     mapping(LotId => mapping(uint8 level => Attestation)) attestations;
     mapping(LotId => Standing) standings;
     mapping(LotId => mapping(bytes32 identityRoot => Former)) formers;
+    mapping(LotId => mapping(bytes32 identityRoot => Binding)) bindings; // stored when a root ends
+    // These two histories only grow. An entry has a root's index as its key, and in its value above a second number.
+    mapping(LotId => mapping(bytes32 identityRoot => Checkpoints.Trace160)) ended; // each use of a root; its `endCount`
+    mapping(LotId => Checkpoints.Trace160) attested; // each root that had level 1 or 2; when it first had
     mapping(LotId => Kept) kept;
     mapping(LotId => IRegistry.Duplicate) duplicates;
     mapping(LotId => uint64) tenureAtFault;

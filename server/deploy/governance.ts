@@ -122,6 +122,7 @@ export const FUNCTIONS = {
     renew: ["AUDITOR", "like renewSeen, for a lot that never changed"],
     revokeAttestation: ["AUDITOR", "ends one level of the evidence of a lot"],
     unfreeze: ["RISK", "ends the freeze of a lot with a duplicate, after its devices were swapped"],
+    strikeRoot: ["RISK", "strikes a root of a lot that is withheld or was attested wrongly"],
   },
   telemetry: {
     setConfig: ["ADMIN", "sets the oracles, who sign all meters"],

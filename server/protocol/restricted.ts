@@ -1,7 +1,7 @@
 // The functions that the access manager guards, by contract. Those that no role was given belong to the administrator.
 
 export const RESTRICTED = {
-  registry: ["addModel", "attest", "attestSeen", "renew", "renewSeen", "revokeAttestation", "unfreeze"],
+  registry: ["addModel", "attest", "attestSeen", "renew", "renewSeen", "revokeAttestation", "unfreeze", "strikeRoot"],
   telemetry: ["setConfig", "halt", "resolve"],
   disputes: ["rule"],
   bonds: ["slash"],

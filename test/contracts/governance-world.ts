@@ -146,6 +146,7 @@ export function samplesOf({ deployment, cast }: Pick<World, "deployment" | "cast
     "registry.renew": { args: [1, 4, FAR_AT, id("seen")] },
     "registry.revokeAttestation": { args: [1, 1] },
     "registry.unfreeze": { args: [1], refusal: "Registry_NotFrozen" },
+    "registry.strikeRoot": { args: [1, id("no root of it")], refusal: "Registry_BadRoot" },
     "telemetry.setConfig": { args: [signers, 1, FAR_AT] },
     "telemetry.halt": { args: [START_AT / 3600] },
     "telemetry.resolve": { args: [false], refusal: "Telemetry_NotHalted" },

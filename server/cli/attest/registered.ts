@@ -64,7 +64,6 @@ async function requireAlone(
       if (boardKey !== undefined && keys.includes(boardKey))
         throw new Refusal("Attestation_OtherLot", { ueid, boardKey, lotId: other });
     for (const { root, wasAttested } of await boundRoots(registry, other, roots)) {
-      const isCurrent = root === roots.at(-1)?.root;
       const read = published.file("identities", root, async (lines) => {
         const named = await parseIdentities(lines);
         const found = namedIdentityRoot(named, keyHashOf);
@@ -72,9 +71,8 @@ async function requireAlone(
         return named;
       });
       const others = await read.catch((error: unknown) => {
-        if (!(error instanceof Refusal) || (isCurrent && wasAttested)) throw error;
-        const why = isCurrent ? "which no auditor has attested" : "as it was before a swap";
-        process.stderr.write(`lot ${other}, ${why}, was not compared: ${error.message}\n`);
+        if (!(error instanceof Refusal) || wasAttested) throw error;
+        process.stderr.write(`lot ${other}, which no auditor has attested, was not compared: ${error.message}\n`);
         return [];
       });
       if (wasAttested) requireOthers(own, others, other);

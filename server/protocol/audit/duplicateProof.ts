@@ -46,14 +46,14 @@ interface Call {
 
 /**
  * A device's leaves in a root and in the earlier ones that contain it. Before them comes the leaf that was at its index
- * before the device came, if that root can be read. `earlierRoots` has the oldest first.
+ * before the device came. Roots that cannot be read are passed over. `earlierRoots` has the oldest first.
  */
 export async function stayOf(leaf: IdentifiedLeaf, earlierRoots: readonly Hex[], devicesOf: DevicesOf): Promise<Stay> {
   const { lotId, anchor } = leaf;
   const stay = [leaf];
-  for (const before of earlierRoots.toReversed()) {
-    const devices = stay.length < STAY_COUNT ? await devicesOf(before) : undefined;
-    if (devices === undefined) break;
+  for (const before of earlierRoots.toReversed().slice(0, STAY_COUNT - 1)) {
+    const devices = await devicesOf(before);
+    if (devices === undefined || devices.length <= stay[0]!.deviceIndex) continue;
     const deviceIndex = devices.findIndex((device) => device.anchor === anchor);
     stay.unshift(identifiedLeaf(lotId, devices, deviceIndex < 0 ? stay[0]!.deviceIndex : deviceIndex));
     if (deviceIndex < 0) break;
@@ -64,13 +64,16 @@ export async function stayOf(leaf: IdentifiedLeaf, earlierRoots: readonly Hex[],
 /** Asks the contracts what the proof would do. Returns their refusal if they would not accept it. */
 export async function verdictOn(contracts: Contracts, [a, b]: readonly [Stay, Stay]): Promise<Verdict | Refusal> {
   const { bonds } = contracts;
+  // The earlier leaves come first: without them a lot may be frozen, but its bond spared. Older registries lack the verb.
+  const shown =
+    a.length + b.length > 2
+      ? await answerOrRefusal(answerOr(bonds.proveCopy.staticCall([...a], [...b]), undefined))
+      : undefined;
+  if (shown !== undefined && !(shown instanceof Refusal))
+    return { verb: "proveCopy", ...(await slashOf(contracts, shown.faultLotId, shown.takenAssets)) };
   const plain = await answerOrRefusal(bonds.proveDuplicate.staticCall(a.at(-1)!, b.at(-1)!));
-  if (!(plain instanceof Refusal))
-    return { verb: "proveDuplicate", ...(await slashOf(contracts, plain.faultLotId, plain.takenAssets)) };
-  // If a lot was swapped since, the proof must show when the device was added. Older registries cannot accept that.
-  const shown = await answerOrRefusal(answerOr(bonds.proveCopy.staticCall([...a], [...b]), plain));
-  if (shown instanceof Refusal) return shown;
-  return { verb: "proveCopy", ...(await slashOf(contracts, shown.faultLotId, shown.takenAssets)) };
+  if (plain instanceof Refusal) return shown ?? plain;
+  return { verb: "proveDuplicate", ...(await slashOf(contracts, plain.faultLotId, plain.takenAssets)) };
 }
 
 /** The slash that a lot still owes for a proven duplicate; undefined if there is none. Anyone may carry it out. */

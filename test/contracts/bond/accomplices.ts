@@ -159,7 +159,10 @@ describe("Bonds: an operator and its accomplices", () => {
       const doubled = boards("S-000001", "S-000008");
       await w.registry.connect(w.stranger).swapDevices(lotId, identityRootOf(doubled));
       const [here, there] = [identifiedLeaf(lotId, doubled, 1), identifiedLeaf(other, others, 1)];
-      await expect(w.bonds.proveDuplicate(here, there)).to.be.revertedWithCustomError(w.registry, "Registry_InDoubt");
+      const snapshot = await networkHelpers.takeSnapshot();
+      await w.bonds.proveDuplicate(here, there); // does not show in whose time the board came
+      expect([await w.registry.isFrozen(lotId), await left(sellers)]).to.deep.equal([true, LOT_BOND]);
+      await snapshot.restore();
       await w.registry.proveCopy([identifiedLeaf(lotId, sold, 1), here], [there], w.prover);
       await w.bonds.slashDuplicate(lotId);
       expect([await left(sellers), await left(buyers)]).to.deep.equal([LOT_BOND, 0n]);

@@ -47,7 +47,8 @@ export const duplicatesWords = inBoth({
       Registry_InDoubt:
         "One of the lots was swapped lately, and its earlier GPUs are not published. Its operator has three days to show them.",
       Registry_Undecided:
-        "One of the lots was swapped, and its earlier GPUs are not published here, so the chain cannot tell which lot had the GPU first.",
+        "One of the lots was swapped, and its earlier GPUs are not published here, so the chain cannot tell which lot had the GPU first. If they are withheld, the risk role can strike that root.",
+      Registry_ProvenBefore: "This root of the lot has been proven at fault already.",
     },
   },
   ja: {
@@ -95,7 +96,8 @@ export const duplicatesWords = inBoth({
       Registry_InDoubt:
         "一方のロットで最近 GPU が交換され、交換前の一覧が公開されていません。運用者は3日以内に提示できます。",
       Registry_Undecided:
-        "一方のロットで GPU が交換され、交換前の一覧がここに公開されていないため、どちらが先に GPU を保有していたかをチェーンは判定できません。",
+        "一方のロットで GPU が交換され、交換前の一覧がここに公開されていないため、どちらが先に GPU を保有していたかをチェーンは判定できません。一覧が提示されない場合、リスク担当がそのルートを無効にできます。",
+      Registry_ProvenBefore: "このロットのルートは、すでに違反が証明されています。",
     },
   },
 });
