@@ -13,7 +13,7 @@ const solc = {
 
 // The largest contracts: kept under the size limit at a few gas a call.
 const small = { ...solc, settings: { ...solc.settings, optimizer: { enabled: true, runs: 200 } } };
-// A facility has more verbs than fit at the usual setting, and claims out of it are to be cheap.
+// A facility and the power programmes have more verbs than fit at the usual setting, and claims are to be cheap.
 const lighter = { ...solc, settings: { ...solc.settings, optimizer: { enabled: true, runs: 2500 } } };
 // Those whose every unit of gas counts: compiled by way of the intermediate language, which takes longer.
 const cheap = { ...solc, settings: { ...solc.settings, viaIR: true } };
@@ -34,6 +34,7 @@ const contracts = {
     "contracts/credit/Markets.sol": lean,
     "contracts/facility/Facility.sol": lighter,
     "contracts/lease/Leases.sol": slim,
+    "contracts/power/Power.sol": lighter,
     "contracts/registry/Registry.sol": small,
     "contracts/telemetry/Telemetry.sol": cheap,
     "contracts/valuation/Valuation.sol": trim,

@@ -3,15 +3,16 @@ pragma solidity 0.8.37;
 
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {EPOCH_SEC, LotId} from "../units.sol";
-import {AHEAD_HOUR_COUNT, Book, ComputeBook, Series} from "./ComputeBook.sol";
+import {AHEAD_HOUR_COUNT, Book, ComputeBook, Series, Use} from "./ComputeBook.sol";
 import {Allocation, IComputeMarket} from "./IComputeMarket.sol";
-import {Right, rightOf} from "./rights.sol";
+import {Right, keyOf, rightOf} from "./rights.sol";
 import {Cursor, Sales, Step, Timeline} from "./Timeline.sol";
 
 /// @title Turns rights into allocations, and names their devices.
 /// @notice Devices are named from the next hour on, and never further ahead. So a device that is free in that hour is
 /// free in all later ones: each allocation keeps the same devices to its end, and nobody can scatter allocations so
-/// that another finds none. Runs as a linked library, on the market's own book.
+/// that another finds none. An extension keeps that true, because it follows its allocation without a gap.
+/// Runs as a linked library, on the market's own book.
 library Allocations {
     using Timeline for Sales;
 
@@ -21,39 +22,47 @@ library Allocations {
         Allocation memory allocation,
         string memory accessKey
     ) external returns (uint256 allocationId) {
-        (Series storage series, uint256 seriesId) = book.seriesOf(allocation.rightId);
-        ComputeBook.requireGpus(allocation.gpuCount, 1, series.terms.gpuCount);
-        Right memory left = _leftOf(series, allocation.rightId);
-        _use(series, left, allocation.gpuCount);
-        allocationId = ++book.allocationCount;
-        book.allocations[allocationId] = allocation;
-        (uint256 fromAt, uint256 untilAt) = (series.timeOf(left.fromIndex), series.timeOf(left.untilIndex));
-        emit IComputeMarket.Allocated(allocationId, seriesId, allocation, fromAt, untilAt, accessKey);
-        if (left.fromIndex == series.nextIndex()) assign(book, allocationId);
+        bool isDue;
+        (allocationId, isDue) = _add(book, allocation, accessKey);
+        if (isDue) assign(book, allocationId);
+    }
+
+    /// @notice See `ComputeMarket.extend`. The caller burns the right.
+    function extend(
+        Book storage book,
+        uint256 allocationId,
+        uint256 rightId,
+        string memory accessKey
+    ) external returns (uint256 nextId) {
+        (Allocation storage allocation, Series storage series, ) = book.running(allocationId);
+        ComputeBook.requireCaller(allocation.user);
+        require(allocation.isAssigned, IComputeMarket.Compute_NotAssigned(allocationId));
+        uint256 fromIndex = rightOf(allocation.rightId).untilIndex;
+        require(
+            keyOf(rightId) == keyOf(allocation.rightId) && rightOf(rightId).fromIndex == fromIndex,
+            IComputeMarket.Compute_NotFollowing(rightId, series.timeOf(fromIndex))
+        );
+        (nextId, ) = _add(book, Allocation(rightId, msg.sender, allocation.gpuCount, false, false), accessKey);
+        book.uses[allocationId].nextId = uint64(nextId);
+        emit IComputeMarket.Extended(allocationId, nextId);
+        uint256[] memory places = book.placesOf(allocationId);
+        for (uint256 i; i < places.length; ++i) {
+            require(series.busyUntilIndexes[places[i]] <= fromIndex, IComputeMarket.Compute_DevicesTaken(allocationId));
+        }
+        _give(book, series, nextId, places);
     }
 
     /// @notice See `ComputeMarket.assign`.
     function assign(Book storage book, uint256 allocationId) public {
         Allocation storage allocation = book.allocations[allocationId];
         require(
-            allocation.gpuCount != 0 && !allocation.isAssigned,
+            allocation.gpuCount != 0 && !allocation.isAssigned && !book.uses[allocationId].isStopped,
             IComputeMarket.Compute_AllocationNotOpen(allocationId)
         );
         (Series storage series, ) = book.seriesOf(allocation.rightId);
-        Right memory left = _leftOf(series, allocation.rightId);
-        uint256 fromAt = series.timeOf(left.fromIndex);
-        require(left.fromIndex == series.nextIndex(), IComputeMarket.Compute_TooEarly(fromAt - EPOCH_SEC));
-
-        allocation.isAssigned = true;
-        uint32[] memory deviceIndexes = new uint32[](allocation.gpuCount);
-        uint256 place;
-        // Enough devices are free, because no more GPUs are sold for an hour than the series has.
-        for (uint256 i; i < deviceIndexes.length; ++i) {
-            while (series.busyUntilIndexes[place] > left.fromIndex) ++place;
-            series.busyUntilIndexes[place] = uint16(left.untilIndex);
-            deviceIndexes[i] = series.terms.firstDeviceIndex + uint32(place++);
-        }
-        emit IComputeMarket.DevicesAssigned(allocationId, fromAt, series.timeOf(left.untilIndex), deviceIndexes);
+        uint256 fromIndex = _leftOf(series, allocation.rightId).fromIndex;
+        require(fromIndex == series.nextIndex(), IComputeMarket.Compute_TooEarly(series.timeOf(fromIndex) - EPOCH_SEC));
+        _give(book, series, allocationId, _freePlaces(series, fromIndex, allocation.gpuCount));
     }
 
     /// @notice See `ILotHours.soldGpuCount`.
@@ -64,7 +73,7 @@ library Allocations {
             Cursor memory cursor = series.settled;
             if (hourAt < series.timeOf(cursor.hourIndex) || hourAt >= series.timeOf(series.endIndex)) continue;
             series.sales.skip(cursor, (hourAt - series.terms.fromAt) / EPOCH_SEC + 1);
-            gpuCount += cursor.spotCount + series.forwardCount;
+            gpuCount += cursor.spotCount + series.forwardCountAt(cursor);
         }
     }
 
@@ -75,6 +84,8 @@ library Allocations {
         uint256[2] memory timesAt,
         bool isCurtailment
     ) external view returns (uint256 gpuCount) {
+        // Voided hours count as sold until their notice has run out.
+        if (timesAt[0] < book.barredUntilAt(lotId)) return book.registry.lot(lotId).gpuCount;
         uint256[] memory soldCounts = new uint256[]((timesAt[1] - timesAt[0]) / EPOCH_SEC);
         uint160[] storage keys = book.lots[lotId].seriesKeys;
         for (uint256 i; i < keys.length; ++i) {
@@ -94,13 +105,72 @@ library Allocations {
             uint256 hourAt = fromAt + i * EPOCH_SEC;
             if (hourAt < series.terms.fromAt || hourAt >= series.timeOf(series.endIndex)) continue;
             uint256 index = (hourAt - series.terms.fromAt) / EPOCH_SEC;
-            if (index < horizonIndex) series.sales.skip(cursor, index + 1);
-            soldCounts[i] += forwardCount + (index < horizonIndex ? cursor.spotCount : 0);
+            soldCounts[i] += forwardCount;
+            if (index >= horizonIndex) continue;
+            series.sales.skip(cursor, index + 1);
+            soldCounts[i] = soldCounts[i] + cursor.spotCount - cursor.returnedCount;
+        }
+    }
+
+    /// @dev Stores an allocation, and returns whether it begins with the next hour.
+    function _add(
+        Book storage book,
+        Allocation memory allocation,
+        string memory accessKey
+    ) private returns (uint256 allocationId, bool) {
+        (Series storage series, uint256 seriesId) = book.seriesOf(allocation.rightId);
+        series.requireGpus(allocation.gpuCount, 1, series.terms.gpuCount);
+        Right memory left = _leftOf(series, allocation.rightId);
+        _use(series, left, allocation.gpuCount);
+        allocationId = ++book.allocationCount;
+        book.allocations[allocationId] = allocation;
+        (uint256 fromAt, uint256 untilAt) = (series.timeOf(left.fromIndex), series.timeOf(left.untilIndex));
+        emit IComputeMarket.Allocated(allocationId, seriesId, allocation, fromAt, untilAt, accessKey);
+        return (allocationId, left.fromIndex == series.nextIndex());
+    }
+
+    /// @dev Gives an allocation the devices at these places, which are in ascending order.
+    function _give(Book storage book, Series storage series, uint256 allocationId, uint256[] memory places) private {
+        Right memory left = _leftOf(series, book.allocations[allocationId].rightId);
+        book.allocations[allocationId].isAssigned = true;
+        Use storage use = book.uses[allocationId];
+        use.assignedIndex = uint16(left.fromIndex);
+        uint32[] memory deviceIndexes = new uint32[](places.length);
+        for (uint256 i; i < places.length; ++i) {
+            series.busyUntilIndexes[places[i]] = uint16(left.untilIndex);
+            use.places[places[i] >> 8] |= 1 << (places[i] & 0xff);
+            deviceIndexes[i] = series.terms.firstDeviceIndex + uint32(places[i]);
+        }
+        (uint256 fromAt, uint256 untilAt) = (series.timeOf(left.fromIndex), series.timeOf(left.untilIndex));
+        emit IComputeMarket.DevicesAssigned(allocationId, fromAt, untilAt, deviceIndexes);
+    }
+
+    /// @dev The first devices that are free in the next hour. There are enough, because no more GPUs are sold for an
+    /// hour than the series has. A hosted series takes those first that are idle now: they can be opened at once, and
+    /// the others stay free for an extension.
+    function _freePlaces(
+        Series storage series,
+        uint256 fromIndex,
+        uint256 gpuCount
+    ) private view returns (uint256[] memory places) {
+        uint256 busyCount = gpuCount; // the most that may be taken of those which are in use until the next hour
+        if (series.hostGpuCount != 0) {
+            for (uint256 place; place < series.terms.gpuCount && busyCount != 0; place += series.hostGpuCount) {
+                if (series.busyUntilIndexes[place] < fromIndex) busyCount -= series.hostGpuCount;
+            }
+        }
+        places = new uint256[](gpuCount);
+        uint256 count;
+        for (uint256 place; count < gpuCount; ++place) {
+            uint256 busyUntilIndex = series.busyUntilIndexes[place];
+            if (busyUntilIndex > fromIndex || (busyUntilIndex == fromIndex && busyCount == 0)) continue;
+            if (busyUntilIndex == fromIndex) --busyCount;
+            places[count++] = place;
         }
     }
 
     function _use(Series storage series, Right memory right, uint32 gpuCount) private {
-        series.sales.add(right.fromIndex, right.untilIndex, Step(0, int32(gpuCount), 0));
+        series.sales.add(right.fromIndex, right.untilIndex, Step(0, int32(gpuCount), 0, 0));
         uint32 usedUnits = uint32(right.untilIndex - right.fromIndex) * gpuCount;
         series.supply.heldUnits -= usedUnits;
         series.supply.usedUnits += usedUnits;

@@ -5,7 +5,7 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
 import {LotId} from "../units.sol";
-import {Book, ComputeBook, DAY_HOUR_COUNT, Series} from "./ComputeBook.sol";
+import {Book, DAY_HOUR_COUNT, Series} from "./ComputeBook.sol";
 import {Bid, Forward, IComputeMarket} from "./IComputeMarket.sol";
 import {Prices} from "./Prices.sol";
 
@@ -29,8 +29,10 @@ library CallAuction {
             block.timestamp < forward.closesAt && !_isFailed(series),
             IComputeMarket.Compute_AuctionClosed(seriesId)
         );
-        book.requireForSale(series);
-        ComputeBook.requireGpus(gpuCount, Math.ceilDiv(forward.gpuCount, MAX_BID_COUNT), forward.gpuCount);
+        book.requireForSale(series, seriesId);
+        book.requireBuyer(seriesId, msg.sender);
+        book.requireUncommitted(series, series.terms.fromAt, series.terms.untilAt);
+        series.requireGpus(gpuCount, Math.ceilDiv(forward.gpuCount, MAX_BID_COUNT), forward.gpuCount);
         _requirePrice(book, series, priceAssets);
 
         Bid[] storage bids = series.bids;
@@ -58,12 +60,16 @@ library CallAuction {
             series.bids[i].gpuCount = uint16(wonCount);
             _close(book, seriesId, one, wonCount);
         }
+        Prices.refresh(book, series, seriesId);
     }
 
     /// @notice See `ComputeMarket.countForward`. The price counts up to last week's index.
     function countForward(Book storage book, uint256 seriesId) external returns (uint256 assets) {
         Series storage series = book.known(seriesId);
-        uint256 priceAssets = Math.min(series.forwardAssets, book.weekIndexAssets(series, block.timestamp));
+        uint256 priceAssets = Math.min(
+            series.forwardAssets,
+            book.weekIndexAssets(series.terms.modelId, block.timestamp)
+        );
         assets = book.forwardIncome.hourAssets(series.terms.lotId, series.bids, priceAssets);
         series.firmHourAssets = uint128(assets);
         emit IComputeMarket.ForwardCounted(seriesId, assets);
@@ -78,10 +84,10 @@ library CallAuction {
         }
     }
 
+    /// @dev It does not ask whether the series may sell: the seller could then cancel an auction whose bids it has seen.
     function _sell(Book storage book, Series storage series) private {
         Forward memory forward = series.terms.forward;
         require(block.timestamp >= forward.closesAt, IComputeMarket.Compute_TooEarly(forward.closesAt));
-        book.requireForSale(series);
         uint256 floorAssets = Prices.floorAssets(book, series, 0, DAY_HOUR_COUNT);
         uint256 gpuCount;
         for (uint256 i; i < series.bids.length && gpuCount < forward.gpuCount; ++i) {
@@ -91,6 +97,7 @@ library CallAuction {
             series.forwardAssets = one.priceAssets;
         }
         series.forwardCount = uint16(gpuCount);
+        series.forwardEscrowAssets = uint128(series.hourCount() * gpuCount * series.forwardAssets);
         book.bookSale(series, series.hourCount() * gpuCount, series.forwardAssets);
     }
 

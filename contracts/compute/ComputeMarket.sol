@@ -15,12 +15,16 @@ import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {LotId} from "../units.sol";
 import {Allocations} from "./Allocations.sol";
 import {CallAuction} from "./CallAuction.sol";
-import {Book, INCOME_DUE_SEC, Series} from "./ComputeBook.sol";
+import {Book, INCOME_DUE_SEC, MAX_KEY_BYTE_COUNT, Series} from "./ComputeBook.sol";
 import {Delivery} from "./Delivery.sol";
+import {Hosts} from "./Hosts.sol";
 import {
     Allocation,
+    Bastion,
     Bid,
+    DeviceLeaf,
     Floor,
+    Hosting,
     IComputeMarket,
     IForwardIncome,
     Listing,
@@ -29,19 +33,24 @@ import {
     OrderTerms,
     Purchase,
     Refund,
+    ReportHeader,
+    SaleStatus,
     SeriesStatus,
     SeriesTerms
 } from "./IComputeMarket.sol";
 import {Issuance} from "./Issuance.sol";
+import {Metadata} from "./Metadata.sol";
 import {Notices} from "./Notices.sol";
+import {Proofs} from "./Proofs.sol";
 import {Refunds} from "./Refunds.sol";
 import {Resale} from "./Resale.sol";
 import {hourCountOf, keyOf} from "./rights.sol";
 import {Spot} from "./Spot.sol";
+import {Stops} from "./Stops.sol";
 
 /// @title Sells the GPU-hours that no lease has, as ERC-1155 rights, and settles them from meters.
-/// @notice The rules, to the unit, are docs/rules/compute.md. This contract holds the book, the rights and the entry
-/// points; the logic is in linked libraries.
+/// @notice The rules, to the unit, are docs/rules/compute.md and delivery.md. This contract holds the book, the rights
+/// and the entry points; the logic is in linked libraries.
 ///
 /// Capacity
 /// - A series has a range of a lot's devices for up to 31 days. No other series and no lease has one of these devices
@@ -51,20 +60,21 @@ import {Spot} from "./Spot.sol";
 /// - One unit is one GPU for one hour. A right to n GPUs for h hours is n × h units, and moves in multiples of h.
 ///
 /// Money
-/// - Balance = escrow + refunds + bonds of all series + open bids + open orders + kept payments. The balance is never
-///   read as income, so a donation changes nothing.
-/// - The payee gets the price of an hour only for the part that the meters show as available, used or not. The rest
-///   goes back to whoever holds the right.
-/// - The bond of a series always covers the largest refund above the price, and the penalty, of all that it has sold.
+/// - Balance = escrow + refunds + bonds of all series + open bids + open orders + kept payments + burned fees. The
+///   balance is never read as income, so a donation changes nothing.
+/// - The payee gets the price of an hour, used or not, but for the time that the lot's meter or the buyer's proof shows
+///   as missing. That goes back to whoever holds the right, and no second goes back twice.
+/// - A buyer can stop at any time, and gets the hours that have not begun back, less a fee.
+/// - A spot right never returns more than its price. The bond of a series always covers the largest refund above the
+///   price, and the penalty, of all that its auction has sold.
 ///
 /// Roles and liveness
-/// - There is no admin, no pause and no fee. Anyone may clear, fill, assign, settle and refund.
+/// - There is no admin, and the market takes no fee. Anyone may clear, fill, assign, settle and refund.
 /// - The market calls no holder's code, except in ERC-1155's own transfers. A payment that the token refuses is kept.
 /// - Loops run over the hours of a window (≤ 744), a lot's series (≤ 16), bids (≤ 64) and devices (≤ 4,096).
 contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
 
-    uint256 private constant MAX_KEY_BYTE_COUNT = 1024;
     // How long a payment date waits for days that should have been settled before it.
     uint256 private constant INCOME_WAIT_SEC = 11 days;
     // For this long after a window, only a contract itself can turn its rights into a refund: it may hold them for
@@ -97,12 +107,49 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         return Issuance.issue(_book, terms, floor, bondAssets);
     }
 
-    /// @notice Sets the least price and the power prices of the caller's series. Refused while its auction is open.
+    /// @notice Like `issue`, for a series that moves in whole hosts and is reached through a bastion.
+    function issueHosted(
+        SeriesTerms calldata terms,
+        Floor calldata floor,
+        uint128 bondAssets,
+        Hosting calldata hosting
+    ) external nonReentrant returns (uint256 seriesId) {
+        seriesId = Issuance.issue(_book, terms, floor, bondAssets);
+        Hosts.host(_book, seriesId, hosting);
+    }
+
+    /// @notice Names the bastion of a hosted series on the caller's lot.
+    function setBastion(uint256 seriesId, Bastion calldata bastion) external nonReentrant {
+        Hosts.setBastion(_book, seriesId, bastion);
+    }
+
+    /// @notice Changes the list of buyers of a series on the caller's lot. Who leaves it can still use what it holds.
+    function setBuyers(uint256 seriesId, address[] calldata buyers, bool isListed) external nonReentrant {
+        Hosts.setBuyers(_book, seriesId, buyers, isListed);
+    }
+
+    /// @notice Halts the purchases and bids of a series. The lot's operator or its daemon may call.
+    function pause(uint256 seriesId) external nonReentrant {
+        Hosts.pause(_book, seriesId);
+    }
+
+    /// @notice Ends the pause of a series on the caller's lot.
+    function resume(uint256 seriesId) external nonReentrant {
+        Hosts.resume(_book, seriesId);
+    }
+
+    /// @notice Lets the user of an allocation stop it without a fee. The lot's operator or its daemon may call.
+    function waive(uint256 allocationId) external nonReentrant {
+        Stops.waive(_book, allocationId);
+    }
+
+    /// @notice Sets the least price and the power prices of a series on the caller's lot. The buyer of a lot takes a
+    /// series over with it. Refused while its auction is open.
     function setFloor(uint256 seriesId, Floor calldata floor) external nonReentrant {
         Issuance.setFloor(_book, seriesId, floor);
     }
 
-    /// @notice Adds to the bond of the caller's series. A series sells only as much as its bond covers.
+    /// @notice Adds to the bond of the caller's series.
     function postBond(uint256 seriesId, uint128 assets) external nonReentrant {
         Issuance.postBond(_book, seriesId, assets);
     }
@@ -122,8 +169,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Notices.announce(_book, seriesId, fromAt, untilAt, reason);
     }
 
-    /// @notice Takes all hours from `endAt` on back. Sold ones need the agreed notice, and are refunded at the higher
-    /// of their price and last week's index. The seller or the lot's operator may call.
+    /// @notice Takes all hours from `endAt` on back. Sold ones need the agreed notice; an auction's are refunded at
+    /// the higher of their price and last week's index. The seller or the lot's operator may call.
     function reclaim(uint256 seriesId, uint256 endAt) external nonReentrant {
         Notices.reclaim(_book, seriesId, endAt);
     }
@@ -133,8 +180,13 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Notices.doubt(_book, seriesId);
     }
 
+    /// @notice Stores the posted price, and records whether the series may sell. While it may not, its price stands.
+    function reprice(uint256 seriesId) external nonReentrant {
+        Spot.reprice(_book, seriesId);
+    }
+
     /// @notice Ends a series as not delivered: its lot is retired, frozen or in another country, was sold in
-    /// enforcement since the series was issued, or was doubted a week ago and still does not back it.
+    /// enforcement since its floor was set, or was doubted a week ago and still does not back it.
     function declareVoid(uint256 seriesId) external nonReentrant {
         Notices.declareVoid(_book, seriesId);
     }
@@ -244,6 +296,39 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Allocations.assign(_book, allocationId);
     }
 
+    /// @notice Allocates a right that follows the caller's allocation to the same devices, as many GPUs as that has.
+    /// @param accessKey as in `allocate`
+    function extend(
+        uint256 allocationId,
+        uint256 rightId,
+        string calldata accessKey
+    ) external nonReentrant returns (uint256 nextId) {
+        _checkKey(accessKey);
+        nextId = Allocations.extend(_book, allocationId, rightId, accessKey);
+        _move(msg.sender, address(0), rightId, _book.allocations[nextId].gpuCount);
+    }
+
+    /// @notice Ends the caller's allocation and its extensions at once, and refunds the hours that have not begun, less
+    /// a fee.
+    /// @param isComplaint burns the fee, which is the seller's otherwise
+    function stop(
+        uint256 allocationId,
+        bool isComplaint
+    ) external nonReentrant returns (uint256 refundAssets, uint256 feeAssets) {
+        return Stops.stop(_book, allocationId, isComplaint);
+    }
+
+    /// @notice Shows what the devices of the caller's allocation missed in the hour of a report, until its day is
+    /// settled. That time is refunded with the allocation, at its price.
+    /// @param leaves in ascending order: those of the devices, and the neighbours of those that have none
+    function prove(
+        uint256 allocationId,
+        ReportHeader calldata header,
+        DeviceLeaf[] calldata leaves
+    ) external nonReentrant returns (uint256 missingGpuSec) {
+        return Proofs.prove(_book, allocationId, header, leaves);
+    }
+
     // Settling
 
     /// @notice Settles the next days of a series, and passes their income to the lot's payee through the leases.
@@ -264,7 +349,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Refunds.pay(_book, holder, rightId, gpuCount, 0);
     }
 
-    /// @notice Pays the refund of an allocation whose hours are all settled or taken back.
+    /// @notice Pays the refund of an allocation whose hours are all settled, taken back or stopped.
     function refundAllocation(uint256 allocationId) external nonReentrant {
         Allocation storage entry = _book.allocations[allocationId];
         require(entry.gpuCount != 0 && !entry.isRefunded, Compute_AllocationNotOpen(allocationId));
@@ -304,8 +389,24 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         (s.isAuctionOpen, s.isBacked) = (series.isAuctionOpen, _book.isBacked(series));
     }
 
+    /// @notice Who sells a series, and whether it sells. Its bastion is in the events.
+    function saleOf(uint256 seriesId) external view returns (SaleStatus memory) {
+        return Hosts.saleOf(_book, seriesId);
+    }
+
+    /// @notice Reverts with the reason if a series may not sell on the spot now.
+    function requireForSale(uint256 seriesId) external view {
+        Spot.requireOpen(_book, seriesId);
+    }
+
+    /// @notice Whether a series has no list of buyers, or has the account on it.
+    function mayBuy(uint256 seriesId, address buyer) external view returns (bool) {
+        Series storage series = _book.known(seriesId);
+        return !series.hasBuyerList || series.isListed[buyer];
+    }
+
     /// @notice The spot price of a GPU-hour between two hours, and the number of GPUs that are free in all of them.
-    /// Reverts with the reason if the hours are not for sale. The bond may cover fewer GPUs than are free.
+    /// Reverts with the reason if the hours are not for sale.
     function quote(
         uint256 seriesId,
         uint256 fromAt,
@@ -317,6 +418,31 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     /// @notice The refund of GPUs of a right, for the hours that are settled or taken back so far.
     function refundOf(uint256 rightId, uint256 gpuCount) external view returns (Refund memory) {
         return Refunds.refundOf(_book, rightId, gpuCount);
+    }
+
+    /// @notice The refund of an allocation so far, with its proven time of the days that are settled.
+    function allocationRefundOf(uint256 allocationId) external view returns (Refund memory) {
+        return Refunds.allocationRefundOf(_book, allocationId);
+    }
+
+    /// @notice What `stop` would return now. Reverts if the allocation cannot be stopped.
+    function stopOf(uint256 allocationId) external view returns (uint256 refundAssets, uint256 feeAssets) {
+        return Stops.stopOf(_book, allocationId);
+    }
+
+    /// @notice The time that is proven to be missing in an hour of an allocation.
+    function provenGpuSec(uint256 allocationId, uint256 hourAt) external view returns (uint256) {
+        return Proofs.provenGpuSec(_book, allocationId, hourAt);
+    }
+
+    /// @notice The fees that the complaints of a lot's buyers have burned. They stay in the market for ever.
+    function burnedAssets(LotId lotId) external view returns (uint256) {
+        return _book.lots[lotId].burnedAssets;
+    }
+
+    /// @notice The metadata of a right, as a data: URI. Reverts for an id that no right of a series can have.
+    function uri(uint256 rightId) public view override returns (string memory) {
+        return Metadata.uri(_book, rightId);
     }
 
     /// @notice An order, a listing or an allocation; ids count from 1. Zeros if there is none.
@@ -338,6 +464,16 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     /// @inheritdoc ILotHours
     function requireUnissued(LotId lotId, uint256 fromAt, uint256 untilAt) external view {
         Issuance.requireUnissued(_book, lotId, [fromAt, untilAt], [0, type(uint256).max]);
+    }
+
+    /// @inheritdoc ILotHours
+    function requireLettable(LotId lotId, uint256 fromAt, uint256 untilAt) external view {
+        Issuance.requireLettable(_book, lotId, [fromAt, untilAt]);
+    }
+
+    /// @inheritdoc ILotHours
+    function rentLimitAssets(LotId lotId, uint256 gpuSec, uint256 timeAt) external view returns (uint256) {
+        return Delivery.rentLimitAssets(_book, lotId, gpuSec, timeAt);
     }
 
     /// @inheritdoc ILotHours
@@ -374,6 +510,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         for (uint256 i; i < ids.length; ++i) {
             uint256 hourCount = hourCountOf(ids[i]);
             if (values[i] % hourCount != 0) revert Compute_PartOfGpu(ids[i], values[i], hourCount);
+            _book.series[keyOf(ids[i])].requireHosts(values[i] / hourCount);
+            _book.requireBuyer(ids[i], to);
         }
     }
 

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
-import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {DAY_SEC} from "../calendar.sol";
-import {Category, ILotIncome} from "../lease/ILotIncome.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
-import {BPS, EPOCH_SEC, WAD, mulDivDown, mulDivUp} from "../units.sol";
-import {Book, DAY_HOUR_COUNT, INCOME_DUE_SEC, Series} from "./ComputeBook.sol";
+import {BPS, EPOCH_SEC, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
+import {Book, DAY_HOUR_COUNT, EXACT_SCALE, Proven, Series} from "./ComputeBook.sol";
 import {DayResult, IComputeMarket, Missed, Shortfall, Supply} from "./IComputeMarket.sol";
+import {Income} from "./Income.sol";
 import {Prices} from "./Prices.sol";
 import {Cursor, Sales, Timeline} from "./Timeline.sol";
 
@@ -20,17 +18,18 @@ interface ISkips {
 }
 
 /// @title Settles the days of a series from the Final meters of its lot.
-/// @notice A run is the time between two edges of the sales, inside one day. In a run every sold GPU counts as
-/// delivered for the same part of the time as the lot's GPUs were available. Roundings favour the buyers.
+/// @notice A run is the time between two edges of the sales, inside one day. The meter of a lot cannot say whose GPU
+/// was down, so it refunds only as far as the lot's available time was below the sold time. All sold GPUs share that
+/// alike. Seconds that a buyer has proven are refunded to it, and count as not sold. Roundings favour the buyers.
 ///
-///   missed = GPUs of the lot × seconds − Δavailable                                          [GPU-seconds]
+///   sold   = sold GPUs × seconds − proven                                                 [GPU-seconds]
+///   missed = sold − Δavailable, and all of an hour without a report                       [GPU-seconds]
 ///            of it, in this order: unmetered, maintenance, curtailed within the day's flexibility, undelivered
-///   income = ⌊paid for the run × (1 − ⌈missed ÷ (GPUs × seconds)⌉)⌋, for spot and forward each  [assets]
+///   income = ⌊price of the sold time × (1 − ⌈missed ÷ sold⌉)⌋, for spot and forward each    [assets]
 ///
 /// A day needs the meters at its midnights. It needs those at the edges of its sold runs only if time is missing, and
 /// none if nothing is sold. Runs as a linked library, on the market's own book and money.
 library Delivery {
-    using SafeERC20 for IERC20;
     using Timeline for Sales;
     using Timeline for uint256[3];
 
@@ -39,6 +38,9 @@ library Delivery {
         uint256 untilIndex;
         uint256 soldCount;
         uint256 spotAssets;
+        uint256 forwardAssets;
+        Proven proven;
+        uint256 soldGpuSec; // without the proven ones
         Missed missed;
     }
 
@@ -48,6 +50,8 @@ library Delivery {
         uint256 lotGpuCount;
         Run[] runs; // those with sales
         uint256 runCount;
+        uint256 soldGpuSec;
+        uint256 deliveredGpuSec;
         uint256 flexibleGpuSec; // what may still be curtailed
         uint256 indexAssets;
         bool isPenalised;
@@ -61,7 +65,7 @@ library Delivery {
     function settle(Book storage book, uint256 seriesId, uint256 dayCount) external {
         Series storage series = book.known(seriesId);
         require(series.settled.hourIndex < series.endIndex, IComputeMarket.Compute_AllSettled(seriesId));
-        Prices.update(book, series, seriesId);
+        Prices.refresh(book, series, seriesId);
         uint256 lotGpuCount = book.registry.lot(series.terms.lotId).gpuCount;
         for (uint256 i; i < dayCount && series.settled.hourIndex < series.endIndex; ++i) {
             Day memory day;
@@ -69,6 +73,16 @@ library Delivery {
             _settleDay(book, series, day);
         }
         book.sumLot(series.terms.lotId);
+    }
+
+    /// @notice See `ILotHours.rentLimitAssets`.
+    function rentLimitAssets(
+        Book storage book,
+        LotId lotId,
+        uint256 gpuSec,
+        uint256 timeAt
+    ) external view returns (uint256) {
+        return Income.rentLimitAssets(book, book.registry.lot(lotId).modelId, gpuSec, timeAt);
     }
 
     function _settleDay(Book storage book, Series storage series, Day memory day) private {
@@ -79,15 +93,7 @@ library Delivery {
         _pass(series, day, Math.min(series.endIndex, dayIndex + DAY_HOUR_COUNT));
         if (day.runCount != 0 && !_meterDay(book, series, day)) _judge(book, series, day);
         for (uint256 i; i < day.runCount; ++i) _divide(series, day, day.runs[i]);
-
-        DayResult memory result = day.result;
-        uint256 incomeAssets = result.spotAssets + result.forwardAssets;
-        series.funds.escrowAssets -= uint128(incomeAssets + result.refundAssets);
-        series.funds.refundAssets += uint128(result.refundAssets);
-        emit IComputeMarket.DaySettled(day.seriesId, day.dayAt, result, series.gpuHourWh);
-        if (incomeAssets != 0) book.asset.forceApprove(address(book.leases), incomeAssets);
-        _remit(book, series, Category.Spot, result.spotAssets, endAt);
-        _remit(book, series, Category.Forward, result.forwardAssets, endAt);
+        Income.payDay(book, day.seriesId, dayIndex, day.result, day.deliveredGpuSec);
     }
 
     /// @dev Walks over the hours of a day, lists its sold runs, and lets the hours lapse that were not used.
@@ -100,9 +106,14 @@ library Delivery {
             run.fromIndex = cursor.hourIndex;
             uint256 hourCount = series.sales.advance(cursor, untilIndex);
             run.untilIndex = cursor.hourIndex;
-            run.soldCount = cursor.spotCount + series.forwardCount;
+            run.soldCount = cursor.spotCount + series.forwardCountAt(cursor);
             if (run.soldCount == 0) continue;
             run.spotAssets = hourCount * cursor.spotAssets;
+            run.forwardAssets = hourCount * series.forwardCountAt(cursor) * series.forwardAssets;
+            // A proven hour is a run of its own.
+            if (hourCount == 1) run.proven = series.proven[run.fromIndex];
+            run.soldGpuSec = hourCount * run.soldCount * EPOCH_SEC - run.proven.gpuSec;
+            day.soldGpuSec += run.soldGpuSec;
             usedUnits += hourCount * cursor.usedCount;
             day.result.soldUnits += hourCount * run.soldCount;
             if (day.runCount == 0) day.runs = new Run[](untilIndex - run.untilIndex + 1);
@@ -130,49 +141,39 @@ library Delivery {
 
     /// @dev Divides the price of a run between the lot's payee and the refunds.
     function _divide(Series storage series, Day memory day, Run memory run) private {
-        uint256 hourCount = run.untilIndex - run.fromIndex;
-        uint256 forwardAssets = hourCount * series.forwardCount * series.forwardAssets;
-        uint256 paidAssets = run.spotAssets + forwardAssets;
         Shortfall memory shortfall = _shortfallOf(day, run);
         uint256 missedWad = shortfall.excusedWad + shortfall.faultWad;
-        uint256 spotAssets = mulDivDown(run.spotAssets, WAD - missedWad, WAD);
-        forwardAssets = mulDivDown(forwardAssets, WAD - missedWad, WAD);
-        day.result.spotAssets += spotAssets;
-        day.result.forwardAssets += forwardAssets;
+        uint256 forwardAssetSec =
+            run.forwardAssets * EPOCH_SEC - uint256(run.proven.forwardGpuSec) * series.forwardAssets;
+        uint256 spotScaled = (run.spotAssets * EPOCH_SEC - run.proven.spotAssetSec) * (WAD - missedWad);
+        uint256 forwardScaled = forwardAssetSec * (WAD - missedWad);
+        uint256 paidAssets = run.spotAssets + run.forwardAssets;
+
+        day.result.spotAssets += spotScaled / EXACT_SCALE;
+        day.result.forwardAssets += forwardScaled / EXACT_SCALE;
+        day.result.refundAssets += paidAssets - spotScaled / EXACT_SCALE - forwardScaled / EXACT_SCALE;
+        day.deliveredGpuSec += run.soldGpuSec - mulDivDown(run.soldGpuSec, missedWad, WAD);
+        series.forwardEscrowAssets -= uint128(run.forwardAssets);
+        series.missedScaled += paidAssets * EXACT_SCALE - spotScaled - forwardScaled;
         if (missedWad == 0) return;
-        day.result.refundAssets += paidAssets - spotAssets - forwardAssets;
-        series.missedWad += paidAssets * missedWad;
-        series.faultWad += paidAssets * shortfall.faultWad;
+        series.faultScaled += forwardAssetSec * shortfall.faultWad;
         series.shortfalls.push(shortfall);
         emit IComputeMarket.HoursMissed(day.seriesId, run.soldCount, run.missed, shortfall);
     }
 
-    function _remit(
-        Book storage book,
-        Series storage series,
-        Category category,
-        uint256 assets,
-        uint256 endAt
-    ) private {
-        if (assets == 0) return;
-        ILotIncome leases = ILotIncome(address(book.leases));
-        leases.remit(series.terms.lotId, address(book.asset), category, assets, endAt + INCOME_DUE_SEC);
-    }
-
     /// @dev Finds what each run missed, the index, and whether the day is penalised.
     function _judge(Book storage book, Series storage series, Day memory day) private view {
-        uint256 allGpuSec = day.lotGpuCount * DAY_SEC;
-        day.flexibleGpuSec = (allGpuSec * series.terms.service.flexibilityBps) / BPS;
+        day.flexibleGpuSec = (day.soldGpuSec * series.terms.service.flexibilityBps) / BPS;
         uint256 undeliveredGpuSec;
         for (uint256 i; i < day.runCount; ++i) {
             _meterRun(book, series, day, day.runs[i]);
             undeliveredGpuSec += day.runs[i].missed.undeliveredGpuSec;
         }
         if (undeliveredGpuSec == 0) return;
-        day.isPenalised = undeliveredGpuSec * BPS > allGpuSec * (BPS - series.terms.service.availabilityBps);
-        day.indexAssets = book.indexAssets(series, day.dayAt);
+        day.isPenalised = undeliveredGpuSec * BPS > day.soldGpuSec * (BPS - series.terms.service.availabilityBps);
+        day.indexAssets = book.indexAssets(series.terms.modelId, day.dayAt);
         if (day.indexAssets != 0) return;
-        day.indexAssets = book.weekIndexAssets(series, day.dayAt);
+        day.indexAssets = book.weekIndexAssets(series.terms.modelId, day.dayAt);
         uint256 untilAt = day.dayAt + DAY_SEC + INDEX_WAIT_SEC;
         require(
             day.indexAssets == 0 || block.timestamp >= untilAt,
@@ -184,14 +185,15 @@ library Delivery {
         (uint256 fromAt, uint256 untilAt) = (series.timeOf(run.fromIndex), series.timeOf(run.untilIndex));
         ITelemetry.Meter memory from = _meterAt(book, series, fromAt);
         ITelemetry.Meter memory to = _meterAt(book, series, untilAt);
-        uint256 leftGpuSec = day.lotGpuCount * (untilAt - fromAt);
-        leftGpuSec = Math.saturatingSub(leftGpuSec, to.availableGpuSec - from.availableGpuSec);
+        uint256 upGpuSec = to.availableGpuSec - from.availableGpuSec;
         Missed memory missed = run.missed;
-        // An hour without a report is missing whole.
-        if (leftGpuSec >= day.lotGpuCount * EPOCH_SEC) {
-            missed.unmeteredGpuSec = Math.min(leftGpuSec, _unmeteredSec(book, fromAt, untilAt) * day.lotGpuCount);
-            leftGpuSec -= missed.unmeteredGpuSec;
+        // An hour without a report is missing whole, for all GPUs of the lot.
+        uint256 darkSec = Math.saturatingSub(untilAt - fromAt, Math.ceilDiv(upGpuSec, day.lotGpuCount));
+        if (darkSec >= EPOCH_SEC) {
+            darkSec = Math.min(darkSec, _unmeteredSec(book, fromAt, untilAt));
+            missed.unmeteredGpuSec = Math.min(run.soldGpuSec, darkSec * run.soldCount);
         }
+        uint256 leftGpuSec = Math.saturatingSub(run.soldGpuSec - missed.unmeteredGpuSec, upGpuSec);
         if (series.maintenance.isMarked(run.fromIndex)) {
             missed.maintenanceGpuSec = leftGpuSec;
             return;
@@ -222,11 +224,11 @@ library Delivery {
 
     function _shortfallOf(Day memory day, Run memory run) private pure returns (Shortfall memory shortfall) {
         Missed memory missed = run.missed;
-        uint256 allGpuSec = (run.untilIndex - run.fromIndex) * EPOCH_SEC * day.lotGpuCount;
         uint256 excusedGpuSec = missed.unmeteredGpuSec + missed.maintenanceGpuSec + missed.curtailedGpuSec;
-        uint64 missedWad = uint64(mulDivUp(excusedGpuSec + missed.undeliveredGpuSec, WAD, allGpuSec));
+        if (excusedGpuSec + missed.undeliveredGpuSec == 0) return shortfall;
+        uint64 missedWad = uint64(mulDivUp(excusedGpuSec + missed.undeliveredGpuSec, WAD, run.soldGpuSec));
         (shortfall.fromIndex, shortfall.untilIndex) = (uint16(run.fromIndex), uint16(run.untilIndex));
-        shortfall.faultWad = uint64(mulDivUp(missed.undeliveredGpuSec, WAD, allGpuSec));
+        shortfall.faultWad = uint64(mulDivUp(missed.undeliveredGpuSec, WAD, run.soldGpuSec));
         shortfall.excusedWad = missedWad - shortfall.faultWad;
         (shortfall.indexAssets, shortfall.isPenalised) = (uint72(day.indexAssets), day.isPenalised);
     }

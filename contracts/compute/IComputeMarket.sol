@@ -103,6 +103,34 @@ struct SeriesStatus {
     bool isBacked;
 }
 
+/// The SSH server through which buyers reach the hosts of a series. Only the lengths of its texts are checked.
+struct Bastion {
+    string endpoint; // user@host:port
+    string hostKey;
+    address daemon; // may pause sales and waive fees, and nothing else; zero for none
+}
+
+/// What a hosted series has beyond its terms.
+struct Hosting {
+    uint8 hostGpuCount; // the devices of a host have adjacent indexes
+    bool hasBuyerList;
+    Bastion bastion;
+    address[] buyers;
+}
+
+/// Who sells a series, and whether it sells.
+struct SaleStatus {
+    address operator; // who set the floor last
+    address daemon;
+    uint256 hostGpuCount;
+    bool isHosted;
+    bool hasBuyerList;
+    bool isPaused;
+    bool isRecordedOpen; // the posted price takes steps
+    bool isOpen;
+    uint256 feeAssets; // of stops; in escrow until the next day is settled
+}
+
 /// GPUs for some hours of a series, at the spot price.
 struct Purchase {
     uint256 seriesId;
@@ -154,12 +182,34 @@ struct Shortfall {
     uint16 fromIndex; // hours count from the window's start
     uint16 untilIndex;
     uint64 excusedWad; // refunded at the price paid
-    uint64 faultWad; // refunded at the higher of that price and the index
+    uint64 faultWad; // an auction's right is refunded at the higher of that price and the index
     uint72 indexAssets;
     bool isPenalised;
 }
 
-/// The time that a lot's GPUs were not available in some hours, by cause.
+/// A report of the telemetry with the hash of its meters, and the time at which it was submitted.
+struct ReportHeader {
+    bytes32 configDigest;
+    uint64 epoch;
+    uint64 periodStartAt;
+    uint64 periodEndAt;
+    bytes32 readingsRoot;
+    bytes32 prevReportHash;
+    bytes32 dataHash;
+    bytes32 methodologyHash;
+    uint32 devicesRegisteredCount;
+    uint32 devicesReportingCount;
+    bytes32 metersHash;
+    uint64 submittedAt;
+}
+
+/// The four words of a device-hour leaf (server/protocol/telemetry/leaf.ts), with its Merkle proof.
+struct DeviceLeaf {
+    bytes32[4] words;
+    bytes32[] proof;
+}
+
+/// The sold time that a lot's meter shows as missing in some hours, by cause.
 struct Missed {
     uint256 unmeteredGpuSec; // the oracles did not report
     uint256 maintenanceGpuSec;
@@ -170,9 +220,9 @@ struct Missed {
 /// What a settled day pays out of escrow.
 struct DayResult {
     uint256 soldUnits;
-    uint256 spotAssets;
+    uint256 spotAssets; // with the fees of stops
     uint256 forwardAssets;
-    uint256 refundAssets;
+    uint256 refundAssets; // with the price of proven seconds
 }
 
 struct Refund {
@@ -191,6 +241,13 @@ interface IForwardIncome {
 interface IComputeMarket {
     event SeriesIssued(uint256 indexed seriesId, LotId indexed lotId, SeriesTerms terms, uint256 issuedUnits);
     event FloorSet(uint256 indexed seriesId, Floor floor);
+    event SeriesHosted(uint256 indexed seriesId, uint256 hostGpuCount, bool hasBuyerList);
+    event BastionSet(uint256 indexed seriesId, address indexed operator, Bastion bastion);
+    event BuyersSet(uint256 indexed seriesId, address[] buyers, bool isListed);
+    event SalesPaused(uint256 indexed seriesId, address by);
+    event SalesResumed(uint256 indexed seriesId);
+    /// At the issue of a series, and on each change. While it is closed its price takes no step.
+    event SaleRecorded(uint256 indexed seriesId, bool isOpen);
     event BondPosted(uint256 indexed seriesId, uint256 assets);
     event BondWithdrawn(uint256 indexed seriesId, address to, uint256 assets);
     event MaintenanceAnnounced(uint256 indexed seriesId, uint256 fromAt, uint256 untilAt, MaintenanceReason reason);
@@ -203,6 +260,8 @@ interface IComputeMarket {
         uint256 refundAssets,
         Shortfall shortfall
     );
+    /// The lot takes no series and no lease for hours before `untilAt`, unless a facility sells it.
+    event LotBarred(LotId indexed lotId, uint256 indexed seriesId, uint256 untilAt);
     /// The price holds for purchases in the hour that begins at `hourAt`.
     event Repriced(uint256 indexed seriesId, uint256 hourAt, uint256 postedAssets);
     /// `orderId` is 0 unless a standing order bought.
@@ -244,9 +303,27 @@ interface IComputeMarket {
         string accessKey
     );
     event DevicesAssigned(uint256 indexed allocationId, uint256 fromAt, uint256 untilAt, uint32[] deviceIndexes);
+    /// The next allocation follows the first on the same devices, without a wipe.
+    event Extended(uint256 indexed allocationId, uint256 indexed nextId);
+    event FeeWaived(uint256 indexed allocationId, uint256 indexed seriesId, address by);
+    /// Access ends with this block. The hours between the two times return to the spot sale, and the refund leaves the
+    /// escrow. So does the fee of a complaint, which is burned.
+    event Stopped(
+        uint256 indexed allocationId,
+        uint256 indexed seriesId,
+        uint256 fromAt,
+        uint256 untilAt,
+        uint256 refundAssets,
+        uint256 feeAssets,
+        bool isComplaint
+    );
+    /// The next `RightRefunded` is for the other hours of this stopped allocation.
+    event RestRefunded(uint256 indexed allocationId);
+    /// `missingGpuSec` is what this proof has added to the hour.
+    event HourProven(uint256 indexed allocationId, uint256 indexed seriesId, uint256 hourAt, uint256 missingGpuSec);
     event HoursMissed(uint256 indexed seriesId, uint256 soldGpuCount, Missed missed, Shortfall shortfall);
     event DaySettled(uint256 indexed seriesId, uint256 dayAt, DayResult result, uint256 gpuHourWh);
-    /// `allocationId` is 0 for a right that was never used.
+    /// `allocationId` is 0 for a right that was never used, and after `RestRefunded`: it names an allocation only once.
     event RightRefunded(
         uint256 indexed seriesId,
         address indexed holder,
@@ -273,6 +350,7 @@ interface IComputeMarket {
     /// The lot lacks the evidence class of the series, or is in another country.
     error Compute_NotBacked(LotId lotId, uint256 minEvidenceClass, bytes2 country);
     error Compute_EvidenceExpires(LotId lotId, uint256 level, uint256 expiresAt, uint256 untilAt);
+    /// The lot's present operator has not set the floor, or the bastion of a hosted series.
     error Compute_LotPassed(LotId lotId, address operator);
     error Compute_LotLeased(LotId lotId, uint256 fromAt, uint256 untilAt);
     error Compute_HoursIssued(LotId lotId, uint256 seriesId, uint256 fromAt, uint256 untilAt);
@@ -305,4 +383,19 @@ interface IComputeMarket {
     error Compute_NotSettled(uint256 seriesId, uint256 settledUntilAt);
     error Compute_IndexNotFixed(uint256 dayAt, uint256 untilAt);
     error Compute_NothingHeld(address account);
+    error Compute_PartOfHost(uint256 gpuCount, uint256 hostGpuCount);
+    error Compute_BadBastion(uint256 endpointByteCount, uint256 keyByteCount);
+    error Compute_NotHosted(uint256 seriesId);
+    error Compute_NoBuyerList(uint256 seriesId);
+    error Compute_BuyerNotListed(uint256 seriesId, address buyer);
+    error Compute_Paused(uint256 seriesId);
+    error Compute_NotAssigned(uint256 allocationId);
+    /// The right is of another series, or does not begin at `fromAt`.
+    error Compute_NotFollowing(uint256 rightId, uint256 fromAt);
+    error Compute_DevicesTaken(uint256 allocationId);
+    error Compute_ReportNotFiled(uint256 epoch);
+    error Compute_LeafNotIncluded(uint256 leafIndex);
+    error Compute_NothingProven(uint256 allocationId, uint256 hourAt);
+    error Compute_LotBarred(LotId lotId, uint256 untilAt);
+    error Compute_TooLittleGas(uint256 neededGasUnits);
 }

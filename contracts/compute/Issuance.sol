@@ -55,8 +55,9 @@ library Issuance {
         _start(book, series, lot.tdpW);
         book.lots[terms.lotId].seriesKeys.push(keyOf(seriesId));
         emit IComputeMarket.SeriesIssued(seriesId, terms.lotId, terms, series.supply.issuedUnits);
-        _setFloor(series, seriesId, floor);
-        book.requireForSale(series);
+        _setFloor(book, series, seriesId, floor);
+        emit IComputeMarket.SaleRecorded(seriesId, !series.isClosed);
+        book.requireForSale(series, seriesId);
         _requireEvidence(book, terms);
         if (bondAssets != 0) postBond(book, seriesId, bondAssets);
         series.requireBond(seriesId);
@@ -65,11 +66,12 @@ library Issuance {
     /// @notice See `ComputeMarket.setFloor`.
     function setFloor(Book storage book, uint256 seriesId, Floor calldata floor) external {
         Series storage series = book.known(seriesId);
-        ComputeBook.requireCaller(series.terms.seller);
+        ComputeBook.requireCaller(book.operatorOf(series));
         require(!series.isAuctionOpen, IComputeMarket.Compute_AuctionOpen(seriesId, series.terms.forward.closesAt));
         Prices.update(book, series, seriesId);
         series.floorSetAt = uint64(block.timestamp);
-        _setFloor(series, seriesId, floor);
+        _setFloor(book, series, seriesId, floor);
+        Prices.refresh(book, series, seriesId);
     }
 
     /// @notice See `ComputeMarket.postBond`.
@@ -111,6 +113,12 @@ library Issuance {
         }
     }
 
+    /// @notice See `ILotHours.requireLettable`.
+    function requireLettable(Book storage book, LotId lotId, uint256[2] memory timesAt) external view {
+        requireUnissued(book, lotId, timesAt, [0, type(uint256).max]);
+        _requireUnbarred(book, lotId, timesAt[0]);
+    }
+
     /// @notice See `ComputeMarket.seriesIdOf`.
     function seriesIdOf(SeriesTerms calldata terms) public pure returns (uint256 seriesId) {
         uint160 seriesKey = keyOf(uint256(keccak256(abi.encode(terms))));
@@ -126,6 +134,7 @@ library Issuance {
         uint256[2] memory timesAt = [series.timeOf(startIndex), terms.untilAt];
         uint256 firstIndex = terms.firstDeviceIndex;
         _requireUnleased(book, lotId, timesAt);
+        _requireUnbarred(book, lotId, timesAt[0]);
         requireUnissued(book, lotId, timesAt, [firstIndex, firstIndex + terms.gpuCount]);
         require(
             book.lots[lotId].seriesKeys.length < MAX_SERIES_COUNT,
@@ -137,14 +146,17 @@ library Issuance {
         series.supply.issuedUnits = series.supply.freeUnits = uint32((endIndex - startIndex) * terms.gpuCount);
         series.postedAssets = terms.pricing.startAssets;
         series.gpuHourWh = uint32((tdpW * UNMETERED_BPS) / BPS);
-        series.isAuctionOpen = terms.forward.gpuCount != 0;
-        series.foreclosureCount = uint32(book.leases.foreclosureCount(lotId));
+        series.isAuctionOpen = series.isClosed = terms.forward.gpuCount != 0;
+        book.power = book.powerOf();
     }
 
-    function _setFloor(Series storage series, uint256 seriesId, Floor calldata floor) private {
+    /// @dev The caller operates the lot. If it has bought the lot, it takes the series over with this.
+    function _setFloor(Book storage book, Series storage series, uint256 seriesId, Floor calldata floor) private {
         (uint256 minAssets, uint256 capAssets) = (floor.minAssets, series.terms.pricing.capAssets);
         require(minAssets != 0 && minAssets <= capAssets, IComputeMarket.Compute_BadFloor(minAssets, capAssets));
         series.floor = floor;
+        series.operator = msg.sender;
+        series.foreclosureCount = uint32(book.leases.foreclosureCount(series.terms.lotId));
         emit IComputeMarket.FloorSet(seriesId, floor);
     }
 
@@ -161,6 +173,11 @@ library Issuance {
             timesAt[1] <= lease.startAt || endAt <= timesAt[0],
             IComputeMarket.Compute_LotLeased(lotId, lease.startAt, endAt)
         );
+    }
+
+    function _requireUnbarred(Book storage book, LotId lotId, uint256 fromAt) private view {
+        uint256 untilAt = book.barredUntilAt(lotId);
+        require(fromAt >= untilAt, IComputeMarket.Compute_LotBarred(lotId, untilAt));
     }
 
     function _requireEvidence(Book storage book, SeriesTerms calldata terms) private view {

@@ -2,40 +2,41 @@
 pragma solidity 0.8.37;
 
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
-import {BPS, WAD, mulDivDown} from "../units.sol";
-import {Book, Series} from "./ComputeBook.sol";
-import {IComputeMarket, Refund, Shortfall} from "./IComputeMarket.sol";
+import {BPS, EPOCH_SEC, WAD, mulDivDown} from "../units.sol";
+import {Book, EXACT_SCALE, Series, Use} from "./ComputeBook.sol";
+import {Allocation, IComputeMarket, Refund, Shortfall} from "./IComputeMarket.sol";
 import {Right, rightOf} from "./rights.sol";
 
-/// @title Pays the holder of a right, used or not, for its hours that were missed.
-/// @notice Sums run over the GPU-hours of the right, and are rounded down once. The last refund that is owed takes what
-/// the roundings left in escrow.
+/// @title Pays the holder of a right, used or not, for its time that was missed.
+/// @notice Sums run over the GPU time of the right, without hours that a stop returned, and are rounded down once. The
+/// last refund that is owed takes what the roundings left in escrow. Only an auction's right earns from the bond: a spot
+/// right can be bought when an outage is already known.
 ///
-///   paid    = Σ (excused + fault) × price                                   from escrow
+///   paid    = Σ proven × price + Σ (excused + fault) × price                from escrow
 ///   index   = Σ fault × (min(index, ⌊price × cap⌋) − price), where above 0  from the bond
 ///   penalty = Σ fault × price × penalty, where penalised                    from the bond
 ///
 /// Runs as a linked library, on the market's own book and money.
 library Refunds {
-    /// Exact sums, in assets × 10^18.
+    /// Exact sums, in parts of `EXACT_SCALE`.
     struct Sums {
-        uint256 missedWad;
-        uint256 faultWad;
-        uint256 indexWad;
-        uint256 penalisedWad;
+        uint256 missedScaled;
+        uint256 faultScaled;
+        uint256 indexScaled;
+        uint256 penalisedScaled;
     }
 
     /// @notice Pays for a right that the caller has burnt, or whose allocation it has closed.
     function pay(Book storage book, address holder, uint256 rightId, uint256 gpuCount, uint256 allocationId) external {
         (Series storage series, uint256 seriesId) = book.seriesOf(rightId);
-        _requireSettled(series, seriesId, rightOf(rightId));
-        Sums memory sums = _sumsOf(series, rightOf(rightId), gpuCount);
-        Refund memory refund = _rounded(series, sums);
-
-        series.missedWad -= sums.missedWad;
-        series.faultWad -= sums.faultWad;
-        series.funds.refundAssets -= uint128(refund.paidAssets);
-        series.funds.bondAssets -= uint128(refund.indexAssets + refund.penaltyAssets);
+        Use storage use = book.uses[allocationId];
+        _requireSettled(series, seriesId, rightId, use);
+        Refund memory refund = _take(series, _sumsOf(series, rightOf(rightId), gpuCount, use));
+        if (use.isStopped) {
+            // The stop has named the allocation already, and readers count on its one refund.
+            emit IComputeMarket.RestRefunded(allocationId);
+            allocationId = 0;
+        }
         emit IComputeMarket.RightRefunded(seriesId, holder, rightId, allocationId, gpuCount, refund);
         book.pay(holder, refund.paidAssets + refund.indexAssets + refund.penaltyAssets);
     }
@@ -43,13 +44,32 @@ library Refunds {
     /// @notice See `ComputeMarket.refundOf`.
     function refundOf(Book storage book, uint256 rightId, uint256 gpuCount) external view returns (Refund memory) {
         (Series storage series, ) = book.seriesOf(rightId);
-        return _rounded(series, _sumsOf(series, rightOf(rightId), gpuCount));
+        // No allocation has the id 0.
+        return _rounded(series, _sumsOf(series, rightOf(rightId), gpuCount, book.uses[0]));
     }
 
-    function _requireSettled(Series storage series, uint256 seriesId, Right memory right) private view {
-        (uint256 endIndex, uint256 settledIndex) = (series.endIndex, series.settled.hourIndex);
+    /// @notice See `ComputeMarket.allocationRefundOf`.
+    function allocationRefundOf(Book storage book, uint256 allocationId) external view returns (Refund memory) {
+        Allocation memory one = book.allocations[allocationId];
+        require(one.gpuCount != 0 && !one.isRefunded, IComputeMarket.Compute_AllocationNotOpen(allocationId));
+        (Series storage series, ) = book.seriesOf(one.rightId);
+        return _rounded(series, _sumsOf(series, rightOf(one.rightId), one.gpuCount, book.uses[allocationId]));
+    }
+
+    function _take(Series storage series, Sums memory sums) private returns (Refund memory refund) {
+        refund = _rounded(series, sums);
+        series.missedScaled -= sums.missedScaled;
+        series.faultScaled -= sums.faultScaled;
+        series.funds.refundAssets -= uint128(refund.paidAssets);
+        series.funds.bondAssets -= uint128(refund.indexAssets + refund.penaltyAssets);
+    }
+
+    function _requireSettled(Series storage series, uint256 seriesId, uint256 rightId, Use storage use) private view {
+        (uint256 fromIndex, uint256 untilIndex) = series.hoursOf(rightId);
+        if (use.isStopped) untilIndex = Math.min(untilIndex, use.stoppedFromIndex);
+        uint256 settledIndex = series.settled.hourIndex;
         require(
-            right.fromIndex >= endIndex || Math.min(right.untilIndex, endIndex) <= settledIndex,
+            fromIndex >= untilIndex || untilIndex <= settledIndex,
             IComputeMarket.Compute_NotSettled(seriesId, series.timeOf(settledIndex))
         );
     }
@@ -57,29 +77,60 @@ library Refunds {
     function _sumsOf(
         Series storage series,
         Right memory right,
-        uint256 gpuCount
+        uint256 gpuCount,
+        Use storage use
     ) private view returns (Sums memory sums) {
         uint256 priceAssets = series.paidAssets(right);
-        uint256 capAssets = series.refundCapAssets(priceAssets);
+        uint256 capAssets = series.refundCapAssets(right);
+        sums.missedScaled = _provenGpuSec(series, right, use) * WAD * priceAssets;
         for (uint256 i; i < series.shortfalls.length; ++i) {
             Shortfall memory one = series.shortfalls[i];
-            uint256 untilIndex = Math.min(right.untilIndex, one.untilIndex);
-            uint256 hitUnits = Math.saturatingSub(untilIndex, Math.max(right.fromIndex, one.fromIndex)) * gpuCount;
-            if (hitUnits == 0) continue;
-            uint256 faultWad = hitUnits * one.faultWad;
-            sums.missedWad += (hitUnits * one.excusedWad + faultWad) * priceAssets;
-            sums.faultWad += faultWad * priceAssets;
-            sums.indexWad += Math.saturatingSub(Math.min(one.indexAssets, capAssets), priceAssets) * faultWad;
-            if (one.isPenalised) sums.penalisedWad += faultWad * priceAssets;
+            uint256 gpuSec = _gpuSecIn(one, right, gpuCount, use);
+            sums.missedScaled += gpuSec * (one.excusedWad + one.faultWad) * priceAssets;
+            if (right.priceAssets != 0) continue;
+            uint256 faultWad = gpuSec * one.faultWad;
+            sums.faultScaled += faultWad * priceAssets;
+            sums.indexScaled += Math.saturatingSub(Math.min(one.indexAssets, capAssets), priceAssets) * faultWad;
+            if (one.isPenalised) sums.penalisedScaled += faultWad * priceAssets;
         }
+    }
+
+    /// @dev The time of a right in the hours of a shortfall that was neither returned nor proven.
+    function _gpuSecIn(
+        Shortfall memory one,
+        Right memory right,
+        uint256 gpuCount,
+        Use storage use
+    ) private view returns (uint256 gpuSec) {
+        uint256 hourCount = _sharedCount(one, right.fromIndex, right.untilIndex);
+        if (hourCount == 0) return 0;
+        hourCount -= _sharedCount(one, use.stoppedFromIndex, use.stoppedUntilIndex);
+        gpuSec = hourCount * gpuCount * EPOCH_SEC;
+        // A proven hour is a run of its own, so it can only be the first hour of a shortfall.
+        if (use.hasProofs) gpuSec -= use.provenGpuSecs[one.fromIndex];
+    }
+
+    /// @dev The proven time of the settled days.
+    function _provenGpuSec(
+        Series storage series,
+        Right memory right,
+        Use storage use
+    ) private view returns (uint256 gpuSec) {
+        if (!use.hasProofs) return 0;
+        uint256 untilIndex = Math.min(right.untilIndex, series.settled.hourIndex);
+        for (uint256 i = use.assignedIndex; i < untilIndex; ++i) gpuSec += use.provenGpuSecs[i];
     }
 
     function _rounded(Series storage series, Sums memory sums) private view returns (Refund memory) {
         return
             Refund(
-                sums.missedWad == series.missedWad ? series.funds.refundAssets : sums.missedWad / WAD,
-                sums.indexWad / WAD,
-                mulDivDown(sums.penalisedWad, series.terms.service.penaltyBps, BPS * WAD)
+                sums.missedScaled == series.missedScaled ? series.funds.refundAssets : sums.missedScaled / EXACT_SCALE,
+                sums.indexScaled / EXACT_SCALE,
+                mulDivDown(sums.penalisedScaled, series.terms.service.penaltyBps, BPS * EXACT_SCALE)
             );
+    }
+
+    function _sharedCount(Shortfall memory one, uint256 fromIndex, uint256 untilIndex) private pure returns (uint256) {
+        return Math.saturatingSub(Math.min(untilIndex, one.untilIndex), Math.max(fromIndex, one.fromIndex));
     }
 }

@@ -6,7 +6,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
 import {Book, ComputeBook, Series} from "./ComputeBook.sol";
 import {IComputeMarket, Listing} from "./IComputeMarket.sol";
-import {Right, hourCountOf, idOf, rightOf} from "./rights.sol";
+import {Right, hourCountOf, idOf, keyOf, rightOf} from "./rights.sol";
 import {Timeline} from "./Timeline.sol";
 
 /// @title Divides rights in time, and sells them from one holder to the next.
@@ -25,7 +25,7 @@ library Resale {
         uint256 splitAt
     ) external returns (uint256 earlyId, uint256 lateId) {
         (Series storage series, ) = book.seriesOf(rightId);
-        ComputeBook.requireGpus(gpuCount, 1, series.terms.gpuCount);
+        series.requireGpus(gpuCount, 1, series.terms.gpuCount);
         (Right memory early, Right memory late) = (rightOf(rightId), rightOf(rightId));
         uint256 firstIndex = Math.max(early.fromIndex + 1, series.nextIndex());
         early.untilIndex = late.fromIndex = series.indexOf(splitAt, firstIndex, late.untilIndex - 1);
@@ -36,12 +36,12 @@ library Resale {
 
     /// @notice See `ComputeMarket.list`.
     function list(Book storage book, Listing memory listing, uint256 heldCount) external returns (uint256 listingId) {
-        ComputeBook.requireGpus(listing.gpuCount, 1, heldCount);
+        Series storage series = book.series[keyOf(listing.rightId)];
+        series.requireGpus(listing.gpuCount, 1, heldCount);
         require(listing.priceAssets != 0, IComputeMarket.Compute_PriceBelow(0, 1));
         uint256 seriesId = _requireWhole(book, listing.rightId);
         // Otherwise a seller could give hours to a friend for nothing, who sells them dearly, and then not deliver.
-        Series storage series = book.known(seriesId);
-        uint256 capAssets = series.refundCapAssets(series.paidAssets(rightOf(listing.rightId)));
+        uint256 capAssets = series.refundCapAssets(rightOf(listing.rightId));
         require(listing.priceAssets <= capAssets, IComputeMarket.Compute_PriceAbove(listing.priceAssets, capAssets));
         listingId = ++book.listingCount;
         book.listings[listingId] = listing;
@@ -58,7 +58,8 @@ library Resale {
     /// @notice See `ComputeMarket.buyListed`.
     function buy(Book storage book, uint256 listingId, uint16 gpuCount, uint256 maxPriceAssets) external {
         Listing memory listing = book.listings[listingId];
-        ComputeBook.requireGpus(gpuCount, 1, listing.gpuCount);
+        book.series[keyOf(listing.rightId)].requireGpus(gpuCount, 1, listing.gpuCount);
+        book.requireBuyer(listing.rightId, msg.sender);
         uint256 priceAssets = listing.priceAssets;
         require(priceAssets <= maxPriceAssets, IComputeMarket.Compute_PriceAbove(priceAssets, maxPriceAssets));
         _requireWhole(book, listing.rightId);

@@ -5,7 +5,7 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
 import {EPOCH_SEC} from "../units.sol";
-import {AHEAD_HOUR_COUNT, Book, ComputeBook, Series} from "./ComputeBook.sol";
+import {AHEAD_HOUR_COUNT, Book, ComputeBook, DAY_HOUR_COUNT, Series} from "./ComputeBook.sol";
 import {IComputeMarket, Order, OrderTerms, Purchase} from "./IComputeMarket.sol";
 import {Prices} from "./Prices.sol";
 import {Right, hourCountOf, idOf, keyOf} from "./rights.sol";
@@ -16,6 +16,9 @@ import {Cursor, Sales, Step, Timeline} from "./Timeline.sol";
 library Spot {
     using Settlement for IERC20;
     using Timeline for Sales;
+
+    // No purchase reverts with it. It stays because the library's ABI is shipped, and older markets do.
+    error Compute_BondShort(uint256 seriesId, uint256 bondAssets, uint256 neededAssets);
 
     /// @notice See `ComputeMarket.buy`.
     function buy(Book storage book, Purchase memory purchase) external returns (uint256 rightId) {
@@ -31,7 +34,8 @@ library Spot {
         string calldata accessKey
     ) external returns (uint256 orderId) {
         Series storage series = book.known(terms.seriesId);
-        ComputeBook.requireGpus(terms.gpuCount, 1, series.terms.gpuCount);
+        series.requireGpus(terms.gpuCount, 1, series.terms.gpuCount);
+        book.requireBuyer(terms.seriesId, msg.sender);
         require(
             terms.hourCount != 0 &&
                 terms.hourCount <= AHEAD_HOUR_COUNT &&
@@ -82,6 +86,17 @@ library Spot {
         return (right.priceAssets, freeGpuCount);
     }
 
+    /// @notice See `ComputeMarket.reprice`.
+    function reprice(Book storage book, uint256 seriesId) external {
+        Prices.refresh(book, book.known(seriesId), seriesId);
+    }
+
+    /// @notice See `ComputeMarket.requireForSale`.
+    function requireOpen(Book storage book, uint256 seriesId) external view {
+        Series storage series = _onSale(book, seriesId);
+        _floorAssets(book, series, 0, DAY_HOUR_COUNT);
+    }
+
     /// @notice The posted price of a series now.
     function postedAssets(Book storage book, Series storage series) external view returns (uint256 assets) {
         (assets, ) = Prices.posted(book, series);
@@ -93,6 +108,7 @@ library Spot {
         address buyer,
         uint256 orderId
     ) private returns (uint256 rightId, uint256 assets) {
+        book.requireBuyer(p.seriesId, buyer);
         rightId = _book(book, p);
         uint256 priceAssets = uint72(rightId);
         assets = hourCountOf(rightId) * p.gpuCount * priceAssets;
@@ -110,17 +126,17 @@ library Spot {
 
     function _book(Book storage book, Purchase memory p) private returns (uint256 rightId) {
         Series storage series = book.known(p.seriesId);
-        ComputeBook.requireGpus(p.gpuCount, 1, series.terms.gpuCount);
+        series.requireGpus(p.gpuCount, 1, series.terms.gpuCount);
         Prices.update(book, series, p.seriesId);
         (Right memory right, uint256 freeCount) = _offer(book, p.seriesId, p.fromAt, p.untilAt);
         uint256 priceAssets = right.priceAssets;
         require(priceAssets <= p.maxPriceAssets, IComputeMarket.Compute_PriceAbove(priceAssets, p.maxPriceAssets));
         require(p.gpuCount <= freeCount, IComputeMarket.Compute_SoldOut(p.seriesId, p.gpuCount, freeCount));
 
-        Step memory step = Step(int32(uint32(p.gpuCount)), 0, int128(uint128(priceAssets * p.gpuCount)));
+        Step memory step = Step(int32(uint32(p.gpuCount)), 0, int128(uint128(priceAssets * p.gpuCount)), 0);
         series.sales.add(right.fromIndex, right.untilIndex, step);
         book.bookSale(series, (right.untilIndex - right.fromIndex) * p.gpuCount, priceAssets);
-        series.requireBond(p.seriesId);
+        Prices.record(series, p.seriesId, true);
         return idOf(right);
     }
 
@@ -131,19 +147,33 @@ library Spot {
         uint256 fromAt,
         uint256 untilAt
     ) private view returns (Right memory right, uint256 freeCount) {
-        Series storage series = book.known(seriesId);
-        require(!series.isAuctionOpen, IComputeMarket.Compute_AuctionOpen(seriesId, series.terms.forward.closesAt));
-        book.requireForSale(series);
+        Series storage series = _onSale(book, seriesId);
         right.seriesKey = keyOf(seriesId);
         right.fromIndex = series.indexOf(fromAt, series.nextIndex(), series.endIndex);
         right.untilIndex = series.indexOf(untilAt, right.fromIndex + 1, _horizonIndex(series));
+        book.requireUncommitted(series, fromAt, untilAt);
         Cursor memory cursor;
         (right.priceAssets, cursor) = Prices.posted(book, series);
-        uint256 floorAssets = Prices.floorAssets(book, series, right.fromIndex, right.untilIndex);
-        uint256 capAssets = series.terms.pricing.capAssets;
-        require(floorAssets <= capAssets, IComputeMarket.Compute_FloorAboveCap(floorAssets, capAssets));
+        uint256 floorAssets = _floorAssets(book, series, right.fromIndex, right.untilIndex);
         right.priceAssets = Math.max(right.priceAssets, floorAssets);
         freeCount = _freeCount(series, cursor, right);
+    }
+
+    function _onSale(Book storage book, uint256 seriesId) private view returns (Series storage series) {
+        series = book.known(seriesId);
+        require(!series.isAuctionOpen, IComputeMarket.Compute_AuctionOpen(seriesId, series.terms.forward.closesAt));
+        book.requireForSale(series, seriesId);
+    }
+
+    function _floorAssets(
+        Book storage book,
+        Series storage series,
+        uint256 fromIndex,
+        uint256 untilIndex
+    ) private view returns (uint256 assets) {
+        assets = Prices.floorAssets(book, series, fromIndex, untilIndex);
+        uint256 capAssets = series.terms.pricing.capAssets;
+        require(assets <= capAssets, IComputeMarket.Compute_FloorAboveCap(assets, capAssets));
     }
 
     function _freeCount(
@@ -155,9 +185,9 @@ library Spot {
         uint256 soldCount;
         while (cursor.hourIndex < right.untilIndex) {
             series.sales.advance(cursor, right.untilIndex);
-            soldCount = Math.max(soldCount, cursor.spotCount);
+            soldCount = Math.max(soldCount, cursor.spotCount + series.forwardCountAt(cursor));
         }
-        return series.terms.gpuCount - series.forwardCount - soldCount;
+        return series.terms.gpuCount - soldCount;
     }
 
     function _horizonIndex(Series storage series) private view returns (uint256) {

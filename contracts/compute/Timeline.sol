@@ -6,10 +6,12 @@ struct Step {
     int32 spotCount;
     int32 usedCount;
     int128 spotAssets;
+    int32 returnedCount;
 }
 
 /// The sales of a series over its window. Only changes are stored, so a purchase costs the same for an hour as for a
-/// week. An edge is an hour at which a right, an allocation or a window of maintenance begins or ends.
+/// week. An edge is an hour at which a right, an allocation, a window of maintenance or a proven hour
+/// begins or ends.
 struct Sales {
     uint256[3] edges;
     mapping(uint256 hourIndex => Step) steps;
@@ -21,13 +23,14 @@ struct Cursor {
     uint32 spotCount; // GPUs sold on the spot
     uint32 usedCount; // GPUs in allocations, however they were sold
     uint128 spotAssets; // paid on the spot for one hour
+    uint32 returnedCount; // GPUs of the auction that stops have returned to the spot sale
 }
 
-/// @title Writes and walks the sales of a series. Nothing may be written before the hour of a cursor that is kept.
+/// @title Writes and walks the sales of a series. No step may be written before the hour of a cursor that is kept.
 library Timeline {
     function add(Sales storage sales, uint256 fromIndex, uint256 untilIndex, Step memory step) internal {
         _shift(sales, fromIndex, step);
-        _shift(sales, untilIndex, Step(-step.spotCount, -step.usedCount, -step.spotAssets));
+        _shift(sales, untilIndex, Step(-step.spotCount, -step.usedCount, -step.spotAssets, -step.returnedCount));
     }
 
     function mark(uint256[3] storage bits, uint256 hourIndex) internal {
@@ -51,6 +54,7 @@ library Timeline {
             cursor.spotCount = uint32(int32(cursor.spotCount) + step.spotCount);
             cursor.usedCount = uint32(int32(cursor.usedCount) + step.usedCount);
             cursor.spotAssets = uint128(int128(cursor.spotAssets) + step.spotAssets);
+            cursor.returnedCount = uint32(int32(cursor.returnedCount) + step.returnedCount);
         }
         ++index;
         while (index < untilIndex && !isMarked(sales.edges, index)) ++index;
@@ -68,7 +72,8 @@ library Timeline {
         sales.steps[hourIndex] = Step(
             step.spotCount + by.spotCount,
             step.usedCount + by.usedCount,
-            step.spotAssets + by.spotAssets
+            step.spotAssets + by.spotAssets,
+            step.returnedCount + by.returnedCount
         );
         mark(sales.edges, hourIndex);
     }

@@ -186,6 +186,7 @@ library Raise {
         uint256 leftAssets = IERC20(book.asset).allowance(address(this), old);
         require(leftAssets == 0, IFacility.Facility_WrongPrice(priceAssets - leftAssets, priceAssets));
         for (uint256 i = 0; i < draws.length; ++i) {
+            requireUnissuedAfter(book.leases, lotIds[i], block.timestamp + ISSUED_SEC);
             book.registry.takeLien(lotIds[i]);
             _secureRent(book, lotIds[i]);
         }

@@ -26,6 +26,9 @@ interface ILotIncome {
         uint256 dayAt
     );
 
+    /// So much of the income that the next `Remitted` has is not rent. A facility keeps it in its principal account.
+    event RentCapped(LotId indexed lotId, address indexed payee, Category category, uint256 assets);
+
     /// The caller did not deploy the leases, or has made this call already.
     error Lease_NotLinker(address caller);
     /// The caller is neither the compute market nor the power programmes.
@@ -40,6 +43,16 @@ interface ILotIncome {
     /// @param dueAt the income belongs to this day, or to today if that is earlier
     function remit(LotId lotId, address asset, Category category, uint256 assets, uint256 dueAt) external;
 
+    /// @notice Like `remit`, but for the holder of a lien at most `maxRentAssets` of the income are rent.
+    function remitCapped(
+        LotId lotId,
+        address asset,
+        Category category,
+        uint256 assets,
+        uint256 maxRentAssets,
+        uint256 dueAt
+    ) external;
+
     /// @notice The contracts that were linked.
     function links() external view returns (address compute, address power, address maintenance);
 }
@@ -48,6 +61,14 @@ interface ILotIncome {
 interface ILotHours {
     /// @notice Reverts if hours of the lot are issued between two times.
     function requireUnissued(LotId lotId, uint256 fromAt, uint256 untilAt) external view;
+
+    /// @notice Like `requireUnissued`, and reverts also if sold hours of the lot were voided whose notice reaches
+    /// beyond `fromAt`.
+    function requireLettable(LotId lotId, uint256 fromAt, uint256 untilAt) external view;
+
+    /// @notice The most that GPU time of the lot earns as rent: twice the mean index of the week before a time's day. Any
+    /// sum if that week has no index.
+    function rentLimitAssets(LotId lotId, uint256 gpuSec, uint256 timeAt) external view returns (uint256);
 
     /// @notice The number of the lot's GPUs that are sold for an hour whose day is not settled yet.
     function soldGpuCount(LotId lotId, uint256 hourAt) external view returns (uint256);

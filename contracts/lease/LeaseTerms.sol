@@ -286,7 +286,7 @@ library LeaseTerms {
     function _checkUnissued(ILeases.Terms calldata terms) private view {
         (address compute, address power, ) = ILotIncome(address(this)).links();
         uint256 endAt = addMonths(terms.startAt, terms.periodCount + terms.exit.renewalPeriodCount);
-        if (compute != address(0)) ILotHours(compute).requireUnissued(terms.lotId, terms.startAt, endAt);
+        if (compute != address(0)) ILotHours(compute).requireLettable(terms.lotId, terms.startAt, endAt);
         if (power != address(0)) IPowerHours(power).requireUncommitted(terms.lotId, terms.startAt, endAt, false);
     }
 

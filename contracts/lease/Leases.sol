@@ -449,17 +449,32 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     }
 
     /// @inheritdoc ILotIncome
-    function remit(LotId lotId, address asset, Category category, uint256 assets, uint256 dueAt) external nonReentrant {
+    function remit(LotId lotId, address asset, Category category, uint256 assets, uint256 dueAt) external {
+        remitCapped(lotId, asset, category, assets, assets, dueAt);
+    }
+
+    /// @inheritdoc ILotIncome
+    function remitCapped(
+        LotId lotId,
+        address asset,
+        Category category,
+        uint256 assets,
+        uint256 maxRentAssets,
+        uint256 dueAt
+    ) public nonReentrant {
         require(msg.sender == links.compute || msg.sender == links.power, Lease_NotLinked(msg.sender));
         (address payee, bool isLienHolder) = LeaseTerms.incomePayee(lotId, asset, registry);
         uint256 dayIndex = Math.min(dueAt, block.timestamp) / DAY_SEC;
         // Anybody can make a facility the operator of a lot. What such a lot earns must not count as its rent.
+        uint256 otherAssets = assets;
         if (isLienHolder) {
-            _revenueAssets[payee][asset] += assets;
-            _earnRent(payee, asset, dayIndex, assets);
-        } else {
-            collectableAssets[payee][asset] += assets;
+            uint256 rentAssets = Math.min(assets, maxRentAssets);
+            _revenueAssets[payee][asset] += rentAssets;
+            _earnRent(payee, asset, dayIndex, rentAssets);
+            otherAssets -= rentAssets;
+            if (otherAssets != 0) emit RentCapped(lotId, payee, category, otherAssets);
         }
+        collectableAssets[payee][asset] += otherAssets;
         emit Remitted(lotId, payee, asset, category, assets, dayIndex * DAY_SEC);
         IERC20(asset).pullExact(msg.sender, assets);
     }

@@ -233,8 +233,7 @@ contract Power is IPower, IPowerHours, ReentrancyGuardTransient {
         entry.escrowAssets -= uint128(assets);
         emit CommitmentSettled(commitmentId, commitment.eventId, lotId, measurement, paidWh, assets);
         if (assets == 0) return 0;
-        asset.forceApprove(address(leases), assets);
-        ILotIncome(address(leases)).remit(lotId, address(asset), _categoryOf(terms.kind), assets, block.timestamp);
+        _remit(commitmentId, _categoryOf(terms.kind), assets);
     }
 
     /// @notice Pays out the escrow of the caller's event that no commitment may earn. No further lot can be committed.
@@ -300,6 +299,18 @@ contract Power is IPower, IPowerHours, ReentrancyGuardTransient {
     }
 
     // Internal
+
+    /// @dev A sponsor can pay itself any price, so only what the committed GPUs could credibly earn is rent.
+    function _remit(uint256 commitmentId, Category category, uint256 assets) private {
+        (LotId lotId, ILotIncome income) = (_commitments[commitmentId].lotId, ILotIncome(address(leases)));
+        EventTerms storage terms = _events[_commitments[commitmentId].eventId].terms;
+        uint256 gpuSec = uint256(_records[commitmentId].gpuCount) * (terms.untilAt - terms.fromAt);
+        (address compute, , ) = income.links();
+        uint256 rentAssets =
+            compute == address(0) ? assets : ILotHours(compute).rentLimitAssets(lotId, gpuSec, terms.fromAt);
+        asset.forceApprove(address(leases), assets);
+        income.remitCapped(lotId, address(asset), category, assets, rentAssets, block.timestamp);
+    }
 
     function _useAllowance(Span memory span) private {
         LeaseId leaseId = leases.leaseOf(span.lotId);

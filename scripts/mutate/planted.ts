@@ -192,7 +192,7 @@ export const FAULTS: readonly PlantedFault[] = [
   {
     name: "the hours of a pledged lot are sold for nothing",
     file: "contracts/compute/Prices.sol",
-    find: "book.weekIndexAssets(series, block.timestamp) / 2",
+    find: "book.weekIndexAssets(series.terms.modelId, block.timestamp) / 2",
     replace: "0",
     moves: "friends trade the hours of a pledged lot",
   },

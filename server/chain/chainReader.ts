@@ -34,6 +34,8 @@ export interface ChainReader {
   decimalCountOf(token: string): Promise<number>;
   /** Whether the deployment's leases are of an older version. */
   hasOlderLeases(): Promise<boolean>;
+  /** Whether it has a compute market of an older version. */
+  hasOlderMarket(): Promise<boolean>;
   /** Whether the deployment has power programmes of an older version. */
   hasOlderPower(): Promise<boolean>;
   readonly byteCount: () => number;
@@ -224,6 +226,12 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
     hasOlderLeases() {
       const runner = { provider: null, call };
       return isOlder("leases", { runner, getAddress: () => Promise.resolve(deployment.addresses.leases) });
+    },
+
+    async hasOlderMarket() {
+      const { compute } = deployment.addresses;
+      if (compute === undefined) return false;
+      return await isOlder("compute", { runner: { provider: null, call }, getAddress: () => Promise.resolve(compute) });
     },
 
     async callOf(one) {

@@ -4,11 +4,15 @@ import { Allocations__factory } from "../../types/factories/compute/Allocations_
 import { CallAuction__factory } from "../../types/factories/compute/CallAuction__factory.ts";
 import { ComputeMarket__factory } from "../../types/factories/compute/ComputeMarket__factory.ts";
 import { Delivery__factory } from "../../types/factories/compute/Delivery.sol/Delivery__factory.ts";
+import { Hosts__factory } from "../../types/factories/compute/Hosts__factory.ts";
 import { Issuance__factory } from "../../types/factories/compute/Issuance.sol/Issuance__factory.ts";
+import { Metadata__factory } from "../../types/factories/compute/Metadata.sol/Metadata__factory.ts";
 import { Notices__factory } from "../../types/factories/compute/Notices__factory.ts";
+import { Proofs__factory } from "../../types/factories/compute/Proofs.sol/Proofs__factory.ts";
 import { Refunds__factory } from "../../types/factories/compute/Refunds__factory.ts";
 import { Resale__factory } from "../../types/factories/compute/Resale__factory.ts";
 import { Spot__factory } from "../../types/factories/compute/Spot__factory.ts";
+import { Stops__factory } from "../../types/factories/compute/Stops__factory.ts";
 import { ForwardIncome__factory } from "../../types/factories/valuation/ForwardIncome__factory.ts";
 import type { Addresses } from "../protocol/deployment.ts";
 import type { Builder } from "./builder.ts";
@@ -17,11 +21,15 @@ const LIBRARIES = {
   Allocations: Allocations__factory,
   CallAuction: CallAuction__factory,
   Delivery: Delivery__factory,
+  Hosts: Hosts__factory,
   Issuance: Issuance__factory,
+  Metadata: Metadata__factory,
   Notices: Notices__factory,
+  Proofs: Proofs__factory,
   Refunds: Refunds__factory,
   Resale: Resale__factory,
   Spot: Spot__factory,
+  Stops: Stops__factory,
 };
 
 type Links = Parameters<typeof ComputeMarket__factory.linkBytecode>[0];

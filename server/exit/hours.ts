@@ -1,6 +1,6 @@
 import { readBook } from "../protocol/systemEvents.ts";
 import { owedOf } from "../model/compute/claims.ts";
-import { claimsOf, hoursOf, rightName, seriesName, type Series } from "../protocol/compute/book.ts";
+import { hoursOf, rightName, seriesName, type Series } from "../protocol/compute/book.ts";
 import { answerOrRefusal, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC, epochEndAt } from "../protocol/units.ts";
@@ -25,7 +25,7 @@ export async function leaveMarket(exit: Exit, choice: Choice): Promise<void> {
   const isOwn = (series: Series) =>
     series.terms.seller === account ||
     series.bids.some(({ buyer }) => buyer === account) ||
-    claimsOf(series).some(({ holder }) => holder === account);
+    owedOf(series).some(({ holder }) => holder === account);
   for (const series of (await readBook(provider, deployment)).series.values())
     if (facility === undefined ? isOwn(series) : lotIds.includes(series.terms.lotId))
       await catchUp(exit, market, series);
@@ -105,7 +105,7 @@ async function takeBond(exit: Exit, market: Market, { seriesId }: Series): Promi
   const name = `series ${seriesName(seriesId)}`;
   const freeAssets = funds.bondAssets - lockedAssets;
   if (freeAssets > 0n) {
-    const text = `withdraw ${exit.amount(freeAssets)} of the bond of ${name}, which can then sell nothing more`;
+    const text = `withdraw ${exit.amount(freeAssets)} of the bond of ${name}`;
     await attempt(exit, text, market.withdrawBond.populateTransaction(seriesId, freeAssets, exit.account));
   }
   if (lockedAssets > 0n)

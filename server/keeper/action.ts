@@ -2,7 +2,7 @@ import type { Cause, Wait } from "../protocol/waits.ts";
 
 type BondVerb = "slash" | "meet";
 type LeaseVerb = "pay" | "default";
-type MarketVerb = "clear" | "count" | "doubt" | "trust" | "void" | "assign" | "fill" | "close" | "refund";
+type MarketVerb = "clear" | "count" | "doubt" | "trust" | "reprice" | "void" | "assign" | "fill" | "close" | "refund";
 type Verb =
   | "record"
   | "settle"

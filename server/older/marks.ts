@@ -14,6 +14,7 @@ const MARKS = {
   vault: "batchSteps(uint256)",
   classToken: "isSeatKept(address)",
   leases: "factory()",
+  compute: "burnedAssets(uint64)",
   power: "committedHours(uint64,uint256,bool)",
   valuation: "workingShareBps(uint64)",
 } as const;

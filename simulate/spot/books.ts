@@ -8,7 +8,7 @@ type Books = Pick<MarketResult["market"], "gpuHours" | "missedGpuHours" | "money
 const sumOf = <T>(things: readonly T[], pick: (thing: T) => bigint) => things.reduce((sum, one) => sum + pick(one), 0n);
 
 /** Adds up the hours and the money of a settled series from the chain's events. */
-export async function readBooks({ scenario, parties, as }: MarketStage, seriesId: bigint): Promise<Books> {
+export async function readBooks({ parties, as }: MarketStage, seriesId: bigint): Promise<Books> {
   const contracts = as(parties.keeper);
   const [market, { leases }] = [demandContract(contracts, "compute"), contracts];
   const { supply } = await market.statusOf(seriesId);
@@ -20,10 +20,9 @@ export async function readBooks({ scenario, parties, as }: MarketStage, seriesId
 
   const unitsOf = ({ args }: (typeof sales)[number]) =>
     (args.gpuCount * (args.untilAt - args.fromAt)) / BigInt(HOUR_SEC);
-  // The meters are those of the lot. The sold GPUs bear their part of what it missed.
   const missedOf = (cause: "undelivered" | "curtailed" | "maintenance" | "unmetered") => {
-    const soldSec = sumOf(misses, ({ args }) => args.missed[`${cause}GpuSec`] * args.soldGpuCount);
-    return Number((Number(soldSec) / scenario.gpuCount / HOUR_SEC).toFixed(2));
+    const soldSec = sumOf(misses, ({ args }) => args.missed[`${cause}GpuSec`]);
+    return Number((Number(soldSec) / HOUR_SEC).toFixed(2));
   };
   const bondAssets = sumOf(refunds, ({ args }) => args.refund.indexAssets + args.refund.penaltyAssets);
   const [spotAssets, leaseAssets] = [incomeAssets - bondAssets, collectedAssets - incomeAssets];

@@ -54,7 +54,7 @@ export interface MarketResult {
       gpuHours: { issued: number; sold: number; used: number; lapsed: number };
       /** Sold GPU-hours that were not available, by cause. */
       missedGpuHours: { undelivered: number; curtailed: number; maintenance: number; unmetered: number };
-      /** paid = income + refunded. The bond pays what a refund is above the price. */
+      /** paid = income + refunded. Spot rights get nothing from a bond, so `fromBond` is 0. */
       money: { paid: string; income: string; refunded: string; fromBond: string };
       /** What the operator collected for each of its two lots. The spot lot's is less what the bond paid. */
       revenue: { spot: string; lease: string; spotPerLease: number };

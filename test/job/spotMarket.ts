@@ -65,17 +65,17 @@ describe("npm run simulate -- --scenario spot-market", function () {
 
     it("refunds the hours of each incident, and sets the income beside the lease", () => {
       const { missedGpuHours, money, revenue } = result.market;
-      const soldIn = (from: number, count: number) =>
-        sum(result.hours.slice(from, from + count).map(({ soldGpuCount }) => soldGpuCount));
+      // No buyer proves its own devices, so the meter refunds what was sold beyond the GPUs that were left.
+      const beyond = (from: number, count: number, leftCount: number) =>
+        sum(result.hours.slice(from, from + count).map(({ soldGpuCount }) => Math.max(0, soldGpuCount - leftCount)));
       const missed = {
-        undelivered: soldIn(226, 8) / 4,
-        curtailed: soldIn(382, 3) / 4,
-        maintenance: soldIn(534, 4) / 2,
+        undelivered: beyond(226, 8, 192),
+        curtailed: beyond(382, 3, 192),
+        maintenance: beyond(534, 4, 128),
       };
       expect(missedGpuHours).to.deep.equal({ ...missed, unmetered: 0 });
       expect(Number(money.refunded) / sum(Object.values(missed))).to.be.within(2_900_000, 3_600_000);
-      // The outage is penalised by a tenth of its price.
-      expect(Number(money.fromBond)).to.be.above(missed.undelivered * 290_000);
+      expect(money.fromBond).to.equal("0");
       expect(BigInt(revenue.spot)).to.equal(BigInt(money.paid) - BigInt(money.refunded) - BigInt(money.fromBond));
       expect(BigInt(revenue.lease)).to.equal(256n * 672n * 2_650_000n);
     });

@@ -3,6 +3,7 @@ import { encodeBytes32String, id, type ContractTransactionResponse } from "ether
 import { network } from "hardhat";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import { filingCall } from "../../server/protocol/telemetry/report.ts";
+import { reportedStage } from "../contracts/compute/reported-stage.ts";
 import { ALL, AUCTIONED, computeStage, floorOf, hour, partOf } from "../contracts/compute/stage.ts";
 import { networkHelpers as exchangeClock, SHARES, stage } from "../contracts/exchange-world.ts";
 import { createWorld, US, USD } from "../contracts/facility-world.ts";
@@ -86,6 +87,7 @@ describe("gas of the hot paths", () => {
     await verb("announce", seller.announce(seriesId, hour(48), hour(52), 0));
     await s.buy(s.bob, seriesId, 0, 1, 1);
     await verb("buy, an hour", alice.buy([s.purchase(seriesId, 1, 2, 1)]));
+    expect(rows["ComputeMarket.buy, an hour"]).to.be.below(250_000);
     const order = { seriesId, gpuCount: 1, hourCount: 8, maxPriceAssets: 3n * USD, expiresAt: hour(48), isAllOrNone: true };
     await alice.placeOrder(order, "");
     await verb("placeOrder", alice.placeOrder(order, "k".repeat(80)));
@@ -104,6 +106,26 @@ describe("gas of the hot paths", () => {
     await verb("settle, 30 days", market.settle(seriesId, 30));
     await verb("refundRight", market.refundRight(s.carol, seriesId));
     await verb("refundAllocation", market.refundAllocation(1));
+  });
+
+  it("ComputeMarket, a rented host", async () => {
+    const s = await reportedStage();
+    const alice = s.market.connect(s.alice);
+    const verb = (name: string, sent: Promise<ContractTransactionResponse>) => gas(`ComputeMarket.${name}`, sent);
+    await alice.allocate(await s.buy(s.alice, 0, 24, 8), 8, "k".repeat(80));
+    await s.report();
+    // Her host has the devices 8 to 15.
+    const isHers = (deviceIndex: number) => deviceIndex >= 8 && deviceIndex < 16;
+    await s.report((deviceIndex) => (isHers(deviceIndex) ? 1800 : 3600));
+    await s.report((deviceIndex) => (isHers(deviceIndex) ? undefined : 3600));
+    await verb("prove, 8 leaves of a host", alice.prove(1, ...s.proof(0, isHers)));
+    await verb("prove, an absent host", alice.prove(1, ...s.proof(1, (deviceIndex) => [7, 16].includes(deviceIndex))));
+    await verb("extend, a host", alice.extend(1, await s.buy(s.alice, 24, 48, 8), "k".repeat(80)));
+    await alice.stop(2, false);
+    await verb("waive", s.market.connect(s.operator).waive(1));
+    await verb("stop, a host", alice.stop(1, false));
+    await s.report();
+    await verb("reprice", s.market.reprice(s.seriesId));
   });
 
   it("Power", async () => {

@@ -16,7 +16,8 @@ export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
     `ロット ${f.text("lotId")} は証拠クラス ${f.text("minEvidenceClass")} を満たさないか、別の国にあります。監査人の証明が必要です。`,
   Compute_EvidenceExpires: (f) =>
     `ロットの証拠は ${f.time("expiresAt")} に失効します。更新するか、提供期間をそれより前に終えてください。`,
-  Compute_LotPassed: (f) => `ロット ${f.text("lotId")} が売却されたため、このシリーズは販売を終了しました。`,
+  Compute_LotPassed: (f) =>
+    `ロット ${f.text("lotId")} は売却されました。新しい運営者が下限価格(と踏み台サーバー)を設定するまで、このシリーズは販売されません。`,
   Compute_LotLeased: (f) =>
     `ロット ${f.text("lotId")} は更新分を含め ${f.time("fromAt")} から ${f.time("untilAt")} までリースされています。別の日を選んでください。`,
   Compute_HoursIssued: (f) =>
@@ -48,6 +49,30 @@ export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
   Compute_OrderNotOpen: (f) => `注文 ${f.text("orderId")} は約定済みか、取り消し済みか、存在しません。`,
   Compute_AllocationNotOpen: () => "この操作は完了済みか、対象のGPU時間が存在しません。",
   Compute_HoursEnded: (f) => `シリーズは ${f.time("endAt")} に終了します。`,
+  Compute_PartOfHost: (f) =>
+    f.text("hostGpuCount") === "0"
+      ? "ホストのGPU数は 1 以上にしてください。"
+      : `このシリーズはホスト単位です。GPU数は ${f.text("hostGpuCount")} の倍数にしてください。`,
+  Compute_BadBastion: () => "踏み台サーバーには、255バイト以内のアドレスと1,024バイト以内のホスト鍵が必要です。",
+  Compute_NotHosted: () => "このシリーズは踏み台サーバーなしで発行されたため、後から設定できません。",
+  Compute_NoBuyerList: () => "このシリーズは買い手リストなしで発行されたため、後から設定できません。",
+  Compute_BuyerNotListed: (f) =>
+    `${f.text("buyer")} はこのシリーズの買い手リストにありません。ロットの運営者に依頼してください。`,
+  Compute_Paused: () => "このシリーズの販売は、ロットの運営者が再開するまで停止しています。",
+  Compute_NotAssigned: (f) =>
+    `割り当て ${f.text("allocationId")} は存在しないか、デバイスが未定です。デバイスは開始前の1時間に決まります。`,
+  Compute_NotFollowing: (f) => `延長には、同じシリーズで ${f.time("fromAt")} に始まるGPU時間が必要です。`,
+  Compute_DevicesTaken: (f) =>
+    `割り当て ${f.text("allocationId")} のデバイスは終了後の使用が決まっています。最後の延長分を延長するか、別のデバイスに割り当ててください。`,
+  Compute_ReportNotFiled: (f) =>
+    `エポック ${f.text("epoch")} のこのレポートはチェーン上にありません。スキップされたか、未報告の可能性があります。`,
+  Compute_LeafNotIncluded: (f) =>
+    `リーフ ${f.text("leafIndex")} はレポートに含まれていません。公開された測定値から証明を作り直してください。`,
+  Compute_NothingProven: (f) => `この証明には、${f.time("hourAt")} の未証明の欠損時間が含まれていません。`,
+  Compute_LotBarred: (f) =>
+    `販売済みのGPU時間が無効になったため、ロット ${f.text("lotId")} は ${f.time("untilAt")} より前のシリーズやリースを受け付けません。`,
+  Compute_TooLittleGas: (f) =>
+    `この操作には ${f.text("neededGasUnits")} ガスの余裕が必要です。ガス上限を上げてください。`,
   Compute_Firm: () => "先渡し販売がファシリティの評価額に算入されているため、このGPU時間は回収できません。",
   Facility_RentTooLow: (f) =>
     `ロットを担保とするファシリティは、全GPUで年 ${f.amount("leastAssets", "up")} 以上を求めています。最低価格を上げてください。`,

@@ -68,7 +68,8 @@ export function assignments(market: Market, series: Series, nowAt: bigint): Erra
 
 /** Rights and allocations that have ended and are owed a refund for missed time. */
 export function refunds(market: Market, series: Series): Errand[] {
-  if (series.shortfalls.length === 0) return [];
+  const allocations = [...series.allocations.values(), ...series.stopped.values()];
+  if (series.shortfalls.length === 0 && allocations.every(({ provenGpuSec }) => provenGpuSec === undefined)) return [];
   const errandOf = ({ holder, rightId, allocationId, refundAssets: assets }: Owed): Errand =>
     allocationId === undefined
       ? {

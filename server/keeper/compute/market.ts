@@ -58,6 +58,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
     for (const series of unfinished(book).filter(({ settledUntilAt, endAt }) => settledUntilAt < endAt)) {
       const name = `series ${seriesName(series.seriesId)}`;
       await isolate(name, () => one.watch(series, turn));
+      await isolate(`price of ${name}`, () => one.reprice(series, turn));
       await isolate(`days of ${name}`, async () => {
         const wait = await one.settle(series, leastAssets, turn);
         if (wait !== undefined) waits.push(wait);

@@ -3,6 +3,7 @@ import { ZeroAddress } from "ethers";
 import { min } from "../../model/waterfall.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
+import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { answerOr, send, trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
@@ -19,6 +20,8 @@ export interface SeriesKeeper {
   clear(series: Series, turn: Turn): Promise<void>;
   /** Clears the series' auction. Voids it after a sale in enforcement. If its lot no longer backs it, raises a doubt or voids it. */
   watch(series: Series, turn: Turn): Promise<void>;
+  /** Records that it may sell again, or may not, so that its price falls only while somebody may buy. */
+  reprice(series: Series, turn: Turn): Promise<void>;
   /** Settles its days that have ended. Returns the first that has to wait. */
   settle(series: Series, dustAssets: bigint, turn: Turn): Promise<LotWait | undefined>;
   count(series: Series, turn: Turn): Promise<void>;
@@ -33,6 +36,7 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
   const { registry, leases } = contracts;
   /** The day that waits for its last meter to be Final. Nothing can change that sooner. */
   const unfinal = new WeakMap<Series, { readonly dayAt: bigint; readonly cause: Cause & { untilAt: bigint } }>();
+  const repricedAt = new WeakMap<Series, bigint>();
   const countedAt = new WeakMap<Series, bigint>();
 
   const clear = async ({ seriesId }: Series, { act, defer }: Turn) => {
@@ -59,7 +63,7 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
     else await act({ verb: "doubt", subject }, () => send(market.doubt(seriesId)));
   };
 
-  /** Whether the lot was sold in enforcement since the series was issued. Older leases know no such sale. */
+  /** Whether the lot was sold in enforcement since the series' floor was set. Older leases know no such sale. */
   const isForeclosed = async ({ seriesId, terms }: Series) =>
     (await answerOr(leases.foreclosureCount(terms.lotId), 0n)) > 0n &&
     !((await trial(market.declareVoid.staticCall(seriesId))) instanceof Refusal);
@@ -86,7 +90,7 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       const isReclaimed = before.endAt < terms.untilAt;
       if (before.isAuctionOpen && !isReclaimed && nowAt >= terms.forward.closesAt) await clear(series, turn);
       const { isBacked, doubtedAt, endAt, funds } = await market.statusOf(seriesId);
-      const hasHoursLeft = (nowAt / HOUR_SEC + 1n) * HOUR_SEC < endAt;
+      const hasHoursLeft = nextHourAt(nowAt) < endAt;
       if (!hasHoursLeft) return;
       if (await isForeclosed(series)) {
         const subject = `series ${seriesName(seriesId)}`;
@@ -99,6 +103,19 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
         await turn.act({ verb: "trust", subject: `series ${seriesName(seriesId)}` }, () =>
           send(market.doubt(seriesId)),
         );
+    },
+
+    async reprice(series, { nowAt, act }) {
+      const { seriesId, terms, isRecordedOpen, endAt } = series;
+      // The price takes a step as each hour of the window begins, so only a record before the next one matters.
+      const hourAt = nextHourAt(nowAt);
+      if (isRecordedOpen === undefined || hourAt < terms.fromAt || hourAt >= endAt) return;
+      // An operator can open and close a series at will, and the keeper pays the gas.
+      if (repricedAt.get(series) === hourAt) return;
+      const sale = await market.saleOf(seriesId);
+      if (sale.isOpen === sale.isRecordedOpen) return;
+      await act({ verb: "reprice", subject: `series ${seriesName(seriesId)}` }, () => send(market.reprice(seriesId)));
+      repricedAt.set(series, hourAt);
     },
 
     async settle(series, dustAssets, turn) {

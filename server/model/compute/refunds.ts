@@ -1,15 +1,28 @@
 import type { SeriesTerms, Shortfall } from "../../protocol/compute/book.ts";
-import { BPS, WAD } from "../../protocol/units.ts";
+import { BPS, HOUR_SEC, WAD } from "../../protocol/units.ts";
 import { max, min, minus } from "../waterfall.ts";
 
-// Computes what the holder of a right gets for its hours that were missed (docs/rules/compute.md, "Delivery").
+// Computes what the holder of a right gets for its time that was missed (docs/rules/delivery.md, "Refunds").
 
-/** GPUs for some hours of a series, bought at one price. Hours count from the start of the window. */
-export interface Holding {
+/** An exact price has so many parts for a base unit: it is a price × seconds × a part of 18 decimals. */
+export const EXACT_SCALE = WAD * HOUR_SEC;
+
+/** Hours count from the start of the window. */
+export interface Hours {
   readonly fromIndex: bigint;
   readonly untilIndex: bigint;
+}
+
+/** GPUs for some hours of a series, bought at one price. */
+export interface Holding extends Hours {
   readonly gpuCount: bigint;
   readonly priceAssets: bigint;
+  /** A spot right earns nothing from the bond. */
+  readonly isPriceOnly?: boolean;
+  /** The hours that a stop gave back. */
+  readonly returned?: Hours | undefined;
+  /** The time that its buyer has proven to be missing, by the hours of the settled days. */
+  readonly provenGpuSec?: ReadonlyMap<bigint, bigint> | undefined;
 }
 
 export interface Refund {
@@ -18,33 +31,46 @@ export interface Refund {
   /** What the index was above the price, and the penalty: both from the bond. */
   readonly indexAssets: bigint;
   readonly penaltyAssets: bigint;
-  /** The price of the missed time before it is rounded, in assets × 10^18. */
-  readonly missedWad: bigint;
+  /** The price of the missed time before it is rounded, in parts of `EXACT_SCALE`. */
+  readonly missedScaled: bigint;
 }
 
-/** Each of the three parts is summed over all GPU-hours and rounded down once. */
+/** Each of the three parts is summed over all GPU time and rounded down once. */
 export function refundOf(
   { refundCapBps, penaltyBps }: SeriesTerms["service"],
   shortfalls: readonly Shortfall[],
-  { fromIndex, untilIndex, gpuCount, priceAssets }: Holding,
+  holding: Holding,
 ): Refund {
+  const { gpuCount, priceAssets, returned, isPriceOnly = false } = holding;
+  const provenIn = ({ fromIndex, untilIndex }: Hours) =>
+    [...(holding.provenGpuSec ?? [])].reduce(
+      (sum, [index, gpuSec]) => (fromIndex <= index && index < untilIndex ? sum + gpuSec : sum),
+      0n,
+    );
   const capAssets = (priceAssets * refundCapBps) / BPS;
-  let [missedWad, aboveWad, penalisedWad] = [0n, 0n, 0n];
+  let [missedScaled, aboveScaled, penalisedScaled] = [provenIn(holding) * WAD * priceAssets, 0n, 0n];
   for (const shortfall of shortfalls) {
-    const units = gpuCount * minus(min(untilIndex, shortfall.untilIndex), max(fromIndex, shortfall.fromIndex));
-    const undeliveredWad = units * shortfall.faultWad;
-    missedWad += (units * shortfall.excusedWad + undeliveredWad) * priceAssets;
-    aboveWad += undeliveredWad * minus(min(shortfall.indexAssets, capAssets), priceAssets);
-    if (shortfall.isPenalised) penalisedWad += undeliveredWad * priceAssets;
+    const hourCount =
+      sharedCount(holding, shortfall) - (returned === undefined ? 0n : sharedCount(returned, shortfall));
+    const gpuSec = hourCount * gpuCount * HOUR_SEC - provenIn(shortfall);
+    missedScaled += gpuSec * (shortfall.excusedWad + shortfall.faultWad) * priceAssets;
+    if (isPriceOnly) continue;
+    const undeliveredWad = gpuSec * shortfall.faultWad;
+    aboveScaled += undeliveredWad * minus(min(shortfall.indexAssets, capAssets), priceAssets);
+    if (shortfall.isPenalised) penalisedScaled += undeliveredWad * priceAssets;
   }
   return {
-    paidAssets: missedWad / WAD,
-    indexAssets: aboveWad / WAD,
-    penaltyAssets: (penalisedWad * penaltyBps) / (BPS * WAD),
-    missedWad,
+    paidAssets: missedScaled / EXACT_SCALE,
+    indexAssets: aboveScaled / EXACT_SCALE,
+    penaltyAssets: (penalisedScaled * penaltyBps) / (BPS * EXACT_SCALE),
+    missedScaled,
   };
 }
 
-export function totalOf({ paidAssets, indexAssets, penaltyAssets }: Omit<Refund, "missedWad">): bigint {
+export function totalOf({ paidAssets, indexAssets, penaltyAssets }: Omit<Refund, "missedScaled">): bigint {
   return paidAssets + indexAssets + penaltyAssets;
+}
+
+function sharedCount(one: Hours, other: Hours): bigint {
+  return minus(min(one.untilIndex, other.untilIndex), max(one.fromIndex, other.fromIndex));
 }

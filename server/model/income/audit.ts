@@ -1,10 +1,10 @@
 import type { FiledEpoch, OnDifference } from "../../protocol/audit/auditHistory.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
-import { min } from "../waterfall.ts";
+import { min, minus } from "../waterfall.ts";
 import { INCOME_CATEGORIES, byIncomeCategory, type IncomeCategory } from "../../protocol/leasing/incomeCategories.ts";
 import { openFacts, type Findings, type IncomeEvent } from "./facts.ts";
-import { marketAuditor } from "./market.ts";
+import { marketAuditor, type MarketRules } from "./market.ts";
 import { powerAuditor, type PowerRules } from "./power.ts";
 import { rentAuditor, type Money, type RentRules } from "./rent.ts";
 
@@ -33,6 +33,8 @@ export interface IncomeAudit {
   readonly facilities: readonly string[];
   /** Those of today's leases, if none are given. */
   readonly rentRules?: RentRules | undefined;
+  /** Those of today's market, if none are given. */
+  readonly marketRules?: MarketRules | undefined;
   /** Those of today's power programmes, if none are given. */
   readonly powerRules?: PowerRules | undefined;
   readonly onDifference: OnDifference;
@@ -44,6 +46,7 @@ interface Due {
   readonly category: IncomeCategory;
   readonly assets: bigint;
   readonly dayAt: bigint;
+  readonly maxRentAssets: bigint | undefined;
 }
 
 export function auditIncome(audit: IncomeAudit): IncomeTotals {
@@ -51,6 +54,8 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
   const facts = openFacts(filed, money.oneAssets);
   const [lots, payees] = [new Map<bigint, Income>(), new Map<string, Income>()];
   const dues: Due[] = [];
+  /** The part of the next remittance that is not rent. */
+  let cappedAssets = 0n;
   let now: Pick<IncomeEvent, "blockAt" | "txHash"> = { blockAt: 0n, txHash: "" };
 
   const differs = (subject: string, expected: unknown, found: unknown) =>
@@ -66,8 +71,9 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
       for (const field of Object.keys(expected) as (keyof typeof expected & string)[])
         if (expected[field] !== found[field]) differs(`${subject}: ${field}`, expected[field], found[field]);
     },
-    earn(lotId, category, assets, dueAt) {
-      if (assets > 0n) dues.push({ lotId, category, assets, dayAt: (min(dueAt, now.blockAt) / DAY_SEC) * DAY_SEC });
+    earn(lotId, category, assets, dueAt, maxRentAssets) {
+      const dayAt = (min(dueAt, now.blockAt) / DAY_SEC) * DAY_SEC;
+      if (assets > 0n) dues.push({ lotId, category, assets, dayAt, maxRentAssets });
     },
   };
   const book = (lotId: bigint, payee: string, category: IncomeCategory, assets: bigint) => {
@@ -92,7 +98,10 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
       return;
     }
     const payee = payeeOf(due.lotId, args.payee);
-    findings.compare(subject, { ...due, payee }, { ...args, category });
+    const { maxRentAssets, ...expected } = due;
+    findings.compare(subject, { ...expected, payee }, { ...args, category });
+    if (maxRentAssets !== undefined && payee === facts.lot(due.lotId).lienHolder)
+      findings.compare(subject, { cappedAssets: minus(due.assets, maxRentAssets) }, { cappedAssets });
     book(due.lotId, payee, due.category, due.assets);
   };
   const endTransaction = () => {
@@ -102,7 +111,7 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
     }
   };
 
-  const takers = [marketAuditor(facts, findings), powerAuditor(facts, findings, audit.powerRules)];
+  const takers = [marketAuditor(facts, findings, audit.marketRules), powerAuditor(facts, findings, audit.powerRules)];
   const rentOf = rentAuditor(facts, findings, money, rentRules);
   let invoiceCount = 0;
   for (const event of events) {
@@ -111,6 +120,7 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
     facts.add(event);
     for (const take of takers) take(event);
     if (event.name === "Remitted") remitted(event.args);
+    cappedAssets = event.name === "RentCapped" ? event.args.assets : 0n;
     const rent = rentOf(event);
     if (rent === undefined) continue;
     invoiceCount++;

@@ -44,8 +44,17 @@ export interface Facts {
 export interface Findings {
   /** Reports each field of `expected` that `found` has with another value. */
   compare<Fields extends object>(subject: string, expected: Fields, found: NoInfer<Fields>): void;
-  /** Notes income that the leases must pass on in the same transaction, at the latest for the day of `dueAt`. */
-  earn(lotId: bigint, category: Exclude<IncomeCategory, "lease">, assets: bigint, dueAt: bigint): void;
+  /**
+   * Notes income that the leases must pass on in the same transaction, at the latest for the day of `dueAt`. If
+   * `maxRentAssets` is given, exactly the rest must be kept out of a lien holder's rent.
+   */
+  earn(
+    lotId: bigint,
+    category: Exclude<IncomeCategory, "lease">,
+    assets: bigint,
+    dueAt: bigint,
+    maxRentAssets?: bigint,
+  ): void;
 }
 
 export function openFacts(filed: readonly FiledEpoch[], oneAssets: bigint): Facts {

@@ -1,15 +1,16 @@
 import { utcText } from "../../protocol/calendar.ts";
 import { rightName, seriesName, type SeriesTerms, type Shortfall } from "../../protocol/compute/book.ts";
-import { rightOf } from "../../protocol/compute/rights.ts";
+import { rightOf, type Right } from "../../protocol/compute/rights.ts";
+import { stopCostOf } from "../../protocol/compute/stop.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
-import { settleDay, type SoldHour } from "../compute/days.ts";
-import { refundOf } from "../compute/refunds.ts";
-import { max, min } from "../waterfall.ts";
+import { NONE_PROVEN, rentLimitAssets, settleDay, type SoldHour } from "../compute/days.ts";
+import { refundOf, type Hours } from "../compute/refunds.ts";
+import { max, min, minus } from "../waterfall.ts";
 import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 
-// Replays the compute market's sales, and recomputes every day's settlement and every refund. Only the sales are taken
-// from the events, not the contract's results.
+// Replays the compute market's sales, and recomputes every day's settlement, every stop and every refund. Only the
+// sales and the proofs are taken from the events, not the contract's results.
 
 type Hour = { -readonly [Field in keyof SoldHour]: SoldHour[Field] };
 
@@ -21,17 +22,40 @@ interface Series {
   settledIndex: bigint;
   endIndex: bigint;
   forwardAssets: bigint;
-  /** What the market keeps for refunds, and their exact sum in assets × 10^18. */
+  /** What the market keeps for refunds, and their exact sum. */
   keptAssets: bigint;
-  owedWad: bigint;
+  owedScaled: bigint;
+  /** The fees of stops that wait for the next day. */
+  feeAssets: bigint;
 }
+
+interface Allocation {
+  readonly rightId: bigint;
+  readonly gpuCount: bigint;
+  readonly provenGpuSec: Map<bigint, bigint>;
+  isWaived: boolean;
+  /** The hours that its stop gave back, and their refund. */
+  stop?: Hours & { readonly refundAssets: bigint };
+}
+
+/** The rules in which versions of the market differ. */
+export interface MarketRules {
+  readonly settleDay: typeof settleDay;
+  /** Whether a right earns nothing from the bond. */
+  isPriceOnly(right: Right): boolean;
+}
+
+const MARKET_RULES: MarketRules = { settleDay, isPriceOnly: ({ priceAssets }) => priceAssets !== 0n };
 
 /** A day's income is dated no later than this long after the day's end. */
 const DUE_SEC = 4n * DAY_SEC;
 
 /** Returns a function that takes the next event. */
-export function marketAuditor(facts: Facts, findings: Findings): (event: IncomeEvent) => void {
+export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_RULES): (event: IncomeEvent) => void {
   const all = new Map<bigint, Series>();
+  const allocations = new Map<bigint, Allocation>();
+  /** The stopped allocation whose other hours the next refund is for. */
+  let resting: Allocation | undefined;
   const indexOf = ({ terms }: Series, at: bigint) => (at - terms.fromAt) / HOUR_SEC;
 
   /** Marks the ends of some hours as edges, and returns these hours. */
@@ -46,8 +70,8 @@ export function marketAuditor(facts: Facts, findings: Findings): (event: IncomeE
     series.keptAssets += assets;
     for (const shortfall of shortfalls) {
       series.shortfalls.push(shortfall);
-      const { paidAssets } = soldIn(series, shortfall.fromIndex, shortfall.untilIndex);
-      series.owedWad += paidAssets * (shortfall.excusedWad + shortfall.faultWad);
+      const { paidAssets, provenAssetSec } = soldIn(series, shortfall.fromIndex, shortfall.untilIndex);
+      series.owedScaled += (paidAssets * HOUR_SEC - provenAssetSec) * (shortfall.excusedWad + shortfall.faultWad);
     }
   };
 
@@ -57,7 +81,7 @@ export function marketAuditor(facts: Facts, findings: Findings): (event: IncomeE
     const timeOf = (index: bigint) => fromAt + index * HOUR_SEC;
     const nextAt = timeOf(series.settledIndex - (series.settledIndex % 24n));
     const untilIndex = min(series.endIndex, indexOf(series, nextAt + DAY_SEC));
-    const { shortfalls, ...expected } = settleDay({
+    const { shortfalls, deliveredGpuSec, ...earned } = rules.settleDay({
       service,
       lotGpuCount: facts.lot(lotId).gpuCount,
       fromIndex: series.settledIndex,
@@ -67,12 +91,18 @@ export function marketAuditor(facts: Facts, findings: Findings): (event: IncomeE
       meterAt: (index) => facts.meterAt(lotId, timeOf(index)),
       isReported: (index) => facts.isReported(timeOf(index)),
     });
+    const expected = { ...earned, spotAssets: earned.spotAssets + series.feeAssets };
     const subject = `series ${seriesName(seriesId)}, day ${utcText(nextAt).slice(0, 10)}`;
     findings.compare(subject, { dayAt: nextAt, ...expected }, { dayAt, ...result });
-    series.settledIndex = untilIndex;
+    series.owedScaled += soldIn(series, series.settledIndex, untilIndex).provenAssetSec * WAD;
+    [series.settledIndex, series.feeAssets] = [untilIndex, 0n];
     keepForRefunds(series, expected.refundAssets, shortfalls);
-    findings.earn(lotId, "spot", expected.spotAssets, nextAt + DAY_SEC + DUE_SEC);
-    findings.earn(lotId, "forward", expected.forwardAssets, nextAt + DAY_SEC + DUE_SEC);
+    const limitAssets =
+      deliveredGpuSec === undefined ? undefined : rentLimitAssets(facts.weekAssets(modelId, nextAt), deliveredGpuSec);
+    const rentAssets = limitAssets ?? earned.spotAssets + earned.forwardAssets;
+    const spotRentAssets = min(earned.spotAssets, minus(rentAssets, earned.forwardAssets));
+    findings.earn(lotId, "spot", expected.spotAssets, nextAt + DAY_SEC + DUE_SEC, spotRentAssets);
+    findings.earn(lotId, "forward", expected.forwardAssets, nextAt + DAY_SEC + DUE_SEC, rentAssets);
   };
 
   /** Reclaimed or voided hours count as not delivered. Whether a void carries the penalty is taken from the event. */
@@ -91,16 +121,77 @@ export function marketAuditor(facts: Facts, findings: Findings): (event: IncomeE
     keepForRefunds(series, paidAssets, [shortfall]);
   };
 
-  const refunded = ({ seriesId, rightId, holder, gpuCount, refund }: ArgsOf<"compute", "RightRefunded">) => {
-    const series = all.get(seriesId)!;
-    const right = rightOf(rightId);
-    const holding = { ...right, gpuCount, priceAssets: right.priceAssets || series.forwardAssets };
-    const { missedWad, ...expected } = refundOf(series.terms.service, series.shortfalls, holding);
-    series.owedWad -= missedWad;
+  /** Whether the lot lacked its evidence, so that a stop had no fee, is taken from the event. */
+  const stopped = (args: ArgsOf<"compute", "Stopped">, nowAt: bigint) => {
+    const [series, allocation] = [all.get(args.seriesId)!, allocations.get(args.allocationId)!];
+    const [right, { gpuCount }] = [rightOf(allocation.rightId), allocation];
+    const timeOf = (index: bigint) => series.terms.fromAt + index * HOUR_SEC;
+    const [fromAt, untilAt] = [timeOf(right.fromIndex), timeOf(min(right.untilIndex, series.endIndex))];
+    const [isAuctioned, priceAssets] = [right.priceAssets === 0n, right.priceAssets || series.forwardAssets];
+    const isFree = allocation.isWaived || args.feeAssets === 0n;
+    const cost = stopCostOf({ fromAt, untilAt, gpuCount, priceAssets, isAuctioned, isFree }, nowAt);
+    findings.compare(`stop of allocation ${args.allocationId}`, cost, args);
+    const { refundAssets, feeAssets } = cost;
+    allocation.stop = {
+      fromIndex: indexOf(series, cost.fromAt),
+      untilIndex: indexOf(series, cost.untilAt),
+      refundAssets,
+    };
+    if (!args.isComplaint) series.feeAssets += feeAssets;
+    if (cost.fromAt === cost.untilAt) return;
+    for (const hour of mark(args.seriesId, cost.fromAt, cost.untilAt)) {
+      hour.gpuCount -= gpuCount;
+      hour[isAuctioned ? "forwardAssets" : "spotAssets"] -= gpuCount * priceAssets;
+    }
+  };
+
+  /** The leaves of a proof are not read again. All proofs of an hour must fit into what the lot's meter lacks. */
+  const proven = ({ seriesId, allocationId, hourAt, missingGpuSec }: ArgsOf<"compute", "HourProven">) => {
+    const [series, allocation] = [all.get(seriesId)!, allocations.get(allocationId)!];
+    const [hour, index] = [mark(seriesId, hourAt, hourAt + HOUR_SEC)[0]!, indexOf(series, hourAt)];
+    allocation.provenGpuSec.set(index, (allocation.provenGpuSec.get(index) ?? 0n) + missingGpuSec);
+    const { priceAssets } = rightOf(allocation.rightId);
+    const before = hour.proven ?? NONE_PROVEN;
+    const gpuSec = before.gpuSec + missingGpuSec;
+    hour.proven = {
+      gpuSec,
+      spotAssetSec: before.spotAssetSec + priceAssets * missingGpuSec,
+      forwardAssetSec: before.forwardAssetSec + (priceAssets === 0n ? series.forwardAssets * missingGpuSec : 0n),
+    };
+    const { lotId } = series.terms;
+    const upGpuSec =
+      facts.meterAt(lotId, hourAt + HOUR_SEC).availableGpuSec - facts.meterAt(lotId, hourAt).availableGpuSec;
+    const mostGpuSec = minus(facts.lot(lotId).gpuCount * HOUR_SEC, upGpuSec);
+    findings.compare(
+      `proof of allocation ${allocationId}, ${utcText(hourAt)}`,
+      { gpuSec: min(gpuSec, mostGpuSec) },
+      { gpuSec },
+    );
+  };
+
+  const refunded = (args: ArgsOf<"compute", "RightRefunded">) => {
+    const { seriesId, rightId, holder, gpuCount, refund } = args;
+    const subject = `refund of right ${rightName(rightId)} to ${holder}`;
+    const named = allocations.get(args.allocationId);
+    if (named?.stop !== undefined) {
+      findings.compare(subject, { paidAssets: named.stop.refundAssets, indexAssets: 0n, penaltyAssets: 0n }, refund);
+      return;
+    }
+    const [series, right, allocation] = [all.get(seriesId)!, rightOf(rightId), named ?? resting];
+    resting = undefined;
+    const { missedScaled, ...expected } = refundOf(series.terms.service, series.shortfalls, {
+      ...right,
+      gpuCount,
+      priceAssets: right.priceAssets || series.forwardAssets,
+      isPriceOnly: rules.isPriceOnly(right),
+      returned: allocation?.stop,
+      provenGpuSec: allocation?.provenGpuSec,
+    });
+    series.owedScaled -= missedScaled;
     // The last refund that is owed takes what the roundings left.
-    const paidAssets = series.owedWad === 0n ? series.keptAssets : expected.paidAssets;
+    const paidAssets = series.owedScaled === 0n ? series.keptAssets : expected.paidAssets;
     series.keptAssets -= paidAssets;
-    findings.compare(`refund of right ${rightName(rightId)} to ${holder}`, { ...expected, paidAssets }, refund);
+    findings.compare(subject, { ...expected, paidAssets }, refund);
   };
 
   return (event) => {
@@ -123,11 +214,17 @@ export function marketAuditor(facts: Facts, findings: Findings): (event: IncomeE
       const { seriesKey } = rightOf(args.rightId);
       const seriesId = [...all.keys()].find((id) => rightOf(id).seriesKey === seriesKey)!;
       mark(seriesId, args.splitAt, args.splitAt);
-    } else if (name === "Allocated") mark(args.seriesId, args.fromAt, args.untilAt);
-    else if (name === "MaintenanceAnnounced") {
+    } else if (name === "Allocated") {
+      mark(args.seriesId, args.fromAt, args.untilAt);
+      allocations.set(args.allocationId, { ...args.allocation, provenGpuSec: new Map(), isWaived: false });
+    } else if (name === "MaintenanceAnnounced") {
       for (const hour of mark(args.seriesId, args.fromAt, args.untilAt)) hour.isMaintenance = true;
     } else if (name === "DaySettled") settled(args);
     else if (name === "SeriesEnded") ended(args, event.blockAt);
+    else if (name === "FeeWaived") allocations.get(args.allocationId)!.isWaived = true;
+    else if (name === "Stopped") stopped(args, event.blockAt);
+    else if (name === "HourProven") proven(args);
+    else if (name === "RestRefunded") resting = allocations.get(args.allocationId);
     else if (name === "RightRefunded") refunded(args);
   };
 }
@@ -143,15 +240,20 @@ function issued({ terms, issuedUnits }: ArgsOf<"compute", "SeriesIssued">): Seri
     endIndex,
     forwardAssets: 0n,
     keptAssets: 0n,
-    owedWad: 0n,
+    owedScaled: 0n,
+    feeAssets: 0n,
   };
 }
 
 function soldIn({ hours }: Series, fromIndex: bigint, untilIndex: bigint) {
-  const sold = { soldUnits: 0n, paidAssets: 0n };
-  for (const { gpuCount, spotAssets, forwardAssets } of hours.slice(Number(fromIndex), Number(untilIndex))) {
+  const sold = { soldUnits: 0n, paidAssets: 0n, provenAssetSec: 0n };
+  for (const { gpuCount, spotAssets, forwardAssets, proven = NONE_PROVEN } of hours.slice(
+    Number(fromIndex),
+    Number(untilIndex),
+  )) {
     sold.soldUnits += gpuCount;
     sold.paidAssets += spotAssets + forwardAssets;
+    sold.provenAssetSec += proven.spotAssetSec + proven.forwardAssetSec;
   }
   return sold;
 }

@@ -10,6 +10,16 @@ type Args<Event extends PlainEvent<"compute">["name"]> = ArgsOf<"compute", Event
 export type SeriesTerms = Args<"SeriesIssued">["terms"];
 export type Floor = Args<"FloorSet">["floor"];
 export type Shortfall = Args<"HoursMissed">["shortfall"];
+export type Bastion = Args<"BastionSet">["bastion"];
+
+export interface Hosting {
+  readonly hostGpuCount: bigint;
+  bastion: Bastion;
+  /** The operator that set the bastion. After a sale of the lot, its daemon has no say. */
+  operator: string;
+  /** Undefined if anyone may buy. */
+  readonly buyers: Set<string> | undefined;
+}
 
 export interface Series {
   readonly seriesId: bigint;
@@ -26,8 +36,14 @@ export interface Series {
   readonly shortfalls: Shortfall[];
   /** Units by right and holder. */
   readonly balances: Map<bigint, Map<string, bigint>>;
-  /** The allocations that were not refunded. */
+  /** The allocations that were neither stopped nor refunded. */
   readonly allocations: Map<bigint, Allocation>;
+  /** The stopped allocations whose other hours were not refunded. */
+  readonly stopped: Map<bigint, Allocation>;
+  hosting?: Hosting;
+  isPaused: boolean;
+  /** Whether its price takes steps. Undefined in older markets, which know neither that nor stops and proofs. */
+  isRecordedOpen?: boolean;
 }
 
 export interface Allocation {
@@ -41,6 +57,13 @@ export interface Allocation {
   deviceIndexes?: readonly bigint[];
   /** Later than `fromAt` if the devices were named late. Until then they may be another allocation's. */
   devicesFromAt?: bigint;
+  isWaived?: boolean;
+  /** The allocation that it extends, and the one that extended it last. */
+  previousId?: bigint;
+  nextId?: bigint;
+  /** By the start of the hour. */
+  provenGpuSec?: Map<bigint, bigint>;
+  stop?: Args<"Stopped">;
 }
 
 export interface Order extends Args<"OrderPlaced"> {
@@ -74,7 +97,8 @@ export function openBook(): Book {
   const all = new Map<bigint, Series>();
   const orders = new Map<bigint, Order>();
   const listings = new Map<bigint, Listing>();
-  const unassigned = new Map<bigint, Allocation>();
+  /** The allocations that may still get a refund, stopped or not. */
+  const open = new Map<bigint, Allocation>();
   /** The access key of the order that was filled last. Its allocation is the next event, apart from a payment. */
   let filled: { readonly allocationId: bigint; readonly accessKey: string } | undefined;
   const seriesOf = (rightId: bigint) => all.get(rightOf(rightId).seriesKey)!;
@@ -134,13 +158,52 @@ export function openBook(): Book {
       const { accessKey } = filled?.allocationId === allocationId ? filled : args;
       const allocation = { allocationId, rightId, user, gpuCount, fromAt, untilAt, accessKey };
       seriesOf(rightId).allocations.set(allocationId, allocation);
-      unassigned.set(allocationId, allocation);
+      open.set(allocationId, allocation);
     } else if (name === "DevicesAssigned") {
-      Object.assign(unassigned.get(args.allocationId)!, {
+      Object.assign(open.get(args.allocationId)!, {
         deviceIndexes: args.deviceIndexes,
         devicesFromAt: args.fromAt,
       });
-      unassigned.delete(args.allocationId);
+    }
+  };
+
+  const addOfHosts = ({ name, args }: PlainEvent<"compute">) => {
+    if (name === "SeriesHosted") {
+      const series = seriesOf(args.seriesId);
+      series.hosting = {
+        hostGpuCount: args.hostGpuCount,
+        bastion: { endpoint: "", hostKey: "", daemon: ZeroAddress }, // the next event sets it
+        operator: series.terms.seller,
+        buyers: args.hasBuyerList ? new Set() : undefined,
+      };
+    } else if (name === "BastionSet") {
+      Object.assign(seriesOf(args.seriesId).hosting!, { bastion: args.bastion, operator: args.operator });
+    } else if (name === "BuyersSet") {
+      const buyers = seriesOf(args.seriesId).hosting!.buyers!;
+      for (const buyer of args.buyers) buyers[args.isListed ? "add" : "delete"](buyer);
+    } else if (name === "SalesPaused" || name === "SalesResumed") {
+      seriesOf(args.seriesId).isPaused = name === "SalesPaused";
+    } else if (name === "SaleRecorded") seriesOf(args.seriesId).isRecordedOpen = args.isOpen;
+  };
+
+  const addOfDelivery = ({ name, args }: PlainEvent<"compute">) => {
+    if (name === "FeeWaived") open.get(args.allocationId)!.isWaived = true;
+    else if (name === "Extended") {
+      open.get(args.allocationId)!.nextId = args.nextId;
+      open.get(args.nextId)!.previousId = args.allocationId;
+    } else if (name === "HourProven") {
+      const proven = (open.get(args.allocationId)!.provenGpuSec ??= new Map<bigint, bigint>());
+      proven.set(args.hourAt, (proven.get(args.hourAt) ?? 0n) + args.missingGpuSec);
+    } else if (name === "Stopped") {
+      const [series, allocation] = [seriesOf(args.seriesId), open.get(args.allocationId)!];
+      allocation.stop = args;
+      const { fromAt, untilAt } = hoursOf(series, allocation.rightId);
+      if (fromAt < args.fromAt || args.untilAt < untilAt) series.stopped.set(args.allocationId, allocation);
+    } else if (name === "RestRefunded") {
+      seriesOf(open.get(args.allocationId)!.rightId).stopped.delete(args.allocationId);
+      open.delete(args.allocationId);
+    } else if (name === "RightRefunded" && !seriesOf(args.seriesId).stopped.has(args.allocationId)) {
+      open.delete(args.allocationId);
     }
   };
 
@@ -152,6 +215,8 @@ export function openBook(): Book {
       addOfSeries(event);
       addOfRights(event);
       addOfUse(event);
+      addOfHosts(event);
+      addOfDelivery(event);
     },
   };
 }
@@ -171,6 +236,8 @@ function issued({ seriesId, terms, issuedUnits }: Args<"SeriesIssued">): Series 
     shortfalls: [],
     balances: new Map(),
     allocations: new Map(),
+    stopped: new Map(),
+    isPaused: false,
   };
 }
 
@@ -180,7 +247,7 @@ function dropBid({ bids }: Series, { buyer, gpuCount, priceAssets }: Args<"BidCl
   bids.splice(bids.findLastIndex(isIt), 1);
 }
 
-/** The rights and allocations of a series that were not refunded. */
+/** The rights and allocations of a series that were neither stopped nor refunded. */
 export function claimsOf({ balances, allocations }: Series): Claim[] {
   const held = [...balances].flatMap(([rightId, holders]) => {
     const { fromIndex, untilIndex } = rightOf(rightId);

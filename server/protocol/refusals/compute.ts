@@ -17,7 +17,8 @@ export const COMPUTE_REFUSALS: Sentences = {
     `Lot ${f.text("lotId")} lacks evidence of class ${f.text("minEvidenceClass")}, or is in another country. An auditor has to attest it first.`,
   Compute_EvidenceExpires: (f) =>
     `Level ${f.text("level")} of the lot's evidence expires at ${f.time("expiresAt")}. End the window before that, or have it renewed.`,
-  Compute_LotPassed: (f) => `Lot ${f.text("lotId")} was sold, so this series sells nothing more.`,
+  Compute_LotPassed: (f) =>
+    `Lot ${f.text("lotId")} was sold. This series sells nothing until ${f.text("operator")} has set its floor, and its bastion if it has one.`,
   Compute_LotLeased: (f) =>
     `Lot ${f.text("lotId")} is leased from ${f.time("fromAt")} until ${f.time("untilAt")}, renewals included. Choose other days.`,
   Compute_HoursIssued: (f) =>
@@ -51,8 +52,32 @@ export const COMPUTE_REFUSALS: Sentences = {
   Compute_BadOrder: (f) =>
     `An order has 1 to ${f.text("maxHourCount")} hours, and expires in the future, by the end of its series.`,
   Compute_OrderNotOpen: (f) => `Order ${f.text("orderId")} is filled, closed or unknown.`,
-  Compute_AllocationNotOpen: (f) => `Allocation ${f.text("allocationId")} is unknown, or this was done already.`,
+  Compute_AllocationNotOpen: (f) =>
+    `Allocation ${f.text("allocationId")} is unknown or stopped, or this was done already.`,
   Compute_HoursEnded: (f) => `The series ends at ${f.time("endAt")}.`,
+  Compute_PartOfHost: (f) =>
+    f.text("hostGpuCount") === "0"
+      ? "A host has at least one GPU."
+      : `This series moves in whole hosts. Choose a multiple of ${f.text("hostGpuCount")} GPUs, not ${f.text("gpuCount")}.`,
+  Compute_BadBastion: () => "A bastion needs an address of at most 255 bytes and a host key of at most 1,024.",
+  Compute_NotHosted: () => "This series was issued without a bastion, and cannot get one. Issue a hosted series.",
+  Compute_NoBuyerList: () => "This series was issued without a list of buyers, and cannot get one.",
+  Compute_BuyerNotListed: (f) => `${f.text("buyer")} is not on this series' list of buyers. Ask the lot's operator.`,
+  Compute_Paused: () => "The sales of this series are paused until the lot's operator resumes them.",
+  Compute_NotAssigned: (f) =>
+    `Allocation ${f.text("allocationId")} is unknown or has no devices. They are named in the hour before its start.`,
+  Compute_NotFollowing: (f) => `An extension needs a right of the same series that begins at ${f.time("fromAt")}.`,
+  Compute_DevicesTaken: (f) =>
+    `The devices of allocation ${f.text("allocationId")} are taken after its end. Extend its last extension, or allocate the right to other devices.`,
+  Compute_ReportNotFiled: (f) =>
+    `The chain has no such report of epoch ${f.text("epoch")}. The hour may be skipped, or not reported yet.`,
+  Compute_LeafNotIncluded: (f) =>
+    `Leaf ${f.text("leafIndex")} is not in the report. Build the proof again from the published readings.`,
+  Compute_NothingProven: (f) =>
+    `The proof shows no missing time of allocation ${f.text("allocationId")} at ${f.time("hourAt")} that is not proven already.`,
+  Compute_LotBarred: (f) =>
+    `Sold hours of lot ${f.text("lotId")} were voided, so it takes no series or lease before ${f.time("untilAt")}. Choose a later start.`,
+  Compute_TooLittleGas: (f) => `This needs ${f.text("neededGasUnits")} gas to spare. Send it with a higher gas limit.`,
   Compute_Firm: () =>
     "The forward sales of this series count in a facility's value, so its hours cannot be taken back.",
   Facility_RentTooLow: (f) =>

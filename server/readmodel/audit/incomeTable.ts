@@ -24,15 +24,20 @@ export interface Remittance {
   readonly assets: bigint;
   /** Whether the facility held the lot's lien. Only then does its event count the money as rent. */
   readonly isPledged: boolean;
+  /** The part that is no rent even then. */
+  readonly cappedAssets?: bigint;
 }
 
 /** All remittances to a facility, the oldest first. */
 export async function remittancesTo({ db }: View, facility: string, asset: string): Promise<Remittance[]> {
   const remitted = eventSql("leases", "Remitted", "e");
+  const capped = eventSql("leases", "RentCapped", "c");
   const lien = eventSql("registry", ["LienTaken", "LienReleased"], "l");
   const { rows } = await db.query<Remittance>(
     `select ${EVENT_ID} "eventId", ${remitted.text("category")}::int4 "categoryIndex",
        ${remitted.text("assets")}::numeric assets,
+       coalesce((select ${capped.text("assets")}::numeric from events c
+         where ${capped.is} and c.block = e.block and c.log_index = e.log_index - 1), 0) "cappedAssets",
        coalesce((select l.name = 'LienTaken' and ${lien.text("holder")} = $1 from events l where ${lien.is}
            and ${lien.text("lotId")} = ${remitted.text("lotId")} and (l.block, l.log_index) < (e.block, e.log_index)
          order by l.block desc, l.log_index desc limit 1), false) "isPledged"
@@ -68,7 +73,9 @@ export function incomeTable(
     for (; collectedCount < remittances.length; collectedCount++) {
       const remittance = remittances[collectedCount]!;
       if (remittance.eventId > BigInt(eventId)) break;
-      add(remittance.isPledged ? RENT : prices, -remittance.assets);
+      const rentAssets = remittance.isPledged ? remittance.assets - (remittance.cappedAssets ?? 0n) : 0n;
+      add(RENT, -rentAssets);
+      add(prices, rentAssets - remittance.assets);
       add(CATEGORIES[remittance.categoryIndex] ?? `Category ${remittance.categoryIndex}`, remittance.assets);
     }
   }

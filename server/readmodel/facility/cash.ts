@@ -62,7 +62,12 @@ const remitted = eventSql("leases", "Remitted", "r");
 const REMITTED = `select coalesce(sum(${remitted.text("assets")}::numeric), 0) from events r
   where ${remitted.is} and ${remitted.text("payee")} = $1 and ${remitted.text("asset")} = $2`;
 
-// Such income counts as rent only if the payee held the lot's lien then.
+// Such income counts as rent only if the payee held the lot's lien then, and without the part that the event before it
+// has capped.
+const capped = eventSql("leases", "RentCapped", "c");
+const CAPPED = `select coalesce(sum(${capped.text("assets")}::numeric), 0) from events c
+  join events r on r.block = c.block and r.log_index = c.log_index + 1
+  where ${capped.is} and ${remitted.text("payee")} = $1 and ${remitted.text("asset")} = $2`;
 const lien = eventSql("registry", ["LienTaken", "LienReleased"], "n");
 const lienTaken = eventSql("registry", "LienTaken", "n");
 const IS_OF_PLEDGED_LOT = `(select ${lienTaken.is} and ${lienTaken.text("holder")} = $1 from events n
@@ -92,7 +97,8 @@ async function rentOf(db: Db, payee: string, asset: string): Promise<{ paid: big
 export async function relatedPartyBps({ db, head }: View, payee: string, asset: string): Promise<number> {
   const marked = eventSql("leases", "MarkedRelated", "m");
   const { rows } = await db.query<{ total: bigint; related: bigint }>(
-    `select coalesce(sum(paid.assets), 0) + (${REMITTED} and r.block <= $3 and ${IS_OF_PLEDGED_LOT}) total,
+    `select coalesce(sum(paid.assets), 0) + (${REMITTED} and r.block <= $3 and ${IS_OF_PLEDGED_LOT})
+       - (${CAPPED} and r.block <= $3) total,
        coalesce(sum(paid.assets) filter (where paid.is_related), 0) related
      from (select ${PAID_ASSETS} assets,
          ${opened.text("terms.relatedParty")}::boolean or exists (select from events m where ${marked.is}

@@ -1,29 +1,22 @@
 import { expect } from "chai";
-import { randomOf } from "../../../world/random.ts";
 import { LOT_1 } from "../enforcement-world.ts";
 import { DAY, USD } from "../facility-world.ts";
-import {
-  ALL,
-  AUCTIONED,
-  BOND,
-  computeStage,
-  hour,
-  partOf,
-  PRICE,
-  PRICING,
-  SERVICE,
-  type Outages,
-  type Stage,
-} from "./stage.ts";
+import { ALL, AUCTIONED, BOND, computeStage, hour, partOf, PRICE, SERVICE, type Outages, type Stage } from "./stage.ts";
 
 describe("ComputeMarket: delivery", () => {
   let s: Stage;
   beforeEach(async () => (s = await computeStage()));
   const refundOf = async (rightId: bigint) => [...(await s.market.refundOf(rightId, 1))];
-  /** Alice has one GPU for the first ten hours. */
-  const sold = async (service = {}) => {
-    const seriesId = await s.issue({ service: { ...SERVICE, ...service } });
+  /** Alice has one GPU for the first ten hours, from the spot sale. */
+  const spot = async () => {
+    const seriesId = await s.issue();
     return { seriesId, rightId: await s.buy(s.alice, seriesId, 0, 10, 1) };
+  };
+  /** Alice has won all GPUs. The right is that to their first ten hours. */
+  const sold = async (service = {}) => {
+    const seriesId = await s.auction(s.alice, 8, { service: { ...SERVICE, ...service } });
+    await s.market.connect(s.alice).split(seriesId, 8, hour(10));
+    return { seriesId, rightId: partOf(seriesId, 0, 10) };
   };
   const refundAfter = async (outages: Outages, service = {}) => {
     const { seriesId, rightId } = await sold(service);
@@ -33,7 +26,7 @@ describe("ComputeMarket: delivery", () => {
   };
 
   it("pays for a whole day, used or not, from its two midnight meters, and needs no meter without sales", async () => {
-    const { seriesId, rightId } = await sold();
+    const { seriesId, rightId } = await spot();
     await s.refuses(s.market.settle(seriesId, 1), "TooEarly").withArgs(hour(24));
     await s.record([0, 24]);
     await s.refuses(s.market.refundRight(s.alice, rightId), "NotSettled");
@@ -58,7 +51,7 @@ describe("ComputeMarket: delivery", () => {
     await s.market.settle(seriesId, 1);
     expect(await refundOf(partOf(rightId, 0, 9))).to.deep.equal([0n, 0n, 0n]);
     expect(await refundOf(partOf(rightId, 9, 10))).to.deep.equal([PRICE, 0n, PRICE / 10n]);
-    expect(await s.income()).to.equal(18n * USD);
+    expect(await s.income()).to.equal(22n * 8n * PRICE - 1n);
   });
 
   for (const [indexAssets, moreAssets] of [
@@ -86,12 +79,12 @@ describe("ComputeMarket: delivery", () => {
   });
 
   it("takes the penalty one second below the floor", async () => {
-    expect(await refundAfter({ 3: { down: 6_913 } })).to.deep.equal([480_070n, 0n, 48_006n]);
+    expect(await refundAfter({ 3: { down: 6_913 } })).to.deep.equal([480_069n, 0n, 48_006n]);
   });
 
   it("excuses curtailment up to the day's flexibility, and no more", async () => {
     const { seriesId, rightId } = await sold({ flexibilityBps: 1_000 });
-    await s.buy(s.bob, seriesId, 0, 3, 1);
+    await s.market.connect(s.alice).split(rightId, 1, hour(3));
     await s.record([0, 3, 10, 24], Object.fromEntries([0, 1, 2, 3].map((index) => [index, { curtailed: ALL }])));
     await s.market.settle(seriesId, 1);
     expect(await refundOf(rightId)).to.deep.equal([4n * PRICE, 0n, 320_000n]); // 2.4 of the 4 hours are excused
@@ -136,7 +129,7 @@ describe("ComputeMarket: delivery", () => {
     await s.market.connect(s.bob).bid(seriesId, 1, PRICE + 1n);
     await s.reach(hour(-24));
     await s.market.clear(seriesId);
-    const rightId = await s.buy(s.alice, seriesId, 0, 24, 1);
+    const rightId = await s.buy(s.alice, seriesId, 0, 24, 7);
     await s.fix(0, 9n * USD);
     await s.record([0, 24, 48], { 0: { down: ALL }, 1: { down: ALL }, 2: { down: 1 } });
     const [missed] = await s.eventsOf(s.market.settle(seriesId, 2), "HoursMissed");
@@ -148,26 +141,26 @@ describe("ComputeMarket: delivery", () => {
       9n * USD,
       true,
     ]);
-    expect(await s.income()).to.equal(43_999_930n + 43_999_952n + 48_000_024n);
+    expect(await s.income()).to.equal(307_999_513n + 43_999_952n + 48_000_024n);
     expect(await refundOf(seriesId)).to.deep.equal([4_000_071n, 2_000_034n, 400_007n]);
     await s.market.refundRight(s.bob, seriesId);
-    expect(await refundOf(rightId)).to.deep.equal([4_000_071n, 2_000_034n, 400_006n]);
+    expect([...(await s.market.refundOf(rightId, 7))]).to.deep.equal([28_000_488n, 0n, 0n]);
   });
 
   it("keeps the bond until the refund is paid, and pays it once", async () => {
     const { seriesId, rightId } = await sold();
-    await s.market.connect(s.alice).allocate(rightId, 1, "");
+    await s.market.connect(s.alice).allocate(rightId, 8, "");
     await s.record([0, 10, 24], { 3: { down: ALL } });
     await s.market.settle(seriesId, 1);
-    expect((await s.market.statusOf(seriesId)).lockedAssets).to.equal(1_200_000n);
+    expect((await s.market.statusOf(seriesId)).lockedAssets).to.equal(240n * USD); // 60 % of the next day and the outage
     await s.refuses(s.market.refundRight(s.alice, rightId), "NothingHeld");
-    expect(await s.gainOf(s.alice, () => s.market.refundAllocation(1))).to.equal(2_200_000n);
+    expect(await s.gainOf(s.alice, () => s.market.refundAllocation(1))).to.equal(8n * 2_200_000n);
     for (const allocationId of [1, 2]) await s.refuses(s.market.refundAllocation(allocationId), "AllocationNotOpen");
-    expect((await s.market.statusOf(seriesId)).lockedAssets).to.equal(0);
+    expect((await s.market.statusOf(seriesId)).lockedAssets).to.equal(230_400_000n);
   });
 
   it("leaves the rights that a contract holds to it, for 90 days", async () => {
-    const { seriesId, rightId } = await sold();
+    const { seriesId, rightId } = await spot();
     await s.seller.reclaim(seriesId, hour(0));
     await s.networkHelpers.setCode(s.alice.address, "0x00");
     await s.refuses(s.market.refundRight(s.alice, rightId), "TooEarly").withArgs(hour(48) + 90 * DAY);
@@ -175,48 +168,38 @@ describe("ComputeMarket: delivery", () => {
     expect(await s.gainOf(s.alice, () => s.market.refundRight(s.alice, rightId))).to.equal(20n * USD);
   });
 
-  for (const seed of [1, 2, 3])
-    it(`charges for what was available and ends empty, in random history ${seed}`, async () => {
-      const random = randomOf(seed);
-      const below = (count: number) => Math.floor(random() * count);
-      const seriesId = await s.issue({
-        pricing: { ...PRICING, stepBps: 300 },
-        service: { ...SERVICE, flexibilityBps: 100, noticeSec: 3600 },
-      });
-      const outages: Outages = {};
-      for (let i = 0; i < 9; ++i) outages[below(48)] = { down: below(ALL / 2), curtailed: below(ALL / 2) };
-      const [endIndex, rightIds] = [30 + below(15), new Set<bigint>()];
-      let [dueAssets, allocationCount] = [0, 0];
-      for (let now = 0; now < 26; now += 1 + below(3)) {
-        await s.reach(hour(now));
-        const from = now + 1 + below(8);
-        const until = from + 1 + below(14);
-        const { priceAssets, freeGpuCount } = await s.market.quote(seriesId, hour(from), hour(until));
-        const gpuCount = Math.min(Number(freeGpuCount), 1 + below(3));
-        if (gpuCount === 0) continue;
-        const rightId = await s.buy(s.alice, seriesId, from, until, gpuCount);
-        if (below(2) === 0) rightIds.add(rightId);
-        else await s.market.connect(s.alice).allocate(rightId, gpuCount, `key ${++allocationCount}`);
-        for (let i = from; i < Math.min(until, endIndex); ++i)
-          dueAssets +=
-            Number(priceAssets) * gpuCount * (1 - ((outages[i]?.down ?? 0) + (outages[i]?.curtailed ?? 0)) / ALL);
-      }
-      await s.seller.reclaim(seriesId, hour(endIndex));
-      await s.seller.withdrawBond(seriesId, BOND - (await s.market.statusOf(seriesId)).lockedAssets, s.sponsor);
-      for (const day of [0, 1]) await s.fix(day, 4n * USD);
-      await s.record([...Array(49).keys()], outages);
-      await s.market.settle(seriesId, 2);
-      for (const rightId of rightIds) await s.market.refundRight(s.alice, rightId);
-      for (let i = 1; i <= allocationCount; ++i) await s.market.refundAllocation(i);
+  describe("of a lot that is sold in part", () => {
+    /** Alice has four of the eight GPUs for the first two hours. */
+    const refundIf = async (outages: Outages) => {
+      const seriesId = await s.issue();
+      const rightId = await s.buy(s.alice, seriesId, 0, 2, 4);
+      await s.fix(0, 3n * USD);
+      await s.record([0, 2, 24], outages);
+      await s.market.settle(seriesId, 1);
+      return [...(await s.market.refundOf(rightId, 4))];
+    };
 
-      expect(Number(await s.income())).to.be.within(dueAssets - 9, dueAssets);
-      const { funds, supply } = await s.market.statusOf(seriesId);
-      expect([
-        supply.freeUnits,
-        supply.heldUnits,
-        supply.usedUnits + supply.retiredUnits + supply.lapsedUnits,
-      ]).to.deep.equal([0n, 0n, 384n]);
-      await s.seller.withdrawBond(seriesId, funds.bondAssets, s.sponsor);
-      expect(await s.asset.balanceOf(s.market)).to.equal(0);
+    it("refunds nothing while the unsold GPUs are off", async () => {
+      expect(await refundIf({ 0: { down: ALL / 2 }, 1: { down: ALL / 2 } })).to.deep.equal([0n, 0n, 0n]);
+      expect(await s.income()).to.equal(8n * PRICE);
     });
+
+    it("refunds what the available time is below the sold time, at the price alone", async () => {
+      expect(await refundIf({ 0: { down: ALL }, 1: { down: ALL / 2 + 3600 } })).to.deep.equal([5n * PRICE, 0n, 0n]);
+    });
+
+    it("refunds a skipped hour, however much was available in the others", async () => {
+      await s.meters.skip(hour(0) / 3600);
+      expect(await refundIf({ 0: { down: ALL } })).to.deep.equal([4n * PRICE, 0n, 0n]);
+    });
+
+    it("measures the availability floor and the flexibility against the sold time", async () => {
+      const seriesId = await s.auction(s.alice, 1, { service: { ...SERVICE, flexibilityBps: 1_000 } });
+      // Of the 86,400 sold seconds, 8,640 may be curtailed and 864 may be missing without a penalty.
+      await s.record([0, 24], { 0: { curtailed: 24 * ALL - 86_400 + 8_640 + 865 } });
+      const [event] = await s.eventsOf(s.market.settle(seriesId, 1), "HoursMissed");
+      expect([...(event!["missed"] as bigint[])]).to.deep.equal([0n, 0n, 8_640n, 865n]);
+      expect((await refundOf(seriesId))[2]).to.equal(48_055n);
+    });
+  });
 });

@@ -61,16 +61,16 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     const allocation = [earlyId, s.bob.address, 1, false, false];
     await tells(bob.allocate(earlyId, 1, "key"), "Allocated", 1, seriesId, allocation, hour(2), hour(7), "key");
 
-    // All three GPUs miss one of their ten hours.
-    await s.record([0, 2, 7, 12, 24], { 3: { down: ALL } });
-    await tells(s.market.settle(seriesId, 1), "DaySettled", seriesId, hour(0), [30, 27n * PRICE, 0, 3n * PRICE], 1_044);
-    const refund = [PRICE, 0, PRICE / 10n];
+    // The lot has 12 GPU-hours for the 15 that are sold in the first five hours.
+    await s.record([0, 2, 7, 12, 24], { 3: { down: 5 * ALL - 12 * 3600 } });
+    await tells(s.market.settle(seriesId, 1), "DaySettled", seriesId, hour(0), [30, 27n * PRICE, 0, 3n * PRICE], 1_171);
+    const refund = [PRICE, 0, 0];
     await tells(s.market.refundRight(s.alice, earlyId), "RightRefunded", seriesId, s.alice, earlyId, 0, 1, refund);
     await s.asset.setBlacklisted(s.bob, true);
     const refunded = s.market.refundAllocation(1);
     await tells(refunded, "RightRefunded", seriesId, s.bob, earlyId, 1, 1, refund);
-    await tells(refunded, "PaymentKept", s.bob, 2_200_000n);
-    await tells(bob.collect(s.carol), "PaymentCollected", s.bob, s.carol, 2_200_000n);
+    await tells(refunded, "PaymentKept", s.bob, PRICE);
+    await tells(bob.collect(s.carol), "PaymentCollected", s.bob, s.carol, PRICE);
   });
 
   it("describe an order and its end", async () => {

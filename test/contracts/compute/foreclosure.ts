@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { COST_1, LOT_1, openLease } from "../enforcement-world.ts";
 import { at, DAY, USD } from "../facility-world.ts";
-import { AUCTIONED, computeStage, hour, PRICE, type Stage } from "./stage.ts";
+import { AUCTIONED, computeStage, floorOf, hour, PRICE, SERVICE, type Stage } from "./stage.ts";
 
 // Hours of a pledged lot. The window of a late series begins on 1 June, long after the facility is enforced.
 
@@ -46,6 +46,29 @@ describe("ComputeMarket: hours of a pledged lot", () => {
     const laterId = await s.issue({ fromAt: hour(LATE + 48), untilAt: hour(LATE + 96) });
     await s.refuses(s.market.declareVoid(laterId), "NoDoubt");
     await expect(s.market.declareVoid(seriesId)).to.emit(s.market, "SeriesEnded");
+  });
+
+  it("are not voided once the lot's buyer has taken the series over", async () => {
+    const seriesId = await sold(LATE);
+    await offer();
+    await s.facility.connect(s.alice).buy(LOT_1, COST_1 * USD);
+    await s.market.connect(s.alice).setFloor(seriesId, floorOf(USD));
+    await s.refuses(s.market.declareVoid(seriesId), "NoDoubt");
+  });
+
+  it("that the sponsor has voided do not keep the lot's buyer from letting it", async () => {
+    const [fromAt, untilAt] = [at("2027-01-30"), at("2027-03-02")];
+    const seriesId = await s.auction(s.bob, 1, { fromAt, untilAt, service: { ...SERVICE, noticeSec: 30 * DAY } });
+    await s.registry.revokeAttestation(LOT_1, 2);
+    await s.reach(fromAt - 7 * DAY);
+    await s.market.doubt(seriesId);
+    await s.time.increase(7 * DAY);
+    await s.market.declareVoid(seriesId);
+    await offer();
+    const ask = async () => s.market.requireLettable(LOT_1, await s.time.latest(), untilAt);
+    await s.refuses(ask(), "LotBarred");
+    await s.facility.connect(s.alice).buy(LOT_1, COST_1 * USD);
+    await ask();
   });
 
   it("are voided also if the buyer keeps the lot's lease", async () => {

@@ -56,6 +56,35 @@ describe("ComputeMarket: income", () => {
         .withArgs(106n * USD, 106n * USD, 106n * USD);
     });
 
+    it("counts as rent only twice last week's index for the delivered time, the auction's first", async () => {
+      const seriesId = await auctioned([s.alice], 5n * USD);
+      await s.seller.setFloor(seriesId, floorOf(5n * USD));
+      await s.buy(s.bob, seriesId, 0, 24, 6);
+      await s.perform();
+      await s.fix(-5, PRICE);
+      await s.fix(0, 9n * USD);
+      await s.record([0, 24], { 0: { down: 6 * 8 * 3600 } });
+      // 144 GPU-hours are delivered. They earn 720, and 576 of that are rent.
+      await expect(s.market.settle(seriesId, 1))
+        .to.emit(s.leases, "RentCapped")
+        .withArgs(LOT_1, s.facility, SPOT, 144n * USD);
+      expect([...(await s.leases.collectableOf(s.facility, s.asset))]).to.deep.equal([576n * USD, 0n]);
+      expect((await s.leases.revenueAssets(s.facility, s.asset)).totalAssets).to.equal(576n * USD);
+      await s.facility.collect();
+      expect(await s.facility.principalAssets()).to.equal(144n * USD);
+    });
+
+    it("counts the fee of a stop as no rent, also without an index", async () => {
+      await s.perform();
+      const seriesId = await s.issue();
+      await s.market.connect(s.alice).allocate(await s.buy(s.alice, seriesId, 0, 20, 1), 1, "");
+      await s.market.connect(s.alice).stop(1, false);
+      await s.reach(hour(24));
+      await s.market.settle(seriesId, 1);
+      await s.facility.collect();
+      expect([await s.facility.periodRentAssets(), await s.facility.principalAssets()]).to.deep.equal([0n, 2n * PRICE]);
+    });
+
     it("makes a payment date wait for the days that belong to it, and gives it no others", async () => {
       await s.perform();
       // The date is hour 648. The income of the first day is due then, that of the second a day later.

@@ -3,7 +3,7 @@ import { id, type ContractTransactionResponse } from "ethers";
 import { LOT_1 } from "../enforcement-world.ts";
 import { USD } from "../facility-world.ts";
 import { MODEL } from "../reports.ts";
-import { computeStage, hour, partOf, type Stage } from "./stage.ts";
+import { computeStage, hour, partOf, PRICE, type Stage } from "./stage.ts";
 
 describe("ComputeMarket: rights", () => {
   let s: Stage;
@@ -52,16 +52,68 @@ describe("ComputeMarket: rights", () => {
   it("are resold up to what was listed and is still held", async () => {
     await s.refuses(alice.list(rightId, 4, USD), "BadGpuCount");
     await s.refuses(alice.list(rightId, 1, 0), "PriceBelow");
-    await alice.list(rightId, 2, 3n * USD);
-    await s.refuses(bob.buyListed(1, 1, 3n * USD - 1n), "PriceAbove");
-    expect(await s.gainOf(s.alice, () => bob.buyListed(1, 1, 3n * USD))).to.equal(30n * USD);
+    await s.refuses(alice.list(rightId, 2, PRICE + 1n), "PriceAbove").withArgs(PRICE + 1n, PRICE);
+    await alice.list(rightId, 2, PRICE);
+    await s.refuses(bob.buyListed(1, 1, PRICE - 1n), "PriceAbove");
+    expect(await s.gainOf(s.alice, () => bob.buyListed(1, 1, PRICE))).to.equal(10n * PRICE);
     expect(await s.market.balanceOf(s.bob, rightId)).to.equal(10);
-    await s.refuses(bob.buyListed(1, 2, 3n * USD), "BadGpuCount");
+    await s.refuses(bob.buyListed(1, 2, PRICE), "BadGpuCount");
     await alice.allocate(rightId, 2, "");
-    await lacks(bob.buyListed(1, 1, 3n * USD));
+    await lacks(bob.buyListed(1, 1, PRICE));
     await s.refuses(bob.delist(1), "NotAllowed");
     await alice.delist(1);
-    await s.refuses(bob.buyListed(1, 1, 3n * USD), "BadGpuCount");
+    await s.refuses(bob.buyListed(1, 1, PRICE), "BadGpuCount");
+  });
+
+  it("of an auction are resold up to their refund cap", async () => {
+    const wonId = await s.auction(s.alice, 1, { gpuCount: 4 });
+    await s.refuses(alice.list(wonId, 1, 3n * USD + 1n), "PriceAbove").withArgs(3n * USD + 1n, 3n * USD);
+    await alice.list(wonId, 1, 3n * USD);
+  });
+
+  describe("describe themselves to wallets", () => {
+    const decoded = (uri: string, type: string) => {
+      expect(uri.split(",")[0]).to.equal(`data:${type};base64`);
+      return Buffer.from(uri.split(",")[1]!, "base64").toString();
+    };
+    const metadataOf = async (ofId: bigint) =>
+      JSON.parse(decoded(await s.market.uri(ofId), "application/json")) as { image: string; properties: object };
+
+    it("in JSON with a picture, and without a server", async () => {
+      const { image, ...rest } = await metadataOf(rightId);
+      expect(rest).to.deep.equal({
+        name: "H100 SXM hours, 2027-01-04 02:00 to 2027-01-04 12:00 UTC",
+        description:
+          "One unit is one GPU of lot 1 for one hour. The right moves in multiples of 10, and lapses with its hours.",
+        decimals: 0,
+        properties: {
+          seriesId: String(seriesId),
+          lotId: "1",
+          model: MODEL,
+          country: "US",
+          fromAt: hour(2),
+          untilAt: hour(12),
+          sale: "spot",
+          priceAssets: String(PRICE),
+          asset: s.terms.asset,
+        },
+      });
+      expect(decoded(image, "image/svg+xml")).to.match(/^<svg .*>H100 SXM<.*>from 2027-01-04 02:00 UTC<.*<\/svg>$/);
+      const wonId = await s.auction(s.alice, 1, { gpuCount: 4 });
+      expect((await metadataOf(wonId)).properties).to.include({ sale: "auction", priceAssets: String(PRICE) });
+      for (const wrongId of [1n, partOf(rightId, 5, 5), partOf(rightId, 0, 49)])
+        await s.refuses(s.market.uri(wrongId), "UnknownSeries");
+    });
+
+    it("with no markup from the name of a model", async () => {
+      const model = `a"}\\<b>&'\n`;
+      await s.registry.addModel(model, 700);
+      await s.registry.connect(s.sponsor).registerLot(1, id(model), 8, USD, 1, id("odd"));
+      await s.registry.attest(3, 2, 2n ** 40n, id("report"));
+      const { image, properties } = await metadataOf(await s.issue({ lotId: 3n, modelId: id(model) }));
+      expect(properties).to.include({ model: "a????b????" });
+      expect(decoded(image, "image/svg+xml")).to.contain(">a????b????<");
+    });
   });
 
   it("are not resold once their lot no longer backs them, or they were reclaimed or have begun", async () => {

@@ -3,7 +3,19 @@ import { id } from "ethers";
 import { LOT_1 } from "../enforcement-world.ts";
 import { DAY, USD } from "../facility-world.ts";
 import { MODEL } from "../reports.ts";
-import { ALL, AUCTIONED, BOND, computeStage, floorOf, hour, partOf, PRICE, PRICING, type Stage } from "./stage.ts";
+import {
+  ALL,
+  AUCTIONED,
+  BOND,
+  computeStage,
+  floorOf,
+  hour,
+  partOf,
+  PRICE,
+  PRICING,
+  SERVICE,
+  type Stage,
+} from "./stage.ts";
 
 describe("ComputeMarket: sales", () => {
   let s: Stage;
@@ -59,6 +71,22 @@ describe("ComputeMarket: sales", () => {
     });
   });
 
+  it("sells no hour and takes no bid for a time that a power event has, except within a flexibility", async () => {
+    const firmId = await s.issue({ gpuCount: 2 });
+    const flexibleId = await s.issue({ firstDeviceIndex: 2, gpuCount: 2, service: { ...SERVICE, flexibilityBps: 1 } });
+    const wonId = await s.issue({ firstDeviceIndex: 4, gpuCount: 2, forward: { gpuCount: 1, closesAt: hour(-24) } });
+    const terms = { siteId: 1, kind: 0, minEvidenceClass: 2, toleranceBps: 2_000, utcOffsetSec: 0 };
+    await s.power.connect(s.carol).open({ ...terms, capAssetsPerMWh: USD }, "");
+    await s.power.connect(s.sponsor).join(1);
+    const event = { programmeId: 1, fromAt: hour(5), untilAt: hour(7), wantedWh: 100, assetsPerMWh: USD };
+    await s.power.connect(s.carol).announce(event, "");
+    await s.power.connect(s.sponsor).commit(1, LOT_1, 100);
+    for (const send of [() => s.buy(s.alice, firmId, 6, 9, 1), () => s.market.connect(s.alice).bid(wonId, 1, PRICE)])
+      await expect(send()).to.be.revertedWithCustomError(s.power, "Power_HourTaken");
+    await s.buy(s.alice, firmId, 7, 9, 1);
+    await s.buy(s.alice, flexibleId, 0, 9, 1);
+  });
+
   describe("the posted price", () => {
     it("rises above the target, rests at it and falls below it, rounded up", async () => {
       const seriesId = await s.issue({ pricing: { ...MOVING.pricing, startAssets: PRICE + 1n } });
@@ -92,6 +120,59 @@ describe("ComputeMarket: sales", () => {
         .to.equal(await posted(touched))
         .and.be.below(PRICE);
     });
+
+    it("stands while the series is recorded as closed, whatever closed it", async () => {
+      const seriesId = await s.issue(MOVING);
+      await s.reach(hour(0));
+      await s.registry.connect(s.sponsor).passLot(LOT_1, s.bob);
+      await expect(s.market.reprice(seriesId)).to.emit(s.market, "SaleRecorded").withArgs(seriesId, false);
+      await s.reach(hour(10));
+      await expect(s.market.reprice(seriesId)).not.to.emit(s.market, "SaleRecorded");
+      expect(await posted(seriesId)).to.equal(1_940_000n);
+      await s.market.connect(s.bob).setFloor(seriesId, floorOf(USD));
+      await s.reach(hour(11));
+      expect(await posted(seriesId)).to.equal(1_881_800n);
+    });
+
+    it("moves again after a purchase, and stands until a late auction is cleared", async () => {
+      const seriesId = await s.issue({ ...MOVING, ...AUCTIONED });
+      await s.reach(hour(5));
+      await s.market.clear(seriesId);
+      await s.registry.revokeAttestation(LOT_1, 1);
+      await s.market.reprice(seriesId);
+      await s.registry.renew(LOT_1, 1, 2n ** 40n, id("report"));
+      const { isRecordedOpen, isOpen } = await s.market.saleOf(seriesId);
+      expect([isRecordedOpen, isOpen]).to.deep.equal([false, true]);
+      await s.reach(hour(9));
+      expect(await s.buy(s.alice, seriesId, 20, 21, 1)).to.equal(partOf(seriesId, 20, 21, PRICE));
+      await s.reach(hour(10));
+      expect(await posted(seriesId)).to.equal(1_940_000n);
+    });
+
+    it("cannot be stopped by a call with too little gas", async () => {
+      await s.perform();
+      const seriesId = await s.issue(MOVING);
+      await s.refuses(s.market.reprice(seriesId, { gasLimit: 140_000 }), "TooLittleGas");
+    });
+
+    for (const [flexibilityBps, stepCount] of [
+      [0, 298],
+      [100, 300],
+    ] as const)
+      it(`takes ${stepCount} steps in 300 hours of which a curtailment has two, at a flexibility of ${flexibilityBps}`, async () => {
+        const pricing = { ...MOVING.pricing, stepBps: 10 };
+        const seriesId = await s.issue({ untilAt: hour(312), pricing, service: { ...SERVICE, flexibilityBps } });
+        const terms = { siteId: 1, kind: 0, minEvidenceClass: 2, toleranceBps: 2_000, utcOffsetSec: 0 };
+        await s.power.connect(s.carol).open({ ...terms, capAssetsPerMWh: USD }, "");
+        await s.power.connect(s.sponsor).join(1);
+        const event = { programmeId: 1, fromAt: hour(255), untilAt: hour(257), wantedWh: 100, assetsPerMWh: USD };
+        await s.power.connect(s.carol).announce(event, "");
+        await s.power.connect(s.sponsor).commit(1, LOT_1, 100);
+        await s.reach(hour(299));
+        let assets = PRICE;
+        for (let i = 0; i < stepCount; ++i) assets -= assets / 1000n;
+        expect(await posted(seriesId)).to.equal(assets);
+      });
 
     it("stays between floor and cap, and a lower floor does not reach back", async () => {
       const seriesId = await s.issue({ pricing: { ...MOVING.pricing, capAssets: 2_050_000n } });
@@ -298,7 +379,7 @@ describe("ComputeMarket: sales", () => {
       await expect(s.market.clear(seriesId)).to.emit(s.market, "AuctionCleared").withArgs(seriesId, 1, PRICE);
     });
 
-    it("returns all bids if the seller takes hours back, or the lot cannot be sold in time", async () => {
+    it("returns all bids if the seller takes hours back before the close, or nobody clears in time", async () => {
       const seriesId = await s.issue({ forward: { gpuCount: 6, closesAt: hour(-80) } });
       await s.market.connect(s.alice).bid(seriesId, 1, PRICE);
       const before = await s.networkHelpers.takeSnapshot();
@@ -308,8 +389,10 @@ describe("ComputeMarket: sales", () => {
       await before.restore();
       await s.registry.connect(s.sponsor).swapDevices(LOT_1, id("other"));
       await s.refuses(s.market.connect(s.bob).bid(seriesId, 1, PRICE), "NotBacked");
+      const late = await s.networkHelpers.takeSnapshot();
       await s.time.setNextBlockTimestamp(hour(-80) + 3 * DAY - 1);
-      await s.refuses(s.market.clear(seriesId), "NotBacked");
+      await expect(s.market.clear(seriesId)).to.emit(s.market, "AuctionCleared").withArgs(seriesId, 1, PRICE);
+      await late.restore();
       await s.time.setNextBlockTimestamp(hour(-80) + 3 * DAY);
       expect(await s.gainOf(s.alice, () => s.market.clear(seriesId))).to.equal(96n * USD);
     });

@@ -179,16 +179,36 @@ describe("ComputeMarket: series", () => {
     });
   });
 
-  describe("the bond", () => {
-    it("covers the worst refund and penalty of what is sold, rounded up, and the rest can leave", async () => {
-      const seriesId = await s.issue({ pricing: { ...PRICING, startAssets: PRICE + 1n } }, floorOf(USD), 1_200_000n);
-      await s.refuses(s.buy(s.alice, seriesId, 0, 1, 1), "BondShort").withArgs(seriesId, 1_200_000n, 1_200_001n);
-      await s.seller.postBond(seriesId, 1);
+  describe("after a sale of the lot", () => {
+    it("sells again, for the buyer, once that has set the floor", async () => {
+      const seriesId = await s.issue();
+      await s.registry.connect(s.sponsor).passLot(LOT_1, s.bob);
+      await s.refuses(s.seller.setFloor(seriesId, floorOf(1n)), "NotAllowed").withArgs(s.sponsor, s.bob);
+      await s.market.connect(s.bob).setFloor(seriesId, floorOf(3n * USD));
       await s.buy(s.alice, seriesId, 0, 1, 1);
+      await s.record([0, 24]);
+      await s.market.settle(seriesId, 1);
+      expect(await s.leases.collectableAssets(s.bob, s.asset)).to.equal(3n * USD);
+    });
+  });
+
+  describe("the bond", () => {
+    it("covers the worst refund and penalty of what an auction sold, rounded up, and the rest can leave", async () => {
+      const seriesId = await s.issue(AUCTIONED);
+      await s.market.connect(s.alice).bid(seriesId, 1, PRICE + 1n);
+      await s.reach(hour(-24));
+      await s.market.clear(seriesId);
       await s.seller.postBond(seriesId, 5);
-      await s.refuses(s.seller.withdrawBond(seriesId, 6, s.bob), "BondShort");
-      expect(await s.gainOf(s.bob, () => s.seller.withdrawBond(seriesId, 5, s.bob))).to.equal(5);
+      const freeAssets = BOND + 5n - 57_600_029n;
+      await s.refuses(s.seller.withdrawBond(seriesId, freeAssets + 1n, s.bob), "BondShort");
+      expect(await s.gainOf(s.bob, () => s.seller.withdrawBond(seriesId, freeAssets, s.bob))).to.equal(freeAssets);
       await s.refuses(s.seller.withdrawBond(seriesId, 1, s.bob), "BondShort");
+    });
+
+    it("is not needed for spot sales", async () => {
+      const seriesId = await s.issue({}, floorOf(USD), 0n);
+      await s.buy(s.alice, seriesId, 0, 48, 8);
+      expect((await s.market.statusOf(seriesId)).lockedAssets).to.equal(0);
     });
 
     it("covers an open auction at the cap", async () => {
@@ -208,9 +228,18 @@ describe("ComputeMarket: series", () => {
   });
 
   describe("reclaim", () => {
-    it("needs notice for sold hours only, and refunds them at once at last week's index", async () => {
-      const seriesId = await s.issue();
-      const rightId = await s.buy(s.alice, seriesId, 10, 20, 3);
+    it("needs notice for sold hours only, and refunds an auction's at once at last week's index", async () => {
+      const seriesId = await s.auction(s.alice, 3);
+      const alice = s.market.connect(s.alice);
+      // Only the hours from 10 to 20 stay sold.
+      await alice.split(seriesId, 3, hour(10));
+      await alice.split(partOf(seriesId, 10, 48), 3, hour(20));
+      for (const [place, id] of [partOf(seriesId, 0, 10), partOf(seriesId, 20, 48)].entries()) {
+        await alice.allocate(id, 3, "");
+        await s.seller.waive(place + 1);
+        await alice.stop(place + 1, false);
+      }
+      const rightId = partOf(seriesId, 10, 20);
       await s.market.connect(s.alice).allocate(rightId, 1, "");
       for (const [day, assets] of [
         [-9, 9n * USD],
@@ -222,7 +251,7 @@ describe("ComputeMarket: series", () => {
       await s.seller.reclaim(seriesId, hour(5));
       expect(await s.supplyOf(seriesId)).to.deep.equal([384, 40, 0, 0, 344, 0]);
       expect(await s.gainOf(s.alice, () => s.market.refundRight(s.alice, rightId))).to.equal(50n * USD);
-      expect(await s.gainOf(s.alice, () => s.market.refundAllocation(1))).to.equal(25n * USD);
+      expect(await s.gainOf(s.alice, () => s.market.refundAllocation(3))).to.equal(25n * USD);
       expect([...(await s.market.statusOf(seriesId)).funds]).to.deep.equal([0n, BOND - 15n * USD, 0n]);
       await s.refuses(s.seller.reclaim(seriesId, hour(5)), "HoursEnded");
       await s.buy(s.bob, seriesId, 1, 2, 1);
@@ -243,18 +272,19 @@ describe("ComputeMarket: series", () => {
   });
 
   describe("declareVoid", () => {
-    it("refunds with the penalty when the operator retires a sold lot", async () => {
-      const seriesId = await s.issue();
-      const rightId = await s.buy(s.alice, seriesId, 0, 10, 1);
+    it("refunds a retired lot's hours, an auction's with the penalty", async () => {
+      const seriesId = await s.auction(s.alice, 1);
+      const rightId = await s.buy(s.bob, seriesId, 0, 10, 1);
       await s.refuses(s.market.declareVoid(seriesId), "NoDoubt");
       await s.registry.connect(s.sponsor).retireLot(LOT_1);
       await s.market.declareVoid(seriesId);
-      expect(await s.gainOf(s.alice, () => s.market.refundRight(s.alice, rightId))).to.equal(22n * USD);
+      expect(await s.gainOf(s.alice, () => s.market.refundRight(s.alice, seriesId))).to.equal(105_600_000n);
+      expect(await s.gainOf(s.bob, () => s.market.refundRight(s.bob, rightId))).to.equal(20n * USD);
     });
 
     it("lets the buyer of a lot take the seller's penalty for the time of a notice at most", async () => {
-      const seriesId = await s.issue();
-      const rightId = await s.buy(s.mallory, seriesId, 0, 48, 1);
+      const seriesId = await s.auction(s.mallory, 1);
+      const rightId = seriesId;
       await s.reach(hour(-20));
       await s.registry.connect(s.sponsor).passLot(LOT_1, s.mallory);
       await s.registry.connect(s.mallory).retireLot(LOT_1);
@@ -263,13 +293,38 @@ describe("ComputeMarket: series", () => {
     });
 
     it("penalises all hours that are left if the notice would reach none of them", async () => {
-      const seriesId = await s.issue();
-      const rightId = await s.buy(s.mallory, seriesId, 40, 48, 1);
+      const seriesId = await s.auction(s.mallory, 1);
+      const rightId = partOf(seriesId, 40, 48);
       await s.registry.connect(s.sponsor).passLot(LOT_1, s.mallory);
       await s.registry.connect(s.mallory).retireLot(LOT_1);
       await s.time.setNextBlockTimestamp(hour(24));
       await s.market.declareVoid(seriesId);
       expect([...(await s.market.refundOf(rightId, 1))]).to.deep.equal([8n * PRICE, 0n, (8n * PRICE) / 10n]);
+    });
+
+    it("keeps the lot from new series and leases for the notice, and no longer than the series lasted", async () => {
+      const own = s.registry.connect(s.sponsor);
+      await own.registerSite("0x4a50", id("TEPCO"));
+      const voided = async (seriesId: bigint) => {
+        await own.moveLot(LOT_1, 2);
+        const events = await s.eventsOf(s.market.declareVoid(seriesId), "LotBarred");
+        await own.moveLot(LOT_1, 1);
+        return events.map((event) => event["untilAt"] as bigint);
+      };
+      const long = { service: { ...SERVICE, noticeSec: 30 * DAY } };
+      expect(await voided(await s.issue({ ...long, gpuCount: 1 })), "nothing is sold").to.deep.equal([]);
+      const noticedId = await s.issue({ gpuCount: 2 });
+      await s.buy(s.alice, noticedId, 0, 1, 1);
+      expect(await voided(noticedId), "a notice would have reached it").to.deep.equal([]);
+      const seriesId = await s.issue(long);
+      await s.buy(s.alice, seriesId, 0, 1, 1);
+      expect(await voided(seriesId)).to.deep.equal([BigInt(hour(48))]);
+
+      await s.refuses(s.issue({ fromAt: hour(24) }), "LotBarred").withArgs(LOT_1, hour(48));
+      await s.refuses(lease(hour(24)), "LotBarred");
+      expect(await s.market.mostSoldGpuCount(LOT_1, hour(47), hour(49), false)).to.equal(8);
+      await s.market.requireUnissued(LOT_1, 0, hour(48));
+      await s.issue({ fromAt: hour(48), untilAt: hour(72) });
     });
 
     it("gives a week to attest a swapped board, and forgets an old doubt", async () => {

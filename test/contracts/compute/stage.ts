@@ -103,6 +103,14 @@ async function build() {
   const reach = async (timeAt: number) => {
     if ((await time.latest()) < timeAt) await time.increaseTo(timeAt);
   };
+  /** A series whose auction has sold so many GPUs to one buyer at `PRICE`. It is a day before the window then. */
+  const auction = async (buyer: Signer, gpuCount: number, changed: Partial<typeof terms> = {}) => {
+    const seriesId = await issue({ forward: { gpuCount, closesAt: hour(-24) }, ...changed });
+    await market.connect(buyer).bid(seriesId, gpuCount, PRICE);
+    await reach(hour(-24));
+    await market.clear(seriesId);
+    return seriesId;
+  };
   /** Records the meters at the starts of these hours, and moves the clock to the last. The lot draws 8 kW. */
   const record = async (hours: number[], outages: Outages = {}) => {
     for (const until of hours) {
@@ -145,6 +153,7 @@ async function build() {
     purchase,
     eventsOf,
     buy,
+    auction,
     reach,
     record,
     fix,

@@ -91,13 +91,40 @@ describe("the keeper in the compute market", function () {
   it("says why an order that the price allows is not filled", async () => {
     const seriesId = await s.issue();
     await send(s.marketOf(s.bob).placeOrder(order(seriesId), ""));
-    await send(s.marketOf(s.cast.operator).withdrawBond(seriesId, 10_000n * USD, s.cast.operator));
+    await s.reach(hour(0) - 60);
+    await send(s.marketOf(s.cast.operator).setFloor(seriesId, { minAssets: USD, centsPerMWh: Array(24).fill(0) }));
     const turn = s.keeper();
-    const waiting = { did: [], waits: ["fill order 1: a contract refuses it (Compute_BondShort)"] };
-    expect(await turn(hour(0))).to.deep.equal(waiting);
-    await send(s.marketOf(s.cast.operator).postBond(seriesId, 100n * USD));
+    const waiting = await turn(hour(0));
+    expect(waiting.did).to.deep.equal([]);
+    expect(waiting.waits.join()).to.match(/^fill order 1: .*2026-01-01 00:59 UTC/);
     expect(await turn(), "it rests").to.deep.equal(waiting);
-    expect((await turn(hour(0) + 700)).did).to.deep.equal(["fill order 1"]);
+    expect((await turn(hour(1))).did).to.deep.equal(["fill order 1"]);
+  });
+
+  it("records once an hour at most that a series may not sell, or may again", async () => {
+    const seriesId = await s.issue({ lotId: FREE });
+    const repriced = [`reprice series ${seriesName(seriesId)}`];
+    const { registry } = s.as(s.cast.auditor);
+    await send(registry.revokeAttestation(FREE, 2));
+    const turn = s.keeper();
+    expect((await turn(hour(-2))).did, "no step is near").to.deep.equal([]);
+    expect((await turn(hour(-1))).did).to.deep.equal(repriced);
+    const [{ identityRoot, siteId }, changeCount] = [await registry.lot(FREE), await registry.changeCount(FREE)];
+    await send(registry.attestSeen(FREE, 3, hour(24 * 365), id("again"), { identityRoot, siteId, changeCount }));
+    expect((await turn()).did).to.deep.equal([]);
+    expect((await turn(hour(0))).did).to.deep.equal(repriced);
+    expect((await turn(hour(1))).did).to.deep.equal([]);
+  });
+
+  it("pays a stopped allocation the hours that its seller had taken back", async () => {
+    const seriesId = await s.issue();
+    await send(s.marketOf(s.bob).allocate(await s.buy(s.bob, seriesId, 0, 10, 1), 1, "key"));
+    await send(s.marketOf(s.cast.operator).reclaim(seriesId, hour(6)));
+    await send(s.marketOf(s.bob).stop(1, true));
+    const turn = s.keeper();
+    const gain = await gainOf(s.bob, async () => expect((await turn()).did).to.deep.equal(["refund allocation 1"]));
+    expect(gain).to.equal(8n * USD);
+    expect(await turn()).to.deep.equal({ did: [], waits: [] });
   });
 
   it("names the devices of an allocation in the hour before it, whatever its access key is", async () => {
@@ -152,7 +179,7 @@ describe("the keeper in the compute market", function () {
         `refund right ${rightName(rightId)} of ${s.bob.address}`,
       ]),
     );
-    expect(gain).to.equal(22n * USD); // the price and a tenth
+    expect(gain).to.equal(20n * USD);
   });
 
   it("goes on if a stranger's contract holds the lien of a lot and refuses everything", async () => {
@@ -170,8 +197,8 @@ describe("the keeper in the compute market", function () {
     await send(s.as(holder).registry.takeLien(FREE));
     await s.provider.send("anvil_setCode", [holder.address, "0x60206000fd"]); // reverts with a word of zeros
     expect(await s.keeper()(hour(-1))).to.deep.equal({
-      did: ["fill order 2"],
-      waits: [`auction of series ${seriesName(openId)}: a contract refuses it (CALL_EXCEPTION)`],
+      did: [`reprice series ${seriesName(soldId)}`, `clear auction of series ${seriesName(openId)}`, "fill order 2"],
+      waits: [],
     });
   });
 
@@ -204,7 +231,7 @@ describe("the keeper in the compute market", function () {
       const seriesId = await s.issue();
       name = `series ${seriesName(seriesId)}`;
       await s.issue({ lotId: FREE });
-      [hit, whole] = [await s.buy(s.bob, seriesId, 30, 32, 2), await s.buy(s.alice, seriesId, 4, 6, 1)];
+      [hit, whole] = [await s.buy(s.bob, seriesId, 30, 32, 8), await s.buy(s.alice, seriesId, 4, 6, 1)];
       await send(s.as(s.cast.lessees[0]!).maintenance!.agree(1, 10));
       await send(s.as(s.cast.operator).maintenance!.announce(1, 0, hour(10), hour(11), 0));
       const [payer, own] = [s.as(s.bob).power!, s.as(s.cast.operator).power!];
@@ -254,7 +281,7 @@ describe("the keeper in the compute market", function () {
           `collect ${s.facility}`,
         ]),
       );
-      expect(gain).to.equal(27n * (USD / 10n)); // one GPU-hour at the index, and a tenth of its price
+      expect(gain).to.equal(8n * USD); // four GPU-hours at their price
       expect(await turn()).to.deep.equal({ did: [], waits: [] });
     });
 

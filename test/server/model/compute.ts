@@ -4,6 +4,7 @@ import { settleDay, type Day } from "../../../server/model/compute/days.ts";
 import { curtailment, idlePower, likeDays, powerIncome } from "../../../server/model/compute/power.ts";
 import { refundOf } from "../../../server/model/compute/refunds.ts";
 import { maintenanceGpuSec } from "../../../server/model/invoice.ts";
+import { OLDER_MARKET_RULES } from "../../../server/older/compute.ts";
 import { OLDER_POWER_RULES } from "../../../server/older/power.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { DAY_SEC, HOUR_SEC, WAD } from "../../../server/protocol/units.ts";
@@ -39,7 +40,7 @@ const hoursOf = (from: number, until: number) => ({
 });
 
 describe("the model of a series' day", () => {
-  /** One GPU is sold for each hour by itself, at 1,000. Hour 2 has maintenance, and hour 3 no report. */
+  /** All GPUs are sold for each hour by itself, for 1,000. Hour 2 has maintenance, and hour 3 no report. */
   const dayOf = (hours: Parameters<typeof meterOf>[0]): Day => ({
     service: SERVICE,
     lotGpuCount: 10n,
@@ -47,7 +48,7 @@ describe("the model of a series' day", () => {
     untilIndex: 24n,
     indexAssets: 1_200n,
     hourAt: (index) => ({
-      gpuCount: 1n,
+      gpuCount: 10n,
       spotAssets: 1_000n,
       forwardAssets: 0n,
       isEdge: true,
@@ -67,7 +68,25 @@ describe("the model of a series' day", () => {
       [3, 10, 0],
       [4, 2, 3],
     ]);
-    expect(settleDay(day)).to.include({ soldUnits: 24n, spotAssets: 21_600n, refundAssets: 2_400n });
+    expect(settleDay(day)).to.include({ soldUnits: 240n, spotAssets: 21_600n, refundAssets: 2_400n });
+  });
+
+  it("refunds only what the available time is below the sold time, where older markets share all downtime", () => {
+    const day = dayOf({ 5: { down: 5 }, 6: { down: 8 } });
+    const half: Day = { ...day, hourAt: (index) => ({ ...day.hourAt(index), gpuCount: 5n }), isReported: () => true };
+    expect(partsOf(half)).to.deep.equal([[6, 0, 6]]);
+    expect(OLDER_MARKET_RULES.settleDay(half).refundAssets).to.equal(1_300n);
+  });
+
+  it("takes proven time out of the sold time", () => {
+    const day = { ...dayOf({ 5: { down: 6 } }), isReported: () => true };
+    const proven = { gpuSec: 5n * HOUR_SEC, spotAssetSec: 500n * HOUR_SEC, forwardAssetSec: 0n };
+    const shown: Day = {
+      ...day,
+      hourAt: (index) => ({ ...day.hourAt(index), proven: index === 5n ? proven : undefined }),
+    };
+    expect(partsOf(shown)).to.deep.equal([[5, 0, 2]]);
+    expect(settleDay(shown)).to.include({ refundAssets: 600n, deliveredGpuSec: 234n * HOUR_SEC });
   });
 
   it("penalises a day below the availability floor, and not one at it", () => {

@@ -1,0 +1,59 @@
+import { runsOf, type Day, type Run, type SettledDay } from "../model/compute/days.ts";
+import type { MarketRules } from "../model/income/market.ts";
+import { ceilDiv } from "../model/schedule.ts";
+import { min, minus } from "../model/waterfall.ts";
+import type { Shortfall } from "../protocol/compute/book.ts";
+import { BPS, HOUR_SEC, WAD } from "../protocol/units.ts";
+
+/**
+ * The settlement of older compute markets. Every sold GPU shares the downtime of all the lot's GPUs, sold or not. A
+ * spot right earns damages like an auction's, and all income is rent.
+ */
+export const OLDER_MARKET_RULES: MarketRules = { settleDay, isPriceOnly: () => false };
+
+function settleDay(day: Day): SettledDay {
+  const { service, lotGpuCount } = day;
+  const dayGpuSec = lotGpuCount * 24n * HOUR_SEC;
+  let flexibleGpuSec = (dayGpuSec * service.flexibilityBps) / BPS;
+  const runs = runsOf(day).map((run) => {
+    const { curtailedGpuSec, ...missed } = missedIn(day, run);
+    const excusedGpuSec = min(curtailedGpuSec, flexibleGpuSec);
+    flexibleGpuSec -= excusedGpuSec;
+    return { ...run, ...missed, undeliveredGpuSec: missed.unexplainedGpuSec - excusedGpuSec };
+  });
+  const undeliveredGpuSec = runs.reduce((sum, run) => sum + run.undeliveredGpuSec, 0n);
+  const isPenalised = (dayGpuSec - undeliveredGpuSec) * BPS < dayGpuSec * service.availabilityBps;
+  const indexAssets = undeliveredGpuSec === 0n ? 0n : day.indexAssets;
+
+  const settled = { soldUnits: 0n, spotAssets: 0n, forwardAssets: 0n, refundAssets: 0n, shortfalls: [] as Shortfall[] };
+  for (const { fromIndex, untilIndex, sold, ...run } of runs) {
+    const hourCount = untilIndex - fromIndex;
+    const partOf = (gpuSec: bigint) => ceilDiv(gpuSec * WAD, lotGpuCount * hourCount * HOUR_SEC);
+    const [missedWad, faultWad] = [partOf(run.missedGpuSec), partOf(run.undeliveredGpuSec)];
+    const earned = (hourAssets: bigint) => (hourCount * hourAssets * (WAD - missedWad)) / WAD;
+    const [spotAssets, forwardAssets] = [earned(sold.spotAssets), earned(sold.forwardAssets)];
+    settled.soldUnits += hourCount * sold.gpuCount;
+    settled.spotAssets += spotAssets;
+    settled.forwardAssets += forwardAssets;
+    settled.refundAssets += hourCount * (sold.spotAssets + sold.forwardAssets) - spotAssets - forwardAssets;
+    const excusedWad = missedWad - faultWad;
+    if (missedWad > 0n)
+      settled.shortfalls.push({ fromIndex, untilIndex, excusedWad, faultWad, indexAssets, isPenalised });
+  }
+  return settled;
+}
+
+/**
+ * Returns the GPU time that a run missed, the part of it that neither the oracles nor maintenance explain, and the
+ * curtailed part of that.
+ */
+function missedIn(day: Day, { fromIndex, untilIndex, sold }: Run) {
+  const [from, to] = [day.meterAt(fromIndex), day.meterAt(untilIndex)];
+  const hourGpuSec = day.lotGpuCount * HOUR_SEC;
+  const missedGpuSec = minus((untilIndex - fromIndex) * hourGpuSec, to.availableGpuSec - from.availableGpuSec);
+  let unexplainedGpuSec = sold.isMaintenance ? 0n : missedGpuSec;
+  for (let index = fromIndex; index < untilIndex; index++)
+    if (!day.isReported(index)) unexplainedGpuSec = minus(unexplainedGpuSec, hourGpuSec);
+  const curtailedGpuSec = min(unexplainedGpuSec, to.curtailedGpuSec - from.curtailedGpuSec);
+  return { missedGpuSec, unexplainedGpuSec, curtailedGpuSec };
+}

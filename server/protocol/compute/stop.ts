@@ -1,0 +1,38 @@
+import { HOUR_SEC } from "../units.ts";
+import { nextHourAt } from "./sale.ts";
+
+// What the stop of an allocation returns (docs/rules/delivery.md, "Stopping").
+
+/** One of so many hours is the fee. */
+const [SPOT_HOUR_COUNT, FORWARD_HOUR_COUNT] = [10n, 2n];
+
+export interface Stoppable {
+  /** The hours of the allocation that its series has not taken back. */
+  readonly fromAt: bigint;
+  readonly untilAt: bigint;
+  readonly gpuCount: bigint;
+  /** What the first buyer paid for a GPU-hour. */
+  readonly priceAssets: bigint;
+  readonly isAuctioned: boolean;
+  /** Whether the fee is waived, or the lot lacks the evidence of the series. */
+  readonly isFree: boolean;
+}
+
+export interface StopCost {
+  /** The hours that return to the spot sale. */
+  readonly fromAt: bigint;
+  readonly untilAt: bigint;
+  readonly refundAssets: bigint;
+  readonly feeAssets: bigint;
+}
+
+/** The stop of one allocation at a time. Its extensions are stopped with it, each at its own cost. */
+export function stopCostOf(allocation: Stoppable, nowAt: bigint): StopCost {
+  const fromAt = allocation.fromAt > nowAt ? allocation.fromAt : nextHourAt(nowAt);
+  const untilAt = allocation.untilAt > fromAt ? allocation.untilAt : fromAt;
+  const hourCount = (untilAt - fromAt) / HOUR_SEC;
+  const hourAssets = allocation.gpuCount * allocation.priceAssets;
+  const partCount = allocation.isAuctioned ? FORWARD_HOUR_COUNT : SPOT_HOUR_COUNT;
+  const feeAssets = allocation.isFree ? 0n : ((hourCount + partCount - 1n) / partCount) * hourAssets;
+  return { fromAt, untilAt, refundAssets: hourCount * hourAssets - feeAssets, feeAssets };
+}
