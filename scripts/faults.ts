@@ -100,7 +100,7 @@ export const FAULTS: Fault[] = [
     find: "price > exitPrice + fall ? price - fall : exitPrice",
     replace: "price > exitPrice + fall ? exitPrice : price",
     contract: "LoanSteps",
-    property: "it is offered below its entry price only as far as its steps allow, however prices moved before",
+    property: "it is offered below its start price only as far as its steps allow, however prices moved before",
   },
   {
     name: "the least fill of a batch is rounded down",

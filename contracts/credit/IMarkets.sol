@@ -113,8 +113,9 @@ interface IMarkets {
     ) external returns (uint256 assets, uint256 shares);
 
     /// @notice Flags an unhealthy position: from now on the bonus for its liquidation rises. Each later call is a step,
-    /// which lowers the asked price by a 24th of the entry price. A step is refused with `Market_AlreadyFlagged` within
-    /// an hour of the flag or the last step, and while the asked price is the exit price. Anyone may call it.
+    /// which lowers the asked price by a 24th of the start price. A step is refused with `Market_AlreadyFlagged` within
+    /// an hour of the flag or the last step, within twelve at the exit price, and if the start price is the exit price.
+    /// Anyone may call it.
     function flag(MarketParams memory params, address borrower) external;
 
     /// @notice Removes the flag of a position that is healthy again. Anyone may call it. `borrow`,
@@ -173,7 +174,7 @@ interface IMarkets {
     function flaggedAt(Id id, address borrower) external view returns (uint256);
 
     /// @notice The price that the last step of a position's flag stored, and its time. The asked price is this one,
-    /// kept between the present exit and entry prices. Before the first step they are the largest number and the time
+    /// kept between the present exit and start prices. Before the first step they are the largest number and the time
     /// of the flag; without a flag the time is 0.
     function lastStep(Id id, address borrower) external view returns (uint256 storedScaled, uint256 steppedAt);
 

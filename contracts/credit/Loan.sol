@@ -25,8 +25,11 @@ import {
 
 /// @title Functions that a price source may have beside `price`.
 interface IWorth {
-    /// @notice The entry price: the most that the collateral is worth, in the scale of `price`.
+    /// @notice The entry price: the collateral's value without haircuts, in the scale of `price`.
     function entryPrice() external view returns (uint256 assets);
+
+    /// @notice What the collateral's class has not been paid yet, in the scale of `price`.
+    function claimPrice() external view returns (uint256 assets);
 
     /// @notice Is the collateral known to be worth nothing, by a value that may be acted on?
     function isWorthless() external view returns (bool);
@@ -97,8 +100,10 @@ uint256 constant MAX_PRICE = 2 ** 192;
 
 // The bonus for liquidating a flagged position rises from a fifth to the full bonus.
 uint256 constant BONUS_RISE_SEC = 6 hours;
-// A step can be taken this long after the flag or the last step. A flag is void after a day without a step.
+// A step can be taken this long after the flag or the last step. At the exit price it only keeps the flag alive, and
+// waits longer. A flag is void after a day without a step.
 uint256 constant STEP_SEC = 1 hours;
+uint256 constant RENEWAL_SEC = 12 hours;
 uint256 constant FLAG_LIFE_SEC = 24 hours;
 
 function withdrawSupply(Position storage position, Id id, address account, uint256 shares) {
@@ -193,16 +198,32 @@ function exitPriceOf(MarketParams memory params, Id id) view returns (uint256) {
     return answered && price == 1 ? 0 : priceOf(params, id);
 }
 
-/// @dev The entry price of a loan's collateral. It is the exit price if there is no collateral, if that is no share, or
-/// if the source has no entry price.
-function entryPriceOf(Loan memory loan, MarketParams memory params, uint256 exitPrice) view returns (uint256) {
+/// @dev The price at which the sale of a loan's collateral starts. An entry price can lack money that will reach the
+/// class. So the start is at least the class's claim, for the borrower's sake, and the debt per share, for the lenders'.
+/// It is the exit price if there is no collateral, if that is no share, or if the source has no entry price.
+function startPriceOf(
+    Loan memory loan,
+    Ledger memory ledger,
+    MarketParams memory params,
+    uint256 exitPrice
+) view returns (uint256) {
     if (!loan.paysIncome || loan.collateralShares == 0) return exitPrice;
+    (bool hasEntry, uint256 price) = optionalPrice(params.oracle, IWorth.entryPrice.selector);
+    if (!hasEntry) return exitPrice;
+    (, uint256 claimPrice) = optionalPrice(params.oracle, IWorth.claimPrice.selector);
+    uint256 owedAssets = toAssetsUp(loan.borrowShares, ledger.totalBorrowAssets, ledger.totalBorrowShares);
+    uint256 debtPrice = mulDivUp(owedAssets, PRICE_SCALE, loan.collateralShares);
+    return Math.min(Math.max(Math.max(price, claimPrice), debtPrice), MAX_PRICE);
+}
+
+/// @dev A price that a source need not have; 0 if it lacks the function.
+function optionalPrice(address oracle, bytes4 question) view returns (bool answered, uint256 price) {
     uint256 gasUnits = gasleft();
-    (bool answered, uint256 price) = askPrice(params.oracle, IWorth.entryPrice.selector);
-    if (answered) return Math.min(price, MAX_PRICE);
+    (answered, price) = askPrice(oracle, question);
+    if (answered) return (true, price);
     // A source that has the function and refuses has no price to act on. One that ran out of gas may have it.
     if (LowLevelCall.returnDataSize() != 0 || wasStarved(gasUnits)) LowLevelCall.bubbleRevert();
-    return exitPrice;
+    return (false, 0);
 }
 
 /// @dev The word that a price source returns, if it has the function.
@@ -232,11 +253,11 @@ function saleOf(Position storage position, Loan memory loan) view returns (Sale 
     if (steppedAt > flaggedAt) sale.storedPrice = word >> 40;
 }
 
-/// @dev Flags an unhealthy loan. If it has a flag, lowers its asked price by a step: at most hourly, and only while
-/// that price is above the exit price.
+/// @dev Flags an unhealthy loan, or takes the next step of its flag. A loan that starts at the exit price takes none.
 function flagOrStep(
     Position storage position,
     Loan memory loan,
+    Ledger memory ledger,
     MarketParams memory params,
     Id id,
     address borrower,
@@ -244,11 +265,11 @@ function flagOrStep(
 ) {
     Sale memory sale = position.saleOf(loan);
     if (sale.flaggedAt == 0) return loan.setFlag(id, borrower, block.timestamp);
-    uint256 entryPrice = entryPriceOf(loan, params, exitPrice);
-    bool isDue =
-        block.timestamp >= sale.steppedAt + STEP_SEC && askedPrice(sale.storedPrice, exitPrice, entryPrice) > exitPrice;
+    uint256 startPrice = startPriceOf(loan, ledger, params, exitPrice);
+    uint256 waitSec = askedPrice(sale.storedPrice, exitPrice, startPrice) > exitPrice ? STEP_SEC : RENEWAL_SEC;
+    bool isDue = startPrice > exitPrice && block.timestamp >= sale.steppedAt + waitSec;
     require(isDue, Market_AlreadyFlagged(id, borrower, sale.flaggedAt));
-    uint256 price = steppedPrice(sale.storedPrice, exitPrice, entryPrice);
+    uint256 price = steppedPrice(sale.storedPrice, exitPrice, startPrice);
     position.stepWord = (price << 40) | block.timestamp;
     emit Step(id, msg.sender, borrower, price);
 }
@@ -274,10 +295,11 @@ function incentiveWad(uint256 lltvWad, uint256 sinceFlagSec) pure returns (uint2
 function salePrice(
     Loan memory loan,
     Sale memory sale,
+    Ledger memory ledger,
     MarketParams memory params,
     uint256 exitPrice
 ) view returns (uint256) {
-    uint256 price = askedPrice(sale.storedPrice, exitPrice, entryPriceOf(loan, params, exitPrice));
+    uint256 price = askedPrice(sale.storedPrice, exitPrice, startPriceOf(loan, ledger, params, exitPrice));
     return Math.ceilDiv(price * WAD, incentiveWad(params.lltv, sale.flaggedSec()));
 }
 

@@ -74,8 +74,9 @@ import {
 /// - The bonus for a liquidation rises from a fifth of the market's to all of it within six hours of the flag. A flag
 ///   ends only when a call proves the position healthy, or after a day without a step: nobody can restart its clock by
 ///   repaying or posting dust.
-/// - Shares are offered at their entry price. That falls toward the exit price only by steps (`askedPrice`), each of
-///   which needs a price, an unhealthy loan and an hour since the last. So it does not fall while nobody can buy.
+/// - Shares are offered at the greatest of their entry price, their class's claim and the debt per share. That falls
+///   toward the exit price only by steps (`askedPrice`), each of which needs a price, an unhealthy loan and an hour
+///   since the last. So it does not fall while nobody can buy.
 /// - A liquidation is cut to the debt and the collateral that are there: a repayment just before it makes it smaller,
 ///   not impossible.
 ///
@@ -467,7 +468,7 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
         (Id id, Ledger memory ledger, Position storage held, Loan memory loan) = _open(params, borrower);
         uint256 exitPrice = loan.checkUnhealthy(ledger, params, id, borrower);
 
-        held.flagOrStep(loan, params, id, borrower, exitPrice);
+        held.flagOrStep(loan, ledger, params, id, borrower, exitPrice);
         _store(id, ledger, held, loan);
     }
 
@@ -672,7 +673,7 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
         if (ledger.paysIncome()) earnedAssets = _earnedAssets(params, id, loan, borrower);
         if (earnedAssets > 0) _repayFromIncome(params, id, ledger, loan, borrower, true);
         if (earnedAssets == 0 || !loan.isHealthyAt(ledger, exitPrice, params.lltv)) {
-            uint256 price = loan.salePrice(sale, params, exitPrice);
+            uint256 price = loan.salePrice(sale, ledger, params, exitPrice);
             require(price <= maxPrice, Market_PriceAbove(id, price, maxPrice));
             uint256 heldShares = loan.collateralShares;
             result = loan.liquidate(ledger, price, seizedShares, repaidShares);

@@ -33,9 +33,9 @@ import {IShareExchange, Order} from "./IShareExchange.sol";
 /// - A buyer pays at most `assets` + `maxAccruedAssets` of its order, whatever a token or a facility says. The
 ///   valuation is asked for accrued interest only if the order allows some, and the interest counts only up to that
 ///   limit.
-/// - A maker may bind its order to a limit on the principal that was repaid per share. Above the limit the order is
-///   refused, so that a buyer does not pay for principal that the seller has already received. An order without a limit
-///   stays open.
+/// - A maker may bind its order to a limit on the principal that was repaid per share, or on principal and income
+///   together. Above the limit the order is refused, so that a buyer does not pay for money that the seller has already
+///   received. An order without a limit stays open.
 /// - The fee is taken from the seller's price, rounded down: at most 100 bps, and at most the limit of each order in
 ///   the fill. If the token refuses the fee's recipient, the seller keeps the fee.
 ///
@@ -83,7 +83,7 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         NoClass, // it is not flat, and the valuation returns no accrued interest for its token
         MakerShort, // its maker lacks the tokens, or did not approve them
         MayNotTransfer, // the class token's gate refuses the seller or the buyer
-        Repaid // more principal per share was repaid than its limit allows, or the token returns no figure
+        Repaid // more was paid per share than its limit allows, or the token returns no figure
     }
 
     struct Filling {
@@ -117,6 +117,15 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
     );
     /// @notice The last 32 bytes of a bound order's signature.
     bytes32 public constant BOUND_MARK = keccak256("Rackbond Exchange: bound order");
+    /// @notice Like BOUND_ORDER_TYPEHASH, for a limit on principal and income together. `maxPaidRay` is compared with
+    /// the sum of the token's `principalPerShareRay` and `interestPerShareRay`, and is followed by PAID_MARK.
+    bytes32 public constant PAID_ORDER_TYPEHASH = keccak256(
+        "PaidBoundOrder(address maker,address taker,address shareToken,address asset,bool isSell,uint256 shares,"
+        "uint256 assets,uint256 maxAccruedAssets,uint16 maxFeeBps,uint64 expiresAt,uint256 nonce,bytes32 salt,"
+        "uint256 maxPaidRay)"
+    );
+    /// @notice The last 32 bytes of the signature of an order with a limit on principal and income.
+    bytes32 public constant PAID_MARK = keccak256("Rackbond Exchange: order bound to all payments");
     uint256 public constant MAX_FEE_BPS = 100;
     // The most bytes of a refused match's error that are kept, so that it costs no other match's gas. No error of the
     // project is longer.
@@ -309,8 +318,8 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         return (trade.priceAssets, trade.accruedAssets, trade.feeAssets);
     }
 
-    /// @notice The hash that identifies an order: its EIP-712 digest. Its maker signs it, unless the order has a limit
-    /// on the principal repaid.
+    /// @notice The hash that identifies an order: its EIP-712 digest. Its maker signs it, unless the order has a
+    /// limit.
     function hashOf(Order calldata order) public view returns (bytes32) {
         return _hashTypedDataV4(keccak256(abi.encode(ORDER_TYPEHASH, order)));
     }
@@ -414,40 +423,49 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         Filling memory filling = _fillings[orderHash];
         if (filling.isCancelled) return Status.Cancelled;
         if (filling.filledShares >= order.shares) return Status.Filled;
-        if (_isBound(signature)) return _boundStatusOf(order, signature);
+        bytes32 mark = _markOf(signature);
+        if (mark == BOUND_MARK || mark == PAID_MARK) return _boundStatusOf(order, signature, mark == PAID_MARK);
         if (!isSignedBy(order.maker, orderHash, signature)) return Status.BadSignature;
         return Status.Open;
     }
 
-    /// @dev Whether a signature ends with BOUND_MARK. It is not read by a slice, which would cost every order 265 gas.
-    function _isBound(bytes calldata signature) private pure returns (bool) {
-        if (signature.length < 64) return false;
-        bytes32 end;
+    /// @dev The last word of a signature; 0 if it has no room for a limit and a mark. It is not read by a slice, which
+    /// would cost every order 265 gas.
+    function _markOf(bytes calldata signature) private pure returns (bytes32 mark) {
+        if (signature.length < 64) return 0;
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
-            end := calldataload(add(signature.offset, sub(signature.length, 32)))
+            mark := calldataload(add(signature.offset, sub(signature.length, 32)))
         }
-        return end == BOUND_MARK;
     }
 
-    /// @dev The status of an order whose signature ends with its limit and the mark: Open, BadSignature or Repaid.
-    function _boundStatusOf(Order calldata order, bytes calldata signature) private view returns (Status) {
+    /// @dev The status of an order whose signature ends with its limit and a mark: Open, BadSignature or Repaid.
+    function _boundStatusOf(
+        Order calldata order,
+        bytes calldata signature,
+        bool hasIncome
+    ) private view returns (Status) {
         uint256 size = signature.length - 64;
-        uint256 maxRepaidRay = uint256(bytes32(signature[size:]));
-        bytes32 digest = _hashTypedDataV4(keccak256(abi.encode(BOUND_ORDER_TYPEHASH, order, maxRepaidRay)));
+        uint256 maxRay = uint256(bytes32(signature[size:]));
+        bytes32 typeHash = hasIncome ? PAID_ORDER_TYPEHASH : BOUND_ORDER_TYPEHASH;
+        bytes32 digest = _hashTypedDataV4(keccak256(abi.encode(typeHash, order, maxRay)));
         if (!isSignedBy(order.maker, digest, signature[:size])) return Status.BadSignature;
-        return _isRepaidWithin(order.shareToken, maxRepaidRay) ? Status.Open : Status.Repaid;
+        (bool isKnown, uint256 paidRay) = _perShareRay(order.shareToken, IRepaidShares.principalPerShareRay.selector);
+        if (!isKnown || paidRay > maxRay) return Status.Repaid;
+        if (!hasIncome) return Status.Open;
+        maxRay -= paidRay;
+        (isKnown, paidRay) = _perShareRay(order.shareToken, IRepaidShares.interestPerShareRay.selector);
+        return isKnown && paidRay <= maxRay ? Status.Open : Status.Repaid;
     }
 
-    /// @dev Whether a token returns that at most `maxRepaidRay` of principal per share was repaid. False if it lacks
-    /// the function.
-    function _isRepaidWithin(address shareToken, uint256 maxRepaidRay) private view returns (bool) {
+    /// @dev The figure that a token returns, if it has the function.
+    function _perShareRay(address shareToken, bytes4 question) private view returns (bool isKnown, uint256 paidRay) {
         // `try` would revert here if the answer is not a number.
-        (bool isAnswered, bytes32 repaidRay, ) = LowLevelCall.staticcallReturn64Bytes(
+        (bool isAnswered, bytes32 answer, ) = LowLevelCall.staticcallReturn64Bytes(
             shareToken,
-            abi.encodeCall(IRepaidShares.principalPerShareRay, ())
+            abi.encodePacked(question)
         );
-        return isAnswered && LowLevelCall.returnDataSize() >= 32 && uint256(repaidRay) <= maxRepaidRay;
+        return (isAnswered && LowLevelCall.returnDataSize() >= 32, uint256(answer));
     }
 
     /// @dev The amounts of a fill. The caller of this function sets the accounts.

@@ -645,6 +645,13 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return _book.classAt(classIndex).outstandingAssets + _book.accruedAssets(classIndex);
     }
 
+    /// @notice What a class has not been paid yet: principal and accrued interest, also if the close wrote them off. A
+    /// senior class gets no more than this, apart from later interest and a call premium. The residual class may.
+    function claimAssets(uint256 classIndex) external view returns (uint256 assets) {
+        assets = _book.classAt(classIndex).outstandingAssets + _book.unpaidAssets[classIndex];
+        if (classIndex + 1 < _book.classes.length) assets += _book.accruedAssets(classIndex);
+    }
+
     /// @notice The part of a class's call premium that has accrued. It accrues by the second over the year before the
     /// facility may be called, and is rounded up. Vault depositors pay for it.
     function callPremiumAssets(uint256 classIndex) external view returns (uint256) {

@@ -5,6 +5,7 @@ import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IER
 
 import {IFacility} from "../facility/IFacility.sol";
 import {mulDivDown} from "../units.sol";
+import {IClaims} from "./IClaims.sol";
 import {IClassPrices} from "./IClassPrices.sol";
 import {IAggregatorV3, IPrice} from "./IPrice.sol";
 import {ClassValue} from "./IValuation.sol";
@@ -72,7 +73,14 @@ contract ClassPrice is IPrice, IAggregatorV3 {
         if (shares == 0) return 0;
         ClassValue memory value = valuation.classValue(facility, classIndex);
         if (value.entryAssets > value.exitAssets) return mulDivDown(value.entryAssets, PRICE_SCALE, shares);
-        return (mulDivDown(value.exitAssets, PRICE_SCALE * _scaleDown, shares * _scaleUp) * _scaleUp) / _scaleDown;
+        return _priceOf(value.exitAssets, shares);
+    }
+
+    /// @notice The class's claim per share (`Facility.claimAssets`), scaled and rounded like `price`. So it equals the
+    /// price of a fully covered senior class. 0 if the class has no shares.
+    function claimPrice() external view returns (uint256 assets) {
+        uint256 shares = IERC20Metadata(classToken).totalSupply();
+        return shares == 0 ? 0 : _priceOf(IClaims(facility).claimAssets(classIndex), shares);
     }
 
     /// @notice Whether the class is known to be worth nothing now. `price` reverts for such a class. This reverts too
@@ -105,6 +113,10 @@ contract ClassPrice is IPrice, IAggregatorV3 {
         (roundId, answer, startedAt, updatedAt, answeredInRound) = latestRoundData();
         // solhint-disable-next-line gas-custom-errors
         require(roundId == roundId_, "No data present");
+    }
+
+    function _priceOf(uint256 assets, uint256 shares) private view returns (uint256) {
+        return (mulDivDown(assets, PRICE_SCALE * _scaleDown, shares * _scaleUp) * _scaleUp) / _scaleDown;
     }
 
     function _requireUp() private view {

@@ -53,7 +53,7 @@ struct Way {
     uint256 hardwareAssets;
 }
 
-/// The facility whose lots are appraised, the rates for all of them, and two sums over them.
+/// The facility whose lots are appraised, the rates for all of them, and sums over them.
 struct Holder {
     IFacility facility;
     address asset;
@@ -61,6 +61,7 @@ struct Holder {
     Rates rates;
     uint256 debtAssets; // all that lessees owe for the lots
     uint256 returningAssets; // see `appraiseInParts`
+    uint256 firmAssets;
 }
 
 /// A lot that is appraised.
@@ -90,6 +91,7 @@ struct Cheapest {
     uint256 contractedAssets; // rent and fees in `exitAssets`
     uint256 evidencedAssets; // as if the lot worked and had the best evidence
     uint256 wholeAssets; // without a haircut
+    uint256 firmAssets; // rent and fees alone
 }
 
 /// The amounts that the live lease of a lot adds to its entry value.
@@ -98,6 +100,7 @@ struct Signed {
     bool isCounted;
     uint256 wholeAssets; // a counted lease with the hardware after it, without a haircut
     uint256 owedAssets; // debts of the lessee of a counted lease
+    uint256 firmAssets; // the least rent and fees that the lessee of a counted lease can choose to pay
 }
 
 /// The appraisal of a lot, or the sum of several.
@@ -202,24 +205,26 @@ contract LotValue {
         address asset,
         LotId[] calldata lotIds
     ) external view returns (Worth memory sum) {
-        (sum, ) = appraiseInParts(facility, asset, lotIds);
+        (sum, , ) = appraiseInParts(facility, asset, lotIds);
     }
 
-    /// @notice Like `appraise`, and says how much of the entry figure is hardware.
+    /// @notice Like `appraise`, and says how much of each figure is hardware or rent.
     /// @return sum of the lots, with the debts for lots that have left the facility
     /// @return returningAssets the part of `sum.entryAssets` that goes back to the operator once all classes are
-    /// repaid: all but accrued or contracted rent, and lots in auction
+    /// repaid: all but accrued or contracted rent
+    /// @return firmAssets the part of `sum.contractedAssets` that lessees owe whichever way they choose
     function appraiseInParts(
         address facility,
         address asset,
         LotId[] calldata lotIds
-    ) public view returns (Worth memory sum, uint256 returningAssets) {
+    ) public view returns (Worth memory sum, uint256 returningAssets, uint256 firmAssets) {
         sum.knownAt = block.timestamp;
         Holder memory holder = Holder(
             IFacility(facility),
             asset,
             IFacility(facility).state() == State.Enforcement,
             inputs.rates(),
+            0,
             0,
             0
         );
@@ -234,9 +239,9 @@ contract LotValue {
             }
             _appraise(sum, models[place], lot, lotIds[i], holder);
         }
-        returningAssets = holder.returningAssets;
+        (returningAssets, firmAssets) = (holder.returningAssets, holder.firmAssets);
         sum.unpaidAssets += _leftDebtAssets(holder, lotIds);
-        if (sum.unpaidAssets == 0) return (sum, returningAssets);
+        if (sum.unpaidAssets == 0) return (sum, returningAssets, firmAssets);
         // Debts that are over 13 weeks late do not count.
         uint256[AGES] memory agesAssets = leases.ageing(facility, asset);
         uint256 recentAssets = 0;
@@ -457,10 +462,13 @@ contract LotValue {
         worth.unpaidAssets = leases.owedAssets(subject.lotId, address(holder.facility));
         uint256 debtAssets = worth.unpaidAssets;
         holder.debtAssets += debtAssets;
-        uint256 accruedAssets = _enter(worth, _appraiseLease(worth, subject, holder));
+        Signed memory signed = _appraiseLease(worth, subject, holder);
+        uint256 accruedAssets = _enter(worth, signed);
         uint256 priceAssets = holder.isEnforced ? holder.facility.forcedPriceAssets(subject.lotId) : NO_PRICE_ASSETS;
         if (priceAssets != NO_PRICE_ASSETS) _limit(worth, priceAssets, debtAssets);
-        else holder.returningAssets += worth.entryAssets - Math.max(accruedAssets, worth.contractedAssets);
+        uint256 incomeAssets = Math.max(accruedAssets, worth.contractedAssets);
+        holder.returningAssets += Math.saturatingSub(worth.entryAssets, incomeAssets);
+        holder.firmAssets += Math.min(signed.firmAssets, worth.contractedAssets);
     }
 
     /// @dev Adds the live lease of a lot to its exit figures, and returns what the lease adds on entry.
@@ -516,7 +524,7 @@ contract LotValue {
             worth.exitAssets = _exitOf(subject, Math.min(worth.marketAssets, leased.wholeAssets));
             return;
         }
-        signed.wholeAssets = Math.max(worth.entryAssets, leased.wholeAssets);
+        (signed.wholeAssets, signed.firmAssets) = (Math.max(worth.entryAssets, leased.wholeAssets), leased.firmAssets);
         // At most the cost: a lessee may sign a rent that it never pays.
         worth.evidencedAssets = Math.max(worth.evidencedAssets, Math.min(leased.evidencedAssets, worth.costAssets));
         if (!isListed && leased.exitAssets <= worth.exitAssets) return;
@@ -562,7 +570,7 @@ contract LotValue {
         uint256 rateRay
     ) private view returns (Cheapest memory cheapest) {
         uint256 mostAssets = type(uint256).max;
-        cheapest = Cheapest(_leadRay(lease.startAt, rateRay), mostAssets, 0, mostAssets, mostAssets);
+        cheapest = Cheapest(_leadRay(lease.startAt, rateRay), mostAssets, 0, mostAssets, mostAssets, mostAssets);
         Rents memory rents = _rentsOf(lease);
         if (block.timestamp >= subject.endAt) rents.moreCount = 0;
         uint256 endAssets = hardwareAssets(subject.hardware, Math.max(block.timestamp, subject.endAt));
@@ -659,6 +667,7 @@ contract LotValue {
             if (assets < cheapest.evidencedAssets) cheapest.evidencedAssets = assets;
             assets = paidAssets + backAssets;
             if (assets < cheapest.wholeAssets) cheapest.wholeAssets = assets;
+            if (paidAssets < cheapest.firmAssets) cheapest.firmAssets = paidAssets;
         }
     }
 

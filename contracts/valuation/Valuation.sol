@@ -88,6 +88,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         uint128 evidencedAssets; // the lots for a redemption: working, and with the best evidence
         uint128 capitalAssets; // the cash that counted on exit
         uint256 returningAssets; // the part of the lots on entry that goes back to the operator in the end
+        uint256 firmAssets; // the contracted rent that lessees owe whichever way they choose
         bytes32 unknownModelId; // of a lot whose hardware counts nothing on exit, because its price is not known
     }
 
@@ -218,7 +219,11 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
     function appraise(address facility, LotId[] calldata lotIds) external {
         _requireAllLots(facility, lotIds);
         address asset = IFacility(facility).asset();
-        (Worth memory sum, uint256 returningAssets) = lotValue.appraiseInParts(facility, asset, lotIds);
+        (Worth memory sum, uint256 returningAssets, uint256 firmAssets) = lotValue.appraiseInParts(
+            facility,
+            asset,
+            lotIds
+        );
         // The age of telemetry does not matter without lots: money in a raise has a value before the first report.
         if (lotIds.length > 0) sum.knownAt = Math.min(sum.knownAt, telemetry.reportedUntilAt());
 
@@ -229,6 +234,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
             evidencedAssets: sum.evidencedAssets.toUint128(),
             capitalAssets: _narrow(IFacility(facility).capitalAssets()),
             returningAssets: returningAssets,
+            firmAssets: firmAssets,
             unknownModelId: sum.unknownModelId
         });
         _appraisals[facility] = Appraisal({
@@ -320,7 +326,8 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
 
         uint256 cashAssets = IFacility(facility).cashAssets() + leases.collectableAssets(facility, asset);
         uint256 paidAssets = _paidAssets(facility, asset) - basis.paidAssets;
-        value.entryAssets = cashAssets + last.entryAssets + Math.saturatingSub(basis.unpaidAssets, paidAssets);
+        uint256 lotsAssets = Math.saturatingSub(uint256(last.entryAssets) + basis.unpaidAssets, paidAssets);
+        value.entryAssets = cashAssets + Math.max(lotsAssets, basis.returningAssets);
         // Debts that were paid since the appraisal stay in its exit figure, but a payment date may have spent them.
         value.exitAssets = Math.min(value.exitAssets, value.entryAssets);
 
@@ -468,11 +475,11 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         (assets, ) = leases.revenueAssets(facility, asset);
     }
 
-    /// @dev The exit value of a class, out of its facility's exit value. The cash that counts, the debts and the
-    /// contracted rent repay principal first.
+    /// @dev The exit value of a class, out of its facility's exit value. The cash that counts, the debts and the firm
+    /// rent repay principal first.
     function _exitAssets(address facility, uint256 classIndex, uint256 valueAssets) private view returns (uint256) {
-        Appraisal storage last = _appraisals[facility];
-        uint256 repayingAssets = valueAssets + last.contractedAssets - last.exitAssets;
+        uint256 lotsAssets = _appraisals[facility].exitAssets;
+        uint256 repayingAssets = Math.saturatingSub(valueAssets + _bases[facility].firmAssets, lotsAssets);
         return _classAssets(facility, classIndex, valueAssets, repayingAssets, 0);
     }
 

@@ -8,6 +8,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
 import {IShareExchange, Order} from "../exchange/IShareExchange.sol";
+import {State} from "../facility/IFacility.sol";
 import {BPS, mulDivDown, mulDivUp} from "../units.sol";
 import {ClassValue, IValuation} from "../valuation/IValuation.sol";
 import {IHeldClass, IHeldFacility, IVaultHoldings} from "./IHolding.sol";
@@ -19,7 +20,9 @@ import {IHeldClass, IHeldFacility, IVaultHoldings} from "./IHolding.sol";
 ///   count; the vault only gets their income. If the vault has fewer shares than were booked, because of a forced
 ///   transfer, only those count.
 /// - A class of which no shares are held needs no value. The income that it still owes counts until it is claimed.
-/// - Depositors also pay for the premium of a call, as far as it has accrued, so that nobody deposits only to get it.
+/// - An entry value can lack money that will reach a class. A senior class never gets more than its claim and the
+///   premium of a call, as far as that has accrued. So it counts with these on entry, and a sale is measured by them.
+///   The residual class has no such bound, and counts with its entry value.
 /// - Payments and deliveries are measured by the change of balances, whatever the other side says. An allowance is
 ///   given for one call, and its rest is taken back afterwards. Some tokens refuse an allowance of 0, so none is
 ///   needed.
@@ -41,6 +44,7 @@ library Holdings {
         mapping(address facility => uint256) capAssets;
         uint128 lossDayIndex; // the UTC day of the last loss
         uint128 lossAssets; // lost by the trades of that day
+        bool isSeniorOnly;
     }
 
     /// The contracts that the vault trades with, and the limits of its trades.
@@ -57,7 +61,17 @@ library Holdings {
         uint256 exitAssets;
         uint256 entryAssets;
         uint256 premiumAssets; // of calls; a part of `entryAssets`
+        uint256 shortAssets; // what senior classes lack of their claims on exit
         address staleToken;
+    }
+
+    /// What some shares of a class are worth, rounded down.
+    struct Part {
+        uint256 exitAssets;
+        uint256 entryAssets; // of a senior class: at least its claim
+        uint256 claimAssets; // at least `entryAssets`
+        uint256 shortAssets;
+        bool isUsable;
     }
 
     uint256 private constant MAX_CLASSES = 16;
@@ -83,11 +97,23 @@ library Holdings {
         // Reverts if the valuation does not know the class, whose value is needed from now on.
         places.valuation.classValue(facility, classIndex);
         (holding.facility, holding.classIndex, holding.isListed) = (facility, uint88(classIndex), true);
+        require(!portfolio.isSeniorOnly || _isSenior(holding), IVaultHoldings.Vault_ResidualClass(token));
         portfolio.tokens.push(token);
         emit IVaultHoldings.ClassListed(facility, classIndex, token);
         uint256 oldAssets = portfolio.capAssets[facility];
         require(capAssets >= oldAssets, IVaultHoldings.Vault_CapNotHigher(facility, oldAssets, capAssets));
         _setCap(portfolio, facility, capAssets);
+    }
+
+    /// @notice See `IncomeVault.keepToSeniors`.
+    function keepToSeniors(Portfolio storage portfolio) external {
+        uint256 count = portfolio.tokens.length;
+        for (uint256 i = 0; i < count; ++i) {
+            address token = portfolio.tokens[i];
+            require(_isSenior(portfolio.holdings[token]), IVaultHoldings.Vault_ResidualClass(token));
+        }
+        portfolio.isSeniorOnly = true;
+        emit IVaultHoldings.KeptToSeniors();
     }
 
     /// @notice See `IncomeVault.raiseCap`.
@@ -107,10 +133,11 @@ library Holdings {
     /// @notice See `IncomeVault.closeClass`.
     function close(Portfolio storage portfolio, Places calldata places, address token) external {
         Holding storage holding = _listed(portfolio, token);
-        (ClassValue memory value, uint256 shares) = _valueOf(holding, places.valuation, token);
+        uint256 shares = _sharesOf(holding, token);
+        Part memory part = _partOf(holding, places.valuation, token, shares);
         uint256 claimableAssets = IHeldClass(token).claimableAssets(address(this));
-        bool isWorthless = shares == 0 || (value.entryAssets == 0 && value.isUsable());
-        require(isWorthless && claimableAssets == 0, IVaultHoldings.Vault_StillHeld(token, shares, claimableAssets));
+        bool isOver = part.claimAssets == 0 ? part.isUsable : _isClosed(holding);
+        require(isOver && claimableAssets == 0, IVaultHoldings.Vault_StillHeld(token, shares, claimableAssets));
         holding.isListed = false;
         address[] storage tokens = portfolio.tokens;
         uint256 last = tokens.length - 1;
@@ -245,13 +272,15 @@ library Holdings {
                 sum.staleToken = token;
                 return sum;
             }
-            (ClassValue memory value, uint256 shares) = _valueOf(holding, valuation, token);
-            if (shares > 0 && !value.isUsable()) sum.staleToken = token;
+            uint256 shares = _sharesOf(holding, token);
+            Part memory part = _partOf(holding, valuation, token, shares);
+            if (!part.isUsable) sum.staleToken = token;
             uint256 incomeAssets = IHeldClass(token).claimableAssets(address(this));
-            sum.exitAssets += incomeAssets + value.exitAssets;
+            sum.exitAssets += incomeAssets + part.exitAssets;
             uint256 premiumAssets = _premiumOf(holding, token, shares);
-            sum.entryAssets += incomeAssets + value.entryAssets + premiumAssets;
+            sum.entryAssets += incomeAssets + part.entryAssets + premiumAssets;
             sum.premiumAssets += premiumAssets;
+            sum.shortAssets += part.shortAssets;
         }
     }
 
@@ -271,8 +300,9 @@ library Holdings {
         emit IVaultHoldings.CapSet(facility, capAssets);
     }
 
-    /// @dev Books a purchase, and what it cost above the exit value as a loss. Reverts if it cost more than
-    /// `maxAssets`, or exceeds the facility's cap at entry value.
+    /// @dev Books a purchase, and what it cost above the exit value as a loss. What a senior class lacks of its claim
+    /// counts even if the shares were a gift, because it stops deposits and delays redemptions. Reverts if the purchase
+    /// cost more than `maxAssets`, or exceeds the facility's cap at entry value.
     function _bought(
         Portfolio storage portfolio,
         Places calldata places,
@@ -287,12 +317,12 @@ library Holdings {
         uint256 entryAssets = _entryOf(portfolio, places.valuation, holding.facility);
         uint256 capAssets = portfolio.capAssets[holding.facility];
         require(entryAssets <= capAssets, IVaultHoldings.Vault_OverCap(holding.facility, entryAssets, capAssets));
-        (ClassValue memory value, uint256 supplyShares) = _value(holding, places.valuation, token);
-        _lose(portfolio, places, Math.saturatingSub(assets, mulDivDown(shares, value.exitAssets, supplyShares)));
+        Part memory part = _partOf(holding, places.valuation, token, shares);
+        _lose(portfolio, places, Math.max(Math.saturatingSub(assets, part.exitAssets), part.shortAssets));
         emit IVaultHoldings.ClassBought(token, shares, assets);
     }
 
-    /// @dev Books a sale, and what it brought below the entry value as a loss.
+    /// @dev Books a sale, and what it brought below the claim and the premium as a loss.
     function _sold(
         Portfolio storage portfolio,
         Places calldata places,
@@ -302,7 +332,8 @@ library Holdings {
     ) private {
         Holding storage holding = portfolio.holdings[token];
         holding.shares -= uint128(shares);
-        _lose(portfolio, places, Math.saturatingSub(_mostFor(holding, places, token, shares), assets));
+        uint256 claimAssets = _partOf(holding, places.valuation, token, shares).claimAssets;
+        _lose(portfolio, places, Math.saturatingSub(claimAssets + _premiumOf(holding, token, shares), assets));
         emit IVaultHoldings.ClassSold(token, shares, assets);
     }
 
@@ -357,25 +388,47 @@ library Holdings {
             address token = portfolio.tokens[i];
             Holding storage holding = portfolio.holdings[token];
             if (holding.facility != facility) continue;
-            (ClassValue memory value, ) = _valueOf(holding, valuation, token);
-            entryAssets += value.entryAssets;
+            entryAssets += _partOf(holding, valuation, token, _sharesOf(holding, token)).entryAssets;
         }
     }
 
-    /// @dev The value of the shares held of a class, both figures rounded down, and their number. Without shares the
-    /// valuation is not asked.
-    function _valueOf(
+    /// @dev The shares of a class that count.
+    function _sharesOf(Holding storage holding, address token) private view returns (uint256) {
+        return holding.shares == 0 ? 0 : Math.min(holding.shares, _held(token));
+    }
+
+    /// @dev The worth of some shares of a class. Without shares the valuation is not asked.
+    function _partOf(
         Holding storage holding,
         IValuation valuation,
-        address token
-    ) private view returns (ClassValue memory value, uint256 shares) {
-        shares = holding.shares;
-        if (shares > 0) shares = Math.min(shares, _held(token));
-        if (shares == 0) return (value, 0);
-        uint256 supplyShares;
-        (value, supplyShares) = _value(holding, valuation, token);
-        value.exitAssets = mulDivDown(shares, value.exitAssets, supplyShares);
-        value.entryAssets = mulDivDown(shares, value.entryAssets, supplyShares);
+        address token,
+        uint256 shares
+    ) private view returns (Part memory part) {
+        if (shares == 0) return Part(0, 0, 0, 0, true);
+        (ClassValue memory value, uint256 supplyShares) = _value(holding, valuation, token);
+        part.exitAssets = mulDivDown(shares, value.exitAssets, supplyShares);
+        part.entryAssets = mulDivDown(shares, value.entryAssets, supplyShares);
+        (part.claimAssets, part.isUsable) = (part.entryAssets, value.isUsable());
+        try IHeldFacility(holding.facility).claimAssets(holding.classIndex) returns (uint256 claimAssets) {
+            part.claimAssets = Math.max(part.entryAssets, mulDivDown(shares, claimAssets, supplyShares));
+        } catch {
+            return part;
+        }
+        if (!_isSenior(holding)) return part;
+        (part.entryAssets, part.shortAssets) = (part.claimAssets, part.claimAssets - part.exitAssets);
+    }
+
+    function _isSenior(Holding storage holding) private view returns (bool) {
+        return holding.classIndex + 1 < IHeldFacility(holding.facility).classCount();
+    }
+
+    /// @dev Whether the facility has ended. False if it does not return a state.
+    function _isClosed(Holding storage holding) private view returns (bool) {
+        try IHeldFacility(holding.facility).state() returns (State state) {
+            return state == State.Closed;
+        } catch {
+            return false;
+        }
     }
 
     /// @dev The premium that a call would pay for some shares, rounded up. 0 if the facility does not return one.

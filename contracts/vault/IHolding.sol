@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {State} from "../facility/IFacility.sol";
+
 /// @title The functions of a class token that the vault calls, beside ERC-20.
 interface IHeldClass {
     /// @notice Income of an account that can be claimed now. It falls only when the account claims.
@@ -15,6 +17,16 @@ interface IHeldClass {
 
 /// @title The functions of a facility that the vault calls.
 interface IHeldFacility {
+    /// @notice Its state.
+    function state() external view returns (State);
+
+    /// @notice The number of its classes. The last is the residual class.
+    function classCount() external view returns (uint256);
+
+    /// @notice What a class has not been paid yet of its principal and accrued interest. A facility may lack this
+    /// function.
+    function claimAssets(uint256 classIndex) external view returns (uint256);
+
     /// @notice The settlement token all of its money is in.
     function asset() external view returns (address);
 
@@ -36,6 +48,8 @@ interface IHeldFacility {
 interface IVaultHoldings {
     event ClassListed(address indexed facility, uint256 indexed classIndex, address indexed classToken);
     event ClassClosed(address indexed classToken);
+    /// The vault can never list a residual class again.
+    event KeptToSeniors();
     event CapSet(address indexed facility, uint256 capAssets);
     /// The vault bought shares of a class, in a raise or from a holder.
     event ClassBought(address indexed classToken, uint256 shares, uint256 assets);
@@ -45,6 +59,7 @@ interface IVaultHoldings {
 
     error Vault_Listed(address classToken);
     error Vault_NotListed(address classToken);
+    error Vault_ResidualClass(address classToken);
     error Vault_TooManyClasses(uint256 classCount);
     error Vault_OtherAsset(address facility, address asset);
     error Vault_CapNotHigher(address facility, uint256 capAssets, uint256 askedAssets);

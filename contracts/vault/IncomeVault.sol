@@ -21,7 +21,7 @@ import {IValuation} from "../valuation/IValuation.sol";
 import {Holdings} from "./Holdings.sol";
 import {IERC7540Operator, IERC7540Redeem, IERC7575, IERC7575Share, IERC7887Redeem} from "./IERC7540.sol";
 import {IHeldClass, IVaultHoldings} from "./IHolding.sol";
-import {leastFillAssets} from "./leastFill.sol";
+import {leastFillAssets, neededStepCount} from "./leastFill.sol";
 import {Postable} from "./Postable.sol";
 import {Redemptions} from "./Redemptions.sol";
 
@@ -48,12 +48,13 @@ struct Settings {
 /// - A balance is never read as money: donations change no price and no claim.
 ///
 /// Two prices
-/// - Depositors pay the entry price: cash, claimable income and classes at their entry value, with the premium of a
-///   call as far as it has accrued. Redeemers get the exit price: the same with every haircut, and without the premium.
-///   Both prices include one virtual asset and 10^6 virtual shares. A redemption waits for an hour after its batch was
-///   opened, and for a usable value, so that no round trip pays.
-/// - Deposits and fills need a usable value of every class held. Until a redemption is filled, its shares bear gains
-///   and losses like all others, so that nobody leaves ahead of a loss.
+/// - Depositors pay the entry price: cash, claimable income, senior classes at their claim with the premium of a call
+///   as far as it has accrued, and residual classes at their entry value. Redeemers get the exit price: the classes
+///   with every haircut, and without the premium. Both prices include one virtual asset and 10^6 virtual shares.
+/// - A senior class gets no more than its claim, so no round trip pays in a vault that `isSeniorOnly`. Deposits stop
+///   while senior classes lack more than the discount on exit, so that no depositor pays much too much.
+/// - Deposits and fills need a usable value of every class held. A request waits for at least an hour. Until it is
+///   filled, its shares bear gains and losses like all others, so that nobody leaves ahead of a loss.
 /// - A batch is filled only if the exit price reaches the entry price, without premiums, less the discount and a
 ///   hundredth for each of the batch's steps. It takes at most one step a day, and redeemers can cancel meanwhile.
 /// - Rounding is against the caller: shares minted and assets paid down, assets taken up.
@@ -72,7 +73,8 @@ struct Settings {
 /// - The AccessManager's roles: list and raiseCap (curator, delayed); lowerCap and closeClass (curator, at once);
 ///   subscribe, buy and sell (allocator); pause (guardian) and resume (risk governance).
 /// - An allocator buys at most at entry and sells at least at exit less the discount; all trades of a day lose at most
-///   the daily loss: a purchase against exit, a sale against entry. It spends no cash that waiting redemptions need.
+///   the daily loss: a purchase against exit, a sale against the claim. It spends no cash that redemptions need.
+/// - The deployer may shut residual classes out for good: keepToSeniors.
 contract IncomeVault is
     IERC4626,
     IERC7540Operator,
@@ -100,6 +102,7 @@ contract IncomeVault is
 
     IERC20 private immutable _asset;
     uint8 private immutable _decimals;
+    address private immutable _deployer = msg.sender;
     /// @notice The gate, which decides who may hold the share.
     IGate public immutable gate;
     /// @notice The valuation, which gives the values of classes.
@@ -107,7 +110,7 @@ contract IncomeVault is
     /// @notice The exchange on which classes are bought and sold.
     IShareExchange public immutable exchange;
     /// @notice The largest discount on the exit value at which a class is sold, and on the entry value at which a batch
-    /// without steps is filled.
+    /// without steps is filled. Deposits stop while senior classes lack more than this part of the entry value.
     uint16 public immutable maxDiscountBps;
     /// @notice The most that all purchases and sales of a UTC day may lose, in parts of all assets at exit.
     uint16 public immutable maxDailyLossBps;
@@ -131,14 +134,17 @@ contract IncomeVault is
     uint256 private transient _exitBeforeAssets;
     uint256 private transient _entryBeforeAssets;
     uint256 private transient _premiumBeforeAssets;
+    uint256 private transient _shortBeforeAssets;
 
     event PauseSet(bool isPaused);
     event Fulfilled(uint256 indexed requestId, uint256 shares, uint256 assets, bool isFilled);
-    /// The exit value was too low to fill the batch. It is closed, and has taken `stepCount` steps.
+    /// The queue took a step, or lost steps that it did not need any more. Its oldest batch has `stepCount` now.
     event BatchStepped(uint256 indexed requestId, uint256 stepCount);
     event Recovered(address indexed lost, address indexed to, uint256 shares);
 
     error Vault_BadDiscount(uint256 discountBps);
+    error Vault_NotDeployer(address caller);
+    error Vault_SeniorsShort(uint256 lackingAssets, uint256 maxAssets);
     error Vault_Paused();
     error Vault_NotPaused();
     error Vault_NoShares(uint256 assets);
@@ -167,6 +173,13 @@ contract IncomeVault is
 
     // Admin
 
+    /// @notice Shuts residual classes out for good. Their value has no upper bound, so whoever knows that money is
+    /// coming gains by a deposit. Only the deployer may call it, and only while none is listed.
+    function keepToSeniors() external {
+        require(msg.sender == _deployer, Vault_NotDeployer(msg.sender));
+        _portfolio.keepToSeniors();
+    }
+
     /// @notice Lists a class, so that the vault may hold it, and sets its facility's cap, which may not fall.
     function list(address facility, uint256 classIndex, uint256 capAssets_) external restricted {
         _portfolio.list(_places(0), facility, classIndex, capAssets_);
@@ -182,8 +195,8 @@ contract IncomeVault is
         _portfolio.lowerCap(facility, capAssets_);
     }
 
-    /// @notice Removes a class from the list. It may owe no income, and the vault may hold no shares of it that have a
-    /// value.
+    /// @notice Removes a class from the list. It may owe no income. The vault may hold no shares of it that have a value
+    /// or a claim, unless their facility is closed.
     function closeClass(address classToken) external restricted {
         _portfolio.close(_places(0), classToken);
     }
@@ -256,7 +269,7 @@ contract IncomeVault is
     }
 
     /// @notice Like `deposit`, but refuses to give fewer than `minShares`. An operator and a lessee can raise the entry
-    /// value just before a deposit.
+    /// value of a residual class just before a deposit.
     function depositAtLeast(
         uint256 assets,
         address receiver,
@@ -316,25 +329,30 @@ contract IncomeVault is
         emit CancelRedeemClaim(controller, receiver, requestId, msg.sender, shares);
     }
 
-    /// @notice Redeems the oldest batch of requests at the exit price, as far as the cash goes. If that price is
-    /// below the batch's least, the call takes a step instead and returns no shares; within a day of the last step it
-    /// reverts. Anyone may call it.
+    /// @notice Redeems the oldest batch of requests at the exit price, as far as the cash goes. It first takes the
+    /// day's step if a batch needs one, and voids steps that are not needed any more. If the oldest batch's least was
+    /// too high, or the cash fills nothing, it returns no shares; if it changed no steps either, it reverts. Anyone may
+    /// call it.
     function fulfil() external nonReentrant returns (uint256 requestId, uint256 shares, uint256 assets) {
         Holdings.Worth memory worth = _usableWorth();
         require(worth.exitAssets > 0, Vault_Worthless());
+        requestId = _queue.dueId();
         uint256 leastAssets = _leastToFill(worth);
+        bool hasStepped = _queue.review(
+            neededStepCount(worth.exitAssets, worth.entryAssets - worth.premiumAssets, maxDiscountBps)
+        );
+        if (hasStepped) emit BatchStepped(requestId, _queue.stepCountOf(requestId));
         if (worth.exitAssets < leastAssets) {
-            uint256 stepCount;
-            (requestId, stepCount) = _queue.step(worth.exitAssets, leastAssets);
-            emit BatchStepped(requestId, stepCount);
-            return (requestId, 0, 0);
+            if (hasStepped) return (requestId, 0, 0);
+            revert Redemptions.Vault_ExitTooLow(requestId, worth.exitAssets, leastAssets, _queue.nextStepAt());
         }
         (uint256 priceAssets, uint256 priceShares) = _price(worth.exitAssets);
-        (requestId, shares, assets) = _queue.fill(cashAssets, priceAssets, priceShares);
+        (shares, assets) = _queue.fill(cashAssets, priceAssets, priceShares, hasStepped);
+        if (shares == 0 && hasStepped) return (requestId, 0, 0);
         cashAssets -= assets;
         setAsideAssets += assets;
         _burn(address(this), shares);
-        emit Fulfilled(requestId, shares, assets, _queue.oldestId == requestId);
+        emit Fulfilled(requestId, shares, assets, _queue.oldestId >= requestId);
     }
 
     /// @inheritdoc IERC4626
@@ -506,10 +524,19 @@ contract IncomeVault is
         return _queue.batches[requestId];
     }
 
-    /// @notice How many steps a batch has taken, and when it took the last; zeros if it has taken none.
+    /// @notice How many steps count for a batch, and when the queue took its last step.
     function batchSteps(uint256 requestId) external view returns (uint256 stepCount, uint256 steppedAt) {
-        Redemptions.Steps storage steps = _queue.steps[requestId];
-        return (steps.count, steps.lastAt);
+        return (_queue.stepCountOf(requestId), _queue.steppedAt);
+    }
+
+    /// @notice The time from which a batch may be filled: an hour after its last request.
+    function fillableAt(uint256 requestId) external view returns (uint256) {
+        return _queue.fillableAt(requestId);
+    }
+
+    /// @notice The batch that is filled next, and the one that takes new requests.
+    function batchIds() external view returns (uint256 oldestId, uint256 openId) {
+        return (_queue.oldestId + 1, _queue.openId());
     }
 
     /// @notice The least that `totalAssets` must be for the oldest batch to be filled, by values however old.
@@ -530,6 +557,16 @@ contract IncomeVault is
     /// @notice Cash that no waiting redemption needs.
     function freeAssets() external view returns (uint256) {
         return _free(_worth(false));
+    }
+
+    /// @notice Whether residual classes are shut out for good.
+    function isSeniorOnly() external view returns (bool) {
+        return _portfolio.isSeniorOnly;
+    }
+
+    /// @notice What the senior classes that the vault holds lack of their claims on exit, by values however old.
+    function shortAssets() external view returns (uint256) {
+        return _worth(false).shortAssets;
     }
 
     /// @notice The tokens of the listed classes.
@@ -615,7 +652,11 @@ contract IncomeVault is
 
     /// @dev The value of everything that is not set aside. In the middle of a movement it is the value from before.
     function _worth(bool maySkip) private view returns (Holdings.Worth memory sum) {
-        if (_isMoving) return Holdings.Worth(_exitBeforeAssets, _entryBeforeAssets, _premiumBeforeAssets, address(0));
+        if (_isMoving) {
+            (sum.exitAssets, sum.entryAssets) = (_exitBeforeAssets, _entryBeforeAssets);
+            (sum.premiumAssets, sum.shortAssets) = (_premiumBeforeAssets, _shortBeforeAssets);
+            return sum;
+        }
         sum = _portfolio.worth(valuation, maySkip);
         sum.exitAssets += cashAssets;
         sum.entryAssets += cashAssets;
@@ -646,18 +687,25 @@ contract IncomeVault is
         return mulDivUp(shares, priceAssets, priceShares);
     }
 
-    /// @dev Total assets at the entry price, which depositors pay. Reverts while deposits are paused or a value is
-    /// stale.
+    /// @dev Total assets at the entry price, which depositors pay. Reverts while deposits are paused, a value is
+    /// stale, or senior classes lack too much.
     function _entryToPay() private view returns (uint256) {
         require(!isPaused, Vault_Paused());
-        return _usableWorth().entryAssets;
+        Holdings.Worth memory worth = _usableWorth();
+        require(worth.shortAssets <= _mostShort(worth), Vault_SeniorsShort(worth.shortAssets, _mostShort(worth)));
+        return worth.entryAssets;
+    }
+
+    function _mostShort(Holdings.Worth memory worth) private view returns (uint256) {
+        return mulDivDown(worth.entryAssets, maxDiscountBps, BPS);
     }
 
     /// @dev How much `receiver` can still deposit, in assets and in shares. Zeros if it may not deposit now.
     function _room(address receiver) private view returns (uint256 openAssets, uint256 openShares) {
         if (isPaused || _reentrancyGuardEntered() || receiver == address(this)) return (0, 0);
         Holdings.Worth memory worth = _worth(true);
-        if (worth.staleToken != address(0) || !canReceive(receiver)) return (0, 0);
+        if (worth.staleToken != address(0) || worth.shortAssets > _mostShort(worth) || !canReceive(receiver))
+            return (0, 0);
         (uint256 priceAssets, uint256 priceShares) = _price(worth.entryAssets);
         uint256 maxAssets = Math.saturatingSub(MAX_CASH_ASSETS, cashAssets);
         uint256 maxShares = MAX_SUPPLY_SHARES - totalSupply();
@@ -678,7 +726,7 @@ contract IncomeVault is
     /// @dev From here to `_book` or `_endBuying`, views return the values from before.
     function _startMoving(Holdings.Worth memory worth) private {
         (_isMoving, _exitBeforeAssets, _entryBeforeAssets) = (true, worth.exitAssets, worth.entryAssets);
-        _premiumBeforeAssets = worth.premiumAssets;
+        (_premiumBeforeAssets, _shortBeforeAssets) = (worth.premiumAssets, worth.shortAssets);
     }
 
     /// @dev Adds received money to the cash.

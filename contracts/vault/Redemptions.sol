@@ -9,9 +9,11 @@ import {mulDivDown, mulDivUp, RAY} from "../units.sol";
 /// @title The queue of redemptions. Requests wait in batches, which are filled one after the other. All requests in a
 /// batch are filled in equal parts.
 ///
-/// - At most two batches are open: the oldest one that is not filled and, once that is closed, the next one, which
-///   takes new requests. The id of a batch is the request id; the first is 1.
-/// - A batch closes with its first fill or step. So no request finds steps that were taken before it was made.
+/// - The id of a batch is the request id; the first is 1. Only the newest batch takes requests.
+/// - A batch is filled an hour after its last request at the earliest, so that no request is filled at once. The oldest
+///   batch closes an hour after its first request, so that nobody can put its fill off by more requests.
+/// - A step counts for every batch that waits, and closes it. So no request finds steps that were taken before it was
+///   made, and none waits for the steps of another. No batch keeps more steps than the present values need.
 /// - A batch stores two figures per requested share, which only grow: the part of the share that was filled, and the
 ///   assets that it was filled with. A request gets its shares times these figures. A cancelled request keeps what it
 ///   has got, and changes neither figure.
@@ -41,23 +43,27 @@ library Redemptions {
         uint128 owedAssets;
     }
 
-    /// The steps of a batch, each of which lowers the least value at which it is filled.
-    struct Steps {
-        uint64 count;
-        uint64 lastAt;
+    /// What a batch's waiting is measured from.
+    struct Wait {
+        uint64 lastRequestAt;
+        uint64 earlierStepCount; // the queue's steps before the batch's first request
     }
 
     struct Queue {
-        uint256 oldestId;
-        uint256 pendingShares; // waiting in both batches
+        uint256 oldestId; // the last batch that has ended
+        uint256 pendingShares; // waiting in all batches
         mapping(uint256 requestId => Batch) batches;
         mapping(uint256 requestId => mapping(address controller => Request)) requests;
         mapping(address controller => uint256[]) requestIds; // not fully claimed, in ascending order
-        mapping(uint256 requestId => Steps) steps;
+        mapping(uint256 requestId => Wait) waits;
+        uint64 newestId;
+        uint64 stepCount; // all steps since the start; each lowers the least value at which a batch is filled
+        uint64 voidStepCount; // so many of the first steps count for no batch
+        uint64 steppedAt;
     }
 
     uint256 private constant MAX_REQUESTS = 8;
-    // How long a batch takes requests before it may be filled.
+    // How long a batch takes requests, and how long each of them waits at least.
     uint256 private constant OPEN_SEC = 1 hours;
     // How long redeemers have to cancel between two steps.
     uint256 private constant STEP_SEC = 1 days;
@@ -78,6 +84,8 @@ library Redemptions {
         requestId = openId(queue);
         Batch storage batch = queue.batches[requestId];
         if (batch.requestedShares == 0) batch.openedAt = uint64(block.timestamp);
+        queue.waits[requestId] = Wait(uint64(block.timestamp), queue.stepCount);
+        queue.newestId = uint64(requestId);
         batch.requestedShares += shares.toUint128();
         batch.heldShares += shares.toUint128();
         queue.pendingShares += shares;
@@ -103,7 +111,9 @@ library Redemptions {
         own.cancelledShares += uint128(shares);
         (own.owedShares, own.owedAssets) = (uint128(owedShares), uint128(owedAssets));
         (own.shares, own.takenShares, own.takenAssets) = (0, 0, 0);
-        if (batch.requestedShares == 0 && _isClosed(queue, requestId)) dustShares = _end(queue, batch);
+        if (batch.requestedShares > 0 || requestId != queue.oldestId + 1) return 0;
+        // An empty batch takes requests again, unless it was filled in part or others wait behind it.
+        if (batch.filledRay > 0 || requestId < queue.newestId) dustShares = _end(queue, batch);
     }
 
     /// @dev Returns the shares of a cancelled request, and books them as taken.
@@ -119,31 +129,27 @@ library Redemptions {
         _forget(queue, controller);
     }
 
-    /// @dev Takes a step for the oldest batch, which `exitAssets` are too little to fill.
-    function step(
-        Queue storage queue,
-        uint256 exitAssets,
-        uint256 leastAssets
-    ) internal returns (uint256 requestId, uint256 stepCount) {
-        requestId = _dueId(queue);
-        Steps storage steps = queue.steps[requestId];
-        uint256 nextStepAt = steps.lastAt + STEP_SEC;
-        require(block.timestamp >= nextStepAt, Vault_ExitTooLow(requestId, exitAssets, leastAssets, nextStepAt));
-        steps.lastAt = uint64(block.timestamp);
-        stepCount = ++steps.count;
+    /// @dev Takes the day's step if a batch has fewer than `neededCount`, and voids the steps that a batch has beyond.
+    function review(Queue storage queue, uint256 neededCount) internal returns (bool hasChanged) {
+        hasChanged = block.timestamp >= nextStepAt(queue) && _stepsSince(queue, queue.newestId) < neededCount;
+        if (hasChanged) (queue.stepCount, queue.steppedAt) = (queue.stepCount + 1, uint64(block.timestamp));
+        if (oldestStepCount(queue) <= neededCount) return hasChanged;
+        queue.voidStepCount = queue.stepCount - uint64(neededCount);
+        return true;
     }
 
     /// @dev Fills the oldest batch, as far as the cash goes, at `priceAssets` for `priceShares`.
-    /// @return requestId the batch
+    /// @param maySkip whether to return zeros if the cash fills nothing, in place of reverting
     /// @return burntShares that were filled
     /// @return assets their value, rounded down
     function fill(
         Queue storage queue,
         uint256 cashAssets,
         uint256 priceAssets,
-        uint256 priceShares
-    ) internal returns (uint256 requestId, uint256 burntShares, uint256 assets) {
-        requestId = _dueId(queue);
+        uint256 priceShares,
+        bool maySkip
+    ) internal returns (uint256 burntShares, uint256 assets) {
+        uint256 requestId = queue.oldestId + 1;
         Batch storage batch = queue.batches[requestId];
         uint256 requestedShares = batch.requestedShares;
 
@@ -154,7 +160,8 @@ library Redemptions {
             filledRay = Math.min(filledRay, mulDivDown(shares, RAY, requestedShares));
             burntShares = mulDivDown(requestedShares, filledRay, RAY);
             assets = mulDivDown(burntShares, priceAssets, priceShares);
-            require(assets > 0, Vault_NotEnoughCash(requestId, cashAssets));
+            require(assets > 0 || maySkip, Vault_NotEnoughCash(requestId, cashAssets));
+            if (assets == 0) return (0, 0);
         }
         uint256 perShareRay = mulDivDown(assets, RAY, requestedShares);
         assets = mulDivUp(requestedShares, perShareRay, RAY);
@@ -206,13 +213,38 @@ library Redemptions {
 
     /// @dev The batch that takes new requests.
     function openId(Queue storage queue) internal view returns (uint256) {
-        uint256 requestId = queue.oldestId + 1;
-        return _isClosed(queue, requestId) ? requestId + 1 : requestId;
+        uint256 requestId = Math.max(queue.newestId, queue.oldestId + 1);
+        Batch storage batch = queue.batches[requestId];
+        if (batch.requestedShares == 0) return requestId;
+        bool isClosed =
+            queue.waits[requestId].earlierStepCount < queue.stepCount ||
+                (requestId == queue.oldestId + 1 && block.timestamp >= batch.openedAt + OPEN_SEC);
+        return isClosed ? requestId + 1 : requestId;
     }
 
-    /// @dev The steps that the oldest batch has taken.
+    /// @dev The oldest batch. Reverts unless it has requests, the last of which is an hour old.
+    function dueId(Queue storage queue) internal view returns (uint256 requestId) {
+        requestId = queue.oldestId + 1;
+        require(queue.batches[requestId].requestedShares > 0, Vault_NothingRequested(requestId));
+        uint256 dueAt = fillableAt(queue, requestId);
+        require(block.timestamp >= dueAt, Vault_BatchOpen(requestId, dueAt));
+    }
+
+    function fillableAt(Queue storage queue, uint256 requestId) internal view returns (uint256) {
+        return queue.waits[requestId].lastRequestAt + OPEN_SEC;
+    }
+
+    function nextStepAt(Queue storage queue) internal view returns (uint256) {
+        return queue.steppedAt + STEP_SEC;
+    }
+
+    /// @dev The steps that count for a batch; 0 if nothing waits in it.
+    function stepCountOf(Queue storage queue, uint256 requestId) internal view returns (uint256) {
+        return queue.batches[requestId].heldShares == 0 ? 0 : _stepsSince(queue, requestId);
+    }
+
     function oldestStepCount(Queue storage queue) internal view returns (uint256) {
-        return queue.steps[queue.oldestId + 1].count;
+        return stepCountOf(queue, queue.oldestId + 1);
     }
 
     /// @dev Shares of a request that wait.
@@ -245,17 +277,8 @@ library Redemptions {
 
     // Internal
 
-    /// @dev The oldest batch. Reverts unless it has requests, and has taken them for an hour.
-    function _dueId(Queue storage queue) private view returns (uint256 requestId) {
-        requestId = queue.oldestId + 1;
-        Batch storage batch = queue.batches[requestId];
-        require(batch.requestedShares > 0, Vault_NothingRequested(requestId));
-        uint256 fillableAt = batch.openedAt + OPEN_SEC;
-        require(block.timestamp >= fillableAt, Vault_BatchOpen(requestId, fillableAt));
-    }
-
-    function _isClosed(Queue storage queue, uint256 requestId) private view returns (bool) {
-        return queue.batches[requestId].filledRay > 0 || queue.steps[requestId].count > 0;
+    function _stepsSince(Queue storage queue, uint256 requestId) private view returns (uint256) {
+        return queue.stepCount - Math.max(queue.waits[requestId].earlierStepCount, queue.voidStepCount);
     }
 
     /// @dev Ends the oldest batch, of which nothing waits any more. `dustShares` are left by rounding and belong to
@@ -264,7 +287,10 @@ library Redemptions {
         dustShares = batch.heldShares;
         batch.heldShares = 0;
         queue.pendingShares -= dustShares;
-        ++queue.oldestId;
+        uint256 requestId = queue.oldestId + 1;
+        // Later batches whose requests were all cancelled end with it. At most one a day was opened.
+        while (requestId + 1 < queue.newestId && queue.batches[requestId + 1].requestedShares == 0) ++requestId;
+        queue.oldestId = requestId;
     }
 
     /// @dev Books a claim. It first uses up what was owed from before a cancellation.

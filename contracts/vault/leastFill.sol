@@ -12,3 +12,9 @@ function leastFillAssets(uint256 entryAssets, uint256 maxDiscountBps, uint256 st
     uint256 offBps = maxDiscountBps + stepCount * STEP_BPS;
     return offBps < BPS ? (entryAssets * (BPS - offBps) + BPS - 1) / BPS : 0;
 }
+
+/// @dev The fewest steps after which `exitAssets` reach `leastFillAssets`. The entry value is above 0.
+function neededStepCount(uint256 exitAssets, uint256 entryAssets, uint256 maxDiscountBps) pure returns (uint256) {
+    uint256 reachedBps = (exitAssets * BPS) / entryAssets + maxDiscountBps;
+    return reachedBps < BPS ? (BPS - reachedBps + STEP_BPS - 1) / STEP_BPS : 0;
+}

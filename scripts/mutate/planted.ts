@@ -157,7 +157,7 @@ export const FAULTS: readonly PlantedFault[] = [
   {
     name: "the vault's purchases do not count toward its daily loss",
     file: "contracts/vault/Holdings.sol",
-    find: "Math.saturatingSub(assets, mulDivDown(shares, value.exitAssets, supplyShares))",
+    find: "Math.max(Math.saturatingSub(assets, part.exitAssets), part.shortAssets)",
     replace: "0",
     moves: "the allocator buys a class whose hardware is gone",
   },

@@ -1,4 +1,4 @@
-import { isUnhealthy, saleOf, steppedPrice } from "../model/liquidation.ts";
+import { isUnhealthy, rangeOf, saleOf, steppedPrice } from "../model/liquidation.ts";
 import { healthOf, owedAssets, PRICE_SCALE } from "../model/market.ts";
 import { isOlder } from "../older/marks.ts";
 import { collateralPrices, flagOf, pricesFor } from "../protocol/financing/collateralSale.ts";
@@ -53,8 +53,9 @@ async function unhealthyLoan(context: ActionContext, market: MarketPlace, borrow
     holdingOf(context, params.loanToken),
     holdingOf(context, params.collateralToken),
   ]);
-  const prices = await pricesFor(position.collateralShares, () => collateralPrices(contracts, params));
-  demand(prices !== null, "Market_NoPrice", { id });
+  const found = await pricesFor(position.collateralShares, () => collateralPrices(contracts, params));
+  demand(found !== null, "Market_NoPrice", { id });
+  const prices = rangeOf(found, totals, position);
   const health = healthOf(totals, position, { price: prices.exitPrice, lltvWad: params.lltv });
   const facts = { id, borrower, owedAssets: health.owedAssets, maxAssets: health.maxAssets ?? 0n };
   demand(isUnhealthy(totals, position, prices.exitPrice, params.lltv), "Market_Healthy", facts);

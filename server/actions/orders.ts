@@ -1,5 +1,6 @@
 import { assetsAt, MAX_ACCRUED_PARTS, priceWad } from "../model/book.ts";
 import { maxAccruedWadOf, orderOfTerms, termsOf } from "../model/offers.ts";
+import { isOlder } from "../older/marks.ts";
 import type { OrderRecord, SignedOrder } from "../protocol/api/exchange.ts";
 import type { Order } from "../protocol/fill.ts";
 import { demand } from "../protocol/refusal.ts";
@@ -37,8 +38,8 @@ const WORDS = {
     ja: "署名しても資金は移動しません。注文は、期限が切れるか取り消すまで、一部でも約定することがあります。それまでトークンをウォレットに残しておいてください。",
   },
   boundNote: {
-    en: "A buy order also ends when the class repays principal, because each share is then worth less.",
-    ja: "買い注文は、クラスの元本が返済された時点でも終了します。返済により1口あたりの価値が下がるためです。",
+    en: "A buy order also ends when the class repays principal, because each share is then worth less. Except on older contracts, a payment of income ends it too.",
+    ja: "買い注文は、クラスの元本が返済された時点でも終了します。返済により1口あたりの価値が下がるためです。旧版のコントラクトを除き、収益の支払いでも終了します。",
   },
   cancel: { en: "Cancel", ja: "取り消す" },
   cancelAll: { en: "Cancel all", ja: "すべて取り消す" },
@@ -80,18 +81,20 @@ export async function orderPlan(
   demand(shares > 0n, "Order_NoShares", {});
   const token = contracts.classToken(shareToken);
   // A page loads the code that signs only when it is needed.
-  const [{ orderHash, signOrder }, { domainOf }] = await Promise.all([
+  const [{ orderHash, signOrder, signPaidOrder }, { domainOf }] = await Promise.all([
     import("../protocol/order.ts"),
     import("../protocol/typed.ts"),
   ]);
-  const [cash, held, nonce, nowAt, maxFeeBps, repaidRay, domain] = await Promise.all([
+  const [cash, held, nonce, nowAt, maxFeeBps, repaidRay, incomeRay, domain] = await Promise.all([
     holdingOf(context, placement.asset),
     holdingOf(context, shareToken),
     contracts.exchange.minNonce(account),
     chainTimeAt(context),
     placement.maxFeeBps ?? contracts.exchange.feeBps(),
-    // A buyer does not pay for principal that is repaid to the seller before the order is filled.
+    // A buyer does not pay for money that reaches the seller before the order is filled. The limit of an older exchange
+    // covers only principal.
     isSell ? undefined : token.principalPerShareRay(),
+    isSell || (await isOlder("exchange", contracts.exchange)) ? undefined : token.interestPerShareRay(),
     contracts.exchange.eip712Domain().then(domainOf),
   ]);
   const expiresAt = nowAt + dayCount * DAY_SEC;
@@ -113,7 +116,11 @@ export async function orderPlan(
       {
         label: api === undefined ? WORDS.sign : WORDS.publish,
         async run(signer) {
-          const signed = { order: termsOf(order), signature: await signOrder(signer, domain, order, repaidRay) };
+          const signature =
+            repaidRay === undefined || incomeRay === undefined
+              ? await signOrder(signer, domain, order, repaidRay)
+              : await signPaidOrder(signer, domain, order, repaidRay + incomeRay);
+          const signed = { order: termsOf(order), signature };
           onSigned?.(signed);
           if (api !== undefined) await publish(api, signed);
           return undefined;

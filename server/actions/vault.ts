@@ -10,7 +10,7 @@ import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from
 
 // An account's actions in the income vault.
 
-/** How long a batch takes requests before it can be filled (contracts/vault/Redemptions.sol). */
+/** How long a request waits at least (contracts/vault/Redemptions.sol). */
 export const BATCH_OPEN_SEC = HOUR_SEC;
 /** A deposit is refused if it would give this much fewer shares than were shown. */
 const SLIPPAGE_BPS = 50n;
@@ -22,6 +22,10 @@ const WORDS = {
   lossNote: {
     en: "If you redeemed right away, you would get less than you deposit, because the exit price is lower than the entry price.",
     ja: "すぐに償還すると、エグジット価格がエントリー価格より低いため、受取額は預入額を下回ります。",
+  },
+  residuals: {
+    en: "This vault may hold residual classes, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",
+    ja: "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人があなたの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。",
   },
   redeem: { en: "Request redemption", ja: "償還を申請" },
   inWaiting: { en: "Your shares in the queue", ja: "待機中の自分の口数" },
@@ -93,6 +97,8 @@ export const deposit = defineAction({
     ]);
     demand(mayHold, "Invest_NoCredential", { account });
     demand(!isPaused, "Vault_Paused", {});
+    const isOlderVault = await isOlder("vault", vault);
+    if (maxAssets === 0n && !isOlderVault) await demandCovered(context);
     demand(assets <= maxAssets, "Invest_OverDeposit", { askedAssets: assets, maxAssets });
     demandHeld(cash, assets);
     const gotShares = await vault.previewDeposit(assets);
@@ -101,7 +107,8 @@ export const deposit = defineAction({
       vault.convertToAssets(shares.units + gotShares),
       vault.convertToAssets(gotShares),
     ]);
-    const transaction = (await isOlder("vault", vault))
+    const isSeniorOnly = !isOlderVault && (await vault.isSeniorOnly());
+    const transaction = isOlderVault
       ? vault.deposit.populateTransaction(assets, account)
       : vault.depositAtLeast.populateTransaction(assets, account, (gotShares * (BPS - SLIPPAGE_BPS)) / BPS);
     const step = await stepOf(WORDS.deposit, transaction);
@@ -112,11 +119,25 @@ export const deposit = defineAction({
         sharesEffect(shares, gotShares),
         { label: WORDS.ownWorth, ...change(wasAssets, isAssets - wasAssets, cash) },
       ],
-      warnings: isAssets - wasAssets < assets ? [WORDS.lossNote] : [],
+      warnings: [
+        ...(isAssets - wasAssets < assets ? [WORDS.lossNote] : []),
+        ...(isSeniorOnly ? [] : [WORDS.residuals]),
+      ],
       preview: { paidAssets: assets, gotVaultShares: gotShares, exitAssets },
     };
   },
 });
+
+/** Refuses a deposit, as the vault does, while its senior classes lack too much of their claims. */
+async function demandCovered({ contracts: { vault } }: ActionContext): Promise<void> {
+  const [lackingAssets, entryAssets, maxDiscountBps] = await Promise.all([
+    vault.shortAssets(),
+    vault.entryAssets(),
+    vault.maxDiscountBps(),
+  ]);
+  const maxAssets = (entryAssets * maxDiscountBps) / BPS;
+  demand(lackingAssets <= maxAssets, "Vault_SeniorsShort", { lackingAssets, maxAssets });
+}
 
 /**
  * Adds shares to the queue; by default all. `paidAt` estimates when a request of this worth is paid in full, for a
@@ -141,10 +162,12 @@ export async function redeemPlan(
     chainTimeAt(context),
   ]);
   const { openedAt, requestedShares } = await vault.batch(requestId);
-  const stepCount = await stepsAhead(context, requestId);
+  const isOlderVault = await isOlder("vault", vault);
+  const stepCount = isOlderVault ? 0n : await stepsAhead(context);
   // The first step needs no day of waiting.
   const waitSec = stepCount > 1n ? (stepCount - 1n) * BATCH_STEP_SEC : 0n;
-  const fillableAt = (requestedShares === 0n ? nowAt : openedAt) + BATCH_OPEN_SEC + waitSec;
+  // In an older vault the hour runs from the batch's first request.
+  const fillableAt = (isOlderVault && requestedShares > 0n ? openedAt : nowAt) + BATCH_OPEN_SEC + waitSec;
   const cashAt = paidAt?.(exitAssets);
   const expectedAt = typeof cashAt === "bigint" && cashAt < fillableAt ? fillableAt : cashAt;
   return {
@@ -164,18 +187,15 @@ export async function redeemPlan(
   };
 }
 
-/** The steps that the open batch needs at the present values. Older vaults take none. */
-async function stepsAhead({ contracts: { vault } }: ActionContext, openId: bigint): Promise<bigint> {
-  if (await isOlder("vault", vault)) return 0n;
-  const [exitAssets, leastAssets, maxDiscountBps, before, steps] = await Promise.all([
+/** The steps that a new request needs at the present values. */
+async function stepsAhead({ contracts: { vault } }: ActionContext): Promise<bigint> {
+  // The least value is that of the oldest batch.
+  const [exitAssets, leastAssets, maxDiscountBps, { stepCount }] = await Promise.all([
     vault.totalAssets(),
     vault.leastTotalAssets(),
     vault.maxDiscountBps(),
-    vault.batch(openId - 1n),
-    vault.batchSteps(openId - 1n),
+    vault.batchIds().then(({ oldestId }) => vault.batchSteps(oldestId)),
   ]);
-  // The least value is that of the oldest batch, which is the one before while shares wait in it.
-  const stepCount = before.heldShares > 0n ? steps.stepCount : 0n;
   return neededStepCount({ exitAssets, leastAssets, maxDiscountBps, stepCount });
 }
 

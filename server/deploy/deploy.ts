@@ -252,10 +252,11 @@ export async function placeVersion(builder: Builder): Promise<{ facilityCode: st
 
 /** Assigns the roles, names the oracles and sets the first parameters. */
 async function configure(builder: Builder, addresses: Addresses, options: SystemOptions): Promise<void> {
-  const { telemetry, valuation, markets, gate, leases } = INTERFACES;
+  const { telemetry, valuation, markets, gate, leases, vault } = INTERFACES;
   await builder.call("roles", addresses.authority, rolesCall(builder.deployer, addresses, options));
   await builder.call("links", addresses.leases, leases.encodeFunctionData("link", linksOf(addresses)));
   await builder.call("factory", addresses.leases, leases.encodeFunctionData("setFactory", [addresses.facilities]));
+  await builder.call("seniors", addresses.vault, vault.encodeFunctionData("keepToSeniors"));
   const oracles = options.oracles.toSorted((a, b) => (BigInt(a) < BigInt(b) ? -1 : 1));
   const faultyCount = Math.floor((oracles.length - 1) / 3);
   const expiresAt = options.startEpoch * 3600n + parameters.CONFIG_SEC;

@@ -34,6 +34,7 @@ async function fulfil(exit: Exit): Promise<boolean> {
   if (filled instanceof Refusal || filled.shares > 0n)
     return await attempt(exit, "have the vault pay its oldest requests", call);
   const [exitAssets, leastAssets] = await Promise.all([vault.totalAssets(), vault.leastTotalAssets()]);
+  if (exitAssets >= leastAssets) return await attempt(exit, "have the vault count its steps again", call);
   return await attempt(exit, "let the vault pay its oldest requests at one per cent less", call, [
     `The vault is worth ${exit.amount(exitAssets)} at exit, and pays nothing below ${exit.amount(leastAssets)}.`,
     'If you would rather wait for a better value, take your shares back with "rackbond invest cancel-redemption".',

@@ -1,5 +1,6 @@
 import { isLocalChain } from "../chain/pace.ts";
-import { saleOf } from "../model/liquidation.ts";
+import { rangeOf, saleOf } from "../model/liquidation.ts";
+import type { MarketPosition } from "../model/market.ts";
 import { olderPaidPrice } from "../older/liquidation.ts";
 import { isOlder } from "../older/marks.ts";
 import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
@@ -44,7 +45,7 @@ export async function keepVault(
   }
   const subject = "requests of the vault";
   await isolate(subject, async () => {
-    // Each call pays a batch or takes a step. If the same comes up again, the cash is used up, or this is a dry run.
+    // Each call pays a batch or changes its steps. If the same comes up again, the cash is used up, or this is a dry run.
     for (const done = new Set<string>(); ;) {
       const filled = await answerOrRefusal(vault.fulfil.staticCall());
       if (filled instanceof Refusal) {
@@ -129,8 +130,8 @@ async function watch(
 ): Promise<Cause | undefined> {
   const { markets } = contracts;
   const params = { ...place, lltv: BigInt(place.lltv) };
-  const { borrowShares, collateralShares } = await markets.position(place.id, borrower);
-  if (borrowShares === 0n) return undefined;
+  const position = await markets.position(place.id, borrower);
+  if (position.borrowShares === 0n) return undefined;
   const isFlagged = (await markets.flaggedAt(place.id, borrower)) > 0n;
   const refusal = await answerOrRefusal(markets.flag.staticCall(params, borrower));
   const subject = `${borrower} in market ${place.id}`;
@@ -144,23 +145,29 @@ async function watch(
     defer({ subject: `market ${place.id}`, cause: causeOf(refusal) });
     return undefined;
   }
-  if (!(await isFair(contracts, place, borrower, collateralShares))) return { kind: "TooDear" };
+  if (!(await isFair(contracts, place, borrower, position))) return { kind: "TooDear" };
   return await liquidate(contracts, place, borrower, keeper, act);
 }
 
 /** Whether the collateral costs no more than its exit price, which is the most that the keeper pays. */
-async function isFair(contracts: Contracts, place: MarketPlace, borrower: string, shares: bigint): Promise<boolean> {
+async function isFair(
+  contracts: Contracts,
+  place: MarketPlace,
+  borrower: string,
+  position: MarketPosition,
+): Promise<boolean> {
   const { markets } = contracts;
   const lltvWad = BigInt(place.lltv);
-  const [prices, block] = await Promise.all([
-    pricesFor(shares, () => collateralPrices(contracts, place)),
+  const [prices, totals, block] = await Promise.all([
+    pricesFor(position.collateralShares, () => collateralPrices(contracts, place)),
+    markets.market(place.id),
     markets.runner!.provider!.getBlock("latest"),
   ]);
   if (prices === null) return false;
   const nowAt = BigInt(block!.timestamp);
   const paidPrice = (await isOlder("markets", markets))
     ? olderPaidPrice(prices, lltvWad, await markets.flaggedAt(place.id, borrower), nowAt)
-    : saleOf(prices, lltvWad, await flagOf(contracts, place.id, borrower), nowAt).paidPrice;
+    : saleOf(rangeOf(prices, totals, position), lltvWad, await flagOf(contracts, place.id, borrower), nowAt).paidPrice;
   return paidPrice <= prices.exitPrice;
 }
 

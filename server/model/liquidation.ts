@@ -1,5 +1,5 @@
 import { HOUR_SEC, WAD } from "../protocol/units.ts";
-import { healthOf, type MarketPosition, type MarketTotals } from "./market.ts";
+import { healthOf, owedAssets, PRICE_SCALE, type MarketPosition, type MarketTotals } from "./market.ts";
 
 // The price that a liquidator pays for collateral, by docs/rules/capital.md. Prices have the scale of a market's source.
 
@@ -8,12 +8,25 @@ const SLOPE_WAD = (3n * WAD) / 10n;
 const RISE_SEC = 6n * HOUR_SEC;
 const FLAG_LIFE_SEC = 24n * HOUR_SEC;
 const STEP_SEC = HOUR_SEC;
+const RENEWAL_SEC = 12n * HOUR_SEC;
 const STEP_COUNT = 24n;
+const MAX_PRICE = 2n ** 192n;
 
 /** The present prices of a share. The exit price of a worthless share is 0. */
 export interface Prices {
   readonly exitPrice: bigint;
   readonly entryPrice: bigint;
+}
+
+/** The prices of a source. `claimPrice` is null if it has no entry price, and 0 if it only lacks a claim. */
+export interface SourcePrices extends Prices {
+  readonly claimPrice: bigint | null;
+}
+
+/** The prices between which a loan's collateral is offered. */
+export interface Range {
+  readonly exitPrice: bigint;
+  readonly startPrice: bigint;
 }
 
 /** A loan's flag. Before its first step, `steppedAt` is `flaggedAt` and no price is stored. Without one, both are 0. */
@@ -28,9 +41,9 @@ export interface Sale {
   readonly askedPrice: bigint;
   /** The asked price less the bonus. */
   readonly paidPrice: bigint;
-  /** The steps that take the asked price to the exit price, if neither exit nor entry moves. */
+  /** The steps that take the asked price to the exit price, if neither exit nor start moves. */
   readonly leftStepCount: number;
-  /** The time from which the next step is possible; null without a flag, or at the exit price. */
+  /** The time from which the next step is possible; null without a flag, or if the start is the exit price. */
   readonly nextStepAt: bigint | null;
 }
 
@@ -58,14 +71,26 @@ export function isFlagged(flaggedAt: bigint, nowAt: bigint, steppedAt = flaggedA
   return flaggedAt > 0n && nowAt < steppedAt + FLAG_LIFE_SEC;
 }
 
-/** The stored price, kept between the exit and entry prices. */
-export function askedPrice({ exitPrice, entryPrice }: Prices, storedPrice: bigint | null): bigint {
-  return max(exitPrice, storedPrice !== null && storedPrice < entryPrice ? storedPrice : entryPrice);
+/** A sale starts at the greatest of the entry price, the class's claim and the debt per share. */
+export function rangeOf(
+  { exitPrice, entryPrice, claimPrice }: SourcePrices,
+  totals: MarketTotals,
+  { borrowShares, collateralShares }: Omit<MarketPosition, "supplyShares">,
+): Range {
+  if (claimPrice === null || collateralShares === 0n) return { exitPrice, startPrice: exitPrice };
+  const debtPrice = divUp(owedAssets(totals, borrowShares) * PRICE_SCALE, collateralShares);
+  const startPrice = max(max(entryPrice, claimPrice), debtPrice);
+  return { exitPrice, startPrice: startPrice < MAX_PRICE ? startPrice : MAX_PRICE };
+}
+
+/** The stored price, kept between the exit and start prices. */
+export function askedPrice({ exitPrice, startPrice }: Range, storedPrice: bigint | null): bigint {
+  return max(exitPrice, storedPrice !== null && storedPrice < startPrice ? storedPrice : startPrice);
 }
 
 /** The price that a step stores. */
-export function steppedPrice(prices: Prices, storedPrice: bigint | null): bigint {
-  return max(prices.exitPrice, askedPrice(prices, storedPrice) - divUp(prices.entryPrice, STEP_COUNT));
+export function steppedPrice(prices: Range, storedPrice: bigint | null): bigint {
+  return max(prices.exitPrice, askedPrice(prices, storedPrice) - divUp(prices.startPrice, STEP_COUNT));
 }
 
 /** Whether a position owes more than the exit price allows. */
@@ -80,15 +105,16 @@ export function isUnhealthy(
 }
 
 /** The offer of an unhealthy loan's collateral at a given time. */
-export function saleOf(prices: Prices, lltvWad: bigint, flag: Flag, nowAt: bigint): Sale {
+export function saleOf(prices: Range, lltvWad: bigint, flag: Flag, nowAt: bigint): Sale {
   const { flaggedAt, steppedAt } = flag;
   const hasFlag = isFlagged(flaggedAt, nowAt, steppedAt);
   const asked = askedPrice(prices, hasFlag ? flag.storedPrice : null);
   const overPrice = asked - prices.exitPrice;
+  const waitSec = overPrice > 0n ? STEP_SEC : RENEWAL_SEC;
   return {
     askedPrice: asked,
     paidPrice: divUp(asked * WAD, WAD + bonusWad(lltvWad, flaggedAt, nowAt, steppedAt)),
-    leftStepCount: overPrice === 0n ? 0 : Number(divUp(overPrice, divUp(prices.entryPrice, STEP_COUNT))),
-    nextStepAt: hasFlag && overPrice > 0n ? steppedAt + STEP_SEC : null,
+    leftStepCount: overPrice === 0n ? 0 : Number(divUp(overPrice, divUp(prices.startPrice, STEP_COUNT))),
+    nextStepAt: hasFlag && prices.startPrice > prices.exitPrice ? steppedAt + waitSec : null,
   };
 }

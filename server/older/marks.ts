@@ -12,6 +12,7 @@ const MARKS = {
   facility: "principalAssets()",
   markets: "lastStep(bytes32,address)",
   vault: "batchSteps(uint256)",
+  exchange: "PAID_MARK()",
   classToken: "isSeatKept(address)",
   leases: "factory()",
   compute: "burnedAssets(uint64)",

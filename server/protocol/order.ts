@@ -5,7 +5,7 @@ import type { Order } from "./fill.ts";
 import { asContractsTake } from "./telemetry/signature.ts";
 import { extendedStruct, structDigest, structOf, type Domain } from "./typed.ts";
 
-// How an order of the exchange is hashed and signed. A bound order also has a limit on the principal repaid
+// How an order of the exchange is hashed and signed. A bound order also has a limit on what was paid per share
 // (docs/rules/capital.md §4).
 
 export type { Order } from "./fill.ts";
@@ -19,7 +19,11 @@ export const BOUND_ORDER = extendedStruct(ORDER, "BoundOrder", { name: "maxRepai
 /** The last 32 bytes of a bound order's signature, by which the exchange recognises it. */
 export const BOUND_MARK = id("Rackbond Exchange: bound order") as Hex;
 
-/** The bytes after the signature in a bound order: `maxRepaidRay` and the mark. */
+/** The types and the mark of an order whose limit covers principal and income. Older exchanges do not know it. */
+export const PAID_ORDER = extendedStruct(ORDER, "PaidBoundOrder", { name: "maxPaidRay", type: "uint256" });
+export const PAID_MARK = id("Rackbond Exchange: order bound to all payments") as Hex;
+
+/** The bytes after the signature in a bound order: the limit and the mark. */
 const BOUND_SIZE = 64;
 
 /** The id of an order, bound or not. For a plain order it is also the digest that its maker signs. */
@@ -48,9 +52,22 @@ export async function signOrder(
   return maxRepaidRay === undefined ? signature : boundSignature(signature, maxRepaidRay);
 }
 
+/** A maker's signature of an order that is refused once principal and income per share are above `maxPaidRay`. */
+export async function signPaidOrder(
+  signer: TypedSigner,
+  domain: Domain,
+  order: Order,
+  maxPaidRay: bigint,
+): Promise<Hex> {
+  const value = { ...order, maxPaidRay };
+  const sent = await signer.signTypedData(domain, PAID_ORDER.types, value);
+  const signature = asContractsTake(sent, structDigest(PAID_ORDER, domain, value), order.maker);
+  return boundSignature(signature, maxPaidRay, PAID_MARK);
+}
+
 /** A signature of a bound order as the exchange takes it. */
-export function boundSignature(signature: string, maxRepaidRay: bigint): Hex {
-  return concat([signature, toBeHex(maxRepaidRay, 32), BOUND_MARK]) as Hex;
+export function boundSignature(signature: string, maxRay: bigint, mark = BOUND_MARK): Hex {
+  return concat([signature, toBeHex(maxRay, 32), mark]) as Hex;
 }
 
 /**
@@ -60,16 +77,20 @@ export function boundSignature(signature: string, maxRepaidRay: bigint): Hex {
 export interface SignedDigest {
   readonly digest: Hex;
   readonly signature: Hex;
-  /** Undefined for a plain order. */
+  /** A bound order has one of these limits, and a plain order none. */
   readonly maxRepaidRay?: bigint;
+  readonly maxPaidRay?: bigint;
 }
 
 /** Reads an order's signature as the exchange does. */
 export function signedDigest(domain: Domain, order: Order, signature: string): SignedDigest {
   const size = dataLength(signature) - BOUND_SIZE;
-  if (size < 0 || dataSlice(signature, size + 32) !== BOUND_MARK)
+  const mark = size < 0 ? undefined : dataSlice(signature, size + 32);
+  if (mark !== BOUND_MARK && mark !== PAID_MARK)
     return { digest: orderHash(domain, order), signature: signature as Hex };
-  const maxRepaidRay = BigInt(dataSlice(signature, size, size + 32));
-  const digest = structDigest(BOUND_ORDER, domain, { ...order, maxRepaidRay });
-  return { digest, signature: dataSlice(signature, 0, size) as Hex, maxRepaidRay };
+  const maxRay = BigInt(dataSlice(signature, size, size + 32));
+  const [struct, limit] =
+    mark === PAID_MARK ? [PAID_ORDER, { maxPaidRay: maxRay }] : [BOUND_ORDER, { maxRepaidRay: maxRay }];
+  const digest = structDigest(struct, domain, { ...order, ...limit });
+  return { digest, signature: dataSlice(signature, 0, size) as Hex, ...limit };
 }

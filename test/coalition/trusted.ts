@@ -80,11 +80,12 @@ export function allowLiquidation(game: Game, { low }: Standing, market: number, 
 }
 
 /**
- * Depositors pay the entry value. It ignores dead GPUs, counts up to a month's rent that is only signed, and gives the
- * residual class all hardware that the seniors do not need.
+ * Depositors pay a senior class its claim, as long as the vault lacks no more of it than its discount. A residual class
+ * costs its entry value, which ignores dead GPUs and counts up to a month's rent that is only signed.
  */
 export function allowEntry(game: Game, { high }: Standing, assets: bigint): void {
   const hopefulAssets = game.books.count("hopeful").vaultAssets;
+  game.mayLose("depositor", (assets * DISCOUNT_BPS) / 10_000n);
   if (hopefulAssets > high.vaultAssets) game.mayLose("depositor", assets - (assets * high.vaultAssets) / hopefulAssets);
 }
 

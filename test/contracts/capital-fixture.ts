@@ -64,7 +64,14 @@ export async function capitalFixture() {
     for (;;) {
       await refresh();
       const exitPrice = (await source.isWorthless()) ? 0n : await source.price();
-      if ((await source.entryPrice()) <= exitPrice) return;
+      const mayStep = await markets.flag.staticCall(place.params, who).then(
+        () => true,
+        (error: unknown) => {
+          if (!String(error).includes("Market_AlreadyFlagged")) throw error;
+          return false;
+        },
+      );
+      if (!mayStep) return;
       await markets.flag(place.params, who);
       if ((await markets.lastStep(place.id, who)).storedScaled <= exitPrice) return;
     }

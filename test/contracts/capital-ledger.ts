@@ -129,7 +129,7 @@ export class MarketFold {
   }
 
   /** Checks a liquidation's amounts against the price of that second, and applies it. */
-  liquidate(all: LogDescription["args"], [price, entryPrice]: [bigint, bigint], nowAt: bigint): void {
+  liquidate(all: LogDescription["args"], [price, classPrice]: [bigint, bigint], nowAt: bigint): void {
     const args = all as unknown as Args;
     const loan = this.loan(String(args["borrower"]));
     const bonusWad = this.incentiveWad(String(args["borrower"]), nowAt);
@@ -137,8 +137,10 @@ export class MarketFold {
     expect(this.owed(String(args["borrower"])), "a healthy loan liquidated").to.be.above(most);
     const [repaid, shares, seized] = [args["repaidAssets"]!, args["repaidShares"]!, args["seizedCollateralShares"]!];
     const step = this.steps.get(String(args["borrower"]));
-    const stored = step !== undefined && nowAt < step.at + 86_400n ? step.price : entryPrice;
-    const asked = up(max(price, min(stored, entryPrice)) * WAD, bonusWad);
+    const debt = this.owed(String(args["borrower"]));
+    const start = loan.collateral === 0n ? price : max(classPrice, up(debt * 10n ** 36n, loan.collateral));
+    const stored = step !== undefined && nowAt < step.at + 86_400n ? step.price : start;
+    const asked = up(max(price, min(stored, start)) * WAD, bonusWad);
     expect(repaid, "repaid").to.equal(up(shares * (this.lent + 1n), this.debtShares + VIRTUAL));
     // The caller named either the debt (seized shares round down) or the collateral (the debt rounds up). Worthless
     // collateral is seized whole.

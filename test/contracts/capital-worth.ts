@@ -1,6 +1,6 @@
 import type { LogDescription } from "ethers";
 import { max, min, type FacilityFold, type Fold, type LeaseFold } from "./capital-fold.ts";
-import { facilityOf, returningOf, worthOf, type LeaseFacts, type LotFacts, type Worth } from "./valuation-model.ts";
+import { facilityOf, worthOf, type LeaseFacts, type LotFacts, type Worth } from "./valuation-model.ts";
 
 // Recomputes the value of lots, facilities and classes from events and public inputs, by docs/rules/values.md.
 
@@ -16,7 +16,7 @@ export interface Lot {
 }
 
 interface Appraisal {
-  lots: (Worth & { returningAssets: bigint })[];
+  lots: Worth[];
   recentAssets: bigint;
   leftAssets: bigint;
   knownAt: bigint;
@@ -107,7 +107,7 @@ export class Values {
       facts.lease = leaseFactsOf(lease, kind, this.baseBps + this.spreadsBps[Number(bucket)]!);
     }
     const rules = { maxAgeSec: this.limits.maxAge, ageHaircutsBps: this.receivableBps };
-    return { worth: { ...worthOf(facts, nowAt, rules), returningAssets: returningOf(facts, nowAt, rules) }, knownAt };
+    return { worth: worthOf(facts, nowAt, rules), knownAt };
   }
 
   // The value of a facility
@@ -151,8 +151,8 @@ export class Values {
     const isValid = last?.changes === this.changes(fold, facility) && last.sold === (fold.sold.get(address) ?? 0n);
     return {
       exit: exitAssets,
-      /** The part of the exit value that is not hardware. */
-      earned: exitAssets - sumOf(lots.map((lot) => lot.exitAssets - lot.contractedAssets)),
+      /** The part of the exit value that is cash, debts or firm rent. */
+      earned: exitAssets - sumOf(lots.map((lot) => lot.exitAssets - lot.firmAssets)),
       entry: entryAssets,
       capital: capitalAssets,
       /** The part of the entry value that is neither capital nor hardware. */

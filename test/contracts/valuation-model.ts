@@ -58,7 +58,13 @@ export interface Worth {
   /** The lot's unpaid rent: `owedAssets` as the exit value counts it, `unpaidAssets` as the entry value does. */
   owedAssets: bigint;
   unpaidAssets: bigint;
+  /** The part of the entry value that goes back to the operator once all classes are repaid. */
+  returningAssets: bigint;
+  /** The part of the contracted rent that the lessee owes whichever way it chooses. */
+  firmAssets: bigint;
 }
+
+type Figures = Omit<Worth, "returningAssets" | "firmAssets">;
 
 /** The unpaid rent that is at most 13 weeks late. */
 export const recentOf = ({ agesAssets = [] }: LotFacts): bigint =>
@@ -207,6 +213,19 @@ export interface Rules {
 }
 
 export function worthOf(lot: LotFacts, nowAt: bigint, rules: Rules): Worth {
+  const { lease, costAssets } = lot;
+  const figures = forcedOf(lot, nowAt, rules);
+  const { entryAssets, contractedAssets } = figures;
+  const accrued = lease === undefined || lease.kind === "foreign" ? 0n : accruedOf(lease, nowAt + rules.maxAgeSec);
+  const rents = lease?.kind === "counted" ? allWaysOf(lot, lease, nowAt).map(({ rent }) => rent) : [];
+  return {
+    ...figures,
+    returningAssets: most(0n, entryAssets - most(contractedAssets, least(costAssets / 12n, accrued))),
+    firmAssets: least(contractedAssets, ...rents),
+  };
+}
+
+function forcedOf(lot: LotFacts, nowAt: bigint, rules: Rules): Figures {
   const worth = unforcedOf(lot, nowAt, rules);
   const { forcedAssets, agesAssets = [] } = lot;
   if (forcedAssets === undefined) return worth;
@@ -222,15 +241,6 @@ export function worthOf(lot: LotFacts, nowAt: bigint, rules: Rules): Worth {
   };
 }
 
-/** The part of a lot's entry value that goes back to its operator once all classes are repaid. */
-export function returningOf(lot: LotFacts, nowAt: bigint, rules: Rules): bigint {
-  const { lease, forcedAssets, costAssets } = lot;
-  if (forcedAssets !== undefined) return 0n;
-  const { entryAssets, contractedAssets } = worthOf(lot, nowAt, rules);
-  const accrued = lease === undefined || lease.kind === "foreign" ? 0n : accruedOf(lease, nowAt + rules.maxAgeSec);
-  return entryAssets - most(contractedAssets, least(costAssets / 12n, accrued));
-}
-
 /** Every way that a lessee has, as it is worth now. */
 function allWaysOf(lot: LotFacts, signed: LeaseFacts, nowAt: bigint): { rent: bigint; hardware: bigint }[] {
   const endAt = signed.endAt === 0n ? monthsAfter(signed.startAt, signed.endCount) : signed.endAt;
@@ -244,7 +254,7 @@ function allWaysOf(lot: LotFacts, signed: LeaseFacts, nowAt: bigint): { rent: bi
   }));
 }
 
-function unforcedOf(lot: LotFacts, nowAt: bigint, rules: Rules): Worth {
+function unforcedOf(lot: LotFacts, nowAt: bigint, rules: Rules): Figures {
   const { haircutBps, workingShareBps = BPS, lease, costAssets, agesAssets = [] } = lot;
   const cut = (assets: bigint) => cutOf((assets * workingShareBps) / BPS, haircutBps);
   const now = hardwareAt(lot, nowAt);
@@ -306,7 +316,7 @@ export function facilityOf(facts: FacilityFacts): { exitAssets: bigint; entryAss
   const cash = facts.cashAssets + facts.collectableAssets;
   const unpaid = least(sum("unpaidAssets") + (facts.leftAssets ?? 0n), facts.recentAssets);
   const [exit, entry] = [sum("exitAssets") + sum("owedAssets"), sum("entryAssets") + unpaid];
-  const entryAssets = cash + entry - least(facts.paidAssets, unpaid);
+  const entryAssets = cash + entry - least(facts.paidAssets, entry - sum("returningAssets"));
   const replaced = least(facts.grownAssets, sum("contractedAssets") + sum("owedAssets"));
   return { exitAssets: least(entryAssets, facts.capitalAssets + exit - replaced), entryAssets };
 }

@@ -92,6 +92,35 @@ describe("Findings: the premium of a call", () => {
     expect(premium).to.be.above(1000n * unit);
   });
 
+  it("counts as lost when the allocator sells the class at par before the call", async () => {
+    const w = await callable();
+    const { ethers, vault, facility, tokens, asset, bob, shares, unit } = w;
+    await w.value();
+    const assets = (await facility.owedAssets(A)) / 2n + unit;
+    await asset.connect(bob).approve(await vault.exchange(), assets);
+    const order = {
+      maker: bob.address,
+      taker: ethers.ZeroAddress,
+      shareToken: tokens[A]!,
+      asset,
+      isSell: false,
+      shares,
+      assets,
+      maxAccruedAssets: 0n,
+      maxFeeBps: 0n,
+      expiresAt: FOREVER,
+      nonce: 0n,
+      salt: ethers.ZeroHash,
+    };
+    const premiumAssets = (await facility.callPremiumAssets(A)) / 2n;
+    const limitAssets = (await vault.totalAssets()) / 50n;
+    // Without the premium, this price would be within the day's limit.
+    const cheap = { ...order, assets: assets - limitAssets + premiumAssets / 2n };
+    await w.valuation.setAssets(facility, A, cheap.assets * 2n, assets * 2n);
+    await expect(vault.sell(cheap, "0x", shares, 0)).to.be.revertedWithCustomError(vault, "Vault_DailyLossExceeded");
+    await vault.sell(order, "0x", shares, 0);
+  });
+
   it("accrues by the second over the year before the call", async () => {
     const w = await enforcementWorld();
     const { networkHelpers, unit, alice, bob, carol } = w;

@@ -147,9 +147,11 @@ contract VaultPlayer {
     function fulfil() external step(4 * WAD) {
         _takeSteps();
         Seen memory old = seen();
+        (uint256 oldestId, ) = vault.batchIds();
+        (uint256 stepCount, ) = vault.batchSteps(oldestId);
         try vault.fulfil() returns (uint256 requestId, uint256 shares, uint256) {
+            if (shares == 0) return;
             ++doneCount[this.fulfil.selector];
-            (uint256 stepCount, ) = vault.batchSteps(requestId);
             uint256 offBps = vault.maxDiscountBps() + 100 * stepCount;
             _check("a fill below its steps", old.exitAssets * 1e4 + old.entryAssets * offBps >= old.entryAssets * 1e4);
             if (vault.batch(requestId).heldShares > 0) ++partialCount;

@@ -175,6 +175,9 @@ async function vault(api: ApiClient): Promise<VerbResult> {
   const lines = [
     `A share of the income vault (${now.symbol}) costs ${sharePrice(now.entryWad)}, and is bought back at ${sharePrice(now.exitWad)}.`,
     `The vault has ${cash(now.cashAssets)} in cash; ${number(now.pendingShares, now.shareDecimalCount)} shares wait in its queue.`,
+    now.isSeniorOnly === true
+      ? "It can hold only senior classes."
+      : "It may hold residual classes, whose value has no upper bound: others can deposit just before money arrives.",
     ...section(
       "Earnings",
       ["days", "gain", "as a yearly rate"],

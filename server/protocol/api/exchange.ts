@@ -235,6 +235,14 @@ export const VaultSchema = Type.Object(
         },
       ),
     ),
+    isSeniorOnly: Type.Optional(Type.Boolean({ description: "the contract can never hold a residual class" })),
+    shortAssets: Type.Optional(
+      Type.String({
+        ...Amount,
+        description:
+          "what senior classes lack of their claims at exit; deposits stop above maxDiscountBps of entryAssets; older contracts lack it",
+      }),
+    ),
   },
   strict,
 );

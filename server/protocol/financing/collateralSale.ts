@@ -6,27 +6,28 @@ import { answerOr, type Contracts } from "../contracts.ts";
 
 const MAX_PRICE = 2n ** 192n;
 
-/** The exit and entry prices of a market's collateral, as the market reads them. Null if it has no usable price. */
+/** The prices of a market's collateral, as the market reads them. Null if it has no usable price. */
 export async function collateralPrices(
   { markets, classPrice }: Contracts,
   { oracle, collateralToken }: { readonly oracle: string; readonly collateralToken: string },
-): Promise<{ exitPrice: bigint; entryPrice: bigint } | null> {
+): Promise<{ exitPrice: bigint; entryPrice: bigint; claimPrice: bigint | null } | null> {
   const source = classPrice(oracle);
-  const [price, entryPrice, book] = await Promise.all([
+  const [price, entryPrice, claimPrice, book] = await Promise.all([
     answerOf(source.price()),
     answerOf(source.entryPrice()),
+    answerOf(source.claimPrice()),
     markets.incomeBook(collateralToken),
   ]);
   const hasPrice = price !== null && price > 0n && price <= MAX_PRICE;
   if (!hasPrice && (await answerOf(source.isWorthless())) !== true) return null;
   const exitPrice = hasPrice ? price : 0n;
-  if (entryPrice === null || book.asset === ZeroAddress) return { exitPrice, entryPrice: exitPrice };
-  return { exitPrice, entryPrice: entryPrice < MAX_PRICE ? entryPrice : MAX_PRICE };
+  if (entryPrice === null || book.asset === ZeroAddress) return { exitPrice, entryPrice: exitPrice, claimPrice: null };
+  return { exitPrice, entryPrice: entryPrice < MAX_PRICE ? entryPrice : MAX_PRICE, claimPrice: claimPrice ?? 0n };
 }
 
 /** The prices by which a position is sold. One without collateral has nothing to sell, and needs no price. */
 export async function pricesFor<Found>(collateralShares: bigint, pricesOf: () => Promise<Found>) {
-  return collateralShares === 0n ? { exitPrice: 0n, entryPrice: 0n } : await pricesOf();
+  return collateralShares === 0n ? { exitPrice: 0n, entryPrice: 0n, claimPrice: null } : await pricesOf();
 }
 
 /** A loan's flag with its last step. Older markets do not answer this. */

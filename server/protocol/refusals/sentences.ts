@@ -117,6 +117,9 @@ const OWN = {
   Vault_NoShares: () => "The amount is too small for any part of a vault share.",
   Vault_OverLimit: () => "The vault cannot hold this much. Deposit less.",
   Vault_TooFewShares: () => "The vault's entry price has risen since you saw it. Check the price, then deposit again.",
+  Vault_SeniorsShort: () =>
+    "The vault's senior classes are worth much less than they are owed, so it takes no deposit. Try again when they have recovered.",
+  Vault_ResidualClass: () => "A vault for senior classes cannot list a residual class. Choose a senior class.",
   Vault_Worthless: () => "The vault is worth nothing at the moment, so its shares have no price.",
   Vault_ExitTooLow: (f) =>
     `The vault's exit value is too far below its entry value to pay this batch. The next step is possible from ${f.time("nextStepAt")}; redeemers can cancel.`,
@@ -133,7 +136,7 @@ const OWN = {
   Market_Healthy: () =>
     "This loan owes no more than its collateral allows, so it can be neither flagged nor liquidated.",
   Market_AlreadyFlagged: () =>
-    "This loan is flagged. Its asked price can be lowered once an hour, and only while it is above the exit price.",
+    "This loan is flagged. Its asked price can be lowered once an hour. At the exit price, the flag can be renewed after twelve hours, unless the sale started there.",
   Market_NotFlagged: () => "This loan has no flag to remove.",
   Market_PriceAbove: () =>
     "The collateral costs more than your limit, or without one more than its exit price. Raise the limit, or wait for the next step.",

@@ -5,9 +5,10 @@ import {
   fullBonusWad,
   isFlagged,
   isUnhealthy,
+  rangeOf,
   saleOf,
   type Flag,
-  type Prices,
+  type SourcePrices,
 } from "../../model/liquidation.ts";
 import { accrued, healthOf, suppliedAssets, utilizationWad, yearlyWad, type MarketTotals } from "../../model/market.ts";
 import { isOlder } from "../../older/marks.ts";
@@ -36,7 +37,7 @@ export interface MarketNow {
   readonly nowAt: bigint;
   readonly takesBids: boolean;
   /** The prices by which collateral is sold. They are read once, and only if a position needs them. */
-  readonly salePrices: () => Promise<Prices | null>;
+  readonly salePrices: () => Promise<SourcePrices | null>;
 }
 
 /** A contract's answer, or null if the call reverts or its answer cannot be decoded. */
@@ -64,7 +65,7 @@ export async function marketNow(contracts: Contracts, book: MarketBook, nowAt: b
   const ratePerSecondWad = rate ?? book.accruals.at(-1)?.ratePerSecondWad ?? 0n;
   const elapsedSec = nowAt - book.lastUpdateAt;
   const totals = accrued(book.totals, ratePerSecondWad, elapsedSec, book.feeBps);
-  let prices: Promise<Prices | null> | undefined;
+  let prices: Promise<SourcePrices | null> | undefined;
   return {
     book,
     totals,
@@ -151,15 +152,16 @@ export async function shownPosition(contracts: Contracts, now: MarketNow, positi
 }
 
 /** The prices by which a position's collateral is sold. Null unless it is unhealthy and its market takes bids. */
-async function pricesIfForSale(now: MarketNow, position: PositionBook): Promise<Prices | null> {
+async function pricesIfForSale(now: MarketNow, position: PositionBook): Promise<SourcePrices | null> {
   const owesTooMuch = (price: bigint) => isUnhealthy(now.totals, position, price, now.book.params.lltv);
   if (!now.takesBids || !owesTooMuch(now.price ?? 0n)) return null;
   return await pricesFor(position.collateralShares, now.salePrices);
 }
 
-function shownSale({ book, nowAt }: MarketNow, { borrowEventId }: PositionBook, prices: Prices, flag: Flag) {
-  const { askedPrice, paidPrice, leftStepCount, nextStepAt } = saleOf(prices, book.params.lltv, flag, nowAt);
-  const { block, logIndex } = placeOf(borrowEventId);
+function shownSale({ book, totals, nowAt }: MarketNow, position: PositionBook, prices: SourcePrices, flag: Flag) {
+  const range = rangeOf(prices, totals, position);
+  const { askedPrice, paidPrice, leftStepCount, nextStepAt } = saleOf(range, book.params.lltv, flag, nowAt);
+  const { block, logIndex } = placeOf(position.borrowEventId);
   return {
     askedScaled: String(askedPrice),
     paidScaled: String(paidPrice),

@@ -1,7 +1,7 @@
 import { BATCH_STEP_SEC, neededStepCount, type FillLimit } from "../../model/batch.ts";
 import { isOlder } from "../../older/marks.ts";
 import type { Vault, VaultHolding, VaultRequest } from "../../protocol/api/exchange.ts";
-import type { Contracts } from "../../protocol/contracts.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { BPS, RAY, WAD } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import type { Db } from "../../store/db.ts";
@@ -12,7 +12,7 @@ import { stateOf } from "./prices.ts";
 
 // The income vault. Events tell which redemption batches there are; the contract is asked for everything else.
 
-/** How long a redemption batch takes requests before it may be filled (contracts/vault/Redemptions.sol). */
+/** How long after its first request an older vault may fill a batch. */
 const OPEN_SEC = 3600n;
 const [VIRTUAL_ASSETS, VIRTUAL_SHARES] = [1n, 10n ** 6n];
 
@@ -37,6 +37,7 @@ export async function vaultNow(
     [name, symbol, asset, address, isPaused],
     holdings,
     { openId, fillableAt, steps },
+    seniors,
   ] = await Promise.all([
     Promise.all([
       vault.totalAssets(),
@@ -55,6 +56,7 @@ export async function vaultNow(
     Promise.all([vault.name(), vault.symbol(), vault.asset(), vault.getAddress(), vault.isPaused()]),
     holdingsNow(contracts, classes, head),
     queueOf(contracts, db),
+    seniorsOf(contracts),
   ]);
   return {
     address,
@@ -80,17 +82,26 @@ export async function vaultNow(
     ...(steps === undefined
       ? {}
       : { steps: shownSteps({ ...steps, exitAssets, maxDiscountBps }, totalShares, fillableAt) }),
+    ...seniors,
   };
+}
+
+/** Whether residual classes are shut out, and what the senior classes lack of their claims. */
+async function seniorsOf({ vault }: Contracts): Promise<Pick<Vault, "isSeniorOnly" | "shortAssets">> {
+  if (await isOlder("vault", vault)) return { isSeniorOnly: false };
+  const [isSeniorOnly, shortAssets] = await Promise.all([vault.isSeniorOnly(), vault.shortAssets()]);
+  return { isSeniorOnly, shortAssets: String(shortAssets) };
 }
 
 function shownSteps(limit: FillLimit & { steppedAt: bigint }, totalShares: bigint, fillableAt: bigint | null) {
   const { leastAssets, exitAssets, stepCount, steppedAt } = limit;
   const isWaiting = fillableAt !== null && exitAssets < leastAssets;
+  const nextAt = steppedAt + BATCH_STEP_SEC;
   return {
     leastWad: String(sharePriceWad(leastAssets, totalShares)),
     stepCount: Number(stepCount),
     neededStepCount: Number(neededStepCount(limit)),
-    nextStepAt: isWaiting ? String(stepCount === 0n ? fillableAt : steppedAt + BATCH_STEP_SEC) : null,
+    nextStepAt: isWaiting ? String(nextAt > fillableAt ? nextAt : fillableAt) : null,
   };
 }
 
@@ -99,24 +110,32 @@ function shownSteps(limit: FillLimit & { steppedAt: bigint }, totalShares: bigin
  * Also the steps of the oldest batch, unless the vault is an older one.
  */
 async function queueOf({ vault }: Contracts, db: Db) {
+  if (await isOlder("vault", vault)) return { ...(await olderQueueOf(vault, db)), steps: undefined };
+  const { oldestId, openId } = await vault.batchIds();
+  const [{ heldShares }, fillableAt, { stepCount, steppedAt }, leastAssets] = await Promise.all([
+    vault.batch(oldestId),
+    vault.fillableAt(oldestId),
+    vault.batchSteps(oldestId),
+    vault.leastTotalAssets(),
+  ]);
+  return { openId, fillableAt: heldShares === 0n ? null : fillableAt, steps: { stepCount, steppedAt, leastAssets } };
+}
+
+/** An older vault does not name its batches, so they are found from its events. */
+async function olderQueueOf(vault: Contracts["vault"], db: Db) {
   const fulfilled = eventSql("vault", "Fulfilled", "e");
   const { rows } = await db.query<{ oldestId: bigint }>(
     `select coalesce(max(${fulfilled.text("requestId")}::int8), 0) + 1 "oldestId" from events e
      where ${fulfilled.is} and ${fulfilled.text("isFilled")}::boolean`,
   );
-  const takesSteps = !(await isOlder("vault", vault));
   for (let oldestId = rows[0]?.oldestId ?? 1n; ; oldestId++) {
-    const [batch, { stepCount, steppedAt }] = await Promise.all([
-      vault.batch(oldestId),
-      takesSteps ? vault.batchSteps(oldestId) : { stepCount: 0n, steppedAt: 0n },
-    ]);
-    const isClosed = batch.filledRay > 0n || stepCount > 0n;
+    const batch = await vault.batch(oldestId);
+    const isClosed = batch.filledRay > 0n;
     // A closed batch has also ended if its last requests were cancelled, but no event says so.
     if (isClosed && batch.heldShares === 0n) continue;
     return {
       openId: isClosed ? oldestId + 1n : oldestId,
       fillableAt: batch.heldShares === 0n ? null : batch.openedAt + OPEN_SEC,
-      steps: takesSteps ? { stepCount, steppedAt, leastAssets: await vault.leastTotalAssets() } : undefined,
     };
   }
 }
@@ -139,9 +158,10 @@ export async function holdingsNow(
         token.balanceOf(address),
         token.claimableAssets(address),
       ]);
-      const [worth, capAssets] = await Promise.all([
+      const [worth, capAssets, claimAssets] = await Promise.all([
         contracts.valuation.classValue(facility, classIndex),
         vault.capAssets(facility),
+        seniorClaimOf(contracts, facility, classIndex),
       ]);
       const shares = booked < balance ? booked : balance;
       const part = (assets: bigint) => (totalShares === 0n ? 0n : (assets * shares) / totalShares);
@@ -153,7 +173,7 @@ export async function holdingsNow(
         symbol: classes.get(classToken)?.symbol ?? "",
         shares: String(shares),
         exitAssets: String(part(worth.exitAssets)),
-        entryAssets: String(part(worth.entryAssets)),
+        entryAssets: String(part(worth.entryAssets > claimAssets ? worth.entryAssets : claimAssets)),
         incomeAssets: String(incomeAssets),
         facilityCapAssets: String(capAssets),
         computedAt: String(computedAt),
@@ -168,6 +188,16 @@ export async function holdingsNow(
     const entryAssets = ofFacility.reduce((sum, one) => sum + BigInt(one.entryAssets), 0n);
     return { ...holding, facilityEntryAssets: String(entryAssets) };
   });
+}
+
+/** The least that a class counts for on entry: its claim if it is senior. An older facility names none. */
+async function seniorClaimOf(contracts: Contracts, address: string, classIndex: bigint): Promise<bigint> {
+  const facility = contracts.facility(address);
+  const [claimAssets, classCount] = await Promise.all([
+    answerOr(facility.claimAssets(classIndex), 0n),
+    facility.classCount(),
+  ]);
+  return classIndex + 1n < classCount ? claimAssets : 0n;
 }
 
 /** Redemption batches by id, with what was filled of each. */
@@ -192,7 +222,7 @@ export async function batchesAfter(
       return {
         requestId: String(requestId),
         controller: null,
-        ...timesOf(batch),
+        ...(await timesOf(vault, requestId, batch.openedAt)),
         pendingShares: String(batch.heldShares),
         claimableShares: String(shares),
         claimableAssets: String(assets),
@@ -221,7 +251,8 @@ export async function requestsOf(
         vault.claimableRedeemRequest(requestId, controller),
         vault.claimableCancelRedeemRequest(requestId, controller),
       ]);
-      return { requestId, batch, pendingShares, claimableShares, cancelledShares };
+      const times = await timesOf(vault, requestId, batch.openedAt);
+      return { requestId, batch, times, pendingShares, claimableShares, cancelledShares };
     }),
   );
   const isOnly = found.filter(({ claimableShares }) => claimableShares > 0n).length === 1;
@@ -232,10 +263,10 @@ export async function requestsOf(
     .filter(({ requestId }) => after === undefined || requestId > after)
     .slice(0, limit)
     .map((one) => ({ ...one, assets: assetsOf(one) }))
-    .map(({ requestId, batch, assets, ...own }) => ({
+    .map(({ requestId, batch, times, assets, ...own }) => ({
       requestId: String(requestId),
       controller,
-      ...timesOf(batch),
+      ...times,
       pendingShares: String(own.pendingShares),
       claimableShares: String(own.claimableShares),
       claimableAssets: String(isOnly && own.claimableShares > 0n ? claimableTotal : assets),
@@ -244,6 +275,7 @@ export async function requestsOf(
     }));
 }
 
-function timesOf({ openedAt }: { readonly openedAt: bigint }) {
-  return { openedAt: String(openedAt), fillableAt: String(openedAt + OPEN_SEC) };
+async function timesOf(vault: Contracts["vault"], requestId: bigint, openedAt: bigint) {
+  const fillableAt = await answerOr(vault.fillableAt(requestId), openedAt + OPEN_SEC);
+  return { openedAt: String(openedAt), fillableAt: String(fillableAt) };
 }

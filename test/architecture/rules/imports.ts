@@ -19,7 +19,7 @@ const CONTRACTS: Record<string, string[]> = {
   power: ["lease", "registry", "telemetry"],
   valuation: ["compute", "lease", "telemetry", "facility", "registry"],
   credit: ["valuation", "compliance", "exchange"],
-  vault: ["valuation", "compliance", "exchange"],
+  vault: ["valuation", "compliance", "exchange", "facility"],
   exchange: ["valuation", "compliance"],
   bond: ["registry", "telemetry"],
   audit: [],

@@ -249,9 +249,9 @@ describe("Capital, attacked", () => {
       await w.reprice(184);
       const bad = await vault.totalAssets();
       expect(bad).to.be.below(before);
-      // A run on the vault: Bob asks first and Carol an hour later, and both land in the same batch.
+      // A run on the vault: Bob asks first and Carol half an hour later, and both land in the same batch.
       await vault.connect(bob).requestRedeem(await vault.balanceOf(bob), bob, bob);
-      await w.refresh(1);
+      await w.refresh(0.5);
       await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
       await w.refresh(1);
       const cash = await vault.cashAssets();

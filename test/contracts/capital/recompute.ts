@@ -2,7 +2,7 @@ import { expect } from "chai";
 import type { Interface, LogDescription } from "ethers";
 import { CREDIT_VERBS } from "../capital-credit.ts";
 import { at } from "../facility-world.ts";
-import { eventsOf, Fold } from "../capital-fold.ts";
+import { eventsOf, Fold, max } from "../capital-fold.ts";
 import { DEAL_VERBS, History } from "../capital-history.ts";
 import { MarketFold } from "../capital-ledger.ts";
 import { openMarkets, type CapitalMarkets } from "../capital-places.ts";
@@ -67,14 +67,20 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
     else if (event.name === "Liquidate") loan.liquidate(event.args, pricesOf(String(event.args[0]), nowAt), nowAt);
     else loan.read(event, nowAt);
   };
-  /** What a unit of a market's collateral is worth at exit and entry, scaled by 1e36; all have six decimals. */
+  /** What a unit of a market's collateral is worth at exit, and at entry or by its claim; scaled by 1e36. */
   const pricesOf = (id: string, nowAt: bigint): [exit: bigint, entry: bigint] => {
     const { deal, classIndex } = places.find((place) => place.id === id)!;
     const folded = fold.facilities[deal]!;
     const worth = values.facility(fold, folded);
     const [exit, entry] = [worth.exit, worth.entry].map((all) => fold.enforcement(folded, all, nowAt)[classIndex]!);
     const shares = PARTS[deal]![classIndex]!;
-    return [((exit! * 10n ** 18n) / shares) * 10n ** 18n, ((entry! * 10n ** 18n) / shares) * 10n ** 18n];
+    const start = max(entry!, claimOf(deal, classIndex, nowAt));
+    return [((exit! * 10n ** 18n) / shares) * 10n ** 18n, ((start * 10n ** 18n) / shares) * 10n ** 18n];
+  };
+  const claimOf = (deal: number, classIndex: number, nowAt: bigint): bigint => {
+    const folded = fold.facilities[deal]!;
+    if (classIndex + 1 === folded.classes.length) return folded.classes[classIndex]!.outstanding;
+    return fold.enforcement(folded, 2n ** 128n, nowAt)[classIndex]!;
   };
   /** All that the vault has, at exit and at entry. */
   const vaultWorth = (nowAt: bigint): [bigint, bigint] => {
@@ -84,7 +90,8 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
       for (const [k, classes] of values.classes(fold, folded, nowAt).entries()) {
         for (const [i, token] of own.entries()) {
           const at = tokenAts.get(token)!;
-          sums[k]! += incomes.get(at)!.claimable() + ((shares.held.get(at) ?? 0n) * classes[i]!) / PARTS[deal]![i]!;
+          const assets = k === 1 && i + 1 < own.length ? claimOf(deal, i, nowAt) : classes[i]!;
+          sums[k]! += incomes.get(at)!.claimable() + ((shares.held.get(at) ?? 0n) * assets) / PARTS[deal]![i]!;
         }
       }
     }

@@ -97,6 +97,20 @@ describe("Markets: the asked price", () => {
       expect(await stored()).to.equal(exitPrice - STEP);
     });
 
+    it("keeps the flag alive at the exit price, every twelve hours", async () => {
+      const { markets, id, borrower, flag, steps, stored } = await networkHelpers.loadFixture(deployStepped);
+      await steps(6);
+      const flaggedAt = await markets.flaggedAt(id, borrower);
+      for (let turn = 0; turn < 3; turn++) {
+        const { steppedAt } = await markets.lastStep(id, borrower);
+        await networkHelpers.time.setNextBlockTimestamp(steppedAt + 12n * HOUR - 1n);
+        await expect(flag()).to.be.revertedWithCustomError(markets, "Market_AlreadyFlagged");
+        await networkHelpers.time.setNextBlockTimestamp(steppedAt + 12n * HOUR);
+        await flag();
+      }
+      expect([await markets.flaggedAt(id, borrower), await stored()]).to.deep.equal([flaggedAt, HALF]);
+    });
+
     it("is refused while the loan is healthy, and while the source refuses its entry price", async () => {
       const { markets, source, flag, liquidate } = await networkHelpers.loadFixture(deployStepped);
       await pass(HOUR);
@@ -185,11 +199,20 @@ describe("Markets: the asked price", () => {
       expect((await markets.market(id)).totalBorrowAssets).to.equal(0n);
     });
 
-    it("needs no step if entry equals exit", async () => {
+    it("starts at the debt per share if entry is below it", async () => {
+      const { markets, source, flag, steps, liquidate, stored } = await networkHelpers.loadFixture(deployDipped);
+      await source.set(0, 0);
+      await expect(liquidate(1n)).to.be.revertedWithCustomError(markets, "Market_PriceAbove");
+      await flag();
+      await steps(1);
+      expect(await stored()).to.be.closeTo((PAR * 7n * 23n) / 240n, PAR / 10_000n);
+    });
+
+    it("needs no step if entry equals exit and covers the debt", async () => {
       const { markets, source, flag, liquidate } = await networkHelpers.loadFixture(deployDipped);
-      await source.set(HALF, HALF);
+      await source.set((PAR * 3n) / 4n, (PAR * 3n) / 4n);
       await expect(liquidate(usd(1))).to.emit(markets, "Liquidate");
-      await pass(HOUR);
+      await pass(12n * HOUR);
       await expect(flag()).to.be.revertedWithCustomError(markets, "Market_AlreadyFlagged");
     });
   });
@@ -198,7 +221,7 @@ describe("Markets: the asked price", () => {
     it("buys up to its limit, and leaves the borrower what the debt does not need", async () => {
       const { markets, id, borrower, bid } = await networkHelpers.loadFixture(deployDipped);
       const none: Flag = { flaggedAt: 0n, steppedAt: 0n, storedPrice: null };
-      const { paidPrice } = saleOf({ exitPrice: HALF, entryPrice: PAR }, LLTV, none, 1n);
+      const { paidPrice } = saleOf({ exitPrice: HALF, startPrice: PAR }, LLTV, none, 1n);
       await expect(bid(usd(1000), paidPrice - 1n))
         .to.be.revertedWithCustomError(markets, "Market_PriceAbove")
         .withArgs(id, paidPrice, paidPrice - 1n);
@@ -217,10 +240,12 @@ describe("Markets: the asked price", () => {
       for (let i = 1n; i <= 30n; i++) {
         const exitPrice = (PAR * ((i * 37n) % 41n)) / 97n;
         const prices = { exitPrice, entryPrice: exitPrice + (PAR * ((i * 7n) % 5n === 0n ? 0n : 50n + 3n * i)) / 101n };
-        if (i < 25n) prices.entryPrice += PAR;
+        prices.entryPrice += i < 25n ? PAR : (PAR * 3n) / 4n;
         await source.set(prices.exitPrice, prices.entryPrice);
         const nowAt = flaggedAt + i * 2_500n;
-        const sale = saleOf(prices, LLTV, model, nowAt);
+        // The debt per share grows by the second, so the entry price is kept above it.
+        const range = { exitPrice, startPrice: prices.entryPrice };
+        const sale = saleOf(range, LLTV, model, nowAt);
         await networkHelpers.time.setNextBlockTimestamp(nowAt);
         await expect(bid(1n, 0n), `turn ${i}`)
           .to.be.revertedWithCustomError(markets, "Market_PriceAbove")
@@ -231,7 +256,7 @@ describe("Markets: the asked price", () => {
           continue;
         }
         await flag();
-        model = { flaggedAt, steppedAt: nowAt + 1n, storedPrice: steppedPrice(prices, model.storedPrice) };
+        model = { flaggedAt, steppedAt: nowAt + 1n, storedPrice: steppedPrice(range, model.storedPrice) };
         expect(await markets.lastStep(id, borrower)).to.deep.equal([model.storedPrice, model.steppedAt]);
         stepCount++;
       }

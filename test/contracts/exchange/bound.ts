@@ -1,5 +1,12 @@
 import { expect } from "chai";
-import { boundSignature, signedDigest, type Order } from "../../../server/protocol/order.ts";
+import {
+  boundSignature,
+  PAID_MARK,
+  PAID_ORDER,
+  signedDigest,
+  signPaidOrder,
+  type Order,
+} from "../../../server/protocol/order.ts";
 import { USD } from "../facility-world.ts";
 import { ethers, networkHelpers, PRICE, SHARES, stage, STATUS, type Stage } from "../exchange-world.ts";
 
@@ -29,6 +36,23 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
   };
   const settle = async (sell: Order, buy: Order, buySignature: string) =>
     s.exchange.connect(s.mallory).settle(sell, await s.sign(sell), buy, buySignature, SHARES);
+
+  it("with a limit on income too, is refused one unit above the sum, and is no order of the other kind", async () => {
+    const { exchange, senior, carol, domain } = s;
+    expect([await exchange.PAID_ORDER_TYPEHASH(), await exchange.PAID_MARK()]).to.deep.equal([
+      PAID_ORDER.typeHash,
+      PAID_MARK,
+    ]);
+    const repaidRay = await repay();
+    const paidRay = repaidRay + (await senior.interestPerShareRay());
+    for (const maxRay of [repaidRay - 1n, repaidRay, paidRay - 1n])
+      await refused(buying, await signPaidOrder(carol, domain, buying, maxRay), STATUS.Repaid);
+    const signature = await signPaidOrder(carol, domain, buying, paidRay);
+    const inner = signedDigest(domain, buying, signature);
+    expect(inner.maxPaidRay).to.equal(paidRay);
+    await refused(buying, boundSignature(inner.signature, paidRay), STATUS.BadSignature);
+    await expect(s.fill(buying, {}, signature)).to.changeTokenBalance(ethers, senior, carol, SHARES);
+  });
 
   describe("before a repayment", () => {
     it("is filled as a plain one is, and known by the same hash", async () => {

@@ -212,7 +212,7 @@ describe("Facility: what enforcement would give the classes", () => {
       }
     });
 
-    it("gives the residual class on entry its principal and the rent that was paid, and all of a lot in auction", async () => {
+    it("gives the residual class on entry its principal and the rent that was paid, and no more of a lot in auction", async () => {
       await w.perform();
       const { valuation, appraise } = await valued();
       const entry = async () => (await valuation.classValue(w.facility, R)).entryAssets;
@@ -228,8 +228,8 @@ describe("Facility: what enforcement would give the classes", () => {
       await w.deposit(100_000n * w.unit);
       await appraise();
       const { entryAssets } = await valuation.facilityValue(w.facility);
-      expect(await entry()).to.equal((await w.facility.enforcementAssets(entryAssets))[R]);
-      expect(await entry()).to.be.above(250_000n * w.unit);
+      expect((await w.facility.enforcementAssets(entryAssets))[R]).to.be.above(250_000n * w.unit);
+      expect(await entry()).to.equal(200_000n * w.unit);
     });
 
     it("a lease as it really goes: contracted rent, an invoice, its payment, an end, each counted once", async () => {

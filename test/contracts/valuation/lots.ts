@@ -87,7 +87,7 @@ describe("Valuation: let lots", () => {
     const expected = worthOf(facts, nowAt, RULES);
     const { exitAssets, entryAssets, hardwareAssets, contractedAssets, owedAssets } = await appraise();
     const told = { exitAssets, entryAssets, hardwareAssets, contractedAssets, owedAssets };
-    expect({ ...told, unpaidAssets: expected.unpaidAssets }).to.deep.equal(expected);
+    expect(expected).to.include(told);
     return expected;
   };
 

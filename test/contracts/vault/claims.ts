@@ -150,9 +150,10 @@ describe("IncomeVault's claims", () => {
       await deposit(alice, 100n * USD);
       await admit(alice.address, (await networkHelpers.time.latest()) + 100);
       const early = await request(alice, 10n * USD * SHARES);
-      await pass(HOUR);
+      await pass(HOUR / 2);
       expect(await vault.maxDeposit(alice.address)).to.equal(0n);
       expect(await request(alice)).to.equal(early);
+      await pass(HOUR);
       await expect(vault.connect(alice).cancelRedeemRequest(early, alice.address))
         .to.be.revertedWithCustomError(vault, "ERC7943CannotReceive")
         .withArgs(alice.address);

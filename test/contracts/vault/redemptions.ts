@@ -78,19 +78,22 @@ describe("IncomeVault's redemptions", () => {
   });
 
   describe("fulfil", () => {
-    it("waits for an hour after the batch's first request, and for a request", async () => {
+    it("waits for a request, and for an hour after the last; the batch closes an hour after its first", async () => {
       const { vault, alice, bob, request, pass } = await networkHelpers.loadFixture(deposited);
       await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_NothingRequested").withArgs(1n);
       await request(alice);
       const { openedAt } = await vault.batch(1n);
       await pass(HOUR / 2);
       expect(await request(bob)).to.equal(1n);
-      await expect(vault.fulfil())
-        .to.be.revertedWithCustomError(vault, "Vault_BatchOpen")
-        .withArgs(1n, openedAt + 3600n);
-      await networkHelpers.time.setNextBlockTimestamp(openedAt + 3599n);
-      await expect(vault.fulfil()).to.revert(ethers);
-      await networkHelpers.time.setNextBlockTimestamp(openedAt + 3600n);
+      const fillableAt = BigInt((await networkHelpers.time.latest()) + HOUR);
+      expect(await vault.fillableAt(1n)).to.equal(fillableAt);
+      await networkHelpers.time.increaseTo(openedAt + 3599n);
+      expect(await vault.batchIds()).to.deep.equal([1n, 1n]);
+      await networkHelpers.time.increaseTo(openedAt + 3600n);
+      expect(await vault.batchIds()).to.deep.equal([1n, 2n]);
+      await networkHelpers.time.setNextBlockTimestamp(fillableAt - 1n);
+      await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_BatchOpen").withArgs(1n, fillableAt);
+      await networkHelpers.time.setNextBlockTimestamp(fillableAt);
       await vault.fulfil();
     });
 

@@ -75,8 +75,59 @@ describe("IncomeVault's steps", () => {
       await vault.fulfil();
     }
     await expect(vault.fulfil()).to.emit(vault, "Fulfilled");
-    await expect(vault.fulfil()).to.emit(vault, "BatchStepped").withArgs(2n, 1n);
+    expect((await vault.batchSteps(2)).stepCount).to.equal(2n);
+    await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_ExitTooLow");
     expect(await vault.maxWithdraw(bob)).to.equal(0n);
+  });
+
+  it("count for every batch that waits, so that a tiny request delays nobody", async () => {
+    const { vault, alice, bob, carol, pass, request } = await networkHelpers.loadFixture(dipped);
+    await vault.connect(carol).cancelRedeemRequest(1, carol);
+    await request(alice, 1n);
+    await pass(HOUR);
+    await vault.fulfil();
+    await request(bob);
+    for (let day = 0; day < 3; day++) {
+      await pass(DAY);
+      await vault.fulfil();
+    }
+    await vault.fulfil();
+    expect(await vault.maxWithdraw(bob)).to.equal(285n * USD);
+  });
+
+  it("skip batches in the middle that all have left", async () => {
+    const { vault, alice, bob, pass, request, setPrice } = await networkHelpers.loadFixture(dipped);
+    await vault.fulfil();
+    await request(bob);
+    await pass(DAY);
+    await vault.fulfil();
+    expect(await request(alice, USD * SHARES)).to.equal(3n);
+    await vault.connect(bob).cancelRedeemRequest(2, bob);
+    await setPrice(0, 10_000n);
+    await pass(HOUR);
+    await expect(vault.fulfil())
+      .to.emit(vault, "Fulfilled")
+      .withArgs(1n, 100n * USD * SHARES, 100n * USD, true);
+    expect(await vault.batchIds()).to.deep.equal([3n, 4n]);
+    await vault.fulfil();
+    expect(await vault.maxWithdraw(alice)).to.equal(USD);
+  });
+
+  it("are void once exit has recovered, also while the batch waits for cash", async () => {
+    const { vault, carol, buy, sell, setPrice, request, pass } = await networkHelpers.loadFixture(deposited);
+    await buy(0, 1_000n * USD);
+    await setPrice(0, 9_500n, 10_000n);
+    await request(carol);
+    for (let day = 0; day < 3; day++) {
+      await pass(DAY);
+      await vault.fulfil();
+    }
+    await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_NotEnoughCash");
+    await setPrice(0, 9_700n, 10_000n);
+    await expect(vault.fulfil()).to.emit(vault, "BatchStepped").withArgs(1n, 1n);
+    await sell(0, 100n * USD, 100n * USD);
+    await setPrice(0, 9_500n, 10_000n);
+    await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_ExitTooLow");
   });
 
   it("let a redeemer cancel; a closed batch that all have left blocks nobody", async () => {

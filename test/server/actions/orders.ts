@@ -36,7 +36,7 @@ describe("an order that is placed", () => {
       await (steps.at(-1) as LateStep).run(signer, []);
       const { order, signature } = handedIn.at(-1)!;
       const signed = signedDigest(s.domain, order as never, signature);
-      expect(signed.maxRepaidRay).to.equal(isSell ? undefined : repaidRay);
+      expect(signed.maxPaidRay).to.equal(isSell ? undefined : repaidRay + (await s.senior.interestPerShareRay()));
       expect(await s.exchange.statusOf(order, signature, s.ethers.ZeroAddress)).to.deep.equal([0n, USD]);
     }
   });

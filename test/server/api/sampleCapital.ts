@@ -27,6 +27,8 @@ const vault: Vault = {
   maxDailyLossBps: 50,
   openRequestId: "1",
   fillableAt: null,
+  isSeniorOnly: true,
+  shortAssets: "0",
 };
 
 /** The sources of markets, exchange, vault, registry, access and drafts. */

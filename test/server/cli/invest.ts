@@ -233,11 +233,12 @@ describe("rackbond invest", function () {
     // By then no rent is waited for any more.
     await stage.advanceTo(Number(await facility.nextPaymentAt()) + 14 * DAY_SEC);
     await send(facility.distribute());
-    const repaidRay = await contracts.classToken(facilities[0]!.classTokens[0]!).principalPerShareRay();
+    const token = contracts.classToken(facilities[0]!.classTokens[0]!);
+    const repaidRay = await token.principalPerShareRay();
     expect(repaidRay > 0n).to.equal(true);
     const domain = domainOf(await contracts.exchange.eip712Domain());
-    for (const [side, maxRepaidRay] of [
-      ["buy", repaidRay],
+    for (const [side, maxPaidRay] of [
+      ["buy", repaidRay + (await token.interestPerShareRay())],
       ["sell", undefined],
     ] as const) {
       const [result] = await done(
@@ -249,7 +250,7 @@ describe("rackbond invest", function () {
       };
       expect([...Value.Errors(SignedOrderSchema, { order, signature })], "as the API takes it").to.deep.equal([]);
       const signed = signedDigest(domain, order, signature);
-      expect(signed.maxRepaidRay).to.equal(maxRepaidRay);
+      expect(signed.maxPaidRay).to.equal(maxPaidRay);
       expect(recoverAddress(signed.digest, signed.signature)).to.equal(investor.address);
       expect(orderHash(domain, order)).to.equal(result!["orderHash"]);
     }

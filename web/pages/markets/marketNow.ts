@@ -1,6 +1,6 @@
 import { chainTimeAt } from "../../../server/actions/action.ts";
 import type { MarketPlace } from "../../../server/actions/marketNow.ts";
-import { isUnhealthy, saleOf, type Sale } from "../../../server/model/liquidation.ts";
+import { isUnhealthy, rangeOf, saleOf, type Sale } from "../../../server/model/liquidation.ts";
 import type { MarketPosition, MarketPrice, MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/protocol/api/markets.ts";
 import { collateralPrices, flagOf } from "../../../server/protocol/financing/collateralSale.ts";
@@ -59,10 +59,11 @@ async function ownSale(chain: Chain, market: Market, position: MarketPosition): 
   const { id, params } = placeOf(market);
   const prices = await collateralPrices(chain.contracts, params);
   if (prices === null) return undefined;
-  if (!isUnhealthy(marketOf(market).totals, position, prices.exitPrice, params.lltv)) return "healthy";
+  const { totals } = marketOf(market);
+  if (!isUnhealthy(totals, position, prices.exitPrice, params.lltv)) return "healthy";
   if (!market.takesBids) return undefined;
   const [flag, nowAt] = await Promise.all([flagOf(chain.contracts, id, chain.account), chainTimeAt(chain)]);
-  return saleOf(prices, params.lltv, flag, nowAt);
+  return saleOf(rangeOf(prices, totals, position), params.lltv, flag, nowAt);
 }
 
 /** The market as the contract and the actions take it. */

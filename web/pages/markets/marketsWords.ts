@@ -40,7 +40,7 @@ export const marketsWords = inBoth({
       "This market runs on older contracts. The price of a flagged loan's collateral falls with time, also while nobody can buy it, so lenders and borrowers can lose money to an operator who lowers the price for a moment.",
     sales: "Collateral for sale",
     salesLead:
-      "The collateral of a loan that owes too much is offered at its entry price. Each hour anyone can lower that by a 24th, down to the exit price. A buyer pays the asked price less the bonus, and must be allowed to hold the shares.",
+      "The collateral of a loan that owes too much is first offered at the greatest of its entry price, what its class is owed, and the debt per share. Each hour anyone can lower that by a 24th, down to the exit price. A buyer pays the asked price less the bonus, and must be allowed to hold the shares.",
     noSales: "No collateral is for sale",
     asked: "Asked price",
     paidPrice: "Price after the bonus",
@@ -143,7 +143,7 @@ export const marketsWords = inBoth({
       "この市場は旧版のコントラクトです。清算対象の担保の価格は、誰も購入できない間も時間とともに下がります。運用者が価格を一時的に下げると、貸し手と借り手が損失を被るおそれがあります。",
     sales: "売りに出ている担保",
     salesLead:
-      "基準を下回った借入の担保は、エントリー価格で提示されます。誰でも1時間ごとに24分の1ずつ、エグジット価格まで引き下げられます。購入者は提示価格から割増を控除した額を支払い、持分の保有資格が必要です。",
+      "基準を下回った借入の担保は、エントリー価格、クラスの未払額、1口あたりの債務のうち最も高い価格で提示されます。誰でも1時間ごとに24分の1ずつ、エグジット価格まで引き下げられます。購入者は提示価格から割増を控除した額を支払い、持分の保有資格が必要です。",
     noSales: "売りに出ている担保はありません",
     asked: "提示価格",
     paidPrice: "割増控除後の価格",

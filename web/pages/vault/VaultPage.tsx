@@ -34,7 +34,7 @@ export default function VaultPage() {
     <>
       <PageHead
         title={words.title}
-        lead={words.lead}
+        lead={answer.data?.isSeniorOnly === true ? `${words.lead} ${words.seniorsOnly}` : words.lead}
         actions={answer.data && <AddressText value={answer.data.address} />}
       />
       <Answered of={answer} loading={<Loading lineCount={6} />}>
@@ -48,7 +48,8 @@ function Whole({ vault }: { vault: Vault }) {
   const formatter = useVaultFormatter(vault);
   const { words } = formatter;
   const { steps } = vault;
-  const isPlain = !vault.isPaused && vault.isUsable && steps?.neededStepCount === 0;
+  const isSeniorOnly = vault.isSeniorOnly === true;
+  const isPlain = !vault.isPaused && vault.isUsable && steps?.neededStepCount === 0 && isSeniorOnly;
   return (
     <>
       <Stack gap="xs" mb={isPlain ? 0 : "md"}>
@@ -58,6 +59,16 @@ function Whole({ vault }: { vault: Vault }) {
           </Alert>
         ) : (
           steps.neededStepCount > 0 && <LowExit steps={steps} formatter={formatter} />
+        )}
+        {!isSeniorOnly && (
+          <Alert color="yellow" variant="light">
+            {words.residuals}
+          </Alert>
+        )}
+        {isShort(vault) && (
+          <Alert color="yellow" variant="light">
+            {words.short}
+          </Alert>
         )}
         {vault.isPaused && (
           <Alert color="yellow" variant="light">
@@ -81,6 +92,11 @@ function Whole({ vault }: { vault: Vault }) {
       {formatter.outlook !== undefined && <VaultOffices outlook={formatter.outlook} formatter={formatter} />}
     </>
   );
+}
+
+/** Whether the senior classes lack so much that the vault takes no deposit. */
+function isShort({ shortAssets = "0", entryAssets, maxDiscountBps }: Vault): boolean {
+  return BigInt(shortAssets) * 10_000n > BigInt(entryAssets) * BigInt(maxDiscountBps);
 }
 
 /** Why requests wait, and how long a redeemer has to cancel. */
@@ -271,7 +287,7 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
           <AmountField label={words.amount} input={assets} unit={coin.unit} most={own?.cashAssets} />
           <ActionButton
             action={clearing(depositing, assets)}
-            disabled={assets.units === undefined || vault.isPaused}
+            disabled={assets.units === undefined || vault.isPaused || isShort(vault)}
             fullWidth
           >
             {words.deposit}

@@ -39,6 +39,11 @@ export const vaultWords = inBoth({
       "A class in the vault has no valid value at the moment. Deposits and payments to the queue must wait. You can still request redemptions and claim.",
     lowExit:
       "The exit price is far below the entry price, so a batch is not paid at once. Each day its least price falls by a step of one per cent. You can cancel a request until it is paid; if you do not, you get the low price in the end.",
+    residuals:
+      "This vault may hold residual classes, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply. You trust its curator to list none.",
+    short:
+      "The senior classes in the vault are worth much less than they are owed, so it takes no deposits. You can still request redemptions and claim.",
+    seniorsOnly: "Its contract lets it hold only senior classes.",
     leastPrice: "Least price of the oldest batch",
     steps: "Steps taken",
     stepsOf: (taken: number, needed: number) => `${taken} of ${needed}`,
@@ -53,7 +58,7 @@ export const vaultWords = inBoth({
     sharesLabel: "Shares",
     shares: "shares",
     redeemLead:
-      "Your shares join the open batch and keep gaining or losing value until it is paid. This takes at least an hour after the batch's first request. If cash is short, everyone in the batch gets the same part.",
+      "Your shares join the open batch and keep gaining or losing value until it is paid. This takes at least an hour. If cash is short, everyone in the batch gets the same part.",
     depositLead: "You get the shares at once, at the entry price.",
     ownWorth: "Value of your shares",
     fillableFrom: "Paid at the earliest",
@@ -124,6 +129,11 @@ export const vaultWords = inBoth({
       "ボールト内のクラスに有効な評価額がないため、預入と償還の支払いは現在お待ちいただいています。償還の申請と受取は可能です。",
     lowExit:
       "エグジット価格がエントリー価格を大きく下回るため、バッチはすぐには支払われません。下限価格は1日に1%ずつ引き下げられます。申請は支払いまで取り消せます。取り消さない場合、最終的に低い価格で支払われます。",
+    residuals:
+      "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人があなたの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。登録しないかどうかはキュレーター次第です。",
+    short:
+      "ボールト内のシニアクラスの評価額が未払額を大きく下回るため、預入を受け付けていません。償還の申請と受取は可能です。",
+    seniorsOnly: "コントラクトにより、保有できるのはシニアクラスだけです。",
     leastPrice: "最も古いバッチの下限価格",
     steps: "引き下げ回数",
     stepsOf: (taken: number, needed: number) => `${needed}回中 ${taken}回`,
@@ -138,7 +148,7 @@ export const vaultWords = inBoth({
     sharesLabel: "口数",
     shares: "口",
     redeemLead:
-      "持分は受付中のバッチに入り、支払われるまで価値が変動します。支払いは、バッチの最初の申請から早くても1時間後です。現金が足りない場合は、全員に同じ割合で支払われます。",
+      "持分は受付中のバッチに入り、支払われるまで価値が変動します。支払いは、早くても1時間後です。現金が足りない場合は、全員に同じ割合で支払われます。",
     depositLead: "エントリー価格で、すぐに持分が発行されます。",
     ownWorth: "自分の持分の評価額",
     fillableFrom: "最も早い支払日時",

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: MIT
+pragma solidity 0.8.37;
+
+/// @title The function of a facility that a class's price calls for its claim.
+interface IClaims {
+    /// @notice What a class has not been paid yet of its principal and accrued interest.
+    function claimAssets(uint256 classIndex) external view returns (uint256);
+}
