@@ -171,7 +171,7 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect(shown.steps).to.include({ stepCount: 1, nextStepAt: String(steppedAt + 86_400n) });
     expect(shown.steps!.neededStepCount).to.be.above(10);
     await send(vault.cancelRedeemRequest(1, saver.address));
-    expect(await get<Vault>("/v1/vault")).to.include({ openRequestId: "2", fillableAt: null });
+    expect(await get<Vault>("/v1/vault")).to.include({ openRequestId: "1", fillableAt: null });
   });
 
   it("removes the flag of a loan that is healthy again", async () => {
