@@ -199,8 +199,9 @@ function exitPriceOf(MarketParams memory params, Id id) view returns (uint256) {
 }
 
 /// @dev The price at which the sale of a loan's collateral starts. An entry price can lack money that will reach the
-/// class. So the start is at least the class's claim, for the borrower's sake, and the debt per share, for the lenders'.
-/// It is the exit price if there is no collateral, if that is no share, or if the source has no entry price.
+/// class. So the start is at least the class's claim, which protects the borrower, and the debt per share, which
+/// protects the lenders. It is the exit price if there is no collateral, if that is no share, or if the source has no
+/// entry price.
 function startPriceOf(
     Loan memory loan,
     Ledger memory ledger,

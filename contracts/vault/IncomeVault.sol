@@ -195,8 +195,8 @@ contract IncomeVault is
         _portfolio.lowerCap(facility, capAssets_);
     }
 
-    /// @notice Removes a class from the list. It may owe no income. The vault may hold no shares of it that have a value
-    /// or a claim, unless their facility is closed.
+    /// @notice Removes a class from the list. It may owe no income. The vault may hold no shares of it that have a
+    /// value or a claim, unless their facility is closed.
     function closeClass(address classToken) external restricted {
         _portfolio.close(_places(0), classToken);
     }

@@ -179,7 +179,7 @@ export const TRADE_MOVES = {
     tradeBadly(game, async () => vaultBuys(game, "trader", name, part, (await valueOf(game, name)).entryAssets)),
   ),
   /** The allocator takes from a friend the least that it may. */
-  "allocator sells cheap": kind(2, [anyone, one("F1A", "F2A", "F2R"), amount], (game, who, name, part) =>
+  "allocator sells cheap": kind(2, [anyone, one("F1A", "F1B", "F2A", "F2R"), amount], (game, who, name, part) =>
     tradeBadly(game, async () => {
       const { exitAssets } = await valueOf(game, name);
       return vaultSells(game, who, name, part, (exitAssets * (10_001n - DISCOUNT_BPS)) / 10_000n);
