@@ -12,10 +12,10 @@ export interface Lane {
 const seedsFrom = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
 
 /**
- * Thirty seeds that together show every event, unless a test has its own. After a change of the moves, add a seed for
+ * Seeds that together show every event, unless a test has its own. After a change of the moves, add a seed for
  * each event that the test names as missing.
  */
-const CHOSEN_SEEDS = [...seedsFrom(1, 26), 32, 41, 76, 79];
+const CHOSEN_SEEDS = [...seedsFrom(1, 26), 32, 41, 43, 76, 79, 113, 125];
 /** So many histories show every event, whatever their seeds. */
 const COUNT_OF_ALL = 150;
 /** The chain computes beside the model: two lanes keep two cores busy. */

@@ -229,6 +229,7 @@ describe("the guide for operators", function () {
       const announce = `lease announce --lease ${leaseId} --from earliest --hours 5 --reason cooling`;
       await refused(announce, own, "Only 0 agreed hours are left");
       await done(`lease agree --lease ${leaseId} --hours 10`, lessee);
+      await done(`lease agree-curtailment --lease ${leaseId} --hours 100`, lessee);
       await done(announce, own);
       await done(`lease terminate --lease ${leaseId}`, lessee);
       const { leases } = job.program.contracts;

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { id } from "ethers";
 
+import { audit } from "../../../server/cli/audit/command.ts";
 import { startKeeper, type Keeper } from "../../../server/keeper/keeper.ts";
 import { INTERFACES, contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
@@ -150,6 +151,7 @@ describe("keeper", function () {
     const done = await verbs(Date.UTC(2026, 2, 4) / 1000);
     expect(done.filter((action) => !action.startsWith("record"))).to.deep.equal([
       "settle lease 1, period 0",
+      "settle lease 1, period 1", // a base rent needs no meters, unlike the rent by the hour of lease 2
       "settle lease 2, period 0",
       `collect ${place().address}`,
       `distribute ${place().address}`, // January's
@@ -242,10 +244,29 @@ describe("keeper", function () {
 
     it("an hour that is not on-chain", async () => {
       const epoch = BigInt(Date.UTC(2026, 2, 1) / 3_600_000) - 1n;
-      expect(await waits(Date.UTC(2026, 2, 4) / 1000)).to.deep.equal([
+      expect(await waits(Date.UTC(2026, 2, 3, 12) / 1000)).to.deep.equal([
         `payment 1 of ${place().address}: lease 1, period 1: the report of hour ${epoch} is not on the chain yet`,
         `payment 1 of ${place().address}: lease 2, period 1: the report of hour ${epoch} is not on the chain yet`,
       ]);
+    });
+
+    it("only rent by the hour, three days after a month without oracles; the audit agrees with the base rent", async () => {
+      const said = await waits(Date.UTC(2026, 2, 4) / 1000);
+      expect(said).to.have.length(1);
+      expect(said[0]).to.contain("lease 2, period 1: the report of hour");
+      const { leases } = stage.contracts;
+      const [invoiced] = await leases.queryFilter(leases.filters.Invoiced(1, 1));
+      expect(invoiced!.args.statement.dueAssets).to.equal(await leases.rentAt(1, 1));
+      const { differences, income } = await audit({
+        deployment: stage.world.deployment,
+        rpcUrl: stage.chain.url,
+        sources: [],
+        isPrivateAllowed: true,
+        maxDifferences: 100,
+        onProgress: () => undefined,
+      });
+      expect(income).to.include({ invoiceCount: 3 });
+      expect(differences).to.deep.equal([]);
     });
 
     it("telemetry that is halted, which is a failure too", async () => {
@@ -262,7 +283,7 @@ describe("keeper", function () {
 
     it("telemetry that takes no report of an earlier hour, as a later one is halted", async () => {
       await halt(LAST + 5_000n);
-      expect((await waits(Date.UTC(2026, 2, 4) / 1000))[0]).to.equal(
+      expect((await waits(Date.UTC(2026, 2, 3, 12) / 1000))[0]).to.equal(
         `payment 1 of ${place().address}: lease 1, period 1: telemetry is halted from hour ${LAST + 5_000n} on, until the halt is resolved`,
       );
     });
