@@ -1,7 +1,6 @@
-import { meteredUntilAt } from "../model/lease.ts";
-import { min } from "../model/waterfall.ts";
 import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import { PRICINGS } from "../protocol/lease.ts";
+import { meteredUntilAt } from "../protocol/leasing/missingMeters.ts";
 
 interface Period {
   readonly fromAt: bigint;
@@ -18,7 +17,7 @@ export async function meteredPartOf(
   // Older contracts wait for all meters.
   const filedUntilAt = await answerOr(telemetry.filedUntilAt(), untilAt);
   const endAt = meteredUntilAt(PRICINGS[Number(pricing)] === "TakeOrPay", untilAt, nowAt, filedUntilAt);
-  return { fromAt: min(fromAt, endAt), untilAt: endAt };
+  return { fromAt: fromAt < endAt ? fromAt : endAt, untilAt: endAt };
 }
 
 /**

@@ -13,7 +13,6 @@ const YEAR_SEC = 360n * 86_400n;
 const HAND_OVER_SEC = 30n * 86_400n;
 const SUBORDINATE_SEC = 30n * 86_400n;
 const RENT_WAIT_SEC = 15n * 86_400n;
-const METER_WAIT_SEC = 3n * 86_400n;
 const SECURED_COUNT = 100n;
 const MONTH_HOUR_COUNT = 720n;
 
@@ -163,14 +162,6 @@ export function isSettleable(lease: Lease, nowAt: bigint, indexWad: bigint | und
   const endAt = periodEndAt(lease, lease.settledCount);
   const mustWait = lease.terms.pricing === "IndexLinked" && indexWad === undefined;
   return nowAt >= (mustWait ? endAt + INDEX_WAIT_SEC : endAt);
-}
-
-/**
- * The time up to which the invoice of a period that ends at `endAt` reads meters. Its later hours count as skipped.
- * The oracles have filed the hours up to `filedUntilAt`, and none of these is halted.
- */
-export function meteredUntilAt(isTakeOrPay: boolean, endAt: bigint, nowAt: bigint, filedUntilAt: bigint): bigint {
-  return isTakeOrPay && nowAt >= endAt + METER_WAIT_SEC ? min(endAt, filedUntilAt) : endAt;
 }
 
 /** The escrow of a lease whose next period is not settled although no payment date waits for it any more; else 0. */

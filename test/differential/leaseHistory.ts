@@ -1,5 +1,6 @@
 import * as model from "../../server/model/lease.ts";
 import type { LeaseMeter } from "../../server/model/types.ts";
+import { meteredUntilAt } from "../../server/protocol/leasing/missingMeters.ts";
 import { LotMeters } from "./leaseMeters.ts";
 import { randomTerms, termsOf } from "./leaseTerms.ts";
 import {
@@ -219,7 +220,7 @@ export class LeaseHistory {
     const { player, random } = this;
     const filedAt = random.chance(0.3) ? untilAt - random.big(0, Number((untilAt - fromAt) / HOUR)) * HOUR : untilAt;
     player.queue(ANYONE, this.world.meters, "setFiledUntil", [filedAt]);
-    return model.meteredUntilAt(lease.terms.pricing === "TakeOrPay", untilAt, player.nowAt, filedAt);
+    return meteredUntilAt(lease.terms.pricing === "TakeOrPay", untilAt, player.nowAt, filedAt);
   }
 
   /** Sometimes skips an hour at an edge of a period, or beside it. Returns all skipped time of the period. */
