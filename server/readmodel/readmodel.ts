@@ -136,7 +136,7 @@ export function readModel(options: ReadModelOptions) {
     ...credentialSources(options),
     ...prospectusSources({ ...options, takesSignature }),
     ...powerSources(view),
-    compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter }),
+    compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter, proofs: options.proofs }),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
     async ready(): Promise<Ready | undefined> {

@@ -12,6 +12,11 @@ import type {
   SummarySchema,
 } from "../../server/protocol/api/api.ts";
 import type {
+  AllocationDetailSchema,
+  AllocationHourSchema,
+  HourProofSchema,
+} from "../../server/protocol/api/compute/allocation.ts";
+import type {
   CurvePointSchema,
   ForwardPointSchema,
   SpotPriceSchema,
@@ -123,6 +128,9 @@ export interface Answers {
   "/v1/compute/accounts/:address/orders": Page<Static<typeof StandingOrderSchema>>;
   "/v1/compute/accounts/:address/refunds": Page<Static<typeof PaidRefundSchema>>;
   "/v1/compute/accounts/:address/rights": Page<Static<typeof HeldRightSchema>>;
+  "/v1/compute/allocations/:allocationId": Static<typeof AllocationDetailSchema>;
+  "/v1/compute/allocations/:allocationId/hours": Page<Static<typeof AllocationHourSchema>>;
+  "/v1/compute/allocations/:allocationId/hours/:hourAt/proof": Static<typeof HourProofSchema>;
   "/v1/compute/curves": Page<Static<typeof CurvePointSchema>>;
   "/v1/compute/forwards": Page<Static<typeof ForwardPointSchema>>;
   "/v1/compute/listings": Page<Static<typeof ListingSchema>>;

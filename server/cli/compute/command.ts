@@ -43,6 +43,7 @@ const STYLE: VerbStyle = {
     maintenanceCount: "maintenance windows",
     maintenanceSec: "longest maintenance",
     keptAssets: "refused payments",
+    hasBastion: "bastion",
     premiumAssets: "premium at your risk",
     weekAvailabilityBps: "available, 7 days",
     fourWeekAvailabilityBps: "28 days",

@@ -1,4 +1,4 @@
-import { id as hashOf, isHexString, toUtf8String, ZeroAddress } from "ethers";
+import { id as hashOf, isHexString, toUtf8String } from "ethers";
 import { Type, type Static } from "typebox";
 import { Value } from "typebox/value";
 
@@ -11,9 +11,11 @@ import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { MatchSchema } from "../../protocol/api/compute/match.ts";
 import type { LotRecord } from "../../protocol/api/compute/series.ts";
+import type { Series } from "../../protocol/compute/book.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { AHEAD_HOUR_COUNT } from "../../protocol/compute/sale.ts";
+import { bastionIn } from "../../protocol/compute/ssh.ts";
 import { printable } from "../../protocol/printable.ts";
 import { BPS, HOUR_SEC } from "../../protocol/units.ts";
 
@@ -97,10 +99,14 @@ type Wanted = Omit<Purchase, "series"> & { readonly seriesId: bigint };
 export async function shownMatch(context: ActionContext, { buyer, ...request }: Input<typeof MATCH>): Promise<object> {
   const purchases = await matched(context, request, buyer);
   const lots = new Map(purchases.map(({ series, lotRecord }) => [series.lotId, lotRecord]));
-  const shown = await quoted(context, purchases);
+  const [shown, market] = await Promise.all([quoted(context, purchases), bookOf(context)]);
   return {
     ...shown,
-    purchases: shown.purchases.map((one, at) => ({ ...one, lotId: purchases[at]!.series.lotId })),
+    purchases: shown.purchases.map((one, at) => ({
+      ...one,
+      lotId: purchases[at]!.series.lotId,
+      hasBastion: hasBastion(seriesOf(market, one.seriesId)),
+    })),
     lots: [...lots].flatMap(([lotId, record]) => (record === undefined ? [] : recordRow(lotId, record))),
   };
 }
@@ -131,6 +137,8 @@ export async function matched(
   if (hourCount > AHEAD_HOUR_COUNT)
     throw new Failure("Config_NoHours", `only the next ${AHEAD_HOUR_COUNT} hours are sold on the spot; bid for longer`);
   const countries = request.countries?.toUpperCase().replaceAll(" ", "");
+  const market = await bookOf(context);
+  const isListed = [...market.book.series.values()].some(({ hosting }) => hosting?.buyers?.has(buyer) === true);
   const match = await asked(context.api, {
     model,
     gpuCount: gpus,
@@ -147,7 +155,7 @@ export async function matched(
     // An older API refuses parameters that it does not know.
     allowsSilent: request.silent === true || undefined,
     isHosted: request.hosted === true || undefined,
-    buyer: buyer === ZeroAddress ? undefined : buyer,
+    buyer: isListed ? buyer : undefined,
   });
   if (!match.isMatched) throw new Failure("Compute_NoMatch", `nothing meets this request: ${lackOf(match)}`);
   const wanted = match.purchases.map(({ seriesId, fromAt, untilAt, gpuCount, lotRecord }) => ({
@@ -160,12 +168,15 @@ export async function matched(
   const fault = await faultOf(context, wanted, { ...request, ...span, countries });
   if (fault !== undefined)
     throw new Failure("Compute_BadMatch", `the API's answer ${fault}, so it is not used; check --api and --deployment`);
-  const market = await bookOf(context);
   return wanted.map(({ seriesId, ...hours }) => ({
     ...hours,
     series: factsOf(market, seriesOf(market, seriesId)),
     maxPriceAssets: price,
   }));
+}
+
+function hasBastion({ hosting }: Series): boolean {
+  return hosting !== undefined && bastionIn(hosting.bastion.endpoint, hosting.bastion.hostKey) !== undefined;
 }
 
 function lackOf({ seriesCount, mostGpuCount, silentSeriesCount: silentCount = 0, hostGpuCounts: sizes = [] }: Answer) {
@@ -193,6 +204,7 @@ async function faultOf(
     if (terms.modelId !== modelId || terms.interconnect < interconnect || terms.minEvidenceClass < evidence)
       return "has GPUs of another grade";
     if (countries?.includes(toUtf8String(terms.country)) === false) return "has GPUs in another country";
+    if (request.hosted === true && !hasBastion(series)) return "has GPUs without a bastion";
     if (one.fromAt < fromAt || one.untilAt > untilAt) return "has other hours";
     if (request.unbroken === true && one.untilAt - one.fromAt !== untilAt - fromAt) return "changes GPUs on the way";
     if (request.oneSite === true) siteIds.add((await context.contracts.registry.lot(terms.lotId)).siteId);

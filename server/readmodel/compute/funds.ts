@@ -5,13 +5,15 @@ import { issued } from "./issued.ts";
 // The money that the compute market holds for others. The contract has no totals, so they are summed from its events.
 
 export interface MarketFunds {
-  /** Paid for hours that are not settled, or that were missed and not refunded yet. */
+  /** Paid for hours that are not settled, or that were missed and not refunded yet; and fees that wait for their day. */
   readonly hours: bigint;
   readonly sellerBonds: bigint;
   /** Open bids and standing orders. */
   readonly bids: bigint;
   /** Payments that the token refused. */
   readonly kept: bigint;
+  /** The fees of complaints. They stay in the market, and nobody has a claim to them. */
+  readonly burned: bigint;
 }
 
 const bought = eventSql("compute", "HoursBought", "m");
@@ -23,6 +25,7 @@ const withdrawn = eventSql("compute", "BondWithdrawn", "m");
 const bid = eventSql("compute", "BidPlaced", "m");
 const ordered = eventSql("compute", "OrderPlaced", "m");
 const returned = eventSql("compute", ["BidClosed", "OrderFilled", "OrderClosed"], "m");
+const stopped = eventSql("compute", "Stopped", "m");
 const kept = eventSql("compute", "PaymentKept", "m");
 const collected = eventSql("compute", "PaymentCollected", "m");
 
@@ -39,11 +42,13 @@ const PURCHASE = [
   bought.text("priceAssets"),
 ];
 const AUCTIONED = total(cleared.is, WINDOW, cleared.text("gpuCount"), cleared.text("priceAssets"));
+const BURNED = total(`${stopped.is} and ${stopped.text("isComplaint")}::bool`, stopped.text("feeAssets"));
 
 const FUNDS = `select
   ${total(bought.is, ...PURCHASE)} + ${AUCTIONED} - ${total(settled.is, settled.text("result.spotAssets"))}
     - ${total(settled.is, settled.text("result.forwardAssets"))}
-    - ${total(refunded.is, refunded.text("refund.paidAssets"))} "hours",
+    - ${total(refunded.is, refunded.text("refund.paidAssets"))} - ${BURNED} "hours",
+  ${BURNED} burned,
   ${total(posted.is, posted.text("assets"))} - ${total(withdrawn.is, withdrawn.text("assets"))}
     - ${total(refunded.is, refunded.text("refund.indexAssets"))}
     - ${total(refunded.is, refunded.text("refund.penaltyAssets"))} "sellerBonds",

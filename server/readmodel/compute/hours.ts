@@ -15,17 +15,32 @@ export interface Span {
   readonly gpuCount: number;
 }
 
-/** The spot sales of these series that end after a time. */
-export async function soldSpans({ db }: View, seriesIds: readonly string[], afterAt: bigint): Promise<Span[]> {
-  const bought = eventSql("compute", "HoursBought", "e");
+/** The hours that stops have returned to these series and that end after a time. Their GPUs count below zero. */
+async function returnedSpans({ db }: View, seriesIds: readonly string[], afterAt: bigint): Promise<Span[]> {
+  const stopped = eventSql("compute", "Stopped", "s");
+  const allocated = eventSql("compute", "Allocated", "e");
   const { rows } = await db.query<Span>(
+    `select ${stopped.text("seriesId")} "seriesId", ${stopped.text("fromAt")}::int8 "fromAt",
+       ${stopped.text("untilAt")}::int8 "untilAt", -sum(${allocated.text("allocation.gpuCount")}::int4)::int4 "gpuCount"
+     from events s join events e on ${allocated.is} and ${allocated.text("allocationId")} = ${stopped.text("allocationId")}
+     where ${stopped.is} and ${stopped.text("seriesId")} = any($1) and ${stopped.text("untilAt")}::int8 > $2
+     group by 1, 2, 3`,
+    [seriesIds, afterAt],
+  );
+  return rows;
+}
+
+/** The spot sales of these series that end after a time, and what stops have returned. */
+export async function soldSpans(view: View, seriesIds: readonly string[], afterAt: bigint): Promise<Span[]> {
+  const bought = eventSql("compute", "HoursBought", "e");
+  const { rows } = await view.db.query<Span>(
     `select ${bought.text("seriesId")} "seriesId", ${bought.text("fromAt")}::int8 "fromAt",
        ${bought.text("untilAt")}::int8 "untilAt", sum(${bought.text("gpuCount")}::int4)::int4 "gpuCount"
      from events e where ${bought.is} and ${bought.text("seriesId")} = any($1) and ${bought.text("untilAt")}::int8 > $2
      group by 1, 2, 3`,
     [seriesIds, afterAt],
   );
-  return rows;
+  return [...rows, ...(await returnedSpans(view, seriesIds, afterAt))];
 }
 
 /** The GPUs that spans have in each of so many hours. */
@@ -63,7 +78,7 @@ export async function hoursOf(view: View, { seriesId, terms, issuedUnits }: Issu
   const gpuCount = Number(terms.gpuCount);
   const fromAt = BigInt(terms.untilAt) - BigInt(issuedUnits / gpuCount) * HOUR_SEC;
   const hourCount = Number((endAt - fromAt) / HOUR_SEC);
-  const usedCounts = countsByHour(used, fromAt, hourCount);
+  const usedCounts = countsByHour([...used, ...(await returnedSpans(view, [seriesId], 0n))], fromAt, hourCount);
   return countsByHour(await soldSpans(view, [seriesId], 0n), fromAt, hourCount).map((spotCount, hour) => {
     const hourAt = String(fromAt + BigInt(hour) * HOUR_SEC);
     const soldGpuCount = spotCount + forwardCount;

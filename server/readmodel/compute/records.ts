@@ -6,6 +6,7 @@ import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { isStanding, newestEpochs } from "../telemetry/epochs.ts";
 import { firstReported, reportsUpTo } from "../telemetry/telemetry.ts";
+import { issued } from "./issued.ts";
 import { largest, smallest } from "./marketNow.ts";
 
 // How lots have delivered: what their meters show, and what their buyers said. Meters never fall, so three reports give
@@ -21,7 +22,26 @@ const NO_HOURS = { hourCount: 0, availabilityBps: null };
 export async function recordsOf(view: View, lotIds: readonly string[]): Promise<Map<string, LotRecord>> {
   if (lotIds.length === 0) return new Map();
   const measuredOf = await measuring(view, lotIds);
-  return new Map(lotIds.map((lotId) => [lotId, { ...measuredOf(lotId), complaintCount: 0, burnedAssets: "0" }]));
+  const complaints = await complaintsOf(view, lotIds);
+  return new Map(
+    lotIds.map((lotId) => {
+      const { complaintCount = 0, burnedAssets = "0" } = complaints.get(lotId) ?? {};
+      return [lotId, { ...measuredOf(lotId), complaintCount, burnedAssets }];
+    }),
+  );
+}
+
+/** The stop of an allocation with its extensions is one complaint. */
+async function complaintsOf({ db }: View, lotIds: readonly string[]) {
+  const stopped = eventSql("compute", "Stopped", "s");
+  const { rows } = await db.query<{ lotId: string } & Pick<LotRecord, "complaintCount" | "burnedAssets">>(
+    `select ${issued.text("lotId")} "lotId", count(distinct s.tx_hash)::int4 "complaintCount",
+       sum(${stopped.text("feeAssets")}::numeric)::text "burnedAssets"
+     from events s join events e on ${issued.is} and ${issued.text("seriesId")} = ${stopped.text("seriesId")}
+     where ${stopped.is} and ${stopped.text("isComplaint")}::bool and ${issued.text("lotId")} = any($1) group by 1`,
+    [lotIds],
+  );
+  return new Map(rows.map((row) => [row.lotId, row]));
 }
 
 async function measuring(view: View, lotIds: readonly string[]): Promise<(lotId: string) => Measured> {

@@ -21,9 +21,11 @@ export interface StoredRight {
   readonly series: Issued;
 }
 
-/** The same with the hours that its series has missed. */
+/** The same with the hours that its series has missed. An allocation may have a stop, and GPU-seconds proven by hour. */
 export interface MeteredRight extends StoredRight {
   readonly shortfalls: readonly Shortfall[];
+  readonly stop?: { readonly fromAt: string; readonly untilAt: string } | null;
+  readonly proven?: Readonly<Partial<Record<string, string>>>;
 }
 
 /** Adds to rights their series. */
@@ -94,24 +96,28 @@ export async function shownHours({ market }: MarketNow, stored: StoredRight) {
   return { series: nameOf(series), rightId, gpuCount, ...times, priceAssets: String(priceAssets) };
 }
 
-/** How far the hours of a right are delivered and settled. `paid` is its refund, if that was paid. */
-export async function shownDelivery({ market, nowAt }: MarketNow, stored: MeteredRight, paid?: Refund) {
-  const { rightId, gpuCount, series } = stored;
+/** How far the hours of a right are delivered and settled. Without `known`, its refund is that of an unused right. */
+export async function shownDelivery(
+  { market, nowAt }: MarketNow,
+  stored: MeteredRight,
+  known?: Record<keyof Refund, string | bigint>,
+) {
+  const { rightId, gpuCount, series, stop = null } = stored;
   const [status, refund] = await Promise.all([
     market.statusOf(series.seriesId),
-    paid ?? market.refundOf(rightId, gpuCount),
+    known ?? market.refundOf(rightId, gpuCount),
   ]);
   const { fromAt, untilAt } = timesOf(stored);
-  const endAt = largest(fromAt, smallest(untilAt, status.endAt));
+  const endAt = largest(fromAt, smallest(untilAt, status.endAt, BigInt(stop?.fromAt ?? untilAt)));
   const settledUntilAt = largest(fromAt, smallest(endAt, status.settledUntilAt));
-  const isAhead = nowAt < fromAt;
+  const isOver = stop !== null || nextHourAt(nowAt) > endAt;
   const state: HeldRight["state"] =
-    settledUntilAt === endAt ? "Settled" : isAhead ? "Ahead" : nextHourAt(nowAt) <= endAt ? "Begun" : "Over";
+    settledUntilAt === endAt ? "Settled" : isOver ? "Over" : nowAt < fromAt ? "Ahead" : "Begun";
   return {
     state,
     endAt: String(endAt),
     settledUnits: Number((settledUntilAt - fromAt) / HOUR_SEC) * gpuCount,
-    missedGpuSec: String(missedGpuSec(stored)),
+    missedGpuSec: String(missedGpuSec(stored, status.settledUntilAt)),
     refund: {
       paidAssets: String(refund.paidAssets),
       indexAssets: String(refund.indexAssets),
@@ -120,14 +126,23 @@ export async function shownDelivery({ market, nowAt }: MarketNow, stored: Metere
   };
 }
 
-function missedGpuSec({ rightId, gpuCount, shortfalls }: MeteredRight): bigint {
-  const right = rightOf(BigInt(rightId));
-  let hoursWad = 0n;
+/** The proven time of settled hours, and the right's part of each shortfall in the time that was left to it. */
+function missedGpuSec(stored: MeteredRight, settledUntilAt: bigint): bigint {
+  const { gpuCount, series, shortfalls, stop = null, proven = {} } = stored;
+  const timeOf = (index: string) => BigInt(series.terms.fromAt) + BigInt(index) * HOUR_SEC;
+  const provenIn = (fromAt: bigint, untilAt: bigint) =>
+    Object.entries(proven)
+      .filter(([hourAt]) => fromAt <= BigInt(hourAt) && BigInt(hourAt) < untilAt)
+      .reduce((sum, [, gpuSec]) => sum + BigInt(gpuSec!), 0n);
+  let gpuSecWad = provenIn(0n, settledUntilAt) * WAD;
   for (const { fromIndex, untilIndex, excusedWad, faultWad } of shortfalls) {
-    const hourCount = smallest(right.untilIndex, BigInt(untilIndex)) - largest(right.fromIndex, BigInt(fromIndex));
-    if (hourCount > 0n) hoursWad += hourCount * (BigInt(excusedWad) + BigInt(faultWad));
+    const [fromAt, untilAt] = [timeOf(fromIndex), timeOf(untilIndex)];
+    const sharedSec = (other: Record<"fromAt" | "untilAt", bigint | string>) =>
+      largest(0n, smallest(untilAt, BigInt(other.untilAt)) - largest(fromAt, BigInt(other.fromAt)));
+    const keptSec = sharedSec(timesOf(stored)) - (stop === null ? 0n : sharedSec(stop));
+    gpuSecWad += (keptSec * BigInt(gpuCount) - provenIn(fromAt, untilAt)) * (BigInt(excusedWad) + BigInt(faultWad));
   }
-  return (hoursWad * BigInt(gpuCount) * HOUR_SEC) / WAD;
+  return gpuSecWad / WAD;
 }
 
 interface RefundRow {
@@ -135,13 +150,18 @@ interface RefundRow {
   refundedAt: bigint;
   transactionHash: Hex;
   args: EventArgs<"compute", "RightRefunded">;
+  /** The event before it, if the refund is that of a stop or of what a stop left. */
+  cause: { name: "Stopped" | "RestRefunded"; allocationId: string } | null;
 }
 
 /** The refunds that an account was paid by eventId, the newest first. */
 export async function refundsBefore(view: View, holder: string, page: PageBefore<bigint>) {
   const refunded = eventSql("compute", "RightRefunded", "e");
+  const cause = eventSql("compute", ["Stopped", "RestRefunded"], "c");
   const { rows } = await view.db.query<RefundRow>(
-    `select ${EVENT_ID} "eventId", b.time "refundedAt", e.tx_hash "transactionHash", e.args
+    `select ${EVENT_ID} "eventId", b.time "refundedAt", e.tx_hash "transactionHash", e.args,
+       (select jsonb_build_object('name', c.name, 'allocationId', ${cause.text("allocationId")}) from events c
+         where ${cause.is} and c.block = e.block and c.log_index = e.log_index - 1) cause
      from events e join blocks b on b.number = e.block
      where ${refunded.is} and ${refunded.text("holder")} = $1 and ($2::int8 is null or ${EVENT_ID} < $2)
      order by e.block desc, e.log_index desc limit $3`,
@@ -154,13 +174,15 @@ export async function refundsBefore(view: View, holder: string, page: PageBefore
 }
 
 export async function shownRefund(now: MarketNow, stored: StoredRight & RefundRow): Promise<PaidRefund> {
-  const { allocationId, refund } = stored.args;
+  const { args, cause } = stored;
+  const { allocationId } = cause ?? args;
   return {
     eventId: String(stored.eventId),
     refundedAt: String(stored.refundedAt),
     ...(await shownHours(now, stored)),
     allocationId: allocationId === "0" ? null : allocationId,
-    refund,
+    refund: args.refund,
     transactionHash: stored.transactionHash,
+    isStop: cause?.name === "Stopped",
   };
 }

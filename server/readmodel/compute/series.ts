@@ -1,9 +1,9 @@
 import type { LotDetail } from "../../protocol/api/api.ts";
-import type { LotRecord, Series } from "../../protocol/api/compute/series.ts";
+import type { Hosting, LotRecord, Series } from "../../protocol/api/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { MAINTENANCE_REASONS } from "../../protocol/leasing/maintenance.ts";
-import { horizonAt, nextHourAt, powerAssets, salesCoveredBy } from "../../protocol/compute/sale.ts";
+import { horizonAt, nextHourAt, powerAssets } from "../../protocol/compute/sale.ts";
 import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
@@ -11,8 +11,9 @@ import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { lotsWith } from "../registry/lots.ts";
 import { auctionsOf, type AuctionBook } from "./auctions.ts";
+import { hostingsOf } from "./hosting.ts";
 import type { Issued } from "./issued.ts";
-import { largest, type MarketNow, type Status } from "./marketNow.ts";
+import { committedFrom, largest, sellableAssetsOf, smallest, type MarketNow, type Status } from "./marketNow.ts";
 import { recordsOf } from "./records.ts";
 
 // Series: terms and notices from events, with the supply, the funds and the price that the contract has at the block.
@@ -21,6 +22,7 @@ import { recordsOf } from "./records.ts";
 export interface StoredSeries extends Issued {
   readonly lot: LotDetail;
   readonly lotRecord: LotRecord;
+  readonly hosting: Hosting | null;
   readonly auction: AuctionBook | undefined;
   readonly maintenance: Series["maintenance"];
 }
@@ -31,17 +33,20 @@ export async function storedSeries(view: View, series: readonly Issued[]): Promi
   const lots = await lotsOf(view, series);
   const records = await recordsOf(view, [...lots.keys()]);
   const auctions = await auctionsOf(view, series);
+  const seriesIds = series.map(({ seriesId }) => seriesId);
+  const hostings = await hostingsOf(view, seriesIds);
   const announced = eventSql("compute", "MaintenanceAnnounced", "e");
   const { rows } = await view.db.query<{ args: EventArgs<"compute", "MaintenanceAnnounced"> }>(
     `select e.args from events e where ${announced.is} and ${announced.text("seriesId")} = any($1)
      order by ${announced.text("fromAt")}::int8`,
-    [series.map(({ seriesId }) => seriesId)],
+    [seriesIds],
   );
   const windows = Map.groupBy(rows, ({ args }) => args.seriesId);
   return series.map((one) => ({
     ...one,
     lot: lots.get(one.terms.lotId)!,
     lotRecord: records.get(one.terms.lotId)!,
+    hosting: hostings.get(one.seriesId) ?? null,
     auction: auctions.get(one.seriesId),
     maintenance: (windows.get(one.seriesId) ?? []).map(({ args: { fromAt, untilAt, reason } }) => ({
       fromAt,
@@ -107,7 +112,7 @@ export async function shownSeries(now: MarketNow, stored: StoredSeries): Promise
       refundAssets: String(funds.refundAssets),
       bondAssets: String(funds.bondAssets),
       lockedAssets: String(status.lockedAssets),
-      sellableAssets: salesCoveredBy(funds.bondAssets - status.lockedAssets, terms.service)?.toString() ?? null,
+      sellableAssets: sellableAssetsOf(now, stored, status)?.toString() ?? null,
     },
     auction:
       auction === undefined
@@ -120,19 +125,23 @@ export async function shownSeries(now: MarketNow, stored: StoredSeries): Promise
           },
     maintenance: stored.maintenance,
     lotRecord: stored.lotRecord,
-    hosting: null,
+    hosting: stored.hosting,
   };
 }
 
 type Sale = Pick<Series, "state" | "suspendedBy" | "spot">;
 
-async function saleOf({ market, nowAt }: MarketNow, { seriesId, terms }: Issued, status: Status): Promise<Sale> {
+async function saleOf(now: MarketNow, series: Issued, status: Status): Promise<Sale> {
+  const [{ market, nowAt }, { seriesId, terms }] = [now, series];
   const unsold = (state: Series["state"]): Sale => ({ state, suspendedBy: null, spot: null });
-  const hourAt = largest(nextHourAt(nowAt), BigInt(terms.fromAt));
+  const firstAt = largest(nextHourAt(nowAt), BigInt(terms.fromAt));
   if (status.isAuctionOpen) return unsold("Auction");
   if (status.settledUntilAt >= status.endAt) return unsold("Settled");
-  if (hourAt >= status.endAt) return unsold("Ended");
-  if (hourAt >= horizonAt(nowAt)) return unsold("Upcoming");
+  if (firstAt >= status.endAt) return unsold("Ended");
+  if (firstAt >= horizonAt(nowAt)) return unsold("Upcoming");
+  const isCommitted = await committedFrom(now, series, firstAt);
+  const hourCount = Number((smallest(status.endAt, horizonAt(nowAt)) - firstAt) / HOUR_SEC);
+  const hourAt = firstAt + BigInt([...Array(hourCount).keys()].find((hour) => !isCommitted(hour)) ?? 0) * HOUR_SEC;
   const quote = await trial(market.quote(seriesId, hourAt, hourAt + HOUR_SEC));
   if (quote instanceof Refusal) return { state: "Suspended", suspendedBy: quote.code, spot: null };
   const { priceAssets, freeGpuCount } = quote;

@@ -1,3 +1,4 @@
+import { isOlder } from "../../older/marks.ts";
 import type { Match } from "../../protocol/api/compute/match.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { horizonAt, nextHourAt } from "../../protocol/compute/sale.ts";
@@ -10,11 +11,13 @@ import type { BlockRow, View } from "../../chain/events.ts";
 import { createdAt } from "../facility/deals.ts";
 import type { PageBefore } from "../pages.ts";
 import { lotAt } from "../registry/lots.ts";
+import type { Proofs } from "../telemetry/proofIndexes.ts";
 import type { Tokens } from "../tokens.ts";
 import type { InView } from "../views.ts";
-import { allocationsBefore, shownAllocation } from "./allocations.ts";
+import { allocationsBefore, shownAllocation, shownDetail } from "./allocations.ts";
 import { bidsBefore } from "./auctions.ts";
 import { curvesOf, forwardsOf, spotPricesBefore } from "./curves.ts";
+import { hostingsOf } from "./hosting.ts";
 import { daysBefore, hoursOf } from "./hours.ts";
 import { incomeOf } from "./income.ts";
 import { isModel, issuedBefore, issuedWith, type Issued, type SeriesFilter } from "./issued.ts";
@@ -23,6 +26,7 @@ import type { MarketNow } from "./marketNow.ts";
 import { match } from "./matching/match.ts";
 import { assetsOf, type Piece, type Request } from "./matching/offer.ts";
 import { openSolver } from "./matching/solver.ts";
+import { filedHoursBefore, openMeasuring } from "./measured.ts";
 import { demandOf, ordersBefore } from "./orders.ts";
 import { refundsBefore, rightsBefore, shownRefund, shownRight } from "./rights.ts";
 import { shownSeries, storedSeries } from "./series.ts";
@@ -32,6 +36,7 @@ export interface ComputeOptions {
   readonly view: InView;
   readonly addresses: Addresses;
   readonly tokens: Tokens;
+  readonly proofs: Proofs;
   readonly contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts;
 }
 
@@ -43,17 +48,25 @@ export type ComputeSources = ReturnType<typeof computeSources>;
 type Page = PageBefore<bigint>;
 
 /**
- * The queries on the compute market. An answer is undefined if its series, model, lot or facility does not exist. A
+ * The queries on the compute market. An answer is undefined if its series, allocation, model, lot or facility does not exist. A
  * deployment without the market has empty lists, and refuses to match. The routes decide who may see what an account has.
  */
-export function computeSources({ view, addresses, tokens, contractsAfter }: ComputeOptions) {
+export function computeSources({ view, addresses, tokens, proofs, contractsAfter }: ComputeOptions) {
   const solver = openSolver();
+  const measuring = openMeasuring(proofs);
 
   const marketAt = async (head: BlockRow): Promise<MarketNow> => {
     const contracts = contractsAfter(head);
     const { decimalCount } = await tokens.factsOf(addresses.asset, head);
     const market = demandContract(contracts, "compute");
-    return { market, index: contracts.computeIndex, nowAt: head.time, oneAssets: 10n ** BigInt(decimalCount) };
+    return {
+      market,
+      index: contracts.computeIndex,
+      power: contracts.power,
+      isOlder: await isOlder("compute", market),
+      nowAt: head.time,
+      oneAssets: 10n ** BigInt(decimalCount),
+    };
   };
 
   /** Reads items from the events, and then adds to each what only the contract knows. */
@@ -71,6 +84,12 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
     view(async (now) => {
       const series = (await issuedWith(now, [seriesId])).get(seriesId);
       return series && (await read(now, series));
+    });
+
+  const filedHours = (allocationId: string, page: Page) =>
+    view(async (now) => {
+      const [allocation] = await allocationsBefore(now, { allocationId }, { limit: 1 });
+      return allocation && { head: now.head, allocation, hours: await filedHoursBefore(now, allocation, page) };
     });
 
   const ofModel = <T>(model: string, read: (now: View) => Promise<T>) =>
@@ -92,6 +111,26 @@ export function computeSources({ view, addresses, tokens, contractsAfter }: Comp
 
     allocations: (whose: Parameters<typeof allocationsBefore>[1], page: Page) =>
       shown((now) => allocationsBefore(now, whose, page), shownAllocation),
+    async allocation(allocationId: string) {
+      const read = async (now: View) => {
+        const found = await allocationsBefore(now, { allocationId }, { limit: 1 });
+        const hostings = await hostingsOf(
+          now,
+          found.map(({ series }) => series.seriesId),
+        );
+        return found.map((one) => ({ ...one, hosting: hostings.get(one.series.seriesId) ?? null }));
+      };
+      return (await shown(read, shownDetail)).at(0);
+    },
+    async allocationHours(allocationId: string, page: Page) {
+      const found = await filedHours(allocationId, page);
+      return found && (await measuring.hoursOf(await marketAt(found.head), found.allocation, found.hours));
+    },
+    async hourProof(allocationId: string, hourAt: bigint) {
+      const { allocation, hours: [hour] = [] } =
+        (await filedHours(allocationId, { limit: 1, before: hourAt + 1n })) ?? {};
+      return hour?.hourAt === hourAt ? await measuring.proofOf(allocation!, hour) : undefined;
+    },
     rights: (holder: string, page: Page) => shown((now) => rightsBefore(now, holder, page), shownRight),
     refunds: (holder: string, page: Page) => shown((now) => refundsBefore(now, holder, page), shownRefund),
     orders: (buyer: string, page: Page) => view((now) => ordersBefore(now, buyer, page)),

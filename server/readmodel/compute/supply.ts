@@ -1,15 +1,16 @@
-import type { LotRecord } from "../../protocol/api/compute/series.ts";
+import type { Hosting, LotRecord } from "../../protocol/api/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS, type Interconnect } from "../../protocol/compute/names.ts";
-import { powerAssets, salesCoveredBy } from "../../protocol/compute/sale.ts";
+import { powerAssets } from "../../protocol/compute/sale.ts";
 import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import { hostingsOf } from "./hosting.ts";
 import { countsByHour, soldSpans } from "./hours.ts";
 import { ISSUED, issued, lastsBeyond, modelIdOf, type Issued } from "./issued.ts";
-import { largest, type MarketNow } from "./marketNow.ts";
+import { committedFrom, largest, sellableAssetsOf, type MarketNow } from "./marketNow.ts";
 import type { Offer } from "./matching/offer.ts";
 import { recordsOf } from "./records.ts";
 import { lotsOf } from "./series.ts";
@@ -36,7 +37,8 @@ export interface Wanted {
 export interface Stock extends Issued {
   readonly siteId: string;
   readonly lotRecord: LotRecord;
-  /** By hour: the GPUs that are sold on the spot. */
+  readonly hosting: Hosting | undefined;
+  /** By hour: the GPUs that are sold on the spot, less those that stops have returned. */
   readonly soldCounts: readonly number[];
 }
 
@@ -77,7 +79,13 @@ export async function stocksOf(view: View, wanted: Wanted): Promise<{ stocks: St
     view,
     graded.map(({ terms }) => terms.lotId),
   );
-  const recorded = graded.map((row) => ({ ...row, lotRecord: records.get(row.terms.lotId)! }));
+  const hostings = await hostingsOf(
+    view,
+    graded.map(({ seriesId }) => seriesId),
+  );
+  const recorded = graded
+    .map((row) => ({ ...row, lotRecord: records.get(row.terms.lotId)!, hosting: hostings.get(row.seriesId) }))
+    .filter(({ hosting }) => wanted.isHosted !== true || hasBastion(hosting));
   const heard = recorded.filter(({ lotRecord }) => wanted.allowsSilent === true || !lotRecord.isSilent);
   const rows = heard.filter(({ lotRecord }) => isAvailable(lotRecord, wanted)).slice(0, MAX_STOCK_COUNT);
   const lots = await lotsOf(view, rows);
@@ -91,6 +99,10 @@ export async function stocksOf(view: View, wanted: Wanted): Promise<{ stocks: St
   return { stocks, silentSeriesCount: recorded.length - heard.length };
 }
 
+function hasBastion(hosting: Hosting | undefined): boolean {
+  return hosting !== undefined && hosting.bastion !== null;
+}
+
 function isAvailable({ week, fourWeeks }: LotRecord, { minAvailabilityBps = 0 }: Wanted): boolean {
   return [week, fourWeeks].every(({ availabilityBps }) => (availabilityBps ?? 0) >= minAvailabilityBps);
 }
@@ -102,13 +114,19 @@ export async function offersOf(now: MarketNow, stocks: readonly Stock[], wanted:
 }
 
 async function offerOf(now: MarketNow, stock: Stock, wanted: Wanted): Promise<SeriesOffer | undefined> {
-  const { seriesId, terms, floor, siteId, soldCounts } = stock;
+  const { seriesId, terms, floor, siteId, soldCounts, hosting } = stock;
+  const { buyer } = wanted;
+  if (hosting?.hasBuyerList === true && (buyer === undefined || !(await now.market.mayBuy(seriesId, buyer))))
+    return undefined;
   const status = await now.market.statusOf(seriesId);
   if ((wanted.minGpuHoursPerMWh ?? 0n) * status.gpuHourWh > MWH) return undefined;
   const timeOf = (hour: number) => wanted.fromAt + BigInt(hour) * HOUR_SEC;
   const spotCount = Number(terms.gpuCount) - Number(status.forwardGpuCount);
+  const isCommitted = await committedFrom(now, stock, wanted.fromAt);
   const freeCounts = soldCounts.map((soldCount, hour) =>
-    timeOf(hour) >= BigInt(terms.fromAt) && timeOf(hour) < status.endAt ? spotCount - soldCount : 0,
+    timeOf(hour) >= BigInt(terms.fromAt) && timeOf(hour) < status.endAt && !isCommitted(hour)
+      ? spotCount - soldCount
+      : 0,
   );
   const cents = soldCounts.map((_, hour) => Number(floor.centsPerMWh[Number((timeOf(hour) / HOUR_SEC) % 24n)]));
   // In the hour with the cheapest power, the quote is the least that any purchase costs: only power can add to it.
@@ -126,11 +144,11 @@ async function offerOf(now: MarketNow, stock: Stock, wanted: Wanted): Promise<Se
     country: countryText(terms.country),
     siteId,
     lotRecord: stock.lotRecord,
-    hostGpuCount: 1,
-    hasBastion: false,
+    hostGpuCount: hosting?.hostGpuCount ?? 1,
+    hasBastion: hasBastion(hosting),
     freeCounts,
     capAssets: BigInt(terms.pricing.capAssets),
-    sellableAssets: salesCoveredBy(status.funds.bondAssets - status.lockedAssets, terms.service),
+    sellableAssets: sellableAssetsOf(now, stock, status),
     priceOf: (from, until) =>
       largest(leastAssets, powerAssets(sums[until]! - sums[from]!, until - from, gpuHourWh, now.oneAssets)),
   };

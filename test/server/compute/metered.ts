@@ -1,5 +1,7 @@
 import { join } from "node:path";
 
+import { ZeroAddress } from "ethers";
+
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
@@ -12,7 +14,8 @@ import { epochEndAt, epochStartAt } from "../../../server/protocol/units.ts";
 import { openProofs } from "../../../server/readmodel/telemetry/proofIndexes.ts";
 import { openFiles } from "../../../server/store/files.ts";
 import { Pen } from "../../contracts/reports.ts";
-import { FREE, LEASED, MODEL, PLEDGED, hour, startMarket } from "../../worlds/market.ts";
+import { FREE, LEASED, MODEL, PLEDGED, USD, hour, startMarket } from "../../worlds/market.ts";
+import { SSH_KEY } from "../cli/compute/keys.ts";
 import { serveChain } from "./served.ts";
 
 // The world with a compute market and its API. Its reports are made of readings, so that their leaves can be proven.
@@ -71,6 +74,14 @@ export async function startMetered() {
     api,
     /** The lots that reports name. */
     lotIds,
+    /** Issues a series with hosts of four GPUs. */
+    async issueHosted(changed: Partial<typeof s.terms>, buyers: string[] = []) {
+      const terms = { ...s.terms, ...changed };
+      const bastion = { endpoint: "Bastion.example.com", hostKey: `${SSH_KEY} root@bastion`, daemon: ZeroAddress };
+      const hosting = { hostGpuCount: 4, hasBuyerList: buyers.length > 0, bastion, buyers };
+      await send(s.marketOf(s.cast.operator).issueHosted(terms, s.floor(USD), 10_000n * USD, hosting));
+      return await contracts.compute!.seriesIdOf(terms);
+    },
     /** Files the reports of all hours before this one, each at its end. */
     async report(until: number, availability: Availability = () => 3600, isPublished = true) {
       for (; pen.epoch < FIRST_EPOCH + BigInt(until); pen.epoch++) {

@@ -1,9 +1,10 @@
 import { expect } from "chai";
-import { id } from "ethers";
+import { id, ZeroAddress } from "ethers";
 
 import type { Match } from "../../../server/protocol/api/compute/match.ts";
 import type { Series } from "../../../server/protocol/api/compute/series.ts";
 import { send } from "../../../server/protocol/contracts.ts";
+import { SSH_KEY } from "../cli/compute/keys.ts";
 import { FREE, MODEL, PLEDGED, USD, hour } from "../../worlds/market.ts";
 import { startMetered, type Metered } from "./metered.ts";
 
@@ -38,6 +39,61 @@ describe("an offer of GPU-hours in the API", function () {
     expect([purchase!.lotId, purchase!.lotRecord.week.availabilityBps]).to.deep.equal([String(FREE), 5_000]);
     expect(await lotsOf("gpuCount=1&minAvailabilityBps=5000")).to.deep.equal([FREE]);
     expect(await lotsOf("gpuCount=1&minAvailabilityBps=5001")).to.deep.equal([PLEDGED]);
+  });
+
+  it("sells a hosted series in whole hosts, to the buyers on its list, and not while it is paused", async () => {
+    await s.issue();
+    const seriesId = await s.issueHosted(cheap(), [s.alice.address]);
+    const asAlice = `buyer=${s.alice.address}&fromAt=${hour(0)}`;
+    expect((await seriesAt(seriesId)).hosting).to.deep.equal({
+      hostGpuCount: 4,
+      bastion: { endpoint: "rackbond-jump@bastion.example.com:22", hostKey: SSH_KEY },
+      daemon: ZeroAddress,
+      isPaused: false,
+      hasBuyerList: true,
+    });
+    const found = await matched(`gpuCount=6&${asAlice}`);
+    const parts = found.purchases.map(({ gpuCount, hasBastion }) => [gpuCount, hasBastion]);
+    expect([parts.sort(), found.hostGpuCounts]).to.deep.equal([
+      [
+        [2, false],
+        [4, true],
+      ],
+      [4],
+    ]);
+    await s.marketOf(s.alice).buy.staticCall(found.purchases);
+    expect(await lotsOf(`gpuCount=6&isHosted=true&${asAlice}`)).to.deep.equal([]);
+    for (const buyer of ["", `&buyer=${s.bob.address}`])
+      expect(await lotsOf(`gpuCount=4&fromAt=${hour(0)}${buyer}`)).to.deep.equal([PLEDGED]);
+
+    const seller = s.marketOf(s.cast.operator);
+    await send(seller.pause(seriesId));
+    expect([(await seriesAt(seriesId)).hosting!.isPaused, await lotsOf(`gpuCount=4&${asAlice}`)]).to.deep.equal([
+      true,
+      [PLEDGED],
+    ]);
+    await send(seller.resume(seriesId));
+    expect(await lotsOf(`gpuCount=4&isHosted=true&${asAlice}`)).to.deep.equal([FREE]);
+    await send(seller.setBastion(seriesId, { endpoint: "-oProxyCommand=id", hostKey: SSH_KEY, daemon: ZeroAddress }));
+    expect((await seriesAt(seriesId)).hosting).to.include({ bastion: null, isPaused: false });
+    expect(await lotsOf(`gpuCount=4&isHosted=true&${asAlice}`)).to.deep.equal([]);
+  });
+
+  it("leaves out the hours that a lot has committed to power", async () => {
+    const seriesId = await s.issue({ lotId: FREE, service: { ...s.terms.service, flexibilityBps: 0 } });
+    const [payer, own] = [s.as(s.alice).power!, s.as(s.cast.operator).power!];
+    const terms = { kind: 0, siteId: 1, minEvidenceClass: 2, toleranceBps: 0, utcOffsetSec: 0, capAssetsPerMWh: USD };
+    await send(payer.open(terms, "Peak relief"));
+    await send(own.join(1));
+    await send(s.coinOf(s.alice).approve(payer, USD));
+    await send(
+      payer.announce({ programmeId: 1, fromAt: hour(0), untilAt: hour(2), wantedWh: 1_000, assetsPerMWh: USD }, "Peak"),
+    );
+    await send(own.commit(1, FREE, 1_000));
+    expect((await seriesAt(seriesId)).spot).to.include({ hourAt: String(hour(2)), freeGpuCount: 8 });
+    const url = `/v1/compute/match?model=${encodeURIComponent(MODEL.name)}&gpuCount=1&hourCount=2&fromAt=`;
+    expect(await s.api.get(`${url}${hour(1)}`)).to.include({ isMatched: false, seriesCount: 1, mostGpuCount: 0 });
+    expect(await s.api.get(`${url}${hour(2)}`)).to.include({ isMatched: true });
   });
 
   it("measures 7 and 28 days apart, without skipped hours and those before a lot was attested", async () => {

@@ -79,7 +79,12 @@ describe("the compute market in the API", function () {
       });
       expect(series.grade).to.include({ modelName: MODEL, country: "US", interconnect: "InfiniBand" });
       expect(series.floor.dayAssets).to.equal(String(gpuHourWh * 100n));
-      expect(series.funds).to.include({ escrowAssets: usd(30), lockedAssets: usd(18), bondAssets: String(BOND) });
+      expect(series.funds).to.include({
+        escrowAssets: usd(30),
+        lockedAssets: "0",
+        bondAssets: String(BOND),
+        sellableAssets: null,
+      });
       expect(await api.list("/v1/compute/series")).to.deep.equal([series]);
     });
 
@@ -148,7 +153,7 @@ describe("the compute market in the API", function () {
       await alice.split(rightId, 3, hour(4));
       await alice.safeBatchTransferFrom(s.alice, s.bob, [early, late], [4, 12], "0x");
       await alice.safeTransferFrom(s.alice, s.alice, early, 4, "0x");
-      await alice.list(early, 2, 3n * USD);
+      await alice.list(early, 2, PRICE);
       await s.market.connect(s.carol).buyListed(1, 1, 3n * USD);
       const held = async (account: Signer) =>
         (await own<holdings.HeldRight>(account, "rights")).map((one) => [one.fromAt, one.untilAt, one.gpuCount]);
@@ -170,9 +175,9 @@ describe("the compute market in the API", function () {
       ]);
     });
 
-    it("has a listing only while it can be bought", async () => {
-      const seriesId = await s.issue();
-      const rightId = await s.buy(s.alice, seriesId, 2, 10, 4);
+    it("has a listing only while it can be bought, and its premium", async () => {
+      const seriesId = await s.auction(s.alice, 4);
+      const rightId = seriesId;
       const alice = s.market.connect(s.alice);
       const listed = async (query = "") =>
         (await api.list<holdings.Listing>(`/v1/compute/listings${query}`)).map((one) => [one.listingId, one.gpuCount]);
@@ -190,7 +195,7 @@ describe("the compute market in the API", function () {
       expect(await listed()).to.deep.equal([["1", 2]]);
       await alice.allocate(rightId, 2, "");
       expect([await listed(), await listed(`?seller=${s.alice.address}`)]).to.deep.equal([[], [["1", 0]]]);
-      await s.reach(hour(2));
+      await s.reach(hour(0));
       expect(await listed(`?seller=${s.alice.address}`)).to.deep.equal([]);
     });
 
@@ -213,42 +218,41 @@ describe("the compute market in the API", function () {
       expect(await allocation()).to.deep.include({ state: "Begun", deviceIndexes: [2, 3] });
 
       await s.fix(0, 2_500_000n);
-      await s.record([0, 1, 5, 24], { 1: { down: ALL } });
+      await s.record([0, 1, 5, 24], { 1: { down: ALL }, 2: { down: ALL }, 3: { down: ALL }, 4: { down: ALL / 2 } });
       expect((await allocation()).state).to.equal("Over");
       await s.market.settle(seriesId, 1);
-      const refund = { paidAssets: usd(4), indexAssets: usd(1), penaltyAssets: usd(0.4) };
-      const settled = { state: "Settled", settledUnits: 8, missedGpuSec: "7200", refund };
+      const refund = { paidAssets: usd(8), indexAssets: "0", penaltyAssets: "0" };
+      const settled = { state: "Settled", settledUnits: 8, missedGpuSec: "14400", refund };
       expect(await allocation()).to.deep.include({ ...settled, isRefunded: false });
       await expectFunded();
       await s.market.refundAllocation(1);
       expect(await allocation()).to.deep.include({ ...settled, isRefunded: true });
       expect((await own<holdings.PaidRefund>(s.alice, "refunds"))[0]).to.deep.include({ allocationId: "1", refund });
-      expect((await expectFunded()).sellerBonds).to.equal(BOND - 1_400_000n);
+      expect((await expectFunded()).sellerBonds).to.equal(BOND);
       expect((await api.list<SeriesDay>(`/v1/compute/series/${seriesId}/days`))[0]).to.include({
         dayAt: at(0),
         soldUnits: 8,
-        spotAssets: usd(12),
-        refundAssets: usd(4),
-        undeliveredGpuSec: String(ALL),
+        spotAssets: usd(8),
+        refundAssets: usd(8),
+        undeliveredGpuSec: "14400",
         isPenalised: true,
       });
     });
 
     it("sees its orders filled, closed and expired, and the open ones are the demand", async () => {
       const seriesId = await s.issue();
-      await s.issue({ lotId: LOT_2, ...priced(3n * USD) }, floorOf(USD), 4n * USD);
+      await s.issue({ lotId: LOT_2, ...priced(3n * USD) });
       await s.buy(s.bob, seriesId, 0, 2, 5);
       await order(s.alice, seriesId, 4, 4n * USD, "key of the order");
       await order(s.alice, seriesId, 2, USD);
       await order(s.alice, seriesId, 1, USD);
       await s.market.connect(s.alice).closeOrder(3);
       const points = await api.list<CurvePoint>(`/v1/compute/curves?${OF_MODEL}&hourAt=${hour(0)}`);
-      // The second series has 8 GPUs, but a bond for 2.
       expect(points.map((one) => [one.priceAssets, one.supplyGpuCount, one.demandGpuCount])).to.deep.equal([
         [usd(1), 0, 6],
         [usd(2), 3, 4],
-        [usd(3), 5, 4],
-        [usd(4), 5, 4],
+        [usd(3), 11, 4],
+        [usd(4), 11, 4],
       ]);
       await s.market.fillOrder(1);
       const orders = async () =>
@@ -308,14 +312,14 @@ describe("the compute market in the API", function () {
     const expectBought = async ({ purchases, totalAssets }: Match) =>
       expect(await s.gainOf(s.bob, () => s.market.connect(s.bob).buy(purchases))).to.equal(-BigInt(totalAssets));
 
-    it("is bought for its total, to the unit, where a bond, power prices and sales limit it", async () => {
-      // The first series is the cheaper, but its bond covers 20 and its power is dear from 04:00.
+    it("is bought for its total, to the unit, where power prices and sales limit it", async () => {
+      // The first series is the cheaper, but its power is dear from 04:00.
       const floor = floorOf(1n, (hourOfDay) => (hourOfDay < 4 ? 1_000 : 400_003));
-      const cheap = await s.issue(priced(USD), floor, 12n * USD);
+      const cheap = await s.issue(priced(USD), floor);
       await s.issue({ lotId: LOT_2 });
       await s.buy(s.alice, cheap, 1, 2, 6);
       const found = await matched("gpuCount=6&hourCount=6");
-      expect(found).to.include({ isMatched: true, isOptimal: true, method: "solver", totalAssets: usd(14 + 22 * 2) });
+      expect(found).to.include({ isMatched: true, isOptimal: true, method: "solver", totalAssets: usd(22 + 14 * 2) });
       await expectBought(found);
     });
 

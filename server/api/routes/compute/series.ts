@@ -1,5 +1,5 @@
 import { BeforeQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../../protocol/api/api.ts";
-import { AllocationSchema, ListingSchema, ListingsQuerySchema } from "../../../protocol/api/compute/holdings.ts";
+import { ListingSchema, ListingsQuerySchema } from "../../../protocol/api/compute/holdings.ts";
 import {
   SeriesDaySchema,
   SeriesHourSchema,
@@ -12,7 +12,6 @@ import type { ComputeSources } from "../../../readmodel/compute/sources.ts";
 import type { Api } from "../../http.ts";
 import { answers } from "../../openapi.ts";
 import { unknown } from "../../problems.ts";
-import { maySee } from "../../viewer.ts";
 import { beforeOf, flagOf, givenAddress, givenNumber, offsetPage, pageOf } from "../parameters.ts";
 
 /** The series of the compute market, and the rights that are listed for resale. */
@@ -96,33 +95,6 @@ export function seriesRoutes(app: Api, sources: ComputeSources): void {
         async (limit) => known(await sources.days(params.seriesId, { limit, ...beforeOf(query) }), params),
         ({ dayAt }) => dayAt,
       ),
-  );
-
-  app.get(
-    "/v1/compute/series/:seriesId/allocations",
-    {
-      config: { isPrivate: true },
-      schema: {
-        operationId: "listSeriesAllocations",
-        summary: "Allocations of a series, newest first; only the user, the operator and auditors see user and key",
-        tags: ["compute"],
-        params: SeriesParamsSchema,
-        querystring: BeforeQuerySchema,
-        response: answers({ 200: pageSchemaOf(AllocationSchema) }, 404),
-      },
-    },
-    async ({ params, query, viewer }) => {
-      const hosts = known(await sources.hostsOf(params.seriesId), params);
-      const page = await pageOf(
-        query.limit,
-        (limit) => sources.allocations(params, { limit, ...beforeOf(query) }),
-        ({ eventId }) => eventId,
-      );
-      const masked = page.items.map((one) =>
-        maySee(viewer, { accounts: [...hosts, one.user ?? ""] }) ? one : { ...one, user: null, accessKey: null },
-      );
-      return { ...page, items: masked };
-    },
   );
 
   app.get(

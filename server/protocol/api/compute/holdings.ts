@@ -23,7 +23,10 @@ const hours = {
 
 const delivery = {
   state: oneOf(HOURS_STATES),
-  endAt: Type.String({ ...UnixTime, description: "`untilAt`, or the hour from which the hours were taken back" }),
+  endAt: Type.String({
+    ...UnixTime,
+    description: "`untilAt`, or the hour from which the hours were stopped or taken back",
+  }),
   settledUnits: Count,
   missedGpuSec: Type.String({ ...U64, description: "the part of the settled hours that was not delivered" }),
   refund: RefundSchema,
@@ -47,7 +50,17 @@ export const AllocationSchema = Type.Object(
     ...hours,
     deviceIndexes: Type.Array(Count, { description: "places in the lot; empty until the devices are named" }),
     ...delivery,
-    isRefunded: Type.Boolean(),
+    isRefunded: Type.Boolean({ description: "`refund` was paid; a stop's own refund is in `stop`" }),
+    stop: orNull(
+      Type.Object(
+        { stoppedAt: UnixTime, isComplaint: Type.Boolean(), refundAssets: Amount, feeAssets: Amount },
+        strict,
+      ),
+    ),
+    isWaived: Type.Boolean({ description: "the seller has waived the fee of a stop" }),
+    provenGpuSec: Type.String({ ...U64, description: "the missing time that its user has proven" }),
+    previousAllocationId: Type.Union([U64, Type.Null()], { description: "the allocation that this one extends" }),
+    nextAllocationId: orNull(U64),
   },
   strict,
 );
@@ -83,6 +96,7 @@ export const PaidRefundSchema = Type.Object(
     allocationId: orNull(U64),
     refund: RefundSchema,
     transactionHash: Hash,
+    isStop: Type.Boolean({ description: "it pays for the hours that a stop returned, and not for missed time" }),
   },
   strict,
 );

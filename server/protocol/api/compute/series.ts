@@ -161,7 +161,7 @@ export const SeriesSchema = Type.Object(
         bondAssets: Amount,
         lockedAssets: Amount,
         sellableAssets: Type.Union([Amount, Type.Null()], {
-          description: "the further sales that the bond covers; null if the terms need no bond",
+          description: "the further sales that the bond covers; null if spot sales need no bond",
         }),
       },
       strict,
@@ -189,7 +189,10 @@ export const SeriesHourSchema = Type.Object(
   strict,
 );
 
-/** A settled day. Its buyers paid spot + forward + refund. The missing time is that of the whole lot in sold hours. */
+/**
+ * A settled day. `spotAssets` includes the fees of stops, and `refundAssets` proven time. The missing time is what the
+ * meters show of the sold time; on an older market it is that of the whole lot in sold hours.
+ */
 export const SeriesDaySchema = Type.Object(
   {
     dayAt: UnixTime,
