@@ -1,6 +1,9 @@
 import type { Action } from "./action.ts";
 import { BUYING_ACTIONS } from "./compute/buying.ts";
 import { HOLDING_ACTIONS } from "./compute/holding.ts";
+import { HOSTING_ACTIONS } from "./compute/hosting.ts";
+import { PROVE } from "./compute/proving.ts";
+import { RENTING_ACTIONS } from "./compute/renting.ts";
 import { SELLING_ACTIONS } from "./compute/selling.ts";
 import { FILL_ACTIONS } from "./fills.ts";
 import { LIQUIDATION_ACTIONS } from "./liquidation.ts";
@@ -38,9 +41,12 @@ export const CATALOGUE: readonly Action[] = [
   ...LIQUIDATION_ACTIONS,
 
   // compute
+  ...RENTING_ACTIONS,
+  PROVE,
   ...BUYING_ACTIONS,
   ...HOLDING_ACTIONS,
   ...SELLING_ACTIONS,
+  ...HOSTING_ACTIONS,
 
   // operator
   registerSite,

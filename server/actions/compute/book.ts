@@ -3,7 +3,9 @@ import { toUtf8String } from "ethers";
 import type { SeriesName } from "../../protocol/api/compute/series.ts";
 import { hoursOf, seriesName, type Book, type Floor, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
+import { answerOr } from "../../protocol/contracts.ts";
 import { printable } from "../../protocol/printable.ts";
+import { demand } from "../../protocol/refusal.ts";
 import { demandContract } from "../../protocol/systemContracts.ts";
 import { readBook } from "../../protocol/systemEvents.ts";
 import type { ActionContext } from "../action.ts";
@@ -52,6 +54,20 @@ type Place = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 /** Refuses a deployment without a compute market. */
 export function marketOf({ contracts }: Pick<Place, "contracts">) {
   return demandContract(contracts, "compute");
+}
+
+/** Whether the market has hosted series, stops and proofs. Older ones do not. */
+export async function hasHandOver(context: Pick<Place, "contracts">): Promise<boolean> {
+  return (await answerOr(marketOf(context).burnedAssets(0n), undefined)) !== undefined;
+}
+
+/** The market, if it has hosted series, stops and proofs. */
+export async function handOverOf(context: Pick<Place, "contracts">) {
+  demand(await hasHandOver(context), "Compute_OlderMarket", {
+    en: "An older version made this market. It has no hosts, and an allocation cannot be stopped, extended or proven.",
+    ja: "この市場は旧バージョンで作成されたため、ホストの提供や、割り当ての停止・延長・証明はできません。",
+  });
+  return marketOf(context);
 }
 
 const books = new WeakMap<Place, MarketBook>();

@@ -1,4 +1,4 @@
-import { min } from "../../model/waterfall.ts";
+import { max, min } from "../../model/waterfall.ts";
 import type { SeriesName } from "../../protocol/api/compute/series.ts";
 import { rightName } from "../../protocol/compute/book.ts";
 import { AHEAD_HOUR_COUNT, nextHourAt } from "../../protocol/compute/sale.ts";
@@ -8,6 +8,7 @@ import { chainTimeAt, defineAction, type ActionContext, type Plan } from "../act
 import { optional, switchField } from "../fields.ts";
 import { amount, figureText, time } from "../figures.ts";
 import { countField, hourField } from "../quantities.ts";
+import { keyWarnings } from "./accessKey.ts";
 import { bookOf, factsOf, headOf, marketOf, seriesOf, type ListingFacts } from "./book.ts";
 import { GPUS, idField, KEY, LIMIT, LISTING, LISTING_ID, notListed, SERIES, SPAN, spanOf } from "./fields.ts";
 import { eventsIn, hourPrice, hoursEffect, LABELS, marketPlan, numbered, unitsOf } from "./plan.ts";
@@ -103,6 +104,11 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
     ja: `出品 ${listingId} の売り手に残っているGPUは ${heldCount} 基だけです。`,
   });
   const paidAssets = unitsOf(listing, gpuCount) * priceAssets;
+  const premiumAssets = unitsOf(listing, gpuCount) * max(priceAssets - firstPriceAssets, 0n);
+  const premium = {
+    label: { en: "Premium, at your risk", ja: "上乗せ分(返金対象外)" },
+    after: amount(premiumAssets, context.asset),
+  };
   const dearer = {
     en: "You pay more than the first price. If hours are not delivered, you may get back less than you paid.",
     ja: "当初価格より高い価格です。提供されなかった場合、返金額が支払額を下回ることがあります。",
@@ -113,9 +119,19 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
     effects: [
       hoursEffect(context, listing, gpuCount, priceAssets),
       { label: TOTAL, after: amount(paidAssets, context.asset) },
+      ...(premiumAssets > 0n ? [premium] : []),
     ],
     warnings: [PAID_ANYWAY, ...(priceAssets > firstPriceAssets ? [dearer] : [])],
-    preview: { ...headOf(series), fromAt, untilAt, gpuCount, priceAssets, firstPriceAssets, paidAssets },
+    preview: {
+      ...headOf(series),
+      fromAt,
+      untilAt,
+      gpuCount,
+      priceAssets,
+      firstPriceAssets,
+      paidAssets,
+      premiumAssets: premiumAssets > 0n ? premiumAssets : undefined,
+    },
     outcome: () => ({ rights: [rightName(rightId)], rightIds: [rightId] }),
   });
 }
@@ -192,6 +208,7 @@ export const ORDER = defineAction({
           ja: "上限価格で前払いします。使われなかった分は、約定時または取り消し時に戻ります。",
         },
         ...(maxPriceAssets > capAssets ? [aboveCap] : []),
+        ...keyWarnings(accessKey),
       ],
       preview: { ...headOf(series), ...terms, accessKey, paidAssets },
       outcome: (receipts) => ({ orderId: eventsIn(context, receipts, "OrderPlaced")[0]!.orderId }),

@@ -80,6 +80,7 @@ export function placeField(label: Text, names: readonly string[], about = names.
   return { kind: "kind", label, about, read, suggest: () => Promise.resolve([...names]) };
 }
 
+export const ALLOCATION = idField(LABELS.allocation, "id of the allocation");
 export const GPUS = { ...gpusField("number of GPUs"), byDefault: "1" };
 export const LIMIT = priceField(LABELS.maxPrice, "most to pay for one GPU-hour");
 

@@ -10,14 +10,14 @@ import { chainTimeAt, defineAction, type ActionContext, type Call, type Input, t
 import { optional } from "../fields.ts";
 import { amount, figureText } from "../figures.ts";
 import { hourField, period, receiverField } from "../quantities.ts";
-import { bookOf, marketOf, seriesOf } from "./book.ts";
-import { gpusField, idField, KEY, priceField, RIGHT, SERIES } from "./fields.ts";
+import { keyWarnings } from "./accessKey.ts";
+import { bookOf, hasHandOver, marketOf, seriesOf } from "./book.ts";
+import { ALLOCATION, gpusField, KEY, priceField, RIGHT, SERIES } from "./fields.ts";
 import { eventsIn, hourPrice, hoursEffect, LABELS, marketPlan, unitsOf } from "./plan.ts";
 
 // What somebody does who holds rights or allocations, or is owed money.
 
 const HELD = { right: RIGHT, gpus: optional(gpusField("number of its GPUs; default: all")) };
-const ALLOCATION = { en: "Allocation", ja: "割り当て" };
 
 /** The GPUs of a right that are asked for; by default all. */
 function partOf({ right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) {
@@ -138,6 +138,7 @@ export const USE = defineAction({
           ja: "使用を申し込んだGPU時間は転売も譲渡もできません。運用者はこの鍵の保有者にデバイスへのアクセスを許可します。",
         },
         ...(part.fromAt > fromAt ? [late] : []),
+        ...keyWarnings(accessKey),
       ],
       preview: { ...part, accessKey },
       outcome: (receipts) => ({
@@ -153,11 +154,11 @@ const ASSIGN = defineAction({
   name: "assign",
   title: { en: "Name the devices", ja: "デバイスを指定する" },
   about: "name the devices of an allocation without waiting for the keeper",
-  fields: { allocation: idField(ALLOCATION, "id of the allocation") },
+  fields: { allocation: ALLOCATION },
   plan: async (context, { allocation: allocationId }): Promise<Plan> =>
     await marketPlan(context, ASSIGN.title, {
       calls: [await marketOf(context).assign.populateTransaction(allocationId)],
-      effects: [{ label: ALLOCATION, after: String(allocationId) }],
+      effects: [{ label: LABELS.allocation, after: String(allocationId) }],
       preview: { allocationId },
       outcome: (receipts) => ({ devices: eventsIn(context, receipts, "DevicesAssigned")[0]!.deviceIndexes }),
     }),
@@ -171,7 +172,14 @@ function refundCall(context: ActionContext, { holder, rightId, allocationId }: C
 
 /** Has the refunds of these rights and allocations paid to their holders. */
 export async function refundPlan(context: ActionContext, claims: readonly Claim[]): Promise<Plan> {
-  const parts = await Promise.all(claims.map((one) => marketOf(context).refundOf(one.rightId, one.gpuCount)));
+  const [market, hasProofs] = [marketOf(context), await hasHandOver(context)];
+  const parts = await Promise.all(
+    claims.map(({ rightId, gpuCount, allocationId }) =>
+      hasProofs && allocationId !== undefined
+        ? market.allocationRefundOf(allocationId)
+        : market.refundOf(rightId, gpuCount),
+    ),
+  );
   const sum = (name: "paidAssets" | "indexAssets" | "penaltyAssets") =>
     amount(
       parts.reduce((total, part) => total + part[name], 0n),

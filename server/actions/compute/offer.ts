@@ -11,7 +11,7 @@ import { defineAction, type ActionContext, type Effect, type Field, type Input, 
 import { optional } from "../fields.ts";
 import { amount, figureText, percent, time, type Text } from "../figures.ts";
 import { countField, hourField, lengthIn, period } from "../quantities.ts";
-import { marketOf } from "./book.ts";
+import { hasHandOver, marketOf } from "./book.ts";
 import {
   assetsField,
   gpusField,
@@ -22,6 +22,7 @@ import {
   priceField,
   priceIn,
 } from "./fields.ts";
+import { HOSTING, hostingEffects, hostingOf } from "./hosting.ts";
 import { hourPrice, LABELS, marketPlan } from "./plan.ts";
 
 // The operator of a lot issues a series.
@@ -131,9 +132,8 @@ const FIELDS = {
   auctionCloses: optional(
     hourField({ en: "End of the bidding", ja: "入札の締切" }, "end of the bidding; default: a day before the window"),
   ),
-  bond: optional(
-    assetsField(SELLERS_BOND, "first bond; default: enough for the auction, and for all other hours at --price"),
-  ),
+  bond: optional(assetsField(SELLERS_BOND, "first bond; default: what the auction needs")),
+  ...HOSTING,
 };
 
 export type Offer = Input<typeof FIELDS>;
@@ -143,7 +143,7 @@ export function limitsFor(startAssets: bigint) {
   return { floor: (startAssets + 1n) / 2n, cap: 2n * startAssets };
 }
 
-/** The bond for an auction at the cap, and for so many hours of the other GPUs at the start price. */
+/** The bond for an auction at the cap, and for so many spot hours at the start price. Only older markets bond those. */
 export function bondOf(offer: Offer, gpuCount: bigint, spotHourCount: bigint): bigint {
   const { days, price, cap = limitsFor(price).cap, auctionGpus = 0n } = offer;
   const soldAssets = auctionGpus * days * 24n * cap + max(gpuCount - auctionGpus, 0n) * spotHourCount * price;
@@ -176,7 +176,8 @@ export const OFFER = defineAction({
       minAssets: offer.floor ?? limitsFor(offer.price).floor,
       centsPerMWh: [...(offer.powerPrice ?? powerPricesIn("0"))],
     };
-    const bondAssets = offer.bond ?? bondOf(offer, gpuCount, offer.days * 24n);
+    const hosting = await hostingOf(context, offer);
+    const bondAssets = offer.bond ?? bondOf(offer, gpuCount, (await hasHandOver(context)) ? 0n : offer.days * 24n);
     // The market checks this after it has taken the bond, so a trial without an allowance would not find it.
     const neededAssets = bondOf(offer, gpuCount, 0n);
     demand(bondAssets >= neededAssets, "Compute_BondShort", { bondAssets, neededAssets });
@@ -185,7 +186,11 @@ export const OFFER = defineAction({
     const interconnect = INTERCONNECTS[Number(terms.interconnect)]!;
     const auction = `${forward.gpuCount} GPU · ${figureText(time(forward.closesAt))}`;
     return await marketPlan(context, OFFER.title, {
-      calls: [await market.issue.populateTransaction(terms, floor, bondAssets)],
+      calls: [
+        hosting === undefined
+          ? await market.issue.populateTransaction(terms, floor, bondAssets)
+          : await market.issueHosted.populateTransaction(terms, floor, bondAssets, hosting),
+      ],
       paidAssets: bondAssets,
       effects: [
         {
@@ -213,10 +218,11 @@ export const OFFER = defineAction({
           after: `${service.maintenanceCount} × ${service.maintenanceSec / HOUR_SEC} h`,
         },
         { label: SELLERS_BOND, after: amount(bondAssets, context.asset) },
+        ...(hosting === undefined ? [] : hostingEffects(hosting)),
       ],
       warnings: [
         {
-          en: "The bond pays for hours that you do not deliver. You can withdraw the part that no sale needs.",
+          en: "The bond pays damages for hours that you do not deliver. You can withdraw the part that no sale needs.",
           ja: "提供できなかったGPU時間の補償は保証金から支払われます。販売に不要な分は引き出せます。",
         },
         {
@@ -243,6 +249,7 @@ export const OFFER = defineAction({
         auctionGpuCount: forward.gpuCount,
         auctionClosesAt: forward.gpuCount === 0n ? null : forward.closesAt,
         bondAssets,
+        hosting,
       },
       outcome: () => ({ series: seriesName(seriesId), seriesId }),
     });

@@ -18,6 +18,7 @@ export const LABELS = {
   price: { en: "Price per GPU-hour", ja: "GPU時間あたりの価格" },
   maxPrice: { en: "Highest price per GPU-hour", ja: "GPU時間あたりの上限価格" },
   penalty: { en: "Penalty", ja: "違約金" },
+  allocation: { en: "Allocation", ja: "割り当て" },
   accessKey: { en: "Public SSH key", ja: "SSH公開鍵" },
 } as const;
 

@@ -1,5 +1,6 @@
 import { max, min } from "../../model/waterfall.ts";
 import { claimsOf, hoursOf } from "../../protocol/compute/book.ts";
+import { rightOf } from "../../protocol/compute/rights.ts";
 import { MAINTENANCE_REASONS, type MaintenanceReason } from "../../protocol/leasing/maintenance.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { BPS, HOUR_SEC, formatAssets } from "../../protocol/units.ts";
@@ -7,7 +8,7 @@ import { defineAction, type ActionContext, type Plan } from "../action.ts";
 import { optional, orAll } from "../fields.ts";
 import { amount, change, time, type Text } from "../figures.ts";
 import { hourField, period } from "../quantities.ts";
-import { bookOf, headOf, marketOf, seriesOf, type SeriesFacts } from "./book.ts";
+import { bookOf, hasHandOver, headOf, marketOf, seriesOf, type SeriesFacts } from "./book.ts";
 import { assetsField, placeField, priceField, SERIES, SPAN, spanOf } from "./fields.ts";
 import { LEAST_PRICE, OFFER, POWER_PRICE, powerEffect, SELLERS_BOND } from "./offer.ts";
 import { hourPrice, LABELS, marketPlan } from "./plan.ts";
@@ -127,8 +128,8 @@ export async function takeBackPlan(context: ActionContext, series: SeriesFacts, 
     ],
     warnings: [
       {
-        en: "This cannot be undone. Buyers get back the higher of their price and last week's index; your bond pays the difference.",
-        ja: "この操作は取り消せません。買い手には支払価格と先週の指数の高い方が返金され、差額は保証金から支払われます。",
+        en: "This cannot be undone. Buyers get their price back. Where your bond covers the hours, it pays what last week's index is above that.",
+        ja: "この操作は取り消せません。買い手には支払価格が返金されます。保証金の対象となる時間では、先週の指数が価格を上回った分を保証金から支払います。",
       },
     ],
   });
@@ -145,15 +146,17 @@ export const RECLAIM = defineAction({
   },
   async plan(context, { series, from: endAt }): Promise<Plan> {
     const sold = seriesOf(await bookOf(context), series.seriesId);
-    let [soldGpuHourCount, refundAssets] = [0n, 0n];
+    const bondsSpot = !(await hasHandOver(context));
+    let [soldGpuHourCount, refundAssets, bondedAssets] = [0n, 0n, 0n];
     for (const { rightId, gpuCount } of claimsOf(sold)) {
       const { fromAt, untilAt, priceAssets } = hoursOf(sold, rightId);
       const units = (gpuCount * max(min(untilAt, sold.endAt) - max(fromAt, endAt), 0n)) / HOUR_SEC;
       soldGpuHourCount += units;
       refundAssets += units * priceAssets;
+      if (bondsSpot || rightOf(rightId).priceAssets === 0n) bondedAssets += units * priceAssets;
     }
-    // The bond pays what last week's index is above the price, up to the cap.
-    const mostFromBondAssets = (refundAssets * (sold.terms.service.refundCapBps - BPS)) / BPS;
+    // The bond pays what last week's index is above an auction's price, up to the cap. Older markets do so for all hours.
+    const mostFromBondAssets = (bondedAssets * (sold.terms.service.refundCapBps - BPS)) / BPS;
     const plan = await takeBackPlan(context, series, endAt, soldGpuHourCount);
     return {
       ...plan,

@@ -54,7 +54,7 @@ export async function list(context: MarketContext, { model, all }: Input<typeof 
     chosen.map(async (one) => {
       const { terms, endAt } = one;
       const { postedAssets, isBacked, isAuctionOpen } = await market.statusOf(one.seriesId);
-      const onSale = isAuctionOpen ? "auction" : "spot";
+      const onSale = one.isPaused ? "paused" : isAuctionOpen ? "auction" : "spot";
       return {
         ...headOf(factsOf(context, one)),
         lotId: terms.lotId,
@@ -66,6 +66,7 @@ export async function list(context: MarketContext, { model, all }: Input<typeof 
         untilAt: endAt,
         priceAssets: postedAssets,
         sale: endAt <= nextAt ? "ended" : isBacked ? onSale : "not backed",
+        hostGpuCount: one.hosting?.hostGpuCount ?? null,
       };
     }),
   );
@@ -105,9 +106,10 @@ export async function positions(context: MarketContext): Promise<object> {
     owedOf(series)
       .filter(({ holder, isOver, refundAssets }) => holder === account && (!isOver || refundAssets > 0n))
       .map(({ rightId, allocationId, gpuCount, refundAssets, isOver: isRefundDue }) => {
-        const allocation = allocationId === undefined ? undefined : series.allocations.get(allocationId);
+        const allocation = series.allocations.get(allocationId ?? 0n) ?? series.stopped.get(allocationId ?? 0n);
         const { priceAssets, ...hours } = hoursOf(series, rightId);
-        const { fromAt, untilAt } = allocation ?? hours;
+        const { fromAt, untilAt: paidUntilAt } = allocation ?? hours;
+        const untilAt = min(paidUntilAt, allocation?.stop?.fromAt ?? paidUntilAt);
         const row = { fromAt, untilAt, gpuCount, priceAssets, refundAssets, isRefundDue };
         return { series, rightId, allocation, row };
       }),
@@ -141,7 +143,8 @@ export async function positions(context: MarketContext): Promise<object> {
     allocations: claims.flatMap(({ series, allocation, row }) => {
       if (allocation === undefined) return [];
       const { allocationId, deviceIndexes: devices = [] } = allocation;
-      return [{ allocationId, series: seriesName(series.seriesId), lotId: series.terms.lotId, devices, ...row }];
+      const place = { series: seriesName(series.seriesId), lotId: series.terms.lotId, devices };
+      return [{ allocationId, ...place, ...row, isStopped: allocation.stop !== undefined }];
     }),
     orders: [...book.orders.values()]
       .filter(({ buyer }) => buyer === account)

@@ -88,19 +88,14 @@ function fieldsOf(json: unknown): Readonly<Record<string, unknown>> {
   return typeof json === "object" && json !== null ? (json as Record<string, unknown>) : {};
 }
 
-/** The name under which a server's key is pinned. */
-export const PINNED = { bastion: "rackbond-bastion", host: "rackbond-host" } as const;
-
-/** ssh trusts only the pinned key, offers only the named identity, and lends the server nothing. */
-export const SSH_OPTIONS = {
-  StrictHostKeyChecking: "yes",
-  GlobalKnownHostsFile: "none",
-  UpdateHostKeys: "no",
-  IdentitiesOnly: "yes",
-  PreferredAuthentications: "publickey",
-  ForwardAgent: "no",
-  ForwardX11: "no",
-} as const;
+/** ssh trusts only the pinned key, and offers only the named identity. It never asks for a password. */
+export const STRICT_OPTIONS = [
+  "StrictHostKeyChecking=yes",
+  "GlobalKnownHostsFile=none",
+  "UpdateHostKeys=no",
+  "IdentitiesOnly=yes",
+  "PreferredAuthentications=publickey",
+];
 
 const USUAL_IDENTITY = "~/.ssh/id_ed25519";
 
@@ -111,21 +106,19 @@ export function shellWord(text: string): string {
 
 /** A line for a POSIX shell that prints the tickets of a key. It needs OpenSSH 8.5 or later, and writes no file. */
 export function ticketsLine(bastion: Login, identityFile = USUAL_IDENTITY): string {
-  return lineOf(bastion, PINNED.bastion, identityFile, ["-T"]);
+  return lineOf(bastion, "bastion", identityFile, ["-T"]);
 }
 
 /** A line for a POSIX shell that logs in on a host. It needs OpenSSH 8.5 or later, and writes no file. */
 export function sshLine(bastion: Login, host: Login, identityFile = USUAL_IDENTITY): string {
-  const jump = lineOf(bastion, PINNED.bastion, identityFile, ["-W", addressOf(host)]);
-  return lineOf(host, PINNED.host, identityFile, ["-o", `ProxyCommand=${jump.replaceAll("%", "%%")}`]);
+  const jump = lineOf(bastion, "bastion", identityFile, ["-W", addressOf(host)]);
+  return lineOf(host, "host", identityFile, ["-o", `ProxyCommand=${jump.replaceAll("%", "%%")}`]);
 }
 
 function lineOf({ user, host, port, hostKey }: Login, name: string, identityFile: string, others: string[]): string {
   const options = [
-    "StrictHostKeyChecking=yes",
+    ...STRICT_OPTIONS,
     "UserKnownHostsFile=none",
-    "GlobalKnownHostsFile=none",
-    "IdentitiesOnly=yes",
     `HostKeyAlias=${name}`,
     `KnownHostsCommand=/bin/echo ${name} ${hostKey}`,
   ].flatMap((option) => ["-o", option]);
