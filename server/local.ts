@@ -48,6 +48,7 @@ import { openQueue } from "./base/queue.ts";
 
 export type { PastScrape } from "./bulk/readingsThread.ts";
 export { connectChain } from "./chain/provider.ts";
+export { startDemoBastion, type DemoBastion } from "./provider/demo.ts";
 
 /** A GPU host whose agent runs in this program. */
 export interface LocalHost {

@@ -25,6 +25,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   profile: async () => (await import("./invest/profile.ts")).profileCommand(),
   prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
   prove: async () => (await import("./prove/command.ts")).proveCommand(),
+  provider: async () => (await import("./provider/command.ts")).providerCommand(),
 };
 
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */

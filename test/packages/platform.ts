@@ -48,6 +48,19 @@ describe("the build of the package rackbond", () => {
     expect(stdout.trim(), stderr).to.equal('{"status":"Optimal","values":{"x":3}}');
   });
 
+  it("gives out the provider's hook, which can be run, with its units", () => {
+    const cwd = join(folder, "built");
+    symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+    const { stderr } = spawnSync(process.execPath, ["packages/rackbond/program.js", "provider", "files", "../files"], {
+      cwd,
+    });
+    rmSync(join(folder, "node_modules"));
+    expect(globSync("*/*", { cwd: join(folder, "files") }), String(stderr)).to.have.members(
+      globSync("*/*", { cwd: join(ROOT, "packages/provider") }),
+    );
+    expect(String(spawnSync(join(folder, "files/host/rackbond-hook")).stderr)).to.contain("the verb must be");
+  });
+
   it("names no path of this machine", () => {
     const paths = ["node_modules", "contracts", "server", "web"].map((name) => `"${join(ROOT, name)}/`);
     expect(filesWith("**/*.{js,json}", (text) => paths.some((path) => text.includes(path)))).to.deep.equal([]);

@@ -37,6 +37,7 @@ const ROLES = [
   "server/oracle",
   "server/keeper",
   "server/notify",
+  "server/provider",
   "server/exit",
   "server/readmodel",
   "server/api",
@@ -63,6 +64,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/keeper": [...BASE, "server/chain", "server/model", "server/older"],
   // It asks an API like any other client, and the chain for what the API keeps private.
   "server/notify": [...BASE, "server/chain", "server/keys"],
+  // It runs beside a seller's bastion, and reads the chain by itself.
+  "server/provider": [...BASE, "server/chain"],
   // What a holder does without any server, on the command line and on a page.
   "server/exit": [...BASE, "server/chain", "server/model", "server/older", "server/actions"],
   "server/ingest": [...BASE, "server/store", "server/chain"],

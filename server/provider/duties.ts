@@ -1,0 +1,88 @@
+import type { ContractTransactionResponse } from "ethers";
+
+import type { ComputeMarket } from "../../types/compute/ComputeMarket.ts";
+import { messageOf } from "../base/failure.ts";
+import { seriesName } from "../protocol/compute/book.ts";
+import { send } from "../protocol/contracts.ts";
+import { HOUR_SEC } from "../protocol/units.ts";
+import type { Telling } from "./hosts.ts";
+import type { Booking } from "./tenants.ts";
+
+// What the provider sends to the market: it names devices, and makes amends to a buyer whom it cannot let in.
+
+/** A buyer who waits this long may leave without a fee, and the series sells nothing more. */
+export const PATIENCE_SEC = 300n;
+const RETRY_MS = 30_000;
+
+/** The provider's account. */
+export interface Daemon {
+  readonly address: string;
+  readonly market: ComputeMarket;
+}
+
+export interface Duties {
+  /** Starts the next transaction that is due. `shutOut` are the bookings whose buyer should be in, and is not. */
+  tend(bookings: readonly Booking[], shutOut: ReadonlySet<Booking>, nowAt: bigint): void;
+  settled(): Promise<void>;
+}
+
+interface Duty {
+  readonly what: string;
+  readonly isAlarming: boolean;
+  readonly call: () => Promise<ContractTransactionResponse>;
+}
+
+export function openDuties({ address, market }: Daemon, { note, alert }: Telling): Duties {
+  let waitsSinceAt = new Map<bigint, bigint>();
+  const triedMs = new Map<string, number>();
+  let sending: Promise<void> | undefined;
+
+  const amendsFor = ({ series, allocation: { allocationId, isWaived } }: Booking): Duty[] => {
+    if (isWaived === true) return [];
+    const { seriesId, isPaused } = series;
+    const why = `allocation ${allocationId} was not let in for ${PATIENCE_SEC} s`;
+    // The waiver comes last, because it marks the amends as made. So the operator's `resume` is not undone.
+    const pause = { what: `pause series ${seriesName(seriesId)}, because ${why}`, call: () => market.pause(seriesId) };
+    const waive = { what: `waive the fee, because ${why}`, call: () => market.waive(allocationId) };
+    return (isPaused ? [waive] : [pause, waive]).map((duty) => ({ ...duty, isAlarming: true }));
+  };
+
+  const naming = ({ allocation: { allocationId }, fromAt }: Booking, nowAt: bigint): Duty => ({
+    what: `name the devices of allocation ${allocationId}`,
+    isAlarming: fromAt <= nowAt,
+    call: () => market.assign(allocationId),
+  });
+
+  const carryOut = async ({ what, isAlarming, call }: Duty) => {
+    try {
+      await send(call());
+      (isAlarming ? alert : note)(`sent: ${what}`);
+    } catch (error) {
+      // The keeper names devices too, and may have been quicker.
+      (isAlarming ? alert : note)(`could not ${what}: ${messageOf(error)}`);
+    }
+    triedMs.set(what, performance.now());
+    sending = undefined;
+  };
+
+  return {
+    tend(bookings, shutOut, nowAt) {
+      const ids = [...shutOut].map(({ allocation }) => allocation.allocationId);
+      waitsSinceAt = new Map(ids.map((id) => [id, waitsSinceAt.get(id) ?? nowAt]));
+      // A lot can have several bastions. Each provider answers for the series that name it.
+      const own = bookings.filter(({ series }) => series.hosting?.bastion.daemon === address);
+      const duties = [
+        ...own
+          .filter(({ allocation }) => nowAt - (waitsSinceAt.get(allocation.allocationId) ?? nowAt) >= PATIENCE_SEC)
+          .flatMap(amendsFor),
+        ...own
+          .filter(({ allocation, fromAt }) => allocation.deviceIndexes === undefined && fromAt <= nowAt + HOUR_SEC)
+          .map((booking) => naming(booking, nowAt)),
+      ];
+      for (const [what, atMs] of triedMs) if (performance.now() - atMs > RETRY_MS) triedMs.delete(what);
+      const next = duties.find(({ what }) => !triedMs.has(what));
+      if (next !== undefined) sending ??= carryOut(next);
+    },
+    settled: async () => await sending,
+  };
+}

@@ -1,0 +1,171 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+
+import { Type, type Static } from "typebox";
+import { Compile } from "typebox/compile";
+
+import { replaceFileSync } from "../base/disk.ts";
+import { messageOf } from "../base/failure.ts";
+import { readSettingsFile } from "../base/jsonFile.ts";
+import { addressOf, loginIn, type Login } from "../protocol/compute/ssh.ts";
+import type { Hook, Opening } from "./hook.ts";
+import type { Host } from "./settings.ts";
+
+// Brings each host to the state that its bookings ask for, one call of the hook at a time:
+//
+//   wiped → open → closed → wiping → wiped
+//
+// `open` and `wiping` are recorded before their call, `closed` and `wiped` after it. So after a crash no host counts as
+// cleaner than it is.
+
+const StateSchema = Type.Object({
+  phase: Type.Enum(["wiped", "open", "closed", "wiping"]),
+  tenancy: Type.Optional(Type.String()),
+  /** What `open` printed for this tenancy. */
+  ticket: Type.Optional(Type.Object({ address: Type.String(), user: Type.String(), hostKey: Type.String() })),
+  /** The end that the host was told. */
+  untilAt: Type.Optional(Type.Number()),
+  /** Why the last call failed. */
+  fault: Type.Optional(Type.String()),
+});
+const FILE_SCHEMA = Compile(Type.Array(Type.Tuple([Type.String(), StateSchema])));
+
+export type HostState = Readonly<Static<typeof StateSchema>>;
+
+export interface Hosts {
+  /** Starts the next call for a host, unless one runs or has just failed. It does not wait for the call. */
+  tend(host: Host, opening: Opening | undefined): void;
+  /** The login of a host that has been opened for this tenancy. */
+  loginOf(host: Host, tenancy: string): Login | undefined;
+  /** Whether `open` has ever succeeded for this tenancy, which the host still has. */
+  wasOpened(host: Host, tenancy: string): boolean;
+  /** Waits for the calls that run. */
+  settled(): Promise<void>;
+}
+
+export interface Telling {
+  readonly note: (text: string) => void;
+  /** For what needs the operator. */
+  readonly alert: (text: string) => void;
+}
+
+const CALLS_AT_ONCE = 128;
+const FIRST_RETRY_MS = 1_000;
+const LAST_RETRY_MS = 30_000;
+/** An open host is opened again this often, which brings it back after its restart. */
+const REOPEN_MS = 60_000;
+
+const fileOf = (folder: string) => join(folder, "hosts.json");
+
+/** What the provider last knew of its hosts, by name. */
+export function readHostStates(folder: string): Map<string, HostState> {
+  return new Map(existsSync(fileOf(folder)) ? readSettingsFile(fileOf(folder), FILE_SCHEMA) : []);
+}
+
+/** `onChange` is called after each call that succeeded. */
+export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, onChange: () => void): Hosts {
+  const states = readHostStates(folder);
+  const calls = new Map<string, Promise<void>>();
+  const retries = new Map<string, { readonly waitMs: number; readonly atMs: number }>();
+  const opened = new Map<string, { readonly opening: Opening; readonly atMs: number }>();
+
+  const record = ({ name }: Host, known: HostState, fault?: string) => {
+    const state = { ...known };
+    if (fault === undefined) delete state.fault;
+    else state.fault = fault;
+    if (JSON.stringify(states.get(name)) === JSON.stringify(state)) return;
+    replaceFileSync(fileOf(folder), `${JSON.stringify([...new Map(states).set(name, state)], null, 2)}\n`);
+    states.set(name, state);
+  };
+
+  const open = async (host: Host, state: HostState, opening: Opening) => {
+    const { tenancy, untilAt } = opening;
+    if (state.phase !== "open") record(host, { ...state, phase: "open", tenancy });
+    const login = await hook.open(host, opening);
+    const ticket = { address: addressOf(login), user: login.user, hostKey: login.hostKey };
+    record(host, { phase: "open", tenancy, ticket, untilAt });
+    opened.set(host.name, { opening, atMs: performance.now() });
+    if (state.phase !== "open" || state.untilAt !== untilAt)
+      note(`${host.name} is open for ${login.user} until ${new Date(untilAt * 1000).toISOString()}`);
+  };
+
+  const close = async (host: Host, state?: HostState) => {
+    opened.delete(host.name);
+    await hook.close(host);
+    record(host, { ...state, phase: "closed" });
+    note(`${host.name} is closed`);
+  };
+
+  const wipe = async (host: Host, state: HostState) => {
+    if (state.phase !== "wiping") record(host, { phase: "wiping" });
+    await hook.wipe(host);
+    record(host, { phase: "wiped" });
+    note(`${host.name} is wiped`);
+  };
+
+  /** A host without a record may have anybody's account. If the record was lost, it may be that of its buyer. */
+  const adopt = async (host: Host, { tenancy }: Opening) => {
+    await hook.close(host, tenancy);
+    await hook.wipe(host, tenancy);
+    record(host, { phase: "open", tenancy });
+  };
+
+  const callFor = (host: Host, opening: Opening | undefined): (() => Promise<void>) | undefined => {
+    const state = states.get(host.name);
+    if (host.isClosed === true) {
+      // The operator has closed it, and may want to look at it. So it is not wiped.
+      const isShut = state !== undefined && state.phase !== "open";
+      return isShut ? undefined : () => close(host, state);
+    }
+    if (state === undefined) return opening ? () => adopt(host, opening) : () => close(host);
+    const isOwn = opening !== undefined && (state.phase === "wiped" || state.tenancy === opening.tenancy);
+    if (isOwn) {
+      const last = opened.get(host.name);
+      const isRecent = last !== undefined && performance.now() - last.atMs < REOPEN_MS;
+      const isDone = state.phase === "open" && isRecent && isDeepStrictEqual(last.opening, opening);
+      return isDone ? undefined : () => open(host, state, opening);
+    }
+    if (state.phase === "wiped") return undefined;
+    return state.phase === "open" ? () => close(host, state) : () => wipe(host, state);
+  };
+
+  const failed = (host: Host, fault: string) => {
+    const before = retries.get(host.name);
+    const waitMs = Math.min(2 * (before?.waitMs ?? FIRST_RETRY_MS / 2), LAST_RETRY_MS);
+    retries.set(host.name, { waitMs, atMs: performance.now() + waitMs });
+    if (before === undefined) alert(`${host.name}: ${fault}; it is tried again`);
+    const state = states.get(host.name);
+    try {
+      if (state !== undefined) record(host, state, fault);
+    } catch {
+      // The disk is the fault. The next call fails for it too, and says so.
+    }
+  };
+
+  return {
+    tend(host, opening) {
+      const { name } = host;
+      if (calls.has(name) || calls.size >= CALLS_AT_ONCE || performance.now() < (retries.get(name)?.atMs ?? 0)) return;
+      const call = callFor(host, opening)?.().then(
+        () => {
+          calls.delete(name);
+          retries.delete(name);
+          onChange();
+        },
+        (error: unknown) => {
+          calls.delete(name);
+          failed(host, messageOf(error));
+        },
+      );
+      if (call !== undefined) calls.set(name, call);
+    },
+    loginOf({ name, isClosed }, tenancy) {
+      const state = states.get(name);
+      if (isClosed === true || state?.phase !== "open" || state.tenancy !== tenancy) return undefined;
+      return loginIn(state.ticket?.address, state.ticket?.user, state.ticket?.hostKey);
+    },
+    wasOpened: ({ name }, tenancy) => states.get(name)?.tenancy === tenancy && states.get(name)?.ticket !== undefined,
+    settled: async () => void (await Promise.all(calls.values())),
+  };
+}

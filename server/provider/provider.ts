@@ -1,0 +1,179 @@
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import type { Provider } from "ethers";
+
+import { apiAt } from "../base/apiClient.ts";
+import { replaceFileSync } from "../base/disk.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { takeLock } from "../base/lock.ts";
+import { followBook, type BookAt } from "../chain/computeBook.ts";
+import { isLocalChain } from "../chain/pace.ts";
+import { utcText } from "../protocol/calendar.ts";
+import { firstDevicesOf } from "../protocol/compute/allocations.ts";
+import { answerOr, contractsAt } from "../protocol/contracts.ts";
+import type { PublicDeployment } from "../protocol/deployment.ts";
+import { HOUR_SEC } from "../protocol/units.ts";
+import { openBastion, type Pass } from "./bastion.ts";
+import { openDuties, type Daemon } from "./duties.ts";
+import type { Hook } from "./hook.ts";
+import { openHosts, type Telling } from "./hosts.ts";
+import type { Host, ProviderSettings } from "./settings.ts";
+import { bookingsOf, isHostOf, tenantOf, type Booking, type Tenant } from "./tenants.ts";
+import { measuredSilences, mismatchesOf, provenSilences } from "./warnings.ts";
+
+// The provider compares the market's confirmed blocks with a seller's hosts, and lets each buyer in and out. Hours begin
+// and end by the time of those blocks. So a node that is down delays a wipe, and never hides an extension.
+
+export interface ProviderOptions extends Pick<ProviderSettings, "data" | "hosts" | "opensEarly" | "api"> {
+  readonly chain: Provider;
+  readonly deployment: PublicDeployment;
+  readonly confirmationCount: number;
+  readonly hook: Hook;
+  /** Without an account, the provider sends nothing. */
+  readonly daemon: Daemon | undefined;
+  readonly telling: Telling;
+}
+
+export interface HostProvider {
+  /** Reads the chain, and starts what is due. It does not wait for the hook or for a transaction. */
+  turn(): Promise<void>;
+  /** Starts nothing more, and waits for what runs. */
+  stop(): Promise<void>;
+}
+
+/** A node whose newest confirmed block is older than this may not know a host's buyer. */
+const STALE_SEC = 600;
+const MEASURE_EVERY_MS = 300_000;
+const MAX_SAID_COUNT = 10_000;
+
+/** A provider that followed another market would find no buyer, and wipe every host. */
+function claimFolder(data: string, { chainId, addresses }: PublicDeployment): void {
+  const [file, market] = [join(data, "market"), `${addresses.compute!.toLowerCase()} on chain ${chainId}`];
+  mkdirSync(data, { recursive: true });
+  if (!existsSync(file)) replaceFileSync(file, market);
+  const known = readFileSync(file, "utf8");
+  if (known === market) return;
+  const remedy = "check the deployment file, or delete the folder to have all hosts wiped for this one";
+  throw new Failure("Config_Deployment", `${data} belongs to the market ${known}, not ${market}; ${remedy}`);
+}
+
+export function startProvider(options: ProviderOptions): HostProvider {
+  const { chain, deployment, data, daemon, telling } = options;
+  const api = options.api === undefined ? undefined : apiAt(options.api, undefined, "api");
+  claimFolder(data, deployment);
+  const unlock = takeLock(join(data, "provider.lock"), {
+    code: "Provider_Running",
+    what: data,
+    remedy: "stop it first",
+  });
+  const writeBastion = openBastion(data);
+  const read = followBook(chain, deployment, options.confirmationCount);
+  const { power } = contractsAt(deployment.addresses, chain);
+  const lots = new Set(options.hosts.map(({ lot }) => lot));
+  const said = new Set<string>();
+  let bookings: readonly Booking[] = [];
+  let tenants = new Map<Host, Tenant | undefined>();
+  let [lagSec, measuredMs, isStopped] = [0, -Infinity, false];
+  let measuring: Promise<void> | undefined;
+
+  const alertOnce = (text: string) => {
+    if (said.has(text)) return;
+    if (said.size >= MAX_SAID_COUNT) said.clear();
+    said.add(text);
+    telling.alert(text);
+  };
+  const duties = daemon && openDuties(daemon, { note: telling.note, alert: alertOnce });
+
+  const passesOf = (): Pass[] => {
+    const passes = bookings.flatMap(({ accessKey, untilAt }) =>
+      accessKey === undefined ? [] : [{ accessKey, untilAt: Number(untilAt) + lagSec, tickets: [] }],
+    );
+    const admitted = [...tenants].flatMap(([host, tenant]) => {
+      const login = tenant && hosts.loginOf(host, tenant.tenancy);
+      if (tenant === undefined || login === undefined) return [];
+      const tickets = tenant.bookings.map(({ allocation }) => ({
+        allocationId: String(allocation.allocationId),
+        firstDevice: host.firstDevice,
+        login,
+      }));
+      return [{ accessKey: tenant.accessKey, untilAt: Number(tenant.untilAt) + lagSec, tickets }];
+    });
+    return [...passes, ...admitted];
+  };
+
+  const reconcile = () => {
+    if (isStopped) return;
+    try {
+      writeBastion(passesOf());
+    } catch (error) {
+      alertOnce(`the bastion's files were not written: ${messageOf(error)}`);
+    }
+    for (const [host, tenant] of tenants) {
+      const opening = tenant && {
+        tenancy: tenant.tenancy,
+        accessKey: tenant.accessKey,
+        untilAt: Number(tenant.untilAt) + lagSec,
+      };
+      hosts.tend(host, opening);
+    }
+  };
+  const hosts = openHosts(data, options.hook, telling, reconcile);
+
+  /** A buyer who came early would draw the power that the lot has promised to save in this hour. */
+  const mayOpenEarly = async (lot: number, nowAt: bigint) => {
+    const isAwaited = bookings.some((one) => one.lot === lot && one.fromAt > nowAt && one.fromAt <= nowAt + HOUR_SEC);
+    if (options.opensEarly === false || !isAwaited) return false;
+    const bits = power && (await answerOr(power.committedHours(lot, nowAt - (nowAt % HOUR_SEC), false), 0n));
+    return ((bits ?? 0n) & 1n) === 0n;
+  };
+
+  /** Whether a buyer with a valid key should be on a host that was never opened for it. An outage does not count. */
+  const isShutOut = (booking: Booking, nowAt: bigint) =>
+    booking.accessKey !== undefined &&
+    firstDevicesOf(booking).some((firstDevice) => {
+      const host = options.hosts.find((one) => one.firstDevice === firstDevice && isHostOf(one, booking));
+      if (host === undefined) return booking.fromAt <= nowAt;
+      return tenants.get(host)?.bookings[0] === booking && !hosts.wasOpened(host, booking.tenancy);
+    });
+
+  const warn = (market: BookAt) => {
+    if (daemon !== undefined) mismatchesOf(market, options.hosts, daemon.address).forEach(alertOnce);
+    const running = new Set([...tenants.values()].flatMap((tenant) => tenant?.bookings[0] ?? []));
+    [...running].flatMap(provenSilences).forEach(alertOnce);
+    if (api === undefined || performance.now() - measuredMs < MEASURE_EVERY_MS) return;
+    measuredMs = performance.now();
+    const measure = async () => {
+      for (const booking of running) if (!isStopped) (await measuredSilences(api, booking)).forEach(alertOnce);
+    };
+    measuring = measure().catch((error: unknown) => telling.note(`no measured hours: ${messageOf(error)}`));
+  };
+
+  return {
+    async turn() {
+      const market = await read();
+      if (market === undefined) return;
+      const { nowAt } = market;
+      const ageSec = Math.floor(Date.now() / 1000) - Number(nowAt);
+      const isLocal = isLocalChain(deployment.chainId);
+      if (!isLocal && ageSec > STALE_SEC)
+        return alertOnce(
+          `no host changes, because the node has no block after ${utcText(nowAt)}; check it and the clock`,
+        );
+      // A local chain has a clock of its own, and sshd goes by the machine's.
+      if (isLocal && Math.abs(ageSec - lagSec) > 60) lagSec = ageSec;
+      bookings = bookingsOf(market, lots);
+      const early = new Set<number>();
+      for (const lot of lots) if (await mayOpenEarly(lot, nowAt)) early.add(lot);
+      tenants = new Map(options.hosts.map((host) => [host, tenantOf(host, bookings, nowAt, early.has(host.lot))]));
+      reconcile();
+      duties?.tend(bookings, new Set(bookings.filter((booking) => isShutOut(booking, nowAt))), nowAt);
+      warn(market);
+    },
+    async stop() {
+      isStopped = true;
+      await Promise.all([hosts.settled(), duties?.settled(), measuring]);
+      unlock();
+    },
+  };
+}

@@ -1,0 +1,69 @@
+import { id as hashOf } from "ethers";
+
+import type { BookAt } from "../chain/computeBook.ts";
+import { accessOf, firstDevicesOf, unfinishedIn, type Placed } from "../protocol/compute/allocations.ts";
+import { sshKeyIn } from "../protocol/compute/sshKey.ts";
+import { HOUR_SEC } from "../protocol/units.ts";
+import type { Host } from "./settings.ts";
+
+// Decides whom a host admits at a time.
+
+/** An allocation that has hours left. */
+export interface Booking extends Placed {
+  readonly lot: number;
+  readonly fromAt: bigint;
+  readonly untilAt: bigint;
+  /** The same for the allocations of one account with one key, and for their extensions. Only a change of it wipes. */
+  readonly tenancy: string;
+  /** Undefined if the series has no bastion, or if the buyer gave something else than a key. */
+  readonly accessKey: string | undefined;
+}
+
+/** The buyer of a host, to the end of its last extension. */
+export interface Tenant {
+  readonly tenancy: string;
+  readonly accessKey: string;
+  /** The one that runs or comes next is the first. */
+  readonly bookings: readonly Booking[];
+  readonly untilAt: bigint;
+}
+
+/** The bookings of some lots, the earliest first. */
+export function bookingsOf({ book, origins, nowAt }: BookAt, lots: ReadonlySet<number>): Booking[] {
+  const own = [...book.series.values()].filter(({ terms }) => lots.has(Number(terms.lotId)));
+  const bookings = unfinishedIn(own, nowAt).map((placed) => {
+    const { series, allocation } = placed;
+    const { user, accessKey } = origins.get(allocation.allocationId) ?? allocation;
+    return {
+      ...placed,
+      ...accessOf(placed),
+      lot: Number(series.terms.lotId),
+      tenancy: hashOf(`${user} ${sshKeyIn(accessKey) ?? ""}`).slice(2, 18),
+      accessKey: series.hosting === undefined ? undefined : sshKeyIn(allocation.accessKey),
+    };
+  });
+  return bookings.sort((a, b) => Number(a.fromAt - b.fromAt));
+}
+
+/** Whether a host is exactly one of those of a booking. */
+export function isHostOf(host: Host, booking: Booking): boolean {
+  const isAlike = booking.lot === host.lot && booking.series.hosting?.hostGpuCount === BigInt(host.gpus);
+  return isAlike && firstDevicesOf(booking).includes(host.firstDevice);
+}
+
+/** The buyer whose hours run on a host. If none do and `isEarly`, it is the buyer of the next hour. */
+export function tenantOf(host: Host, all: readonly Booking[], nowAt: bigint, isEarly: boolean): Tenant | undefined {
+  const isOwn = (device: bigint) => device >= host.firstDevice && device < host.firstDevice + host.gpus;
+  const [first, ...later] = all.filter(
+    ({ lot, allocation }) => lot === host.lot && allocation.deviceIndexes?.some(isOwn),
+  );
+  if (first?.accessKey === undefined || !isHostOf(host, first)) return undefined;
+  if (first.fromAt > (isEarly ? nowAt + HOUR_SEC : nowAt)) return undefined;
+  const { tenancy, accessKey } = first;
+  const bookings = [first];
+  for (const next of later) {
+    const follows = next.fromAt === bookings.at(-1)!.untilAt && next.tenancy === tenancy;
+    if (follows && next.accessKey !== undefined && isHostOf(host, next)) bookings.push(next);
+  }
+  return { tenancy, accessKey, bookings, untilAt: bookings.at(-1)!.untilAt };
+}
