@@ -2,10 +2,11 @@ import { Command, type Option } from "commander";
 import { ZeroAddress } from "ethers";
 
 import { defineAction, type Action, type Field, type Fields, type Input } from "../../actions/action.ts";
-import { BUY, ONE_SOURCE, ORDER, spotPlan } from "../../actions/compute/buying.ts";
-import { GPUS, KEY, SERIES, SPAN } from "../../actions/compute/fields.ts";
-import { USE } from "../../actions/compute/holding.ts";
+import { CATALOGUE } from "../../actions/catalogue.ts";
+import { BUY, ONE_SOURCE, spotPlan } from "../../actions/compute/buying.ts";
+import { GPUS, SERIES, SPAN } from "../../actions/compute/fields.ts";
 import { optional, readFields } from "../../actions/fields.ts";
+import { codeOf } from "../../base/failure.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
 import { withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
@@ -22,9 +23,13 @@ import {
   type VerbResult,
   type VerbStyle,
 } from "../verb.ts";
+import { keyOptions, type KeyOptions } from "./identities.ts";
 import { CONDITIONS, MATCH, matched, MODEL, shownMatch } from "./matching.ts";
+import { rent, RENT_FIELDS } from "./rent.ts";
 import { settle } from "./settling.ts";
+import { ssh, SSH_FIELDS } from "./ssh.ts";
 import { ALLOCATIONS, allocations, LIST, list, positions, quote, withMarket, type MarketContext } from "./views.ts";
+import { watch, WATCH_FIELDS } from "./watch.ts";
 
 // `rackbond compute`: the verbs of buyers and sellers of GPU-hours (docs/guide/compute.md). Those that send are the
 // actions of server/actions/compute.
@@ -40,6 +45,9 @@ const STYLE: VerbStyle = {
     rightIds: null,
     dryRun: null,
     decimalCount: null,
+    allocationIds: "allocations",
+    provenGpuSec: "proven GPU time",
+    hostGpuCount: "GPUs per host",
     maintenanceCount: "maintenance windows",
     maintenanceSec: "longest maintenance",
     keptAssets: "refused payments",
@@ -51,12 +59,20 @@ const STYLE: VerbStyle = {
 };
 
 const API = ["--api <url>", "address of the portal, which finds the cheapest hours"] as const;
+const WATCH_FILE = "rackbond-watch.json";
 const MAX_KEY_FILE_BYTES = 16_384;
 
-const KEY_FILE: Field<string> = {
-  ...KEY,
-  read: async (file, context, earlier) => KEY.read(await readBounded(file, MAX_KEY_FILE_BYTES), context, earlier),
-};
+/** An action whose keys are read from the files that its flags name. */
+function withKeyFiles(action: Action): Action {
+  const fromFile = (field: Field): Field => ({
+    ...field,
+    read: async (file, context, earlier) => field.read(await readBounded(file, MAX_KEY_FILE_BYTES), context, earlier),
+  });
+  const fields = Object.entries(action.fields).map(
+    ([name, one]) => [name, one.kind === "file" ? fromFile(one) : one] as const,
+  );
+  return { ...action, fields: Object.fromEntries(fields) };
+}
 
 const BUY_OR_MATCH = defineAction({
   ...BUY,
@@ -76,10 +92,9 @@ const BUY_OR_MATCH = defineAction({
 export function computeCommand(): Command {
   const command = new Command("compute").description("buy, resell and use GPU-hours, and sell those of your lots");
   addViews(command);
+  addHostVerbs(command);
   addBuy(command);
-  for (const action of [ORDER, USE] as Action[])
-    addAction(command, STYLE, { ...action, fields: { ...action.fields, key: KEY_FILE } });
-  addActions(command, STYLE);
+  addActions(command, STYLE, CATALOGUE.map(withKeyFiles));
   const fields = { series: SERIES };
   const about = "clear, doubt or void a series, record its meters and settle its days, as the keeper does";
   withFields(keyed(command, "settle", about), fields).action((options: SendingOptions, own: Command) =>
@@ -101,6 +116,48 @@ function keyed(parent: Command, name: string, about: string): Command {
 
 function optionOf(verb: Command, name: string): Option {
   return verb.options.find((option) => option.attributeName() === name)!;
+}
+
+/** The verbs that run ssh. */
+function addHostVerbs(parent: Command): void {
+  const withOwn = (verb: Command, fields: Fields) =>
+    keyOptions().reduce((all, one) => all.addOption(one), withFields(verb, fields));
+
+  const renting = withOwn(
+    keyed(parent, "rent", "pay for hosts from the next hour on, and print a working ssh line"),
+    RENT_FIELDS,
+  );
+  optionOf(renting, "series").conflicts(Object.keys(CONDITIONS));
+  renting
+    .option(...API)
+    .action((options: SendingOptions & KeyOptions) =>
+      runSending(options, renting, STYLE, async (context) =>
+        rent(context, await readFields(RENT_FIELDS, context, textsOf(options, RENT_FIELDS)), options),
+      ),
+    );
+
+  withOwn(withPlace(parent.command("ssh").description("log in on a rented host, or run a command there")), SSH_FIELDS)
+    .argument("[command...]", "command for the host, after --")
+    .action((words: string[], options: PlaceOptions & KeyOptions) =>
+      runReading(options, STYLE, async (chain) => {
+        const input = await readFields(SSH_FIELDS, { ...chain, account: ZeroAddress }, textsOf(options, SSH_FIELDS));
+        return await ssh(chain, input, options, words);
+      }),
+    );
+
+  // It runs for days, so it has a state file of its own: other verbs can send meanwhile.
+  const about = "hold a connection to your hosts, prove missing hours, and complain if you are not let in";
+  const watching = withOwn(withKey(parent.command("watch").description(about), STYLE.whose, WATCH_FILE), WATCH_FIELDS);
+  watching.requiredOption("--api <url>", "address of the portal, which has the measured hours");
+  const run = (options: SendingOptions & KeyOptions): Promise<void> =>
+    runSending(options, watching, { ...STYLE, isRepeatable: true }, async (context) =>
+      watch(context, await readFields(WATCH_FIELDS, context, textsOf(options, WATCH_FIELDS)), options),
+    ).catch((error: unknown) => {
+      // A start sees an earlier transaction to its end.
+      if (codeOf(error) !== "Send_Unsettled") throw error;
+      return run(options);
+    });
+  watching.action(run);
 }
 
 function addBuy(parent: Command): void {

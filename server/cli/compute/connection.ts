@@ -1,0 +1,149 @@
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+
+import { replaceFileSync } from "../../base/disk.ts";
+import { Failure } from "../../base/failure.ts";
+import { runToEnd } from "../../base/subprocess.ts";
+import { atMost } from "../../chain/atMost.ts";
+import { firstDevicesOf, type Placed } from "../../protocol/compute/allocations.ts";
+import { seriesName, type Series } from "../../protocol/compute/book.ts";
+import { addressOf, bastionIn, shellWord, STRICT_OPTIONS, ticketsIn, type Login } from "../../protocol/compute/ssh.ts";
+import type { PublicDeployment } from "../../protocol/deployment.ts";
+
+// Reaches the hosts of an allocation with OpenSSH's own client. Each allocation gets an ssh configuration, which also
+// serves scp, rsync and editors. It pins the bastion's key from the chain, and each host's key from its ticket.
+
+/** One host of an allocation. */
+export interface Reached {
+  readonly firstDevice: number;
+  /** The words of an ssh command that logs in, to which a remote command can be added. */
+  readonly words: readonly string[];
+  /** Why the login failed; undefined if it worked. */
+  readonly fault: string | undefined;
+}
+
+const LIMIT_SEC = 45;
+const LOGINS_AT_ONCE = 8;
+const UNATTENDED = ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=15"];
+/** A held connection stays open this long after its last use. */
+const HELD = ["-o", "ControlMaster=auto", "-o", "ControlPersist=10m"];
+/** A socket's path has at most 103 bytes, of which ssh needs 17. */
+const MAX_SOCKET_BYTES = 86;
+
+/** The bastion of a series. Refuses if it has none, or a malformed one. */
+export function bastionOf({ seriesId, hosting }: Series): Login {
+  const name = seriesName(seriesId);
+  if (hosting === undefined)
+    throw new Failure("Compute_NotHosted", `series ${name} has no bastion; ask its seller how to reach its hosts`);
+  const bastion = bastionIn(hosting.bastion.endpoint, hosting.bastion.hostKey);
+  if (bastion === undefined)
+    throw new Failure(
+      "Compute_BastionMalformed",
+      `the bastion of series ${name} is malformed; its seller must mend it`,
+    );
+  return bastion;
+}
+
+/** Where the files of an allocation lie, without their endings. */
+export function stemOf(folder: string, { chainId, addresses }: PublicDeployment, allocationId: bigint): string {
+  return `${folder}/${chainId}-${addresses.compute!.slice(2, 10).toLowerCase()}/${allocationId}`;
+}
+
+export function lineOf(words: readonly string[]): string {
+  return words.map(shellWord).join(" ");
+}
+
+interface Server extends Login {
+  readonly name: string;
+  readonly options: readonly string[];
+}
+
+/** Writes a configuration for these servers, and the file of their keys. Returns the name of the first. */
+function configure(stem: string, identityFile: string, servers: readonly Server[]): string {
+  const blocks = servers.map(({ name, host, port, user, options }) =>
+    [
+      `Host ${name}`,
+      `HostName ${host}`,
+      `Port ${port}`,
+      `User ${user}`,
+      `HostKeyAlias ${name}`,
+      `UserKnownHostsFile "${stem}.known"`,
+      `IdentityFile "${identityFile}"`,
+      ...STRICT_OPTIONS.map((option) => option.replace("=", " ")),
+      "ForwardAgent no",
+      "ForwardX11 no",
+      "ServerAliveInterval 15",
+      ...options,
+    ].join("\n  "),
+  );
+  mkdirSync(stem.slice(0, stem.lastIndexOf("/")), { recursive: true, mode: 0o700 });
+  put(`${stem}.known`, servers.map(({ name, hostKey }) => `${name} ${hostKey}\n`).join(""));
+  put(`${stem}.conf`, `${blocks.join("\n\n")}\n`);
+  return `${stem}.conf`;
+}
+
+function put(file: string, text: string): void {
+  if (!existsSync(file) || readFileSync(file, "utf8") !== text) replaceFileSync(file, text);
+}
+
+/** Refuses a bastion that does not answer with the host key that the chain has. It sends no key. */
+export async function demandAnswer(scratch: string, bastion: Login): Promise<void> {
+  const file = configure(`${scratch}/bastion`, "none", [{ ...bastion, name: "bastion", options: [] }]);
+  const words = ["ssh", "-F", file, ...UNATTENDED, "-o", "PreferredAuthentications=none", "bastion", "true"];
+  const { fault } = await runToEnd(words, { limitSec: LIMIT_SEC });
+  // ssh asks to be let in only after it has checked the host key.
+  if (fault === undefined || /Permission denied \([^)]*publickey[^)]*\)\. \(exit code 255\)$/.test(fault)) return;
+  const cause = `the bastion ${addressOf(bastion)} does not answer as its series says: ${causeIn(fault)}`;
+  throw new Failure("Compute_BastionSilent", `${cause}. Nothing was paid; choose another series, or try later`);
+}
+
+function causeIn(fault: string): string {
+  return fault.includes("Host key verification failed") ? "its host key is not the pinned one" : fault;
+}
+
+/** The files and the key with which an allocation is reached. */
+export interface Route {
+  readonly stem: string;
+  readonly identityFile: string;
+  /** Keeps each connection open, so that logins go on while the bastion takes no new ones. */
+  readonly isHeld?: boolean;
+}
+
+/** Fetches the tickets of an allocation, writes its configuration, and tries a login on each of its hosts. */
+export async function reach(placed: Placed, { stem, identityFile, isHeld = false }: Route): Promise<Reached[]> {
+  const { allocationId } = placed.allocation;
+  const jump = { ...bastionOf(placed.series), name: "bastion", options: [] };
+  const jumpFile = configure(`${stem}-bastion`, identityFile, [jump]);
+  const hosts = firstDevicesOf(placed).map((firstDevice, at) => ({
+    firstDevice,
+    name: `rackbond-${allocationId}${at === 0 ? "" : `-${at + 1}`}`,
+    socket: `${stem}-${at + 1}.sock`,
+  }));
+  const canShare = (socket: string) => process.platform !== "win32" && Buffer.byteLength(socket) <= MAX_SOCKET_BYTES;
+
+  const asked = await runToEnd(["ssh", "-F", jumpFile, ...UNATTENDED, jump.name], { limitSec: LIMIT_SEC });
+  const tickets = asked.fault === undefined ? ticketsIn(asked.out) : undefined;
+  const servers = hosts.flatMap(({ firstDevice, name, socket }) => {
+    // Anyone can allocate other hosts to this key, so the ticket must be for this allocation.
+    const { login } =
+      tickets?.find((one) => one.allocationId === String(allocationId) && one.firstDevice === firstDevice) ?? {};
+    if (login === undefined) return [];
+    const options = [`ProxyCommand ssh -F "${jumpFile}" -W "${addressOf(login)}" ${jump.name}`];
+    return [{ ...login, name, options: canShare(socket) ? [...options, `ControlPath "${socket}"`] : options }];
+  });
+  if (servers.length > 0) configure(stem, identityFile, servers);
+
+  const lack =
+    asked.fault !== undefined
+      ? `the bastion: ${causeIn(asked.fault)}`
+      : tickets === undefined
+        ? "the bastion printed a malformed ticket"
+        : "the host is not open yet";
+  return await atMost(LOGINS_AT_ONCE, hosts, async ({ firstDevice, name, socket }) => {
+    const options = ["ssh", "-F", `${stem}.conf`];
+    const words = [...options, name];
+    if (!servers.some((one) => one.name === name) && !existsSync(socket)) return { firstDevice, words, fault: lack };
+    const held = isHeld && canShare(socket) ? HELD : [];
+    const { fault } = await runToEnd([...options, ...UNATTENDED, ...held, name, "true"], { limitSec: LIMIT_SEC });
+    return { firstDevice, words, fault: fault === undefined ? undefined : `the host: ${causeIn(fault)}` };
+  });
+}

@@ -1,0 +1,152 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import type { Input } from "../../actions/action.ts";
+import { bookOf, handOverOf, seriesOf } from "../../actions/compute/book.ts";
+import type { Purchase } from "../../actions/compute/buying.ts";
+import { SERIES } from "../../actions/compute/fields.ts";
+import { firstHourAt, RENTED, rentedOf, rentPlan } from "../../actions/compute/renting.ts";
+import { optional } from "../../actions/fields.ts";
+import { countField } from "../../actions/quantities.ts";
+import { tryPlan } from "../../actions/trial.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { atMost } from "../../chain/atMost.ts";
+import { followBook, type BookAt } from "../../chain/computeBook.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { accessOf, allocationIn, unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
+import { plainLines } from "../printer.ts";
+import type { VerbContext, VerbResult } from "../verb.ts";
+import { bastionOf, demandAnswer, lineOf, reach, stemOf } from "./connection.ts";
+import { folderOf, freshIdentity, identityIn, kept, plainPath, type KeyOptions } from "./identities.ts";
+import { noteLogin } from "./logins.ts";
+import { CONDITIONS, matched, MODEL } from "./matching.ts";
+
+// `compute rent`: checks the bastion, makes a key, pays, and waits until a login works.
+
+export const RENT_FIELDS = {
+  ...RENTED,
+  series: optional(SERIES),
+  model: optional({ ...MODEL, about: "rent the cheapest hosts of this model; needs --api and --gpus" }),
+  ...CONDITIONS,
+  wait: {
+    ...countField({ en: "Wait", ja: "待ち時間" }, "seconds to wait for the first login", 0, 7_200, "seconds"),
+    byDefault: "180",
+  },
+};
+
+type Request = Input<typeof RENT_FIELDS>;
+
+/** Newer sshd shut an address out after a few quick logins that fail. */
+const RETRY_MS = 3_000;
+const ALLOCATIONS_AT_ONCE = 4;
+/** Just before a full hour, `rent` begins with the hour after it. That host can open in a moment too. */
+const NEARLY_SEC = 120n;
+
+export async function rent(context: VerbContext, request: Request, options: KeyOptions): Promise<VerbResult> {
+  await handOverOf(context);
+  const folder = folderOf(options);
+  const purchases = await purchasesOf(context, request);
+  const scratch = plainPath(mkdtempSync(join(tmpdir(), "rackbond-")));
+  let paid: VerbResult;
+  let identity;
+  try {
+    identity = options.identity === undefined ? await freshIdentity(scratch) : await identityIn(options.identity);
+    const market = await bookOf(context);
+    for (const { series } of purchases) await demandAnswer(scratch, bastionOf(seriesOf(market, series.seriesId)));
+    const plan = await rentPlan(context, purchases, identity.accessKey);
+    await tryPlan(context, plan);
+    if (context.isDryRun) return await context.carryOut(plan);
+    if (options.identity === undefined) identity = kept(options, identity);
+    // An interrupted rent leaves a right, which `compute use` allocates to this key.
+    process.stderr.write(plainLines([`Your SSH key is ${identity.file}`]));
+    paid = await context.carryOut(plan);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+  const { allocationIds } = paid.json as { allocationIds: bigint[] };
+  process.stderr.write(plainLines([`Paid. Waiting for the hosts of allocation ${allocationIds.join(", ")} …`]));
+  const hosts = await awaited(context, allocationIds, { folder, identityFile: identity.file }, Number(request.wait));
+  const own = [
+    options.folder === undefined ? [] : ["--folder", folder],
+    options.identity === undefined ? [] : ["--identity", identity.file],
+  ];
+  const lines = hosts.flatMap(({ allocationId, ssh, waits }) => {
+    const later = lineOf(["rackbond", "compute", "ssh", "--allocation", String(allocationId), ...own.flat()]);
+    return ssh ?? [`Allocation ${allocationId} is paid, but ${waits}. Then log in with:`, later];
+  });
+  // The exit code stays 0, because a script that repeated the command would pay twice.
+  return { json: { ...paid.json, identityFile: identity.file, hosts }, lines: [...(paid.lines ?? []), ...lines] };
+}
+
+async function purchasesOf(context: VerbContext, { series, model, ...request }: Request): Promise<Purchase[]> {
+  if (series !== undefined && model === undefined) return [await rentedOf(context, { ...request, series })];
+  const { gpus } = request;
+  if (series !== undefined || model === undefined || gpus === undefined)
+    throw new Failure("Config_NoSource", "say what to rent with either --series, or --model and --gpus");
+  // How many hosts these GPUs are is not known yet. The plan refuses the hour if they are many more.
+  const from = request.from ?? (await firstHourAt(context, (gpus + 3n) / 4n));
+  return await matched(context, { ...request, model, gpus, from, hosted: true, unbroken: true });
+}
+
+interface Host {
+  readonly allocationId: bigint;
+  /** A line that has logged in. */
+  readonly ssh: string | null;
+  readonly waits: string | null;
+}
+
+/** Tries to log in until that works, cannot work yet, or the time is up. It never throws, because the hours are paid. */
+async function awaited(
+  { provider, deployment }: VerbContext,
+  allocationIds: readonly bigint[],
+  { folder, identityFile }: { readonly folder: string; readonly identityFile: string },
+  waitSec: number,
+): Promise<Host[]> {
+  const read = followBook(provider, deployment, 1);
+  const untilMs = performance.now() + waitSec * 1_000;
+  const found = new Map<bigint, Host>();
+  const faults = new Map<bigint, string>();
+  const attempt = async (market: BookAt, allocationId: bigint) => {
+    const placed = allocationIn(market.book, allocationId);
+    if (placed === undefined) return;
+    const { fromAt } = accessOf(placed);
+    if (fromAt > market.nowAt + BigInt(waitSec) && !mayBeIdle(market, placed))
+      return void found.set(allocationId, { allocationId, ssh: null, waits: `its host opens at ${utcText(fromAt)}` });
+    const stem = stemOf(folder, deployment, allocationId);
+    const [host] = await reach(placed, { stem, identityFile });
+    if (host === undefined || host.fault !== undefined) {
+      const advice = `it must work by ${utcText(fromAt)}, and "compute watch" complains for you if it does not`;
+      return void faults.set(allocationId, `no login works yet (${host?.fault ?? "no host is named"}); ${advice}`);
+    }
+    noteLogin(stem);
+    found.set(allocationId, { allocationId, ssh: lineOf(host.words), waits: null });
+  };
+  for (;;) {
+    const left = allocationIds.filter((id) => !found.has(id));
+    try {
+      const market = await read();
+      if (market !== undefined) await atMost(ALLOCATIONS_AT_ONCE, left, (id) => attempt(market, id));
+    } catch (error) {
+      for (const id of left) faults.set(id, `no login could be tried (${messageOf(error)})`);
+    }
+    if (found.size === allocationIds.length || performance.now() >= untilMs) break;
+    await sleep(RETRY_MS);
+  }
+  return allocationIds.map(
+    (allocationId) =>
+      found.get(allocationId) ?? { allocationId, ssh: null, waits: faults.get(allocationId) ?? "the node is late" },
+  );
+}
+
+/** Whether the seller could open the host before the allocation's first hour. */
+function mayBeIdle({ nowAt }: BookAt, placed: Placed): boolean {
+  const { deviceIndexes = [] } = placed.allocation;
+  const isInUse = unfinishedIn([placed.series], nowAt).some(
+    (other) =>
+      accessOf(other).fromAt <= nowAt && other.allocation.deviceIndexes?.some((one) => deviceIndexes.includes(one)),
+  );
+  return !isInUse && accessOf(placed).fromAt <= nowAt + HOUR_SEC + NEARLY_SEC;
+}
