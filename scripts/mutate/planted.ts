@@ -87,16 +87,16 @@ export const FAULTS: readonly PlantedFault[] = [
     moves: "frozen shares leave by way of a market",
   },
   {
-    name: "a deposit takes a day's interest from all others",
+    name: "a redeemer is paid interest that has not accrued",
     file: PAYMENTS,
     find: "return book.accruedAssets(classIndex);",
     replace: `
       return book.classes[classIndex].interestDueAssets + book.interestOf(
         book.classes[classIndex],
         book.classes[classIndex].outstandingAssets,
-        Math.max(book.periodStartAt, block.timestamp - 1 days)
+        block.timestamp + 20 days
       );`,
-    moves: "a newcomer takes a day's interest of everyone",
+    moves: "a redeemer takes the others' interest",
   },
   {
     name: "a fee that was agreed in a lease makes an appraisal revert",

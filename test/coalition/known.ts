@@ -122,6 +122,12 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["keep", 3],
     ["deposit", "borrower", "all"],
   ],
+  "a redeemer takes the others' interest": [
+    ["index moves", 12],
+    ["keep", 1],
+    ["redeemer asks", "half"],
+    ["keep", 3],
+  ],
   "a termination fee goes to the residual class": [
     ["let", 3, "trader", "fair", 12, "none", "fair"],
     ["terminate"],

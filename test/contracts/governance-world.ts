@@ -194,7 +194,7 @@ export function samplesOf({ deployment, cast }: Pick<World, "deployment" | "cast
     "markets.resumeBorrowing": { args: [params], refusal: "Market_AlreadySet" },
     "markets.setFee": { args: [params, 0] },
     "markets.setFeeRecipient": { args: [first] },
-    "vault.list": { args: [facilities[0]!.address, 1, 10n ** 15n] },
+    "vault.list": { args: [facilities[0]!.address, 1, 10n ** 15n], refusal: "Vault_ResidualClass" },
     "vault.raiseCap": { args: [facilities[0]!.address, 10n ** 15n] },
     "vault.lowerCap": { args: [facilities[0]!.address, 0] },
     "vault.closeClass": { args: [addresses.asset], refusal: "Vault_NotListed" },
