@@ -102,7 +102,6 @@ contract IncomeVault is
 
     IERC20 private immutable _asset;
     uint8 private immutable _decimals;
-    address private immutable _deployer = msg.sender;
     /// @notice The gate, which decides who may hold the share.
     IGate public immutable gate;
     /// @notice The valuation, which gives the values of classes.
@@ -129,6 +128,8 @@ contract IncomeVault is
     mapping(address lost => address classToken) private _recoveredIn;
     Redemptions.Queue private _queue;
     Holdings.Portfolio private _portfolio;
+    // Not immutable, so that the code is the same whoever deploys it.
+    address private _deployer = msg.sender;
     // The values that views return while money or class shares move.
     bool private transient _isMoving;
     uint256 private transient _exitBeforeAssets;
