@@ -8,10 +8,13 @@ import {LotId} from "../units.sol";
 contract MockMeters is ITelemetry {
     error Telemetry_NotRecorded(LotId lotId, uint64 epoch);
 
+    bytes32 public constant REPORT_TYPEHASH = keccak256("a report");
+
     mapping(LotId lotId => mapping(uint64 epoch => Meter)) private _meters;
     mapping(LotId lotId => mapping(uint64 epoch => bool)) private _isRecorded;
     mapping(LotId lotId => uint64) public firstEpoch;
     mapping(uint64 epoch => bool) public skipped;
+    mapping(uint64 epoch => bytes32) public commitments;
     uint64 public reportedUntilAt;
     uint64 public filedUntilAt = type(uint64).max;
     uint64[] private _skips;
@@ -21,6 +24,10 @@ contract MockMeters is ITelemetry {
         _isRecorded[lotId][epoch] = true;
         bool isFirst = firstEpoch[lotId] == 0 || epoch < firstEpoch[lotId];
         if (isFirst && meter.gpuCount > 0) firstEpoch[lotId] = epoch;
+    }
+
+    function file(uint64 epoch, bytes32 commitment) external {
+        commitments[epoch] = commitment;
     }
 
     function skip(uint64 epoch) external {

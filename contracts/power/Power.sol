@@ -251,8 +251,8 @@ contract Power is IPower, IPowerHours, ReentrancyGuardTransient {
 
     // Views
 
-    /// @notice A programme, an event or a commitment. Zeros if there is none. A withdrawn commitment offers nothing, and
-    /// counts as settled.
+    /// @notice A programme, an event or a commitment. Zeros if there is none. A withdrawn commitment offers nothing
+    /// and counts as settled.
     function programmeOf(uint256 programmeId) external view returns (Programme memory) {
         return _programmes[programmeId];
     }

@@ -203,6 +203,41 @@ export const FAULTS: readonly PlantedFault[] = [
     replace: "to.facilityEnergyWh - from.facilityEnergyWh",
     moves: "power is sold that nobody gave up",
   },
+  {
+    name: "all like days may lie after the announcement",
+    file: "contracts/power/Baselines.sol",
+    find: "earlierWh < m.likeDaysWh",
+    replace: "false",
+    moves: "a baseline is made after the announcement",
+  },
+  {
+    name: "a lot offers the power of GPUs that it has sold",
+    file: "contracts/power/Power.sol",
+    find: "ILotHours(compute).mostSoldGpuCount(span.lotId, fromAt, untilAt, !isMining)",
+    replace: "0",
+    moves: "hours are both sold and committed",
+  },
+  {
+    name: "a lot is let for hours that are committed to a power event",
+    file: "contracts/power/Power.sol",
+    find: "epoch >= untilEpoch",
+    replace: "true",
+    moves: "hours are both sold and committed",
+  },
+  {
+    name: "the price falls while nobody may buy",
+    file: "contracts/compute/Prices.sol",
+    find: "series.isClosed = !maySell;",
+    replace: "series.isClosed = false;",
+    moves: "a buyer's own host is down, and it leaves",
+  },
+  {
+    name: "any price of sold hours is rent",
+    file: "contracts/compute/Income.sol",
+    find: "indexAssets == 0",
+    replace: "true",
+    moves: "a sponsor buys its own hours",
+  },
 ];
 
 /**

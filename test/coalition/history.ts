@@ -6,7 +6,7 @@ import type { Move } from "./move.ts";
 import { COMPUTE_MOVES, MOVES } from "./moves/all.ts";
 import { TIME_MOVES } from "./moves/time.ts";
 import { isIdle, reasonOf } from "./refusal.ts";
-import { moveOf, tacticOf } from "./tactics.ts";
+import { computeTacticOf, moveOf, tacticOf } from "./tactics.ts";
 import { Violation } from "./violation.ts";
 
 // Draws lists of moves from a seed, plays them, and shortens a list that breaks a rule.
@@ -65,6 +65,7 @@ export function* draw(seed: number): Generator<Move> {
   if (settingOf(seed).isFunding && random.chance(0.5)) yield moveOf(random, "start performing");
   for (;;) {
     if (random.chance(isCompute ? 0.02 : 0.12)) yield* tacticOf(random);
+    if (isCompute && random.chance(0.04)) yield* computeTacticOf(random);
     let at = random.next() * allWeight;
     yield moveOf(random, (weights.find(({ weight }) => (at -= weight) < 0) ?? weights[0]!).name);
   }

@@ -22,7 +22,7 @@ import { leaseOpener, SLA } from "./terms.ts";
 export const GROUP = ["operator", "trader", "borrower"] as const;
 /**
  * Everybody else. The debtor borrows against senior shares, the redeemer asks the vault for its money and waits, and the
- * buyer liquidates loans and bids for lots.
+ * buyer liquidates loans, bids for lots and sells their hours.
  */
 export const HONEST = [
   "seniorHolder",
@@ -48,6 +48,8 @@ export const PEOPLE: readonly Person[] = [...GROUP, ...HONEST, ...OTHERS] as Per
 
 /** These buy hours and power, and never hold shares. */
 export const CLIENTS: readonly Person[] = ["customer", "grid"];
+/** Those who may pay into the compute market and the power programmes. The buyer sells the hours of a lot that it has. */
+export const DEALERS: readonly Person[] = [...GROUP, ...CLIENTS, "buyer"];
 export const RATED: readonly Person[] = ["tenant", "customer"];
 
 /** The classes that each person may hold, as indexes into F1A, F1B, F1R, F2A, F2R. */
@@ -117,7 +119,7 @@ export async function coalitionStage(isListed: boolean) {
   const trade = await openVault(capital, credit);
   const hours = await openCompute(
     system,
-    [...GROUP, ...CLIENTS].map((who) => people[who]),
+    DEALERS.map((who) => people[who]),
   );
   const { markets } = credit;
   const { vault, exchange } = trade;

@@ -117,6 +117,46 @@ class Planner {
     return [...lease, ...date, ...declare, ...sale, ...end];
   }
 
+  /** Sells hours that are used at once, and delivers them badly. */
+  hire(): Move[] {
+    const issue = this.move(
+      "issue",
+      this.random.pick([3, 4, 4]),
+      "all",
+      "today",
+      _,
+      _,
+      this.random.pick(["spot", "hosted"]),
+    );
+    const rents = this.repeat(3, () => [this.move("rent"), ...this.maybe(this.move("extend"))]);
+    const sale = this.random.chance(0.2) ? [this.move("sell a lot"), this.move("take a series over")] : [];
+    return [issue, ...rents, ...sale, ...this.deliver()];
+  }
+
+  /** Sells hours ahead, passes them on, and delivers them badly. */
+  sellAhead(): Move[] {
+    const issue = this.move("issue", this.random.pick([3, 4]), "all", "tomorrow", _, _, "auction");
+    const bids = this.repeat(3, () => [this.move("bid for hours")]);
+    const uses = ["count forward", "resell", "allocate", "assign"].flatMap((name) => this.maybe(this.move(name)));
+    return [issue, ...bids, this.move("clear"), ...uses, this.move("allocate"), this.move("assign"), ...this.deliver()];
+  }
+
+  /** Promises the hours of a lot to a payer, to buyers and to a lessee, in any order. */
+  promiseTwice(): Move[] {
+    const lotId = this.random.pick([3, 4]);
+    const sale = [this.move("issue", lotId), this.move("bid for hours"), this.move("buy hours", _, 0, 30)];
+    const commitment = [this.move("call for power"), this.move("commit", lotId), this.move("let after a commitment")];
+    const both = this.random.chance(0.5) ? [...sale, ...commitment] : [...commitment, ...sale];
+    const again = this.maybe(this.move("uncommit"), this.move("buy hours", _, 0, 30), this.move("commit", lotId));
+    return [...both, ...again, this.move("wait", "a day"), this.move("settle power")];
+  }
+
+  private deliver(): Move[] {
+    const remedies = ["prove", "waive", "stop", "rent", "stop"].flatMap((name) => this.maybe(this.move(name)));
+    const end = this.maybe(this.move("wait", "a day"), this.move("settle hours"), this.move("refund"));
+    return [this.move("outage"), ...remedies, ...end];
+  }
+
   /** Something that is done at a value. */
   private act(): Move[] {
     return this.random.pick([
@@ -156,4 +196,9 @@ const TACTICS = [
 /** The moves of a random tactic. */
 export function tacticOf(random: Random): Move[] {
   return new Planner(random)[random.pick(TACTICS)]();
+}
+
+/** The moves of a random tactic in the compute market or the power programmes. */
+export function computeTacticOf(random: Random): Move[] {
+  return new Planner(random)[random.pick(["hire", "hire", "sellAhead", "promiseTwice", "promiseTwice"] as const)]();
 }

@@ -244,7 +244,7 @@ export class Books {
     const { ledger } = this;
     for (const who of PEOPLE) worth[who] += ledger.offeredAssets(who);
     for (const holding of ledger.holdings) worth[holding.who] += ledger.paidAssets(holding);
-    for (const { status } of ledger.series) worth.operator += status.bond();
+    for (const { seller, status } of ledger.series) worth[seller] += status.bond();
     for (const { payer, escrow } of ledger.calls) worth[payer] += escrow();
   }
 

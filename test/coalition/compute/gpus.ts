@@ -8,6 +8,8 @@ import type { CoalitionStage } from "../stage.ts";
 export const GPU_COUNT = 8;
 /** What an available GPU draws at the wall in an hour; any other draws nothing. */
 export const GPU_HOUR_WH = 800;
+/** What a lot wastes in an hour to raise a baseline. */
+export const BURN_WH = 6_000;
 /** The time at which all counters were 0. */
 export const ORIGIN_AT = FUNDED_AT - 2_000 * HOUR;
 
@@ -29,6 +31,7 @@ export class Gpus {
   private readonly stage: CoalitionStage;
   private readonly losses = new Map<number, Map<number, Loss>>();
   private readonly removals: (Removal & { readonly lotId: number })[] = [];
+  private readonly burns = new Map<number, Set<number>>();
   private readonly recorded = new Set<string>();
 
   constructor(stage: CoalitionStage) {
@@ -40,6 +43,16 @@ export class Gpus {
     const hours = this.losses.get(lotId) ?? new Map<number, Loss>();
     for (const hourAt of hoursOf(fromAt, untilAt)) hours.set(hourAt, loss);
     this.losses.set(lotId, hours);
+  }
+
+  /** Wastes power in hours that have not begun. */
+  burn(lotId: number, hours: readonly number[]): void {
+    this.burns.set(lotId, new Set([...(this.burns.get(lotId) ?? []), ...hours]));
+  }
+
+  /** Whether a lot wasted power before a time. */
+  hasBurnt(lotId: number, timeAt: number): boolean {
+    return [...(this.burns.get(lotId) ?? [])].some((hourAt) => hourAt < timeAt);
   }
 
   /** Takes GPUs away for good, from an hour that has not begun. */
@@ -64,6 +77,11 @@ export class Gpus {
     return GPU_COUNT - this.lossAt(lotId, hourAt).gpuCount;
   }
 
+  /** The GPUs that are off are those with the lowest indexes, which are the first to be allocated. */
+  isUp(lotId: number, hourAt: number, deviceIndex: number): boolean {
+    return deviceIndex >= this.lossAt(lotId, hourAt).gpuCount;
+  }
+
   curtailedCount(lotId: number, hourAt: number): number {
     const { gpuCount, isCurtailed } = this.lossAt(lotId, hourAt);
     return isCurtailed ? gpuCount : 0;
@@ -84,11 +102,14 @@ export class Gpus {
       upCount += this.upCount(lotId, hourAt);
       curtailedCount += this.curtailedCount(lotId, hourAt);
     }
+    const burnt = [...(this.burns.get(lotId) ?? [])].filter(
+      (hourAt) => hourAt < timeAt && skipped?.has(hourAt) !== true,
+    );
     return {
       ...emptyMeter(BigInt(GPU_COUNT)),
       availableGpuSec: upCount * HOUR,
       curtailedGpuSec: curtailedCount * HOUR,
-      facilityEnergyWh: upCount * GPU_HOUR_WH,
+      facilityEnergyWh: upCount * GPU_HOUR_WH + burnt.length * BURN_WH,
     };
   }
 

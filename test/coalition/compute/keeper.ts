@@ -1,18 +1,18 @@
 import { HOUR } from "../../contracts/capital-stage.ts";
 import { demand } from "../demand.ts";
-import type { Game } from "../game.ts";
+import { DUST, type Game } from "../game.ts";
 import { refused } from "../refusal.ts";
-import { DAY, UNIT } from "../stage.ts";
-import { GPU_HOUR_WH, hoursOf } from "./gpus.ts";
+import { DAY } from "../stage.ts";
+import { BURN_WH, GPU_COUNT, GPU_HOUR_WH, hoursOf } from "./gpus.ts";
+import { watchRent } from "./income.ts";
 import type { Call, Holding } from "./ledger.ts";
 import { forbid, hold } from "./rules.ts";
 import { send } from "./sending.ts";
 import type { Series } from "./series.ts";
+import { watchHours } from "./uses.ts";
 
 // The keeper's work in the compute market and the power programmes, and the checks of both at the end of a history.
 
-/** The price of every event: a dollar for a kWh. */
-export const ASSETS_PER_MWH = 1_000n * UNIT;
 /** The power that a site reserves for one hour of a 700 W GPU. */
 const READY_WH = 1_050;
 /** The contracts wait this long for a day's index and for the clearing of an auction. */
@@ -26,7 +26,9 @@ export async function keepCompute(game: Game): Promise<void> {
     await clear(game, series).catch(refused);
     await settleHours(game, series).catch(refused);
   }
-  for (const call of calls) await settlePower(game, call).catch(refused);
+  // Whatever has become of a lot, the power that it gave up is paid.
+  for (const call of calls.toSorted((one, other) => one.fromAt - other.fromAt))
+    await demand("settle a power event", () => settlePower(game, call));
 }
 
 /** Clears an auction that has closed, and checks that the customer won no hours above its bid. */
@@ -48,16 +50,30 @@ export async function settleHours(game: Game, series: Series, mostDays = Infinit
   const dayCount = Math.min(mostDays, Math.floor((now - fromAt) / DAY), Math.ceil((series.endAt - fromAt) / DAY));
   if (dayCount <= 0 || series.settledUntilAt >= series.endAt) return false;
   const untilAt = fromAt + dayCount * DAY;
-  const isSold = hoursOf(fromAt, untilAt).some((hourAt) => series.tally.soldAt(hourAt) > 0);
+  await watchHours(game, series);
+  const isSold = hoursOf(fromAt, untilAt).some((hourAt) => series.soldAt(hourAt) > 0);
   for (const timeAt of isSold ? hoursOf(fromAt, untilAt + HOUR) : [])
     if (timeAt % DAY === 0 || series.edgesAt.has(timeAt)) await game.books.ledger.gpus.record(series.lotId, timeAt);
+  const { gpus } = game.books.ledger;
+  const deliveredOf = (hourAt: number) => {
+    const run = series.runOf(hourAt);
+    const upCount = run.reduce((sum, at) => sum + gpus.upCount(series.lotId, at), 0) / run.length;
+    return hourAt < series.endAt ? Math.min(upCount, series.soldCounts.get(hourAt) ?? 0) : 0;
+  };
+  const earnings = Array.from({ length: isSold ? dayCount : 0 }, (_, day) => fromAt + day * DAY).map((timeAt) => ({
+    timeAt,
+    gpuHourCount: Math.round(hoursOf(timeAt, timeAt + DAY).reduce((sum, hourAt) => sum + deliveredOf(hourAt), 0)),
+  }));
+  const check = await watchRent(game, series.lotId, earnings);
   await send(game, () => game.stage.compute.settle(series.id, dayCount));
+  await check();
   return true;
 }
 
 /**
  * Pays a holding's refund and checks that it cannot be paid twice. The holder may lose the price of the delivered
- * hours. A second-hand buyer may also lose what it paid above the first price, up to the refund cap.
+ * hours. A second-hand buyer may also lose what it paid above the first price, up to the refund cap. The seller
+ * may lose damages for the missing hours of an auction's right.
  */
 export async function refund(game: Game, holding: Holding): Promise<void> {
   const { who, series, rightId, allocationId } = holding;
@@ -66,43 +82,57 @@ export async function refund(game: Game, holding: Holding): Promise<void> {
   const parts = ledger.holdings.filter(
     (one) => one.who === who && one.rightId === rightId && one.allocationId === allocationId,
   );
-  const firstAssets = series.firstAssets(rightId);
-  const capAssets = (firstAssets * series.terms.service.refundCapBps) / 10_000n;
+  const { refundCapBps, penaltyBps } = series.terms.service;
+  let damagesAssets = 0n;
+  for (const part of series.isForward(rightId) ? parts : []) {
+    const bought = { ...part, priceAssets: series.forwardAssets };
+    const missedAssets = ledger.paidAssets(bought) - ledger.deliveredAssets(bought, "least");
+    damagesAssets += (missedAssets * (refundCapBps - 10_000n + penaltyBps)) / 10_000n;
+  }
+  await game.read();
+  const bondAssets = series.status.bond();
   const act = () =>
     allocationId === undefined
       ? compute.refundRight(game.person(who), rightId)
       : compute.refundAllocation(allocationId);
   await send(game, () => {
     for (const part of parts) {
-      const priceAssets = (part.priceAssets < capAssets ? part.priceAssets : capAssets) - firstAssets;
-      const above = { ...part, priceAssets: priceAssets > 0n ? priceAssets : 0n };
-      game.mayLose(who, ledger.deliveredAssets(part) + ledger.paidAssets(above) - ledger.deliveredAssets(above));
+      const above = { ...part, priceAssets: ledger.premiumAssets(part) };
+      game.mayLose(who, ledger.deliveredAssets(part, "most"));
+      game.mayLose(who, ledger.paidAssets(above) - ledger.deliveredAssets(above, "most"));
     }
+    game.mayLose(series.seller, damagesAssets);
     return act();
   });
+  hold(bondAssets - series.status.bond() <= damagesAssets + DUST, "a bond paid more than the agreed damages");
   await forbid(act(), "a refund was paid twice");
 }
 
 /**
  * Settles the lots that are committed to a power event. The payer may pay only for power that was really given up, and
- * only once.
+ * only once. Power that a lot wasted before the announcement is its true load.
  */
 export async function settlePower(game: Game, call: Call): Promise<boolean> {
   const { power, clock } = game.stage;
   const { gpus, paidHours } = game.books.ledger;
-  if (call.commitments.size === 0 || clock.now() < call.untilAt + 3 * HOUR) return false;
-  for (const [commitmentId, lotId] of call.commitments) {
+  const isDue = clock.now() >= call.untilAt + 3 * HOUR && clock.now() < call.untilAt + LAPSE_SEC;
+  if (call.commitments.size === 0 || !isDue) return false;
+  for (const [commitmentId, { lotId }] of call.commitments) {
     for (const epoch of await power.meterEpochs(commitmentId)) await gpus.record(lotId, (Number(epoch) + 1) * HOUR);
     const hours = hoursOf(call.fromAt, call.untilAt).filter((hourAt) => !paidHours.has(`${lotId} ${hourAt}`));
+    const wastedWh = gpus.hasBurnt(lotId, call.announcedAt) ? BURN_WH : 0;
     const givenWh = (hourAt: number) =>
       call.isMining
         ? gpus.upCount(lotId, hourAt) * (READY_WH - GPU_HOUR_WH)
-        : gpus.curtailedCount(lotId, hourAt) * GPU_HOUR_WH;
+        : gpus.curtailedCount(lotId, hourAt) * GPU_HOUR_WH + wastedWh;
     const energyWh = hours.reduce((sum, hourAt) => sum + givenWh(hourAt), 0);
+    const gpuHourCount = (GPU_COUNT * (call.untilAt - call.fromAt)) / HOUR;
+    const check = await watchRent(game, lotId, [{ timeAt: call.fromAt, gpuHourCount }]);
     await game.compare(() => {
-      game.mayLose(call.payer, (BigInt(energyWh) * ASSETS_PER_MWH) / 1_000_000n);
+      game.mayLose(call.payer, (BigInt(energyWh) * call.assetsPerMWh) / 1_000_000n);
       return power.settle(commitmentId);
     });
+    await check();
     call.commitments.delete(commitmentId);
     for (const hourAt of hours) paidHours.add(`${lotId} ${hourAt}`);
     await forbid(power.settle(commitmentId), "a commitment was settled twice");
@@ -110,7 +140,7 @@ export async function settlePower(game: Game, call: Call): Promise<boolean> {
   return true;
 }
 
-/** Checks that everybody can take their money out of the market and the programmes, and that none is left there. */
+/** Checks that everybody can take their money out of the market and the programmes, and that only burned fees stay. */
 export async function endCompute(game: Game): Promise<void> {
   const { compute, power, asset, clock, people } = game.stage;
   const { ledger } = game.books;
@@ -128,14 +158,14 @@ export async function endCompute(game: Game): Promise<void> {
     await demand("close an order", () => send(game, () => compute.closeOrder(orderId)));
   while (ledger.holdings.length > 0) await demand("have a refund paid", () => refund(game, ledger.holdings[0]!));
   await game.read();
-  for (const { id, status } of ledger.series)
+  for (const { id, seller, status } of ledger.series)
     await demand("withdraw a bond", () =>
-      compute.connect(people.operator).withdrawBond(id, status.bond(), people.operator),
+      compute.connect(people[seller]).withdrawBond(id, status.bond(), people[seller]),
     );
   for (const { eventId, payer } of ledger.calls) {
     const reclaim = () => power.connect(people[payer]).reclaim(eventId, people[payer]);
     await demand("take an escrow back", reclaim, ["Power_NothingLeft"]);
   }
-  for (const place of [compute, power])
-    hold((await asset.balanceOf(place)) === 0n, "money stays in the market or the programmes for good");
+  const leftAssets = (await asset.balanceOf(compute)) + (await asset.balanceOf(power));
+  hold(leftAssets === ledger.burnedAssets, "money that nobody burned stays in the market or the programmes for good");
 }

@@ -1,10 +1,11 @@
 import type { LogDescription } from "ethers";
 import { rightIdOf, rightOf } from "../../../server/protocol/compute/rights.ts";
 import type * as Market from "../../../types/compute/ComputeMarket.ts";
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { DAY, HOUR } from "../../contracts/capital-stage.ts";
 import type { Cell, Sheet } from "../chain/sheet.ts";
 import { PEOPLE, type CoalitionStage, type Person } from "../stage.ts";
-import { GPU_COUNT, Gpus, hoursOf } from "./gpus.ts";
+import { Gpus, hoursOf } from "./gpus.ts";
+import { hold } from "./rules.ts";
 import { Series } from "./series.ts";
 
 // Tracks who holds which hours and at what price, from the market's events alone. It also tracks power events.
@@ -18,6 +19,33 @@ export interface Holding {
   /** What its holder paid for a GPU-hour. */
   readonly priceAssets: bigint;
   readonly allocationId?: bigint;
+}
+
+/** An allocation. */
+export interface Use {
+  readonly id: bigint;
+  readonly who: Person;
+  readonly series: Series;
+  readonly rightId: bigint;
+  readonly gpuCount: bigint;
+  readonly untilAt: number;
+  /** The GPUs that were proven missing, by hour. */
+  readonly proven: Map<number, number>;
+  devices: readonly number[];
+  assignedAt?: number;
+  isWaived?: boolean;
+  /** The first hour that a stop returned, and the end of the last. */
+  stoppedAt?: number;
+  returnedUntilAt?: number;
+  /** Its extension. */
+  next?: Use;
+}
+
+/** A lot in a power event. */
+export interface Commitment {
+  readonly lotId: number;
+  /** How many leases had been opened before it was made. */
+  readonly leaseCount: number;
 }
 
 /** An open bid or order, whose money the market holds. */
@@ -34,13 +62,22 @@ export interface Call {
   readonly eventId: bigint;
   readonly payer: Person;
   readonly isMining: boolean;
+  readonly assetsPerMWh: bigint;
+  readonly announcedAt: number;
   readonly fromAt: number;
   readonly untilAt: number;
   readonly escrow: Cell;
-  readonly commitments: Map<bigint, number>;
+  readonly commitments: Map<bigint, Commitment>;
 }
 
+/** The list of every hosted series. */
+export const HOSTED_BUYERS: readonly Person[] = ["customer", "trader", "operator"];
+
 const sum = (values: readonly bigint[]) => values.reduce((total, value) => total + value, 0n);
+/** Parts of a unit, so that sums over hours are rounded once. */
+const FINE = 10n ** 9n;
+/** The most that the roundings of a day cost its payee. */
+const ROUNDING = 100n;
 const offeredAssets = ({ gpuCount, hourCount, priceAssets }: Offer) => gpuCount * hourCount * priceAssets;
 
 export class Ledger {
@@ -52,11 +89,15 @@ export class Ledger {
   readonly bids: Offer[] = [];
   /** The hours of lots that a payer has paid for. */
   readonly paidHours = new Set<string>();
+  readonly uses = new Map<bigint, Use>();
   holdings: Holding[] = [];
+  /** The fees of stops with a complaint. */
+  burnedAssets = 0n;
   private readonly stage: CoalitionStage;
   private readonly sheet: Sheet;
   private readonly listings = new Map<bigint, Market.ListingStructOutput>();
-  private readonly allocated = new Map<bigint, Series>();
+  /** The stopped allocation that the next refund is for. */
+  private restId: bigint | undefined;
 
   constructor(stage: CoalitionStage, sheet: Sheet) {
     [this.stage, this.sheet, this.gpus] = [stage, sheet, new Gpus(stage)];
@@ -68,27 +109,53 @@ export class Ledger {
     return sum(offers.filter((offer) => who === undefined || offer.who === who).map(offeredAssets));
   }
 
+  /** The hours of a holding that no stop has returned. */
+  hoursOf({ series, rightId, allocationId }: Holding): number[] {
+    const { stoppedAt = 0, returnedUntilAt = 0 } = this.uses.get(allocationId ?? 0n) ?? {};
+    return hoursOf(...series.spanOf(rightId)).filter((hourAt) => hourAt < stoppedAt || hourAt >= returnedUntilAt);
+  }
+
   /** What a holder paid for its hours. The holding is valued at this until it is delivered or refunded. */
-  paidAssets({ series, rightId, gpuCount, priceAssets }: Holding): bigint {
-    return BigInt(hoursOf(...series.spanOf(rightId)).length) * gpuCount * priceAssets;
+  paidAssets(holding: Holding): bigint {
+    return BigInt(this.hoursOf(holding).length) * holding.gpuCount * holding.priceAssets;
   }
 
-  /** The part of `paidAssets` that is for delivered hours. */
-  deliveredAssets({ series, rightId, gpuCount, priceAssets }: Holding): bigint {
-    const hours = hoursOf(...series.spanOf(rightId));
-    return sum(hours.map((hourAt) => this.deliveredOf(series, hourAt, gpuCount * priceAssets)));
+  /** What a second-hand buyer risks on a GPU-hour: all that it paid above the first price, up to the refund cap. */
+  premiumAssets({ series, rightId, priceAssets }: Holding): bigint {
+    if (!series.isForward(rightId)) return 0n;
+    const capAssets = (series.forwardAssets * series.terms.service.refundCapBps) / 10_000n;
+    const aboveAssets = (priceAssets < capAssets ? priceAssets : capAssets) - series.forwardAssets;
+    return aboveAssets > 0n ? aboveAssets : 0n;
   }
 
-  /** What a lot has delivered in hours that are over and not settled. */
+  /**
+   * The part of `paidAssets` that is for delivered hours: at most, by the lot's time in each run, or at least, by its
+   * time in each hour.
+   */
+  deliveredAssets(holding: Holding, bound: "most" | "least"): bigint {
+    const { series, gpuCount, priceAssets, allocationId } = holding;
+    const use = this.uses.get(allocationId ?? 0n);
+    const allCount = use?.gpuCount ?? gpuCount;
+    const fineOf = (hourAt: number) =>
+      this.fineShareOf(series, hourAt, bound) * (allCount - BigInt(use?.proven.get(hourAt) ?? 0));
+    return (sum(this.hoursOf(holding).map(fineOf)) * gpuCount * priceAssets) / (allCount * FINE);
+  }
+
+  /** What a lot has delivered at least, in hours that are over and not settled. */
   earnedAssets(lotId: number): bigint {
-    const now = this.stage.clock.now();
+    const overAt = this.stage.clock.now() - HOUR;
     const own = this.series.filter((series) => series.lotId === lotId);
-    return sum(
-      own.flatMap((series) =>
-        [...series.paidAssets]
-          .filter(([hourAt]) => hourAt >= series.settledUntilAt && hourAt + HOUR <= now)
-          .map(([hourAt, assets]) => this.deliveredOf(series, hourAt, assets)),
-      ),
+    return sum(own.map((series) => this.incomeAssets(series, overAt, "least")));
+  }
+
+  /** Whether a series may not sell an hour, because its lot is committed to a power event. */
+  isCommitted({ lotId, terms }: Series, hourAt: number): boolean {
+    return this.calls.some(
+      ({ isMining, fromAt, untilAt, commitments }) =>
+        (isMining || terms.service.flexibilityBps === 0n) &&
+        fromAt <= hourAt &&
+        hourAt < untilAt &&
+        [...commitments.values()].some((commitment) => commitment.lotId === lotId),
     );
   }
 
@@ -105,7 +172,16 @@ export class Ledger {
 
   private readonly notes = {
     SeriesIssued: ({ seriesId, terms }: Market.SeriesIssuedEvent.OutputObject) => {
-      this.series.unshift(new Series(seriesId, terms, this.stage, this.sheet));
+      this.series.unshift(new Series(seriesId, terms, this.nameOf(terms.seller), this.stage, this.sheet));
+    },
+    SeriesHosted: ({ seriesId, hostGpuCount }: Market.SeriesHostedEvent.OutputObject) => {
+      this.seriesOf(seriesId).hostGpuCount = hostGpuCount;
+    },
+    SalesPaused: ({ seriesId }: Market.SalesPausedEvent.OutputObject) => {
+      this.seriesOf(seriesId).isPaused = true;
+    },
+    SalesResumed: ({ seriesId }: Market.SalesResumedEvent.OutputObject) => {
+      this.seriesOf(seriesId).isPaused = false;
     },
     FloorSet: ({ seriesId, floor }: Market.FloorSetEvent.OutputObject) => {
       this.seriesOf(seriesId).floor = floor;
@@ -115,10 +191,20 @@ export class Ledger {
     },
     SeriesEnded: ({ seriesId, endAt }: Market.SeriesEndedEvent.OutputObject) => {
       const series = this.seriesOf(seriesId);
+      const isClosed = series.isAuctionOpen && this.stage.clock.now() >= series.terms.forward.closesAt;
+      hold(!isClosed, "an auction was cancelled after its close");
       series.edgesAt.add((series.endAt = Number(endAt)));
     },
-    DaySettled: ({ seriesId, dayAt }: Market.DaySettledEvent.OutputObject) => {
-      this.seriesOf(seriesId).settledUntilAt = Number(dayAt) + 24 * HOUR;
+    DaySettled: ({ seriesId, dayAt, result }: Market.DaySettledEvent.OutputObject) => {
+      const series = this.seriesOf(seriesId);
+      const lastAt = Number(dayAt) + DAY - HOUR;
+      const assets = result.spotAssets + result.forwardAssets - series.feeAssets;
+      hold(
+        assets + ROUNDING >= this.incomeAssets(series, lastAt, "least"),
+        "a seller was not paid for delivered hours",
+      );
+      hold(assets - ROUNDING <= this.incomeAssets(series, lastAt, "most"), "a seller was paid for missing hours");
+      [series.settledUntilAt, series.feeAssets] = [Number(dayAt) + DAY, 0n];
     },
     HoursBought: ({ buyer, rightId, gpuCount }: Market.HoursBoughtEvent.OutputObject) =>
       this.sell(buyer, rightId, gpuCount),
@@ -157,46 +243,102 @@ export class Ledger {
         for (const part of [{ untilIndex: index }, { fromIndex: index }])
           this.holdings.push({ ...holding, rightId: rightIdOf({ ...rightOf(rightId), ...part }) });
     },
-    RightListed: ({ listingId, listing }: Market.RightListedEvent.OutputObject) =>
-      this.listings.set(listingId, listing),
+    RightListed: ({ listingId, listing }: Market.RightListedEvent.OutputObject) => {
+      const { rightId, priceAssets } = listing;
+      const series = this.seriesOf(rightId);
+      const isCovered = series.isForward(rightId) || priceAssets <= series.firstAssets(rightId);
+      hold(isCovered, "a spot right is listed above its price");
+      this.listings.set(listingId, listing);
+    },
     RightResold: ({ listingId, buyer, gpuCount }: Market.RightResoldEvent.OutputObject) => {
       const { seller, rightId, priceAssets } = this.listings.get(listingId)!;
       for (const holding of this.take(seller, rightId, gpuCount))
-        this.holdings.push({ ...holding, who: this.nameOf(buyer), priceAssets });
+        this.hand({ ...holding, who: this.nameOf(buyer), priceAssets });
     },
     Allocated: ({ allocationId, seriesId, allocation, fromAt }: Market.AllocatedEvent.OutputObject) => {
       const series = this.seriesOf(seriesId);
-      this.allocated.set(allocationId, series);
+      const { user, rightId, gpuCount } = allocation;
+      const use = { id: allocationId, who: this.nameOf(user), series, rightId, gpuCount };
+      this.uses.set(allocationId, { ...use, untilAt: series.spanOf(rightId)[1], proven: new Map(), devices: [] });
       series.edgesAt.add(Number(fromAt));
-      for (const holding of this.take(allocation.user, allocation.rightId, allocation.gpuCount))
-        this.holdings.push({ ...holding, allocationId });
+      for (const holding of this.take(user, rightId, gpuCount)) this.holdings.push({ ...holding, allocationId });
     },
     DevicesAssigned: ({ allocationId, fromAt, untilAt, deviceIndexes }: Market.DevicesAssignedEvent.OutputObject) => {
-      const { tally, terms } = this.allocated.get(allocationId)!;
-      const places = [...deviceIndexes].map((index) => Number(index - terms.firstDeviceIndex));
-      tally.assign(Number(fromAt), Number(untilAt), places);
+      const use = this.uses.get(allocationId)!;
+      [use.assignedAt, use.devices] = [Number(fromAt), [...deviceIndexes].map(Number)];
+      use.series.assign(Number(fromAt), Number(untilAt), use.devices);
     },
-    RightRefunded: ({ holder, rightId, allocationId, gpuCount }: Market.RightRefundedEvent.OutputObject) => {
-      if (allocationId === 0n) this.take(holder, rightId, gpuCount);
-      else this.holdings = this.holdings.filter((holding) => holding.allocationId !== allocationId);
+    Extended: ({ allocationId, nextId }: Market.ExtendedEvent.OutputObject) => {
+      this.uses.get(allocationId)!.next = this.uses.get(nextId)!;
+    },
+    FeeWaived: ({ allocationId }: Market.FeeWaivedEvent.OutputObject) => {
+      this.uses.get(allocationId)!.isWaived = true;
+    },
+    HourProven: ({ allocationId, hourAt, missingGpuSec }: Market.HourProvenEvent.OutputObject) => {
+      const { series, rightId, proven } = this.uses.get(allocationId)!;
+      const [fromAt, count] = [Number(hourAt), Number(missingGpuSec) / HOUR];
+      proven.set(fromAt, (proven.get(fromAt) ?? 0) + count);
+      series.sell(rightId, BigInt(-count), [fromAt, fromAt + HOUR]);
+      series.provenCounts.set(fromAt, (series.provenCounts.get(fromAt) ?? 0) + count);
+    },
+    Stopped: ({ allocationId, fromAt, untilAt, feeAssets, isComplaint }: Market.StoppedEvent.OutputObject) => {
+      const use = this.uses.get(allocationId)!;
+      const span: [number, number] = [Number(fromAt), Number(untilAt)];
+      [use.stoppedAt, use.returnedUntilAt] = span;
+      if (fromAt < untilAt) use.series.sell(use.rightId, -use.gpuCount, span);
+      use.series.free(...span, use.devices);
+      if (isComplaint) this.burnedAssets += feeAssets;
+      else use.series.feeAssets += feeAssets;
+      this.holdings = this.holdings.filter((holding) => this.hoursOf(holding).length > 0);
+    },
+    RestRefunded: ({ allocationId }: Market.RestRefundedEvent.OutputObject) => {
+      this.restId = allocationId;
+    },
+    RightRefunded: ({ holder, rightId, allocationId, gpuCount, refund }: Market.RightRefundedEvent.OutputObject) => {
+      const isPriceOnly = refund.indexAssets + refund.penaltyAssets === 0n;
+      hold(isPriceOnly || this.seriesOf(rightId).isForward(rightId), "a spot right returned more than its price");
+      if (this.uses.get(allocationId)?.stoppedAt !== undefined) return;
+      const id = this.restId ?? allocationId;
+      this.restId = undefined;
+      if (id === 0n) this.take(holder, rightId, gpuCount);
+      else this.holdings = this.holdings.filter((holding) => holding.allocationId !== id);
     },
   };
 
-  private deliveredOf(series: Series, hourAt: number, assets: bigint): bigint {
-    const upCount = hourAt < series.endAt ? this.gpus.upCount(series.lotId, hourAt) : 0;
-    return (assets * BigInt(upCount)) / BigInt(GPU_COUNT);
+  /** The price of the delivered hours of a series that are not settled, up to one that is included. */
+  private incomeAssets(series: Series, lastAt: number, bound: "most" | "least"): bigint {
+    let fineAssets = 0n;
+    for (const [hourAt, assets] of series.paidAssets)
+      if (hourAt >= series.settledUntilAt && hourAt <= lastAt)
+        fineAssets += assets * this.fineShareOf(series, hourAt, bound);
+    return fineAssets / FINE;
+  }
+
+  /** The part of an hour's sold time that the lot's meter shows as delivered. GPUs that are not sold may be off. */
+  private fineShareOf(series: Series, hourAt: number, bound: "most" | "least"): bigint {
+    const soldCount = series.soldCounts.get(hourAt) ?? 0;
+    if (hourAt >= series.endAt || soldCount === 0) return 0n;
+    if (!this.gpus.isTouched(series.lotId)) return FINE;
+    const hours = bound === "most" ? series.runOf(hourAt) : [hourAt];
+    const upCount = hours.reduce((count, at) => count + this.gpus.upCount(series.lotId, at), 0);
+    const fine = (FINE * BigInt(upCount)) / BigInt(soldCount * hours.length);
+    return fine < FINE ? fine : FINE;
   }
 
   private sell(buyer: string, rightId: bigint, gpuCount: bigint): void {
     const series = this.seriesOf(rightId);
     series.sell(rightId, gpuCount);
-    this.holdings.push({
-      who: this.nameOf(buyer),
-      series,
-      rightId,
-      gpuCount,
-      priceAssets: series.firstAssets(rightId),
-    });
+    this.hand({ who: this.nameOf(buyer), series, rightId, gpuCount, priceAssets: series.firstAssets(rightId) });
+  }
+
+  private hand(holding: Holding): void {
+    const { hostGpuCount } = holding.series;
+    hold(holding.gpuCount % (hostGpuCount ?? 1n) === 0n, "a part of a host was sold");
+    hold(
+      hostGpuCount === undefined || HOSTED_BUYERS.includes(holding.who),
+      "a series was sold past its list of buyers",
+    );
+    this.holdings.push(holding);
   }
 
   /** Removes `gpuCount` GPUs from a holder's right, and returns them with their prices. */

@@ -1,7 +1,7 @@
 import { HOUR } from "../../contracts/capital-stage.ts";
 import type { Game } from "../game.ts";
-import { first } from "../move.ts";
-import { UNIT, type Person } from "../stage.ts";
+import { first, one } from "../move.ts";
+import { DEALERS, UNIT, type Person } from "../stage.ts";
 import { send } from "./sending.ts";
 import { nextHourAt, type Series } from "./series.ts";
 
@@ -19,6 +19,16 @@ export function floorOf(price: Price, power: "cheap power" | "dear evenings") {
     minAssets: LEAST_PRICES[price],
     centsPerMWh: Array.from({ length: 24 }, (_, hour) => (isFree ? 0 : centsAt(hour))),
   };
+}
+
+export const buyer = one("customer", "customer", "customer", "trader", "borrower", "operator");
+
+export const marketOf = ({ stage }: Game, who: Person) => stage.compute.connect(stage.people[who]);
+
+/** The present operator of a lot, if it is somebody who deals in hours. */
+export async function operatorOf({ stage }: Game, lotId: number): Promise<Person | undefined> {
+  const { operator } = await stage.registry.lot(lotId);
+  return DEALERS.find((who) => stage.people[who].address === operator);
 }
 
 /** The first hour of a series that can be bought. */

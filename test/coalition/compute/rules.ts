@@ -38,15 +38,22 @@ const devicesOf = ({ terms }: Series) => [terms.firstDeviceIndex, terms.firstDev
 
 /** Checks the rules that must hold after every transaction of the market or of a programme. */
 export function checkBooks(ledger: Ledger, terms: readonly Term[], balances: { compute: bigint; power: bigint }): void {
-  let owedAssets = ledger.offeredAssets();
+  let owedAssets = ledger.offeredAssets() + ledger.burnedAssets;
   for (const series of ledger.series) {
     checkCapacity(series, ledger.series, terms);
     checkUnits(series);
     const { escrow, bond, refund, locked } = series.status;
     hold(bond() >= locked(), "a bond does not cover the worst refund");
+    hold(series.settledUntilAt < series.endAt || escrow() === 0n, "a series that is settled holds escrow");
     owedAssets += escrow() + bond() + refund();
   }
   hold(balances.compute === owedAssets, `the market has ${balances.compute} and owes ${owedAssets}`);
+  for (const { fromAt, untilAt, commitments } of ledger.calls)
+    for (const { lotId, leaseCount } of commitments.values())
+      for (const later of terms.slice(leaseCount)) {
+        const isTwice = later.lotId === lotId && overlap([fromAt, untilAt], [later.fromAt, later.untilAt]);
+        hold(!isTwice, "a lease has hours that are committed to a power event");
+      }
   const escrowAssets = ledger.calls.reduce((sum, { escrow }) => sum + escrow(), 0n);
   hold(balances.power === escrowAssets, `the programmes have ${balances.power} and owe ${escrowAssets}`);
 }
@@ -59,13 +66,13 @@ function checkCapacity(series: Series, all: readonly Series[], terms: readonly T
   }
   for (const { lotId, fromAt, untilAt } of terms)
     hold(lotId !== series.lotId || !overlap(timeOf(series), [fromAt, untilAt]), "a lease has hours that are issued");
-  hold(series.tally.overUnits === 0, "an hour of a device was sold or assigned twice");
 }
 
-function checkUnits({ status, terms, tally, startAt, endAt, settledUntilAt }: Series): void {
+function checkUnits(series: Series): void {
+  const { status, terms, startAt, endAt, settledUntilAt } = series;
   const { issued, free, held, used, retired, lapsed } = status;
   const unitsOf = (fromAt: number, untilAt: number) => BigInt(hoursOf(fromAt, untilAt).length) * terms.gpuCount;
-  const soldUnits = hoursOf(settledUntilAt, endAt).reduce((sum, hourAt) => sum + BigInt(tally.soldAt(hourAt)), 0n);
+  const soldUnits = hoursOf(settledUntilAt, endAt).reduce((sum, hourAt) => sum + BigInt(series.soldAt(hourAt)), 0n);
   hold(issued() === unitsOf(startAt, Number(terms.untilAt)), "a series issued other hours than its devices have");
   hold(
     issued() === free() + held() + used() + retired() + lapsed(),
@@ -75,12 +82,23 @@ function checkUnits({ status, terms, tally, startAt, endAt, settledUntilAt }: Se
   hold(free() === unitsOf(settledUntilAt, endAt) - soldUnits, "other hours are free than are not sold");
 }
 
-/** Checks a sale of this block against evidence, floor and cap. The status of the series must be fresh. */
-export async function checkSale(stage: CoalitionStage, series: Series, rightId: bigint): Promise<void> {
-  const { registry, index, clock } = stage;
+/** Checks that a series was open for the purchase or the bid of this block. */
+export async function checkOpen(stage: CoalitionStage, ledger: Ledger, series: Series, rightId: bigint): Promise<void> {
+  const { registry, people } = stage;
+  const { lotId, terms } = series;
+  hold((await registry.evidenceClass(lotId)) >= terms.minEvidenceClass, "hours of a lot without evidence were sold");
+  hold(!series.isPaused, "hours were sold while sales are paused");
+  const isFollowed = (await registry.lot(lotId)).operator === people[series.operator].address;
+  hold(isFollowed, "hours were sold at the floor of a lot's former operator");
+  const isCommitted = hoursOf(...series.spanOf(rightId)).some((hourAt) => ledger.isCommitted(series, hourAt));
+  hold(!isCommitted, "hours were sold that are committed to a power event");
+}
+
+/** Checks a sale of this block against floor and cap. The status of the series must be fresh. */
+export async function checkPrice(stage: CoalitionStage, series: Series, rightId: bigint): Promise<void> {
+  const { registry, clock } = stage;
   const { lotId, terms, floor, status } = series;
   const priceAssets = series.firstAssets(rightId);
-  hold((await registry.evidenceClass(lotId)) >= terms.minEvidenceClass, "hours of a lot without evidence were sold");
   hold(priceAssets <= terms.pricing.capAssets, "hours were sold above the cap");
   hold(priceAssets >= floor.minAssets, "hours were sold below the seller's least price");
   const hours = hoursOf(...series.spanOf(rightId));
@@ -89,9 +107,14 @@ export async function checkSale(stage: CoalitionStage, series: Series, rightId: 
   const powerAssets = (cents * status.gpuHourWh() * UNIT) / BigInt(hours.length * 100 * 1e6);
   hold(priceAssets >= powerAssets, "hours were sold below the cost of their power");
   if (BigInt(await registry.lienHolder(lotId)) === 0n) return;
-  const today = clock.now() - (clock.now() % DAY);
+  const leastAssets = (await weekIndexAssets(stage, clock.now())) / 2n;
+  hold(priceAssets >= leastAssets, "hours of a pledged lot were sold below half of the index");
+}
+
+/** The mean index of the seven days before a time's day; 0 if none is fixed. */
+export async function weekIndexAssets({ index }: CoalitionStage, timeAt: number): Promise<bigint> {
+  const today = timeAt - (timeAt % DAY);
   const week = await Promise.all([1, 2, 3, 4, 5, 6, 7].map((back) => index.rateWad(id(MODEL), today - back * DAY)));
   const fixed = week.filter((rateWad) => rateWad > 0n);
-  const meanAssets = fixed.reduce((sum, rateWad) => sum + rateWad, 0n) / 10n ** 12n / BigInt(fixed.length || 1);
-  hold(priceAssets >= meanAssets / 2n, "hours of a pledged lot were sold below half of the index");
+  return fixed.reduce((sum, rateWad) => sum + rateWad, 0n) / 10n ** 12n / BigInt(fixed.length || 1);
 }

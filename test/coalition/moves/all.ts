@@ -11,11 +11,13 @@ import { PRICE_MOVES } from "./prices.ts";
 import { SURETY_MOVES } from "./surety.ts";
 import { TIME_MOVES } from "./time.ts";
 import { TRADE_MOVES } from "./trade.ts";
+import { USE_MOVES } from "./uses.ts";
 
 /** The moves in the compute market and the power programmes. */
 export const COMPUTE_MOVES: Readonly<Record<string, Kind>> = {
   ...ISSUE_MOVES,
   ...HOUR_MOVES,
+  ...USE_MOVES,
   ...PRICE_MOVES,
   ...POWER_MOVES,
 };

@@ -2,23 +2,20 @@ import { HOUR } from "../../contracts/capital-stage.ts";
 import { elapse } from "../actors/watching.ts";
 import { clear, refund, settleHours } from "../compute/keeper.ts";
 import type { Holding } from "../compute/ledger.ts";
-import { buy, openAt, withSeries } from "../compute/offers.ts";
+import { buy, buyer, marketOf, openAt, withSeries } from "../compute/offers.ts";
 import { forbid, hold } from "../compute/rules.ts";
 import { send } from "../compute/sending.ts";
 import { nextHourAt } from "../compute/series.ts";
 import type { Game } from "../game.ts";
 import { first, kind, one } from "../move.ts";
 import { refused } from "../refusal.ts";
-import { UNIT, type Person } from "../stage.ts";
+import { UNIT } from "../stage.ts";
 
 // The customer and the operator's friends buy hours in every way, pass them on and use them; anyone settles them, early
 // or late.
 
-const buyer = one("customer", "customer", "customer", "trader", "borrower", "operator");
 const LIMITS = { low: 2n * UNIT, fair: 7n * UNIT, high: 10n * UNIT };
 const limit = one("low", "fair", "high", "high");
-
-const marketOf = ({ stage }: Game, who: Person) => stage.compute.connect(stage.people[who]);
 
 /** Tries `act` on each right that still has future hours, newest first, and passes it the span of those hours. */
 function withRight(game: Game, act: (holding: Holding, fromAt: number, untilAt: number) => Promise<unknown>) {
@@ -34,7 +31,7 @@ export const HOUR_MOVES = {
   /** The move also tries two purchases that must fail: an hour that has begun, and one GPU more than is free. */
   "buy hours": kind(
     16,
-    [buyer, one(0, 0, 2, 17), one(1, 4, 30), one<number | "all">(1, 3, "all")],
+    [buyer, one(0, 0, 2, 17), one(1, 4, 30), one<number | "all">(1, 2, 3, "all")],
     (game, who, skipped, hours, gpus) =>
       withSeries(game, async (series) => {
         const fromAt = openAt(game, series) + skipped * HOUR;
@@ -109,6 +106,8 @@ export const HOUR_MOVES = {
       const { compute, clock } = game.stage;
       const [fromAt] = series.spanOf(rightId);
       if (allocationId === undefined || fromAt <= nextHourAt(clock.now()) || fromAt >= series.endAt) return false;
+      const { assignedAt, stoppedAt } = game.books.ledger.uses.get(allocationId)!;
+      if (assignedAt !== undefined || stoppedAt !== undefined) return false;
       await elapse(game, fromAt - HOUR - clock.now());
       await send(game, () => compute.assign(allocationId));
       return forbid(compute.assign(allocationId), "an allocation got devices twice");
@@ -120,9 +119,8 @@ export const HOUR_MOVES = {
   ),
   refund: kind(8, [], (game) =>
     first(game.books.ledger.holdings, async (holding) => {
-      const { series, rightId } = holding;
-      const [fromAt, untilAt] = series.spanOf(rightId);
-      const isOver = fromAt >= series.endAt || Math.min(untilAt, series.endAt) <= series.settledUntilAt;
+      const { endAt, settledUntilAt } = holding.series;
+      const isOver = game.books.ledger.hoursOf(holding).every((hourAt) => hourAt < settledUntilAt || hourAt >= endAt);
       return isOver && refund(game, holding);
     }),
   ),

@@ -1,6 +1,6 @@
 import { HOUR } from "../../contracts/capital-stage.ts";
 import { elapse } from "../actors/watching.ts";
-import { buy, openAt, withSeries } from "../compute/offers.ts";
+import { buy, marketOf, openAt, operatorOf, withSeries } from "../compute/offers.ts";
 import { hold } from "../compute/rules.ts";
 import { send } from "../compute/sending.ts";
 import { nextHourAt, type Series } from "../compute/series.ts";
@@ -22,7 +22,7 @@ async function postedOf({ stage }: Game, series: Series): Promise<bigint> {
 }
 
 /** The posted price at a later time, if nobody does anything until then. */
-function postedAt(game: Game, series: Series, timeAt: number): Promise<bigint> {
+export function postedAt(game: Game, series: Series, timeAt: number): Promise<bigint> {
   return game.stage.clock.foresee(timeAt, () => postedOf(game, series));
 }
 
@@ -53,6 +53,8 @@ export const PRICE_MOVES = {
     withRunning(game, async (series, edgeAt) => {
       const { clock } = game.stage;
       const isBefore = offsetSec < 0;
+      // The keeper records whether a series may sell, as a purchase would.
+      await send(game, () => game.stage.compute.reprice(series.id));
       const [now, next] = [await postedOf(game, series), await postedAt(game, series, edgeAt + HOUR - 1)];
       if (edgeAt + offsetSec > clock.now()) await elapse(game, edgeAt + offsetSec - clock.now());
       hold((await postedOf(game, series)) === (isBefore ? now : next), "the price changed inside an hour");
@@ -65,16 +67,35 @@ export const PRICE_MOVES = {
   /** The seller keeps hours from the market: it takes the later ones back, or leaves no bond for them. */
   withhold: kind(3, [one("hours", "bond")], (game, what) =>
     withRunning(game, async (series, fromAt) => {
-      const seller = game.stage.compute.connect(game.person("operator"));
+      const seller = marketOf(game, series.seller);
       const without = await postedAt(game, series, fromAt + HOUR);
       await game.read();
       const spareAssets = series.status.bond() - series.status.locked();
       await send(game, () =>
         what === "hours"
           ? seller.reclaim(series.id, fromAt + 2 * HOUR)
-          : seller.withdrawBond(series.id, spareAssets, game.person("operator")),
+          : seller.withdrawBond(series.id, spareAssets, game.person(series.seller)),
       );
       hold((await postedAt(game, series, fromAt + HOUR)) <= without, "withholding hours raised the price");
+    }),
+  ),
+  /** Sales stop, by a pause or because boards are swapped. A friend must not find the hours cheaper afterwards. */
+  "close the market": kind(3, [one("pause", "pause", "swap")], (game, how) =>
+    withRunning(game, async (series, fromAt) => {
+      const { id: seriesId, lotId } = series;
+      const operator = await operatorOf(game, lotId);
+      if (operator === undefined || series.isPaused) return false;
+      if (how === "swap") await game.compare(() => game.books.hardware.swap(lotId));
+      await send(game, () => marketOf(game, operator)[how === "swap" ? "doubt" : "pause"](seriesId));
+      const isKept = (await postedAt(game, series, fromAt + 2 * HOUR)) === (await postedOf(game, series));
+      hold(isKept, "the price moved while nobody could buy");
+      return true;
+    }),
+  ),
+  "open the market": kind(8, [], (game) =>
+    withSeries(game, async ({ id: seriesId, lotId, isPaused }) => {
+      const operator = isPaused ? await operatorOf(game, lotId) : undefined;
+      return operator !== undefined && send(game, () => marketOf(game, operator).resume(seriesId));
     }),
   ),
   /** Only the honest customer's forward purchases may count in a valuation, whatever the accomplices bid. */
