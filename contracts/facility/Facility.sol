@@ -163,8 +163,8 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     }
 
     /// @notice Ends funding, if at least one draw was made and no listed lot is missing: when no more can be drawn,
-    /// when the sponsor calls, or from the first payment date on. Undrawn escrow fills the reserve as far as agreed; the
-    /// rest goes back to the classes as principal, in proportion to theirs.
+    /// when the sponsor calls, or from the first payment date on. Undrawn escrow fills the reserve as far as agreed;
+    /// the rest goes back to the classes as principal, in proportion to theirs.
     function startPerforming() external nonReentrant {
         Raise.startPerforming(_book);
     }
@@ -352,8 +352,8 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return _book.bonds;
     }
 
-    /// @notice Whether an auction's surplus, the price beyond the classes' claim, goes to the lot's operator. It does in
-    /// a facility of `createWithTerms`; in any other it is the residual class's.
+    /// @notice Whether an auction's surplus, the price beyond the classes' claim, goes to the lot's operator. It does
+    /// in a facility of `createWithTerms`; in any other it is the residual class's.
     function paysSurplus() external view returns (bool) {
         return _book.paysSurplus;
     }

@@ -302,8 +302,8 @@ library Books {
         return book.state >= State.Performing && book.state <= State.Enforcement;
     }
 
-    /// @dev Whether the classes can still get back what they paid in, because nothing was drawn, or because a listed lot
-    /// is missing and the sponsor has not been paid.
+    /// @dev Whether the classes can still get back what they paid in, because nothing was drawn, or because a listed
+    /// lot is missing and the sponsor has not been paid.
     function isRefundable(Book storage book) internal view returns (bool) {
         State state = book.state;
         return

@@ -270,8 +270,8 @@ library Payments {
         (book.rentAssets, book.reserveAssets, book.trappedAssets) = (0, reserveAssets, 0);
     }
 
-    /// @dev Moves what the list would pay the residual class into the principal account, up to the deficiency. Otherwise
-    /// a lessee that pays late would turn that account into the residual class's income.
+    /// @dev Moves what the list would pay the residual class into the principal account, up to the deficiency.
+    /// Otherwise a lessee that pays late would turn that account into the residual class's income.
     function _refill(Book storage book, Line memory residual) private returns (uint256 assets) {
         (assets, residual.paidAssets) = Waterfall.pay(book.deficiencyAssets, residual.paidAssets);
         residual.dueAssets = residual.paidAssets;

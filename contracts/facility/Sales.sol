@@ -154,8 +154,8 @@ library Sales {
         return book.reserveAssets + book.priceAssets + book.waitingPriceAssets();
     }
 
-    /// @dev The most that the classes can claim of a lot's value: the debt and the residual class's principal, less what
-    /// is set off.
+    /// @dev The most that the classes can claim of a lot's value: the debt and the residual class's principal, less
+    /// what is set off.
     function _claimAssets(Book storage book) private view returns (uint256) {
         return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, _setOffAssets(book));
     }

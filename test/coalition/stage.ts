@@ -153,12 +153,15 @@ export async function coalitionStage(isListed: boolean) {
   await system.fixYesterday(REFERENCE_CENTS);
   await system.report();
   for (const who of RATED) await system.rate(people[who].address);
-  for (const [deal, { facility, tokens: classes }] of deals.entries()) {
-    const lotId = PLANNED_LOTS[deal]![0]!;
+  for (const [deal, { facility, tokens: classes, listed }] of deals.entries()) {
+    // A raise can fail until every listed lot is pledged, and the histories begin after that.
+    const lotIds = listed.length === 0 ? [PLANNED_LOTS[deal]![0]!] : listed.map(({ terms }) => Number(terms.lotId));
     await facility.startFunding();
-    await registry.connect(operator).offerLien(lotId, facility);
-    await facility.connect(operator).draw(lotId, advanceOf(lotId) / 10n);
-    await system.valuation.appraise(facility, [lotId]);
+    for (const lotId of lotIds) {
+      await registry.connect(operator).offerLien(lotId, facility);
+      await facility.connect(operator).draw(lotId, advanceOf(lotId) / 10n);
+    }
+    await system.valuation.appraise(facility, lotIds);
     await classes[A]!.connect(people.seniorHolder).transfer(people.trader, GROUPS_SENIOR);
   }
 

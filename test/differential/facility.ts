@@ -65,8 +65,8 @@ const EVENTS = [
   "residual loss",
 ];
 
-/** Thirty seeds that together show all of these. */
-const SEEDS = [...Array.from({ length: 26 }, (_, place) => place + 1), 29, 37, 43, 64];
+/** Seeds that together show all of these. */
+const SEEDS = [...Array.from({ length: 26 }, (_, place) => place + 1), 29, 37, 43, 64, 66];
 
 async function createLane(): Promise<Lane> {
   const world = await createWorld();

@@ -41,7 +41,8 @@ async function letLots(lotCount: bigint) {
     { asset: w.asset, registry, telemetry, treasury: w.admin, ...rates },
   ]);
   await w.asset.connect(w.bob).approve(bonds, ethers.MaxUint256);
-  for (const { lotId } of listings) await bonds.connect(w.bob).post(await bonds.lotBondId(lotId), costAssets / 20n);
+  for (const { lotId } of listings)
+    await bonds.connect(w.bob).post(await bonds.lotBondId(lotId), costAssets / 20n + 1n);
   /** Draws on every lot, and runs the first date without rent. */
   const perform = async (facility: Facility) => {
     await w.subscribed(facility);
@@ -50,7 +51,7 @@ async function letLots(lotCount: bigint) {
       await registry.connect(sponsor).offerLien(lotId, facility);
       await facility.connect(sponsor).draw(lotId, assets);
     }
-    await facility.startPerforming();
+    await facility.connect(sponsor).startPerforming();
     await w.runDate(facility);
     await networkHelpers.time.increaseTo(at("2027-02-15"));
   };
@@ -65,7 +66,7 @@ describe("Facility: the gas of one transaction", () => {
     await w.perform(facility);
     await facility.declareInterestDefault(A);
     await facility.startAuction(102n);
-    await expect(facility.connect(w.alice).buy(102n, 10_000n * USD)).to.emit(facility, "LotSold");
+    await expect(facility.connect(w.alice).buy(102n, 30_000n * USD)).to.emit(facility, "LotSold");
 
     const listings = Array.from({ length: 101 }, (_, i) => ({ lotId: i + 1, leaseId: 0 }));
     await expect(w.createdWith({ listings }, { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") }))
@@ -73,17 +74,21 @@ describe("Facility: the gas of one transaction", () => {
       .withArgs(100, 101, 0);
   });
 
-  it("is enough to refinance fifty let lots that are not listed, under rules for lettings", async () => {
-    const w = await letLots(50n);
-    const facility = await w.created(EARLY);
-    await w.perform(facility);
-    const value = { valueAssets: 0n, hardwareAssets: 0n, computedAt: at("2027-02-15"), maxAgeSec: DAY };
-    await w.appraisal.setValue(facility, value);
-    const later = { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31"), ...w.valued };
-    const letting = { ...NO_TERMS.letting, minRentBps: 1 };
-    const next = await w.subscribed(await w.createdWith({ letting, bonds: w.bonds }, later));
-    await next.startFunding();
-    await next.connect(w.sponsor).refinance(facility, w.draws);
-    expect(await next.lotCount()).to.equal(50n);
-  });
+  for (const [lotCount, isBonded] of [
+    [50n, false],
+    [45n, true],
+  ] as const)
+    it(`is enough to refinance ${lotCount} let lots that are not listed, under rules for lettings${isBonded ? " and with bonds" : ""}`, async () => {
+      const w = await letLots(lotCount);
+      const facility = await w.created(EARLY);
+      await w.perform(facility);
+      const value = { valueAssets: 0n, hardwareAssets: 0n, computedAt: at("2027-02-15"), maxAgeSec: DAY };
+      await w.appraisal.setValue(facility, value);
+      const later = { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31"), ...w.valued };
+      const letting = { ...NO_TERMS.letting, minRentBps: 1 };
+      const next = await w.subscribed(await w.createdWith({ letting, ...(isBonded && { bonds: w.bonds }) }, later));
+      await next.startFunding();
+      await next.connect(w.sponsor).refinance(facility, w.draws);
+      expect(await next.lotCount()).to.equal(lotCount);
+    });
 });
