@@ -53,8 +53,8 @@ import {IWindows} from "./IWindows.sol";
 ///   time has passed.
 /// - Covers pay a creditor that states its exposure, as a facility does, no more than that.
 /// - If a creditor also states its seniors' loss, the covers' money is pending here until that loss is final. It then
-///   pays the loss, and the rest returns to the insurers. An operator can make a duplicate at will; this way the
-///   covers pay it nothing, also not as the holder of the residual class.
+///   pays the loss, and the rest returns to the insurers. Such a creditor's covers owe nothing for a duplicate that no
+///   auditor has attested, because an operator can make one at will.
 ///
 /// Roles
 /// - The AccessManager restricts `slash` to contracts that decide faults. Anyone can slash for a duplicate.
@@ -150,6 +150,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     mapping(bytes32 lossId => Loss) public losses;
     mapping(bytes32 lossId => bool) private _isRuled; // decided by `slash`, not by the proof of a duplicate
     mapping(bytes32 lossId => Pending) private _pending;
+    mapping(bytes32 lossId => bool) private _isUnattested; // a duplicate that no auditor has seen
 
     event Opened(IERC20 indexed asset, Settings settings);
     event Posted(bytes32 indexed bondId, address indexed owner, uint256 assets, uint256 shares);
@@ -378,6 +379,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         require(loss.assets != 0, Bonds_NoLoss(lossId));
         uint256 leftAssets = Math.min(loss.assets, _exposureAssets(loss.injured));
         (bool isPending, ) = _ask(loss.injured, abi.encodeCall(ICreditor.seniorLossAssets, ()));
+        if (isPending && _isUnattested[lossId]) leftAssets = 0;
         Cover[] storage covers = _covers[loss.lotId];
         bool isRuled = _isRuled[lossId];
         uint256 coverIndex = loss.coverIndex;
@@ -593,6 +595,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         if (securedAssets > takenAssets) {
             takenAssets += _slashFor(duplicate, lienBondId, faultId, securedAssets - takenAssets);
         }
+        if (!tenures.isAttestedFault(lotId)) _isUnattested[lossIdOf(bondId, faultId)] = true;
         _owe(bondId, faultId, assets - takenAssets, duplicate.lienHolder, duplicate.provenAt);
     }
 

@@ -160,20 +160,23 @@ library Enforcement {
         if (priceAssets < lotsAssets) priceAssets = lotsAssets;
     }
 
-    /// @notice See `ICreditor.exposureAssets`. Rent does not count, because it can return to whoever paid it.
+    /// @notice See `ICreditor.exposureAssets`. Rent does not count, because it can return to whoever paid it, nor does
+    /// the escrow, which can still be drawn.
     function exposureAssets(Book storage book) external view returns (uint256 assets) {
         uint256 heldAssets = Math.saturatingSub(IERC20(book.asset).balanceOf(address(this)), book.ledgerAssets());
         if (book.state == State.Closed) {
             for (uint256 i = 0; i < book.classes.length; ++i) assets += book.unpaidAssets[i];
         } else {
             assets = book.claimAssets();
-            heldAssets += book.capitalAssets();
+            heldAssets += book.capitalAssets() - book.escrowAssets;
         }
         return Math.saturatingSub(assets, heldAssets);
     }
 
-    /// @notice See `ICreditor.seniorLossAssets`. It is final after the close, or once the seniors are repaid.
+    /// @notice See `ICreditor.seniorLossAssets`. It is final after the close, once the seniors are repaid, and once
+    /// a raise has failed.
     function seniorLossAssets(Book storage book) external view returns (uint256 assets) {
+        if (book.state == State.Refunding) return 0;
         if (book.state != State.Closed) return book.isPaying() && book.seniorOwedAssets() == 0 ? 0 : LOSS_OPEN;
         for (uint256 i = 0; i + 1 < book.classes.length; ++i) assets += book.unpaidAssets[i];
         uint256 foundAssets = Math.saturatingSub(IERC20(book.asset).balanceOf(address(this)), book.ledgerAssets());

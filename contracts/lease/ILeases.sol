@@ -525,6 +525,7 @@ interface ILeases {
 
     /// @notice Ends the lessee's options to buy the lot and to prolong the lease, for the buyer of a lot that is sold
     /// to pay its creditors. Only the holder of the lot's lien may call, and not once the lessee has bought the lot.
+    /// Where a factory is set, the holder must be one of its facilities.
     function endOptions(LeaseId leaseId) external;
 
     /// @notice Ends a lease's options, and the lease itself within 30 days and without a fee, for the buyer of a lot

@@ -131,6 +131,10 @@ library Invoice {
         }
         ITelemetry.Meter memory from = _meterAt(telemetry, terms.lotId, Math.min(p.fromAt, meteredUntilAt));
         ITelemetry.Meter memory to = _meterAt(telemetry, terms.lotId, meteredUntilAt);
+        // No report can have named a new lot in a period that the oracles missed altogether.
+        if (to.gpuCount == 0 && _excusedGpuSec(p, telemetry, 1, meteredUntilAt) >= span.periodSec) {
+            to.gpuCount = registry.lot(terms.lotId).gpuCount;
+        }
         uint256 gpuSec = _curtailedGpuSec(p, terms.lotId, to.gpuCount, to.curtailedGpuSec - from.curtailedGpuSec);
         gpuSec += _excusedGpuSec(p, telemetry, to.gpuCount, meteredUntilAt);
         to.curtailedGpuSec = from.curtailedGpuSec + uint64(gpuSec);

@@ -95,7 +95,7 @@ library LeaseEnds {
         IRegistry registry
     ) external {
         checkCreditor(terms.lotId, factory, registry);
-        endOptions(terms, status.purchaser, leaseId, registry);
+        endOptions(terms, status.purchaser, leaseId, factory, registry);
         _cut(terms, status, block.timestamp - (block.timestamp % EPOCH_SEC) + SUBORDINATE_SEC);
         emit ILeases.SubordinateEnded(leaseId, status.endAt, status.endCount);
     }
@@ -182,10 +182,18 @@ library LeaseEnds {
     }
 
     /// @notice Ends the lessee's options, for the holder of the lot's lien that sells the lot.
-    function endOptions(ILeases.Terms storage terms, address purchaser, LeaseId leaseId, IRegistry registry) public {
+    function endOptions(
+        ILeases.Terms storage terms,
+        address purchaser,
+        LeaseId leaseId,
+        address factory,
+        IRegistry registry
+    ) public {
         address holder = registry.lienHolder(terms.lotId);
         require(msg.sender == holder, ILeases.Lease_NotLienHolder(leaseId, msg.sender, holder));
         require(purchaser == address(0), ILeases.Lease_Bought(leaseId, purchaser));
+        // An operator can give the lien to a wallet of its own.
+        if (factory != address(0)) checkCreditor(terms.lotId, factory, registry);
         (terms.exit.purchaseAssets, terms.exit.renewalPeriodCount) = (0, 0);
         emit ILeases.OptionsEnded(leaseId);
     }

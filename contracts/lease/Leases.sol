@@ -414,10 +414,10 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     }
 
     /// @inheritdoc ILeases
-    /// @dev Errors: Lease_Unknown, Lease_NotLienHolder, Lease_Bought.
+    /// @dev Errors: Lease_Unknown, Lease_NotLienHolder, Lease_NotCreditor, Lease_Bought.
     function endOptions(LeaseId leaseId) external {
         Lease storage l = _known(leaseId);
-        LeaseEnds.endOptions(l.terms, l.status.purchaser, leaseId, registry);
+        LeaseEnds.endOptions(l.terms, l.status.purchaser, leaseId, factory, registry);
     }
 
     /// @inheritdoc ILeases

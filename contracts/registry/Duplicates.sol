@@ -15,10 +15,10 @@ import {Binding, Book, Former, Kept, Lien, LienEnd, RegistryBooks, Sale, Standin
 /// Who is at fault
 /// - A lien binds every root that has level 1 at any time while it is held. Another lot that takes in a bound device is
 ///   at fault, whatever the levels. No swap, expiry, revocation or freeze ends a binding.
-/// - Otherwise a device must be in two lots at once, of which one has level 1 in force. At fault is the lot without
-///   level 2 in force if the other has it, then the lot without level 1 if the other has it, else the lot into which
-///   the device came later. A frozen lot has no level in force. A level that an auditor revokes still counts here for
-///   7 days, so that another auditor can attest it again.
+/// - Otherwise a device must be in two lots at once, of which one has level 1 in force or both are bound. At fault
+///   is the lot without level 2 in force if the other has it, then the lot without level 1 if the other has it, else
+///   the lot into which the device came later. A frozen lot has no level in force. A level that an auditor revokes
+///   still counts here for 7 days, so that another auditor can attest it again.
 /// - A lot answers for its former root for 30 days after a swap or its retirement, with the levels at the root's end,
 ///   and for a bound root until 30 days after the lien's end. So an operator cannot escape by a swap.
 ///
@@ -261,6 +261,8 @@ library Duplicates {
         require(!standing.isFrozen, RegistryBooks.Registry_Frozen(lotId));
         book.tenureAtFault[lotId] = _tenureAtFault(book, guilty, injured);
         book.tenureAtProof[lotId] = uint64(book.sales[lotId].length);
+        (uint256 attestedIndex, ) = _attestedFrom(book, lotId, guilty.atMostIndex);
+        book.isAttestedFault[lotId] = attestedIndex <= guilty.rootIndex;
         if (guilty.isFormer) book.formers[lotId][guilty.root].isProven = true;
         standing.isFrozen = true;
         address holder = book.liens[lotId].holder;
@@ -297,7 +299,7 @@ library Duplicates {
         if (_isTaken(a, b)) return true;
         if (_isTaken(b, a) || b.isProven || a.atMostIndex > b.endCount || b.atMostIndex > a.endCount) return false;
         (bool hasFirst, bool hasOtherFirst) = (_mayHave(book, a, 1, a.firstIndex), b.firstIndex >= b.atMostIndex);
-        if (!hasFirst && !hasOtherFirst) return false;
+        if (!hasFirst && !hasOtherFirst && (a.boundToCount == 0 || b.boundToCount == 0)) return false;
         bool hasSecond = _mayHave(book, a, 2, a.secondIndex);
         if (hasSecond != (b.secondIndex >= b.atMostIndex)) return !hasSecond;
         if (hasFirst != hasOtherFirst) return !hasFirst;

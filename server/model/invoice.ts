@@ -49,7 +49,9 @@ export function invoice(terms: InvoicedTerms, period: InvoicePeriod, from: Lease
   const curtailedGpuSec =
     mostCurtailedSec === undefined ? reportedGpuSec : min(reportedGpuSec, to.gpuCount * mostCurtailedSec);
   const excused = { ...to, curtailedGpuSec: from.curtailedGpuSec + curtailedGpuSec + excusedGpuSec };
-  const slaCreditAssets = ceilDiv(rentAssets * creditBps(terms, period.endAt - period.fromAt, from, excused), BPS);
+  const lengthSec = period.endAt - period.fromAt;
+  const isMissed = (period.skippedSec ?? 0n) >= lengthSec;
+  const slaCreditAssets = isMissed ? 0n : ceilDiv(rentAssets * creditBps(terms, lengthSec, from, excused), BPS);
   const { bonusAssets, creditAssets } = efficiencyOf(terms.efficiency, rentAssets, from, to);
   const efficiencyCreditAssets = min(creditAssets, rentAssets - slaCreditAssets);
   const dueAssets = rentAssets - slaCreditAssets + bonusAssets - efficiencyCreditAssets;
