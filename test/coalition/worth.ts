@@ -200,7 +200,9 @@ export class Books {
     const money = most(cells.cash() + cells.waiting() - (ownRent * NET_PERCENT) / 100n, 0n);
     const came = reading === "halved" ? 0n : money + earned + sum(owed.map(({ cells: of }) => of.owed()));
     // The servicer is paid first, also for late dates. If the cash is short, the fees come out of the lots' value.
-    const fees = PLENTY - sum(cells.paidOut.map((cell) => cell()));
+    // A raise that can still be refunded owes no fees, and pays the classes only what they paid in.
+    const paidOut = sum(cells.paidOut.map((cell) => cell()));
+    const fees = paidOut < PLENTY / 2n ? 0n : PLENTY - paidOut;
     const lots = this.lotsOf(deal).map((lotId) => this.lotAssets(lotId, reading));
     const cash = most(came - fees, 0n) + sum(lots.map(({ rentAssets }) => rentAssets));
     let left = most(came - fees + sum(lots.map(({ assets }) => assets)), 0n);
