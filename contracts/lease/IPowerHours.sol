@@ -12,5 +12,5 @@ interface IPowerHours {
 
     /// @notice A bit for each of the 256 hours from a full hour on, the lowest first, that is set if the lot is or was
     /// committed for it.
-    function committedHours(LotId lotId, uint256 fromAt, bool isFlexible) external view returns (uint256 bits);
+    function committedHours(LotId lotId, uint256 fromAt, bool isFlexible) external view returns (uint256 hoursBitmap);
 }

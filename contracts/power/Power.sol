@@ -294,7 +294,7 @@ contract Power is IPower, IPowerHours, ReentrancyGuardTransient {
     }
 
     /// @inheritdoc IPowerHours
-    function committedHours(LotId lotId, uint256 fromAt, bool isFlexible) external view returns (uint256 bits) {
+    function committedHours(LotId lotId, uint256 fromAt, bool isFlexible) external view returns (uint256 hoursBitmap) {
         return _calendars[lotId].bitsFrom(fromAt / EPOCH_SEC, isFlexible);
     }
 

@@ -5,6 +5,7 @@ import { MODEL } from "../../contracts/reports.ts";
 import { appraise, pledgedLots } from "../appraising.ts";
 import { keepCompute } from "../compute/keeper.ts";
 import { FIRST_PAYMENT_AT } from "../deals.ts";
+import { demand } from "../demand.ts";
 import type { Game } from "../game.ts";
 import { ALL_LOTS } from "../lots.ts";
 import { bring, checkInvoice, unclaimedOf, watchDate } from "../promises.ts";
@@ -43,7 +44,7 @@ export async function keepDay(game: Game): Promise<void> {
   await keepCompute(game);
   for (const [deal, { facility }] of stage.deals.entries()) {
     if (stage.clock.now() >= FIRST_PAYMENT_AT && (await facility.state()) === FUNDING)
-      await startPerforming(game, deal);
+      await demand("start a facility", () => startPerforming(game, deal), ["Facility_PoolIncomplete"]);
     await distribute(game, deal);
   }
   await appraise(stage).catch(refused);

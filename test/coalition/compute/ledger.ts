@@ -4,8 +4,8 @@ import type * as Market from "../../../types/compute/ComputeMarket.ts";
 import { DAY, HOUR } from "../../contracts/capital-stage.ts";
 import type { Cell, Sheet } from "../chain/sheet.ts";
 import { PEOPLE, type CoalitionStage, type Person } from "../stage.ts";
+import { hold } from "../violation.ts";
 import { Gpus, hoursOf } from "./gpus.ts";
-import { hold } from "./rules.ts";
 import { Series } from "./series.ts";
 
 // Tracks who holds which hours and at what price, from the market's events alone. It also tracks power events.

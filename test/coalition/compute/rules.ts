@@ -3,10 +3,12 @@ import { HOUR } from "../../contracts/capital-stage.ts";
 import { MODEL } from "../../contracts/reports.ts";
 import { reasonOf } from "../refusal.ts";
 import { DAY, UNIT, type CoalitionStage } from "../stage.ts";
-import { Violation } from "../violation.ts";
+import { hold } from "../violation.ts";
 import { GPU_COUNT, hoursOf } from "./gpus.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Series } from "./series.ts";
+
+export { hold };
 
 // The rules of the market beside "nobody loses", written from docs/rules/compute.md.
 
@@ -15,11 +17,6 @@ export interface Term {
   readonly lotId: number;
   readonly fromAt: number;
   readonly untilAt: number;
-}
-
-/** Throws a `Violation` with the message `breach` unless `isKept` is true. */
-export function hold(isKept: boolean, breach: string): void {
-  if (!isKept) throw new Violation(breach);
 }
 
 /** Throws a `Violation` unless the contracts refuse the transaction. */
