@@ -72,7 +72,7 @@ describe("rackbond compute", function () {
       [s.bob, `bid --series ${series} --price 2`, /no auction that is open/],
       [s.bob, `order --series ${series} --hours 2 --price 0.5 --key ${file("key.pub")}`, /must be at least 1 /],
       [s.alice, `use --right ${right} --key ${file("key")}`, /This is a private key.*Config_NoAccessKey/],
-      [s.alice, `resell --right ${right} --price 3.01`, /above the limit of 3 /],
+      [s.alice, `resell --right ${right} --price 2.01`, /above the limit of 2 /],
       [s.alice, `transfer --right ${right} --to ${s.facility}`, /does not accept rights/],
       [s.alice, `split --right ${right} --gpus 7 --at +70h`, /has 6 GPUs of this right, not 7/],
       [s.bob, `use --right ${right} --key ${file("key.pub")}`, /holds no right/],
@@ -241,10 +241,33 @@ describe("rackbond compute", function () {
       expect(await run(`${line} --dry-run`, s.bob), "at the chain's price").to.match(/^Total +4\.00 /m);
       expect(await run(`${line} --countries JP`, s.bob)).to.contain("has GPUs in another country");
       expect(await run(`${line} --interconnect NVLink`, s.bob)).to.contain("has GPUs of another grade");
+      expect(await run(`${line} --hosted`, s.bob)).to.contain("has GPUs without a bastion");
       purchases = [purchase, purchase];
       expect(await run(line, s.bob)).to.contain("has another number of GPUs");
       purchases = [{ ...purchase, untilAt: String(hour(40)) }];
       expect(await run(line, s.bob)).to.contain("has other hours");
+    } finally {
+      api.close();
+    }
+  });
+
+  it("says that a match left silent lots out, and shows their record when they are asked for", async () => {
+    const [week, fourWeeks] = [
+      { hourCount: 168, availabilityBps: 0 },
+      { hourCount: 200, availabilityBps: 1_250 },
+    ];
+    const lotRecord = { isSilent: true, week, fourWeeks, complaintCount: 2, burnedAssets: "7500000" };
+    const purchase = { seriesId: String(seriesId), fromAt: String(hour(4)), untilAt: String(hour(6)), gpuCount: 1 };
+    const api = createServer(({ url }, response) => {
+      const isMatched = url!.includes("allowsSilent=true");
+      const counts = { seriesCount: 0, mostGpuCount: 0, silentSeriesCount: isMatched ? 0 : 1 };
+      response.end(JSON.stringify({ isMatched, ...counts, purchases: isMatched ? [{ ...purchase, lotRecord }] : [] }));
+    });
+    await once(api.listen(0, "127.0.0.1"), "listening");
+    const line = `match --api http://127.0.0.1:${(api.address() as AddressInfo).port} --model h100 ${hours}`;
+    try {
+      expect(await run(line)).to.contain("--silent adds 1 series of lots that send no readings");
+      expect(await run(`${line} --silent`)).to.match(/28 days .*\n +\d +yes +0 % +12\.50 % +200 +2 +7\.50?\n/);
     } finally {
       api.close();
     }
