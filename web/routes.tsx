@@ -26,6 +26,10 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/markets/:id", page: lazily(() => import("./pages/markets/MarketPage.tsx")) },
   { path: "/compute", page: lazily(() => import("./pages/compute/ComputePage.tsx")) },
   { path: "/compute/hours", page: lazily(() => import("./pages/compute/hours/HoursPage.tsx")) },
+  {
+    path: "/compute/allocations/:allocationId",
+    page: lazily(() => import("./pages/compute/allocation/AllocationPage.tsx")),
+  },
   { path: "/compute/series/:seriesId", page: lazily(() => import("./pages/compute/series/SeriesPage.tsx")) },
   { path: "/operator", page: lazily(() => import("./pages/operator/FleetPage.tsx")) },
   { path: "/operator/register", page: lazily(() => import("./pages/operator/RegisterPage.tsx")) },

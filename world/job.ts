@@ -132,7 +132,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
 
     const clock = followsWallClock ? startClock(await headAt(provider), wallAt) : undefined;
     const turns = openQueue();
-    const parts = { seed: options.seed, startAt, world, provider, clock, turns, chainUrl: chain.url };
+    const parts = { seed: options.seed, startAt, world, provider, clock, turns, say, chainUrl: chain.url };
     const opened =
       hasDemo && world.hasDemo ? openDemo({ ...parts, model: fleet[0]!.model, program: () => program }) : undefined;
     // Without visitors, a refusal is a fault of this program.
@@ -146,6 +146,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       onKeeperFailure: onRefusal,
     });
     closing.add(() => program.stop());
+    closing.add(() => opened?.stop());
     closing.add(() => turns.ended());
     if (hasDemo && !world.hasDemo) say("no demo: this folder's world was made without one; start with a new folder");
     if (program.demoBar !== undefined) say(`no demo: ${program.demoBar}`);

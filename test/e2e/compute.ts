@@ -11,12 +11,13 @@ import { startStage, type Stage, type Visitor, type VisitOptions } from "./stage
 import { confirmAll, connect, settled } from "./visiting.ts";
 
 // GPU-hours from the offer to the refund: an operator offers a lot, one buyer buys and resells, another uses the hours.
-// The lot has no agent, so its meters show nothing delivered.
+// The lot has no agent, so it is silent, and its reports show nothing delivered.
 
 const SHOWN_MS = 60_000;
 const USD = 10n ** 6n;
 const DAY_SEC = 86_400;
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+const SILENT = "Include lots that send no readings";
 /** Where screenshots are kept; none are without it. */
 const SCREENS = process.env["E2E_SCREENS"];
 
@@ -89,9 +90,9 @@ describe("the compute market", function () {
     await act(page, "Offer these hours");
     const [series] = await allSeries();
     expect(series).to.include({ state: "Selling", gpuCount: 8 });
-    // The bond covers 60 % of a week's sales.
+    // Spot sales need no bond.
     expect([series!.floor.minAssets, series!.pricing.capAssets, series!.funds.bondAssets]).to.deep.equal(
-      [USD, 4n * USD, (8n * 168n * 2n * USD * 6n) / 10n].map(String),
+      [USD, 4n * USD, 0n].map(String),
     );
     await field(page, "Days").fill("9");
     await refused(page, "Offer these hours", /Another series has some of these GPUs from/);
@@ -103,6 +104,10 @@ describe("the compute market", function () {
     const find = page.getByTestId("find");
     await find.getByText("More conditions").click();
     await field(find, "Countries").fill("fi");
+    await find.getByText("Series left out because their lots send no readings: 1.").waitFor();
+    expect(await rowsOf(page, "Series").filter({ hasText: ", FI" }).count()).to.equal(0);
+    await field(page, SILENT).check();
+    await rowsOf(page, "Series").filter({ hasText: ", FI" }).getByText("Sends no readings").waitFor();
     await field(find, "GPUs").fill("9");
     await find.getByText("In the tightest hour, 8 GPUs are free").waitFor();
     await field(find, "GPUs").fill("4");
@@ -118,7 +123,7 @@ describe("the compute market", function () {
     expect(before - (await cashOf(wallets.first))).to.equal(48n * USD);
   });
 
-  it("lets the buyer split its hours, transfer some and list others, but not above their largest refund", async () => {
+  it("lets the buyer split its hours, transfer some and list others, but not above their price", async () => {
     const { page } = first;
     await page.goto("/compute/hours");
     const rights = rowsOf(page, "Hours that you hold");
@@ -135,20 +140,21 @@ describe("the compute market", function () {
     await act(page, "Transfer these hours");
     await field(chosen, "GPUs").fill("3");
     await tab(page, "Resell");
-    await field(chosen, "Price per GPU-hour").fill("3,5");
-    await refused(page, "List for resale", /above the limit of 3 tUSD/);
     await field(chosen, "Price per GPU-hour").fill("2,5");
+    await refused(page, "List for resale", /above the limit of 2 tUSD/);
+    await field(chosen, "Price per GPU-hour").fill("1,5");
     await act(page, "List for resale");
-    await rowsOf(page, "Your resales").getByText("2.5000 tUSD").waitFor();
+    await rowsOf(page, "Your resales").getByText("1.5000 tUSD").waitFor();
   });
 
   it("lets another buyer take the resale and use it with a public key, which the operator sees", async () => {
     const { page } = second;
     await page.goto("/compute");
+    await field(page, SILENT).check();
     await press(rowsOf(page, "Resales").filter({ hasText: ", FI" }), "Buy…");
     const before = await cashOf(wallets.first);
     await act(page, "Buy from this holder");
-    expect((await cashOf(wallets.first)) - before).to.equal(30n * USD);
+    expect((await cashOf(wallets.first)) - before).to.equal(18n * USD);
 
     await page.goto("/compute/hours");
     await press(rowsOf(page, "Hours that you hold").first(), "Use or pass on…");
@@ -159,6 +165,14 @@ describe("the compute market", function () {
     await rowsOf(page, "Hours in use").getByText("not named yet").waitFor();
     await press(rowsOf(seller.page, "Series").filter({ hasText: ", FI" }), "Manage");
     await rowsOf(seller.page, "Access to give").getByText(KEY, { exact: true }).waitFor();
+    await act(seller.page, "Waive the fee");
+    await rowsOf(page, "Hours in use").getByRole("link", { name: "Allocation 1" }).click();
+    await page.getByText("This series has no bastion.").waitFor();
+    await page.getByTestId("stop").getByText("The seller has waived it").waitFor();
+    expect(await page.getByTestId("stop").locator("dd.figures").allInnerTexts()).to.deep.equal([
+      "32.00 tUSD",
+      "0.00 tUSD",
+    ]);
   });
 
   it("takes a purchase and a standing order on the page of the series, and gives the order's money back", async () => {
@@ -184,8 +198,8 @@ describe("the compute market", function () {
     await field(chosen, "Power price (USD/MWh)").fill("0");
     await act(page, "Set the floor");
     await tab(page, "Seller's bond");
-    await field(chosen, "Amount").fill("1600");
-    await refused(page, "Withdraw from the bond", /This needs a seller's bond of 1,630/);
+    await field(chosen, "Amount").fill("300");
+    await act(page, "Add to the bond");
     await field(chosen, "Amount").fill("100");
     await act(page, "Withdraw from the bond");
     await tab(page, "Maintenance");
@@ -201,21 +215,66 @@ describe("the compute market", function () {
       "Cooling",
       endAt,
     ]);
-    expect(BigInt(before!.funds.bondAssets) - BigInt(after!.funds.bondAssets)).to.equal(100n * USD);
+    expect(BigInt(after!.funds.bondAssets)).to.equal(200n * USD);
   });
 
-  it("auctions a later window, whose best bid is in the forward curve", async () => {
+  it("auctions a later window of hosts behind a bastion, whose best bid is in the forward curve", async () => {
     const [earlier] = await allSeries();
     const firstDay = new Date(Number(earlier!.untilAt) * 1000).toISOString().slice(0, 10);
     await field(seller.page, "First day (UTC)").fill(firstDay);
     await field(seller.page, "GPUs to auction").fill("4");
+    const offer = seller.page.getByTestId("offer");
+    await offer.getByLabel("Let buyers in through a bastion").check();
+    await field(offer, "Bastion's host key").fill(KEY);
+    await field(offer, "Bastion").fill("bastion.example.com; id");
+    await offer.getByText("Write it like bastion.example.com:2222").waitFor();
+    await field(offer, "Bastion").fill("bastion.example.com");
+    await field(offer, "GPUs per host").fill("4");
     await act(seller.page, "Offer these hours");
+    await press(rowsOf(seller.page, "Series").filter({ hasText: "In auction" }), "Manage");
+    await tab(seller.page, "Bastion");
+    await act(seller.page, "Pause sales");
+    await act(seller.page, "Resume sales");
+    expect((await allSeries())[1]!.hosting).to.deep.include({
+      hostGpuCount: 4,
+      bastion: { endpoint: "rackbond-jump@bastion.example.com:22", hostKey: KEY },
+      isPaused: false,
+    });
     const { page } = second;
     await page.goto(`/compute/series/${(await allSeries())[1]!.seriesId}`);
     await field(page, "Price per GPU-hour").fill("1.75");
     await act(page, "Place the bid");
     await page.goto("/compute");
     await rowsOf(page, "Window").getByText("1.7500 tUSD").waitFor();
+  });
+
+  it("rents the demo's host, and turns the bastion's ticket into a line to log in with", async () => {
+    const { page } = first;
+    await page.goto("/compute");
+    await press(page, "Ask for 2 GPUs");
+    await field(page, "Hours").fill("12");
+    await field(page, "Public SSH key").fill(KEY);
+    await act(page, "Rent these hosts");
+    await page.getByRole("link", { name: "Allocation 2" }).click();
+    await page.getByText("With ssh alone").click();
+    const ticket = { allocationId: "2", firstDevice: 0, address: "10.0.0.11:2222", user: "rb-2", hostKey: KEY };
+    const paste = (one: object) => field(page, "2. Paste what it printed").fill(JSON.stringify({ tickets: [one] }));
+    await paste({ ...ticket, user: "$(id)" });
+    await page.getByText("This is not a list of tickets.").waitFor();
+    await paste(ticket);
+    await page.getByText("-p 2222 rb-2@10.0.0.11").waitFor();
+  });
+
+  it("names the devices, and lets their user prove that they were missing", async () => {
+    const { page } = second;
+    await page.goto("/health");
+    await stage.passHours(7);
+    await page.goto("/compute/allocations/1");
+    await page.getByText("Devices: 0–3").waitFor();
+    await rowsOf(page, "Measured hours").getByText("0.00%").first().waitFor();
+    await act(page, "Prove the missing hours");
+    const proven = rowsOf(page, "Measured hours").last().locator("td").last();
+    await proven.getByText("4 hr").waitFor();
   });
 
   it("fits its pages into a phone, in Japanese", async () => {
@@ -226,12 +285,14 @@ describe("the compute market", function () {
       auction: auctioned!,
       hours: "/compute/hours",
       selling: "/operator/compute",
+      allocation: "/compute/allocations/1",
+      host: "/compute/allocations/2",
     };
-    for (const look of [{ width: 360, locale: "ja-JP" } as const, { width: 1440 }]) {
+    for (const look of [{ width: 360, locale: "ja-JP", timeZone: "Asia/Tokyo" } as const, { width: 1440 }]) {
       for (const [name, path] of Object.entries(pages)) {
         const visitor = await stage.visit(path, {
           ...look,
-          wallet: name === "selling" ? wallets.seller : wallets.second,
+          wallet: name === "selling" ? wallets.seller : name === "host" ? wallets.first : wallets.second,
         });
         await connect(visitor);
         await settled(visitor.page);
@@ -245,12 +306,8 @@ describe("the compute market", function () {
     }
   });
 
-  it("names the devices, and refunds hours that the meters do not show", async () => {
+  it("refunds the hours that were proven, and those that the meters do not show", async () => {
     const { page } = second;
-    await page.goto("/health");
-    await stage.passHours(5);
-    await page.goto("/compute/hours");
-    await rowsOf(page, "Hours in use").getByText("0–3").waitFor();
     for (const visitor of [seller, first, second]) await visitor.page.goto("/health");
     while ((await allSeries())[0]!.supply.lapsedUnits === 0) await stage.passHours(4);
     await stage.passHours(2);

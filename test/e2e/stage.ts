@@ -84,6 +84,7 @@ export interface VisitOptions {
   readonly height?: number;
   readonly scheme?: "light" | "dark";
   readonly locale?: "en-US" | "ja-JP" | "de-DE";
+  readonly timeZone?: string;
 }
 
 let started: Promise<Stage> | undefined;
@@ -252,7 +253,7 @@ async function visit(browser: Browser, job: Job, path: string, options: VisitOpt
     viewport: { width, height },
     colorScheme: scheme,
     locale,
-    timezoneId: "UTC",
+    timezoneId: options.timeZone ?? "UTC",
     reducedMotion: "reduce",
     baseURL: job.program.apiUrl,
     acceptDownloads: true,

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import type { Page } from "playwright-core";
 
+import { amountText } from "../../web/format.ts";
 import { headAt } from "../../world/blockTime.ts";
 import { CHROMIUM, startStage, type Newcomer, type Stage } from "../e2e/stage.ts";
 import { confirmAll } from "../e2e/visiting.ts";
@@ -114,6 +115,34 @@ describe('a newcomer who presses "Try it"', function () {
     await page.getByRole("log").getByText(`The sponsor drew 168,000.00 tUSD on lot ${lotId}`).waitFor();
     const { closed } = await stage.job.passHour();
     expect(closed.report.devicesReportingCount).to.equal(80n);
+  });
+
+  it("as buyer rents a host, sees how to connect and what it did, extends it, and stops with a complaint", async () => {
+    await tryAs("buyer", { timeZone: "Asia/Tokyo" });
+    await step("Rent a host");
+    const find = page.getByTestId("find");
+    await find.getByRole("row").filter({ hasText: "SSH bastion" }).getByText("100.00% / 100.00%").waitFor();
+    expect(await find.getByLabel("Start").locator("option").first().innerText()).to.match(/:00 GMT\+9 \(.*:00 UTC\)$/);
+    await press("Use a sample key, without a login");
+    await act("Rent these hosts");
+    await page.getByRole("link", { name: "Allocation 1" }).click();
+    const { isSimulated } = (await stage.job.demo!.state()).bastion;
+    await page.getByText(isSimulated ? "The connection is simulated" : "The demo runs a real bastion").waitFor();
+    await page.getByText("rackbond compute ssh --allocation 1").waitFor();
+
+    await stage.passHours(2);
+    await page.getByRole("region", { name: "Measured hours" }).getByText("100.00%").waitFor();
+    await act("Extend this allocation");
+    await page.getByText("The extensions are stopped too").waitFor();
+    const market = contracts().compute!;
+    const [{ refundAssets, feeAssets }, before] = [await market.stopOf(1), await balance()];
+    expect(await page.getByTestId("stop").innerText()).to.contain(`${amountText(refundAssets, 6, "en")} tUSD`);
+    await page.getByLabel("Complain").check();
+    await act("Stop this allocation");
+    await page.getByText("It was a complaint, so the fee was burned.").waitFor();
+    expect((await balance()) - before).to.equal(refundAssets);
+    await page.goto("/compute");
+    await page.getByText(`${amountText(feeAssets, 6, "en")} tUSD burned`).waitFor();
   });
 
   it("as auditor attests the lot that waits, and saves working papers", async () => {

@@ -1,10 +1,11 @@
-import { id } from "ethers";
+import { id, ZeroAddress } from "ethers";
 
-import { INTERFACES, send } from "../../server/protocol/contracts.ts";
+import { answerOr, INTERFACES, send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { headAt } from "../blockTime.ts";
 import { COUNTRY } from "../facility.ts";
 import { fund } from "../seed.ts";
+import { HOST_GPU_COUNT, type Bastion } from "./bastion.ts";
 import type { SeenLot } from "./lots.ts";
 import type { Scene } from "./scene.ts";
 
@@ -27,8 +28,26 @@ const SERVICE = {
 /** Power costs $45 a MWh, and $90 in the late afternoon of Texas. */
 const CENTS_PER_MWH = Array.from({ length: 24 }, (_, hour) => (hour >= 21 ? 9_000 : 4_500));
 
+/** Whether the world's market can have hosted series. A folder of an older version keeps its older market. */
+export async function canHost({ as, cast }: Scene): Promise<boolean> {
+  const { compute } = as(cast.operator);
+  return compute !== undefined && (await answerOr(compute.burnedAssets(0), undefined)) !== undefined;
+}
+
+/** Gives a lot's hosted series this run's bastion. Each start of the sshd has another port and key. */
+export async function moveBastion(scene: Scene, { lotId }: SeenLot, { endpoint, hostKey }: Bastion): Promise<void> {
+  const compute = scene.as(scene.cast.operator).compute!;
+  const nowAt = await headAt(scene.provider);
+  for (const { args } of await compute.queryFilter(compute.filters.SeriesIssued(undefined, lotId))) {
+    if (args.terms.untilAt <= nowAt) continue;
+    const named = (await compute.queryFilter(compute.filters.BastionSet(args.seriesId))).at(-1)?.args.bastion;
+    if (named !== undefined && named.hostKey !== hostKey)
+      await send(compute.setBastion(args.seriesId, { endpoint, hostKey, daemon: ZeroAddress }));
+  }
+}
+
 /** Issues the next series on a lot, if the last one ends soon. */
-export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot): Promise<void> {
+export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot, bastion?: Bastion): Promise<void> {
   const { cast, addresses, model } = scene;
   const { compute } = scene.as(cast.operator);
   if (compute === undefined) return;
@@ -54,10 +73,23 @@ export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot): Pr
     pricing: { startAssets: (listAssets * 5n) / 4n, capAssets: 3n * listAssets, targetBps: 7_000, stepBps: 100 },
     forward: { gpuCount: 0, closesAt: 0 },
   };
-  // The bond covers all hours at the highest price.
+  const floor = { minAssets: listAssets, centsPerMWh: CENTS_PER_MWH };
+  if (bastion !== undefined) {
+    const named = { endpoint: bastion.endpoint, hostKey: bastion.hostKey, daemon: ZeroAddress };
+    await send(
+      compute.issueHosted(terms, floor, 0, {
+        hostGpuCount: HOST_GPU_COUNT,
+        hasBuyerList: false,
+        bastion: named,
+        buyers: [],
+      }),
+    );
+    return;
+  }
+  // An older market bonds spot sales. This covers all hours at the highest price.
   const bondAssets = terms.pricing.capAssets * gpuCount * BigInt(WINDOW_SEC / HOUR_SEC);
   await fund(scene, cast.operator, await compute.getAddress(), bondAssets);
-  await send(compute.issue(terms, { minAssets: listAssets, centsPerMWh: CENTS_PER_MWH }, bondAssets));
+  await send(compute.issue(terms, floor, bondAssets));
 }
 
 /** Returns a function that says whether anybody has used hours or placed a standing order so far. */

@@ -13,7 +13,8 @@ import type { WorldClock } from "../clock.ts";
 import type { Exporter } from "../exporter.ts";
 import type { World } from "../world.ts";
 import { openPartiesApi } from "./api.ts";
-import { offerHours, watchBuyers } from "./compute.ts";
+import { openBastion, type Bastion } from "./bastion.ts";
+import { canHost, moveBastion, offerHours, watchBuyers } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
 import { equip } from "./faucet.ts";
 import * as lots from "./lots.ts";
@@ -29,6 +30,8 @@ export interface RunningDemo extends DemoContext {
   hasBuyers(): Promise<boolean>;
   /** The simulated hosts beyond the fleet whose readings count in the hour that ends at a time. */
   hostsUntil(endAt: number): ReportingHost[];
+  /** Ends the bastion. */
+  stop(): Promise<void>;
 }
 
 export interface ReportingHost {
@@ -51,6 +54,7 @@ export interface DemoOptions {
   readonly clock: WorldClock | undefined;
   /** All that sends with the cast's keys takes its turn here. */
   readonly turns: Queue;
+  readonly say: (text: string) => void;
 }
 
 const NOTE_COUNT = 20;
@@ -65,6 +69,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
   ];
   let notes: DemoNote[] = [];
   let ownLotIds: bigint[] = [];
+  let bastion: Bastion | undefined;
   let reporting = new Map<string, ReportingHost>();
 
   const scene: Scene = {
@@ -101,7 +106,11 @@ export function openDemo(options: DemoOptions): RunningDemo {
     const { lotId } = lot;
     if (lotId === ownLotIds[0]) {
       await attest(scene, lot);
-      await offerHours(scene, lot);
+      if (bastion === undefined && (await canHost(scene))) {
+        bastion = await openBastion(scene, deployment, lot, options.say);
+        await moveBastion(scene, lot, bastion);
+      }
+      await offerHours(scene, lot, bastion);
       await offerPower(scene, lot);
     } else if (lot.operator !== cast.operator.address) {
       if (await attest(scene, lot)) await scene.note({ kind: "Attested", lotId });
@@ -158,6 +167,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     answer: () => turns.run(answer),
     hasBuyers: watchBuyers(scene),
     hostsUntil: (endAt) => [...reporting.values()].filter(({ sinceAt }) => sinceAt <= endAt),
+    stop: () => bastion?.stop() ?? Promise.resolve(),
     async state() {
       const nowAt = await headAt(provider);
       const driven = { pace: "Driven", nowAt: String(nowAt), untilAt: String(nowAt), aheadSec: 0 } as const;
@@ -168,6 +178,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
         lessee: cast.lessees[0]!.address,
         waitingLotId: waitingLotId?.toString() ?? null,
         notes,
+        bastion: { lotId: ownLotIds[0]?.toString() ?? null, isSimulated: bastion?.isSimulated ?? true },
       };
     },
     admit: (address, role) =>

@@ -48,6 +48,8 @@ export const DemoSchema = Type.Object(
     waitingLotId: orNull(U64),
     /** The newest first. */
     notes: Type.Array(DemoNoteSchema),
+    /** The lot whose hosts the simulated operator lets. Its connection is simulated where no sshd could be started. */
+    bastion: Type.Object({ lotId: orNull(U64), isSimulated: Type.Boolean() }, strict),
   },
   strict,
 );

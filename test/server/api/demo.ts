@@ -35,6 +35,7 @@ describe("the demo's routes", () => {
         funding: ADDRESS,
         lessee: ADDRESS,
         waitingLotId: null,
+        bastion: { lotId: null, isSimulated: true },
         notes: [],
       }),
     ),

@@ -1,37 +1,38 @@
 import { Button, Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
-import { BUY, spotPlan } from "../../../server/actions/compute/buying.ts";
+import { useSearchParams } from "wouter";
 import type { Match } from "../../../server/protocol/api/compute/match.ts";
 import { INTERCONNECTS } from "../../../server/protocol/compute/names.ts";
 import { AHEAD_HOUR_COUNT } from "../../../server/protocol/compute/sale.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { BPS } from "../../../server/protocol/units.ts";
-import { ActionButton } from "../../action/action.tsx";
-import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { Buying } from "./Buying.tsx";
 import { hoursFacts } from "./facts.ts";
 import { CountField, Fields, HourField, unitsOr, useCount, useHour } from "./fields.tsx";
 import { AccessText, useRecordColumns } from "./record.tsx";
 import { SeriesLink } from "./SeriesLink.tsx";
 import { useFormatter } from "./formatter.tsx";
-import { typedCountries } from "./typed.ts";
+import { typedCount, typedCountries } from "./typed.ts";
 
 type Query = Record<string, string | number | undefined>;
 
 const TYPING_MS = 400;
+const MAX_GPU_COUNT = 99_999;
 const PERCENT_DIGIT_COUNT = 2;
 
 /** A request for hours, the purchases that the API matches it with, and the button that buys them. */
 export function FindPart({ model, allowsSilent }: { model: string; allowsSilent: boolean }) {
   const formatter = useFormatter();
   const { words, money, nextAt } = formatter;
-  const gpus = useCount(1, 99_999);
+  const [search] = useSearchParams();
+  const gpus = useCount(typedCount(search.get("gpus") ?? "", 1, MAX_GPU_COUNT) ?? 1, MAX_GPU_COUNT);
   const hours = useCount(4, AHEAD_HOUR_COUNT);
   const start = useHour(nextAt, nextAt + (AHEAD_HOUR_COUNT - (hours.count ?? 1)) * HOUR_SEC);
   const limit = useAmountInput(money.decimalCount);
@@ -140,27 +141,38 @@ export function FindPart({ model, allowsSilent }: { model: string; allowsSilent:
             {(found) => <Found match={found} gpuCount={gpus.count!} onCount={(count) => gpus.set(String(count))} />}
           </Answered>
         )}
-        <Group justify="flex-end">
+        <Buying
+          purchases={purchasesOf(model, match)}
+          isHosted={match?.isMatched === true && match.purchases.every(({ hasBastion }) => hasBastion)}
+        >
           {match?.isMatched === true && (
             <Text fw={600} className="figures" role="status">
               {words.total}: {formatter.cash(match.totalAssets)}
             </Text>
           )}
-          <ActionButton action={buying(model, match)} disabled={match?.isMatched !== true} />
-        </Group>
+        </Buying>
       </Stack>
     </Section>
   );
 }
 
 function Found({ match, gpuCount, onCount }: { match: Match; gpuCount: number; onCount: (count: number) => void }) {
-  const { words, period, price, cash } = useFormatter();
+  const { words, localTime, price, cash } = useFormatter();
   const { isMatched, seriesCount, mostGpuCount, silentSeriesCount } = match;
   const unevenCount = match.hostGpuCounts.find((count) => gpuCount % count !== 0);
   const columns: Column<Match["purchases"][number]>[] = [
     { key: "series", title: words.series, cell: (row) => <SeriesLink of={row} /> },
     { key: "gpus", title: words.gpus, isFigure: true, cell: (row) => row.gpuCount },
-    { key: "hours", title: words.hours, wraps: true, cell: period },
+    {
+      key: "hours",
+      title: words.hours,
+      cell: ({ fromAt, untilAt }) => (
+        <>
+          {localTime(fromAt)} –<br />
+          {localTime(untilAt)}
+        </>
+      ),
+    },
     { key: "price", title: words.price, isFigure: true, cell: (row) => price(row.maxPriceAssets) },
     { key: "total", title: words.total, isFigure: true, cell: (row) => cash(row.assets) },
     ...useRecordColumns(),
@@ -199,11 +211,10 @@ function Found({ match, gpuCount, onCount }: { match: Match; gpuCount: number; o
   );
 }
 
-function buying(modelName: string, match: Match | undefined) {
-  const purchases = (match?.purchases ?? []).map((one) => ({
+function purchasesOf(modelName: string, match: Match | undefined) {
+  return (match?.purchases ?? []).map((one) => ({
     ...hoursFacts(one),
     series: { ...one, modelName },
     maxPriceAssets: BigInt(one.maxPriceAssets),
   }));
-  return planned(BUY.title, (context) => spotPlan(context, purchases));
 }

@@ -2,11 +2,12 @@ import { Anchor } from "@mantine/core";
 import { Link } from "wouter";
 import type { SeriesName } from "../../../server/protocol/api/compute/series.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
-import { useFormatter } from "./formatter.tsx";
+import { useWords } from "../../language.tsx";
+import { computeWords } from "./computeWords.ts";
 
 /** The name of a series, as the command line has it too, and where its GPUs are. */
 export function SeriesLink({ of }: { of: Omit<SeriesName, "modelName"> & { modelName?: string } }) {
-  const { words } = useFormatter();
+  const words = useWords(computeWords);
   return (
     <>
       <Anchor component={Link} href={`/compute/series/${of.seriesId}`} className="mono" size="sm">

@@ -4,6 +4,7 @@ import type { Series } from "../../../server/protocol/api/compute/series.ts";
 import type { ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Answered } from "../../components/States.tsx";
+import { When } from "../../components/When.tsx";
 import { AccessText, useRecordColumns } from "./record.tsx";
 import { SeriesLink } from "./SeriesLink.tsx";
 import { useFormatter } from "./formatter.tsx";
@@ -11,14 +12,14 @@ import { useFormatter } from "./formatter.tsx";
 interface SeriesTableProps {
   of: ListAnswer<Series>;
   empty: ReactNode;
-  /** Columns that take the place of the lot's record and the grade. */
+  /** Columns that take the place of those that buyers compare. */
   own?: Column<Series>[];
 }
 
 /** Series with their next price. */
 export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
-  const { words, price, period } = useFormatter();
-  const grade: Column<Series>[] = [
+  const { words, price } = useFormatter();
+  const compared: Column<Series>[] = [
     ...useRecordColumns(),
     {
       key: "access",
@@ -27,10 +28,18 @@ export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
         <AccessText hasBastion={(hosting?.bastion ?? null) !== null} hostGpuCount={hosting?.hostGpuCount ?? 1} />
       ),
     },
-    { key: "interconnect", title: words.interconnect, cell: (row) => row.grade.interconnect },
   ];
   const columns: Column<Series>[] = [
-    { key: "series", title: words.series, cell: (row) => <SeriesLink of={{ ...row, country: row.grade.country }} /> },
+    {
+      key: "series",
+      title: words.series,
+      cell: (row) => (
+        <>
+          <SeriesLink of={{ ...row, country: row.grade.country }} />
+          <div>{row.grade.interconnect}</div>
+        </>
+      ),
+    },
     { key: "state", title: words.state, cell: ({ state }) => words.states[state] },
     {
       key: "price",
@@ -45,12 +54,16 @@ export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
       isFigure: true,
       cell: ({ spot, gpuCount }) => `${spot?.freeGpuCount ?? "—"} / ${gpuCount}`,
     },
-    ...(own === undefined ? grade : []),
+    ...(own === undefined ? compared : []),
     {
       key: "window",
       title: words.window,
-      wraps: true,
-      cell: ({ fromAt, endAt }) => period({ fromAt, untilAt: endAt }),
+      cell: ({ fromAt, endAt }) => (
+        <>
+          <When at={fromAt} isDateOnly /> –<br />
+          <When at={endAt} />
+        </>
+      ),
       sortBy: ({ fromAt }) => Number(fromAt),
     },
     ...(own ?? []),

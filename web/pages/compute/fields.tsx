@@ -1,9 +1,11 @@
-import { NativeSelect, SimpleGrid, Textarea, TextInput } from "@mantine/core";
+import { Button, NativeSelect, SimpleGrid, Stack, Textarea, TextInput } from "@mantine/core";
+import { concat, encodeBase64, randomBytes, toUtf8Bytes } from "ethers";
 import { useMemo, useState, type ReactNode } from "react";
 import { accessKeyIn, KEY_FAULTS } from "../../../server/actions/compute/accessKey.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { typedAmount } from "../../amount.ts";
 import type { AmountInput } from "../../components/AmountField.tsx";
+import { useDemo } from "../../demo/useDemo.ts";
 import { countText, localTimeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useFormatter } from "./formatter.tsx";
@@ -82,20 +84,33 @@ export function useKey() {
   return { text, set, ...accessKeyIn(text) };
 }
 
+/** A public key whose private key nobody has. Each of its two parts follows its length. */
+function sampleKey(): string {
+  return `ssh-ed25519 ${encodeBase64(concat(["0x0000000b", toUtf8Bytes("ssh-ed25519"), "0x00000020", randomBytes(32)]))}`;
+}
+
 export function KeyField({ input }: { input: ReturnType<typeof useKey> }) {
   const { words } = useFormatter();
   const { language } = useLanguage();
+  const isDemo = useDemo() !== undefined;
   return (
-    <Textarea
-      label={words.accessKey}
-      description={words.accessKeyHint}
-      rows={2}
-      spellCheck={false}
-      classNames={{ input: "mono" }}
-      value={input.text}
-      onChange={(event) => input.set(event.currentTarget.value)}
-      error={input.text !== "" && input.fault !== undefined && KEY_FAULTS[input.fault][language]}
-      inputWrapperOrder={BELOW}
-    />
+    <Stack gap={4}>
+      <Textarea
+        label={words.accessKey}
+        description={words.accessKeyHint}
+        rows={2}
+        spellCheck={false}
+        classNames={{ input: "mono" }}
+        value={input.text}
+        onChange={(event) => input.set(event.currentTarget.value)}
+        error={input.text !== "" && input.fault !== undefined && KEY_FAULTS[input.fault][language]}
+        inputWrapperOrder={BELOW}
+      />
+      {isDemo && (
+        <Button size="compact-sm" variant="default" me="auto" onClick={() => input.set(sampleKey())}>
+          {words.sampleKey}
+        </Button>
+      )}
+    </Stack>
   );
 }

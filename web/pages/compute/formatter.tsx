@@ -3,7 +3,7 @@ import { nextHourAt } from "../../../server/protocol/compute/sale.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
-import { amountText, timeText } from "../../format.ts";
+import { amountText, localTimeText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useMoney, type Money } from "../operator/money.ts";
 import { computeWords } from "./computeWords.ts";
@@ -19,6 +19,8 @@ export interface Formatter {
   /** The price of a GPU-hour, which needs more digits. */
   price: (assets: bigint | string) => string;
   time: (at: bigint | number | string) => string;
+  /** In the visitor's time zone, with UTC beside it. */
+  localTime: (at: bigint | number | string) => string;
   period: (hours: { fromAt: number | string; untilAt: number | string }) => string;
   /** An amount in whole tokens, for a chart. */
   plotted: (assets: string | null) => number | null;
@@ -57,6 +59,7 @@ export function InMarket({ children }: { children: ReactNode }) {
           cash: (assets) => `${amountText(assets, decimalCount, language)} ${unit}`,
           price: (assets) => `${amountText(assets, decimalCount, language, PRICE_DIGIT_COUNT)} ${unit}`,
           time,
+          localTime: (at) => localTimeText(at, language),
           period: ({ fromAt, untilAt }) => `${time(fromAt).replace(" UTC", "")} – ${time(untilAt)}`,
           plotted: (assets) => (assets === null ? null : Number(assets) / 10 ** decimalCount),
         };

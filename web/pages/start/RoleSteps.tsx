@@ -62,7 +62,7 @@ export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
       step("papers", "/audit/papers"),
     ],
     buyer: [
-      step("rent", "/compute"),
+      step("rent", "/compute?gpus=2"),
       step("connect", "/compute/hours"),
       step("measure", "/compute/hours"),
       step("stop", "/compute/hours"),

@@ -45,7 +45,7 @@ export const startWords = inBoth({
       investor: "You have test money and permission. The first twelve visitors also get senior shares of Rackbond One.",
       operator: "You have test money. A simulated auditor, lessee and sponsor answer you within seconds.",
       auditor: "You have the auditor's role, so you can attest lots and see everybody's private data.",
-      buyer: "You have test money. A simulated operator offers one host with eight simulated GPUs.",
+      buyer: "You have test money. A simulated operator offers four hosts with two simulated GPUs each.",
     },
     steps: {
       read: "Look at a facility that pays",
@@ -79,7 +79,7 @@ export const startWords = inBoth({
       attest: "The portal compares the inventory with what the operator registered.",
       prove: "Your browser checks one GPU's hour against the root on the chain.",
       papers: "They have balances, sampled hours and recomputed payment dates.",
-      rent: "Ask for 8 GPUs, give a public SSH key, and pay. Each offer shows how its lot has delivered.",
+      rent: "Choose the hours, give a public SSH key, and pay. Each offer shows how its lot has delivered.",
       connect: "Open your allocation. Its page has the line to log in with.",
       measure: "Skip some hours on this page. Each report shows what your own GPUs did.",
       stop: "The page of the allocation says what a stop returns now, and what it costs.",
@@ -152,7 +152,7 @@ export const startWords = inBoth({
       operator: "テスト用の資金があります。シミュレーションの監査人、賃借人、スポンサーが数秒で応答します。",
       auditor: "監査人の役割があり、ロットの証明と、全員の非公開データの閲覧ができます。",
       buyer:
-        "テスト用の資金があります。シミュレーションの運用者が、8基のシミュレーションGPUを持つホストを1台販売しています。",
+        "テスト用の資金があります。シミュレーションの運用者が、シミュレーションGPUを2基ずつ持つホストを4台販売しています。",
     },
     steps: {
       read: "支払い中のファシリティを見る",
@@ -185,7 +185,7 @@ export const startWords = inBoth({
       attest: "ポータルが棚卸表を運用者の登録内容と照合します。",
       prove: "1基のGPUの1時間を、ブラウザがチェーン上のルートと照合します。",
       papers: "残高、抽出した時間、再計算した支払日が含まれます。",
-      rent: "GPU数を8にし、SSH公開鍵を入力して支払います。各シリーズにはロットの提供実績が表示されます。",
+      rent: "時間帯を選び、SSH公開鍵を入力して支払います。各シリーズにはロットの提供実績が表示されます。",
       connect: "割り当てを開きます。そのページにログイン用のコマンドがあります。",
       measure: "このページで時間を進めてください。報告ごとに、借りたGPUの稼働時間が表示されます。",
       stop: "割り当てのページに、いま停止した場合の返金額と手数料が表示されます。",

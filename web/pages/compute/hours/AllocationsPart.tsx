@@ -1,15 +1,11 @@
-import { REFUND, refundPlan } from "../../../../server/actions/compute/holding.ts";
 import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
-import { ActionButton } from "../../../action/action.tsx";
-import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { rightFacts } from "../facts.ts";
 import { useFormatter } from "../formatter.tsx";
-import { devicesText, refundAssets, useDeliveryColumns } from "./delivery.tsx";
+import { AllocationLink, devicesText, RefundButton, useDeliveryColumns } from "./delivery.tsx";
 import { hoursWords } from "./hoursWords.ts";
 
 /** An account's allocations, with their devices, delivery and refunds. */
@@ -19,11 +15,8 @@ export function AllocationsPart({ address }: { address: string }) {
   const asked = { params: { address } };
   const allocations = useList("/v1/compute/accounts/:address/allocations", "before", asked);
   const { series, gpus, hours, state, refund } = useDeliveryColumns();
-  const refunding = (row: Allocation) =>
-    planned(REFUND.title, (context) =>
-      refundPlan(context, [{ ...rightFacts(row), holder: context.account, allocationId: BigInt(row.allocationId) }]),
-    );
   const columns: Column<Allocation>[] = [
+    { key: "allocation", title: words.number, cell: (row) => <AllocationLink allocationId={row.allocationId} /> },
     hours,
     gpus,
     series,
@@ -33,10 +26,7 @@ export function AllocationsPart({ address }: { address: string }) {
     {
       key: "action",
       title: formatter.words.action,
-      cell: (row) =>
-        row.state === "Settled" &&
-        !row.isRefunded &&
-        refundAssets(row.refund) > 0n && <ActionButton size="compact-sm" action={refunding(row)} />,
+      cell: (row) => <RefundButton allocation={row} />,
     },
   ];
   return (

@@ -140,6 +140,7 @@ export function RefundsPart({ address }: { address: string }) {
   const refunds = useList("/v1/compute/accounts/:address/refunds", "before", { params: { address } });
   const columns: Column<PaidRefund>[] = [
     { key: "refund", title: words.refund, cell: (row) => cash(refundAssets(row.refund)) },
+    { key: "for", title: words.paidFor, cell: (row) => (row.isStop ? words.stopped : words.missed) },
     { key: "at", title: words.paidAt, cell: (row) => <When at={row.refundedAt} /> },
     { key: "hours", title: market.hours, wraps: true, cell: period },
     { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },

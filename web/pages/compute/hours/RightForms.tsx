@@ -3,6 +3,7 @@ import { ZeroAddress, isAddress } from "ethers";
 import { useState, type ReactNode } from "react";
 import { REFUND, refundPlan, RESELL, SPLIT, TRANSFER, USE } from "../../../../server/actions/compute/holding.ts";
 import type { HeldRight } from "../../../../server/protocol/api/compute/holdings.ts";
+import { rightOf } from "../../../../server/protocol/compute/rights.ts";
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
@@ -94,6 +95,8 @@ function ResellForm({ right, gpuCount }: FormProps) {
   const asked = useAmountInput(money.decimalCount);
   const series = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId: right.series.seriesId } }).data;
   const firstAssets = BigInt(right.priceAssets);
+  // A listing costs at most the largest refund. That is above the first price only where a bond covers the right.
+  const isBonded = rightOf(BigInt(right.rightId)).priceAssets === 0n || series?.funds.sellableAssets !== null;
   const action = planned(RESELL.title, (context) =>
     RESELL.plan(context, { ...heldOf({ right, gpuCount }), price: asked.units! }),
   );
@@ -104,7 +107,10 @@ function ResellForm({ right, gpuCount }: FormProps) {
           label={formatter.words.price}
           input={asked}
           unit={money.unit}
-          hint={series && words.atMost(price((firstAssets * BigInt(series.service.refundCapBps)) / BPS))}
+          hint={
+            series &&
+            words.atMost(price(isBonded ? (firstAssets * BigInt(series.service.refundCapBps)) / BPS : firstAssets))
+          }
         />
       </Fields>
     </Form>

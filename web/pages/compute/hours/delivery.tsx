@@ -1,7 +1,13 @@
+import { Anchor } from "@mantine/core";
+import { Link } from "wouter";
+import { REFUND, refundPlan } from "../../../../server/actions/compute/holding.ts";
 import type { Allocation, HeldRight, Refund } from "../../../../server/protocol/api/compute/holdings.ts";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import type { Column } from "../../../components/DataTable.tsx";
 import { spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { rightFacts } from "../facts.ts";
 import { SeriesLink } from "../SeriesLink.tsx";
 import { useFormatter } from "../formatter.tsx";
 import { hoursWords } from "./hoursWords.ts";
@@ -19,6 +25,28 @@ export function devicesText(indexes: readonly number[]): string {
   return firsts.map((first, run) => (first === lasts[run] ? first : `${first}–${lasts[run]}`)).join(", ");
 }
 
+export function AllocationLink({ allocationId }: { allocationId: string }) {
+  const words = useWords(hoursWords);
+  return (
+    <Anchor component={Link} href={`/compute/allocations/${allocationId}`} inherit underline="always">
+      {words.allocation(allocationId)}
+    </Anchor>
+  );
+}
+
+/** Has the refund of an allocation paid; nothing unless one is due. */
+export function RefundButton({ allocation }: { allocation: Allocation }) {
+  const { state, isRefunded, refund, allocationId } = allocation;
+  const action = planned(REFUND.title, (context) =>
+    refundPlan(context, [{ ...rightFacts(allocation), holder: context.account, allocationId: BigInt(allocationId) }]),
+  );
+  return (
+    state === "Settled" &&
+    !isRefunded &&
+    refundAssets(refund) > 0n && <ActionButton size="compact-sm" action={action} />
+  );
+}
+
 export function useDeliveryColumns() {
   const { words: market, period, time, cash } = useFormatter();
   const words = useWords(hoursWords);
@@ -30,13 +58,20 @@ export function useDeliveryColumns() {
     state: {
       key: "state",
       title: market.state,
-      cell: ({ state, endAt, untilAt, missedGpuSec }) => (
-        <>
-          {words.states[state]}
-          {endAt !== untilAt && <div className="warn">{words.takenBack(time(endAt))}</div>}
-          {missedGpuSec !== "0" && <div className="warn">{`${words.missed}: ${spanText(missedGpuSec, language)}`}</div>}
-        </>
-      ),
+      cell(row) {
+        const { state, endAt, untilAt, missedGpuSec } = row;
+        const stop = "stop" in row ? row.stop : null;
+        return (
+          <>
+            {stop === null ? words.states[state] : words.stopped}
+            {stop?.isComplaint === true && <div className="warn">{words.withComplaint}</div>}
+            {stop === null && endAt !== untilAt && <div className="warn">{words.takenBack(time(endAt))}</div>}
+            {missedGpuSec !== "0" && (
+              <div className="warn">{`${words.missed}: ${spanText(missedGpuSec, language)}`}</div>
+            )}
+          </>
+        );
+      },
     },
     refund: {
       key: "refund",

@@ -102,6 +102,9 @@ export function TermsPart({ series }: { series: Series }) {
   const { language } = useLanguage();
   const { grade, service, pricing, firstDeviceIndex, gpuCount } = series;
   const part = (bps: number) => percentText(bps, language);
+  // Only an older market bonds spot sales, and pays damages for them.
+  const damages = (bps: number) =>
+    words[series.funds.sellableAssets === null ? "ofAuctionPrice" : "ofPrice"](part(bps));
   const maintenance = (
     <>
       {words.maintenanceOf(String(service.maintenanceCount), spanText(service.maintenanceSec, language))}
@@ -120,8 +123,8 @@ export function TermsPart({ series }: { series: Series }) {
     [words.energy, `${countText(grade.gpuHourWh, language)} Wh`],
     [market.availability, part(service.availabilityBps)],
     [words.flexibility, part(service.flexibilityBps)],
-    [words.refundCap, words.ofPrice(part(service.refundCapBps))],
-    [words.penalty, words.ofPrice(part(service.penaltyBps))],
+    [words.refundCap, damages(service.refundCapBps)],
+    [words.penalty, damages(service.penaltyBps)],
     [words.notice, spanText(service.noticeSec, language)],
     [words.maintenance, maintenance],
     [words.target, part(pricing.targetBps)],

@@ -1,6 +1,6 @@
 import { Checkbox, Group, Stack, Tabs, Text } from "@mantine/core";
 import { useState } from "react";
-import { BID, BUY, ORDER, spotPlan } from "../../../../server/actions/compute/buying.ts";
+import { BID, ORDER } from "../../../../server/actions/compute/buying.ts";
 import type { Series } from "../../../../server/protocol/api/compute/series.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
@@ -10,6 +10,7 @@ import { AmountField, useAmountInput } from "../../../components/AmountField.tsx
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
+import { Buying } from "../Buying.tsx";
 import { seriesFacts } from "../facts.ts";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
 import { useFormatter } from "../formatter.tsx";
@@ -48,14 +49,15 @@ export function TradePart({ series }: { series: Series }) {
 function SpotForm({ series }: { series: Series }) {
   const { words, nextAt } = useFormatter();
   const lastAt = Math.min(Number(series.endAt), nextAt + AHEAD_HOUR_COUNT * HOUR_SEC);
-  const gpus = useCount(1, series.gpuCount);
+  const gpus = useCount(series.hosting?.hostGpuCount ?? 1, series.gpuCount);
   const start = useHour(Math.max(nextAt, Number(series.fromAt)), lastAt - HOUR_SEC);
   const end = useHour(start.at + HOUR_SEC, lastAt);
-  const action = planned(BUY.title, (context) =>
-    spotPlan(context, [
-      { series: seriesFacts(series), fromAt: BigInt(start.at), untilAt: BigInt(end.at), gpuCount: BigInt(gpus.count!) },
-    ]),
-  );
+  const isUpcoming = series.state === "Upcoming";
+  const hours = { fromAt: BigInt(start.at), untilAt: BigInt(end.at) };
+  const purchases =
+    gpus.count === undefined || isUpcoming
+      ? []
+      : [{ series: seriesFacts(series), ...hours, gpuCount: BigInt(gpus.count) }];
   return (
     <Stack>
       <Fields>
@@ -63,11 +65,9 @@ function SpotForm({ series }: { series: Series }) {
         <HourField label={words.start} input={start} />
         <HourField label={words.end} input={end} />
       </Fields>
-      <Group>
-        <ActionButton action={action} disabled={gpus.count === undefined || series.state === "Upcoming"}>
-          {series.state === "Upcoming" ? words.states.Upcoming : undefined}
-        </ActionButton>
-      </Group>
+      <Buying purchases={purchases} isHosted={(series.hosting?.bastion ?? null) !== null}>
+        {isUpcoming && <Text size="sm">{words.states.Upcoming}</Text>}
+      </Buying>
     </Stack>
   );
 }
@@ -75,7 +75,7 @@ function SpotForm({ series }: { series: Series }) {
 function OrderForm({ series }: { series: Series }) {
   const { words: market, money, nextAt } = useFormatter();
   const words = useWords(seriesWords);
-  const gpus = useCount(1, series.gpuCount);
+  const gpus = useCount(series.hosting?.hostGpuCount ?? 1, series.gpuCount);
   const hours = useCount(1, AHEAD_HOUR_COUNT);
   const limit = useAmountInput(money.decimalCount);
   const firstAt = Math.max(nextAt, Number(series.fromAt));
@@ -117,7 +117,8 @@ function OrderForm({ series }: { series: Series }) {
 function BidForm({ series, auction }: { series: Series; auction: NonNullable<Series["auction"]> }) {
   const { words: market, money, nowAt, price, time } = useFormatter();
   const words = useWords(seriesWords);
-  const leastCount = Math.ceil(auction.gpuCount / BOOK_BID_COUNT);
+  const hostGpuCount = series.hosting?.hostGpuCount ?? 1;
+  const leastCount = Math.ceil(auction.gpuCount / BOOK_BID_COUNT / hostGpuCount) * hostGpuCount;
   const gpus = useCount(leastCount, auction.gpuCount, leastCount);
   const offered = useAmountInput(money.decimalCount);
   const action = planned(BID.title, (context) =>

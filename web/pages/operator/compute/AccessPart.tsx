@@ -1,4 +1,7 @@
+import { WAIVE } from "../../../../server/actions/compute/hosting.ts";
 import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
@@ -6,25 +9,38 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { shellWords } from "../../../words/shell.ts";
-import { devicesText, useDeliveryColumns } from "../../compute/hours/delivery.tsx";
+import { AllocationLink, devicesText, useDeliveryColumns } from "../../compute/hours/delivery.tsx";
 import { hoursWords } from "../../compute/hours/hoursWords.ts";
 import { useFormatter } from "../../compute/formatter.tsx";
+import { useHandOver } from "./offerInputs.ts";
 import { sellingWords } from "./sellingWords.ts";
 
 /** The allocations of a series, with the keys that its operator has to let in. */
 export function AccessPart({ seriesId }: { seriesId: string }) {
   const { words: market } = useFormatter();
   const words = useWords(sellingWords);
-  const { devices, unnamed, user } = useWords(hoursWords);
+  const { devices, unnamed, user, number } = useWords(hoursWords);
   const { signIn } = useWords(shellWords);
+  const hasFees = useHandOver() === true;
   const asked = { params: { seriesId } };
   const allocations = useList("/v1/compute/series/:seriesId/allocations", "before", asked);
   const { gpus, hours, state } = useDeliveryColumns();
   const columns: Column<Allocation>[] = [
+    { key: "allocation", title: number, cell: (row) => <AllocationLink allocationId={row.allocationId} /> },
     hours,
     gpus,
     { key: "devices", title: devices, cell: (row) => devicesText(row.deviceIndexes) || unnamed },
     state,
+    {
+      key: "fee",
+      title: words.stopFee,
+      cell({ allocationId, isWaived, state: now }) {
+        if (isWaived) return words.waived;
+        const action = planned(WAIVE.title, (context) => WAIVE.plan(context, { allocation: BigInt(allocationId) }));
+        const isRunning = now === "Ahead" || now === "Begun";
+        return hasFees && isRunning ? <ActionButton size="compact-sm" variant="default" action={action} /> : "—";
+      },
+    },
     { key: "user", title: user, cell: (row) => (row.user === null ? "—" : <AddressText value={row.user} />) },
     {
       key: "key",

@@ -26,6 +26,7 @@ import { seriesFacts } from "../../compute/facts.ts";
 import { Fields, HourField, useHour } from "../../compute/fields.tsx";
 import { seriesWords } from "../../compute/series/seriesWords.ts";
 import { useFormatter } from "../../compute/formatter.tsx";
+import { HostingForm } from "./HostingForm.tsx";
 import { HourlyPowerFields, PowerPriceField, usePowerPrices } from "./PowerPrices.tsx";
 import { sellingWords } from "./sellingWords.ts";
 
@@ -35,6 +36,7 @@ export function ManageForms({ series }: { series: Series }) {
   const named = useWords(seriesWords);
   const forms = [
     ["floor", named.floor, FloorForm],
+    ...(series.hosting === null ? [] : [["hosting", words.hosting, HostingForm] as const]),
     ["bond", named.bond, BondForm],
     ["maintenance", named.maintenance, MaintenanceForm],
     ["takeBack", words.takeBack, TakeBackForm],

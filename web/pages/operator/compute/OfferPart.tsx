@@ -1,5 +1,6 @@
-import { Alert, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
+import { HOSTING } from "../../../../server/actions/compute/hosting.ts";
 import { OFFER, PARTS } from "../../../../server/actions/compute/offer.ts";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
@@ -15,6 +16,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { CountField, Fields } from "../../compute/fields.tsx";
 import { seriesWords } from "../../compute/series/seriesWords.ts";
 import { useFormatter } from "../../compute/formatter.tsx";
+import { AccountsField, BastionFields } from "./hostingFields.tsx";
 import { useOfferInputs, type PartName } from "./offerInputs.ts";
 import { HourlyPowerFields, PowerPriceField } from "./PowerPrices.tsx";
 import { sellingWords } from "./sellingWords.ts";
@@ -113,6 +115,23 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
         />
       </Fields>
       <HourlyPowerFields input={inputs.power} />
+      {form.canHost && (
+        <Checkbox
+          label={words.hosted}
+          description={words.hostedHint}
+          checked={form.isHosted}
+          onChange={(event) => form.setHosted(event.currentTarget.checked)}
+        />
+      )}
+      {form.isHosted && (
+        <>
+          <Fields>
+            <BastionFields input={inputs.bastion} />
+            <CountField label={HOSTING.gpusPerHost.label[language]} input={inputs.hostGpus} />
+          </Fields>
+          <AccountsField label={HOSTING.buyers.label[language]} hint={words.buyersHint} input={inputs.buyers} />
+        </>
+      )}
       <details>
         <Text component="summary" size="sm" mb="xs" style={{ cursor: "pointer" }}>
           {words.moreTerms}

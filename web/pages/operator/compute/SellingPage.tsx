@@ -9,6 +9,7 @@ import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { useChosen } from "../../compute/Chosen.tsx";
 import { LotIncomeSection } from "../../compute/IncomeSection.tsx";
+import { useRecordColumns } from "../../compute/record.tsx";
 import { SeriesTable } from "../../compute/SeriesTable.tsx";
 import { InMarket, useFormatter } from "../../compute/formatter.tsx";
 import { AccessPart } from "./AccessPart.tsx";
@@ -40,13 +41,15 @@ function OwnSeries({ seller }: { seller: string }) {
   const words = useWords(sellingWords);
   const series = useList("/v1/compute/series", "before", { query: { seller, limit: 20 } });
   const { row: chosen, choose } = useChosen(series.data, ({ seriesId }) => seriesId);
+  const sellable: Column<Series> = {
+    key: "sellable",
+    title: words.sellable,
+    isFigure: true,
+    cell: ({ funds }) => (funds.sellableAssets === null ? "—" : cash(funds.sellableAssets)),
+  };
   const own: Column<Series>[] = [
-    {
-      key: "sellable",
-      title: words.sellable,
-      isFigure: true,
-      cell: ({ funds }) => (funds.sellableAssets === null ? "—" : cash(funds.sellableAssets)),
-    },
+    ...useRecordColumns(),
+    ...(series.data?.some(({ funds }) => funds.sellableAssets !== null) === true ? [sellable] : []),
     {
       key: "action",
       title: market.action,

@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { hasHandOver } from "../../../../server/actions/compute/book.ts";
 import { bondOf, limitsFor, PARTS, type Offer } from "../../../../server/actions/compute/offer.ts";
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
@@ -6,13 +7,16 @@ import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { textOfAmount } from "../../../amount.ts";
 import { useAmountInput } from "../../../components/AmountField.tsx";
+import { useOwn } from "../../../own.ts";
 import { unitsOr, useCount } from "../../compute/fields.tsx";
 import { useFormatter } from "../../compute/formatter.tsx";
+import { useAccounts, useBastion } from "./hostingFields.tsx";
 import { usePowerPrices } from "./PowerPrices.tsx";
 
 // The state of the form that offers a lot: its fields, their defaults, and the series that they describe.
 
 const MAX_GPU_COUNT = 4096;
+const [HOST_GPU_COUNT, MAX_HOST_GPU_COUNT] = [8, 255];
 const MAX_DAY_COUNT = 31;
 const AUCTION_LEAD_SEC = 12 * HOUR_SEC;
 const POWER_CENTS = 8_000;
@@ -27,6 +31,11 @@ function complete<T extends object>(values: T): Complete<T> | undefined {
   return Object.values(values).includes(undefined) ? undefined : (values as Complete<T>);
 }
 
+/** Whether the market has hosted series and stops; undefined until the wallet has told. */
+export function useHandOver(): boolean | undefined {
+  return useOwn(["handOver"], hasHandOver);
+}
+
 /** `indexAssets` is the newest index of the lot's model, if there is one. */
 export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) {
   const { money, nextAt } = useFormatter();
@@ -34,6 +43,8 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const todayAt = nextAt - (nextAt % DAY_SEC);
   const [firstDay, setFirstDay] = useState(new Date(todayAt * 1000).toISOString().slice(0, 10));
   const [interconnect, setInterconnect] = useState<string>(INTERCONNECTS[0]);
+  const canHost = useHandOver() === true;
+  const [isHosted, setHosted] = useState(false);
   const expiresAt = Math.min(
     ...lot.levels.filter(({ level }) => level <= lot.evidenceClass).map((one) => Number(one.expiresAt)),
   );
@@ -59,6 +70,9 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     notice: useCount(24, 720),
     maintenanceCount: useCount(1, 72, 0),
     maintenanceHours: useCount(4, 72),
+    bastion: useBastion(),
+    hostGpus: useCount(Math.min(HOST_GPU_COUNT, mostCount), MAX_HOST_GPU_COUNT),
+    buyers: useAccounts(),
   };
 
   const bpsOf = (name: PartName) => {
@@ -92,13 +106,31 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     maintenanceLength: whole(inputs.maintenanceHours, HOUR_SEC),
     auctionGpus: whole(inputs.auctioned),
   });
-  // The form's default bond covers the hours that the spot sale can have open at once.
-  const firstBond = terms && bondOf(terms, terms.gpus, BigInt(Math.min(Number(terms.days) * 24, AHEAD_HOUR_COUNT)));
+  // An older market bonds spot sales too. There the default covers the hours that the spot sale can have open at once.
+  const firstBond =
+    terms && bondOf(terms, terms.gpus, canHost ? 0n : BigInt(Math.min(Number(terms.days) * 24, AHEAD_HOUR_COUNT)));
   const bond = unitsOr(inputs.bond, firstBond);
+  const hosts = complete({
+    at: inputs.bastion.value,
+    gpusPerHost: whole(inputs.hostGpus),
+    buyers: inputs.buyers.accounts,
+  });
+  const hosting = isHosted
+    ? hosts && {
+        ...hosts.at,
+        gpusPerHost: hosts.gpusPerHost,
+        buyers: hosts.buyers.length === 0 ? undefined : hosts.buyers,
+      }
+    : {};
   const offer: Offer | undefined =
-    terms === undefined || bond === undefined
+    terms === undefined || bond === undefined || hosting === undefined
       ? undefined
-      : { ...terms, bond, auctionCloses: terms.auctionGpus === 0n ? undefined : terms.from - BigInt(AUCTION_LEAD_SEC) };
+      : {
+          ...terms,
+          ...hosting,
+          bond,
+          auctionCloses: terms.auctionGpus === 0n ? undefined : terms.from - BigInt(AUCTION_LEAD_SEC),
+        };
   return {
     inputs,
     bpsOf,
@@ -106,6 +138,9 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     setFirstDay,
     interconnect,
     setInterconnect,
+    canHost,
+    isHosted,
+    setHosted,
     defaults: { ...limits, bond: firstBond },
     offer,
   };

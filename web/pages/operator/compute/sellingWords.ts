@@ -12,7 +12,7 @@ export const sellingWords = inBoth({
     sellable: "Sales that the bond covers",
 
     offer: "Offer a lot",
-    offerLead: "The terms of a series never change. Only its floor and its bond can.",
+    offerLead: "The terms of a series never change. Only its floor, its bond and its bastion can.",
     noLots: "You have no attested lot",
     noLotsHint: "Register a lot and have it attested; then you can offer it here.",
     lot: "Lot",
@@ -38,6 +38,21 @@ export const sellingWords = inBoth({
     maintenanceHours: "Hours of each window",
     farWarning: (price: string) => `The start price is far from the index of ${price}. Check the amount.`,
 
+    hosted: "Let buyers in through a bastion",
+    hostedHint:
+      "You run “rackbond provider” beside the bastion. Buyers then rent whole hosts, and log in by themselves.",
+    hosting: "Bastion",
+    badBastion: "Write it like bastion.example.com:2222, or with a user before an @",
+    badHostKey: "Enter the line of a file like ssh_host_ed25519_key.pub",
+    daemonHint: "It may only pause sales and waive fees",
+    buyersHint: "If empty, anyone may buy",
+    accountsHint: "Addresses, with commas between them",
+    badAccount: "Enter one address: 0x and 40 characters",
+    badAccounts: "Enter addresses of 0x and 40 characters, with commas between them",
+    paused: "Sales are paused. Resume them when the hosts work.",
+    stopFee: "Fee of a stop",
+    waived: "Waived",
+
     powerRange: (least: string, most: string) => `${least} – ${most} USD/MWh`,
     amount: "Amount",
     unlocked: (amount: string) => `You can withdraw ${amount}`,
@@ -49,7 +64,7 @@ export const sellingWords = inBoth({
     takeBackLead: (notice: string) => `Hours that are sold need a notice of ${notice}.`,
     access: "Access to give",
     accessLead:
-      "Let the holder of each key onto its devices for its hours. A buyer can send any text as a key, so check it before you install it.",
+      "With a bastion, “rackbond provider” lets these keys in. Without one you do: a buyer can send any text as a key, so check it before you install it.",
     noAccess: "No buyer has used hours yet",
   },
   ja: {
@@ -62,7 +77,7 @@ export const sellingWords = inBoth({
     sellable: "保証金で可能な販売額",
 
     offer: "ロットを販売に出す",
-    offerLead: "シリーズの条件は変更できません。変更できるのは下限価格と保証金だけです。",
+    offerLead: "シリーズの条件は変更できません。変更できるのは下限価格、保証金、踏み台だけです。",
     noLots: "証明済みのロットがありません",
     noLotsHint: "ロットを登録して証明を受けると、ここで販売できます。",
     lot: "ロット",
@@ -88,6 +103,20 @@ export const sellingWords = inBoth({
     maintenanceHours: "1回あたりの時間数",
     farWarning: (price: string) => `開始価格が指数 ${price} から大きく離れています。金額を確認してください。`,
 
+    hosted: "踏み台経由で買い手を接続させる",
+    hostedHint: "踏み台で「rackbond provider」を動かします。買い手はホスト単位で借り、自分でログインします。",
+    hosting: "踏み台",
+    badBastion: "bastion.example.com:2222 の形で入力してください(先頭に「ユーザー名@」も可)",
+    badHostKey: "ssh_host_ed25519_key.pub などのファイルの1行を入力してください",
+    daemonHint: "販売の一時停止と手数料の免除だけができます",
+    buyersHint: "空欄の場合は誰でも購入できます",
+    accountsHint: "アドレスをカンマで区切ります",
+    badAccount: "0x と40文字のアドレスを1つ入力してください",
+    badAccounts: "0x と40文字のアドレスを、カンマで区切って入力してください",
+    paused: "販売を一時停止しています。ホストが復旧したら再開してください。",
+    stopFee: "停止手数料",
+    waived: "免除済み",
+
     powerRange: (least: string, most: string) => `${least}〜${most} USD/MWh`,
     amount: "金額",
     unlocked: (amount: string) => `引き出し可能額: ${amount}`,
@@ -99,7 +128,7 @@ export const sellingWords = inBoth({
     takeBackLead: (notice: string) => `販売済みのGPU時間には ${notice} の予告期間が必要です。`,
     access: "許可するアクセス",
     accessLead:
-      "各鍵の保有者に、対象の期間中デバイスへのアクセスを許可してください。買い手は任意の文字列を鍵として送れるため、設定前に確認してください。",
+      "踏み台がある場合は「rackbond provider」が鍵を許可します。ない場合はご自身で許可してください。買い手は任意の文字列を鍵として送れるため、設定前に確認してください。",
     noAccess: "使用を申し込んだ買い手はまだいません",
   },
 });

@@ -1,0 +1,53 @@
+import { Alert, Group } from "@mantine/core";
+import { useState, type ReactNode } from "react";
+import { BUY, spotPlan, type Purchase } from "../../../server/actions/compute/buying.ts";
+import { RENT, rentPlan } from "../../../server/actions/compute/renting.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { KeyField, useKey } from "./fields.tsx";
+import { useFormatter } from "./formatter.tsx";
+import { AllocationLink } from "./hours/delivery.tsx";
+
+interface BuyingProps {
+  /** Empty while nothing can be bought. */
+  purchases: readonly Purchase[];
+  /** Whether all of them have a bastion. */
+  isHosted: boolean;
+  /** Stands before the buttons. */
+  children?: ReactNode;
+}
+
+/** The buttons that pay for hours. Hosts can be rented in one go: bought, and allocated to a key. */
+export function Buying({ purchases, isHosted, children }: BuyingProps) {
+  const { words } = useFormatter();
+  const key = useKey();
+  const [allocationIds, setAllocationIds] = useState<readonly bigint[]>([]);
+  const renting = planned(
+    RENT.title,
+    (context) => rentPlan(context, purchases, key.key!),
+    (outcome) => setAllocationIds((outcome as { allocationIds: bigint[] }).allocationIds),
+  );
+  return (
+    <>
+      {isHosted && <KeyField input={key} />}
+      <Group justify="flex-end">
+        {children}
+        <ActionButton
+          action={planned(BUY.title, (context) => spotPlan(context, purchases))}
+          variant={isHosted ? "default" : "filled"}
+          disabled={purchases.length === 0}
+        />
+        {isHosted && <ActionButton action={renting} disabled={purchases.length === 0 || key.key === undefined} />}
+      </Group>
+      {allocationIds.length > 0 && (
+        <Alert color="gray" title={words.rented} role="status">
+          <Group gap="md">
+            {allocationIds.map((id) => (
+              <AllocationLink key={id} allocationId={String(id)} />
+            ))}
+          </Group>
+        </Alert>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,74 @@
+import { PROVE } from "../../../../server/actions/compute/proving.ts";
+import type { AllocationDetail, AllocationHour } from "../../../../server/protocol/api/compute/allocation.ts";
+import { BPS, HOUR_SEC } from "../../../../server/protocol/units.ts";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
+import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { percentText, spanText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { useFormatter } from "../formatter.tsx";
+import { allocationWords } from "./allocationWords.ts";
+
+/** What the allocation's own devices did in each hour, and the button that proves their missing time. */
+export function MeasuredPart({ allocation, mayAct }: { allocation: AllocationDetail; mayAct: boolean }) {
+  const { localTime } = useFormatter();
+  const words = useWords(allocationWords);
+  const { language } = useLanguage();
+  const { allocationId, gpuCount } = allocation;
+  const asked = { params: { allocationId } };
+  const hours = useList("/v1/compute/allocations/:allocationId/hours", "before", asked);
+  const gpuTime = (gpuSec: string | null) => (gpuSec === null || gpuSec === "0" ? "—" : spanText(gpuSec, language));
+  const columns: Column<AllocationHour>[] = [
+    {
+      key: "hour",
+      title: words.hour,
+      cell: (row) =>
+        localTime(row.hourAt)
+          .split(/ (?=\()/)
+          .map((line) => <div key={line}>{line}</div>),
+    },
+    {
+      key: "available",
+      title: words.available,
+      isFigure: true,
+      cell: ({ state, availableGpuSec }) =>
+        state === "Measured"
+          ? percentText((BigInt(availableGpuSec!) * BPS) / (BigInt(gpuCount) * HOUR_SEC), language)
+          : words.unmeasured[state],
+    },
+    {
+      key: "missing",
+      title: words.missing,
+      isFigure: true,
+      cell: (row) => <span className={row.canProve ? "warn" : ""}>{gpuTime(row.missingGpuSec)}</span>,
+    },
+    { key: "proven", title: words.proven, isFigure: true, cell: (row) => gpuTime(row.provenGpuSec) },
+  ];
+  const proving = planned(PROVE.title, (context) => PROVE.plan(context, { allocation: BigInt(allocationId) }));
+  // Older hours that are not loaded may be open too.
+  const mayProve =
+    hours.data?.some(({ canProve }) => canProve) === true || (hours.hasMore && allocation.state !== "Settled");
+  return (
+    <Section
+      title={words.measured}
+      lead={words.measuredLead}
+      actions={mayAct && mayProve ? <ActionButton action={proving} /> : undefined}
+    >
+      <Answered of={hours} empty={<Empty title={words.noHours} />}>
+        {(rows) => (
+          <DataTable
+            caption={words.measured}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.hourAt}
+            more={hours}
+            listHref={hrefOf("/v1/compute/allocations/:allocationId/hours", asked)}
+          />
+        )}
+      </Answered>
+    </Section>
+  );
+}

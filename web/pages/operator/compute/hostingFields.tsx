@@ -1,0 +1,82 @@
+import { TextInput } from "@mantine/core";
+import { isAddress, getAddress, ZeroAddress } from "ethers";
+import { useState } from "react";
+import { HOSTING } from "../../../../server/actions/compute/hosting.ts";
+import type { Hosting } from "../../../../server/protocol/api/compute/series.ts";
+import { bastionIn } from "../../../../server/protocol/compute/ssh.ts";
+import { sshKeyIn } from "../../../../server/protocol/compute/sshKey.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { sellingWords } from "./sellingWords.ts";
+
+// The fields that name a bastion and buyers: of an offer, and of a series that has them.
+
+const PLAIN = { autoComplete: "off", spellCheck: false, classNames: { input: "mono" } };
+
+/** The accounts in a text, with commas or spaces between them. `accounts` is undefined if it has anything else. */
+export function useAccounts(first = "") {
+  const [text, set] = useState(first);
+  const parts = text.split(/[\s,、]+/).filter((part) => part !== "");
+  const isSound = parts.every((part) => part.startsWith("0x") && isAddress(part));
+  return { text, set, accounts: isSound ? [...new Set(parts.map((part) => getAddress(part)))] : undefined };
+}
+
+export function AccountsField(props: {
+  label: string;
+  hint: string;
+  input: ReturnType<typeof useAccounts>;
+  isOne?: true;
+}) {
+  const { label, hint, input, isOne } = props;
+  const words = useWords(sellingWords);
+  const isWrong = input.accounts === undefined || (isOne === true && input.accounts.length > 1);
+  return (
+    <TextInput
+      {...PLAIN}
+      label={label}
+      description={hint}
+      inputWrapperOrder={["label", "input", "error", "description"]}
+      value={input.text}
+      onChange={(event) => input.set(event.currentTarget.value)}
+      error={isWrong && (isOne === true ? words.badAccount : words.badAccounts)}
+    />
+  );
+}
+
+/** `value` is undefined until the fields name a bastion. */
+export function useBastion(first?: Hosting) {
+  const [address, setAddress] = useState(first?.bastion?.endpoint ?? "");
+  const [keyText, setKeyText] = useState(first?.bastion?.hostKey ?? "");
+  const daemons = useAccounts(first?.daemon === ZeroAddress ? "" : first?.daemon);
+  const [bastion, hostKey] = [address.trim(), sshKeyIn(keyText)];
+  const isReachable = hostKey !== undefined && bastionIn(bastion, hostKey) !== undefined;
+  const [daemon = ZeroAddress, ...others] = daemons.accounts ?? [];
+  const isWhole = isReachable && daemons.accounts !== undefined && others.length === 0;
+  const value = isWhole ? { bastion, hostKey, daemon } : undefined;
+  return { address, setAddress, keyText, setKeyText, daemons, hostKey, isReachable, value };
+}
+
+export function BastionFields({ input }: { input: ReturnType<typeof useBastion> }) {
+  const words = useWords(sellingWords);
+  const { language } = useLanguage();
+  return (
+    <>
+      <TextInput
+        {...PLAIN}
+        label={HOSTING.bastion.label[language]}
+        placeholder="bastion.example.com:2222"
+        value={input.address}
+        onChange={(event) => input.setAddress(event.currentTarget.value)}
+        error={input.hostKey !== undefined && !input.isReachable && words.badBastion}
+      />
+      <TextInput
+        {...PLAIN}
+        label={HOSTING.hostKey.label[language]}
+        placeholder="ssh-ed25519 AAAA…"
+        value={input.keyText}
+        onChange={(event) => input.setKeyText(event.currentTarget.value)}
+        error={input.keyText !== "" && input.hostKey === undefined && words.badHostKey}
+      />
+      <AccountsField label={HOSTING.daemon.label[language]} hint={words.daemonHint} input={input.daemons} isOne />
+    </>
+  );
+}
