@@ -84,7 +84,7 @@ library CallAuction {
         }
     }
 
-    /// @dev It does not ask whether the series may sell: the seller could then cancel an auction whose bids it has seen.
+    /// @dev It does not ask whether the series may sell: the seller could then cancel after it has seen the bids.
     function _sell(Book storage book, Series storage series) private {
         Forward memory forward = series.terms.forward;
         require(block.timestamp >= forward.closesAt, IComputeMarket.Compute_TooEarly(forward.closesAt));

@@ -273,7 +273,7 @@ library ComputeBook {
         revert IComputeMarket.Compute_BuyerNotListed(seriesId, buyer);
     }
 
-    /// @dev The time before which no hour of a lot is promised again, because sold hours were voided; 0 if there is none.
+    /// @dev The time before which no hour of a lot is promised again after a void; 0 if there is none.
     function barredUntilAt(Book storage book, LotId lotId) internal view returns (uint256 untilAt) {
         LotHours storage lot = book.lots[lotId];
         untilAt = lot.barredUntilAt;

@@ -9,6 +9,9 @@ import {Book, Series} from "./ComputeBook.sol";
 import {IComputeMarket} from "./IComputeMarket.sol";
 import {Right, rightOf} from "./rights.sol";
 
+// JSON has double quotes, so its pieces are in single ones.
+// solhint-disable quotes
+
 /// @title What the market asks the registry for the name of a model.
 interface IModels {
     /// @notice The name and the design power of a model.
@@ -71,7 +74,7 @@ library Metadata {
         json = string.concat(json, ',"untilAt":', series.timeOf(right.untilIndex).toString());
         json = string.concat(json, ',"sale":"', right.priceAssets == 0 ? "auction" : "spot");
         json = string.concat(json, '","priceAssets":"', series.paidAssets(right).toString());
-        json = string.concat(json, '","asset":"', Strings.toChecksumHexString(series.terms.asset), '"}');
+        json = string.concat(json, '","asset":"', Strings.toHexString(abi.encodePacked(series.terms.asset)), '"}');
     }
 
     function _words(Texts memory t, uint256 hourCount) private pure returns (string memory json) {

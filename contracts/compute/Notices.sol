@@ -112,8 +112,8 @@ library Notices {
         if (firstSoldAt != 0 && firstSoldAt < noticeAt && !isForeclosed) _bar(book, series, seriesId, noticeAt);
     }
 
-    /// @dev Keeps the lot from promising the hours of a notice again. Otherwise its operator could void a series at will,
-    /// by a move on paper, and sell the hours at a better price.
+    /// @dev Keeps the lot from promising the hours of a notice again. Otherwise its operator could void a series at
+    /// will, by a move on paper, and sell the hours at a better price.
     function _bar(Book storage book, Series storage series, uint256 seriesId, uint256 untilAt) private {
         LotId lotId = series.terms.lotId;
         untilAt = Math.max(untilAt, book.barredUntilAt(lotId));

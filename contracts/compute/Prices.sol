@@ -61,7 +61,7 @@ library Prices {
         emit IComputeMarket.Repriced(seriesId, series.timeOf(cursor.hourIndex) - EPOCH_SEC, assets);
     }
 
-    /// @dev The posted price now, after a step for each open hour since it was stored, and the place that it has reached.
+    /// @dev The posted price now, after a step for each open hour since it was stored, and the place that it reached.
     function posted(
         Book storage book,
         Series storage series

@@ -9,8 +9,8 @@ import {Right, rightOf} from "./rights.sol";
 
 /// @title Pays the holder of a right, used or not, for its time that was missed.
 /// @notice Sums run over the GPU time of the right, without hours that a stop returned, and are rounded down once. The
-/// last refund that is owed takes what the roundings left in escrow. Only an auction's right earns from the bond: a spot
-/// right can be bought when an outage is already known.
+/// last refund that is owed takes what the roundings left in escrow. Only an auction's right earns from the bond: a
+/// spot right can be bought when an outage is already known.
 ///
 ///   paid    = Σ proven × price + Σ (excused + fault) × price                from escrow
 ///   index   = Σ fault × (min(index, ⌊price × cap⌋) − price), where above 0  from the bond

@@ -140,7 +140,7 @@ library Stops {
         one.refundAssets = hourCount * hourAssets - one.feeAssets;
     }
 
-    /// @dev The extension of an allocation, or 0 if it has none that still has hours. It is stopped with the allocation,
+    /// @dev The extension of an allocation, or 0 if it has none that still has hours. It is stopped too,
     /// because a gap between the two could leave another buyer without devices.
     function _nextOf(Book storage book, Series storage series, uint256 allocationId) private view returns (uint256 id) {
         id = book.uses[allocationId].nextId;

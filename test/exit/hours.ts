@@ -20,7 +20,7 @@ describe("leaving the compute market without a keeper", function () {
     s = await startMarket();
     start = await money();
     const seriesId = await s.issue({ lotId: FREE });
-    await s.buy(s.alice, seriesId, 4, 6, 1);
+    await s.buy(s.alice, seriesId, 4, 6, 8);
     await send(s.marketOf(s.bob).allocate(await s.buy(s.bob, seriesId, 20, 30, 1), 1, ""));
     const order = { seriesId, gpuCount: 1, hourCount: 2, maxPriceAssets: USD, expiresAt: hour(5), isAllOrNone: false };
     await send(s.marketOf(s.bob).placeOrder(order, ""));
@@ -48,8 +48,8 @@ describe("leaving the compute market without a keeper", function () {
   it("gives everybody all their money once the oracles are silent, and leaves none in the market", async () => {
     await s.reach(hour(24 * 40));
     for (const wallet of [s.bob, s.cast.operator]) expect(await leave(wallet)).to.deep.equal([]);
-    // Alice loses a quarter of 4.00 and gets its penalty. Bob pays for four hours; the six without a report are refunded.
-    expect((await money()).map((now, at) => now - start[at]!)).to.deep.equal([-2_900_000n, -8n * USD, 10_900_000n]);
+    // Alice gets a quarter of 32.00 back. Bob pays for four hours; the six without a report are refunded.
+    expect((await money()).map((now, at) => now - start[at]!)).to.deep.equal([-24n * USD, -8n * USD, 32n * USD]);
     expect(await s.coinOf(s.bob).balanceOf(s.contracts.compute!)).to.equal(0n);
   });
 

@@ -29,7 +29,7 @@ describe("Finding: a sponsor that buys its own hour at any price", () => {
     const s = await computeStage();
     await s.perform();
     await s.fix(-5, PRICE);
-    const [power, assetsPerMWh] = [s.power.connect(s.sponsor), 1_000_000n * USD];
+    const [power, assetsPerMWh] = [s.power.connect(s.sponsor), 10_000n * USD];
     const terms = { siteId: 1, kind: 2, minEvidenceClass: 2, toleranceBps: 2_000, utcOffsetSec: 0 };
     await power.open({ ...terms, capAssetsPerMWh: assetsPerMWh }, "");
     await power.join(1);
@@ -39,7 +39,7 @@ describe("Finding: a sponsor that buys its own hour at any price", () => {
       await s.meters.record(LOT_1, hour(until) / 3600 - 1, { ...emptyMeter(8n), availableGpuSec: until * ALL });
     await s.reach(hour(2));
     await power.settle(1);
-    expect(await s.leases.collectableAssets(s.facility, s.asset)).to.equal(10_000n * USD);
+    expect(await s.leases.collectableAssets(s.facility, s.asset)).to.equal(100n * USD);
     expect((await s.leases.collectableOf(s.facility, s.asset)).rentAssets).to.equal(16n * 2n * PRICE);
   });
 });

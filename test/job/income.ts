@@ -34,11 +34,10 @@ const CENT = USD / 100n;
 /** By the rules, for the pledged lot. An ordinary GPU-hour takes 840 Wh at the wall, and is idle for a quarter. */
 const EXPECTED = {
   leaseAssets: RENT,
-  // 2 GPUs for 10 hours at 2.00, of which one hour has half the GPUs down.
-  spotAssets: 38n * USD,
-  // 3 GPUs for 48 hours at 2.50. Missing: that half hour, and half of each of three curtailed hours.
-  // These are 3/26 of their run, which is rounded against the facility.
-  forwardAssets: 3n * 46n * 250n * CENT - 1n,
+  // 2 GPUs for hour 30 at 2.00. It has five GPUs sold and four available, so a fifth of it is missing.
+  spotAssets: 320n * CENT,
+  // 3 GPUs for 48 hours at 2.50, less that fifth of an hour. The curtailments leave enough GPUs for them.
+  forwardAssets: 3n * 48n * 250n * CENT - 150n * CENT,
   // 4 GPUs × 840 Wh × 2 hours at 5,000 a MWh.
   demandResponseAssets: 3_360n * CENT,
   // The same for one hour, at 1,000. The hours before it have the other event, which lowers the baseline by a tenth.
@@ -98,7 +97,7 @@ describe("the income of a facility", function () {
     await send(s.marketOf(operator).announce(otherId, hour(14), hour(17), 1));
     const longId = await s.buy(bob, otherId, 1, 90, 3);
     await send(s.marketOf(bob).split(longId, 1, hour(19)));
-    await s.buy(alice, otherId, 13, 36, 2);
+    await s.buy(alice, otherId, 13, 36, 3);
 
     const [power, own] = [s.as(payer).power!, s.as(operator).power!];
     await send(s.coinOf(payer).approve(power, MaxUint256));
@@ -114,7 +113,7 @@ describe("the income of a facility", function () {
     await commit(2, 4, 6, 100n);
 
     await keep(hour(-24));
-    await s.buy(bob, seriesId, 25, 35, 2);
+    await s.buy(bob, seriesId, 30, 31, 2);
     const doings = [outage(PLEDGED, { 30: 4n }), outage(PLEDGED, { 38: 4n, 39: 4n, 43: 4n }, true), flaky];
     doings.push(outage(LEASED, { 10: 0n }));
     await s.report(24, ...doings);
@@ -186,7 +185,7 @@ describe("the income of a facility", function () {
     expect(differences).to.deep.equal([]);
     expect(income!.payees).to.deep.include({ payee: s.facility, ...EXPECTED });
     expect(income!.lots[1]).to.deep.equal({ lotId: PLEDGED, ...EXPECTED, leaseAssets: 0n });
-    expect(income).to.include({ invoiceCount: 1, dayCount: 5, refundCount: 8, commitmentCount: 3 });
+    expect(income).to.include({ invoiceCount: 1, dayCount: 5, refundCount: 7, commitmentCount: 3 });
   });
 
   it("is printed by `rackbond audit`", async () => {
@@ -194,7 +193,7 @@ describe("the income of a facility", function () {
     const { code, out } = await runHere(s.folder, {}, args);
     expect(code).to.equal(0);
     expect(out).to.contain(
-      `income for ${s.facility}: lease 12000, spot 38, forward 344.999999, demand response 33.6, energy sale 2.688, mining 0.336\n`,
+      `income for ${s.facility}: lease 12000, spot 3.2, forward 358.5, demand response 33.6, energy sale 2.688, mining 0.336\n`,
     );
   });
 

@@ -95,7 +95,7 @@ describe("ComputeMarket: rights", () => {
           untilAt: hour(12),
           sale: "spot",
           priceAssets: String(PRICE),
-          asset: s.terms.asset,
+          asset: s.terms.asset.toLowerCase(),
         },
       });
       expect(decoded(image, "image/svg+xml")).to.match(/^<svg .*>H100 SXM<.*>from 2027-01-04 02:00 UTC<.*<\/svg>$/);

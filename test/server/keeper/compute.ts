@@ -96,7 +96,7 @@ describe("the keeper in the compute market", function () {
     const turn = s.keeper();
     const waiting = await turn(hour(0));
     expect(waiting.did).to.deep.equal([]);
-    expect(waiting.waits.join()).to.match(/^fill order 1: .*2026-01-01 00:59 UTC/);
+    expect(waiting.waits.join()).to.match(/^fill order 1: the market lets the keeper do this from 2026-01-01 /);
     expect(await turn(), "it rests").to.deep.equal(waiting);
     expect((await turn(hour(1))).did).to.deep.equal(["fill order 1"]);
   });
