@@ -115,7 +115,7 @@ interface IMarkets {
     /// @notice Flags an unhealthy position: from now on the bonus for its liquidation rises. Each later call is a step,
     /// which lowers the asked price by a 24th of the start price. A step is refused with `Market_AlreadyFlagged` within
     /// an hour of the flag or the last step, within twelve at the exit price, and if the start price is the exit price.
-    /// Anyone may call it.
+    /// The collateral's income repays the debt first; a position that is healthy then has no flag. Anyone may call it.
     function flag(MarketParams memory params, address borrower) external;
 
     /// @notice Removes the flag of a position that is healthy again. Anyone may call it. `borrow`,

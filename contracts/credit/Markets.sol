@@ -468,7 +468,12 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
         (Id id, Ledger memory ledger, Position storage held, Loan memory loan) = _open(params, borrower);
         uint256 exitPrice = loan.checkUnhealthy(ledger, params, id, borrower);
 
-        held.flagOrStep(loan, ledger, params, id, borrower, exitPrice);
+        // No shares are for sale while their income can cure the loan, so their price must not fall either.
+        if (ledger.paysIncome() && _earnedAssets(params, id, loan, borrower) > 0) {
+            _repayFromIncome(params, id, ledger, loan, borrower, true);
+        }
+        if (loan.isHealthyAt(ledger, exitPrice, params.lltv)) loan.setFlag(id, borrower, 0);
+        else held.flagOrStep(loan, ledger, params, id, borrower, exitPrice);
         _store(id, ledger, held, loan);
     }
 

@@ -54,6 +54,10 @@ contract MockLots is IRegistry, ITenures {
         return 0;
     }
 
+    function setbackCount(address) external pure returns (uint256) {
+        return 0;
+    }
+
     function valuedEvidenceClass(LotId) external pure returns (uint8) {
         return 0;
     }

@@ -130,6 +130,10 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
         return _price;
     }
 
+    function setbackCount(address) external pure returns (uint256) {
+        return 0;
+    }
+
     function valuedEvidenceClass(LotId lotId) external view returns (uint8) {
         return evidenceClass[lotId];
     }

@@ -47,6 +47,9 @@ interface IRegistry {
     /// once.
     function valuedEvidenceClass(LotId lotId) external view returns (uint8);
 
+    /// @notice How often a lot was frozen, or a level of its evidence revoked, while `holder` had its lien.
+    function setbackCount(address holder) external view returns (uint256);
+
     /// @notice The holder of the lot's single lien, or zero.
     function lienHolder(LotId lotId) external view returns (address);
 

@@ -103,6 +103,8 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     uint64 public lotCount;
     // By level − 1: the level's expiry, or the end of its grace. It is one word, because an appraisal reads every lot.
     mapping(LotId => uint64[LEVEL_COUNT]) private _valuedUntil;
+    /// @inheritdoc IRegistry
+    mapping(address holder => uint256) public setbackCount;
 
     event ModelAdded(bytes32 indexed modelId, string name, uint32 tdpW);
     event SiteRegistered(SiteId indexed siteId, address indexed operator, bytes2 country, bytes32 gridZone);
@@ -209,7 +211,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         require(level != 0 && level <= LEVEL_COUNT, Registry_BadLevel(level));
         _book.keepRevoked(lotId, level);
         _void(lotId, level);
-        _endGrace(lotId, level);
+        _setBack(lotId, level, level);
     }
 
     /// @notice Ends the freeze of a lot. Its devices must have been swapped since.
@@ -350,7 +352,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         address bountyTo
     ) external returns (LotId faultLotId) {
         faultLotId = _book.prove(a, b, bountyTo);
-        _endGraces(faultLotId);
+        _setBack(faultLotId, 1, LEVEL_COUNT);
     }
 
     /// @inheritdoc ICopies
@@ -360,7 +362,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         address bountyTo
     ) external returns (LotId faultLotId) {
         faultLotId = _book.proveCopy(a, b, bountyTo);
-        _endGraces(faultLotId);
+        _setBack(faultLotId, 1, LEVEL_COUNT);
     }
 
     // Liens
@@ -627,8 +629,10 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         emit GraceSet(lotId, level, 0);
     }
 
-    function _endGraces(LotId lotId) private {
-        for (uint8 level = 1; level <= LEVEL_COUNT; ++level) _endGrace(lotId, level);
+    /// @dev Lets a revocation or a freeze act on values at once: it ends the graces of its levels, and is counted.
+    function _setBack(LotId lotId, uint8 level, uint8 lastLevel) private {
+        for (; level <= lastLevel; ++level) _endGrace(lotId, level);
+        ++setbackCount[_book.liens[lotId].holder];
     }
 
     function _void(LotId lotId, uint8 level) private {

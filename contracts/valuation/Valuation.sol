@@ -42,7 +42,8 @@ import {Meters, Observation} from "./Meters.sol";
 ///   input's date + its max age − maxAgeSec). So a value is stale as soon as one of its inputs is, and nothing is
 ///   carried forward.
 /// - An appraisal is void, as if never made, once a lot is pledged, released or bought, an input is set, a newer day of
-///   the index is fixed, a payment date is run, or a lease of the facility is declared in default.
+///   the index is fixed, a payment date is run, or a lease of the facility is declared in default. It is also void once
+///   a lot is frozen, loses a level by a revocation, or is observed with a lower working share.
 /// - Whoever acts on a value reads `classPriceWad` or `exitPriceWad`, which revert when it is stale or unknown, or asks
 ///   `isUsable`.
 ///
@@ -204,13 +205,16 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
 
     // Appraisal
 
-    /// @notice Sets a lot's working share from its meters of the 28 days up to a midnight. Appraisals use it from the
-    /// next one on. Anyone may call it. A share that fell cannot rise within a day, nor one that rose fall.
+    /// @notice Sets a lot's working share from its meters of the 28 days up to a midnight. Anyone may call it. A share
+    /// that falls voids the appraisal of the lot's facility. It cannot rise within a day, nor one that rose fall.
     /// @param dayAt later than the last one that was observed, and at most three days ago
     /// @dev Errors: Registry_UnknownLot, Valuation_NotMidnight, _DayObserved, _DayNotRecent, _TurnTooSoon,
     /// Telemetry_NotRecorded, _Halted.
     function observe(LotId lotId, uint64 dayAt) external {
-        Meters.observe(_observations[lotId], telemetry, registry.lot(lotId), lotId, dayAt);
+        Observation storage last = _observations[lotId];
+        uint256 hadBps = last.shareBps();
+        Meters.observe(last, telemetry, registry.lot(lotId), lotId, dayAt);
+        if (last.workingShareBps < hadBps) _appraisals[registry.lienHolder(lotId)].computedAt = 0;
     }
 
     /// @notice Values the lots of a facility and dates the result. Anyone may call it.
@@ -458,12 +462,13 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         return uint128(Math.min(assets, type(uint128).max));
     }
 
-    /// @dev Counts the changes that void an appraisal, except the sale of a lot. None of the five counters ever falls.
+    /// @dev Counts the changes that void an appraisal, except a lot's sale and observation. No counter ever falls.
     function _changeCount(address facility, address asset) private view returns (uint64) {
         return
             uint64(
                 _inputs.setCount +
                     index.newestCount() +
+                    registry.setbackCount(facility) +
                     IFacility(facility).lotChangeCount() +
                     IFacility(facility).paymentCount() +
                     leases.defaultCount(facility, asset)

@@ -9,6 +9,7 @@ import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
 import {IShareExchange, Order} from "../exchange/IShareExchange.sol";
 import {State} from "../facility/IFacility.sol";
+import {Settlement} from "../settlement.sol";
 import {BPS, mulDivDown, mulDivUp} from "../units.sol";
 import {ClassValue, IValuation} from "../valuation/IValuation.sol";
 import {IHeldClass, IHeldFacility, IVaultHoldings} from "./IHolding.sol";
@@ -23,12 +24,14 @@ import {IHeldClass, IHeldFacility, IVaultHoldings} from "./IHolding.sol";
 /// - An entry value can lack money that will reach a class. A senior class never gets more than its claim and the
 ///   premium of a call, as far as that has accrued. So it counts with these on entry, and a sale is measured by them.
 ///   The residual class has no such bound, and counts with its entry value.
+/// - A claim leaves the books only by a sale. If the vault kept it uncounted, later depositors would get what it pays.
 /// - Payments and deliveries are measured by the change of balances, whatever the other side says. An allowance is
 ///   given for one call, and its rest is taken back afterwards. Some tokens refuse an allowance of 0, so none is
 ///   needed.
 library Holdings {
     using SafeCast for uint256;
     using SafeERC20 for IERC20;
+    using Settlement for IERC20;
 
     /// The vault's holding of one class.
     struct Holding {
@@ -45,6 +48,7 @@ library Holdings {
         uint128 lossDayIndex; // the UTC day of the last loss
         uint128 lossAssets; // lost by the trades of that day
         bool isSeniorOnly;
+        mapping(address classToken => uint256) offeredAt; // when the sale of its shares to anyone began; 0: none runs
     }
 
     /// The contracts that the vault trades with, and the limits of its trades.
@@ -76,6 +80,8 @@ library Holdings {
 
     uint256 private constant MAX_CLASSES = 16;
     uint256 private constant DAY_SEC = 1 days;
+    // How long the price of an offered claim takes to fall to nothing.
+    uint256 private constant OFFER_SEC = 30 days;
 
     // Admin
 
@@ -135,10 +141,15 @@ library Holdings {
         Holding storage holding = _listed(portfolio, token);
         uint256 shares = _sharesOf(holding, token);
         Part memory part = _partOf(holding, places.valuation, token, shares);
+        if (part.claimAssets > 0 && portfolio.offeredAt[token] == 0 && _isClosed(holding)) {
+            portfolio.offeredAt[token] = block.timestamp;
+            emit IVaultHoldings.ClaimOffered(token, shares, part.claimAssets);
+            return;
+        }
         uint256 claimableAssets = IHeldClass(token).claimableAssets(address(this));
-        bool isOver = part.claimAssets == 0 ? part.isUsable : _isClosed(holding);
-        require(isOver && claimableAssets == 0, IVaultHoldings.Vault_StillHeld(token, shares, claimableAssets));
-        holding.isListed = false;
+        bool isOver = part.claimAssets == 0 && part.isUsable && claimableAssets == 0;
+        require(isOver, IVaultHoldings.Vault_StillHeld(token, shares, claimableAssets));
+        (holding.isListed, portfolio.offeredAt[token]) = (false, 0);
         address[] storage tokens = portfolio.tokens;
         uint256 last = tokens.length - 1;
         for (uint256 i = 0; i < last; ++i) {
@@ -218,6 +229,23 @@ library Holdings {
         _sold(portfolio, places, token, shares, assets);
     }
 
+    /// @notice See `IncomeVault.buyClaim`.
+    function sellClaim(
+        Portfolio storage portfolio,
+        Places calldata places,
+        address token,
+        uint256 maxAssets
+    ) external returns (uint256 assets) {
+        assets = offeredAssets(portfolio, places.valuation, token);
+        require(assets <= maxAssets, IVaultHoldings.Vault_PriceAbove(token, assets, maxAssets));
+        Holding storage holding = portfolio.holdings[token];
+        uint256 shares = _sharesOf(holding, token);
+        (holding.shares, portfolio.offeredAt[token]) = (0, 0);
+        emit IVaultHoldings.ClassSold(token, shares, assets);
+        if (assets > 0) places.asset.pullExact(msg.sender, assets);
+        IERC20(token).safeTransfer(msg.sender, shares);
+    }
+
     /// @notice See `IncomeVault.refund`.
     function refund(
         Portfolio storage portfolio,
@@ -282,6 +310,19 @@ library Holdings {
             sum.premiumAssets += premiumAssets;
             sum.shortAssets += part.shortAssets;
         }
+    }
+
+    /// @notice See `IncomeVault.offeredAssets`.
+    function offeredAssets(
+        Portfolio storage portfolio,
+        IValuation valuation,
+        address token
+    ) public view returns (uint256) {
+        uint256 offeredAt = portfolio.offeredAt[token];
+        require(offeredAt != 0, IVaultHoldings.Vault_NotOffered(token));
+        Holding storage holding = portfolio.holdings[token];
+        uint256 claimAssets = _partOf(holding, valuation, token, _sharesOf(holding, token)).claimAssets;
+        return mulDivUp(claimAssets, Math.saturatingSub(offeredAt + OFFER_SEC, block.timestamp), OFFER_SEC);
     }
 
     // Internal

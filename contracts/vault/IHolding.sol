@@ -48,6 +48,8 @@ interface IHeldFacility {
 interface IVaultHoldings {
     event ClassListed(address indexed facility, uint256 indexed classIndex, address indexed classToken);
     event ClassClosed(address indexed classToken);
+    /// Anyone may buy the vault's shares of a closed facility, at a price that falls from their claim.
+    event ClaimOffered(address indexed classToken, uint256 shares, uint256 claimAssets);
     /// The vault can never list a residual class again.
     event KeptToSeniors();
     event CapSet(address indexed facility, uint256 capAssets);
@@ -59,6 +61,7 @@ interface IVaultHoldings {
 
     error Vault_Listed(address classToken);
     error Vault_NotListed(address classToken);
+    error Vault_NotOffered(address classToken);
     error Vault_ResidualClass(address classToken);
     error Vault_TooManyClasses(uint256 classCount);
     error Vault_OtherAsset(address facility, address asset);

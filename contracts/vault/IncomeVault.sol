@@ -70,7 +70,7 @@ struct Settings {
 /// - Bounds: 16 classes, 8 unclaimed requests of an account; below 2^104 units of cash and 2^128 of shares.
 ///
 /// Roles
-/// - The AccessManager's roles: list and raiseCap (curator, delayed); lowerCap and closeClass (curator, at once);
+/// - The AccessManager's roles: list and raiseCap (curator, delayed); lowerCap and closeClass (limiter, at once);
 ///   subscribe, buy and sell (allocator); pause (guardian) and resume (risk governance).
 /// - An allocator buys at most at entry and sells at least at exit less the discount; all trades of a day lose at most
 ///   the daily loss: a purchase against exit, a sale against the claim. It spends no cash that redemptions need.
@@ -197,7 +197,7 @@ contract IncomeVault is
     }
 
     /// @notice Removes a class from the list. It may owe no income. The vault may hold no shares of it that have a
-    /// value or a claim, unless their facility is closed.
+    /// value or a claim. If they have a claim on a closed facility, the first call offers them instead (`buyClaim`).
     function closeClass(address classToken) external restricted {
         _portfolio.close(_places(0), classToken);
     }
@@ -247,6 +247,13 @@ contract IncomeVault is
         Holdings.Worth memory worth = _worth(false);
         _startMoving(worth);
         _book(_portfolio.sell(_places(worth.exitAssets), order, signature, fillShares, minAssets));
+    }
+
+    /// @notice Sells the caller all shares of a class that `closeClass` has offered, for `offeredAssets`. Anyone who may
+    /// hold the class may call it. What the class has paid until now stays with the vault.
+    function buyClaim(address classToken, uint256 maxAssets) external nonReentrant returns (uint256 assets) {
+        _startMoving(_worth(false));
+        assets = _book(_portfolio.sellClaim(_places(0), classToken, maxAssets));
     }
 
     /// @notice Takes back the money that was subscribed in a failed raise. Anyone may call it.
@@ -568,6 +575,12 @@ contract IncomeVault is
     /// @notice What the senior classes that the vault holds lack of their claims on exit, by values however old.
     function shortAssets() external view returns (uint256) {
         return _worth(false).shortAssets;
+    }
+
+    /// @notice The price of the offered shares of a class: the part of their claim that falls from all to nothing in the
+    /// 30 days after the offer, rounded up. Reverts if they are not offered.
+    function offeredAssets(address classToken) external view returns (uint256) {
+        return _portfolio.offeredAssets(valuation, classToken);
     }
 
     /// @notice The tokens of the listed classes.

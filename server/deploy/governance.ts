@@ -173,7 +173,7 @@ export const FUNCTIONS = {
     list: ["CURATOR", "lets the vault hold a class, up to a cap"],
     raiseCap: ["CURATOR", "raises the cap of a facility"],
     lowerCap: ["LIMITER", "lowers the cap of a facility; the vault keeps the shares that it has"],
-    closeClass: ["LIMITER", "removes a class that owes the vault nothing, or whose facility is closed"],
+    closeClass: ["LIMITER", "removes a class that owes the vault nothing, or offers a claim on a closed facility"],
     subscribe: ["ALLOCATOR", "subscribes in a raise, within the cap"],
     buy: ["ALLOCATOR", "fills a sell order, at the entry value at most"],
     sell: ["ALLOCATOR", "fills a buy order, at least at the exit value less the allowed discount"],

@@ -126,7 +126,7 @@ async function watch(
   place: MarketPlace,
   borrower: string,
   keeper: string,
-  { act, defer }: Turn,
+  { act, defer, isDryRun }: Turn,
 ): Promise<Cause | undefined> {
   const { markets } = contracts;
   const params = { ...place, lltv: BigInt(place.lltv) };
@@ -137,6 +137,8 @@ async function watch(
   const subject = `${borrower} in market ${place.id}`;
   if (!(refusal instanceof Refusal)) {
     await act({ verb: isFlagged ? "step" : "flag", subject }, () => send(markets.flag(params, borrower)));
+    // The income of the collateral may have cured the loan.
+    if (!isDryRun && (await markets.flaggedAt(place.id, borrower)) === 0n) return undefined;
   } else if (refusal.code === "Market_Healthy") {
     if (isFlagged) await act({ verb: "unflag", subject }, () => send(markets.unflag(params, borrower)));
     return undefined;

@@ -14,7 +14,7 @@ const DRIFT_PARTS = 100n;
 
 /** Returns the keeper's turn for the value of a facility: it observes the meters of its lots, then appraises them. */
 export function valueKeeper(contracts: Contracts, recorder: Recorder): (address: string, turn: Turn) => Promise<void> {
-  const { valuation } = contracts;
+  const { valuation, vault } = contracts;
   const pledgedTo = pledgedLots(contracts);
   const observe = observer(contracts, recorder);
   let isValuationOlder: boolean | undefined;
@@ -80,9 +80,13 @@ export function valueKeeper(contracts: Contracts, recorder: Recorder): (address:
     return cause;
   };
 
-  /** Whether a facility still pays. Its classes then need a value, even after the last lot has left. */
-  const isPaying = async (address: string): Promise<boolean> =>
-    PAYING_STATES.includes(FACILITY_STATES[Number(await contracts.facility(address).state())]!);
+  /** Whether a facility without lots needs a value: it still pays, or it is closed and the vault holds shares of it. */
+  const needsValue = async (address: string): Promise<boolean> => {
+    const state = FACILITY_STATES[Number(await contracts.facility(address).state())]!;
+    if (state !== "Closed") return PAYING_STATES.includes(state);
+    const holdings = await Promise.all([...(await vault.classTokens())].map((token) => vault.holdingOf(token)));
+    return holdings.some(({ facility, shares }) => facility.toLowerCase() === address.toLowerCase() && shares > 0n);
+  };
 
   return async (address, turn) => {
     const subject = `value of ${address}`;
@@ -90,7 +94,7 @@ export function valueKeeper(contracts: Contracts, recorder: Recorder): (address:
       const lotIds = await pledgedTo(address);
       // An older valuation reads no meters, and holds a value that has moved.
       isValuationOlder ??= await isOlder("valuation", valuation);
-      if (lotIds.length === 0 && (isValuationOlder || !(await isPaying(address)))) return;
+      if (lotIds.length === 0 && (isValuationOlder || !(await needsValue(address)))) return;
       const isOutdated =
         !isValuationOlder && ((await observe(address, lotIds, turn)) || (await hasDrifted(address, lotIds)));
       const cause = await appraise(address, lotIds, isOutdated, turn);

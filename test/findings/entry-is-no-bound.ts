@@ -87,7 +87,7 @@ describe("Findings: an entry value that was taken for a bound", () => {
     expect(await vault.convertToAssets(await vault.balanceOf(erin))).to.be.within(990n * UNIT, 9_995n * (UNIT / 10n));
   });
 
-  it("counts a senior class's loss after the close, until the curator gives it up", async () => {
+  it("counts a senior class's loss after the close, until its claim is sold", async () => {
     const { vault, erin, bob, networkHelpers } = w;
     const { facility, tokens } = w.deal2;
     await networkHelpers.time.increaseTo(await facility.nextPaymentAt());
@@ -108,6 +108,11 @@ describe("Findings: an entry value that was taken for a bound", () => {
     expect(await vault.shortAssets()).to.equal((await facility.claimAssets(A)) / 8n);
     await expect(vault.connect(erin).deposit(UNIT, erin)).to.be.revertedWithCustomError(vault, "Vault_SeniorsShort");
     await vault.closeClass(tokens[A]!);
+    await networkHelpers.time.increase(30 * DAY);
+    await vault.connect(bob).buyClaim(tokens[A]!, 0);
+    await w.fixYesterday(200);
+    await w.report();
+    await w.valuation.appraise(w.deal1.facility, [1n, 2n]);
     await vault.connect(erin).deposit(UNIT, erin);
   });
 

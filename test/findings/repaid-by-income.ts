@@ -34,4 +34,19 @@ describe("Findings: collateral sold on a payment date that paid it", () => {
       "Market_Healthy",
     );
   });
+
+  it("gets no flag, so its asked price does not fall while nobody can buy it", async () => {
+    const w = await capitalFixture();
+    const { markets, senior, deal1, asset, alice, bob, sponsor, networkHelpers } = w;
+    const most = await w.mostOf(senior, alice.address);
+    await markets.connect(alice).borrow(senior.params, (most * 98n) / 100n - 50_000n * UNIT, 0, alice, alice);
+    await networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
+    await asset.connect(sponsor).transfer(deal1.facility, 100_000n * UNIT);
+    await deal1.facility.sync();
+    await deal1.facility.distribute();
+    await w.fixYesterday(200);
+    await w.appraise();
+    await expect(markets.connect(bob).flag(senior.params, alice)).to.emit(markets, "Repay");
+    expect(await markets.flaggedAt(senior.id, alice)).to.equal(0n);
+  });
 });

@@ -105,6 +105,18 @@ describe("Registry: the evidence class in values", () => {
     expect(await classes()).to.deep.equal([2n, 2n]);
   });
 
+  it("counts a revocation and a freeze for the holder of the lot's lien, and neither a swap nor a move", async () => {
+    await w.own.offerLien(2, w.stranger);
+    await w.registry.connect(w.stranger).takeLien(2);
+    await w.own.moveLot(2, 2);
+    await w.registry.revokeAttestation(1, 4);
+    expect(await w.registry.setbackCount(w.stranger)).to.equal(0n);
+    await w.registry.revokeAttestation(2, 4);
+    await w.registry.proveDuplicate(identifiedLeaf(1n, BOARDS, 0), identifiedLeaf(2n, BOARDS, 0), w.stranger);
+    await swap();
+    expect(await w.registry.setbackCount(w.stranger)).to.equal(2n);
+  });
+
   it("comes back after a freeze for the levels that were not voided, and is 0 until then", async () => {
     await w.registry.proveDuplicate(identifiedLeaf(1n, BOARDS, 0), identifiedLeaf(2n, BOARDS, 0), w.stranger);
     await expect(swap()).not.to.emit(w.registry, "GraceSet");
