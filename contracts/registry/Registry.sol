@@ -393,7 +393,6 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     function releaseLien(LotId lotId) external {
         _requireHolder(lotId);
         _endLien(lotId, address(0));
-        emit LienReleased(lotId, msg.sender);
     }
 
     /// @inheritdoc IRegistry
@@ -401,7 +400,6 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         _requireHolder(lotId);
         require(to != address(0), Registry_NoRecipient(lotId));
         _endLien(lotId, to);
-        emit LienReleased(lotId, msg.sender);
         emit LienOffered(lotId, to);
     }
 
@@ -419,9 +417,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         _book.sales[lotId].push(Sale(uint48(block.timestamp), uint48(_book.rootCount), entry.operator));
         entry.operator = to;
         emit LotPassed(lotId, to, msg.sender);
-        if (lien.holder == address(0)) return;
-        _endLien(lotId, address(0));
-        emit LienReleased(lotId, msg.sender);
+        if (lien.holder != address(0)) _endLien(lotId, address(0));
     }
 
     // Views
@@ -583,6 +579,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     function _endLien(LotId lotId, address to) private {
         _book.lienEnds[lotId][_book.standings[lotId].lienCount] = LienEnd(uint64(block.timestamp), _book.rootCount);
         _book.liens[lotId] = Lien(to, address(0), 0);
+        emit LienReleased(lotId, msg.sender);
     }
 
     function _requireSeen(LotId lotId, Seen calldata seen) private view {
@@ -617,7 +614,10 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         bool wasInForce = _book.isInForce(lotId, level);
         uint64 untilAt = uint64(Math.min(_book.attestations[lotId][level].expiresAt, block.timestamp + GRACE_SEC));
         _void(lotId, level);
-        if (!wasInForce) return;
+        if (wasInForce) _setGrace(lotId, level, untilAt);
+    }
+
+    function _setGrace(LotId lotId, uint8 level, uint64 untilAt) private {
         _valuedUntil[lotId][level - 1] = untilAt;
         emit GraceSet(lotId, level, untilAt);
     }
@@ -625,8 +625,7 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
     /// @dev Ends the grace of a level, if it is void and has one.
     function _endGrace(LotId lotId, uint8 level) private {
         if (_book.attestations[lotId][level].expiresAt != 0 || _valuedUntil[lotId][level - 1] == 0) return;
-        _valuedUntil[lotId][level - 1] = 0;
-        emit GraceSet(lotId, level, 0);
+        _setGrace(lotId, level, 0);
     }
 
     /// @dev Lets a revocation or a freeze act on values at once: it ends the graces of its levels, and is counted.
