@@ -47,7 +47,8 @@ describe("the API on contracts of an older version", () => {
   });
 
   it("reads the functions of a class token from the contract that it is a clone of", async () => {
-    const [kept, lacking] = ["readmit", "freeSeatOf"].map((name) => INTERFACES.classToken.getFunction(name).selector);
+    const kept = INTERFACES.classToken.getFunction("readmit").selector;
+    const lacking = INTERFACES.classToken.getFunction("freeSeatOf").selector;
     const behind = "ab".repeat(20);
     const codes = {
       token: `0x363d3d373d3d3d363d73${behind}5af43d82803e903d91602b57fd5bf3`,
