@@ -74,7 +74,7 @@ describe("the guide to buying and selling GPU-hours", function () {
         expect((await s.keeper()()).did).to.deep.equal(["assign allocation 1"]);
         await s.report(9);
       } else if (when === "over") {
-        await s.report(24, outage(FREE, { 10: 4n }));
+        await s.report(24, outage(FREE, Object.fromEntries([9, 10, 11, 12, 13, 14, 15, 16].map((at) => [at, 3n]))));
         await s.reach(hour(73));
       }
       for (const command of body!.trim().split("\n")) {
@@ -88,17 +88,17 @@ describe("the guide to buying and selling GPU-hours", function () {
     expect(outs.get("allocations")).to.equal(`expiry-time="202601011700Z" ${SSH_KEY} allocation-1\n`);
     expect(outs.get("settle")).to.contain(`settle series ${names["SERIES"]}, day 2026-01-01\n`);
 
-    // Half of the GPUs were down in one hour: each of the four GPUs gets 1.00 back, and 0.10 from the bond. Bob had three.
+    // Three GPUs were up for the four that were sold, so each GPU-hour gets 0.50 back. Bob had 20, and Alice 12.
     const bidAssets = 2n * 672n * 1_800_000n;
-    const resaleAssets = 4n * 2_200_000n;
+    const resaleAssets = 4n * 1_900_000n;
     const gains = (await Promise.all([s.bob, s.alice, operator].map(moneyOf))).map((now, at) => now - before[at]!);
     const { funds } = await s.contracts.compute!.statusOf(
       (await s.contracts.compute!.queryFilter(s.contracts.compute!.filters.SeriesIssued()))[1]!.args.seriesId,
     );
     expect(gains).to.deep.equal([
-      -76n * USD - bidAssets + resaleAssets + 3_300_000n,
-      -resaleAssets + 1_100_000n,
-      72n * USD - 400_000n - funds.bondAssets,
+      -76n * USD - bidAssets + resaleAssets + 10n * USD,
+      -resaleAssets + 6n * USD,
+      60n * USD - funds.bondAssets,
     ]);
   });
 });

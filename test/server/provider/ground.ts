@@ -108,7 +108,9 @@ export async function startGround() {
     chmodSync(at("scratch"), 0o1777);
     const jump = ground.addAccount("jump");
     const start = async (role: "bastion" | "host", users: string, keys: string) => {
-      const sshd = await startSshd(folder, role, [`AllowUsers=${users}`, `AuthorizedKeysFile=${keys}`]);
+      // The default key exchange takes most of the time of a login.
+      const options = [`AllowUsers=${users}`, `AuthorizedKeysFile=${keys}`, "KexAlgorithms=curve25519-sha256"];
+      const sshd = await startSshd(folder, role, options);
       ground.own(sshd.pid, () => sshd.stop());
       return sshd;
     };

@@ -81,7 +81,7 @@ describe("rackbond compute", function () {
       [operator, offer.replace("lot 2", "lot 1"), /Lot 1 is leased from 2025-12-03 00:00 UTC until 2026-01-03/],
       [operator, offer.replace("lot 2", "lot 3"), /Another series has some of these GPUs/],
       [operator, `${offer} --auction-gpus 1 --bond 115`, /needs a seller's bond of 115.20 /],
-      [operator, `bond --series ${series} --withdraw 10000`, /9,971.20 \w+ of it are free/],
+      [operator, `bond --series ${series} --withdraw 10001`, /10,000 \w+ of it are free/],
     ];
     const blockNumber = await s.provider.getBlockNumber();
     for (const [by, line, words] of cases) {

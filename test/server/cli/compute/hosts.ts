@@ -1,0 +1,149 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { expect } from "chai";
+import type { Wallet } from "ethers";
+
+import { RENT } from "../../../../server/actions/compute/renting.ts";
+import { planFromTexts } from "../../../../server/actions/fields.ts";
+import { unitOf } from "../../../../server/actions/wallet.ts";
+import { followBook } from "../../../../server/chain/computeBook.ts";
+import { allocationIn } from "../../../../server/protocol/compute/allocations.ts";
+import { rightName } from "../../../../server/protocol/compute/book.ts";
+import { send } from "../../../../server/protocol/contracts.ts";
+import { runHere } from "../../../worlds/commands.ts";
+import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../../../worlds/market.ts";
+import { SSH_KEY } from "./keys.ts";
+
+// The verbs of hosted series, as far as they need no sshd.
+
+describe("rackbond compute, with hosts", () => {
+  let s: MarketStage;
+  let restore: () => Promise<void>;
+  let seriesId: bigint;
+  const offer = "offer --lot 3 --from 2026-01-01 --days 2 --price 2 --step 0";
+  const bastion = "--bastion bastion.example:2222 --host-key key.pub";
+
+  /** What a command prints, or its error. */
+  async function run(line: string, by: Wallet): Promise<string> {
+    const variables = {
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: s.rpcUrl,
+      RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+    };
+    const { code, out, said } = await runHere(s.folder, { ...variables, HOME: s.folder }, [
+      "compute",
+      ...line.split(" "),
+    ]);
+    return code === 0 ? out : `refused: ${said}`;
+  }
+
+  /** Gives Alice allocation 1: one host from the second hour on. */
+  async function allocate(untilIndex: number): Promise<void> {
+    await send(s.marketOf(s.alice).allocate(await s.buy(s.alice, seriesId, 1, untilIndex, 4), 4, SSH_KEY));
+  }
+
+  before(async () => {
+    s = await startMarket();
+    writeFileSync(join(s.folder, "deployment.json"), JSON.stringify(s.deployment));
+    writeFileSync(join(s.folder, "key.pub"), SSH_KEY);
+    writeFileSync(join(s.folder, "key"), ["-----BEGIN OPENSSH", "PRIVATE KEY-----\n"].join(" "));
+    const offered = await run(
+      `${offer} ${bastion} --gpus-per-host 4 --buyers ${s.alice.address} --json`,
+      s.cast.operator,
+    );
+    seriesId = BigInt((JSON.parse(offered) as { seriesId: string }).seriesId);
+    await s.reach(hour(0));
+    restore = await s.mark();
+  });
+  afterEach(() => restore());
+  after(() => s.stop());
+
+  it("offers nothing with half a bastion, a private key or a part of a host", async () => {
+    const cases = {
+      "--gpus-per-host 4": "needs both --bastion and --host-key",
+      "--bastion a --host-key key": "not a public SSH host key",
+      "--bastion a;b --host-key key.pub": "Write the bastion like",
+      [`${bastion} --gpus 6`]: "Choose a multiple of 8 GPUs, not 6",
+    };
+    for (const [flags, words] of Object.entries(cases))
+      expect(await run(`${offer.replace("01-01", "01-05")} ${flags}`, s.cast.operator)).to.contain(words);
+  });
+
+  it("sells only to the list of buyers, which the operator changes", async () => {
+    const buy = () => run(`buy --series ${seriesId} --hours 1 --gpus 4 --price 2`, s.bob);
+    expect(await buy()).to.contain("is not on this series' list of buyers");
+    await run(`buyers --series ${seriesId} --add ${s.bob.address}`, s.cast.operator);
+    expect(await buy()).to.contain("sent in");
+    await run(`buyers --series ${seriesId} --remove ${s.bob.address}`, s.cast.operator);
+    expect(await buy()).to.contain("is not on this series' list of buyers");
+  });
+
+  it("rents host by host, and not from an hour that could begin before they are allocated", async () => {
+    const { provider, deployment, contracts } = s;
+    const context = {
+      provider,
+      deployment,
+      contracts,
+      account: s.alice.address,
+      asset: await unitOf(s, deployment.addresses.asset),
+    };
+    const plan = (texts = {}) =>
+      planFromTexts(RENT, context, {
+        series: String(seriesId),
+        hours: "1",
+        gpus: "8",
+        price: "2",
+        key: SSH_KEY,
+        ...texts,
+      });
+    const firstAt = async () => ((await plan()).preview as { purchases: { fromAt: bigint }[] }).purchases[0]!.fromAt;
+    expect([(await plan()).steps.length, await firstAt()]).to.deep.equal([3, BigInt(hour(1))]);
+    await s.reach(hour(1) - 70);
+    expect(await firstAt()).to.equal(BigInt(hour(2)));
+    expect(await plan({ from: "now" }).catch(String)).to.contain("Compute_HourTooNear");
+  });
+
+  it("extends with a right that is held, and buys nothing for another account or in the last minute", async () => {
+    await allocate(2);
+    const right = rightName(await s.buy(s.alice, seriesId, 2, 4, 4));
+    expect(await run(`extend --allocation 1 --right ${right}`, s.alice)).to.contain("allocation: 2\n");
+    const blockNumber = await s.provider.getBlockNumber();
+    expect(await run("extend --allocation 1 --hours 1", s.bob)).to.contain(`Only ${s.alice.address} may do this`);
+    expect(await s.provider.getBlockNumber()).to.equal(blockNumber);
+    await s.reach(hour(4) - 30);
+    expect(await run("extend --allocation 1 --hours 1", s.alice)).to.contain("Compute_TooLate");
+  });
+
+  it("shows a stopped allocation until its earlier hours are refunded", async () => {
+    await allocate(12);
+    await s.report(2, outage(FREE, { 1: 2n }));
+    expect(await run("stop --allocation 1", s.alice)).to.match(/^refund: 64 \w+\nfee: 8 /m);
+    const shown = async () =>
+      JSON.parse(await run("positions --json", s.alice)) as { allocations: object[]; rights: object[] };
+    expect((await shown()).allocations[0]).to.include({ untilAt: String(hour(3)), isStopped: true });
+    await s.report(24, outage(FREE, { 2: 2n }));
+    await s.reach(hour(24 * 5));
+    await run(`settle --series ${seriesId}`, s.alice);
+    const before = await s.coinOf(s.alice).balanceOf(s.alice);
+    expect(await run("refund --json", s.alice)).to.contain(`"totalAssets":"${8n * USD}"`);
+    expect((await s.coinOf(s.alice).balanceOf(s.alice)) - before).to.equal(8n * USD);
+    expect(await shown()).to.deep.include({ allocations: [], rights: [] });
+  });
+
+  it("follows only confirmed blocks, and forgets an allocation that a re-org has removed", async () => {
+    const read = followBook(s.provider, s.deployment, 2);
+    const isKnown = async () => {
+      const market = await read();
+      return market && allocationIn(market.book, 1n) !== undefined;
+    };
+    await allocate(2);
+    expect(await isKnown()).to.equal(false);
+    await s.provider.send("evm_mine", []);
+    expect(await isKnown()).to.equal(true);
+    await restore();
+    expect(await isKnown(), "a node that is behind").to.equal(undefined);
+    for (let count = 0; count < 4; count++) await s.provider.send("evm_mine", []);
+    expect(await isKnown()).to.equal(false);
+  });
+});
