@@ -156,10 +156,10 @@ export function startProvider(options: ProviderOptions): HostProvider {
       const { nowAt } = market;
       const ageSec = Math.floor(Date.now() / 1000) - Number(nowAt);
       const isLocal = isLocalChain(deployment.chainId);
-      if (!isLocal && ageSec > STALE_SEC)
-        return alertOnce(
-          `no host changes, because the node has no block after ${utcText(nowAt)}; check it and the clock`,
-        );
+      if (!isLocal && ageSec > STALE_SEC) {
+        alertOnce(`no host changes, because the node has no block after ${utcText(nowAt)}; check it and the clock`);
+        return;
+      }
       // A local chain has a clock of its own, and sshd goes by the machine's.
       if (isLocal && Math.abs(ageSec - lagSec) > 60) lagSec = ageSec;
       bookings = bookingsOf(market, lots);

@@ -20,7 +20,7 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
 import { bastionOf, demandAnswer, lineOf, reach, stemOf } from "./connection.ts";
-import { folderOf, freshIdentity, identityIn, kept, plainPath, type KeyOptions } from "./identities.ts";
+import { folderOf, freshIdentity, identityIn, kept, plainPath, type Identity, type KeyOptions } from "./identities.ts";
 import { noteLogin } from "./logins.ts";
 import { CONDITIONS, matched, MODEL } from "./matching.ts";
 
@@ -51,7 +51,7 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
   const purchases = await purchasesOf(context, request);
   const scratch = plainPath(mkdtempSync(join(tmpdir(), "rackbond-")));
   let paid: VerbResult;
-  let identity;
+  let identity: Identity;
   try {
     identity = options.identity === undefined ? await freshIdentity(scratch) : await identityIn(options.identity);
     const market = await bookOf(context);
@@ -113,13 +113,16 @@ async function awaited(
     const placed = allocationIn(market.book, allocationId);
     if (placed === undefined) return;
     const { fromAt } = accessOf(placed);
-    if (fromAt > market.nowAt + BigInt(waitSec) && !mayBeIdle(market, placed))
-      return void found.set(allocationId, { allocationId, ssh: null, waits: `its host opens at ${utcText(fromAt)}` });
+    if (fromAt > market.nowAt + BigInt(waitSec) && !mayBeIdle(market, placed)) {
+      found.set(allocationId, { allocationId, ssh: null, waits: `its host opens at ${utcText(fromAt)}` });
+      return;
+    }
     const stem = stemOf(folder, deployment, allocationId);
     const [host] = await reach(placed, { stem, identityFile });
     if (host === undefined || host.fault !== undefined) {
       const advice = `it must work by ${utcText(fromAt)}, and "compute watch" complains for you if it does not`;
-      return void faults.set(allocationId, `no login works yet (${host?.fault ?? "no host is named"}); ${advice}`);
+      faults.set(allocationId, `no login works yet (${host?.fault ?? "no host is named"}); ${advice}`);
+      return;
     }
     noteLogin(stem);
     found.set(allocationId, { allocationId, ssh: lineOf(host.words), waits: null });

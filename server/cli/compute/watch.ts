@@ -153,13 +153,11 @@ export async function watch(
     const { allocationId } = placed.allocation;
     const why = complaintOf(readLogins(stemOf(folder, deployment, allocationId)), placed);
     if (why === undefined) return;
-    if (isAuctioned(placed))
-      return say(
-        "complaint",
-        allocationId,
-        `ALERT: ${why}; a stop costs half of an auction's hours, so that is left to you`,
-      );
-    if (isDryRun) return say("complaint", allocationId, `would stop and complain: ${why}`);
+    if (isAuctioned(placed) || isDryRun) {
+      const alert = `ALERT: ${why}; a stop costs half of an auction's hours, so that is left to you`;
+      say("complaint", allocationId, isAuctioned(placed) ? alert : `would stop and complain: ${why}`);
+      return;
+    }
     await context.carryOut(await STOP.plan(context, { allocation: allocationId, complain: true }));
     complaints.push(allocationId);
     say("complaint", allocationId, `stopped with a complaint: ${why}`);
