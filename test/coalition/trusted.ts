@@ -81,7 +81,8 @@ export function allowLiquidation(game: Game, { low }: Standing, market: number, 
 
 /**
  * Depositors pay a senior class its claim, as long as the vault lacks no more of it than its discount. A residual class
- * costs its entry value, which ignores dead GPUs and counts up to a month's rent that is only signed.
+ * costs its entry value, which ignores dead GPUs and counts up to a month's rent that is only signed, and debts for lots
+ * that have left.
  */
 export function allowEntry(game: Game, { high }: Standing, assets: bigint): void {
   const hopefulAssets = game.books.count("hopeful").vaultAssets;

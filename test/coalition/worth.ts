@@ -23,7 +23,8 @@ export type Worth = Record<Person, bigint>;
  * only what it has lost by both.
  * - low: the GPUs that are there, and no more than the lot's auction asks
  * - high: also missing GPUs that nobody can know of yet, and the rent that the honest tenant has signed
- * - hopeful: the most that an entry value may count, with all GPUs, a month's rent and the group's own rent
+ * - hopeful: the most that an entry value may count, with all GPUs, a month's rent, the group's own rent, and its debts
+ *   for lots that have left
  * - halved: half of the hardware, and no cash
  */
 export type Reading = "low" | "high" | "hopeful" | "halved";
@@ -198,7 +199,8 @@ export class Books {
     const earned = (sum(held.map(({ lotId }) => this.ledger.earnedAssets(lotId))) * NET_PERCENT) / 100n;
     const ownRent = reading === "hopeful" ? 0n : this.record.facilities[deal]!.ownRentAssets;
     const money = most(cells.cash() + cells.waiting() - (ownRent * NET_PERCENT) / 100n, 0n);
-    const came = reading === "halved" ? 0n : money + earned + sum(owed.map(({ cells: of }) => of.owed()));
+    const hoped = reading === "hopeful" ? this.leftDebtAssets(deal) : 0n;
+    const came = reading === "halved" ? 0n : money + earned + hoped + sum(owed.map(({ cells: of }) => of.owed()));
     // The servicer is paid first, also for late dates. If the cash is short, the fees come out of the lots' value.
     // A raise that can still be refunded owes no fees, and pays the classes only what they paid in.
     const paidOut = sum(cells.paidOut.map((cell) => cell()));
@@ -214,6 +216,20 @@ export class Books {
     const residual = reading === "hopeful" ? left : least(left, most(cells.outstanding(), cash - sum(seniors)));
     worth.operator += left - residual;
     return [...seniors, residual].map((assets, i) => (assets * SCALE) / most(cells.supplies[i]!(), 1n));
+  }
+
+  /** What accomplices owe a facility for lots that have left it. An entry value counts that up to the lots' draws. */
+  private leftDebtAssets(deal: number): bigint {
+    const { address } = this.cells.deals[deal]!;
+    const debts = this.cells.lots
+      .filter(({ holder }) => holder() !== address)
+      .map(({ lotId }) => {
+        const own = this.lettings.filter(
+          (of) => of.lotId === lotId && of.lessee !== "tenant" && BigInt(of.terms.payee) === address,
+        );
+        return least(sum(own.map(({ cells }) => cells.owed())), HARDWARE.get(lotId)!.costAssets);
+      });
+    return sum(debts);
   }
 
   /** The lot's newest lease, if its lessee has bought the lot. */
