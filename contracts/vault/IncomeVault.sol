@@ -249,8 +249,8 @@ contract IncomeVault is
         _book(_portfolio.sell(_places(worth.exitAssets), order, signature, fillShares, minAssets));
     }
 
-    /// @notice Sells the caller all shares of a class that `closeClass` has offered, for `offeredAssets`. Anyone who may
-    /// hold the class may call it. What the class has paid until now stays with the vault.
+    /// @notice Sells the caller all shares of a class that `closeClass` has offered, for `offeredAssets`. Anyone who
+    /// may hold the class may call it. What the class has paid until now stays with the vault.
     function buyClaim(address classToken, uint256 maxAssets) external nonReentrant returns (uint256 assets) {
         _startMoving(_worth(false));
         assets = _book(_portfolio.sellClaim(_places(0), classToken, maxAssets));
@@ -577,8 +577,8 @@ contract IncomeVault is
         return _worth(false).shortAssets;
     }
 
-    /// @notice The price of the offered shares of a class: the part of their claim that falls from all to nothing in the
-    /// 30 days after the offer, rounded up. Reverts if they are not offered.
+    /// @notice The price of the offered shares of a class: the part of their claim that falls from all to nothing in
+    /// the 30 days after the offer, rounded up. Reverts if they are not offered.
     function offeredAssets(address classToken) external view returns (uint256) {
         return _portfolio.offeredAssets(valuation, classToken);
     }
