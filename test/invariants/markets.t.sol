@@ -243,7 +243,8 @@ contract MarketsPlayer {
         ++doneCount[this.arm.selector];
     }
 
-    /// @dev Flagging succeeds on every unhealthy position without a valid flag, and on no other.
+    /// @dev Flagging succeeds on every unhealthy position without a valid flag, and on no other that income does not
+    /// cure.
     function flag(uint8 which, uint8 who, uint8 victim) external step(which) {
         address borrower = _account(victim);
         bool healthy = isHealthy(which, borrower);
@@ -251,7 +252,7 @@ contract MarketsPlayer {
         vm.prank(_account(who));
         try markets.flag(params[which % 2], borrower) {
             ++doneCount[this.flag.selector];
-            _check("flagged without need", !healthy && !flagged);
+            _check("flagged without need", !healthy && (!flagged || isHealthy(which, borrower)));
         } catch {
             _check("an unhealthy position was not flagged", healthy || flagged);
         }
