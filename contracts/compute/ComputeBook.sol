@@ -53,6 +53,12 @@ struct Proven {
     uint128 spotAssetSec; // the price of the others × their seconds
 }
 
+/// The lowest price and the latest end of the spot purchases that begin in one hour. A stop changes neither.
+struct Cheapest {
+    uint72 priceAssets;
+    uint16 untilIndex;
+}
+
 /// A series. Hours count from the start of its window.
 struct Series {
     SeriesTerms terms;
@@ -85,10 +91,12 @@ struct Series {
     Cursor settled;
     Sales sales;
     uint256[3] maintenance; // a bit for each hour
-    Shortfall[] shortfalls;
+    Shortfall[] forwardShortfalls;
+    Shortfall[] spotShortfalls;
     Bid[] bids; // the best first
     uint16[MAX_GPU_COUNT] busyUntilIndexes; // of each device
     mapping(uint256 hourIndex => Proven) proven;
+    mapping(uint256 fromIndex => Cheapest) cheapest;
     mapping(address buyer => bool) isListed;
 }
 

@@ -5,7 +5,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {DAY_SEC} from "../calendar.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {BPS, EPOCH_SEC, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
-import {Book, DAY_HOUR_COUNT, EXACT_SCALE, Proven, Series} from "./ComputeBook.sol";
+import {AHEAD_HOUR_COUNT, Book, Cheapest, DAY_HOUR_COUNT, EXACT_SCALE, Proven, Series} from "./ComputeBook.sol";
 import {DayResult, IComputeMarket, Missed, Shortfall, Supply} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
 import {Prices} from "./Prices.sol";
@@ -19,13 +19,17 @@ interface ISkips {
 
 /// @title Settles the days of a series from the Final meters of its lot.
 /// @notice A run is the time between two edges of the sales, inside one day. The meter of a lot cannot say whose GPU
-/// was down, so it refunds only as far as the lot's available time was below the sold time. All sold GPUs share that
-/// alike. Seconds that a buyer has proven are refunded to it, and count as not sold. Roundings favour the buyers.
+/// was down, so it refunds only as far as the lot's available time was below the sold time. Seconds that a buyer has
+/// proven are refunded to it, and count as not sold. Roundings favour the buyers.
 ///
-///   sold   = sold GPUs × seconds − proven                                                 [GPU-seconds]
-///   missed = sold − Δavailable, and all of an hour without a report                       [GPU-seconds]
-///            of it, in this order: unmetered, maintenance, curtailed within the day's flexibility, undelivered
-///   income = ⌊price of the sold time × (1 − ⌈missed ÷ sold⌉)⌋, for spot and forward each    [assets]
+/// A spot right can be bought when its GPUs are known to be dead, and that must neither pay the buyer nor cost the
+/// payee. So the auction's rights have the available time first and are judged as if nothing else were sold, and the
+/// time that the spot rights lack counts as their cheapest. For each of these two parts of a run:
+///
+///   sold    = sold GPUs × seconds − proven                                                [GPU-seconds]
+///   missed  = sold − Δavailable that is left, and all of an hour without a report         [GPU-seconds]
+///             of it, in this order: unmetered, maintenance, curtailed within the day's flexibility, undelivered
+///   income  = ⌊price of the sold time × (1 − ⌈price of the missed time ÷ price of the sold time⌉)⌋   [assets]
 ///
 /// A day needs the meters at its midnights. It needs those at the edges of its sold runs only if time is missing, and
 /// none if nothing is sold. Runs as a linked library, on the market's own book and money.
@@ -33,15 +37,26 @@ library Delivery {
     using Timeline for Sales;
     using Timeline for uint256[3];
 
+    /// What the auction, or the spot sale, has in a run.
+    struct Part {
+        uint256 soldCount;
+        uint256 paidAssets;
+        uint256 soldGpuSec; // without the proven ones …
+        uint256 soldAssetSec; // … and their price × their seconds
+        Missed missed;
+    }
+
     struct Run {
         uint256 fromIndex;
         uint256 untilIndex;
-        uint256 soldCount;
-        uint256 spotAssets;
-        uint256 forwardAssets;
-        Proven proven;
-        uint256 soldGpuSec; // without the proven ones
-        Missed missed;
+        Part[2] parts;
+    }
+
+    /// What the auction, or the spot sale, has in a day.
+    struct Total {
+        uint256 soldGpuSec;
+        uint256 excusedGpuSec; // curtailed so far, within the flexibility
+        uint256 undeliveredGpuSec;
     }
 
     struct Day {
@@ -50,14 +65,15 @@ library Delivery {
         uint256 lotGpuCount;
         Run[] runs; // those with sales
         uint256 runCount;
-        uint256 soldGpuSec;
+        Total[2] totals;
         uint256 deliveredGpuSec;
-        uint256 flexibleGpuSec; // what may still be curtailed
         uint256 indexAssets;
-        bool isPenalised;
         DayResult result;
     }
 
+    // The parts of a run, in the order in which they get the available time.
+    uint256 private constant FORWARD = 0;
+    uint256 private constant SPOT = 1;
     // How long after its end a day with undelivered time waits for its index. Then the week before counts.
     uint256 private constant INDEX_WAIT_SEC = 3 days;
 
@@ -92,7 +108,10 @@ library Delivery {
         require(block.timestamp >= endAt, IComputeMarket.Compute_TooEarly(endAt));
         _pass(series, day, Math.min(series.endIndex, dayIndex + DAY_HOUR_COUNT));
         if (day.runCount != 0 && !_meterDay(book, series, day)) _judge(book, series, day);
-        for (uint256 i; i < day.runCount; ++i) _divide(series, day, day.runs[i]);
+        for (uint256 i; i < day.runCount; ++i) {
+            day.result.forwardAssets += _divide(series, day, day.runs[i], FORWARD);
+            day.result.spotAssets += _divide(series, day, day.runs[i], SPOT);
+        }
         Income.payDay(book, day.seriesId, dayIndex, day.result, day.deliveredGpuSec);
     }
 
@@ -106,16 +125,13 @@ library Delivery {
             run.fromIndex = cursor.hourIndex;
             uint256 hourCount = series.sales.advance(cursor, untilIndex);
             run.untilIndex = cursor.hourIndex;
-            run.soldCount = cursor.spotCount + series.forwardCountAt(cursor);
-            if (run.soldCount == 0) continue;
-            run.spotAssets = hourCount * cursor.spotAssets;
-            run.forwardAssets = hourCount * series.forwardCountAt(cursor) * series.forwardAssets;
-            // A proven hour is a run of its own.
-            if (hourCount == 1) run.proven = series.proven[run.fromIndex];
-            run.soldGpuSec = hourCount * run.soldCount * EPOCH_SEC - run.proven.gpuSec;
-            day.soldGpuSec += run.soldGpuSec;
+            uint256 soldCount = cursor.spotCount + series.forwardCountAt(cursor);
+            if (soldCount == 0) continue;
+            _fill(series, run, cursor);
+            day.totals[FORWARD].soldGpuSec += run.parts[FORWARD].soldGpuSec;
+            day.totals[SPOT].soldGpuSec += run.parts[SPOT].soldGpuSec;
             usedUnits += hourCount * cursor.usedCount;
-            day.result.soldUnits += hourCount * run.soldCount;
+            day.result.soldUnits += hourCount * soldCount;
             if (day.runCount == 0) day.runs = new Run[](untilIndex - run.untilIndex + 1);
             day.runs[day.runCount++] = run;
         }
@@ -124,6 +140,23 @@ library Delivery {
         supply.freeUnits -= uint32(allUnits - day.result.soldUnits);
         supply.heldUnits -= uint32(day.result.soldUnits - usedUnits);
         supply.lapsedUnits += uint32(allUnits - usedUnits);
+    }
+
+    /// @dev Notes what the parts of a run have sold, from the cursor at its end.
+    function _fill(Series storage series, Run memory run, Cursor memory cursor) private view {
+        uint256 hourCount = run.untilIndex - run.fromIndex;
+        // A proven hour is a run of its own.
+        Proven memory proven;
+        if (hourCount == 1) proven = series.proven[run.fromIndex];
+        (Part memory forward, Part memory spot) = (run.parts[FORWARD], run.parts[SPOT]);
+        forward.soldCount = series.forwardCountAt(cursor);
+        forward.paidAssets = hourCount * forward.soldCount * series.forwardAssets;
+        forward.soldGpuSec = hourCount * forward.soldCount * EPOCH_SEC - proven.forwardGpuSec;
+        forward.soldAssetSec = forward.soldGpuSec * series.forwardAssets;
+        spot.soldCount = cursor.spotCount;
+        spot.paidAssets = hourCount * cursor.spotAssets;
+        spot.soldGpuSec = hourCount * spot.soldCount * EPOCH_SEC - (proven.gpuSec - proven.forwardGpuSec);
+        spot.soldAssetSec = spot.paidAssets * EPOCH_SEC - proven.spotAssetSec;
     }
 
     /// @dev Returns whether all GPUs were available all day. If they were for half of it, the day's energy at the wall
@@ -139,38 +172,35 @@ library Delivery {
         return upGpuSec >= allGpuSec;
     }
 
-    /// @dev Divides the price of a run between the lot's payee and the refunds.
-    function _divide(Series storage series, Day memory day, Run memory run) private {
-        Shortfall memory shortfall = _shortfallOf(day, run);
-        uint256 missedWad = shortfall.excusedWad + shortfall.faultWad;
-        uint256 forwardAssetSec =
-            run.forwardAssets * EPOCH_SEC - uint256(run.proven.forwardGpuSec) * series.forwardAssets;
-        uint256 spotScaled = (run.spotAssets * EPOCH_SEC - run.proven.spotAssetSec) * (WAD - missedWad);
-        uint256 forwardScaled = forwardAssetSec * (WAD - missedWad);
-        uint256 paidAssets = run.spotAssets + run.forwardAssets;
-
-        day.result.spotAssets += spotScaled / EXACT_SCALE;
-        day.result.forwardAssets += forwardScaled / EXACT_SCALE;
-        day.result.refundAssets += paidAssets - spotScaled / EXACT_SCALE - forwardScaled / EXACT_SCALE;
-        day.deliveredGpuSec += run.soldGpuSec - mulDivDown(run.soldGpuSec, missedWad, WAD);
-        series.forwardEscrowAssets -= uint128(run.forwardAssets);
-        series.missedScaled += paidAssets * EXACT_SCALE - spotScaled - forwardScaled;
-        if (missedWad == 0) return;
-        series.faultScaled += forwardAssetSec * shortfall.faultWad;
-        series.shortfalls.push(shortfall);
-        emit IComputeMarket.HoursMissed(day.seriesId, run.soldCount, run.missed, shortfall);
+    /// @dev Divides the price of a part of a run between the refunds and the lot's payee, and returns the payee's.
+    function _divide(
+        Series storage series,
+        Day memory day,
+        Run memory run,
+        uint256 kind
+    ) private returns (uint256 incomeAssets) {
+        Part memory part = run.parts[kind];
+        if (part.soldCount == 0) return 0;
+        Shortfall memory shortfall = _shortfallOf(series, day, run, kind);
+        uint256 incomeScaled = part.soldAssetSec * (WAD - shortfall.excusedWad - shortfall.faultWad);
+        incomeAssets = incomeScaled / EXACT_SCALE;
+        day.result.refundAssets += part.paidAssets - incomeAssets;
+        day.deliveredGpuSec += _deliveredGpuSec(part);
+        series.missedScaled += part.paidAssets * EXACT_SCALE - incomeScaled;
+        if (kind == FORWARD) {
+            series.forwardEscrowAssets -= uint128(part.paidAssets);
+            series.faultScaled += part.soldAssetSec * shortfall.faultWad;
+        }
+        if (shortfall.excusedWad + shortfall.faultWad == 0) return incomeAssets;
+        (kind == FORWARD ? series.forwardShortfalls : series.spotShortfalls).push(shortfall);
+        emit IComputeMarket.PartMissed(day.seriesId, kind == FORWARD);
+        emit IComputeMarket.HoursMissed(day.seriesId, part.soldCount, part.missed, shortfall);
     }
 
-    /// @dev Finds what each run missed, the index, and whether the day is penalised.
+    /// @dev Finds what each run missed, and the index.
     function _judge(Book storage book, Series storage series, Day memory day) private view {
-        day.flexibleGpuSec = (day.soldGpuSec * series.terms.service.flexibilityBps) / BPS;
-        uint256 undeliveredGpuSec;
-        for (uint256 i; i < day.runCount; ++i) {
-            _meterRun(book, series, day, day.runs[i]);
-            undeliveredGpuSec += day.runs[i].missed.undeliveredGpuSec;
-        }
-        if (undeliveredGpuSec == 0) return;
-        day.isPenalised = undeliveredGpuSec * BPS > day.soldGpuSec * (BPS - series.terms.service.availabilityBps);
+        for (uint256 i; i < day.runCount; ++i) _meterRun(book, series, day, day.runs[i]);
+        if (day.totals[FORWARD].undeliveredGpuSec + day.totals[SPOT].undeliveredGpuSec == 0) return;
         day.indexAssets = book.indexAssets(series.terms.modelId, day.dayAt);
         if (day.indexAssets != 0) return;
         day.indexAssets = book.weekIndexAssets(series.terms.modelId, day.dayAt);
@@ -183,25 +213,45 @@ library Delivery {
 
     function _meterRun(Book storage book, Series storage series, Day memory day, Run memory run) private view {
         (uint256 fromAt, uint256 untilAt) = (series.timeOf(run.fromIndex), series.timeOf(run.untilIndex));
-        ITelemetry.Meter memory from = _meterAt(book, series, fromAt);
-        ITelemetry.Meter memory to = _meterAt(book, series, untilAt);
-        uint256 upGpuSec = to.availableGpuSec - from.availableGpuSec;
-        Missed memory missed = run.missed;
+        (uint256 upGpuSec, uint256 curtailedGpuSec) = _meteredIn(book, series, fromAt, untilAt);
         // An hour without a report is missing whole, for all GPUs of the lot.
         uint256 darkSec = Math.saturatingSub(untilAt - fromAt, Math.ceilDiv(upGpuSec, day.lotGpuCount));
-        if (darkSec >= EPOCH_SEC) {
-            darkSec = Math.min(darkSec, _unmeteredSec(book, fromAt, untilAt));
-            missed.unmeteredGpuSec = Math.min(run.soldGpuSec, darkSec * run.soldCount);
+        darkSec = darkSec < EPOCH_SEC ? 0 : Math.min(darkSec, _unmeteredSec(book, fromAt, untilAt));
+        for (uint256 kind = FORWARD; kind <= SPOT; ++kind) {
+            Part memory part = run.parts[kind];
+            part.missed.unmeteredGpuSec = Math.min(part.soldGpuSec, darkSec * part.soldCount);
+            uint256 lackingGpuSec = Math.saturatingSub(part.soldGpuSec - part.missed.unmeteredGpuSec, upGpuSec);
+            if (series.maintenance.isMarked(run.fromIndex)) part.missed.maintenanceGpuSec = lackingGpuSec;
+            else _explain(series, day.totals[kind], part.missed, lackingGpuSec, curtailedGpuSec);
+            upGpuSec -= _deliveredGpuSec(part);
+            curtailedGpuSec = Math.saturatingSub(curtailedGpuSec, lackingGpuSec);
         }
-        uint256 leftGpuSec = Math.saturatingSub(run.soldGpuSec - missed.unmeteredGpuSec, upGpuSec);
-        if (series.maintenance.isMarked(run.fromIndex)) {
-            missed.maintenanceGpuSec = leftGpuSec;
-            return;
-        }
-        uint256 curtailedGpuSec = Math.min(leftGpuSec, to.curtailedGpuSec - from.curtailedGpuSec);
-        missed.curtailedGpuSec = Math.min(curtailedGpuSec, day.flexibleGpuSec);
-        day.flexibleGpuSec -= missed.curtailedGpuSec;
-        missed.undeliveredGpuSec = leftGpuSec - missed.curtailedGpuSec;
+    }
+
+    /// @dev Excuses lacking time as far as it was curtailed and the day's flexibility lasts. The rest is undelivered.
+    function _explain(
+        Series storage series,
+        Total memory total,
+        Missed memory missed,
+        uint256 lackingGpuSec,
+        uint256 curtailedGpuSec
+    ) private view {
+        uint256 flexibleGpuSec = (total.soldGpuSec * series.terms.service.flexibilityBps) / BPS - total.excusedGpuSec;
+        missed.curtailedGpuSec = Math.min(Math.min(lackingGpuSec, curtailedGpuSec), flexibleGpuSec);
+        missed.undeliveredGpuSec = lackingGpuSec - missed.curtailedGpuSec;
+        total.excusedGpuSec += missed.curtailedGpuSec;
+        total.undeliveredGpuSec += missed.undeliveredGpuSec;
+    }
+
+    function _meteredIn(
+        Book storage book,
+        Series storage series,
+        uint256 fromAt,
+        uint256 untilAt
+    ) private view returns (uint256 upGpuSec, uint256 curtailedGpuSec) {
+        ITelemetry.Meter memory from = _meterAt(book, series, fromAt);
+        ITelemetry.Meter memory to = _meterAt(book, series, untilAt);
+        return (to.availableGpuSec - from.availableGpuSec, to.curtailedGpuSec - from.curtailedGpuSec);
     }
 
     /// @dev The time for which the oracles filed no report: they skipped it, or were gone.
@@ -222,14 +272,51 @@ library Delivery {
         return book.telemetry.meterAt(series.terms.lotId, uint64(timeAt / EPOCH_SEC - 1));
     }
 
-    function _shortfallOf(Day memory day, Run memory run) private pure returns (Shortfall memory shortfall) {
-        Missed memory missed = run.missed;
-        uint256 excusedGpuSec = missed.unmeteredGpuSec + missed.maintenanceGpuSec + missed.curtailedGpuSec;
-        if (excusedGpuSec + missed.undeliveredGpuSec == 0) return shortfall;
-        uint64 missedWad = uint64(mulDivUp(excusedGpuSec + missed.undeliveredGpuSec, WAD, run.soldGpuSec));
+    function _shortfallOf(
+        Series storage series,
+        Day memory day,
+        Run memory run,
+        uint256 kind
+    ) private view returns (Shortfall memory shortfall) {
+        (Part memory part, Total memory total) = (run.parts[kind], day.totals[kind]);
+        if (_deliveredGpuSec(part) == part.soldGpuSec) return shortfall;
+        uint256 lowAssets = kind == FORWARD ? series.forwardAssets : _cheapestAssets(series, run.fromIndex);
+        uint256 missedWad = _missedWad(part, lowAssets, series.terms.pricing.capAssets);
         (shortfall.fromIndex, shortfall.untilIndex) = (uint16(run.fromIndex), uint16(run.untilIndex));
-        shortfall.faultWad = uint64(mulDivUp(missed.undeliveredGpuSec, WAD, run.soldGpuSec));
-        shortfall.excusedWad = missedWad - shortfall.faultWad;
-        (shortfall.indexAssets, shortfall.isPenalised) = (uint72(day.indexAssets), day.isPenalised);
+        shortfall.faultWad = uint64(Math.min(missedWad, mulDivUp(part.missed.undeliveredGpuSec, WAD, part.soldGpuSec)));
+        shortfall.excusedWad = uint64(missedWad) - shortfall.faultWad;
+        shortfall.indexAssets = uint72(day.indexAssets);
+        shortfall.isPenalised =
+            total.undeliveredGpuSec * BPS >
+            total.soldGpuSec * (BPS - series.terms.service.availabilityBps);
+    }
+
+    /// @dev The lowest price at which an hour was sold on the spot. It may be too low, but never too high.
+    function _cheapestAssets(Series storage series, uint256 hourIndex) private view returns (uint256 assets) {
+        assets = type(uint72).max;
+        for (uint256 i = Math.saturatingSub(hourIndex + 1, AHEAD_HOUR_COUNT); i <= hourIndex; ++i) {
+            if (!series.sales.edges.isMarked(i)) continue;
+            Cheapest memory one = series.cheapest[i];
+            if (hourIndex < one.untilIndex) assets = Math.min(assets, one.priceAssets);
+        }
+    }
+
+    /// @dev The part of the price that is refunded: all for unmetered time, and the lowest price for other missed time.
+    /// Delivered time earns no more than the price cap, so a part without any is refunded whole.
+    function _missedWad(Part memory part, uint256 lowAssets, uint256 capAssets) private pure returns (uint256) {
+        (uint256 soldGpuSec, uint256 deliveredGpuSec) = (part.soldGpuSec, _deliveredGpuSec(part));
+        uint256 meteredGpuSec = soldGpuSec - part.missed.unmeteredGpuSec;
+        // Prices × seconds, all times `soldGpuSec` so that nothing is rounded twice.
+        uint256 earned = Math.min(
+            part.soldAssetSec * meteredGpuSec - lowAssets * (meteredGpuSec - deliveredGpuSec) * soldGpuSec,
+            capAssets * deliveredGpuSec * soldGpuSec
+        );
+        return WAD - mulDivDown(earned, WAD, part.soldAssetSec * soldGpuSec);
+    }
+
+    function _deliveredGpuSec(Part memory part) private pure returns (uint256) {
+        Missed memory missed = part.missed;
+        uint256 excusedGpuSec = missed.unmeteredGpuSec + missed.maintenanceGpuSec + missed.curtailedGpuSec;
+        return part.soldGpuSec - excusedGpuSec - missed.undeliveredGpuSec;
     }
 }

@@ -177,7 +177,7 @@ struct Allocation {
     bool isRefunded;
 }
 
-/// Hours of a series that were missed in whole or in part. Parts are of each sold GPU-hour.
+/// Hours of a series that were missed in whole or in part. Parts are of the price of each sold GPU-hour.
 struct Shortfall {
     uint16 fromIndex; // hours count from the window's start
     uint16 untilIndex;
@@ -321,6 +321,8 @@ interface IComputeMarket {
     event RestRefunded(uint256 indexed allocationId);
     /// `missingGpuSec` is what this proof has added to the hour.
     event HourProven(uint256 indexed allocationId, uint256 indexed seriesId, uint256 hourAt, uint256 missingGpuSec);
+    /// The next `HoursMissed` is for the auction's rights alone, or for the spot rights alone.
+    event PartMissed(uint256 indexed seriesId, bool isAuctioned);
     event HoursMissed(uint256 indexed seriesId, uint256 soldGpuCount, Missed missed, Shortfall shortfall);
     event DaySettled(uint256 indexed seriesId, uint256 dayAt, DayResult result, uint256 gpuHourWh);
     /// `allocationId` is 0 for a right that was never used, and after `RestRefunded`: it names an allocation only once.

@@ -140,7 +140,8 @@ library Notices {
         series.endIndex = uint16(endIndex);
         if (sold.assets != 0) {
             shortfall.indexAssets = uint72(book.weekIndexAssets(series.terms.modelId, block.timestamp));
-            series.shortfalls.push(shortfall);
+            if (sold.forwardAssets != 0) series.forwardShortfalls.push(shortfall);
+            if (sold.forwardAssets != sold.assets) series.spotShortfalls.push(shortfall);
             series.funds.escrowAssets -= uint128(sold.assets);
             series.forwardEscrowAssets -= uint128(sold.forwardAssets);
             series.funds.refundAssets += uint128(sold.assets);

@@ -83,8 +83,9 @@ library Refunds {
         uint256 priceAssets = series.paidAssets(right);
         uint256 capAssets = series.refundCapAssets(right);
         sums.missedScaled = _provenGpuSec(series, right, use) * WAD * priceAssets;
-        for (uint256 i; i < series.shortfalls.length; ++i) {
-            Shortfall memory one = series.shortfalls[i];
+        Shortfall[] storage shortfalls = right.priceAssets == 0 ? series.forwardShortfalls : series.spotShortfalls;
+        for (uint256 i; i < shortfalls.length; ++i) {
+            Shortfall memory one = shortfalls[i];
             uint256 gpuSec = _gpuSecIn(one, right, gpuCount, use);
             sums.missedScaled += gpuSec * (one.excusedWad + one.faultWad) * priceAssets;
             if (right.priceAssets != 0) continue;

@@ -3,7 +3,7 @@ import type { Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS, HOUR_SEC, WAD } from "../../protocol/units.ts";
 import { ceilDiv } from "../schedule.ts";
 import { min, minus } from "../waterfall.ts";
-import { EXACT_SCALE } from "./refunds.ts";
+import { EXACT_SCALE, type Hours } from "./refunds.ts";
 
 // Settles one day of a series from its lot's meters (docs/rules/delivery.md, "Settlement"). Every rounding is against the
 // payee. Hours count from the start of the window.
@@ -13,10 +13,20 @@ export interface SoldHour {
   readonly gpuCount: bigint;
   readonly spotAssets: bigint;
   readonly forwardAssets: bigint;
+  /** The part of `gpuCount` that the auction's rights have. */
+  readonly forwardCount?: bigint;
+  /** Undefined if all spot rights count as having one price. */
+  readonly spotPrices?: PriceBounds | undefined;
   /** Whether a right, an allocation, a maintenance window or a proven hour begins or ends at the start of this hour. */
   readonly isEdge: boolean;
   readonly isMaintenance: boolean;
   readonly proven?: Proven | undefined;
+}
+
+/** The lowest price at which an hour was sold on the spot, and the series' price cap. */
+export interface PriceBounds {
+  readonly lowAssets: bigint;
+  readonly capAssets: bigint;
 }
 
 /** The time that buyers have proven to be missing in an hour, and its price × its seconds. */
@@ -59,39 +69,71 @@ export interface Run {
   readonly sold: SoldHour;
 }
 
-export function settleDay(day: Day): SettledDay {
-  const { service } = day;
-  const metered = runsOf(day).map((run) => ({ ...run, ...missedIn(day, run) }));
-  const dayGpuSec = metered.reduce((sum, run) => sum + run.soldGpuSec, 0n);
-  let flexibleGpuSec = (dayGpuSec * service.flexibilityBps) / BPS;
-  const runs = metered.map((run) => {
-    const excusedGpuSec = min(run.curtailedGpuSec, flexibleGpuSec);
-    flexibleGpuSec -= excusedGpuSec;
-    return { ...run, undeliveredGpuSec: run.unexplainedGpuSec - excusedGpuSec };
-  });
-  const undeliveredGpuSec = runs.reduce((sum, run) => sum + run.undeliveredGpuSec, 0n);
-  const isPenalised = (dayGpuSec - undeliveredGpuSec) * BPS < dayGpuSec * service.availabilityBps;
-  const indexAssets = undeliveredGpuSec === 0n ? 0n : day.indexAssets;
+/** What the auction, or the spot sale, has in a run. Sold time is without that which is proven to be missing. */
+interface Part extends Hours {
+  readonly isAuctioned: boolean;
+  readonly paidAssets: bigint;
+  readonly soldGpuSec: bigint;
+  readonly soldAssetSec: bigint;
+  readonly prices: PriceBounds | undefined;
+  readonly reportedGpuSec: bigint;
+  readonly deliveredGpuSec: bigint;
+  /** The missed time that neither the oracles nor maintenance explain, and the curtailed part of it. */
+  readonly unexplainedGpuSec: bigint;
+  readonly curtailedGpuSec: bigint;
+}
 
-  const settled = { soldUnits: 0n, spotAssets: 0n, forwardAssets: 0n, refundAssets: 0n, deliveredGpuSec: 0n };
-  const shortfalls: Shortfall[] = [];
-  for (const { fromIndex, untilIndex, sold, ...run } of runs) {
-    const [hourCount, proven] = [untilIndex - fromIndex, sold.proven ?? NONE_PROVEN];
-    const partOf = (gpuSec: bigint) => (gpuSec === 0n ? 0n : ceilDiv(gpuSec * WAD, run.soldGpuSec));
-    const [missedWad, faultWad] = [partOf(run.missedGpuSec), partOf(run.undeliveredGpuSec)];
-    const earned = (hourAssets: bigint, provenAssetSec: bigint) =>
-      ((hourCount * HOUR_SEC * hourAssets - provenAssetSec) * (WAD - missedWad)) / EXACT_SCALE;
-    const spotAssets = earned(sold.spotAssets, proven.spotAssetSec);
-    const forwardAssets = earned(sold.forwardAssets, proven.forwardAssetSec);
-    settled.soldUnits += hourCount * sold.gpuCount;
-    settled.spotAssets += spotAssets;
-    settled.forwardAssets += forwardAssets;
-    settled.refundAssets += hourCount * (sold.spotAssets + sold.forwardAssets) - spotAssets - forwardAssets;
-    settled.deliveredGpuSec += run.soldGpuSec - run.missedGpuSec;
-    const excusedWad = missedWad - faultWad;
-    if (missedWad > 0n) shortfalls.push({ fromIndex, untilIndex, excusedWad, faultWad, indexAssets, isPenalised });
-  }
-  return { ...settled, shortfalls };
+const sumOf = <T>(all: readonly T[], pick: (one: T) => bigint) => all.reduce((sum, one) => sum + pick(one), 0n);
+
+export function settleDay(day: Day): SettledDay {
+  const runs = runsOf(day);
+  const metered = runs.flatMap((run) => partsOf(day, run));
+  const [forward, spot] = [judged(day, metered, true), judged(day, metered, false)];
+  const parts = [...forward, ...spot];
+  const indexAssets = parts.some((part) => part.undeliveredGpuSec > 0n) ? day.indexAssets : 0n;
+  const shortfalls = parts
+    .filter(({ missedWad }) => missedWad > 0n)
+    .map(({ fromIndex, untilIndex, missedWad, isPenalised, isAuctioned, ...part }): Shortfall => {
+      const faultWad = min(missedWad, ceilDiv(part.undeliveredGpuSec * WAD, part.soldGpuSec));
+      const excusedWad = missedWad - faultWad;
+      return { fromIndex, untilIndex, excusedWad, faultWad, indexAssets, isPenalised, isAuctioned };
+    });
+  return {
+    soldUnits: sumOf(runs, (run) => (run.untilIndex - run.fromIndex) * run.sold.gpuCount),
+    spotAssets: sumOf(spot, (part) => part.incomeAssets),
+    forwardAssets: sumOf(forward, (part) => part.incomeAssets),
+    refundAssets: sumOf(parts, (part) => part.paidAssets - part.incomeAssets),
+    deliveredGpuSec: sumOf(parts, (part) => part.deliveredGpuSec),
+    shortfalls,
+  };
+}
+
+/** The auction and the spot sale each have their own flexibility and availability floor. */
+function judged({ service }: Day, all: readonly Part[], isAuctioned: boolean) {
+  const own = all.filter((part) => part.isAuctioned === isAuctioned);
+  const dayGpuSec = sumOf(own, (part) => part.soldGpuSec);
+  let flexibleGpuSec = (dayGpuSec * service.flexibilityBps) / BPS;
+  const parts = own.map((part) => {
+    const excusedGpuSec = min(part.curtailedGpuSec, flexibleGpuSec);
+    flexibleGpuSec -= excusedGpuSec;
+    const missedWad = missedWadOf(part);
+    const incomeAssets = (part.soldAssetSec * (WAD - missedWad)) / EXACT_SCALE;
+    return { ...part, undeliveredGpuSec: part.unexplainedGpuSec - excusedGpuSec, missedWad, incomeAssets };
+  });
+  const undeliveredGpuSec = sumOf(parts, (part) => part.undeliveredGpuSec);
+  const isPenalised = (dayGpuSec - undeliveredGpuSec) * BPS < dayGpuSec * service.availabilityBps;
+  return parts.map((part) => ({ ...part, isPenalised }));
+}
+
+/** The part of the price that is refunded. Reported time that is missing counts as the cheapest. */
+function missedWadOf({ soldGpuSec, soldAssetSec, reportedGpuSec, deliveredGpuSec, prices }: Part): bigint {
+  if (deliveredGpuSec === soldGpuSec) return 0n;
+  if (prices === undefined) return WAD - (deliveredGpuSec * WAD) / soldGpuSec;
+  const earned = min(
+    soldAssetSec * reportedGpuSec - prices.lowAssets * (reportedGpuSec - deliveredGpuSec) * soldGpuSec,
+    prices.capAssets * deliveredGpuSec * soldGpuSec,
+  );
+  return WAD - (earned * WAD) / (soldAssetSec * soldGpuSec);
 }
 
 /** The most that GPU time earns as rent: twice last week's index. Undefined if that week has no index. */
@@ -110,19 +152,39 @@ export function runsOf(day: Day): Run[] {
   return runs.filter(({ sold }) => sold.gpuCount > 0n);
 }
 
-/**
- * Returns the sold time of a run that is not proven to be missing, the part of it that the meter shows as missed, the
- * part of that which neither the oracles nor maintenance explain, and the curtailed part of that.
- */
-function missedIn(day: Day, { fromIndex, untilIndex, sold }: Run) {
+/** The auction's rights have the lot's available time first, and the spot rights what is left. */
+function partsOf(day: Day, { fromIndex, untilIndex, sold }: Run): Part[] {
   const [from, to] = [day.meterAt(fromIndex), day.meterAt(untilIndex)];
-  const hourGpuSec = sold.gpuCount * HOUR_SEC;
-  const soldGpuSec = (untilIndex - fromIndex) * hourGpuSec - (sold.proven?.gpuSec ?? 0n);
-  let reportedGpuSec = soldGpuSec;
-  for (let index = fromIndex; index < untilIndex; index++)
-    if (!day.isReported(index)) reportedGpuSec = minus(reportedGpuSec, hourGpuSec);
-  const lackingGpuSec = minus(reportedGpuSec, to.availableGpuSec - from.availableGpuSec);
-  const unexplainedGpuSec = sold.isMaintenance ? 0n : lackingGpuSec;
-  const curtailedGpuSec = min(unexplainedGpuSec, to.curtailedGpuSec - from.curtailedGpuSec);
-  return { soldGpuSec, missedGpuSec: soldGpuSec - reportedGpuSec + lackingGpuSec, unexplainedGpuSec, curtailedGpuSec };
+  let upGpuSec = to.availableGpuSec - from.availableGpuSec;
+  let offGpuSec = to.curtailedGpuSec - from.curtailedGpuSec;
+  const { forwardCount = 0n, proven = NONE_PROVEN } = sold;
+  const forwardGpuSec = forwardCount === 0n ? 0n : (proven.forwardAssetSec * forwardCount) / sold.forwardAssets;
+  const hourCount = untilIndex - fromIndex;
+  return [true, false].map((isAuctioned) => {
+    const [gpuCount, hourAssets, provenGpuSec, provenAssetSec] = isAuctioned
+      ? [forwardCount, sold.forwardAssets, forwardGpuSec, proven.forwardAssetSec]
+      : [sold.gpuCount - forwardCount, sold.spotAssets, proven.gpuSec - forwardGpuSec, proven.spotAssetSec];
+    const soldGpuSec = hourCount * gpuCount * HOUR_SEC - provenGpuSec;
+    let reportedGpuSec = soldGpuSec;
+    for (let index = fromIndex; index < untilIndex; index++)
+      if (!day.isReported(index)) reportedGpuSec = minus(reportedGpuSec, gpuCount * HOUR_SEC);
+    const deliveredGpuSec = min(reportedGpuSec, upGpuSec);
+    const unexplainedGpuSec = sold.isMaintenance ? 0n : reportedGpuSec - deliveredGpuSec;
+    const curtailedGpuSec = min(unexplainedGpuSec, offGpuSec);
+    upGpuSec -= deliveredGpuSec;
+    offGpuSec -= curtailedGpuSec;
+    return {
+      fromIndex,
+      untilIndex,
+      isAuctioned,
+      paidAssets: hourCount * hourAssets,
+      soldGpuSec,
+      soldAssetSec: hourCount * hourAssets * HOUR_SEC - provenAssetSec,
+      prices: isAuctioned ? undefined : sold.spotPrices,
+      reportedGpuSec,
+      deliveredGpuSec,
+      unexplainedGpuSec,
+      curtailedGpuSec,
+    };
+  });
 }

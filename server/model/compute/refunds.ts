@@ -17,7 +17,7 @@ export interface Hours {
 export interface Holding extends Hours {
   readonly gpuCount: bigint;
   readonly priceAssets: bigint;
-  /** A spot right earns nothing from the bond. */
+  /** A spot right earns nothing from the bond, and has no share in the auction's shortfalls. */
   readonly isPriceOnly?: boolean;
   /** The hours that a stop gave back. */
   readonly returned?: Hours | undefined;
@@ -50,6 +50,7 @@ export function refundOf(
   const capAssets = (priceAssets * refundCapBps) / BPS;
   let [missedScaled, aboveScaled, penalisedScaled] = [provenIn(holding) * WAD * priceAssets, 0n, 0n];
   for (const shortfall of shortfalls) {
+    if (shortfall.isAuctioned === isPriceOnly) continue;
     const hourCount =
       sharedCount(holding, shortfall) - (returned === undefined ? 0n : sharedCount(returned, shortfall));
     const gpuSec = hourCount * gpuCount * HOUR_SEC - provenIn(shortfall);

@@ -12,12 +12,14 @@ import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 // Replays the compute market's sales, and recomputes every day's settlement, every stop and every refund. Only the
 // sales and the proofs are taken from the events, not the contract's results.
 
-type Hour = { -readonly [Field in keyof SoldHour]: SoldHour[Field] };
+type Hour = { -readonly [Field in keyof SoldHour]: SoldHour[Field] } & { forwardCount: bigint };
 
 interface Series {
   readonly terms: SeriesTerms;
   readonly hours: readonly Hour[];
   readonly shortfalls: Shortfall[];
+  /** The lowest price and the latest end of the spot purchases, by their start. */
+  readonly cheapest: Map<bigint, { readonly priceAssets: bigint; readonly untilAt: bigint }>;
   /** The first hour that is not settled, and the hour after the last. */
   settledIndex: bigint;
   endIndex: bigint;
@@ -66,11 +68,31 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     return series.hours.slice(from, until);
   };
 
+  const bought = ({ seriesId, fromAt, untilAt, gpuCount, priceAssets }: ArgsOf<"compute", "HoursBought">) => {
+    for (const hour of mark(seriesId, fromAt, untilAt)) {
+      hour.gpuCount += gpuCount;
+      hour.spotAssets += gpuCount * priceAssets;
+    }
+    const { cheapest, terms } = all.get(seriesId)!;
+    const before = cheapest.get(fromAt) ?? { priceAssets, untilAt };
+    const after = { priceAssets: min(priceAssets, before.priceAssets), untilAt: max(untilAt, before.untilAt) };
+    cheapest.set(fromAt, after);
+    for (const hour of mark(seriesId, fromAt, after.untilAt)) {
+      const lowAssets = min(after.priceAssets, hour.spotPrices?.lowAssets ?? after.priceAssets);
+      hour.spotPrices = { lowAssets, capAssets: terms.pricing.capAssets };
+    }
+  };
+
   const keepForRefunds = (series: Series, assets: bigint, shortfalls: readonly Shortfall[]) => {
     series.keptAssets += assets;
     for (const shortfall of shortfalls) {
       series.shortfalls.push(shortfall);
-      const { paidAssets, provenAssetSec } = soldIn(series, shortfall.fromIndex, shortfall.untilIndex);
+      const { paidAssets, provenAssetSec } = soldIn(
+        series,
+        shortfall.fromIndex,
+        shortfall.untilIndex,
+        shortfall.isAuctioned,
+      );
       series.owedScaled += (paidAssets * HOUR_SEC - provenAssetSec) * (shortfall.excusedWad + shortfall.faultWad);
     }
   };
@@ -141,6 +163,7 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     if (cost.fromAt === cost.untilAt) return;
     for (const hour of mark(args.seriesId, cost.fromAt, cost.untilAt)) {
       hour.gpuCount -= gpuCount;
+      if (isAuctioned) hour.forwardCount -= gpuCount;
       hour[isAuctioned ? "forwardAssets" : "spotAssets"] -= gpuCount * priceAssets;
     }
   };
@@ -198,16 +221,13 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     if (event.contract !== "compute") return;
     const { name, args } = event;
     if (name === "SeriesIssued") all.set(args.seriesId, issued(args));
-    else if (name === "HoursBought") {
-      for (const hour of mark(args.seriesId, args.fromAt, args.untilAt)) {
-        hour.gpuCount += args.gpuCount;
-        hour.spotAssets += args.gpuCount * args.priceAssets;
-      }
-    } else if (name === "AuctionCleared") {
+    else if (name === "HoursBought") bought(args);
+    else if (name === "AuctionCleared") {
       const series = all.get(args.seriesId)!;
       series.forwardAssets = args.priceAssets;
       for (const hour of series.hours) {
         hour.gpuCount += args.gpuCount;
+        hour.forwardCount = args.gpuCount;
         hour.forwardAssets = args.gpuCount * args.priceAssets;
       }
     } else if (name === "RightSplit") {
@@ -231,11 +251,19 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
 
 function issued({ terms, issuedUnits }: ArgsOf<"compute", "SeriesIssued">): Series {
   const endIndex = (terms.untilAt - terms.fromAt) / HOUR_SEC;
-  const unsold = () => ({ gpuCount: 0n, spotAssets: 0n, forwardAssets: 0n, isEdge: false, isMaintenance: false });
+  const unsold = () => ({
+    gpuCount: 0n,
+    forwardCount: 0n,
+    spotAssets: 0n,
+    forwardAssets: 0n,
+    isEdge: false,
+    isMaintenance: false,
+  });
   return {
     terms,
     hours: Array.from({ length: Number(endIndex) }, unsold),
     shortfalls: [],
+    cheapest: new Map(),
     settledIndex: endIndex - issuedUnits / terms.gpuCount,
     endIndex,
     forwardAssets: 0n,
@@ -245,15 +273,18 @@ function issued({ terms, issuedUnits }: ArgsOf<"compute", "SeriesIssued">): Seri
   };
 }
 
-function soldIn({ hours }: Series, fromIndex: bigint, untilIndex: bigint) {
+/** The sales of some hours. With `isAuctioned`, the sums of money are those of that kind of right alone. */
+function soldIn({ hours }: Series, fromIndex: bigint, untilIndex: bigint, isAuctioned?: boolean) {
+  const own = (spot: bigint, forward: bigint) =>
+    isAuctioned === undefined ? spot + forward : isAuctioned ? forward : spot;
   const sold = { soldUnits: 0n, paidAssets: 0n, provenAssetSec: 0n };
   for (const { gpuCount, spotAssets, forwardAssets, proven = NONE_PROVEN } of hours.slice(
     Number(fromIndex),
     Number(untilIndex),
   )) {
     sold.soldUnits += gpuCount;
-    sold.paidAssets += spotAssets + forwardAssets;
-    sold.provenAssetSec += proven.spotAssetSec + proven.forwardAssetSec;
+    sold.paidAssets += own(spotAssets, forwardAssets);
+    sold.provenAssetSec += own(proven.spotAssetSec, proven.forwardAssetSec);
   }
   return sold;
 }

@@ -9,7 +9,8 @@ import { rightOf } from "./rights.ts";
 type Args<Event extends PlainEvent<"compute">["name"]> = ArgsOf<"compute", Event>;
 export type SeriesTerms = Args<"SeriesIssued">["terms"];
 export type Floor = Args<"FloorSet">["floor"];
-export type Shortfall = Args<"HoursMissed">["shortfall"];
+/** Without `isAuctioned` it is for all rights, as at the end of a series and in older markets. */
+export type Shortfall = Args<"HoursMissed">["shortfall"] & { readonly isAuctioned?: boolean };
 export type Bastion = Args<"BastionSet">["bastion"];
 
 export interface Hosting {
@@ -101,6 +102,8 @@ export function openBook(): Book {
   const open = new Map<bigint, Allocation>();
   /** The access key of the order that was filled last. Its allocation is the next event, apart from a payment. */
   let filled: { readonly allocationId: bigint; readonly accessKey: string } | undefined;
+  /** The rights that the next `HoursMissed` is for. */
+  let part: Pick<Shortfall, "isAuctioned"> = {};
   const seriesOf = (rightId: bigint) => all.get(rightOf(rightId).seriesKey)!;
 
   const move = (from: string, to: string, rightId: bigint, units: bigint) => {
@@ -118,7 +121,8 @@ export function openBook(): Book {
     if (name === "SeriesIssued") all.set(rightOf(args.seriesId).seriesKey, issued(args));
     else if (name === "FloorSet") seriesOf(args.seriesId).floor = args.floor;
     else if (name === "MaintenanceAnnounced") seriesOf(args.seriesId).maintenance.push(args);
-    else if (name === "HoursMissed") seriesOf(args.seriesId).shortfalls.push(args.shortfall);
+    else if (name === "PartMissed") part = { isAuctioned: args.isAuctioned };
+    else if (name === "HoursMissed") seriesOf(args.seriesId).shortfalls.push({ ...args.shortfall, ...part });
     else if (name === "BidPlaced") seriesOf(args.seriesId).bids.push(args);
     else if (name === "BidClosed") dropBid(seriesOf(args.seriesId), args.bid);
     else if (name === "AuctionCleared") {

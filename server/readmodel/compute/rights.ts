@@ -12,7 +12,7 @@ import { largest, smallest, type MarketNow } from "./marketNow.ts";
 
 // The rights that an account holds, how their hours were delivered, and the refunds that it was paid.
 
-type Shortfall = EventArgs<"compute", "HoursMissed">["shortfall"];
+type Shortfall = EventArgs<"compute", "HoursMissed">["shortfall"] & { readonly isAuctioned: boolean | null };
 
 /** GPUs of a right, with its series. */
 export interface StoredRight {
@@ -40,13 +40,21 @@ export async function withSeries<T extends Omit<StoredRight, "series">>(view: Vi
 /** Adds to rights what their series have missed. */
 export async function withShortfalls<T extends StoredRight>({ db }: View, rights: readonly T[]) {
   const missed = eventSql("compute", "HoursMissed", "e");
+  const part = eventSql("compute", "PartMissed", "p");
   const { rows } = await db.query<{ seriesId: string; shortfalls: Shortfall[] }>(
-    `select ${missed.text("seriesId")} "seriesId", jsonb_agg(${missed.json("shortfall")}) shortfalls
-     from events e where ${missed.is} and ${missed.text("seriesId")} = any($1) group by 1`,
+    `select ${missed.text("seriesId")} "seriesId",
+       jsonb_agg(${missed.json("shortfall")} || jsonb_build_object('isAuctioned', ${part.json("isAuctioned")})) shortfalls
+     from events e left join events p on ${part.is} and p.block = e.block and p.log_index = e.log_index - 1
+     where ${missed.is} and ${missed.text("seriesId")} = any($1) group by 1`,
     [rights.map(({ series }) => series.seriesId)],
   );
   const bySeries = new Map(rows.map(({ seriesId, shortfalls }) => [seriesId, shortfalls]));
-  return rights.map((right) => ({ ...right, shortfalls: bySeries.get(right.series.seriesId) ?? [] }));
+  return rights.map((right) => {
+    const isSpot = rightOf(BigInt(right.rightId)).priceAssets !== 0n;
+    // The shortfalls of older markets are for all rights.
+    const all = bySeries.get(right.series.seriesId) ?? [];
+    return { ...right, shortfalls: all.filter(({ isAuctioned }) => isAuctioned !== isSpot) };
+  });
 }
 
 /** An account's rights, the newest first. The place of each is that of its first receipt, and in a batch its entry. */

@@ -137,7 +137,8 @@ export class Ledger {
     const use = this.uses.get(allocationId ?? 0n);
     const allCount = use?.gpuCount ?? gpuCount;
     const fineOf = (hourAt: number) =>
-      this.fineShareOf(series, hourAt, bound) * (allCount - BigInt(use?.proven.get(hourAt) ?? 0));
+      this.fineShareOf(series, hourAt, bound, series.isForward(holding.rightId)) *
+      (allCount - BigInt(use?.proven.get(hourAt) ?? 0));
     return (sum(this.hoursOf(holding).map(fineOf)) * gpuCount * priceAssets) / (allCount * FINE);
   }
 
@@ -308,21 +309,32 @@ export class Ledger {
   /** The price of the delivered hours of a series that are not settled, up to one that is included. */
   private incomeAssets(series: Series, lastAt: number, bound: "most" | "least"): bigint {
     let fineAssets = 0n;
-    for (const [hourAt, assets] of series.paidAssets)
-      if (hourAt >= series.settledUntilAt && hourAt <= lastAt)
-        fineAssets += assets * this.fineShareOf(series, hourAt, bound);
+    for (const [hourAt, assets] of series.paidAssets) {
+      if (hourAt < series.settledUntilAt || hourAt > lastAt) continue;
+      const forwardAssets = BigInt(series.forwardCounts.get(hourAt) ?? 0) * series.forwardAssets;
+      fineAssets += forwardAssets * this.fineShareOf(series, hourAt, bound, true);
+      fineAssets += (assets - forwardAssets) * this.fineShareOf(series, hourAt, bound, false);
+    }
     return fineAssets / FINE;
   }
 
-  /** The part of an hour's sold time that the lot's meter shows as delivered. GPUs that are not sold may be off. */
-  private fineShareOf(series: Series, hourAt: number, bound: "most" | "least"): bigint {
-    const soldCount = series.soldCounts.get(hourAt) ?? 0;
+  /**
+   * The part of an hour's price that the lot's meter shows as earned. GPUs that are not sold may be off. The auction
+   * has the available ones first, and the spot GPUs that are missing may have been the cheapest.
+   */
+  private fineShareOf(series: Series, hourAt: number, bound: "most" | "least", isForward: boolean): bigint {
+    const forwardCount = series.forwardCounts.get(hourAt) ?? 0;
+    const soldCount = isForward ? forwardCount : (series.soldCounts.get(hourAt) ?? 0) - forwardCount;
     if (hourAt >= series.endAt || soldCount === 0) return 0n;
     if (!this.gpus.isTouched(series.lotId)) return FINE;
     const hours = bound === "most" ? series.runOf(hourAt) : [hourAt];
-    const upCount = hours.reduce((count, at) => count + this.gpus.upCount(series.lotId, at), 0);
+    const upCountAt = (at: number) => Math.max(0, this.gpus.upCount(series.lotId, at) - (isForward ? 0 : forwardCount));
+    const upCount = hours.reduce((count, at) => count + upCountAt(at), 0);
     const fine = (FINE * BigInt(upCount)) / BigInt(soldCount * hours.length);
-    return fine < FINE ? fine : FINE;
+    if (fine >= FINE) return FINE;
+    if (isForward || bound === "least" || fine === 0n) return fine;
+    const spotAssets = series.paidAssets.get(hourAt)! - BigInt(forwardCount) * series.forwardAssets;
+    return FINE - ((FINE - fine) * series.lowAssets * BigInt(soldCount)) / spotAssets;
   }
 
   private sell(buyer: string, rightId: bigint, gpuCount: bigint): void {

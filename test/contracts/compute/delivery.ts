@@ -126,25 +126,27 @@ describe("ComputeMarket: delivery", () => {
 
   it("rounds income down, and gives what is left to the last refund", async () => {
     const seriesId = await s.issue({ ...AUCTIONED, service: { ...SERVICE, availabilityBps: 10_000 } });
-    await s.market.connect(s.bob).bid(seriesId, 1, PRICE + 1n);
+    await s.market.connect(s.bob).bid(seriesId, 6, PRICE + 1n);
     await s.reach(hour(-24));
     await s.market.clear(seriesId);
-    const rightId = await s.buy(s.alice, seriesId, 0, 24, 7);
+    const rightId = await s.buy(s.alice, seriesId, 0, 24, 2);
     await s.fix(0, 9n * USD);
-    await s.record([0, 24, 48], { 0: { down: ALL }, 1: { down: ALL }, 2: { down: 1 } });
+    const dark = Object.fromEntries(Array.from({ length: 8 }, (_, index) => [index, { down: ALL }]));
+    await s.record([0, 24, 48], dark);
     const [missed] = await s.eventsOf(s.market.settle(seriesId, 2), "HoursMissed");
+    // 128 of the auction's 144 GPU-hours were available, and none was left for the spot right.
     expect([...(missed!["shortfall"] as bigint[])]).to.deep.equal([
       0n,
       24n,
       0n,
-      83_334_780_092_592_593n,
+      111_111_111_111_111_112n,
       9n * USD,
       true,
     ]);
-    expect(await s.income()).to.equal(307_999_513n + 43_999_952n + 48_000_024n);
-    expect(await refundOf(seriesId)).to.deep.equal([4_000_071n, 2_000_034n, 400_007n]);
+    expect(await s.income()).to.equal(256_000_127n + 288_000_144n);
+    expect([...(await s.market.refundOf(seriesId, 6))]).to.deep.equal([32_000_016n, 16_000_000n, 3_200_001n]);
     await s.market.refundRight(s.bob, seriesId);
-    expect([...(await s.market.refundOf(rightId, 7))]).to.deep.equal([28_000_488n, 0n, 0n]);
+    expect([...(await s.market.refundOf(rightId, 2))]).to.deep.equal([96_000_001n, 0n, 0n]);
   });
 
   it("keeps the bond until the refund is paid, and pays it once", async () => {

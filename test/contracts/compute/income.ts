@@ -63,15 +63,15 @@ describe("ComputeMarket: income", () => {
       await s.perform();
       await s.fix(-5, PRICE);
       await s.fix(0, 9n * USD);
-      await s.record([0, 24], { 0: { down: 6 * 8 * 3600 } });
-      // 144 GPU-hours are delivered. They earn 720, and 576 of that are rent.
+      await s.record([0, 24], { 0: { down: 9 * 8 * 3600 } });
+      // 120 GPU-hours are delivered. They earn 600, and 480 of that are rent.
       await expect(s.market.settle(seriesId, 1))
         .to.emit(s.leases, "RentCapped")
-        .withArgs(LOT_1, s.facility, SPOT, 144n * USD);
-      expect([...(await s.leases.collectableOf(s.facility, s.asset))]).to.deep.equal([576n * USD, 0n]);
-      expect((await s.leases.revenueAssets(s.facility, s.asset)).totalAssets).to.equal(576n * USD);
+        .withArgs(LOT_1, s.facility, SPOT, 120n * USD);
+      expect([...(await s.leases.collectableOf(s.facility, s.asset))]).to.deep.equal([480n * USD, 0n]);
+      expect((await s.leases.revenueAssets(s.facility, s.asset)).totalAssets).to.equal(480n * USD);
       await s.facility.collect();
-      expect(await s.facility.principalAssets()).to.equal(144n * USD);
+      expect(await s.facility.principalAssets()).to.equal(120n * USD);
     });
 
     it("counts the fee of a stop as no rent, also without an index", async () => {
