@@ -34,10 +34,10 @@ const CENT = USD / 100n;
 /** By the rules, for the pledged lot. An ordinary GPU-hour takes 840 Wh at the wall, and is idle for a quarter. */
 const EXPECTED = {
   leaseAssets: RENT,
-  // 2 GPUs for hour 30 at 2.00. It has five GPUs sold and four available, so a fifth of it is missing.
-  spotAssets: 320n * CENT,
-  // 3 GPUs for 48 hours at 2.50, less that fifth of an hour. The curtailments leave enough GPUs for them.
-  forwardAssets: 3n * 48n * 250n * CENT - 150n * CENT,
+  // 2 GPUs for hour 30 at 2.00. It has five GPUs sold and four available, and the auction has three of them.
+  spotAssets: 200n * CENT,
+  // 3 GPUs for 48 hours at 2.50. The curtailments leave enough GPUs for them.
+  forwardAssets: 3n * 48n * 250n * CENT,
   // 4 GPUs × 840 Wh × 2 hours at 5,000 a MWh.
   demandResponseAssets: 3_360n * CENT,
   // The same for one hour, at 1,000. The hours before it have the other event, which lowers the baseline by a tenth.
@@ -185,7 +185,7 @@ describe("the income of a facility", function () {
     expect(differences).to.deep.equal([]);
     expect(income!.payees).to.deep.include({ payee: s.facility, ...EXPECTED });
     expect(income!.lots[1]).to.deep.equal({ lotId: PLEDGED, ...EXPECTED, leaseAssets: 0n });
-    expect(income).to.include({ invoiceCount: 1, dayCount: 5, refundCount: 7, commitmentCount: 3 });
+    expect(income).to.include({ invoiceCount: 1, dayCount: 5, refundCount: 6, commitmentCount: 3 });
   });
 
   it("is printed by `rackbond audit`", async () => {
@@ -193,7 +193,7 @@ describe("the income of a facility", function () {
     const { code, out } = await runHere(s.folder, {}, args);
     expect(code).to.equal(0);
     expect(out).to.contain(
-      `income for ${s.facility}: lease 12000, spot 3.2, forward 358.5, demand response 33.6, energy sale 2.688, mining 0.336\n`,
+      `income for ${s.facility}: lease 12000, spot 2, forward 360, demand response 33.6, energy sale 2.688, mining 0.336\n`,
     );
   });
 
