@@ -53,11 +53,14 @@ import {IWindows} from "./IWindows.sol";
 ///   time has passed.
 /// - Covers pay a creditor that states its exposure, as a facility does, no more than that.
 /// - If a creditor also states its seniors' loss, the covers' money is pending here until that loss is final. It then
-///   pays the loss, and the rest returns to the insurers. Such a creditor's covers owe nothing for a duplicate that no
-///   auditor has attested, because an operator can make one at will.
+///   pays the loss, and the rest returns to the insurers.
+/// - An operator can make a duplicate on paper, and no proof shows whether it did. So the authority can dismiss a
+///   pending loss, and has `HEARING_SEC` for that. The money then returns to the covers, not to the insurers. A frozen
+///   lot cannot be proven against again, so the authority can also reinstate the loss.
 ///
 /// Roles
-/// - The AccessManager restricts `slash` to contracts that decide faults. Anyone can slash for a duplicate.
+/// - The AccessManager restricts `slash` to contracts that decide faults, and `judgeLoss`. Anyone can slash for a
+///   duplicate.
 contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
     using Settlement for IERC20;
@@ -114,7 +117,12 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         uint256 assets;
         uint256 settledCount; // of the parts
         Part[] parts;
+        uint64 payableAt; // the end of the hearing; 0 until money is first set aside
+        bool isDismissed;
     }
+
+    // How long pending money pays no creditor. It is far longer than the delay of the role that judges losses.
+    uint64 private constant HEARING_SEC = 30 days;
 
     // The top byte of a bond's id says whether it is a lot's or an oracle's.
     uint256 private constant KIND_SHIFT = 248;
@@ -150,7 +158,6 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     mapping(bytes32 lossId => Loss) public losses;
     mapping(bytes32 lossId => bool) private _isRuled; // decided by `slash`, not by the proof of a duplicate
     mapping(bytes32 lossId => Pending) private _pending;
-    mapping(bytes32 lossId => bool) private _isUnattested; // a duplicate that no auditor has seen
 
     event Opened(IERC20 indexed asset, Settings settings);
     event Posted(bytes32 indexed bondId, address indexed owner, uint256 assets, uint256 shares);
@@ -187,6 +194,9 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         uint256 paidAssets,
         uint256 returnedAssets
     );
+    event LossJudged(bytes32 indexed lossId, LotId indexed lotId, bool isDismissed, bytes32 evidenceHash);
+    /// The pending money of a dismissed loss is in its cover again.
+    event CoverRestored(bytes32 indexed lossId, LotId indexed lotId, uint256 coverIndex, uint256 assets);
     event Credited(address indexed account, uint256 assets);
     event Claimed(address indexed account, address to, uint256 assets);
 
@@ -207,6 +217,8 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     error Bonds_NotInsurer(LotId lotId, uint256 coverIndex, address caller);
     error Bonds_NoLoss(bytes32 lossId);
     error Bonds_LossOpen(bytes32 lossId, address creditor);
+    error Bonds_LossDismissed(bytes32 lossId);
+    error Bonds_InHearing(bytes32 lossId, uint256 untilAt, uint256 nowAt);
     /// The creditor used most of the gas of the call. With more gas it might have answered.
     error Bonds_NoAnswer(address creditor);
     error Bonds_NothingToClaim(address account);
@@ -377,9 +389,10 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     function meetLoss(bytes32 lossId, uint256 maxCoverCount) external nonReentrant returns (uint256 metAssets) {
         Loss storage loss = losses[lossId];
         require(loss.assets != 0, Bonds_NoLoss(lossId));
+        Pending storage pending = _pending[lossId];
+        require(!pending.isDismissed, Bonds_LossDismissed(lossId));
         uint256 leftAssets = Math.min(loss.assets, _exposureAssets(loss.injured));
         (bool isPending, ) = _ask(loss.injured, abi.encodeCall(ICreditor.seniorLossAssets, ()));
-        if (isPending && _isUnattested[lossId]) leftAssets = 0;
         Cover[] storage covers = _covers[loss.lotId];
         bool isRuled = _isRuled[lossId];
         uint256 coverIndex = loss.coverIndex;
@@ -393,29 +406,50 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
             cover.assets -= paidAssets;
             leftAssets -= paidAssets;
             metAssets += paidAssets;
-            if (isPending) _pending[lossId].parts.push(Part(coverIndex, paidAssets));
+            if (isPending) pending.parts.push(Part(coverIndex, paidAssets));
             emit LossMet(lossId, loss.lotId, coverIndex, paidAssets);
         }
         (loss.coverIndex, loss.assets) = (coverIndex, leftAssets);
         if (!isPending) {
             _credit(loss.injured, metAssets);
         } else if (metAssets != 0) {
-            _pending[lossId].assets += metAssets;
+            pending.assets += metAssets;
+            if (pending.payableAt == 0) pending.payableAt = uint64(block.timestamp) + HEARING_SEC;
             emit LossPending(lossId, loss.lotId, loss.injured, metAssets);
         }
     }
 
+    /// @notice Dismisses a loss for which covers have set money aside, because no duplicate of the lot has cost the
+    /// lenders anything; or reinstates it, so that `meetLoss` asks the covers again.
+    /// @param evidenceHash The hash of the reasons.
+    function judgeLoss(bytes32 lossId, bool isDismissed, bytes32 evidenceHash) external restricted {
+        Pending storage pending = _pending[lossId];
+        require(pending.payableAt != 0, Bonds_NoLoss(lossId));
+        pending.isDismissed = isDismissed;
+        losses[lossId].coverIndex = 0;
+        emit LossJudged(lossId, losses[lossId].lotId, isDismissed, evidenceHash);
+    }
+
     /// @notice Pays the final loss of the injured party's seniors from the covers' pending money, in the order in which
-    /// they were given. The insurers can claim the rest. One call settles `maxCoverCount` covers at most. Anyone may
+    /// they were given. The insurers can claim the rest. A loss above zero waits for the end of the hearing. The money
+    /// of a dismissed loss returns to its covers at once. One call settles `maxCoverCount` covers at most. Anyone may
     /// call.
     function settleLoss(bytes32 lossId, uint256 maxCoverCount) external nonReentrant returns (uint256 paidAssets) {
         Pending storage pending = _pending[lossId];
         require(pending.assets != 0, Bonds_NoLoss(lossId));
+        uint256 endCount = Math.min(Math.saturatingAdd(pending.settledCount, maxCoverCount), pending.parts.length);
+        if (pending.isDismissed) {
+            _restore(lossId, endCount);
+            return 0;
+        }
         (LotId lotId, address injured) = (losses[lossId].lotId, losses[lossId].injured);
         uint256 lostAssets = ICreditor(injured).seniorLossAssets();
         require(lostAssets != LOSS_OPEN, Bonds_LossOpen(lossId, injured));
         lostAssets = Math.saturatingSub(lostAssets, claimableAssets[injured]);
-        uint256 endCount = Math.min(Math.saturatingAdd(pending.settledCount, maxCoverCount), pending.parts.length);
+        require(
+            lostAssets == 0 || block.timestamp >= pending.payableAt,
+            Bonds_InHearing(lossId, pending.payableAt, block.timestamp)
+        );
         for (uint256 i = pending.settledCount; i < endCount; ++i) {
             Part memory part = pending.parts[i];
             uint256 assets = Math.min(part.assets, lostAssets - paidAssets);
@@ -508,6 +542,11 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
 
     /// @inheritdoc IBonded
     function isBonded(LotId lotId) external view returns (bool) {
+        IRegistry.Duplicate memory duplicate = registry.duplicateOf(lotId);
+        if (duplicate.provenAt != 0) {
+            (bytes32 bondId, bytes32 faultId) = _faultOf(lotId, duplicate);
+            if (!isSlashed[bondId][faultId]) return false;
+        }
         return standingAssets(lotBondId(lotId)) >= requiredLotAssets(lotId);
     }
 
@@ -583,19 +622,16 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     function _slashDuplicate(LotId lotId) private returns (uint256 takenAssets) {
         IRegistry.Duplicate memory duplicate = registry.duplicateOf(lotId);
         require(duplicate.provenAt != 0, Bonds_NoDuplicate(lotId));
-        ITenures tenures = ITenures(address(registry));
-        bytes32 bondId = lotBondIdIn(lotId, tenures.tenureAtFault(lotId));
-        bytes32 faultId = keccak256(abi.encode("duplicate", duplicate.anchor, duplicate.rootIndex));
+        (bytes32 bondId, bytes32 faultId) = _faultOf(lotId, duplicate);
         uint256 assets = registry.lot(lotId).costAssets;
         takenAssets = _slashFor(duplicate, bondId, faultId, assets);
         if (duplicate.lienHolder == address(0)) return takenAssets;
 
-        bytes32 lienBondId = lotBondIdIn(lotId, tenures.tenureAtProof(lotId));
+        bytes32 lienBondId = lotBondIdIn(lotId, ITenures(address(registry)).tenureAtProof(lotId));
         uint256 securedAssets = Math.min(assets, bonds[lienBondId].assets);
         if (securedAssets > takenAssets) {
             takenAssets += _slashFor(duplicate, lienBondId, faultId, securedAssets - takenAssets);
         }
-        if (!tenures.isAttestedFault(lotId)) _isUnattested[lossIdOf(bondId, faultId)] = true;
         _owe(bondId, faultId, assets - takenAssets, duplicate.lienHolder, duplicate.provenAt);
     }
 
@@ -647,6 +683,19 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         emit LossUnmet(lossId, lotId, injured, assets);
     }
 
+    /// @dev Undoes `meetLoss` for the pending parts before `endCount`.
+    function _restore(bytes32 lossId, uint256 endCount) private {
+        (Loss storage loss, Pending storage pending) = (losses[lossId], _pending[lossId]);
+        for (uint256 i = pending.settledCount; i < endCount; ++i) {
+            Part memory part = pending.parts[i];
+            pending.assets -= part.assets;
+            loss.assets += part.assets;
+            _covers[loss.lotId][part.coverIndex].assets += part.assets;
+            emit CoverRestored(lossId, loss.lotId, part.coverIndex, part.assets);
+        }
+        pending.settledCount = endCount;
+    }
+
     function _credit(address account, uint256 assets) private {
         if (assets == 0) return;
         claimableAssets[account] += assets;
@@ -684,6 +733,15 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
             address signer = address(uint160(uint256(bondId)));
             require(signer != address(0) && bondId == oracleBondId(signer), Bonds_UnknownBond(bondId));
         }
+    }
+
+    /// @dev The bond that is to blame for the lot's last duplicate, and the id of that fault.
+    function _faultOf(
+        LotId lotId,
+        IRegistry.Duplicate memory duplicate
+    ) private view returns (bytes32 bondId, bytes32 faultId) {
+        bondId = lotBondIdIn(lotId, ITenures(address(registry)).tenureAtFault(lotId));
+        faultId = keccak256(abi.encode("duplicate", duplicate.anchor, duplicate.rootIndex));
     }
 
     /// @dev What a creditor can still lose beyond its claim here. There is no limit for one that does not say.

@@ -205,7 +205,7 @@ library Enforcement {
     }
 
     /// @dev Passes a lot and its lease to the facility that redeems this one. A lessee whose lease is listed keeps that
-    /// protection.
+    /// protection. The price pays the lot's surplus to the residual class, so with terms its operator must agree.
     function _hand(Book storage book, LotId lotId, address to) private {
         LeaseId leaseId = book.leases.leaseOf(lotId);
         book.requireNotBought(lotId, leaseId);
@@ -216,10 +216,15 @@ library Enforcement {
             );
         }
         book.unpledge(lotId);
+        address operator = book.registry.lot(lotId).operator;
+        require(
+            !book.paysSurplus || operator == book.sponsor || book.allowedSuccessors[operator] == to,
+            IFacility.Facility_NoConsent(lotId, operator, to)
+        );
         emit IFacility.LotRedeemed(lotId, to);
         book.registry.passLien(lotId, to);
         // The rent goes to the operator first. The new facility takes it over once it holds the lien.
-        if (leaseId != NONE) book.leases.assign(leaseId, book.registry.lot(lotId).operator);
+        if (leaseId != NONE) book.leases.assign(leaseId, operator);
     }
 
     /// @dev Pays a senior class its call price.

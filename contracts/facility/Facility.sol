@@ -307,6 +307,13 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return Sales.buy(_book, lotId, maxAssets, true);
     }
 
+    /// @notice Agrees that the caller's lots pass to `successor` in a redemption; zero withdraws this. The price then
+    /// pays their surplus to the residual class. If `paysSurplus`, each operator but the sponsor has to agree.
+    function allowSuccessor(address successor) external nonReentrant {
+        _book.allowedSuccessors[msg.sender] = successor;
+        emit SuccessorAllowed(msg.sender, successor);
+    }
+
     /// @inheritdoc IFacility
     function redeem(LotId[] calldata lotIds, uint256 priceAssets) external nonReentrant {
         Enforcement.redeem(_book, lotIds, priceAssets);

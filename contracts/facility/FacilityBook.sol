@@ -160,6 +160,7 @@ struct Book {
     mapping(LotId lotId => Auction) auctions;
     mapping(LotId lotId => Vacancy) vacancies;
     mapping(uint256 dueAt => uint256) delaySec; // delay of late payment dates: whole days, at most MAX_DELAY_SEC
+    mapping(address operator => address) allowedSuccessors; // the facility to which its lots may pass
 }
 
 /// @title Functions on a facility's book that the facility and its libraries share.

@@ -334,6 +334,7 @@ interface IFacility {
     event LotSold(LotId indexed lotId, address indexed buyer, uint256 priceAssets, uint256 collectionsAssets);
     /// A lot's price was more than the classes could claim, and the buyer paid the rest to the lot's operator.
     event OperatorPaid(LotId indexed lotId, address indexed operator, uint256 assets);
+    event SuccessorAllowed(address indexed operator, address indexed successor);
     event LotRedeemed(LotId indexed lotId, address indexed facility);
     event ClassRedeemed(
         uint256 indexed classIndex,
@@ -371,6 +372,7 @@ interface IFacility {
     error Facility_NotCallable(uint256 callableAt, uint256 timeAt);
     error Facility_Foreign(address facility);
     error Facility_OtherSponsor(address facility, address sponsor);
+    error Facility_NoConsent(LotId lotId, address operator, address successor);
     error Facility_OtherAsset(address facility, address asset);
     error Facility_WrongPrice(uint256 priceAssets, uint256 neededAssets);
     error Facility_WrongLotCount(uint256 lotCount, uint256 pledgedCount);

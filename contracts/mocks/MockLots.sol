@@ -82,10 +82,6 @@ contract MockLots is IRegistry, ITenures {
         return 0;
     }
 
-    function isAttestedFault(LotId) external pure returns (bool) {
-        return true;
-    }
-
     function duplicateOf(LotId) external pure returns (Duplicate memory duplicate) {}
 
     function nodeCount() external pure returns (uint64) {

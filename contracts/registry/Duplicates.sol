@@ -261,8 +261,6 @@ library Duplicates {
         require(!standing.isFrozen, RegistryBooks.Registry_Frozen(lotId));
         book.tenureAtFault[lotId] = _tenureAtFault(book, guilty, injured);
         book.tenureAtProof[lotId] = uint64(book.sales[lotId].length);
-        (uint256 attestedIndex, ) = _attestedFrom(book, lotId, guilty.atMostIndex);
-        book.isAttestedFault[lotId] = attestedIndex <= guilty.rootIndex;
         if (guilty.isFormer) book.formers[lotId][guilty.root].isProven = true;
         standing.isFrozen = true;
         address holder = book.liens[lotId].holder;

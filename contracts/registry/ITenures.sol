@@ -22,7 +22,4 @@ interface ITenures {
     /// @notice The tenure in which the lot's last duplicate was proven. If a lien was held then, that tenure's bond
     /// answers to its holder, whoever is to blame.
     function tenureAtProof(LotId lotId) external view returns (uint64 tenureIndex);
-
-    /// @notice Whether an auditor had attested the root with which the lot's last proven duplicate came.
-    function isAttestedFault(LotId lotId) external view returns (bool);
 }

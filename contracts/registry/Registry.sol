@@ -499,11 +499,6 @@ contract Registry is IRegistry, ICopies, ITenures, IRetirements, AccessManaged {
         return _book.tenureAtProof[lotId];
     }
 
-    /// @inheritdoc ITenures
-    function isAttestedFault(LotId lotId) external view returns (bool) {
-        return _book.isAttestedFault[lotId];
-    }
-
     /// @notice The number of identity roots so far: one for each registration and each swap.
     function rootCount() external view returns (uint64) {
         return _book.rootCount;

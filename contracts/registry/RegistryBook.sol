@@ -86,7 +86,6 @@ struct Book {
     mapping(LotId => IRegistry.Duplicate) duplicates;
     mapping(LotId => uint64) tenureAtFault;
     mapping(LotId => uint64) tenureAtProof;
-    mapping(LotId => bool) isAttestedFault;
     mapping(LotId => Lien) liens;
     mapping(LotId => mapping(uint256 lienIndex => LienEnd)) lienEnds;
     mapping(LotId => Sale[]) sales;

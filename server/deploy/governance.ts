@@ -130,7 +130,10 @@ export const FUNCTIONS = {
     resolve: ["RISK", "ends a halt, and either keeps the reports in question or removes them"],
   },
   disputes: { rule: ["ARBITER", "decides a dispute; the loser pays from its bond"] },
-  bonds: { slash: ["SLASHER", "takes a part of a bond"] },
+  bonds: {
+    slash: ["SLASHER", "takes a part of a bond"],
+    judgeLoss: ["RISK", "frees covers from a duplicate that cost the lenders nothing, or takes that back"],
+  },
   gate: {
     listProvider: ["COMPLIANCE", "accepts or removes an issuer of credentials"],
     blockCountry: ["COMPLIANCE", "blocks or admits the holders of a country"],

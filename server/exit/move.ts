@@ -1,3 +1,5 @@
+import { ZeroAddress } from "ethers";
+
 import { Failure } from "../base/failure.ts";
 import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -28,6 +30,19 @@ export async function move(exit: Exit, from: string, to: string): Promise<void> 
     );
   if ((await stateOf(exit, from)) !== "Closed")
     await attempt(exit, `close ${from}, which pays its residual class`, old.close.populateTransaction());
+}
+
+/** An operator agrees that its lots in a facility pass to a successor. The zero address withdraws that. */
+export async function allowMove(exit: Exit, from: string, to: string): Promise<void> {
+  const isWithdrawn = to === ZeroAddress;
+  for (const facility of isWithdrawn ? [from] : [from, to]) await facilitiesOf(exit, { facility });
+  const call = exit.contracts.facility(from).allowSuccessor.populateTransaction(to);
+  if (isWithdrawn) await attempt(exit, `withdraw your consent to a move of ${from}`, call);
+  else
+    await attempt(exit, `let your lots in ${from} pass to ${to}`, call, [
+      "The old residual class gets what they are worth beyond the debt, and you get nothing.",
+      "The sponsor can draw on them up to the successor's advance rate.",
+    ]);
 }
 
 async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {

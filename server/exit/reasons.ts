@@ -7,6 +7,8 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
   Compute_TooEarly: ({ earliestAt }) => `try again after ${dateText(earliestAt)}`,
   ERC7943CannotReceive: () => "the account needs a valid credential to receive shares",
   ERC7943CannotSend: () => "the account is frozen",
+  Facility_NoConsent: ({ lotId, operator }) =>
+    `the operator of lot ${lotId}, ${operator}, has to agree first, with \`rackbond exit allow-move\``,
   Facility_NotCallable: ({ callableAt }) =>
     Number(callableAt) === 0 ? "its terms allow no redemption" : `its terms allow it from ${dateText(callableAt)} on`,
   Facility_OverAdvance: () => "the successor's advance rate does not reach the price; it needs other terms",

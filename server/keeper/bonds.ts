@@ -55,12 +55,13 @@ export function bondsKeeper(contracts: Contracts, deployment: Deployment, dustAs
   const meet = async (lossId: string, subject: string, { act }: Turn) => {
     if ((await bonds.losses(lossId)).assets === 0n) return;
     // If there are too many covers to try them all at once, each transaction gets nearer to the one that pays.
-    if ((await trial(bonds.meetLoss.staticCall(lossId, MaxUint256))) === 0n) return;
+    const met = await trial(bonds.meetLoss.staticCall(lossId, MaxUint256));
+    if (met === 0n || (met instanceof Refusal && met.code === "Bonds_LossDismissed")) return;
     await act({ verb: "meet", subject }, () => send(bonds.meetLoss(lossId, COVER_COUNT)));
   };
 
   const settle = async (lossId: string, subject: string, { act }: Turn) => {
-    // The bonds refuse while the facility's loss is open, and when nothing is left to settle.
+    // The bonds refuse while the facility's loss is open, during its hearing, and when nothing is left to settle.
     if ((await trial(bonds.settleLoss.staticCall(lossId, COVER_COUNT))) instanceof Refusal) return;
     await act({ verb: "settle", subject }, () => send(bonds.settleLoss(lossId, COVER_COUNT)));
   };

@@ -4,7 +4,7 @@ export const RESTRICTED = {
   registry: ["addModel", "attest", "attestSeen", "renew", "renewSeen", "revokeAttestation", "unfreeze", "strikeRoot"],
   telemetry: ["setConfig", "halt", "resolve"],
   disputes: ["rule"],
-  bonds: ["slash"],
+  bonds: ["slash", "judgeLoss"],
   gate: ["listProvider", "blockCountry", "ruleClass", "listHolder", "freeze"],
   facilities: ["create", "createWithLetting", "createWithTerms", "addVersion", "pause", "resume"],
   facility: ["cancel"],

@@ -152,6 +152,7 @@ export function samplesOf({ deployment, cast }: Pick<World, "deployment" | "cast
     "telemetry.resolve": { args: [false], refusal: "Telemetry_NotHalted" },
     "disputes.rule": { args: [1, true], refusal: "Disputes_WrongState" },
     "bonds.slash": { args: [ZeroHash, id("fault"), 0, first, ZeroAddress, 10_000, 1], refusal: "Bonds_BadShares" },
+    "bonds.judgeLoss": { args: [ZeroHash, true, id("reasons")], refusal: "Bonds_NoLoss" },
     "gate.listProvider": { args: [cast.servicer.address, true] },
     "gate.blockCountry": { args: ["0x5553", true] },
     "gate.ruleClass": { args: [facilities[0]!.classTokens[0], [100, "0x5553", 1, 1, 0]] },

@@ -5,7 +5,6 @@ import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { identifiedLeaf, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
 import { A, AUCTION, B, LOT_1, R, enforcementWorld, openLease } from "../contracts/enforcement-world.ts";
 import { MODEL } from "../contracts/reports.ts";
-import { attestNow } from "../contracts/seen.ts";
 
 // An operator can make a duplicate at will. Whatever a cover pays beyond the seniors' real loss goes to the residual
 // class, which the operator may hold.
@@ -51,10 +50,9 @@ describe("Finding: a cover paid a lot's cost to a facility that was owed nothing
     await bonds.connect(insurer).giveCover(LOT, 500_000n * unit, 2n ** 33n);
     await openLease(w, sponsor.connect(ethers.provider), { lotId: LOT, periodCount: 36, baseRentAssets: 1n }); // blocks `release`
     /** Doubles a board, proves it, and returns what the cover sets aside. */
-    const coverPaid = async (isAttested = true) => {
+    const coverPaid = async () => {
       const doubled = [others[0]!, ...own.slice(1)];
       await registry.connect(sponsor).swapDevices(LOT, identityRootOf(doubled));
-      if (isAttested) await attestNow(registry, LOT, 2, 2n ** 40n, id("careless"));
       await bonds
         .connect(sponsor)
         .proveCopy([identifiedLeaf(3n, others, 0)], [identifiedLeaf(LOT, own, 0), identifiedLeaf(LOT, doubled, 0)]);
@@ -78,12 +76,6 @@ describe("Finding: a cover paid a lot's cost to a facility that was owed nothing
     for (const i of [A, B, R]) expect(await facility.outstandingAssets(i)).to.equal(0n);
     await facility.release(LOT_1);
     expect(await w.coverPaid()).to.equal(0n);
-  });
-
-  it("owes nothing for a duplicate that no auditor has seen, which would move any loss to the insurer", async () => {
-    const w = await insured();
-    await w.enforceNow();
-    expect(await w.coverPaid(false)).to.equal(0n);
   });
 
   it("pays what the classes are owed beyond the principal account and money that is not booked yet", async () => {

@@ -27,7 +27,9 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
   Facility_PoolIncomplete: (f) =>
     `指定されたロットのうち ${f.text("missingLotCount")} 件が未担保です。先にそれぞれのロットで引き出してください。`,
   Facility_NotBonded: (f) =>
-    `ロット ${f.text("lotId")} には、ファシリティが求める保証金がありません。先に差し入れてください。`,
+    `ロット ${f.text("lotId")} には、ファシリティが求める保証金がありません。証明済みの重複があれば没収を済ませてから、差し入れてください。`,
+  Facility_NoConsent: (f) =>
+    `ロット ${f.text("lotId")} のオペレーターは、この後継ファシリティに同意していません。先に同意を得てください。`,
   Facility_LeaseNotListed: (f) =>
     `旧ファシリティはロット ${f.text("lotId")} のリース ${f.text("leaseId")} を指定しています。同じリースを指定したファシリティで借り換えてください。`,
   Facility_RentSuffices: (f) =>

@@ -1,10 +1,11 @@
 import { createInterface } from "node:readline/promises";
 
 import { Command, Option } from "commander";
+import { ZeroAddress } from "ethers";
 
 import { Failure } from "../../base/failure.ts";
 import { holdingsOf } from "../../exit/holdings.ts";
-import { move } from "../../exit/move.ts";
+import { allowMove, move } from "../../exit/move.ts";
 import type { Choice } from "../../exit/places.ts";
 import { openHolder, type Exit, type Step } from "../../exit/steps.ts";
 import { VERBS } from "../../exit/verbs.ts";
@@ -20,6 +21,7 @@ interface Options extends SendingOptions, Choice {
   readonly to: string;
   readonly lot: bigint;
   readonly keepLease?: boolean;
+  readonly withdraw?: boolean;
 }
 
 const STYLE = { whose: "holder", isRepeatable: true };
@@ -55,6 +57,12 @@ export function exitCommand(): Command {
   )
     .requiredOption("--from <address>", "facility that ends", accountIn)
     .requiredOption("--to <address>", "facility that takes over its lots and leases", accountIn);
+  verb("allow-move", "as an operator: agree that your lots move to a successor", (exit, { from, to, withdraw }) =>
+    allowMove(exit, from, withdraw === true ? ZeroAddress : to),
+  )
+    .requiredOption("--from <address>", "facility that holds your lots", accountIn)
+    .requiredOption("--to <address>", "facility that may take them over", accountIn)
+    .option("--withdraw", "withdraw your consent");
   return command;
 }
 

@@ -23,7 +23,10 @@ export const OPERATOR_REFUSALS = {
     `Lease ${f.text("leaseId")} of lot ${f.text("lotId")} has unpaid invoices of ${f.amount("owedAssets", "up")}. Draw when they are paid.`,
   Facility_PoolIncomplete: (f) =>
     `Listed lots are not pledged yet: ${f.text("missingLotCount")}. Draw on each of them first.`,
-  Facility_NotBonded: (f) => `Lot ${f.text("lotId")} lacks the bond that the facility requires. Post it first.`,
+  Facility_NotBonded: (f) =>
+    `Lot ${f.text("lotId")} lacks the bond that the facility requires. Have any proven duplicate slashed, then post the bond.`,
+  Facility_NoConsent: (f) =>
+    `The operator of lot ${f.text("lotId")} has not agreed to this successor. Ask it to agree first.`,
   Facility_LeaseNotListed: (f) =>
     `The old facility lists lease ${f.text("leaseId")} of lot ${f.text("lotId")}. Refinance with a facility that lists it too.`,
   Facility_RentSuffices: (f) =>

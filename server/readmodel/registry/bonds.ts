@@ -83,6 +83,11 @@ const ENTRIES: { readonly [Name in BondsEvent]?: (books: Books, args: EventArgs<
     if (cover !== undefined) cover.assets -= BigInt(assets);
     addUnmet(books, lotId, -BigInt(assets));
   },
+  CoverRestored(books, { lotId, coverIndex, assets }) {
+    const cover = books.covers.get(lotId)?.get(coverIndex);
+    if (cover !== undefined) cover.assets += BigInt(assets);
+    addUnmet(books, lotId, BigInt(assets));
+  },
 };
 
 function enter<Name extends BondsEvent>(books: Books, { name, args }: NamedEvent<"bonds", Name>): void {

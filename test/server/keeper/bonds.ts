@@ -114,6 +114,14 @@ describe("the keeper and bonds", () => {
     await freeze();
     expect(await verbs()).to.deep.equal(["slash", "meet", "claim"]);
     await creditor.setSeniorLoss(COVER + 1n);
+    expect(await verbs(), "during the hearing").to.deep.equal([]);
+    const { lossId } = (await w.bonds.queryFilter(w.bonds.filters.LossPending()))[0]!.args;
+    await w.bonds.connect(w.admin).judgeLoss(lossId, true, id("on paper"));
+    expect(await verbs(), "a dismissed loss").to.deep.equal(["settle"]);
+    expect((await w.bonds.coverAt(4, 0)).assets).to.equal(COVER);
+    await w.bonds.connect(w.admin).judgeLoss(lossId, false, id("a true one"));
+    expect(await verbs(), "a reinstated loss").to.deep.equal(["meet"]);
+    await networkHelpers.time.increase(30 * 86_400);
     expect(await verbs()).to.deep.equal(["settle", "claim"]);
     expect(await w.coin.balanceOf(creditor)).to.equal((LOT_BOND * 9n) / 10n + COVER + 1n);
     expect(await w.bonds.claimableAssets(w.insurer)).to.equal(0n);

@@ -169,6 +169,8 @@ describe("capital out of events", () => {
       await bonds("LossMet", { lossId: word(2), lotId: "1", coverIndex: "0", assets: "15" });
       const after = { assets: "0", slashedAssets: "150", coverAssets: "25", unmetAssets: "5", isMet: false };
       expect(await one(1n)).to.include(after);
+      await bonds("CoverRestored", { lossId: word(2), lotId: "1", coverIndex: "0", assets: "15" });
+      expect(await one(1n)).to.include({ coverAssets: "40", unmetAssets: "20" });
       await bonds("Posted", { bondId, owner: operator, assets: "200", shares: "200" });
       expect(await one(1n)).to.include({ assets: "200", unbondingAssets: "0", isMet: true });
       expect(await kinds(injured), "a pledged lot without a bond").to.deep.equal(["BondShort 2"]);
