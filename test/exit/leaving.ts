@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import { expect } from "chai";
-import { formatUnits, ZeroAddress, type Wallet } from "ethers";
+import { formatUnits, type Wallet } from "ethers";
 import { chromium } from "playwright-core";
 
 import { openClosing } from "../../server/base/closing.ts";
@@ -128,13 +128,12 @@ describe("leaving with all servers gone", function () {
     await prepay();
     const move = `move --yes --from ${place.address} --to ${facility}`;
     expect(await w.exit(w.holder, move, 1)).to.include("only its key can make the move");
-    for (const flag of ["", " --withdraw"]) await w.exit(w.holder, `allow-${move}${flag}`);
-    const old = w.contracts.facility(place.address);
-    const allowed = await old.queryFilter(old.filters.SuccessorAllowed(w.holder.address));
-    expect(allowed.map(({ args }) => args.successor)).to.deep.equal([facility, ZeroAddress]);
     await subscribe(cast.lender, facility, 1, w.costAssets - w.seniorAssets);
     expect(await w.exit(cast.sponsor, move, 1)).to.include("has raised only");
     await subscribe(cast.lender, facility, 0, w.seniorAssets);
+    for (const flag of ["", " --withdraw"]) await w.exit(cast.operator, `allow-${move}${flag}`);
+    expect(await w.exit(cast.sponsor, move, 1)).to.include("has to agree first");
+    await w.exit(cast.operator, `allow-${move}`);
     await w.exit(cast.sponsor, move);
     expect([await contracts.registry.lienHolder(2), await contracts.leases.payeeOf(1)]).to.deep.equal([
       facility,
