@@ -11,6 +11,8 @@ import { setValue } from "./showing.ts";
 // How facilities end: sales of lots, releases, the close, a new facility that redeems.
 
 const DAY = 86_400;
+/** The operator of every lot in the registry's mock. */
+const OPERATOR = `0x${"1".padStart(40, "0")}`;
 
 export function putUp(player: FacilityPlayer, both: Both, lotId: string = player.random.pick(LOTS)): void {
   player.attempt(
@@ -134,6 +136,7 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
     index === 0 ? { ...terms, targetAssets: terms.targetAssets + costs } : terms,
   );
   const next = await create(player, { ...deal, classes }, player.nowAt + random.big(DAY, 10 * DAY));
+  await allowSuccessor(player, old, next);
   subscribe(player, next, true);
   player.act(ANYONE, next, "startFunding");
   model.startFunding(next.facility, player.nowAt);
@@ -168,4 +171,14 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
   player.nowAt += random.big(1, DAY);
   await perform(player, next);
   return next;
+}
+
+/** The lots' operator agrees to the redemption. It is no actor of the stage, so this takes a block of its own. */
+async function allowSuccessor(player: FacilityPlayer, old: Both, next: Both): Promise<void> {
+  const { ethers, networkHelpers } = player.world;
+  await networkHelpers.setBalance(OPERATOR, 10n ** 20n);
+  const facility = await ethers.getContractAt("Facility", old.address, await ethers.getImpersonatedSigner(OPERATOR));
+  await networkHelpers.time.setNextBlockTimestamp(player.nowAt);
+  await facility.allowSuccessor(next.address);
+  player.nowAt += 1n;
 }
