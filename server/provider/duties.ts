@@ -10,7 +10,7 @@ import type { Booking } from "./tenants.ts";
 
 // What the provider sends to the market: it names devices, and makes amends to a buyer whom it cannot let in.
 
-/** A buyer who waits this long may leave without a fee, and the series sells nothing more. */
+/** A buyer who waits for so long of its paid hours may leave without a fee. */
 export const PATIENCE_SEC = 300n;
 const RETRY_MS = 30_000;
 
@@ -20,9 +20,12 @@ export interface Daemon {
   readonly market: ComputeMarket;
 }
 
+/** Who keeps a buyer out: the seller, or an earlier buyer whose close or wipe is not done. */
+export type Cause = "seller" | "earlierBuyer";
+
 export interface Duties {
   /** Starts the next transaction that is due. `shutOut` are the bookings whose buyer should be in, and is not. */
-  tend(bookings: readonly Booking[], shutOut: ReadonlySet<Booking>, nowAt: bigint): void;
+  tend(bookings: readonly Booking[], shutOut: ReadonlyMap<Booking, Cause>, nowAt: bigint): void;
   settled(): Promise<void>;
 }
 
@@ -37,14 +40,15 @@ export function openDuties({ address, market }: Daemon, { note, alert }: Telling
   const triedMs = new Map<string, number>();
   let sending: Promise<void> | undefined;
 
-  const amendsFor = ({ series, allocation: { allocationId, isWaived } }: Booking): Duty[] => {
+  const amendsFor = ({ series, allocation: { allocationId, isWaived } }: Booking, cause: Cause): Duty[] => {
     if (isWaived === true) return [];
     const { seriesId, isPaused } = series;
     const why = `allocation ${allocationId} was not let in for ${PATIENCE_SEC} s`;
     // The waiver comes last, because it marks the amends as made. So the operator's `resume` is not undone.
     const pause = { what: `pause series ${seriesName(seriesId)}, because ${why}`, call: () => market.pause(seriesId) };
     const waive = { what: `waive the fee, because ${why}`, call: () => market.waive(allocationId) };
-    return (isPaused ? [waive] : [pause, waive]).map((duty) => ({ ...duty, isAlarming: true }));
+    // What a buyer can cause must not stop the sales to all others.
+    return (cause === "seller" && !isPaused ? [pause, waive] : [waive]).map((duty) => ({ ...duty, isAlarming: true }));
   };
 
   const naming = ({ allocation: { allocationId }, fromAt }: Booking, nowAt: bigint): Duty => ({
@@ -67,14 +71,17 @@ export function openDuties({ address, market }: Daemon, { note, alert }: Telling
 
   return {
     tend(bookings, shutOut, nowAt) {
-      const ids = [...shutOut].map(({ allocation }) => allocation.allocationId);
+      const ids = [...shutOut.keys()].map(({ allocation }) => allocation.allocationId);
       waitsSinceAt = new Map(ids.map((id) => [id, waitsSinceAt.get(id) ?? nowAt]));
       // A lot can have several bastions. Each provider answers for the series that name it.
       const own = bookings.filter(({ series }) => series.hosting?.bastion.daemon === address);
       const duties = [
-        ...own
-          .filter(({ allocation }) => nowAt - (waitsSinceAt.get(allocation.allocationId) ?? nowAt) >= PATIENCE_SEC)
-          .flatMap(amendsFor),
+        ...own.flatMap((booking) => {
+          const cause = shutOut.get(booking);
+          const sinceAt = waitsSinceAt.get(booking.allocation.allocationId) ?? nowAt;
+          const isLate = nowAt - sinceAt >= PATIENCE_SEC && nowAt - booking.fromAt >= PATIENCE_SEC;
+          return cause !== undefined && isLate ? amendsFor(booking, cause) : [];
+        }),
         ...own
           .filter(({ allocation, fromAt }) => allocation.deviceIndexes === undefined && fromAt <= nowAt + HOUR_SEC)
           .map((booking) => naming(booking, nowAt)),

@@ -40,6 +40,8 @@ export interface Hosts {
   loginOf(host: Host, tenancy: string): Login | undefined;
   /** Whether `open` has ever succeeded for this tenancy, which the host still has. */
   wasOpened(host: Host, tenancy: string): boolean;
+  /** Whether `open` fails on a host that was wiped for this tenancy. No buyer can cause that. */
+  refuses(host: Host, tenancy: string): boolean;
   /** Waits for the calls that run. */
   settled(): Promise<void>;
 }
@@ -50,10 +52,11 @@ export interface Telling {
   readonly alert: (text: string) => void;
 }
 
+/** Wipes do not count: buyers can make them slow, and they must not keep other hosts from their leases. */
 const CALLS_AT_ONCE = 128;
 const FIRST_RETRY_MS = 1_000;
 const LAST_RETRY_MS = 30_000;
-/** An open host is opened again this often, which brings it back after its restart. */
+/** An open host is opened again this often, which renews its lease and brings it back after its restart. */
 const REOPEN_MS = 60_000;
 
 const fileOf = (folder: string) => join(folder, "hosts.json");
@@ -143,10 +146,12 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
     }
   };
 
+  const isBusy = () => [...calls.keys()].filter((name) => states.get(name)?.phase !== "wiping").length >= CALLS_AT_ONCE;
+
   return {
     tend(host, opening) {
       const { name } = host;
-      if (calls.has(name) || calls.size >= CALLS_AT_ONCE || performance.now() < (retries.get(name)?.atMs ?? 0)) return;
+      if (calls.has(name) || isBusy() || performance.now() < (retries.get(name)?.atMs ?? 0)) return;
       const call = callFor(host, opening)?.().then(
         () => {
           calls.delete(name);
@@ -166,6 +171,10 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
       return loginIn(state.ticket?.address, state.ticket?.user, state.ticket?.hostKey);
     },
     wasOpened: ({ name }, tenancy) => states.get(name)?.tenancy === tenancy && states.get(name)?.ticket !== undefined,
+    refuses({ name }, tenancy) {
+      const state = states.get(name);
+      return state?.tenancy === tenancy && state.ticket === undefined && state.fault !== undefined;
+    },
     settled: async () => void (await Promise.all(calls.values())),
   };
 }

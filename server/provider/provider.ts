@@ -15,7 +15,7 @@ import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { HOUR_SEC } from "../protocol/units.ts";
 import { openBastion, type Pass } from "./bastion.ts";
-import { openDuties, type Daemon } from "./duties.ts";
+import { openDuties, type Cause, type Daemon } from "./duties.ts";
 import type { Hook } from "./hook.ts";
 import { openHosts, type Telling } from "./hosts.ts";
 import type { Host, ProviderSettings } from "./settings.ts";
@@ -72,6 +72,8 @@ export function startProvider(options: ProviderOptions): HostProvider {
   const { power } = contractsAt(deployment.addresses, chain);
   const lots = new Set(options.hosts.map(({ lot }) => lot));
   const said = new Set<string>();
+  /** The account for which each host was last opened. */
+  const lastUsers = new Map<Host, string>();
   let bookings: readonly Booking[] = [];
   let tenants = new Map<Host, Tenant | undefined>();
   let [lagSec, measuredMs, isStopped] = [0, -Infinity, false];
@@ -115,6 +117,8 @@ export function startProvider(options: ProviderOptions): HostProvider {
         accessKey: tenant.accessKey,
         untilAt: Number(tenant.untilAt) + lagSec,
       };
+      if (tenant !== undefined && hosts.wasOpened(host, tenant.tenancy))
+        lastUsers.set(host, tenant.bookings[0]!.allocation.user);
       hosts.tend(host, opening);
     }
   };
@@ -128,14 +132,18 @@ export function startProvider(options: ProviderOptions): HostProvider {
     return ((bits ?? 0n) & 1n) === 0n;
   };
 
-  /** Whether a buyer with a valid key should be on a host that was never opened for it. An outage does not count. */
-  const isShutOut = (booking: Booking, nowAt: bigint) =>
-    booking.accessKey !== undefined &&
-    firstDevicesOf(booking).some((firstDevice) => {
+  /** Why a buyer with a valid key is not on a host that was never opened for it. Its own wipe does not count. */
+  const causeOf = (booking: Booking, nowAt: bigint): Cause | undefined => {
+    if (booking.accessKey === undefined) return undefined;
+    const causes = firstDevicesOf(booking).flatMap((firstDevice): Cause[] => {
       const host = options.hosts.find((one) => one.firstDevice === firstDevice && isHostOf(one, booking));
-      if (host === undefined) return booking.fromAt <= nowAt;
-      return tenants.get(host)?.bookings[0] === booking && !hosts.wasOpened(host, booking.tenancy);
+      if (host === undefined) return booking.fromAt <= nowAt ? ["seller"] : [];
+      if (tenants.get(host)?.bookings[0] !== booking || hosts.wasOpened(host, booking.tenancy)) return [];
+      if (host.isClosed === true || hosts.refuses(host, booking.tenancy)) return ["seller"];
+      return lastUsers.get(host) === booking.allocation.user ? [] : ["earlierBuyer"];
     });
+    return causes.includes("seller") ? "seller" : causes[0];
+  };
 
   const warn = (market: BookAt) => {
     if (daemon !== undefined) mismatchesOf(market, options.hosts, daemon.address).forEach(alertOnce);
@@ -151,6 +159,8 @@ export function startProvider(options: ProviderOptions): HostProvider {
 
   return {
     async turn() {
+      // While the node is down, the hosts keep their leases.
+      if (tenants.size > 0) reconcile();
       const market = await read();
       if (market === undefined) return;
       const { nowAt } = market;
@@ -167,7 +177,12 @@ export function startProvider(options: ProviderOptions): HostProvider {
       for (const lot of lots) if (await mayOpenEarly(lot, nowAt)) early.add(lot);
       tenants = new Map(options.hosts.map((host) => [host, tenantOf(host, bookings, nowAt, early.has(host.lot))]));
       reconcile();
-      duties?.tend(bookings, new Set(bookings.filter((booking) => isShutOut(booking, nowAt))), nowAt);
+      const shutOut = new Map<Booking, Cause>();
+      for (const booking of bookings) {
+        const cause = causeOf(booking, nowAt);
+        if (cause !== undefined) shutOut.set(booking, cause);
+      }
+      duties?.tend(bookings, shutOut, nowAt);
       warn(market);
     },
     async stop() {

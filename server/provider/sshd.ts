@@ -28,10 +28,11 @@ export async function startSshd(folder: string, role: "bastion" | "host", option
   if (process.getuid?.() === 0) mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
   const port = await freePort();
   const own = [`ListenAddress=127.0.0.1:${port}`, "StrictModes=no", ...options].flatMap((option) => ["-o", option]);
-  // The first value of an option counts, but host keys add up. So the file's lines are passed without its host key.
+  // The first value of an option counts, but host keys add up. So the file's lines are passed without its host key, and
+  // without what names the accounts and programs of an installed machine.
   const shipped = readFileSync(join(SHIPPED_FOLDER, role, `${role}-sshd.conf`), "utf8")
     .split("\n")
-    .filter((line) => /^(?!HostKey |AllowUsers )\w/.test(line))
+    .filter((line) => /^(?!HostKey |AllowUsers |AuthorizedKeys)\w/.test(line))
     .flatMap((line) => ["-o", line]);
   const args = ["-D", "-e", "-f", "/dev/null", "-h", keyFile, ...own, ...shipped];
   const child = spawn(SSHD, args, { stdio: ["ignore", "ignore", "pipe"] });

@@ -34,14 +34,24 @@ export const WATCH_FIELDS = {
 
 /** A proof of less costs more gas than it refunds. */
 const LEAST_GPU_SEC = 300n;
-/** After so long without a check, this machine was asleep or offline. That time is not held against the seller. */
-const MAX_GAP_MS = 300_000;
+/** If a timer stands still for so long, this machine was asleep. That time is not held against the seller. */
+const MAX_GAP_MS = 60_000;
 const ALLOCATIONS_AT_ONCE = 8;
 
-/** The last check of an allocation at which logins failed. */
-interface Failing {
-  readonly at: bigint;
-  readonly atMs: number;
+/** Returns a function that says whether this machine has slept since its last call. A slow seller cannot feign that. */
+function noticeSleep(): () => boolean {
+  let [tickMs, hasSlept] = [Date.now(), false];
+  const tick = () => {
+    hasSlept ||= Date.now() - tickMs > MAX_GAP_MS;
+    tickMs = Date.now();
+  };
+  setInterval(tick, MAX_GAP_MS / 6).unref();
+  return () => {
+    tick();
+    const answer = hasSlept;
+    hasSlept = false;
+    return answer;
+  };
 }
 
 export async function watch(
@@ -53,7 +63,9 @@ export async function watch(
   await handOverOf(context);
   const [folder, identityOf] = [folderOf(options), await openIdentities(options)];
   const read = followBook(provider, deployment, 1);
-  const failing = new Map<bigint, Failing>();
+  /** The time of each allocation's last check. A check that fails counts from then. */
+  const checkedAt = new Map<bigint, bigint>();
+  const hasSlept = noticeSleep();
   const said = new Map<string, string>();
   const chosen = new Set(input.allocation === undefined ? [] : [input.allocation]);
   const done = new Set<bigint>();
@@ -105,8 +117,8 @@ export async function watch(
   const check = async (placed: Placed, nowAt: bigint): Promise<boolean> => {
     const { allocationId, accessKey, stop } = placed.allocation;
     const { fromAt, untilAt } = accessOf(placed);
-    const before = failing.get(allocationId);
-    failing.delete(allocationId);
+    const beforeAt = checkedAt.get(allocationId);
+    checkedAt.delete(allocationId);
     if (placed.series.hosting === undefined || stop !== undefined || nowAt < fromAt || nowAt >= untilAt) return false;
     const identityFile = identityOf(accessKey);
     if (identityFile === undefined) {
@@ -114,11 +126,10 @@ export async function watch(
       return false;
     }
     const gpuCount = await tryLogins(placed, identityFile);
+    checkedAt.set(allocationId, nowAt);
     if (gpuCount === 0n) return false;
-    failing.set(allocationId, { at: nowAt, atMs: Date.now() });
     const stem = stemOf(folder, deployment, allocationId);
-    if (before !== undefined && Date.now() - before.atMs < MAX_GAP_MS)
-      writeLogins(stem, withFailure(readLogins(stem), before.at, nowAt, gpuCount));
+    if (beforeAt !== undefined) writeLogins(stem, withFailure(readLogins(stem), beforeAt, nowAt, gpuCount));
     return true;
   };
 
@@ -190,9 +201,10 @@ export async function watch(
     const market = await read().catch((error: unknown) => {
       if (isFirst) throw error;
       process.stderr.write(plainLines([`the chain is not read, and is asked again: ${messageOf(error)}`]));
-      failing.clear(); // this machine may be offline
+      checkedAt.clear(); // this machine may be offline
       return undefined;
     });
+    if (hasSlept()) checkedAt.clear();
     if (market === undefined) continue;
     if (isFirst && watchedIn(market).length === 0)
       throw new Failure("Compute_NothingHeld", `${account} has no such allocation; "compute positions" shows its own`);

@@ -22,8 +22,9 @@ export const HOOK = join(SHIPPED_FOLDER, "host/rackbond-hook");
 
 /** Skips the tests unless they can start an sshd and make accounts. */
 export function needsSshd(mocha: Context): void {
-  const isHere = existsSync(SSHD) && ["ssh", "jq", "ps"].every((name) => spawnSync(name, ["-V"]).error === undefined);
-  needs(mocha, isHere, "install Debian's openssh-server, jq and procps");
+  const isHere =
+    existsSync(SSHD) && ["ssh", "jq", "ps", "ss", "perl"].every((name) => spawnSync(name, ["-V"]).error === undefined);
+  needs(mocha, isHere, "install Debian's openssh-server, jq, procps and iproute2");
   needs(mocha, process.getuid?.() === 0, "run as root, to make accounts");
 }
 
@@ -107,15 +108,18 @@ export async function startGround() {
     for (const name of ["homes", "scratch", "state"]) mkdirSync(at(name));
     chmodSync(at("scratch"), 0o1777);
     const jump = ground.addAccount("jump");
-    const start = async (role: "bastion" | "host", users: string, keys: string) => {
+    const start = async (role: "bastion" | "host", users: string, ...keys: string[]) => {
       // The default key exchange takes most of the time of a login.
-      const options = [`AllowUsers=${users}`, `AuthorizedKeysFile=${keys}`, "KexAlgorithms=curve25519-sha256"];
+      const options = [`AllowUsers=${users}`, ...keys, "KexAlgorithms=curve25519-sha256"];
       const sshd = await startSshd(folder, role, options);
       ground.own(sshd.pid, () => sshd.stop());
       return sshd;
     };
-    const bastion = await start("bastion", jump, at("data", KEYS_FILE));
-    const host = await start("host", `${prefix}*`, at("state/keys/%u"));
+    // sshd runs no program in a folder that others can write, so bash is the program.
+    const gate = `/bin/bash ${join(SHIPPED_FOLDER, "bastion/rackbond-gate")} ${at("data", KEYS_FILE)} %t %k`;
+    const byGate = ["AuthorizedKeysFile=none", `AuthorizedKeysCommand=${gate}`, "AuthorizedKeysCommandUser=root"];
+    const bastion = await start("bastion", jump, ...byGate);
+    const host = await start("host", `${prefix}*`, `AuthorizedKeysFile=${at("state/keys/%u")}`);
     // This machine has neither systemd nor GPUs. The reset fails while the file `broken` exists.
     const settings = `
       ADDRESS=127.0.0.1:${host.port} HOST_KEY=${host.hostKeyFile} PREFIX=${prefix} FIRST_UID=${firstUid}

@@ -1,5 +1,6 @@
 import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 import type { Wallet } from "ethers";
@@ -148,7 +149,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     expect(await ended).to.equal(255);
   });
 
-  it("after a failed wipe nobody gets in; the provider waives the fee and pauses sales, and watch complains", async () => {
+  it("after a failed wipe nobody gets in; the provider waives the fee but sells on, and watch complains", async () => {
     const first = await rent(s.alice);
     writeFileSync(s.ground.at("broken"), "");
     await s.json(s.alice, `stop --allocation ${first.id}`);
@@ -166,10 +167,9 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     const watch = s.start(s.bob, ["compute", "watch", "--api", s.apiUrl, "--allocation", id, "--every", "1"]);
     await until("the provider knows the key", () => globSync(s.ground.at("data/tickets/*")).length === 1, told);
     await s.nextHour();
+    await s.wait(310);
     await until("the fee is waived", () => alerts().includes(`sent: waive the fee, because allocation ${id}`), told);
-    expect((await s.compute(s.alice, `rent --series ${seriesId} --from +5h --hours 1 --price 3`)).said).to.contain(
-      "paused",
-    );
+    expect((await s.marketOf(s.bob).saleOf(seriesId)).isPaused).to.equal(false);
     await until(
       "a failed login",
       () => watch.printed.said.includes("the host is not open yet"),
@@ -188,6 +188,35 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     rmSync(s.ground.at("broken"));
     await provider.stop(); // it would wait half a minute before the next wipe
     startProvider();
+  });
+
+  it("a buyer's own slow wipe waives no fee; an open that fails waives it and pauses sales", async () => {
+    const first = await rent(s.alice, "--hours 1");
+    writeFileSync(s.ground.at("broken"), "");
+    await s.json(s.alice, `stop --allocation ${first.id}`);
+    await reached("wiping");
+    const { id } = await pay(s.alice, "--hours 2");
+    await until("the provider knows the key", () => globSync(s.ground.at("data/tickets/*")).length === 1, told);
+    await s.nextHour();
+    await s.wait(310);
+    await sleep(2_000);
+    expect(alerts()).not.to.contain(`allocation ${id} was not let in`);
+
+    const settings = readFileSync(s.ground.at("host.conf"), "utf8");
+    writeFileSync(s.ground.at("host.conf"), `${settings}ADDRESS=\n`);
+    rmSync(s.ground.at("broken"));
+    await until("the failed open", () => alerts().includes("open failed"), told);
+    await until(
+      "the waiver",
+      async () => {
+        await s.wait(310);
+        await sleep(1_200);
+        return alerts().includes(`sent: waive the fee, because allocation ${id}`);
+      },
+      told,
+    );
+    expect((await s.marketOf(s.bob).saleOf(seriesId)).isPaused).to.equal(true);
+    writeFileSync(s.ground.at("host.conf"), settings);
     await s.json(s.operator, `resume --series ${seriesId}`);
   });
 

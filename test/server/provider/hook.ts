@@ -1,18 +1,36 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
 import { runToEnd } from "../../../server/base/subprocess.ts";
 import { openBastion } from "../../../server/provider/bastion.ts";
 import { hookOf } from "../../../server/provider/hook.ts";
+import { SHIPPED_FOLDER } from "../../../server/provider/shipped.ts";
+import { startSshd } from "../../../server/provider/sshd.ts";
 import { addressOf, sshLine, ticketsIn, ticketsLine, type Login } from "../../../server/protocol/compute/ssh.ts";
 import { HOOK, needsSshd, openSession, shell, startGround, type Ground } from "./ground.ts";
 
 const HOST = { name: "gpu-1", lot: 1, firstDevice: 0, gpus: 8 };
 const [ALICE, BOB] = ["a".repeat(16), "b".repeat(16)];
 const inAnHour = () => Math.floor(Date.now() / 1000) + 3_600;
+
+/** Stands in for cron: runs a job as the buyer, and reaps it. The job takes another process id each millisecond, for 8 s. */
+const HOPPER = String.raw`
+$| = 1;
+pipe my $ended, my $held;
+if (!fork) {
+  POSIX::setuid($ARGV[0]) or die;
+  print "started\n";
+  for (my $end = time + 8; time < $end; ) { select undef, undef, undef, 0.001; POSIX::_exit(0) if fork }
+  print "survived\n";
+  exit;
+}
+close $held;
+wait;
+<$ended>`;
 
 describe("the OpenSSH hook and the bastion's files, with two real sshd", function () {
   this.timeout(120_000);
@@ -120,6 +138,36 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       expect((await shell(`${ssh} echo in`)).out).to.equal("in\n");
     });
 
+    it("ends a connection whose host has another buyer or whose key is gone, but no session on a host that it keeps", async () => {
+      const { ssh, jump, accessKey, login } = await admit(ALICE);
+      const [kept, lost] = [ticketOf(login), ticketOf({ ...login, port: g.bastion.port }, "2")];
+      const alice = { accessKey, untilAt: inAnHour(), tickets: [kept] };
+      const bob = { accessKey: g.key(BOB).accessKey, untilAt: inAnHour(), tickets: [lost] };
+      writeBastion([{ ...alice, tickets: [kept, lost] }]);
+      const hold = async (flags: string) => {
+        const line = jump.replace(/^ssh /, `exec ssh -o PermitLocalCommand=yes -o LocalCommand=echo ${flags} `);
+        const child = spawn("sh", ["-c", line], { stdio: ["pipe", "pipe", "ignore"] });
+        const ended = once(child, "exit");
+        g.own(child.pid!, () => (child.kill(), ended));
+        await once(child.stdout, "data");
+        return { ended };
+      };
+      const [session, idle, using] = await Promise.all([
+        openSession(ssh),
+        hold("-N"),
+        hold(`-W ${addressOf(lost.login)}`),
+      ]);
+      const fromMs = Date.now();
+      writeBastion([alice, bob]);
+      await Promise.all([idle.ended, using.ended]);
+      // The bastion's own limit for a login would end the channel after 20 s.
+      expect(Date.now() - fromMs).to.be.below(15_000);
+      await sleep(2_000);
+      expect(session.child.exitCode).to.equal(null);
+      writeBastion([bob]);
+      expect(await session.ended).to.equal(255);
+    });
+
     it("is not trusted with another host key, and neither is a host", async () => {
       const { login, file } = await admit(ALICE);
       const hostKey = g.key("stranger").accessKey;
@@ -146,6 +194,38 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       // A close deletes nothing, so the same buyer can come back.
       await admit(ALICE);
       expect((await shell(`${ssh} ls .ssh`)).out).to.equal("authorized_keys\n");
+    });
+
+    it("ends a process that keeps changing its id, also if the buyer has changed its full name", async () => {
+      const { login } = await admit(ALICE);
+      execFileSync("/usr/sbin/usermod", ["--comment", "Alice", login.user]);
+      const job = spawn("perl", ["-MPOSIX", "-e", HOPPER, String(uidOf(login.user))]);
+      const ended = once(job, "close");
+      let out = "";
+      job.stdout.on("data", (chunk: Buffer) => (out += chunk.toString()));
+      await once(job.stdout, "data");
+      await hook()
+        .close(HOST)
+        .finally(() => ended);
+      expect(out).to.equal("started\n");
+    });
+
+    it("is done by the timer when no open has come for half an hour, and leaves the files", async () => {
+      const silence = (sec: number) => utimesSync(g.at("state/lock"), 0, Date.now() / 1000 - sec);
+      const expire = () => runToEnd([...g.hook, "expire"], { limitSec: 30 });
+      const { ssh } = await admit(ALICE);
+      const { ended } = await openSession(ssh, "touch kept; sleep 600");
+      silence(1_700);
+      await expire();
+      silence(1_801);
+      await admit(ALICE);
+      await expire();
+      expect((await shell(`pgrep -U ${g.prefix + ALICE} -x sleep`)).fault).to.equal(undefined);
+      silence(1_801);
+      await expire();
+      expect(await ended).to.equal(255);
+      await admit(ALICE);
+      expect((await shell(`${ssh} ls`)).out).to.equal("kept\n");
     });
 
     it("is done by the timer once the hours are over, and not before", async () => {
@@ -238,6 +318,24 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
     await hook().wipe(HOST);
     expect(g.accounts()).to.deep.equal([user]);
     execFileSync("/usr/sbin/userdel", [user]);
+  });
+
+  it("is reached with the shipped ssh configuration while the host's own sshd takes no login", async () => {
+    mkdirSync(g.at("system"));
+    const [user, key] = [g.addAccount("admin"), g.key("hook-key")];
+    const sshd = await startSshd(g.at("system"), "host", [`AllowUsers=${user}`, `AuthorizedKeysFile=${key.file}.pub`]);
+    const stop = g.own(sshd.pid, () => sshd.stop());
+    writeFileSync(g.at("known"), `[127.0.0.1]:${sshd.port} ${sshd.hostKey}\n`);
+    const own = `-l ${user} -i ${key.file} -o UserKnownHostsFile=${g.at("known")} -o ControlPath=${g.at("system/%C")}`;
+    const ssh = `ssh -F ${SHIPPED_FOLDER}/bastion/hook-ssh.conf ${own} -p ${sshd.port} 127.0.0.1`;
+    try {
+      expect(await shell(`${ssh} cat`, "open")).to.deep.equal({ out: "open", fault: undefined });
+      await stop();
+      expect(await shell(`${ssh} cat`, "close")).to.deep.equal({ out: "close", fault: undefined });
+    } finally {
+      await shell(`${ssh} -O exit`);
+      execFileSync("/usr/sbin/userdel", ["--force", user], { stdio: "pipe" });
+    }
   });
 
   it("takes nothing but a verb from the command that ssh was given", async () => {
