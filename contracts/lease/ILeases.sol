@@ -506,6 +506,10 @@ interface ILeases {
     /// @notice The number of leases that defaulted while `payee` was their payee, in `asset`.
     function defaultCount(address payee, address asset) external view returns (uint256);
 
+    /// @notice The number of a payee's leases that defaulted after their first invoice and before their last. Only
+    /// these take rent out of a value, and nobody can arrange more than one a month on a lot.
+    function midTermDefaultCount(address payee) external view returns (uint256);
+
     /// @notice Names the factory of facilities. Only the deployer may call, once.
     function setFactory(address factory_) external;
 

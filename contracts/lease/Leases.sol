@@ -135,6 +135,8 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     mapping(address payee => mapping(address asset => uint256)) public soldAssets;
     mapping(address payee => mapping(address asset => uint256)) public heldAssets;
     mapping(address payee => mapping(address asset => uint256)) public defaultCount;
+    /// @inheritdoc ILeases
+    mapping(address payee => uint256) public midTermDefaultCount;
     mapping(LeaseId leaseId => mapping(address payee => Revenue)) public revenueOf;
 
     /// @inheritdoc ILeases
@@ -311,6 +313,8 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// Lease_EscrowPays, Lease_DepositSecures, Lease_SmallRest.
     function declareDefault(LeaseId leaseId, uint32 periodIndex) external nonReentrant {
         Lease storage l = _having(leaseId, periodIndex);
+        uint32 settledCount = l.status.settledCount;
+        if (settledCount != 0 && settledCount < l.status.endCount) ++midTermDefaultCount[l.status.payee];
         (uint32 feeIndex, uint256 damagesAssets) = LeaseEnds.endByDefault(
             l.terms,
             l.status,

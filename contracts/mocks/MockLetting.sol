@@ -89,7 +89,7 @@ contract MockLetting {
         return _collectableAssets;
     }
 
-    function defaultCount(address payee, address) external view returns (uint256) {
+    function midTermDefaultCount(address payee) external view returns (uint256) {
         return _defaultCounts[payee];
     }
 

@@ -253,7 +253,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
             hasLots: sum.costAssets > 0,
             computedAt: uint64(sum.knownAt),
             heldUntilAt: 0,
-            changeCount: _changeCount(facility, asset)
+            changeCount: _changeCount(facility)
         });
         emit Appraised(facility, _appraisals[facility]);
     }
@@ -336,7 +336,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         value.exitAssets = Math.min(value.exitAssets, value.entryAssets);
 
         bool isVoid =
-            last.changeCount != _changeCount(facility, asset) ||
+            last.changeCount != _changeCount(facility) ||
                 last.soldAssets != _narrow(leases.soldAssets(facility, asset));
         (value.computedAt, value.maxAgeSec) = (isVoid ? 0 : last.computedAt, maxAgeSec);
     }
@@ -463,7 +463,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
     }
 
     /// @dev Counts the changes that void an appraisal, except a lot's sale and observation. No counter ever falls.
-    function _changeCount(address facility, address asset) private view returns (uint64) {
+    function _changeCount(address facility) private view returns (uint64) {
         return
             uint64(
                 _inputs.setCount +
@@ -471,7 +471,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
                     registry.setbackCount(facility) +
                     IFacility(facility).lotChangeCount() +
                     IFacility(facility).paymentCount() +
-                    leases.defaultCount(facility, asset)
+                    leases.midTermDefaultCount(facility)
             );
     }
 

@@ -236,9 +236,12 @@ library Holdings {
         address token,
         uint256 maxAssets
     ) external returns (uint256 assets) {
+        Holding storage holding = portfolio.holdings[token];
+        // Money that already waits for the facility is the vault's. Either call refuses if there is none.
+        LowLevelCall.callNoReturn(holding.facility, abi.encodeCall(IHeldFacility.collect, ()));
+        LowLevelCall.callNoReturn(holding.facility, abi.encodeCall(IHeldFacility.sync, ()));
         assets = offeredAssets(portfolio, places.valuation, token);
         require(assets <= maxAssets, IVaultHoldings.Vault_PriceAbove(token, assets, maxAssets));
-        Holding storage holding = portfolio.holdings[token];
         uint256 shares = _sharesOf(holding, token);
         (holding.shares, portfolio.offeredAt[token]) = (0, 0);
         emit IVaultHoldings.ClassSold(token, shares, assets);

@@ -40,6 +40,12 @@ interface IHeldFacility {
     /// @notice Takes `assets` of the caller into a raise, for shares of a class.
     function subscribe(uint256 classIndex, uint256 assets) external;
 
+    /// @notice Takes in what its lessees have paid.
+    function collect() external returns (uint256 assets);
+
+    /// @notice Books money that was sent to it.
+    function sync() external returns (uint256 assets);
+
     /// @notice Burns all shares of the caller after a raise that failed, and pays for them.
     function refund(address to) external returns (uint256 assets);
 }

@@ -62,6 +62,17 @@ describe("Findings: the vault's claim on a closed facility", () => {
     expect(await vault.maxWithdraw(carol)).to.be.above(100_000n * UNIT);
   });
 
+  it("keeps the money that waits in the facility when somebody buys it", async () => {
+    const { vault, asset, dave, token, deal2, networkHelpers } = await closedWithLoss();
+    const claim = await vault.shortAssets();
+    await vault.closeClass(token);
+    await networkHelpers.time.increase(20 * DAY);
+    await asset.mint(deal2.facility, await deal2.facility.seniorLossAssets());
+    await asset.connect(dave).approve(vault, claim);
+    await vault.connect(dave).buyClaim(token, claim);
+    expect(await token.claimableAssets(vault)).to.be.closeTo(claim, UNIT);
+  });
+
   it("is sold to anyone at a falling price, which the holders get in its place", async () => {
     const { vault, asset, dave, mallory, token, cover, networkHelpers } = await closedWithLoss();
     const buyer = vault.connect(dave);

@@ -60,7 +60,6 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
     `リース ${f.text("leaseId")} の未払額は敷金の100分の1以下のため、期間満了までは債務不履行になりません。`,
   Lease_SmallRest: (f) =>
     `リース ${f.text("leaseId")} の未払額は月額賃料の100分の1以下のため、期間満了までは債務不履行になりません。`,
-  Lease_CurtailmentNotCapped: () => "旧コントラクトでは出力抑制の時間に上限がないため、同意は不要です。",
   Lease_InDefault: (f) => `リース ${f.text("leaseId")} はすでに債務不履行です。`,
   Lease_TooEarly: (f) => `実行できるのは ${f.time("earliestAt")} からです。`,
   Maintenance_NotLessee: (f) =>

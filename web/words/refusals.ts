@@ -131,6 +131,7 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Market_NotFlagged: () => "この借入には、解除する清算対象の記録がありません。",
   Market_PriceAbove: () =>
     "担保の価格が上限(指定がない場合はエグジット価格)を超えています。上限を上げるか、次の引き下げをお待ちください。",
+  Lease_CurtailmentNotCapped: () => "旧コントラクトでは出力抑制の時間に上限がないため、同意は不要です。",
   Market_TakesNoBids: () =>
     "この市場は旧版のコントラクトのため、段階的な引き下げも上限付きの入札もできません。清算はキーパーが行います。",
   Market_NoBorrower: () => "ウォレットのノードに、借り手を示すイベントがありません。しばらくしてからお試しください。",

@@ -55,8 +55,6 @@ export const OPERATOR_REFUSALS = {
     `Lease ${f.text("leaseId")} owes at most a hundredth of its deposit, so there is no default before its end.`,
   Lease_SmallRest: (f) =>
     `Lease ${f.text("leaseId")} owes at most a hundredth of a month's rent, so there is no default before its end.`,
-  Lease_CurtailmentNotCapped: () =>
-    "This deployment runs on older contracts, which excuse all curtailed time. There is nothing to agree to.",
   Lease_InDefault: (f) => `Lease ${f.text("leaseId")} is in default already.`,
   Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
   Maintenance_NotLessee: (f) =>

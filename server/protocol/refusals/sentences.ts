@@ -140,6 +140,8 @@ const OWN = {
   Market_NotFlagged: () => "This loan has no flag to remove.",
   Market_PriceAbove: () =>
     "The collateral costs more than your limit, or without one more than its exit price. Raise the limit, or wait for the next step.",
+  Lease_CurtailmentNotCapped: () =>
+    "This deployment runs on older contracts, which excuse all curtailed time. There is nothing to agree to.",
   Market_TakesNoBids: () =>
     "This market runs on older contracts, which have no steps and no limit for a bid. Its keeper flags and liquidates loans.",
   Market_NoBorrower: () =>

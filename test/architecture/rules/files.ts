@@ -13,7 +13,12 @@ const MADE_FOLDERS = new Set(["node_modules", "artifacts", "cache", "types", "co
 const DATA_FILES = new Set(".csv .tsv .parquet .db .sqlite .log .zip .gz .tgz .tar .bin .pem .key .dump".split(" "));
 const SIZE_CAP_BYTES = 200_000;
 /** Generated files, which may have any length. */
-const MADE_FILES = new Set(["docs/reference/errors.md", "package-lock.json", "test/snapshots/openapi.json"]);
+const MADE_FILES = new Set([
+  "docs/reference/errors.md",
+  "package-lock.json",
+  "test/snapshots/abi.txt",
+  "test/snapshots/openapi.json",
+]);
 
 /** The one file that may be called index, because web servers expect that name. */
 const ENTRY_PAGE = "web/index.html";

@@ -227,6 +227,7 @@ describe("ingest", () => {
 
     it("of many addresses cost what all may cost, and trusted nodes go on", async () => {
       bench.clockAt = NOW + 3600n;
+      const startedMs = performance.now();
       const few = bench.start({ budget: { ...BUDGET_LIMITS, failuresPerSec: 5 } });
       await takeLines(few, [bench.line(0)]);
       for (let address = 0; address < 10; address++)
@@ -235,7 +236,8 @@ describe("ingest", () => {
           flood(10, (n) => n + 5),
           `203.0.113.${address}`,
         );
-      expect(few.figures().failedSignatureCount).to.be.within(20, 25);
+      const refilledCount = Math.ceil((5 * (performance.now() - startedMs)) / 1000);
+      expect(few.figures().failedSignatureCount).to.be.within(20, 20 + refilledCount);
       expect(outcomesOf(await takeLines(few, [bench.line(7)], "203.0.113.99"))).to.deep.equal([
         "Reading_TooManyFailures",
       ]);
