@@ -53,12 +53,6 @@ struct Proven {
     uint128 spotAssetSec; // the price of the others × their seconds
 }
 
-/// The lowest price and the latest end of the spot purchases that begin in one hour. A stop changes neither.
-struct Cheapest {
-    uint72 priceAssets;
-    uint16 untilIndex;
-}
-
 /// A series. Hours count from the start of its window.
 struct Series {
     SeriesTerms terms;
@@ -96,7 +90,6 @@ struct Series {
     Bid[] bids; // the best first
     uint16[MAX_GPU_COUNT] busyUntilIndexes; // of each device
     mapping(uint256 hourIndex => Proven) proven;
-    mapping(uint256 fromIndex => Cheapest) cheapest;
     mapping(address buyer => bool) isListed;
 }
 

@@ -4,8 +4,8 @@ pragma solidity 0.8.37;
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {DAY_SEC} from "../calendar.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
-import {BPS, EPOCH_SEC, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
-import {AHEAD_HOUR_COUNT, Book, Cheapest, DAY_HOUR_COUNT, EXACT_SCALE, Proven, Series} from "./ComputeBook.sol";
+import {BPS, EPOCH_SEC, LotId, WAD, mulDivUp} from "../units.sol";
+import {Book, DAY_HOUR_COUNT, EXACT_SCALE, Proven, Series} from "./ComputeBook.sol";
 import {DayResult, IComputeMarket, Missed, Shortfall, Supply} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
 import {Prices} from "./Prices.sol";
@@ -22,14 +22,14 @@ interface ISkips {
 /// was down, so it refunds only as far as the lot's available time was below the sold time. Seconds that a buyer has
 /// proven are refunded to it, and count as not sold. Roundings favour the buyers.
 ///
-/// A spot right can be bought when its GPUs are known to be dead, and that must neither pay the buyer nor cost the
-/// payee. So the auction's rights have the available time first and are judged as if nothing else were sold, and the
-/// time that the spot rights lack counts as their cheapest. For each of these two parts of a run:
+/// A spot right can be bought when its GPUs are known to be dead, and that must add nothing to the damages. So the
+/// auction's rights have the available time first and are judged as if nothing else were sold, and the spot rights
+/// share the time that is left. For each of these two parts of a run:
 ///
 ///   sold    = sold GPUs × seconds − proven                                                [GPU-seconds]
 ///   missed  = sold − Δavailable that is left, and all of an hour without a report         [GPU-seconds]
 ///             of it, in this order: unmetered, maintenance, curtailed within the day's flexibility, undelivered
-///   income  = ⌊price of the sold time × (1 − ⌈price of the missed time ÷ price of the sold time⌉)⌋   [assets]
+///   income  = ⌊price of the sold time × (1 − ⌈missed ÷ sold⌉)⌋                            [assets]
 ///
 /// A day needs the meters at its midnights. It needs those at the edges of its sold runs only if time is missing, and
 /// none if nothing is sold. Runs as a linked library, on the market's own book and money.
@@ -279,39 +279,15 @@ library Delivery {
         uint256 kind
     ) private view returns (Shortfall memory shortfall) {
         (Part memory part, Total memory total) = (run.parts[kind], day.totals[kind]);
-        if (_deliveredGpuSec(part) == part.soldGpuSec) return shortfall;
-        uint256 lowAssets = kind == FORWARD ? series.forwardAssets : _cheapestAssets(series, run.fromIndex);
-        uint256 missedWad = _missedWad(part, lowAssets, series.terms.pricing.capAssets);
+        uint256 missedGpuSec = part.soldGpuSec - _deliveredGpuSec(part);
+        if (missedGpuSec == 0) return shortfall;
         (shortfall.fromIndex, shortfall.untilIndex) = (uint16(run.fromIndex), uint16(run.untilIndex));
-        shortfall.faultWad = uint64(Math.min(missedWad, mulDivUp(part.missed.undeliveredGpuSec, WAD, part.soldGpuSec)));
-        shortfall.excusedWad = uint64(missedWad) - shortfall.faultWad;
+        shortfall.faultWad = uint64(mulDivUp(part.missed.undeliveredGpuSec, WAD, part.soldGpuSec));
+        shortfall.excusedWad = uint64(mulDivUp(missedGpuSec, WAD, part.soldGpuSec)) - shortfall.faultWad;
         shortfall.indexAssets = uint72(day.indexAssets);
         shortfall.isPenalised =
             total.undeliveredGpuSec * BPS >
             total.soldGpuSec * (BPS - series.terms.service.availabilityBps);
-    }
-
-    /// @dev The lowest price at which an hour was sold on the spot. It may be too low, but never too high.
-    function _cheapestAssets(Series storage series, uint256 hourIndex) private view returns (uint256 assets) {
-        assets = type(uint72).max;
-        for (uint256 i = Math.saturatingSub(hourIndex + 1, AHEAD_HOUR_COUNT); i <= hourIndex; ++i) {
-            if (!series.sales.edges.isMarked(i)) continue;
-            Cheapest memory one = series.cheapest[i];
-            if (hourIndex < one.untilIndex) assets = Math.min(assets, one.priceAssets);
-        }
-    }
-
-    /// @dev The part of the price that is refunded: all for unmetered time, and the lowest price for other missed time.
-    /// Delivered time earns no more than the price cap, so a part without any is refunded whole.
-    function _missedWad(Part memory part, uint256 lowAssets, uint256 capAssets) private pure returns (uint256) {
-        (uint256 soldGpuSec, uint256 deliveredGpuSec) = (part.soldGpuSec, _deliveredGpuSec(part));
-        uint256 meteredGpuSec = soldGpuSec - part.missed.unmeteredGpuSec;
-        // Prices × seconds, all times `soldGpuSec` so that nothing is rounded twice.
-        uint256 earned = Math.min(
-            part.soldAssetSec * meteredGpuSec - lowAssets * (meteredGpuSec - deliveredGpuSec) * soldGpuSec,
-            capAssets * deliveredGpuSec * soldGpuSec
-        );
-        return WAD - mulDivDown(earned, WAD, part.soldAssetSec * soldGpuSec);
     }
 
     function _deliveredGpuSec(Part memory part) private pure returns (uint256) {

@@ -5,7 +5,7 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
 import {EPOCH_SEC} from "../units.sol";
-import {AHEAD_HOUR_COUNT, Book, Cheapest, ComputeBook, DAY_HOUR_COUNT, Series} from "./ComputeBook.sol";
+import {AHEAD_HOUR_COUNT, Book, ComputeBook, DAY_HOUR_COUNT, Series} from "./ComputeBook.sol";
 import {IComputeMarket, Order, OrderTerms, Purchase} from "./IComputeMarket.sol";
 import {Prices} from "./Prices.sol";
 import {Right, hourCountOf, idOf, keyOf} from "./rights.sol";
@@ -135,11 +135,6 @@ library Spot {
 
         Step memory step = Step(int32(uint32(p.gpuCount)), 0, int128(uint128(priceAssets * p.gpuCount)), 0);
         series.sales.add(right.fromIndex, right.untilIndex, step);
-        Cheapest memory cheapest = series.cheapest[right.fromIndex];
-        series.cheapest[right.fromIndex] = Cheapest(
-            uint72(cheapest.untilIndex == 0 ? priceAssets : Math.min(priceAssets, cheapest.priceAssets)),
-            uint16(Math.max(right.untilIndex, cheapest.untilIndex))
-        );
         book.bookSale(series, (right.untilIndex - right.fromIndex) * p.gpuCount, priceAssets);
         Prices.record(series, p.seriesId, true);
         return idOf(right);

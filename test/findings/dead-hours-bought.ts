@@ -3,8 +3,9 @@ import { ALL, computeStage, floorOf, PRICE, PRICING, SERVICE } from "../contract
 import type { Outages, Stage } from "../contracts/compute/stage.ts";
 import { USD } from "../contracts/facility-world.ts";
 
-// Buying GPUs that are known to be dead pays the buyer nothing and costs the payee nothing. All sold GPUs once shared a
-// run's missing time alike, so such a purchase got the buyer's working GPUs refunded, with damages.
+// Buying GPUs that are known to be dead changes nothing for an auction's right, the bond or the auction's income. All
+// sold GPUs once shared a run's missing time alike, so such a purchase got the auction's working GPUs refunded, with
+// damages. Spot rights do share it, each at its own price: a limit in docs/rules/delivery.md.
 
 const inEachHour = (outage: Outages[number]): Outages =>
   Object.fromEntries(Array.from({ length: 48 }, (_, index) => [index, outage]));
@@ -59,11 +60,12 @@ describe("Finding: a purchase of dead GPUs", () => {
     [USD, 4n * USD],
   ] as const)
     for (const deadCount of [1, 4])
-      it(`does not cheapen a spot right at ${heldAssets}, with ${deadCount} at ${deadAssets}`, async () => {
+      it(`shares the missing time between a spot right at ${heldAssets} and ${deadCount} at ${deadAssets}`, async () => {
         const { gain, income } = await outcome(...(await atTwoPrices(heldAssets, deadAssets)), deadCount, HALF_DOWN);
-        // Each of the two days rounds its income down.
-        expect(gain).to.be.at.most(2);
-        expect(income).to.be.at.least(4n * 48n * heldAssets - 2n);
+        // The four working GPUs earn the mean price of all that are sold. Each of the two days rounds its income down.
+        const meanAssets = (4n * heldAssets + BigInt(deadCount) * deadAssets) / BigInt(4 + deadCount);
+        expect(income).to.be.within(4n * 48n * meanAssets - 2n, 4n * 48n * meanAssets);
+        expect(gain + income).to.equal(4n * 48n * heldAssets);
       });
 
   it("leaves spot rights of two prices their whole refund if nothing was available", async () => {

@@ -15,18 +15,10 @@ export interface SoldHour {
   readonly forwardAssets: bigint;
   /** The part of `gpuCount` that the auction's rights have. */
   readonly forwardCount?: bigint;
-  /** Undefined if all spot rights count as having one price. */
-  readonly spotPrices?: PriceBounds | undefined;
   /** Whether a right, an allocation, a maintenance window or a proven hour begins or ends at the start of this hour. */
   readonly isEdge: boolean;
   readonly isMaintenance: boolean;
   readonly proven?: Proven | undefined;
-}
-
-/** The lowest price at which an hour was sold on the spot, and the series' price cap. */
-export interface PriceBounds {
-  readonly lowAssets: bigint;
-  readonly capAssets: bigint;
 }
 
 /** The time that buyers have proven to be missing in an hour, and its price × its seconds. */
@@ -75,8 +67,6 @@ interface Part extends Hours {
   readonly paidAssets: bigint;
   readonly soldGpuSec: bigint;
   readonly soldAssetSec: bigint;
-  readonly prices: PriceBounds | undefined;
-  readonly reportedGpuSec: bigint;
   readonly deliveredGpuSec: bigint;
   /** The missed time that neither the oracles nor maintenance explain, and the curtailed part of it. */
   readonly unexplainedGpuSec: bigint;
@@ -94,7 +84,7 @@ export function settleDay(day: Day): SettledDay {
   const shortfalls = parts
     .filter(({ missedWad }) => missedWad > 0n)
     .map(({ fromIndex, untilIndex, missedWad, isPenalised, isAuctioned, ...part }): Shortfall => {
-      const faultWad = min(missedWad, ceilDiv(part.undeliveredGpuSec * WAD, part.soldGpuSec));
+      const faultWad = ceilDiv(part.undeliveredGpuSec * WAD, part.soldGpuSec);
       const excusedWad = missedWad - faultWad;
       return { fromIndex, untilIndex, excusedWad, faultWad, indexAssets, isPenalised, isAuctioned };
     });
@@ -116,24 +106,14 @@ function judged({ service }: Day, all: readonly Part[], isAuctioned: boolean) {
   const parts = own.map((part) => {
     const excusedGpuSec = min(part.curtailedGpuSec, flexibleGpuSec);
     flexibleGpuSec -= excusedGpuSec;
-    const missedWad = missedWadOf(part);
+    const missedGpuSec = part.soldGpuSec - part.deliveredGpuSec;
+    const missedWad = missedGpuSec === 0n ? 0n : ceilDiv(missedGpuSec * WAD, part.soldGpuSec);
     const incomeAssets = (part.soldAssetSec * (WAD - missedWad)) / EXACT_SCALE;
     return { ...part, undeliveredGpuSec: part.unexplainedGpuSec - excusedGpuSec, missedWad, incomeAssets };
   });
   const undeliveredGpuSec = sumOf(parts, (part) => part.undeliveredGpuSec);
   const isPenalised = (dayGpuSec - undeliveredGpuSec) * BPS < dayGpuSec * service.availabilityBps;
   return parts.map((part) => ({ ...part, isPenalised }));
-}
-
-/** The part of the price that is refunded. Reported time that is missing counts as the cheapest. */
-function missedWadOf({ soldGpuSec, soldAssetSec, reportedGpuSec, deliveredGpuSec, prices }: Part): bigint {
-  if (deliveredGpuSec === soldGpuSec) return 0n;
-  if (prices === undefined) return WAD - (deliveredGpuSec * WAD) / soldGpuSec;
-  const earned = min(
-    soldAssetSec * reportedGpuSec - prices.lowAssets * (reportedGpuSec - deliveredGpuSec) * soldGpuSec,
-    prices.capAssets * deliveredGpuSec * soldGpuSec,
-  );
-  return WAD - (earned * WAD) / (soldAssetSec * soldGpuSec);
 }
 
 /** The most that GPU time earns as rent: twice last week's index. Undefined if that week has no index. */
@@ -180,8 +160,6 @@ function partsOf(day: Day, { fromIndex, untilIndex, sold }: Run): Part[] {
       paidAssets: hourCount * hourAssets,
       soldGpuSec,
       soldAssetSec: hourCount * hourAssets * HOUR_SEC - provenAssetSec,
-      prices: isAuctioned ? undefined : sold.spotPrices,
-      reportedGpuSec,
       deliveredGpuSec,
       unexplainedGpuSec,
       curtailedGpuSec,

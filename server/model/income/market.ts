@@ -18,8 +18,6 @@ interface Series {
   readonly terms: SeriesTerms;
   readonly hours: readonly Hour[];
   readonly shortfalls: Shortfall[];
-  /** The lowest price and the latest end of the spot purchases, by their start. */
-  readonly cheapest: Map<bigint, { readonly priceAssets: bigint; readonly untilAt: bigint }>;
   /** The first hour that is not settled, and the hour after the last. */
   settledIndex: bigint;
   endIndex: bigint;
@@ -72,14 +70,6 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     for (const hour of mark(seriesId, fromAt, untilAt)) {
       hour.gpuCount += gpuCount;
       hour.spotAssets += gpuCount * priceAssets;
-    }
-    const { cheapest, terms } = all.get(seriesId)!;
-    const before = cheapest.get(fromAt) ?? { priceAssets, untilAt };
-    const after = { priceAssets: min(priceAssets, before.priceAssets), untilAt: max(untilAt, before.untilAt) };
-    cheapest.set(fromAt, after);
-    for (const hour of mark(seriesId, fromAt, after.untilAt)) {
-      const lowAssets = min(after.priceAssets, hour.spotPrices?.lowAssets ?? after.priceAssets);
-      hour.spotPrices = { lowAssets, capAssets: terms.pricing.capAssets };
     }
   };
 
@@ -263,7 +253,6 @@ function issued({ terms, issuedUnits }: ArgsOf<"compute", "SeriesIssued">): Seri
     terms,
     hours: Array.from({ length: Number(endIndex) }, unsold),
     shortfalls: [],
-    cheapest: new Map(),
     settledIndex: endIndex - issuedUnits / terms.gpuCount,
     endIndex,
     forwardAssets: 0n,

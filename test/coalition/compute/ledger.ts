@@ -320,7 +320,7 @@ export class Ledger {
 
   /**
    * The part of an hour's price that the lot's meter shows as earned. GPUs that are not sold may be off. The auction
-   * has the available ones first, and the spot GPUs that are missing may have been the cheapest.
+   * has the available ones first, and the spot rights share the rest.
    */
   private fineShareOf(series: Series, hourAt: number, bound: "most" | "least", isForward: boolean): bigint {
     const forwardCount = series.forwardCounts.get(hourAt) ?? 0;
@@ -331,10 +331,7 @@ export class Ledger {
     const upCountAt = (at: number) => Math.max(0, this.gpus.upCount(series.lotId, at) - (isForward ? 0 : forwardCount));
     const upCount = hours.reduce((count, at) => count + upCountAt(at), 0);
     const fine = (FINE * BigInt(upCount)) / BigInt(soldCount * hours.length);
-    if (fine >= FINE) return FINE;
-    if (isForward || bound === "least" || fine === 0n) return fine;
-    const spotAssets = series.paidAssets.get(hourAt)! - BigInt(forwardCount) * series.forwardAssets;
-    return FINE - ((FINE - fine) * series.lowAssets * BigInt(soldCount)) / spotAssets;
+    return fine < FINE ? fine : FINE;
   }
 
   private sell(buyer: string, rightId: bigint, gpuCount: bigint): void {

@@ -32,8 +32,6 @@ export class Series {
   readonly paidAssets = new Map<number, bigint>();
   /** The part of `soldCounts` that the auction's rights have. */
   readonly forwardCounts = new Map<number, number>();
-  /** The lowest price of a spot purchase so far. */
-  lowAssets: bigint;
   /** The GPUs that buyers have proven missing in each hour. */
   readonly provenCounts = new Map<number, number>();
   /** The hours at which a right or a window of maintenance begins or ends. */
@@ -68,7 +66,6 @@ export class Series {
     this.startAt = this.settledUntilAt = Math.max(this.fromAt, nextHourAt(clock.now()));
     this.isAuctionOpen = terms.forward.gpuCount > 0n;
     this.seller = this.operator = seller;
-    this.lowAssets = terms.pricing.capAssets;
     const cellOf = sheet.add(compute, "statusOf", [id], [keyOf(placeOf(compute)), TIME]);
     const cells = STATUS.map((name, word) => [name, cellOf(word)]);
     this.status = Object.fromEntries(cells) as typeof this.status;
@@ -98,7 +95,6 @@ export class Series {
   sell(rightId: bigint, gpuCount: bigint, span = this.spanOf(rightId)): void {
     for (const edgeAt of span) this.edgesAt.add(edgeAt);
     const isForward = this.isForward(rightId);
-    if (!isForward && this.firstAssets(rightId) < this.lowAssets) this.lowAssets = this.firstAssets(rightId);
     for (const hourAt of hoursOf(...span)) {
       if (isForward) this.forwardCounts.set(hourAt, (this.forwardCounts.get(hourAt) ?? 0) + Number(gpuCount));
       this.soldCounts.set(hourAt, (this.soldCounts.get(hourAt) ?? 0) + Number(gpuCount));
