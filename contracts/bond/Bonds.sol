@@ -414,7 +414,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
             _credit(loss.injured, metAssets);
         } else if (metAssets != 0) {
             pending.assets += metAssets;
-            if (pending.payableAt == 0) pending.payableAt = uint64(block.timestamp) + HEARING_SEC;
+            pending.payableAt = uint64(block.timestamp) + HEARING_SEC;
             emit LossPending(lossId, loss.lotId, loss.injured, metAssets);
         }
     }

@@ -70,7 +70,7 @@ library Sales {
         priceAssets = auctionPriceAssets(book, lotId);
         require(priceAssets <= maxAssets, IFacility.Facility_PriceAbove(lotId, priceAssets, maxAssets));
 
-        uint256 keptAssets = book.paysSurplus ? Math.min(priceAssets, _claimAssets(book)) : priceAssets;
+        uint256 keptAssets = book.paysSurplus ? Math.min(priceAssets, _lackingAssets(book)) : priceAssets;
         address operator = book.registry.lot(lotId).operator;
         book.unpledge(lotId);
         book.receivePrincipal(keptAssets, 0);
@@ -158,6 +158,14 @@ library Sales {
     /// what is set off.
     function _claimAssets(Book storage book) private view returns (uint256) {
         return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, _setOffAssets(book));
+    }
+
+    /// @dev The most that the classes keep of a sale: what they lack beyond the money that can only repay them. That is
+    /// the reserve and the principal account, and all cash in enforcement or once the senior classes are repaid.
+    function _lackingAssets(Book storage book) private view returns (uint256) {
+        bool isAllCash = book.state == State.Enforcement || book.seniorOwedAssets() == 0;
+        uint256 heldAssets = isAllCash ? book.allCashAssets() : book.capitalAssets();
+        return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, heldAssets);
     }
 
     /// @dev The rent that a lot's listed lease holds for the lot's buyer: its escrow, or the base rent of the periods

@@ -74,7 +74,15 @@ export function netDebt(facility: Facility, nowAt: bigint, around: Surroundings 
 /** The net debt, which is negative here if the reserve and the prices are more than the debt. */
 function balanceOf(facility: Facility, nowAt: bigint, around: Surroundings): bigint {
   if (facility.state === "Closed") return 0n;
-  const { waiting = [], heldAssets = 0n } = around;
+  const setOff = areSeniorsWhole(facility) ? allCashAssets(facility, around) : reserveAndPrices(facility, around);
+  return debtOf(facility, nowAt) - setOff;
+}
+
+function reserveAndPrices(facility: Facility, { waiting = [], heldAssets = 0n }: Surroundings): bigint {
+  return facility.reserveAssets + moneyOf(facility.receipts, "price") + moneyOf(waiting, "price") + heldAssets;
+}
+
+function debtOf(facility: Facility, nowAt: bigint): bigint {
   let index = facility.nextIndex;
   while (dayOf(paymentAt(facility, index)) < dayOf(nowAt)) index++;
   const seniors = facility.classes.slice(0, -1).map((book, classIndex) => {
@@ -83,13 +91,20 @@ function balanceOf(facility: Facility, nowAt: bigint, around: Surroundings): big
   });
   const dateCount = BigInt(index - facility.nextIndex + 1);
   const fees = facility.fees.map((fee, place) => fee.dueAssets + dateCount * facility.terms.fees[place]!.fixedAssets);
-  const prices = moneyOf(facility.receipts, "price") + moneyOf(waiting, "price") + heldAssets;
-  const setOff = areSeniorsWhole(facility) ? allCashAssets(facility, around) : facility.reserveAssets + prices;
-  return sum(seniors) + sum(fees) - setOff;
+  return sum(seniors) + sum(fees);
+}
+
+/** The most that a facility with terms keeps of a sale: what the classes lack beyond money that can only repay them. */
+export function lackingAssets(facility: Facility, nowAt: bigint, around: Surroundings = {}): bigint {
+  const held =
+    facility.state === "Enforcement" || areSeniorsWhole(facility)
+      ? allCashAssets(facility, around)
+      : reserveAndPrices(facility, around) + moneyOf(facility.receipts, "found");
+  return minus(debtOf(facility, nowAt) + residualOf(facility).outstandingAssets, held);
 }
 
 /** The most that the classes can claim of a lot's value. */
-export function claimAssets(facility: Facility, nowAt: bigint, around: Surroundings = {}): bigint {
+function claimAssets(facility: Facility, nowAt: bigint, around: Surroundings = {}): bigint {
   return max(balanceOf(facility, nowAt, around) + residualOf(facility).outstandingAssets, 0n);
 }
 

@@ -1,5 +1,5 @@
 import { BPS, DAY_SEC, YEAR_SEC } from "../protocol/units.ts";
-import { allCashAssets, bookValueOf, claimAssets, releasePrice, type Surroundings } from "./collateral.ts";
+import { allCashAssets, bookValueOf, lackingAssets, releasePrice, type Surroundings } from "./collateral.ts";
 import {
   accruedAssets,
   areSeniorsWhole,
@@ -97,8 +97,8 @@ function isForSale(facility: Facility, nowAt: bigint, { vacantAt, isBought }: Lo
 }
 
 /**
- * Sells a lot in an auction at its current price, and returns the price. A facility with terms gets it up to the
- * classes' claim, and the operator the rest. `buy` and `buyLet` differ only in what becomes of the lot's lease.
+ * Sells a lot in an auction at its current price, and returns the price. A facility with terms gets it up to what
+ * the classes lack, and the operator the rest. `buy` and `buyLet` differ only in what becomes of the lot's lease.
  */
 export function buyLot(
   facility: Facility,
@@ -108,7 +108,7 @@ export function buyLot(
 ): bigint | undefined {
   const assets = auctionPrice(facility, nowAt, lotId, around);
   if (assets === undefined || !isForSale(facility, nowAt, facility.lots.get(lotId)!, around)) return undefined;
-  const keptAssets = facility.terms.paysSurplus === true ? min(assets, claimAssets(facility, nowAt, around)) : assets;
+  const keptAssets = facility.terms.paysSurplus === true ? min(assets, lackingAssets(facility, nowAt, around)) : assets;
   bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets: keptAssets }], around);
   leave(facility, nowAt, lotId);
   return assets;

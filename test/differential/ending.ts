@@ -1,4 +1,4 @@
-import { claimAssets, drawLimit } from "../../server/model/collateral.ts";
+import { lackingAssets, drawLimit } from "../../server/model/collateral.ts";
 import * as enforcement from "../../server/model/enforcement.ts";
 import * as model from "../../server/model/facility.ts";
 import { min, sum } from "../../server/model/waterfall.ts";
@@ -65,7 +65,7 @@ export function buy(player: FacilityPlayer, both: Both, lotId: string = player.r
   const around = player.around(both);
   const limit = enforcement.auctionPrice(both.facility, nowAt, lotId, around) ?? 0n;
   const isTooLow = random.chance(0.2) && limit > 0n;
-  const isOver = both.facility.terms.paysSurplus === true && limit > claimAssets(both.facility, nowAt, around);
+  const isOver = both.facility.terms.paysSurplus === true && limit > lackingAssets(both.facility, nowAt, around);
   const price = isTooLow ? undefined : enforcement.buyLot(both.facility, nowAt, lotId, around);
   const verb = random.pick(["buy", "buyLet"]);
   player.act(FIRST_HOLDER, both, verb, [lotId, isTooLow ? limit - 1n : limit], price === undefined);
