@@ -77,6 +77,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
   let bookings: readonly Booking[] = [];
   let tenants = new Map<Host, Tenant | undefined>();
   let [lagSec, measuredMs, isStopped] = [0, -Infinity, false];
+  let readAt = Date.now();
   let measuring: Promise<void> | undefined;
 
   const alertOnce = (text: string) => {
@@ -161,8 +162,13 @@ export function startProvider(options: ProviderOptions): HostProvider {
     async turn() {
       // While the node is down, the hosts keep their leases.
       if (tenants.size > 0) reconcile();
+      if (Date.now() - readAt > STALE_SEC * 1000)
+        alertOnce(
+          `no host changes, because the node has not answered since ${new Date(readAt).toISOString()}; check it`,
+        );
       const market = await read();
       if (market === undefined) return;
+      readAt = Date.now();
       const { nowAt } = market;
       const ageSec = Math.floor(Date.now() / 1000) - Number(nowAt);
       const isLocal = isLocalChain(deployment.chainId);

@@ -284,6 +284,17 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       expect(g.accounts()).to.deep.equal([]);
     });
 
+    it("and close expire an account whose processes have held the disk's last space", async () => {
+      const { ssh, login } = await admit(ALICE);
+      const { ended } = await openSession(ssh);
+      const full = `usermod() { [[ -z $(living) ]] && command usermod "$@"; }`;
+      writeFileSync(g.at("full.conf"), `source ${g.at("host.conf")}\n${full}`);
+      await hookOf([HOOK, "--settings", g.at("full.conf")], new AbortController().signal).close(HOST);
+      await ended;
+      const expiryDay = execFileSync("getent", ["shadow", login.user], { encoding: "utf8" }).split(":")[7];
+      expect(expiryDay).to.equal("1");
+    });
+
     it("keeps the tenancy that it is told to keep, and no other", async () => {
       await admit(ALICE);
       await hook().wipe(HOST, ALICE);
