@@ -137,12 +137,14 @@ interface IMarkets {
 
     /// @notice Like `liquidate`, with the caller's own limit in place of the exit price.
     /// @param maxPriceScaled the most to pay for a share, with the bonus taken off, in the scale of the price source
+    /// @param maxPaidRay the most principal and income that the class may have paid per share; the maximum for no limit
     function bid(
         MarketParams memory params,
         address borrower,
         uint256 seizedShares,
         uint256 repaidShares,
-        uint256 maxPriceScaled
+        uint256 maxPriceScaled,
+        uint256 maxPaidRay
     ) external returns (uint256 boughtShares, uint256 paidAssets);
 
     /// @notice Adds the interest since the last accrual to a market's totals. Anyone may call it at any time.

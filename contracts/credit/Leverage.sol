@@ -8,6 +8,7 @@ import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 
 import {IShareExchange, Order} from "../exchange/IShareExchange.sol";
+import {requireUnpaid} from "../paidPerShare.sol";
 import {Settlement, Settlement_WrongAmount} from "../settlement.sol";
 import {IMarkets} from "./IMarkets.sol";
 import {Authorization, Id, Market, MarketParams, Signature, toAssetsUp} from "./Market.sol";
@@ -112,36 +113,19 @@ contract Leverage is ReentrancyGuardTransient {
         Consent[] calldata consents,
         Permit[] calldata permits
     ) external nonReentrant returns (uint256 postedShares, uint256 borrowedAssets) {
-        _bring(consents);
-        _permit(permits);
-        MarketParams memory params = build.params;
-        uint256 cashAssets = build.ownAssets;
-        if (cashAssets > 0) IERC20(params.loanToken).pullExact(msg.sender, cashAssets);
-        if (build.ownShares > 0) {
-            IERC20(params.collateralToken).pullExact(msg.sender, build.ownShares);
-            _post(params, build.ownShares);
-            postedShares = build.ownShares;
-        }
-        for (uint256 i = 0; i < fills.length; ++i) {
-            Fill calldata fill = fills[i];
-            _checkOrder(params, fill.order, i, true);
-            uint256 costAssets = _costOf(fill);
-            if (costAssets > cashAssets) {
-                borrowedAssets += costAssets - cashAssets;
-                _borrow(params, costAssets - cashAssets);
-                cashAssets = costAssets;
-            }
-            cashAssets -= _take(params.loanToken, costAssets, fill, costAssets);
-            _post(params, fill.fillShares);
-            postedShares += fill.fillShares;
-        }
-        require(postedShares >= build.minPostedShares, Leverage_PostedTooFew(postedShares, build.minPostedShares));
-        require(
-            borrowedAssets <= build.maxBorrowedAssets,
-            Leverage_BorrowedTooMuch(borrowedAssets, build.maxBorrowedAssets)
-        );
-        emit Leveraged(params.toId(), msg.sender, postedShares, borrowedAssets, cashAssets);
-        _payOut(params.loanToken, cashAssets);
+        return _leverage(build, fills, consents, permits);
+    }
+
+    /// @notice `leverage`, unless the class has paid more principal and income per share than `maxPaidRay`.
+    function leverageBound(
+        Build calldata build,
+        Fill[] calldata fills,
+        Consent[] calldata consents,
+        Permit[] calldata permits,
+        uint256 maxPaidRay
+    ) external nonReentrant returns (uint256 postedShares, uint256 borrowedAssets) {
+        requireUnpaid(build.params.collateralToken, maxPaidRay);
+        return _leverage(build, fills, consents, permits);
     }
 
     /// @notice For each buy order, withdraws collateral of the caller, sells it, and repays the caller's debt with the
@@ -175,6 +159,44 @@ contract Leverage is ReentrancyGuardTransient {
     }
 
     // Internal: signatures that come with the call
+
+    function _leverage(
+        Build calldata build,
+        Fill[] calldata fills,
+        Consent[] calldata consents,
+        Permit[] calldata permits
+    ) private returns (uint256 postedShares, uint256 borrowedAssets) {
+        _bring(consents);
+        _permit(permits);
+        MarketParams memory params = build.params;
+        uint256 cashAssets = build.ownAssets;
+        if (cashAssets > 0) IERC20(params.loanToken).pullExact(msg.sender, cashAssets);
+        if (build.ownShares > 0) {
+            IERC20(params.collateralToken).pullExact(msg.sender, build.ownShares);
+            _post(params, build.ownShares);
+            postedShares = build.ownShares;
+        }
+        for (uint256 i = 0; i < fills.length; ++i) {
+            Fill calldata fill = fills[i];
+            _checkOrder(params, fill.order, i, true);
+            uint256 costAssets = _costOf(fill);
+            if (costAssets > cashAssets) {
+                borrowedAssets += costAssets - cashAssets;
+                _borrow(params, costAssets - cashAssets);
+                cashAssets = costAssets;
+            }
+            cashAssets -= _take(params.loanToken, costAssets, fill, costAssets);
+            _post(params, fill.fillShares);
+            postedShares += fill.fillShares;
+        }
+        require(postedShares >= build.minPostedShares, Leverage_PostedTooFew(postedShares, build.minPostedShares));
+        require(
+            borrowedAssets <= build.maxBorrowedAssets,
+            Leverage_BorrowedTooMuch(borrowedAssets, build.maxBorrowedAssets)
+        );
+        emit Leveraged(params.toId(), msg.sender, postedShares, borrowedAssets, cashAssets);
+        _payOut(params.loanToken, cashAssets);
+    }
 
     function _bring(Consent[] calldata consents) private {
         for (uint256 i = 0; i < consents.length; ++i) {

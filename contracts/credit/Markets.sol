@@ -8,6 +8,7 @@ import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 
+import {requireUnpaid} from "../paidPerShare.sol";
 import {Settlement} from "../settlement.sol";
 import {WAD} from "../units.sol";
 import {CollateralIncome, ICollateralIncome} from "./CollateralIncome.sol";
@@ -504,8 +505,10 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
         address borrower,
         uint256 seizedShares,
         uint256 repaidShares,
-        uint256 maxPriceScaled
+        uint256 maxPriceScaled,
+        uint256 maxPaidRay
     ) external nonReentrant returns (uint256 boughtShares, uint256 paidAssets) {
+        requireUnpaid(params.collateralToken, maxPaidRay);
         return _liquidate(params, borrower, seizedShares, repaidShares, true, maxPriceScaled);
     }
 

@@ -15,7 +15,8 @@ import {IERC7943Fungible} from "../compliance/IERC7943Fungible.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, mulDivDown, mulDivUp} from "../units.sol";
 import {IValuation} from "../valuation/IValuation.sol";
-import {IRepaidShares} from "./IRepaidShares.sol";
+import {IRepaidShares} from "../IRepaidShares.sol";
+import {requireUnpaid} from "../paidPerShare.sol";
 import {IShareExchange, Order} from "./IShareExchange.sol";
 
 /// @title Shares of a class against a settlement token, from holder to holder, by signed orders.
@@ -217,6 +218,19 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         uint256 limitAssets,
         address receiver
     ) external nonReentrant returns (uint256 assets) {
+        return _fill(order, signature, fillShares, limitAssets, receiver);
+    }
+
+    /// @notice `fill`, unless the class has paid more principal and income per share than `maxPaidRay`.
+    function fillBound(
+        Order calldata order,
+        bytes calldata signature,
+        uint256 fillShares,
+        uint256 limitAssets,
+        address receiver,
+        uint256 maxPaidRay
+    ) external nonReentrant returns (uint256 assets) {
+        requireUnpaid(order.shareToken, maxPaidRay);
         return _fill(order, signature, fillShares, limitAssets, receiver);
     }
 

@@ -237,12 +237,12 @@ library Holdings {
         uint256 maxAssets
     ) external returns (uint256 assets) {
         Holding storage holding = portfolio.holdings[token];
-        // Money that already waits for the facility is the vault's. Either call refuses if there is none.
-        LowLevelCall.callNoReturn(holding.facility, abi.encodeCall(IHeldFacility.collect, ()));
+        // Money that already waits for the facility is the vault's. `sync` refuses if it finds none.
+        IHeldFacility(holding.facility).collect();
         LowLevelCall.callNoReturn(holding.facility, abi.encodeCall(IHeldFacility.sync, ()));
         assets = offeredAssets(portfolio, places.valuation, token);
         require(assets <= maxAssets, IVaultHoldings.Vault_PriceAbove(token, assets, maxAssets));
-        uint256 shares = _sharesOf(holding, token);
+        uint256 shares = _held(token); // gifts too, so that the buyer gets the vault's seat in a full register
         (holding.shares, portfolio.offeredAt[token]) = (0, 0);
         emit IVaultHoldings.ClassSold(token, shares, assets);
         if (assets > 0) places.asset.pullExact(msg.sender, assets);

@@ -1,6 +1,7 @@
 import { bookOf, planOf, priceWad, type Book } from "../model/book.ts";
 import { offerOf, type SignedOffer } from "../model/offers.ts";
 import type { Quote } from "../model/quote.ts";
+import { isOlder } from "../older/marks.ts";
 import type { OrderRecord } from "../protocol/api/exchange.ts";
 import type { Order } from "../protocol/fill.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
@@ -9,6 +10,7 @@ import { defineAction, stepOf, type ActionContext, type Effect, type Field, type
 import { CLASS_FIELDS, SHARES_FIELD } from "./classes.ts";
 import { amountOf } from "./fields.ts";
 import { amount, percent, price, type Text } from "./figures.ts";
+import { paidRayOf } from "./paidPerShare.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 
 // Buying and selling shares by filling the orders of others. A price is that of one share without accrued interest.
@@ -118,7 +120,9 @@ function fillLabel(place: number, count: number): Text {
 }
 
 /** Asks the exchange for a fill's present price. Its limit is the most that a purchase costs, or the least that a sale brings. */
-async function quoteOf({ contracts: { exchange }, account }: ActionContext, fill: Fill, label: Text) {
+async function quoteOf(context: ActionContext, fill: Fill, label: Text) {
+  const { account } = context;
+  const { exchange } = context.contracts;
   const { offer, fillShares: shares } = fill;
   const { order, signature } = offer;
   const { status, fillableShares } = await exchange.statusOf(order, signature, account);
@@ -133,7 +137,12 @@ async function quoteOf({ contracts: { exchange }, account }: ActionContext, fill
   const { priceAssets, accruedAssets, feeAssets } = await exchange.quote(order, shares);
   const slackAssets = order.maxAccruedAssets === 0n ? 0n : priceAssets / SLACK_PARTS + 1n;
   const limitAssets = priceAssets + accruedAssets + (order.isSell ? slackAssets : -feeAssets);
-  const step = await stepOf(label, exchange.fill.populateTransaction(order, signature, shares, limitAssets, account));
+  const taken = [order, signature, shares, limitAssets, account] as const;
+  const call =
+    order.isSell && !(await isOlder("exchange", exchange))
+      ? exchange.fillBound.populateTransaction(...taken, await paidRayOf(context, order.shareToken))
+      : exchange.fill.populateTransaction(...taken);
+  const step = await stepOf(label, call);
   return { shares, priceAssets, accruedAssets, feeAssets, limitAssets, step };
 }
 

@@ -11,6 +11,7 @@ import { addressField, amountField, optional, orAll } from "./fields.ts";
 import { change, price, time, type Figure } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
 import { MARGIN_PARTS, MARKET_FIELDS, MARKETS_NAME } from "./markets.ts";
+import { paidRayOf } from "./paidPerShare.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 
 // What anyone may do about a loan that owes too much: flag it, lower its asked price, and bid for its collateral.
@@ -142,6 +143,7 @@ export const bidForCollateral = defineAction({
     const { contracts, account } = context;
     const { id, params } = market;
     demand(asked !== 0n, "Market_ZeroAmount", {});
+    const paidRay = await paidRayOf(context, params.collateralToken);
     const { totals, position, prices, cash, shares, sale } = await unhealthyLoan(context, market, borrower);
     const maxPrice = (limitPrice * PRICE_SCALE) / wholeOf(shares);
     demand(sale.paidPrice <= maxPrice, "Market_PriceAbove", {
@@ -172,7 +174,7 @@ export const bidForCollateral = defineAction({
     const namedShares = askedShares > 0n ? askedShares : 1n;
     const call = await stepOf(
       WORDS.bid,
-      contracts.markets.bid.populateTransaction(params, borrower, namedShares, 0n, maxPrice),
+      contracts.markets.bid.populateTransaction(params, borrower, namedShares, 0n, maxPrice, paidRay),
     );
     return {
       steps: [...(await approvalSteps(context, cash, mostAssets, call.to, MARKETS_NAME)), call],

@@ -1,3 +1,4 @@
+import { MaxUint256 } from "ethers";
 import type { History, Verb } from "./capital-history.ts";
 import { UNIT } from "./capital-stage.ts";
 
@@ -114,7 +115,7 @@ export const CREDIT_VERBS: readonly Verb[] = [
       const [shares, debtShares] = byDebt ? [0n, part] : [part, 0n];
       // An odd amount is a bid at any price. The others wait for the exit price.
       return part % 2n === 1n
-        ? by.bid(place.params, borrower, shares, debtShares, 2n ** 192n)
+        ? by.bid(place.params, borrower, shares, debtShares, 2n ** 192n, MaxUint256)
         : by.liquidate(place.params, borrower, shares, debtShares, "0x");
     },
   },

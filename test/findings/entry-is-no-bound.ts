@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { MaxUint256 } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { capitalFixture, type CapitalFixture } from "../contracts/capital-fixture.ts";
 import { A, B, DAY, HOUR, R, UNIT } from "../contracts/capital-stage.ts";
@@ -43,7 +44,7 @@ describe("Findings: an entry value that was taken for a bound", () => {
       await w.indebt();
       await crash(176, 155, 137, 121);
       expect(await (await w.oracleOf(residual)).entryPrice()).to.equal(0n);
-      const bid = markets.connect(carol).bid(residual.params, dave, ALL, 0, (PAR * 97n) / 100n);
+      const bid = markets.connect(carol).bid(residual.params, dave, ALL, 0, (PAR * 97n) / 100n, MaxUint256);
       await expect(bid).to.be.revertedWithCustomError(markets, "Market_PriceAbove");
       await w.lowerToExit(residual, dave.address);
       expect(await markets.queryFilter(markets.filters.Step())).to.have.length(24);

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { id } from "ethers";
+import { MaxUint256, id } from "ethers";
 import { capitalFixture, type CapitalFixture } from "../contracts/capital-fixture.ts";
 import { A, DAY, UNIT } from "../contracts/capital-stage.ts";
 import { setUpOnce } from "../contracts/set-up-once.ts";
@@ -32,7 +32,7 @@ describe("Findings: an exit value that is low because evidence has lapsed", () =
 
   it("sells collateral at first for no less than its entry price and the first bonus allow", async () => {
     await take();
-    await w.markets.connect(w.dave).bid(w.senior.params, w.alice, ALL, 0, 2n * PAR);
+    await w.markets.connect(w.dave).bid(w.senior.params, w.alice, ALL, 0, 2n * PAR, MaxUint256);
     expect(await lostShares(), "shares at par taken for a debt of 50,000").to.be.within(45_000n * UNIT, 51_000n * UNIT);
   });
 
@@ -45,7 +45,7 @@ describe("Findings: an exit value that is low because evidence has lapsed", () =
     await take();
     expect(await lostShares()).to.equal(0n);
     await expect(
-      markets.connect(dave).bid(senior.params, alice, ALL, 0, (PAR * 88n) / 100n),
+      markets.connect(dave).bid(senior.params, alice, ALL, 0, (PAR * 88n) / 100n, MaxUint256),
     ).to.be.revertedWithCustomError(markets, "Market_PriceAbove");
   });
 
@@ -56,7 +56,7 @@ describe("Findings: an exit value that is low because evidence has lapsed", () =
     for (let hour = 0; hour < 6; hour++) {
       await may(markets.connect(dave).flag(senior.params, alice));
       await take();
-      await may(markets.connect(bob).bid(senior.params, alice, ALL, 0, (PAR * 9n) / 10n));
+      await may(markets.connect(bob).bid(senior.params, alice, ALL, 0, (PAR * 9n) / 10n, MaxUint256));
       await w.refresh();
     }
     expect((await markets.position(senior.id, alice)).borrowShares).to.equal(0n);

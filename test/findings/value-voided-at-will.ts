@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { id, toBeHex } from "ethers";
+import { MaxUint256, id, toBeHex } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { DAY, HOUR, UNIT } from "../contracts/capital-stage.ts";
@@ -47,7 +47,7 @@ async function play() {
     await w.appraise();
     await markets.connect(alice).flag(params, alice);
     if (hour === 24) {
-      await markets.connect(alice).bid(params, alice, 200_000n * UNIT, 0, 0);
+      await markets.connect(alice).bid(params, alice, 200_000n * UNIT, 0, 0, MaxUint256);
       break;
     }
     await w.spoil();
@@ -58,7 +58,7 @@ async function play() {
       await w.spoil();
       isSold = await markets
         .connect(bob)
-        .bid(params, alice, 200_000n * UNIT, 0, 9n * 10n ** 35n)
+        .bid(params, alice, 200_000n * UNIT, 0, 9n * 10n ** 35n, MaxUint256)
         .then(
           () => true,
           () => false,

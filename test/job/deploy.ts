@@ -20,8 +20,8 @@ import { databaseOf } from "../worlds/database.ts";
 
 const SEED = "7";
 const KILL_COUNT = 10;
-const STEP_COUNT = 54;
-const LLTV_STEP = 51;
+const STEP_COUNT = 59;
+const LLTV_STEP = 56;
 const WAIT_MS = 240_000;
 
 describe("a deployment to a network", function () {

@@ -129,6 +129,8 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Market_AlreadyFlagged: () =>
     "この借入はすでに清算対象です。提示価格の引き下げは1時間に1回だけ可能です。エグジット価格まで下がった後は、12時間ごとに記録を更新できます。",
   Market_NotFlagged: () => "この借入には、解除する清算対象の記録がありません。",
+  Shares_PaidSince: () =>
+    "価格の確認後にこのクラスの支払いがあり、持分の価値が下がりました。価格をもう一度ご確認ください。",
   Market_PriceAbove: () =>
     "担保の価格が上限(指定がない場合はエグジット価格)を超えています。上限を上げるか、次の引き下げをお待ちください。",
   Lease_CurtailmentNotCapped: () => "旧コントラクトでは出力抑制の時間に上限がないため、同意は不要です。",

@@ -138,6 +138,8 @@ const OWN = {
   Market_AlreadyFlagged: () =>
     "This loan is flagged. Its asked price can be lowered once an hour. At the exit price, the flag can be renewed after twelve hours, unless the sale started there.",
   Market_NotFlagged: () => "This loan has no flag to remove.",
+  Shares_PaidSince: () =>
+    "The class has paid its holders since you saw the price, so the shares are worth less. Look at the price again.",
   Market_PriceAbove: () =>
     "The collateral costs more than your limit, or without one more than its exit price. Raise the limit, or wait for the next step.",
   Lease_CurtailmentNotCapped: () =>

@@ -31,7 +31,10 @@ export function liquidation(game: Game, { market, borrower }: Loan, to: Person, 
   const by = game.stage.markets.connect(game.person(to));
   const args = [game.stage.places[market]!.params, game.person(borrower), shares, debtShares] as const;
   return has(by, "bid")
-    ? { ask: () => by.bid.staticCall(...args, MaxUint256), send: () => by.bid(...args, MaxUint256) }
+    ? {
+        ask: () => by.bid.staticCall(...args, MaxUint256, MaxUint256),
+        send: () => by.bid(...args, MaxUint256, MaxUint256),
+      }
     : { ask: () => by.liquidate.staticCall(...args, "0x"), send: () => by.liquidate(...args, "0x") };
 }
 

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { MaxUint256 } from "ethers";
 import { capitalFixture, type CapitalFixture } from "../capital-fixture.ts";
 import { A, B, DAY, R, RENT, UNIT } from "../capital-stage.ts";
 import { HAIRCUT_BPS } from "../capital-values.ts";
@@ -35,7 +36,7 @@ describe("Capital, attacked", () => {
   describe("liquidation", () => {
     /** Buys some of Dave's residual shares at the asked price, whatever it is. */
     const seize = (by: CapitalFixture["erin"], shares: bigint) =>
-      w.markets.connect(by).bid(w.residual.params, w.dave, shares, 0, w.ethers.MaxUint256);
+      w.markets.connect(by).bid(w.residual.params, w.dave, shares, 0, MaxUint256, MaxUint256);
 
     beforeEach(async () => {
       await w.indebt();

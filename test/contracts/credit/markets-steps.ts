@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { MaxUint256 } from "ethers";
 import { saleOf, steppedPrice, type Flag } from "../../../server/model/liquidation.ts";
 import { createPosted } from "../posted-world.ts";
 import { deployWorld, ethers, FLAG_SEC, idOf, LLTV, networkHelpers, PAR, pass, usd } from "../markets-world.ts";
@@ -28,7 +29,7 @@ async function deployDipped() {
     }
   };
   const bid = (shares: bigint, maxPrice: bigint) =>
-    markets.connect(liquidator).bid(params, borrower, shares, 0, maxPrice);
+    markets.connect(liquidator).bid(params, borrower, shares, 0, maxPrice, MaxUint256);
   const liquidate = (shares: bigint) => markets.connect(liquidator).liquidate(params, borrower, shares, 0, "0x");
   const stored = async () => (await markets.lastStep(id, borrower)).storedScaled;
   return { ...world, source, params, id, flag, steps, bid, liquidate, stored };

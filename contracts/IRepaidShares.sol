@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title The functions of a class token that the exchange calls for an order with a limit on what was paid per share.
+/// @title The functions of a class token that are called for a purchase with a limit on what was paid per share.
 interface IRepaidShares {
     /// @notice Principal accrued per share since the start, in assets, 27 decimals; it only grows.
     function principalPerShareRay() external view returns (uint256);
