@@ -46,8 +46,10 @@ library Allocations {
         book.uses[allocationId].nextId = uint64(nextId);
         emit IComputeMarket.Extended(allocationId, nextId);
         uint256[] memory places = book.placesOf(allocationId);
+        uint256[] memory marks = _marksOf(series);
         for (uint256 i; i < places.length; ++i) {
             require(series.busyUntilIndexes[places[i]] <= fromIndex, IComputeMarket.Compute_DevicesTaken(allocationId));
+            require(!_has(marks, places[i]), IComputeMarket.Compute_OutOfService(allocationId));
         }
         _give(book, series, nextId, places);
     }
@@ -136,10 +138,19 @@ library Allocations {
         Use storage use = book.uses[allocationId];
         use.assignedIndex = uint16(left.fromIndex);
         uint32[] memory deviceIndexes = new uint32[](places.length);
-        for (uint256 i; i < places.length; ++i) {
-            series.busyUntilIndexes[places[i]] = uint16(left.untilIndex);
-            use.places[places[i] >> 8] |= 1 << (places[i] & 0xff);
-            deviceIndexes[i] = series.terms.firstDeviceIndex + uint32(places[i]);
+        uint32 firstDeviceIndex = series.terms.firstDeviceIndex;
+        for (uint256 i; i < places.length;) {
+            // The bits of a word are stored together, so that the largest allocation fits into a transaction.
+            uint256 wordIndex = places[i] >> 8;
+            uint256 bits;
+            for (; i < places.length; ++i) {
+                uint256 place = places[i];
+                if (place >> 8 != wordIndex) break;
+                series.busyUntilIndexes[place] = uint16(left.untilIndex);
+                bits |= 1 << (place & 0xff);
+                deviceIndexes[i] = firstDeviceIndex + uint32(place);
+            }
+            use.places[wordIndex] = bits;
         }
         (uint256 fromAt, uint256 untilAt) = (series.timeOf(left.fromIndex), series.timeOf(left.untilIndex));
         emit IComputeMarket.DevicesAssigned(allocationId, fromAt, untilAt, deviceIndexes);
@@ -147,26 +158,57 @@ library Allocations {
 
     /// @dev The first devices that are free in the next hour. There are enough, because no more GPUs are sold for an
     /// hour than the series has. A hosted series takes those first that are idle now: they can be opened at once, and
-    /// the others stay free for an extension.
+    /// the others stay free for an extension. Marked devices come last, so that no holder can choose a dead one.
     function _freePlaces(
         Series storage series,
         uint256 fromIndex,
         uint256 gpuCount
     ) private view returns (uint256[] memory places) {
+        uint256[] memory marks = _marksOf(series);
+        uint256 placeCount = series.terms.gpuCount;
         uint256 busyCount = gpuCount; // the most that may be taken of those which are in use until the next hour
         if (series.hostGpuCount != 0) {
-            for (uint256 place; place < series.terms.gpuCount && busyCount != 0; place += series.hostGpuCount) {
-                if (series.busyUntilIndexes[place] < fromIndex) busyCount -= series.hostGpuCount;
+            for (uint256 place; place < placeCount && busyCount != 0; place += series.hostGpuCount) {
+                if (series.busyUntilIndexes[place] < fromIndex && !_has(marks, place)) busyCount -= series.hostGpuCount;
             }
         }
         places = new uint256[](gpuCount);
         uint256 count;
-        for (uint256 place; count < gpuCount; ++place) {
+        for (uint256 place; place < placeCount; ++place) {
+            if (_has(marks, place)) continue;
             uint256 busyUntilIndex = series.busyUntilIndexes[place];
             if (busyUntilIndex > fromIndex || (busyUntilIndex == fromIndex && busyCount == 0)) continue;
-            if (busyUntilIndex == fromIndex) --busyCount;
-            places[count++] = place;
+            places[count] = place;
+            // Neither count can pass its bound: both were just compared with it.
+            unchecked {
+                if (busyUntilIndex == fromIndex) --busyCount;
+                if (++count == gpuCount) return places;
+            }
         }
+        _addMarked(series, fromIndex, places, count);
+    }
+
+    /// @dev Fills up places, of which `count` are taken, with the last marked devices that are free. The order stays.
+    function _addMarked(Series storage series, uint256 fromIndex, uint256[] memory places, uint256 count) private view {
+        uint256[] memory marks = _marksOf(series);
+        uint256 place = series.terms.gpuCount;
+        // An index that passed zero would be out of its array's bounds, which reverts.
+        unchecked {
+            for (uint256 i = places.length; i > count;) {
+                if (!_has(marks, --place) || series.busyUntilIndexes[place] > fromIndex) continue;
+                while (count != 0 && places[count - 1] > place) places[--i] = places[--count];
+                places[--i] = place;
+            }
+        }
+    }
+
+    function _marksOf(Series storage series) private view returns (uint256[] memory marks) {
+        marks = new uint256[](Math.ceilDiv(series.terms.gpuCount, 256));
+        for (uint256 i; i < marks.length; ++i) marks[i] = series.marks[i];
+    }
+
+    function _has(uint256[] memory marks, uint256 place) private pure returns (bool) {
+        return (marks[place >> 8] >> (place & 0xff)) & 1 != 0;
     }
 
     function _use(Series storage series, Right memory right, uint32 gpuCount) private {

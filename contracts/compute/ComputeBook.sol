@@ -91,6 +91,7 @@ struct Series {
     uint16[MAX_GPU_COUNT] busyUntilIndexes; // of each device
     mapping(uint256 hourIndex => Proven) proven;
     mapping(address buyer => bool) isListed;
+    uint256[MAX_GPU_COUNT / 256] marks; // a bit for each device that is out of service
 }
 
 /// What the market keeps of an allocation beyond `Allocation`. A place counts from the first device of the series.

@@ -138,6 +138,18 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Hosts.resume(_book, seriesId);
     }
 
+    /// @notice Marks devices of a series on the caller's lot as out of service, or takes the mark off. Marked devices
+    /// are named only when no others are free, and no allocation is extended on them. They stay for sale.
+    /// @param firstDeviceIndex in the lot; in a hosted series the first of a host
+    function markDevices(
+        uint256 seriesId,
+        uint32 firstDeviceIndex,
+        uint16 gpuCount,
+        bool isOutOfService
+    ) external nonReentrant {
+        Hosts.markDevices(_book, seriesId, firstDeviceIndex, gpuCount, isOutOfService);
+    }
+
     /// @notice Lets the user of an allocation stop it without a fee. The lot's operator or its daemon may call.
     function waive(uint256 allocationId) external nonReentrant {
         Stops.waive(_book, allocationId);

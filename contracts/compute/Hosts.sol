@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Book, ComputeBook, MAX_KEY_BYTE_COUNT, Series} from "./ComputeBook.sol";
 import {Bastion, Hosting, IComputeMarket, SaleStatus} from "./IComputeMarket.sol";
 import {Prices} from "./Prices.sol";
 
-/// @title Keeps what the hand-over of a series needs: its hosts, its bastion, its buyers and the pause of its sales.
+/// @title Keeps what the hand-over of a series needs: its hosts and their marks, its bastion, its buyers and its pause.
 /// @notice All of it belongs to the lot's present operator. Runs as a linked library, on the market's own book.
 library Hosts {
     uint256 private constant MAX_ENDPOINT_BYTE_COUNT = 255;
@@ -56,6 +57,32 @@ library Hosts {
         series.isPaused = false;
         emit IComputeMarket.SalesResumed(seriesId);
         Prices.refresh(book, series, seriesId);
+    }
+
+    /// @notice See `ComputeMarket.markDevices`.
+    function markDevices(
+        Book storage book,
+        uint256 seriesId,
+        uint256 firstDeviceIndex,
+        uint256 gpuCount,
+        bool isOutOfService
+    ) external {
+        Series storage series = _operated(book, seriesId);
+        series.requireGpus(gpuCount, 1, series.terms.gpuCount);
+        (uint256 firstIndex, uint256 hostGpuCount) = (series.terms.firstDeviceIndex, Math.max(series.hostGpuCount, 1));
+        uint256 untilIndex = firstIndex + series.terms.gpuCount;
+        require(
+            firstIndex <= firstDeviceIndex &&
+                firstDeviceIndex + gpuCount <= untilIndex &&
+                (firstDeviceIndex - firstIndex) % hostGpuCount == 0,
+            IComputeMarket.Compute_OtherDevices(firstIndex, untilIndex - 1, hostGpuCount)
+        );
+        for (uint256 i; i < gpuCount; ++i) {
+            uint256 place = firstDeviceIndex - firstIndex + i;
+            if (isOutOfService) series.marks[place >> 8] |= 1 << (place & 0xff);
+            else series.marks[place >> 8] &= ~(1 << (place & 0xff));
+        }
+        emit IComputeMarket.DevicesMarked(seriesId, firstDeviceIndex, gpuCount, isOutOfService);
     }
 
     /// @notice See `ComputeMarket.saleOf`.

@@ -246,6 +246,7 @@ interface IComputeMarket {
     event BuyersSet(uint256 indexed seriesId, address[] buyers, bool isListed);
     event SalesPaused(uint256 indexed seriesId, address by);
     event SalesResumed(uint256 indexed seriesId);
+    event DevicesMarked(uint256 indexed seriesId, uint256 firstDeviceIndex, uint256 gpuCount, bool isOutOfService);
     /// At the issue of a series, and on each change. While it is closed its price takes no step.
     event SaleRecorded(uint256 indexed seriesId, bool isOpen);
     event BondPosted(uint256 indexed seriesId, uint256 assets);
@@ -395,6 +396,9 @@ interface IComputeMarket {
     /// The right is of another series, or does not begin at `fromAt`.
     error Compute_NotFollowing(uint256 rightId, uint256 fromAt);
     error Compute_DevicesTaken(uint256 allocationId);
+    error Compute_OutOfService(uint256 allocationId);
+    /// The devices are not whole hosts of the series, which has those from the first to the last index.
+    error Compute_OtherDevices(uint256 firstDeviceIndex, uint256 lastDeviceIndex, uint256 hostGpuCount);
     error Compute_ReportNotFiled(uint256 epoch);
     error Compute_LeafNotIncluded(uint256 leafIndex);
     error Compute_NothingProven(uint256 allocationId, uint256 hourAt);

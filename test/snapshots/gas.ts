@@ -126,6 +126,7 @@ describe("gas of the hot paths", () => {
     await verb("stop, a host", alice.stop(1, false));
     await s.report();
     await verb("reprice", s.market.reprice(s.seriesId));
+    await verb("markDevices, a host", s.market.connect(s.operator).markDevices(s.seriesId, 8, 8, true));
   });
 
   it("Power", async () => {

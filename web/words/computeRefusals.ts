@@ -64,6 +64,10 @@ export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
   Compute_NotFollowing: (f) => `延長には、同じシリーズで ${f.time("fromAt")} に始まるGPU時間が必要です。`,
   Compute_DevicesTaken: (f) =>
     `割り当て ${f.text("allocationId")} のデバイスは終了後の使用が決まっています。最後の延長分を延長するか、別のデバイスに割り当ててください。`,
+  Compute_OutOfService: (f) =>
+    `割り当て ${f.text("allocationId")} のデバイスは使用停止中のため、延長できません。別のデバイスを利用してください。`,
+  Compute_OtherDevices: (f) =>
+    `このシリーズのデバイスは ${f.text("firstDeviceIndex")} から ${f.text("lastDeviceIndex")} までで、1ホストは ${f.text("hostGpuCount")} 基です。ホスト単位で指定してください。`,
   Compute_ReportNotFiled: (f) =>
     `エポック ${f.text("epoch")} のこのレポートはチェーン上にありません。スキップされたか、未報告の可能性があります。`,
   Compute_LeafNotIncluded: (f) =>

@@ -7,10 +7,10 @@ import { defineAction, type ActionContext, type Effect, type Field, type Input, 
 import { addressField, addressIn, optional, textField } from "../fields.ts";
 import { badValue, countField } from "../quantities.ts";
 import { handOverOf, headOf } from "./book.ts";
-import { ALLOCATION, SERIES } from "./fields.ts";
+import { ALLOCATION, gpusField, SERIES } from "./fields.ts";
 import { LABELS, marketPlan } from "./plan.ts";
 
-// What the seller of a hosted series does: it names its bastion and its buyers, pauses its sales and waives fees.
+// The seller of a hosted series names its bastion and its buyers, pauses its sales, marks devices and waives fees.
 
 const HOST_GPU_COUNT = 8n;
 const BUYERS = { en: "Only these buyers", ja: "購入できるアカウント" };
@@ -172,6 +172,58 @@ export const RESUME = salesAction(
   "sell the hours of a paused series again",
 );
 
+const MARK_FIELDS = {
+  series: SERIES,
+  firstDevice: countField(
+    { en: "First device", ja: "最初のデバイス" },
+    "index of the first device in the lot",
+    0,
+    2 ** 32 - 1,
+    "index",
+  ),
+  gpus: gpusField("number of GPUs; whole hosts in a hosted series"),
+};
+
+const STILL_FOR_SALE = {
+  en: "Marked devices stay for sale, and are given out when no others are free. Pause the series to prevent that.",
+  ja: "使用停止中のデバイスも販売され、ほかに空きがなければ割り当てられます。防ぐには販売を一時停止してください。",
+};
+
+function markAction(name: "mark" | "unmark", title: Field["label"], about: string) {
+  const isOutOfService = name === "mark";
+  return defineAction({
+    group: "compute",
+    name,
+    title,
+    about,
+    fields: MARK_FIELDS,
+    isRepeatable: true,
+    async plan(context, { series, firstDevice, gpus }): Promise<Plan> {
+      const market = await handOverOf(context);
+      return await marketPlan(context, title, {
+        calls: [await market.markDevices.populateTransaction(series.seriesId, firstDevice, gpus, isOutOfService)],
+        effects: [
+          { label: MARK_FIELDS.firstDevice.label, after: String(firstDevice) },
+          { label: LABELS.gpus, after: String(gpus) },
+        ],
+        warnings: isOutOfService ? [STILL_FOR_SALE] : [],
+        preview: { ...headOf(series), firstDevice, gpuCount: gpus, isOutOfService },
+      });
+    },
+  });
+}
+
+const MARK = markAction(
+  "mark",
+  { en: "Mark as out of service", ja: "デバイスを使用停止にする" },
+  "mark devices of your series as out of service, so that buyers get them last",
+);
+const UNMARK = markAction(
+  "unmark",
+  { en: "Put back in service", ja: "デバイスの使用を再開" },
+  "put marked devices of your series back in service",
+);
+
 export const WAIVE = defineAction({
   group: "compute",
   name: "waive",
@@ -193,4 +245,4 @@ export const WAIVE = defineAction({
     }),
 });
 
-export const HOSTING_ACTIONS = [BASTION, LIST_BUYERS, PAUSE, RESUME, WAIVE];
+export const HOSTING_ACTIONS = [BASTION, LIST_BUYERS, PAUSE, RESUME, MARK, UNMARK, WAIVE];

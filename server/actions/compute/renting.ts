@@ -177,6 +177,8 @@ async function extensibleOf(context: ActionContext, allocationId: bigint): Promi
     allocation.deviceIndexes?.some((device) => deviceIndexes.includes(device)),
   );
   demand(!isTaken, "Compute_DevicesTaken", { allocationId });
+  const isMarked = deviceIndexes.some((device) => last.series.markedIndexes?.has(device));
+  demand(!isMarked, "Compute_OutOfService", { allocationId });
   return last;
 }
 

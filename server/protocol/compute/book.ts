@@ -43,6 +43,8 @@ export interface Series {
   readonly stopped: Map<bigint, Allocation>;
   hosting?: Hosting;
   isPaused: boolean;
+  /** The devices that are out of service. */
+  markedIndexes?: Set<bigint>;
   /** Whether its price takes steps. Undefined in older markets, which know neither that nor stops and proofs. */
   isRecordedOpen?: boolean;
 }
@@ -185,6 +187,10 @@ export function openBook(): Book {
     } else if (name === "BuyersSet") {
       const buyers = seriesOf(args.seriesId).hosting!.buyers!;
       for (const buyer of args.buyers) buyers[args.isListed ? "add" : "delete"](buyer);
+    } else if (name === "DevicesMarked") {
+      const marked = (seriesOf(args.seriesId).markedIndexes ??= new Set());
+      for (let i = 0n; i < args.gpuCount; i++)
+        marked[args.isOutOfService ? "add" : "delete"](args.firstDeviceIndex + i);
     } else if (name === "SalesPaused" || name === "SalesResumed") {
       seriesOf(args.seriesId).isPaused = name === "SalesPaused";
     } else if (name === "SaleRecorded") seriesOf(args.seriesId).isRecordedOpen = args.isOpen;

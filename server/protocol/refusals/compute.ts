@@ -69,6 +69,10 @@ export const COMPUTE_REFUSALS: Sentences = {
   Compute_NotFollowing: (f) => `An extension needs a right of the same series that begins at ${f.time("fromAt")}.`,
   Compute_DevicesTaken: (f) =>
     `The devices of allocation ${f.text("allocationId")} are taken after its end. Extend its last extension, or allocate the right to other devices.`,
+  Compute_OutOfService: (f) =>
+    `The devices of allocation ${f.text("allocationId")} are marked as out of service, so it cannot be extended. Rent other devices, or allocate your right to them.`,
+  Compute_OtherDevices: (f) =>
+    `The series has the devices ${f.text("firstDeviceIndex")} to ${f.text("lastDeviceIndex")}, in hosts of ${f.text("hostGpuCount")}. Name whole hosts among them.`,
   Compute_ReportNotFiled: (f) =>
     `The chain has no such report of epoch ${f.text("epoch")}. The hour may be skipped, or not reported yet.`,
   Compute_LeafNotIncluded: (f) =>

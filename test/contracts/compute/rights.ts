@@ -159,7 +159,9 @@ describe("ComputeMarket: rights", () => {
     await s.registry.connect(s.sponsor).registerLot(1, id(MODEL), 5_000, USD, 1, id("large"));
     await s.registry.attest(3, 2, 2n ** 40n, id("report"));
     await s.refuses(s.issue({ lotId: 3n, gpuCount: 4_097 }), "BadDevices");
-    const largeId = await s.buy(s.bob, await s.issue({ lotId: 3n, gpuCount: 4_096 }), 0, 1, 4_096);
-    expect(new Set(await devicesOf(bob.allocate(largeId, 4_096, ""))).size).to.equal(4_096);
+    const largeSeriesId = await s.issue({ lotId: 3n, gpuCount: 4_096 });
+    await s.seller.markDevices(largeSeriesId, 0, 1, true); // all devices are then gone through twice
+    const largeId = await s.buy(s.bob, largeSeriesId, 0, 1, 4_096);
+    expect(await devicesOf(bob.allocate(largeId, 4_096, ""))).to.deep.equal([...Array(4_096).keys()]);
   });
 });

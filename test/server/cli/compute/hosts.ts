@@ -115,6 +115,19 @@ describe("rackbond compute, with hosts", () => {
     expect(await run("extend --allocation 1 --hours 1", s.alice)).to.contain("Compute_TooLate");
   });
 
+  it("buys no extension of a host while it is marked as out of service", async () => {
+    await allocate(2);
+    const mark = (verb: string, first = 0) =>
+      run(`${verb} --series ${seriesId} --first-device ${first} --gpus 4`, s.cast.operator);
+    expect(await mark("mark", 1)).to.contain("Name whole hosts");
+    await mark("mark");
+    const blockNumber = await s.provider.getBlockNumber();
+    expect(await run("extend --allocation 1 --hours 1", s.alice)).to.contain("Compute_OutOfService");
+    expect(await s.provider.getBlockNumber()).to.equal(blockNumber);
+    await mark("unmark");
+    expect(await run("extend --allocation 1 --hours 1", s.alice)).to.contain("allocation: 2\n");
+  });
+
   it("shows a stopped allocation until its earlier hours are refunded", async () => {
     await allocate(12);
     await s.report(2, outage(FREE, { 1: 2n }));
