@@ -39,6 +39,7 @@ export async function refinance(stage: Stage, scenario: Scenario, month: number)
   }
   const sponsor = as(parties.sponsor).facility(facility);
   await chain.send(() => sponsor.startFunding());
+  await chain.send(() => as(parties.operator).facility(stage.facility).allowSuccessor(facility));
   await chain.send(() => sponsor.refinance(stage.facility, drawsOf(deal, raised)));
   await chain.send(() => sponsor.startPerforming());
   return [`a new facility at ${wanted.couponBps / 100} % raises $${centsOf(raised)} and redeems this one`];

@@ -160,12 +160,10 @@ library Sales {
         return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, _setOffAssets(book));
     }
 
-    /// @dev The most that the classes keep of a sale: what they lack beyond the money that can only repay them. That is
-    /// the reserve and the principal account, and all cash in enforcement or once the senior classes are repaid.
+    /// @dev The most that the classes keep of a sale. In enforcement all cash repays them, so all of it is set off.
     function _lackingAssets(Book storage book) private view returns (uint256) {
-        bool isAllCash = book.state == State.Enforcement || book.seniorOwedAssets() == 0;
-        uint256 heldAssets = isAllCash ? book.allCashAssets() : book.capitalAssets();
-        return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, heldAssets);
+        if (book.state != State.Enforcement) return _claimAssets(book);
+        return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, book.allCashAssets());
     }
 
     /// @dev The rent that a lot's listed lease holds for the lot's buyer: its escrow, or the base rent of the periods

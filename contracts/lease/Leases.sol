@@ -398,7 +398,9 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         require(msg.sender == l.status.payee, Lease_NotPayee(leaseId, msg.sender));
         address purchaser = purchaserOf(leaseId);
         require(purchaser != address(0), Lease_NotBought(leaseId));
-        LeaseEnds.checkPassed(l.terms.lotId, leaseId, purchaser, registry);
+        // A lease that the purchaser has replaced by one of its own has no claim on the lot, wherever that is now.
+        LotId lotId = l.terms.lotId;
+        if (leaseOf[lotId] == leaseId) LeaseEnds.checkPassed(lotId, leaseId, purchaser, registry);
         _handOver(leaseId);
     }
 

@@ -9,6 +9,7 @@ import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
 import {IShareExchange, Order} from "../exchange/IShareExchange.sol";
 import {State} from "../facility/IFacility.sol";
+import {requireUnpaid} from "../paidPerShare.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, mulDivDown, mulDivUp} from "../units.sol";
 import {ClassValue, IValuation} from "../valuation/IValuation.sol";
@@ -234,12 +235,14 @@ library Holdings {
         Portfolio storage portfolio,
         Places calldata places,
         address token,
-        uint256 maxAssets
+        uint256 maxAssets,
+        uint256 maxPaidRay
     ) external returns (uint256 assets) {
         Holding storage holding = portfolio.holdings[token];
         // Money that already waits for the facility is the vault's. `sync` refuses if it finds none.
         IHeldFacility(holding.facility).collect();
         LowLevelCall.callNoReturn(holding.facility, abi.encodeCall(IHeldFacility.sync, ()));
+        requireUnpaid(token, maxPaidRay);
         assets = offeredAssets(portfolio, places.valuation, token);
         require(assets <= maxAssets, IVaultHoldings.Vault_PriceAbove(token, assets, maxAssets));
         uint256 shares = _held(token); // gifts too, so that the buyer gets the vault's seat in a full register

@@ -251,9 +251,14 @@ contract IncomeVault is
 
     /// @notice Sells the caller all shares of a class that `closeClass` has offered, for `offeredAssets`. Anyone who
     /// may hold the class may call it. What the class has paid until now stays with the vault.
-    function buyClaim(address classToken, uint256 maxAssets) external nonReentrant returns (uint256 assets) {
+    /// @param maxPaidRay the most principal and income that the class may have paid per share; the maximum for no limit
+    function buyClaim(
+        address classToken,
+        uint256 maxAssets,
+        uint256 maxPaidRay
+    ) external nonReentrant returns (uint256 assets) {
         _startMoving(_worth(false));
-        assets = _book(_portfolio.sellClaim(_places(0), classToken, maxAssets));
+        assets = _book(_portfolio.sellClaim(_places(0), classToken, maxAssets, maxPaidRay));
     }
 
     /// @notice Takes back the money that was subscribed in a failed raise. Anyone may call it.

@@ -94,13 +94,10 @@ function debtOf(facility: Facility, nowAt: bigint): bigint {
   return sum(seniors) + sum(fees);
 }
 
-/** The most that a facility with terms keeps of a sale: what the classes lack beyond money that can only repay them. */
+/** The most that a facility with terms keeps of a sale. In enforcement all cash is set off. */
 export function lackingAssets(facility: Facility, nowAt: bigint, around: Surroundings = {}): bigint {
-  const held =
-    facility.state === "Enforcement" || areSeniorsWhole(facility)
-      ? allCashAssets(facility, around)
-      : reserveAndPrices(facility, around) + moneyOf(facility.receipts, "found");
-  return minus(debtOf(facility, nowAt) + residualOf(facility).outstandingAssets, held);
+  if (facility.state !== "Enforcement") return claimAssets(facility, nowAt, around);
+  return minus(debtOf(facility, nowAt) + residualOf(facility).outstandingAssets, allCashAssets(facility, around));
 }
 
 /** The most that the classes can claim of a lot's value. */

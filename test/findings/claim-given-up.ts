@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { MaxUint256 } from "ethers";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { A, DAY, UNIT } from "../contracts/capital-stage.ts";
 
@@ -63,20 +64,25 @@ describe("Findings: the vault's claim on a closed facility", () => {
   });
 
   it("keeps the money that waits in the facility when somebody buys it", async () => {
-    const { vault, asset, dave, token, deal2, networkHelpers } = await closedWithLoss();
+    const { vault, markets, asset, dave, token, deal2, networkHelpers } = await closedWithLoss();
     const claim = await vault.shortAssets();
     await vault.closeClass(token);
     await networkHelpers.time.increase(20 * DAY);
     await asset.mint(deal2.facility, await deal2.facility.seniorLossAssets());
     await asset.connect(dave).approve(vault, claim);
-    await vault.connect(dave).buyClaim(token, claim);
+    const seenRay = (await token.principalPerShareRay()) + (await token.interestPerShareRay());
+    await expect(vault.connect(dave).buyClaim(token, claim, seenRay)).to.be.revertedWithCustomError(
+      markets,
+      "Shares_PaidSince",
+    );
+    await vault.connect(dave).buyClaim(token, claim, MaxUint256);
     expect(await token.claimableAssets(vault)).to.be.closeTo(claim, UNIT);
   });
 
   it("is sold to anyone at a falling price, which the holders get in its place", async () => {
     const { vault, asset, dave, mallory, token, cover, networkHelpers } = await closedWithLoss();
     const buyer = vault.connect(dave);
-    await expect(buyer.buyClaim(token, 0)).to.be.revertedWithCustomError(vault, "Vault_NotOffered");
+    await expect(buyer.buyClaim(token, 0, MaxUint256)).to.be.revertedWithCustomError(vault, "Vault_NotOffered");
     const [claim, shares, cash] = [await vault.shortAssets(), 150_000n * UNIT, await vault.cashAssets()];
     await expect(vault.closeClass(token)).to.emit(vault, "ClaimOffered").withArgs(token, shares, claim);
     const offeredAt = await networkHelpers.time.latest();
@@ -84,17 +90,19 @@ describe("Findings: the vault's claim on a closed facility", () => {
     await expect(vault.closeClass(token)).to.be.revertedWithCustomError(vault, "Vault_StillHeld");
     await asset.mint(mallory, claim);
     for (const who of [dave, mallory]) await asset.connect(who).approve(vault, claim);
-    await expect(vault.connect(mallory).buyClaim(token, claim)).to.be.revertedWithCustomError(
+    await expect(vault.connect(mallory).buyClaim(token, claim, MaxUint256)).to.be.revertedWithCustomError(
       token,
       "ERC7943CannotReceive",
     );
     const half = (claim + 1n) / 2n;
-    await expect(buyer.buyClaim(token, half)).to.be.revertedWithCustomError(vault, "Vault_PriceAbove");
+    await expect(buyer.buyClaim(token, half, MaxUint256)).to.be.revertedWithCustomError(vault, "Vault_PriceAbove");
 
     await networkHelpers.time.setNextBlockTimestamp(offeredAt + 15 * DAY);
-    await expect(buyer.buyClaim(token, half)).to.emit(vault, "ClassSold").withArgs(token, shares, half);
+    await expect(buyer.buyClaim(token, half, MaxUint256))
+      .to.emit(vault, "ClassSold")
+      .withArgs(token, shares, half);
     expect([await vault.cashAssets(), await token.balanceOf(vault)]).to.deep.equal([cash + half, 0n]);
-    await expect(buyer.buyClaim(token, half)).to.be.revertedWithCustomError(vault, "Vault_NotOffered");
+    await expect(buyer.buyClaim(token, half, MaxUint256)).to.be.revertedWithCustomError(vault, "Vault_NotOffered");
     await cover();
     expect(await token.claimableAssets(vault)).to.equal(0n);
     await expect(vault.closeClass(token)).to.emit(vault, "ClassClosed");

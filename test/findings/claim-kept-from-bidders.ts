@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { MaxUint256 } from "ethers";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { A, DAY, UNIT } from "../contracts/capital-stage.ts";
 import { US } from "../contracts/facility-world.ts";
@@ -20,7 +21,7 @@ describe("Findings: the vault's offered claim in a full register", () => {
     await facility.connect(w.dave).buy(3, 250_000n * UNIT);
     await facility.close();
     await w.vault.closeClass(token);
-    const bid = () => w.vault.connect(w.dave).buyClaim.staticCall(token, 50_000n * UNIT);
+    const bid = () => w.vault.connect(w.dave).buyClaim.staticCall(token, 50_000n * UNIT, MaxUint256);
     expect(await bid()).to.be.above(0n);
     await token.connect(w.alice).transfer(w.vault, 1);
     expect(await bid()).to.be.above(0n);

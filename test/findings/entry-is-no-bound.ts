@@ -110,7 +110,7 @@ describe("Findings: an entry value that was taken for a bound", () => {
     await expect(vault.connect(erin).deposit(UNIT, erin)).to.be.revertedWithCustomError(vault, "Vault_SeniorsShort");
     await vault.closeClass(tokens[A]!);
     await networkHelpers.time.increase(30 * DAY);
-    await vault.connect(bob).buyClaim(tokens[A]!, 0);
+    await vault.connect(bob).buyClaim(tokens[A]!, 0, MaxUint256);
     await w.fixYesterday(200);
     await w.report();
     await w.valuation.appraise(w.deal1.facility, [1n, 2n]);

@@ -15,7 +15,7 @@ async function stage() {
   const spoil = async () => {
     const now = await time.latest();
     const leaseId = await w.openLease(3n, w.mallory, {
-      startAt: BigInt(now - (now % DAY) + DAY),
+      startAt: now - (now % DAY) + DAY,
       periodCount: 1,
       salt: toBeHex(++salt, 32),
       exit: {

@@ -261,8 +261,8 @@ contract LeasesPlayer {
         uint256 feeAssets = _openFeeAssets(leaseId);
         vm.prank(address(_wallet));
         leases.terminate(leaseId);
-        _bookFees(leaseId, feeAssets);
-        revert Cost(_costAssets(leaseId));
+        uint256 paidFeeAssets = _bookFees(leaseId, feeAssets);
+        revert Cost(_costAssets(leaseId) - paidFeeAssets);
     }
 
     /// @dev The leases call this on the holder of a lien.

@@ -145,6 +145,7 @@ contract VaultPlayer {
 
     /// @dev All requests in a batch get equal parts, and none gets more than its shares were worth.
     function fulfil() external step(4 * WAD) {
+        vm.warp(block.timestamp + 1 hours); // each request waits so long
         _takeSteps();
         Seen memory old = seen();
         (uint256 oldestId, ) = vault.batchIds();
