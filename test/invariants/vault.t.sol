@@ -536,6 +536,7 @@ contract VaultInvariants {
         if (verb == 0 || verb == 20) _player.deposit(who, amount);
         if (verb == 1 || verb == 21) _player.mint(who, amount);
         if (verb == 2) _player.transfer(who, other, amount);
+        if (verb == 3 || verb == 22) _invest(place);
         if (verb == 3 || verb == 22) _player.request(who, amount);
         if (verb == 4 || verb == 23) _player.fulfil();
         if (verb == 5) _player.redeem(who, amount);
@@ -543,7 +544,7 @@ contract VaultInvariants {
         if (verb == 7 && flag) _player.cancel(who, more % 2 == 0);
         if (verb == 8) _player.roundTrip(who, uint16(amount), other);
         if (verb == 9 || verb == 10) _player.buy(place, amount);
-        if (verb == 11) _player.subscribe(place, amount);
+        if (verb == 11 || (verb == 7 && !flag)) _player.subscribe(place, amount);
         if (verb == 12) _player.sell(place, amount);
         if (verb == 13) _player.claimIncome(place);
         if (verb == 14 && more % 16 == 0) _player.refund(place);
@@ -553,6 +554,14 @@ contract VaultInvariants {
         if (verb == 18) _player.donate(place, uint32(amount), uint32(more));
         if (verb == 19 && place < 32) _player.pause(flag && other < 64);
         if (verb == 19 && place >= 32) flag ? _player.frozen(who) : _player.hostile(who, other, amount);
+    }
+
+    /// @dev Spends most of the cash, so that the next request can be filled only in part.
+    function _invest(uint8 place) private {
+        for (uint256 i; i < 6; ++i) {
+            uint256 assets = _vault.cashAssets() / 2;
+            _player.buy(place, uint64(assets < 9e10 ? assets : 9e10));
+        }
     }
 
     function _expect(string memory verb, bytes4 selector, uint256 least) private view {
