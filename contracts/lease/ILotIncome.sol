@@ -66,8 +66,8 @@ interface ILotHours {
     /// beyond `fromAt`.
     function requireLettable(LotId lotId, uint256 fromAt, uint256 untilAt) external view;
 
-    /// @notice The most that GPU time of the lot earns as rent: twice the mean index of the week before a time's day. Any
-    /// sum if that week has no index.
+    /// @notice The most that GPU time of the lot earns as rent: twice the mean index of the week before a time's day.
+    /// Any sum if that week has no index.
     function rentLimitAssets(LotId lotId, uint256 gpuSec, uint256 timeAt) external view returns (uint256);
 
     /// @notice The number of the lot's GPUs that are sold for an hour whose day is not settled yet.
