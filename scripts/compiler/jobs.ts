@@ -7,7 +7,7 @@ import type { ConfigHooks } from "hardhat/types/hooks";
  * The same overrides, with one object for equal settings: Hardhat joins the jobs that share it. A file that is compiled
  * through the intermediate language stays alone, because there the other files of a job can change its code.
  */
-function shared(overrides: Record<string, SolidityCompilerConfig>): Record<string, SolidityCompilerConfig> {
+export function shared(overrides: Record<string, SolidityCompilerConfig>): Record<string, SolidityCompilerConfig> {
   const firsts = new Map<string, SolidityCompilerConfig>();
   const firstLike = (config: SolidityCompilerConfig) => {
     if ((config.settings as { viaIR?: boolean }).viaIR === true) return config;

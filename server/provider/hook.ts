@@ -37,7 +37,11 @@ export function hookOf(command: readonly string[], signal: AbortSignal): Hook {
       if (login === undefined) throw new Error("open printed no ticket with a valid address, user and hostKey");
       return login;
     },
-    close: async (host, keep) => void (await call("close", host, { keep })),
-    wipe: async (host, keep) => void (await call("wipe", host, { keep })),
+    async close(host, keep) {
+      await call("close", host, { keep });
+    },
+    async wipe(host, keep) {
+      await call("wipe", host, { keep });
+    },
   };
 }

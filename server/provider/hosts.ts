@@ -175,6 +175,8 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
       const state = states.get(name);
       return state?.tenancy === tenancy && state.ticket === undefined && state.fault !== undefined;
     },
-    settled: async () => void (await Promise.all(calls.values())),
+    async settled() {
+      await Promise.all(calls.values());
+    },
   };
 }

@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { config } from "hardhat";
 import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
 import { compile } from "../../scripts/compiler/hooks.ts";
+import { shared } from "../../scripts/compiler/jobs.ts";
 import { compileOwn } from "../../scripts/compiler/ownCode.ts";
 
 const HEAD = "// SPDX-License-Identifier: MIT\npragma solidity 0.8.37;\n";
@@ -29,9 +30,10 @@ describe("the jobs of the compiler", () => {
   });
 
   it("stay apart for files that go through the intermediate language", () => {
-    const telemetry = overrides["contracts/telemetry/Telemetry.sol"];
-    expect(telemetry).to.deep.equal(overrides["contracts/valuation/Valuation.sol"]);
-    expect(telemetry).not.to.equal(overrides["contracts/valuation/Valuation.sol"]);
+    const telemetry = overrides["contracts/telemetry/Telemetry.sol"]!;
+    const jobs = shared({ "A.sol": telemetry, "B.sol": structuredClone(telemetry) });
+    expect(jobs["A.sol"]).to.deep.equal(jobs["B.sol"]);
+    expect(jobs["A.sol"]).not.to.equal(jobs["B.sol"]);
   });
 });
 

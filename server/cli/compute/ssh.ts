@@ -44,7 +44,8 @@ export async function ssh(
   const identityOf = await openIdentities(options);
   const read = followBook(provider, deployment, 1);
   const untilMs = performance.now() + Number(input.wait) * 1_000;
-  for (; ; await sleep(RETRY_MS)) {
+  for (let isFirst = true; ; isFirst = false) {
+    if (!isFirst) await sleep(RETRY_MS);
     const market = await read();
     if (market === undefined) {
       if (performance.now() < untilMs) continue;

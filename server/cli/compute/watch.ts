@@ -197,7 +197,8 @@ export async function watch(
     return watchedIn(market).length;
   };
 
-  for (let isFirst = true; ; await sleep(Number(input.every) * 1_000)) {
+  for (let isFirst = true, waitMs = 0; ; waitMs = Number(input.every) * 1_000) {
+    await sleep(waitMs);
     const market = await read().catch((error: unknown) => {
       if (isFirst) throw error;
       process.stderr.write(plainLines([`the chain is not read, and is asked again: ${messageOf(error)}`]));

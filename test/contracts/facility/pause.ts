@@ -46,6 +46,7 @@ function callsOf(w: EnforcementWorld): Record<string, Call> {
     buy: [alice, [LOT_1, 10n ** 30n]],
     buyLet: [alice, [LOT_1, 10n ** 30n]],
     redeem: [sponsor, [[LOT_1, LOT_2], 1]],
+    allowSuccessor: [sponsor, [mallory]],
     close: [mallory, []],
     declareRelated: [mallory, [1]],
   };

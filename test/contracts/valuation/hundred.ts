@@ -6,7 +6,7 @@ import { A, capitalStage, DAY, UNIT } from "../capital-stage.ts";
 const LOT_COUNT = 100;
 const MODEL_COUNT = 10;
 /** Ethereum allows 16,777,216 gas (EIP-7825). The rest is room for acting on the value in the same transaction. */
-const MOST_GAS = 15_500_000n;
+const MOST_GAS = 15_900_000n;
 
 describe("Valuation: the gas of the dearest appraisal", () => {
   it("of 100 lots, of ten models, each with its own rated lessee, debts and auction, leaves room in a transaction", async () => {

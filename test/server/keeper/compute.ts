@@ -92,7 +92,9 @@ describe("the keeper in the compute market", function () {
     const seriesId = await s.issue();
     await send(s.marketOf(s.bob).placeOrder(order(seriesId), ""));
     await s.reach(hour(0) - 60);
-    await send(s.marketOf(s.cast.operator).setFloor(seriesId, { minAssets: USD, centsPerMWh: Array(24).fill(0) }));
+    await send(
+      s.marketOf(s.cast.operator).setFloor(seriesId, { minAssets: USD, centsPerMWh: Array<number>(24).fill(0) }),
+    );
     const turn = s.keeper();
     const waiting = await turn(hour(0));
     expect(waiting.did).to.deep.equal([]);

@@ -24,8 +24,11 @@ const DAY_AT = START_AT - 24 * HOUR_SEC;
 
 /** Waits until something is so. */
 export async function until(what: string, isSo: () => boolean | Promise<boolean>, told = () => ""): Promise<void> {
-  for (const endMs = Date.now() + 60_000; !(await isSo()); await sleep(50))
+  const endMs = Date.now() + 60_000;
+  while (!(await isSo())) {
     if (Date.now() > endMs) throw new Error(`it did not come: ${what}\n${told()}`);
+    await sleep(50);
+  }
 }
 
 export async function startSeller() {
