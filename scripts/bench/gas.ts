@@ -56,6 +56,14 @@ export function snapshotRows(snapshot: Record<string, number>, transferGas: numb
       value: measured(`${YEAR}, 5 signatures, lots: 100`),
     }),
     rowOf({ name: "buying an hour", unit, target: 250_000, value: measured("ComputeMarket.buy, an hour") }),
+    // Leaving and proving are to cost no more than buying may.
+    rowOf({ name: "stopping a host", unit, target: 250_000, value: measured("ComputeMarket.stop, a host") }),
+    rowOf({
+      name: "proving a host's hour",
+      unit,
+      target: 250_000,
+      value: measured("ComputeMarket.prove, 8 leaves of a host"),
+    }),
     rowOf({
       name: "transferring a right",
       unit,
