@@ -11,6 +11,7 @@ import { followBook, type BookAt } from "../chain/computeBook.ts";
 import { isLocalChain } from "../chain/pace.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { firstDevicesOf } from "../protocol/compute/allocations.ts";
+import { rightOf } from "../protocol/compute/rights.ts";
 import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { HOUR_SEC } from "../protocol/units.ts";
@@ -136,12 +137,14 @@ export function startProvider(options: ProviderOptions): HostProvider {
   /** Why a buyer with a valid key is not on a host that was never opened for it. Its own wipe does not count. */
   const causeOf = (booking: Booking, nowAt: bigint): Cause | undefined => {
     if (booking.accessKey === undefined) return undefined;
+    // The earlier buyer may be this one's other account, and a waiver would free it from a forward sale.
+    const isAuctioned = rightOf(booking.allocation.rightId).priceAssets === 0n;
     const causes = firstDevicesOf(booking).flatMap((firstDevice): Cause[] => {
       const host = options.hosts.find((one) => one.firstDevice === firstDevice && isHostOf(one, booking));
       if (host === undefined) return booking.fromAt <= nowAt ? ["seller"] : [];
       if (tenants.get(host)?.bookings[0] !== booking || hosts.wasOpened(host, booking.tenancy)) return [];
       if (host.isClosed === true || hosts.refuses(host, booking.tenancy)) return ["seller"];
-      return lastUsers.get(host) === booking.allocation.user ? [] : ["earlierBuyer"];
+      return lastUsers.get(host) === booking.allocation.user || isAuctioned ? [] : ["earlierBuyer"];
     });
     return causes.includes("seller") ? "seller" : causes[0];
   };

@@ -54,8 +54,7 @@ export function withFailure(logins: Logins, fromAt: bigint, untilAt: bigint, gpu
  * so a seller cannot reset the count by letting the buyer in for a moment.
  */
 export function complaintOf({ hasLoggedIn, failedGpuSec }: Logins, placed: Placed): string | undefined {
-  const { allocation, series } = placed;
-  const hostGpuCount = series.hosting?.hostGpuCount ?? 1n;
+  const { allocation } = placed;
   const failures = Object.entries(failedGpuSec).map(([hourAt, gpuSec]) => [BigInt(hourAt), BigInt(gpuSec)] as const);
   if (!hasLoggedIn && allocation.previousId === undefined) {
     const waitedGpuSec = failures.reduce((sum, [, gpuSec]) => sum + gpuSec, 0n);
@@ -65,7 +64,7 @@ export function complaintOf({ hasLoggedIn, failedGpuSec }: Logins, placed: Place
     const provenGpuSec = allocation.provenGpuSec?.get(hourAt) ?? 0n;
     return gpuSec > provenGpuSec ? sum + gpuSec - provenGpuSec : sum;
   }, 0n);
-  return unpaidGpuSec >= LATER_PATIENCE_SEC * hostGpuCount
+  return unpaidGpuSec >= LATER_PATIENCE_SEC * allocation.gpuCount
     ? "two hours of failed logins that no proof refunds"
     : undefined;
 }

@@ -209,6 +209,13 @@ describe("the rules of the hand-over", () => {
       expect(complaintOf(failed(true, 2n * HOUR), proven(2n * HOUR))).to.contain("two hours");
     });
 
+    it("waits two hours for an allocation of many hosts too", () => {
+      const many = placed({ gpuCount: 128n });
+      const after = (sec: bigint) => withFailure({ hasLoggedIn: true, failedGpuSec: {} }, 0n, sec, 128n);
+      expect(complaintOf(after(2n * HOUR - 1n), many)).to.equal(undefined);
+      expect(complaintOf(after(2n * HOUR), many)).to.contain("two hours");
+    });
+
     it("is not stopped by a program if that would end an auction's right", () => {
       const all = [placed(), placed({ rightId: 1n << 72n }), placed({ nextId: 2n }, { rightId: 1n << 72n })];
       expect(all.map(isAuctioned)).to.deep.equal([false, true, true]);
