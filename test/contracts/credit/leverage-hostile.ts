@@ -246,11 +246,15 @@ describe("Leverage with hostile parties and tokens", () => {
     });
   });
 
-  it("there is nothing to own, set or initialise; only two verbs change anything", async () => {
+  it("there is nothing to own, set or initialise; only its three verbs change anything", async () => {
     const verbs = s.leverage.interface.fragments.filter(
       (fragment) => ethers.FunctionFragment.isFragment(fragment) && !fragment.constant,
     );
-    expect(verbs.map((fragment) => (fragment as { name?: string }).name)).to.deep.equal(["deleverage", "leverage"]);
+    expect(verbs.map((fragment) => (fragment as { name?: string }).name)).to.deep.equal([
+      "deleverage",
+      "leverage",
+      "leverageBound",
+    ]);
     await networkHelpers.time.increase(DAY);
     await s.up();
     await s.down();
