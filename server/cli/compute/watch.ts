@@ -15,7 +15,7 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
 import { reach, stemOf } from "./connection.ts";
-import { folderOf, openIdentities, type KeyOptions } from "./identities.ts";
+import { folderOf, identityIn, openIdentities, type KeyOptions } from "./identities.ts";
 import { complaintOf, isAuctioned, noteLogin, readLogins, withFailure, writeLogins } from "./logins.ts";
 
 // `compute watch`: stands in for a buyer. It holds a connection to each host, proves missing hours, and leaves a seller
@@ -126,6 +126,11 @@ export async function watch(
       return false;
     }
     const gpuCount = await tryLogins(placed, identityFile);
+    const ownFault = gpuCount === 0n ? undefined : await identityIn(identityFile).then(() => undefined, messageOf);
+    if (ownFault !== undefined) {
+      say("key", allocationId, `ALERT: its logins are not watched, because ${ownFault}`);
+      return false;
+    }
     checkedAt.set(allocationId, nowAt);
     if (gpuCount === 0n) return false;
     const stem = stemOf(folder, deployment, allocationId);
