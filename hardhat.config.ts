@@ -19,7 +19,7 @@ const lighter = { ...solc, settings: { ...solc.settings, optimizer: { enabled: t
 const cheap = { ...solc, settings: { ...solc.settings, viaIR: true } };
 // The leases fit by that way only.
 const slim = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 20 } } };
-const lean = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 700 } } };
+const lean = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 200 } } };
 const trim = { ...solc, settings: { ...cheap.settings, optimizer: { enabled: true, runs: 2500 } } };
 const contracts = {
   compilers: [solc],

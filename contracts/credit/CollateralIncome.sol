@@ -31,6 +31,9 @@ interface ICollateralIncome {
     function canSend(address account) external view returns (bool);
     function getFrozenTokens(address account) external view returns (uint256 amount);
 
+    /// @notice ERC-7943: do its rules, the limit of holders too, allow this transfer? A token may lack this function.
+    function canTransfer(address from, address to, uint256 amount) external view returns (bool);
+
     /// @notice Keeps a seat in the register for `account`; false if there is none. A token may lack this function.
     function keepSeat(address account) external returns (bool);
 
@@ -91,6 +94,13 @@ library CollateralIncome {
     function successorOf(address token, address lost) internal view returns (address) {
         (bool answered, bytes32 word) = _ask(token, abi.encodeCall(ICollateralIncome.successorOf, (lost)));
         return answered ? address(uint160(uint256(word))) : address(0);
+    }
+
+    /// @dev Whether the token says that it would refuse to send shares from this contract to an account.
+    function refuses(address token, address to, uint256 shares) internal view returns (bool) {
+        bytes memory question = abi.encodeCall(ICollateralIncome.canTransfer, (address(this), to, shares));
+        (bool answered, bytes32 word) = _ask(token, question);
+        return answered && word == 0;
     }
 
     /// @dev Keeps a seat for the owner of posted shares. False only if the token says that its register is full.

@@ -135,7 +135,8 @@ interface IMarkets {
         bytes calldata data
     ) external returns (uint256, uint256);
 
-    /// @notice Like `liquidate`, with the caller's own limit in place of the exit price.
+    /// @notice Like `liquidate`, with the caller's own limit in place of the exit price. If the class's register has no
+    /// seat for the caller, the shares stay in the market as its collateral (`SupplyCollateral`).
     /// @param maxPriceScaled the most to pay for a share, with the bonus taken off, in the scale of the price source
     /// @param maxPaidRay the most principal and income that the class may have paid per share; the maximum for no limit
     function bid(

@@ -345,8 +345,12 @@ function utilizationWad(Market calldata market) pure returns (uint256) {
     return mulDivDown(market.totalBorrowAssets, WAD, market.totalSupplyAssets);
 }
 
-function toId(MarketParams memory params) pure returns (Id) {
-    return Id.wrap(keccak256(abi.encode(params)));
+/// @dev The five words in memory are already the struct's ABI encoding. Copying them would cost every verb gas.
+function toId(MarketParams memory params) pure returns (Id id) {
+    // solhint-disable-next-line no-inline-assembly
+    assembly ("memory-safe") {
+        id := keccak256(params, 160)
+    }
 }
 
 /// @dev Reverts unless the authorizer signed the authorization. A signature is valid once, until its deadline, in the

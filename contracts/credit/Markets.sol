@@ -92,6 +92,7 @@ import {
 /// - It is posted for the caller, or for an account that may receive it. A token with a gate is never lent.
 /// - Its owner keeps a seat in the class's register, so it can go back even if the class has reached its limit of
 ///   holders. Only an owner that may send it now can name another receiver, or borrow against it.
+/// - A bidder needs no seat: without one, its shares stay here as its collateral. So a full register shuts nobody out.
 /// - A lost wallet takes nothing out. The wallet that replaces it gets the position by `recover`.
 ///
 /// Roles
@@ -340,23 +341,20 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
         Id id = params.toId();
         Position storage held = _positions[id][onBehalf];
         Loan memory loan = held.load();
-        uint256 heldShares = loan.collateralShares;
+        bool isFirst = loan.collateralShares == 0;
         // A loan with collateral shows that the market exists and whether it pays income. This saves reading a slot.
-        if (heldShares == 0) {
+        if (isFirst) {
             uint256 lastUpdateAt;
             (lastUpdateAt, loan.paysIncome) = _ledgers[id].header();
             require(lastUpdateAt != 0, Market_Unknown(id));
         }
-        loan.post(id, onBehalf, collateralShares);
         if (loan.paysIncome) {
             bool mayHold =
-                (onBehalf == msg.sender || _share(params).canReceive(onBehalf)) &&
-                    (heldShares > 0 || CollateralIncome.keepSeat(params.collateralToken, onBehalf));
+                (onBehalf == msg.sender || _mayReceive(params, onBehalf)) &&
+                    (!isFirst || CollateralIncome.keepSeat(params.collateralToken, onBehalf));
             require(mayHold, Market_MayNotHold(id, onBehalf));
-            _moveIncome(params, id, onBehalf, heldShares, loan.collateralShares);
         }
-        held.store(loan);
-        emit SupplyCollateral(id, msg.sender, onBehalf, collateralShares);
+        _post(params, id, held, loan, onBehalf, collateralShares);
 
         IERC20(params.collateralToken).pullExact(msg.sender, collateralShares);
     }
@@ -618,6 +616,10 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
         return share.canSend(account) && share.getFrozenTokens(account) == 0;
     }
 
+    function _mayReceive(MarketParams memory params, address account) private view returns (bool) {
+        return _share(params).canReceive(account);
+    }
+
     function _share(MarketParams memory params) private pure returns (ICollateralIncome) {
         return ICollateralIncome(params.collateralToken);
     }
@@ -638,6 +640,22 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
     function _store(Id id, Ledger memory ledger, Position storage held, Loan memory loan) private {
         held.store(loan);
         _ledgers[id].store(ledger);
+    }
+
+    /// @dev Adds to an account's collateral, and stores its loan.
+    function _post(
+        MarketParams memory params,
+        Id id,
+        Position storage held,
+        Loan memory loan,
+        address account,
+        uint256 shares
+    ) private {
+        uint256 heldShares = loan.collateralShares;
+        loan.post(id, account, shares);
+        if (loan.paysIncome) _moveIncome(params, id, account, heldShares, loan.collateralShares);
+        held.store(loan);
+        emit SupplyCollateral(id, msg.sender, account, shares);
     }
 
     /// @dev A market's totals with the interest until now. The caller stores them.
@@ -694,8 +712,20 @@ contract Markets is IMarkets, AccessManaged, EIP712, ReentrancyGuardTransient {
         _store(id, ledger, held, loan);
 
         IERC20(params.loanToken).pullExact(msg.sender, result.repaidAssets);
-        IERC20(params.collateralToken).safeTransfer(msg.sender, result.seizedShares);
+        if (hasLimit && ledger.paysIncome() && _lacksSeat(params, result.seizedShares)) {
+            held = _positions[id][msg.sender];
+            loan = held.load();
+            loan.paysIncome = true;
+            _post(params, id, held, loan, msg.sender, result.seizedShares);
+        } else {
+            IERC20(params.collateralToken).safeTransfer(msg.sender, result.seizedShares);
+        }
         return (result.seizedShares, result.repaidAssets);
+    }
+
+    /// @dev Whether the caller may hold shares, and yet they cannot be sent to it.
+    function _lacksSeat(MarketParams memory params, uint256 shares) private view returns (bool) {
+        return CollateralIncome.refuses(params.collateralToken, msg.sender, shares) && _mayReceive(params, msg.sender);
     }
 
     // Income

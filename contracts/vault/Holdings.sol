@@ -245,7 +245,9 @@ library Holdings {
         requireUnpaid(token, maxPaidRay);
         assets = offeredAssets(portfolio, places.valuation, token);
         require(assets <= maxAssets, IVaultHoldings.Vault_PriceAbove(token, assets, maxAssets));
-        uint256 shares = _held(token); // gifts too, so that the buyer gets the vault's seat in a full register
+        // The vault leaves the register, whatever others have sent to it or posted for it. So every buyer has a seat.
+        LowLevelCall.callNoReturn(token, abi.encodeCall(IHeldClass.freeSeat, ()));
+        uint256 shares = _held(token);
         (holding.shares, portfolio.offeredAt[token]) = (0, 0);
         emit IVaultHoldings.ClassSold(token, shares, assets);
         if (assets > 0) places.asset.pullExact(msg.sender, assets);

@@ -11,6 +11,9 @@ interface IHeldClass {
     /// @notice Pays the caller's unclaimed income to `to`.
     function claim(address to) external returns (uint256 assets);
 
+    /// @notice Frees the seat that is kept for the caller in the register. Reverts if none is.
+    function freeSeat() external;
+
     /// @notice The wallet that replaces a lost one; zero if the wallet is not lost.
     function successorOf(address lost) external view returns (address);
 }

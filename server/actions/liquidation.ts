@@ -1,6 +1,7 @@
 import { isUnhealthy, rangeOf, saleOf, steppedPrice } from "../model/liquidation.ts";
 import { healthOf, owedAssets, PRICE_SCALE } from "../model/market.ts";
 import { isOlder } from "../older/marks.ts";
+import { answerOr } from "../protocol/contracts.ts";
 import { collateralPrices, flagOf, pricesFor } from "../protocol/financing/collateralSale.ts";
 import { demand } from "../protocol/refusal.ts";
 import type { Unit } from "../protocol/refusals/telling.ts";
@@ -11,7 +12,7 @@ import { addressField, amountField, optional, orAll } from "./fields.ts";
 import { change, price, time, type Figure } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
 import { MARGIN_PARTS, MARKET_FIELDS, MARKETS_NAME } from "./markets.ts";
-import { paidRayOf } from "./paidPerShare.ts";
+import { bidPaidRayOf } from "./paidPerShare.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 
 // What anyone may do about a loan that owes too much: flag it, lower its asked price, and bid for its collateral.
@@ -31,6 +32,10 @@ const WORDS = {
   aboveExit: {
     en: "You pay more than the exit price, which is what the shares count for today.",
     ja: "現在の評価であるエグジット価格より高い価格を支払います。",
+  },
+  noSeat: {
+    en: "The class has no room for another holder. Your shares stay in the market as your collateral, and earn their income there.",
+    ja: "このクラスは保有者数が上限に達しています。購入した持分はあなたの担保として市場に残り、収益はそこで受け取れます。",
   },
   incomeFirst: {
     en: "The income of the collateral repays the debt first. If that makes the loan healthy, you get and pay nothing.",
@@ -143,7 +148,7 @@ export const bidForCollateral = defineAction({
     const { contracts, account } = context;
     const { id, params } = market;
     demand(asked !== 0n, "Market_ZeroAmount", {});
-    const paidRay = await paidRayOf(context, params.collateralToken);
+    const paidRay = await bidPaidRayOf(context, params.collateralToken);
     const { totals, position, prices, cash, shares, sale } = await unhealthyLoan(context, market, borrower);
     const maxPrice = (limitPrice * PRICE_SCALE) / wholeOf(shares);
     demand(sale.paidPrice <= maxPrice, "Market_PriceAbove", {
@@ -167,6 +172,9 @@ export const bidForCollateral = defineAction({
     const gotShares =
       sale.paidPrice === 0n ? postedShares : min(askedShares, (openAssets * PRICE_SCALE) / sale.paidPrice);
     demandHeld(cash, paidAssets);
+    const token = contracts.classToken(params.collateralToken);
+    const isSent = await answerOr(token.canTransfer(contracts.markets, account, gotShares), true);
+    demand(isSent || (await token.canReceive(account)), "ERC7943CannotReceive", { account });
 
     // The market rounds a cost up twice, and the debt grows until the block of the bid.
     const mostAssets = min(costOf(maxPrice), debtAssets + debtAssets / MARGIN_PARTS) + 1n;
@@ -182,12 +190,13 @@ export const bidForCollateral = defineAction({
         { label: WORDS.paid, after: sharePrice(sale.paidPrice, cash, shares) },
         { label: WORDS.exit, after: sharePrice(prices.exitPrice, cash, shares) },
         walletEffect(cash, -paidAssets),
-        sharesEffect(shares, gotShares),
+        sharesEffect(shares, isSent ? gotShares : 0n),
         { label: WORDS.debt, ...change(debtAssets, -earnedAssets - paidAssets, cash) },
       ],
       warnings: [
         ...(sale.paidPrice > prices.exitPrice ? [WORDS.aboveExit] : []),
         ...(earnedAssets > 0n ? [WORDS.incomeFirst] : []),
+        ...(isSent ? [] : [WORDS.noSeat]),
       ],
       preview: { market: id, borrower, buyer: account, paidAssets, gotShares, paidScaled: sale.paidPrice },
     };

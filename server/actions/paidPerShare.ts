@@ -1,6 +1,7 @@
 import { MaxUint256 } from "ethers";
 
 import { answerOr } from "../protocol/contracts.ts";
+import { RAY } from "../protocol/units.ts";
 import type { ActionContext } from "./action.ts";
 
 /**
@@ -14,4 +15,13 @@ export async function paidRayOf({ contracts }: ActionContext, shareToken: string
     answerOr(token.interestPerShareRay(), undefined),
   ]);
   return repaidRay === undefined || incomeRay === undefined ? MaxUint256 : repaidRay + incomeRay;
+}
+
+/**
+ * The limit for a purchase at a falling price: a thousandth of par more than was paid. Anyone can make a closed facility
+ * pay one unit, and would shut an exact limit out until the price has fallen.
+ */
+export async function bidPaidRayOf(context: ActionContext, shareToken: string): Promise<bigint> {
+  const paidRay = await paidRayOf(context, shareToken);
+  return paidRay === MaxUint256 ? paidRay : paidRay + RAY / 1000n;
 }

@@ -60,6 +60,13 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["wait", "a month"],
     ["keep", 3],
   ],
+  "a full register keeps the buyer from bidding": [
+    ["post", "trader", "all"],
+    ["borrow", "trader", "all"],
+    ["fill the register"],
+    ["remove GPUs", 1, 8],
+    ["auditor visits"],
+  ],
   "a loan on a class that is worth nothing": [
     ["post", "trader", "all"],
     ["borrow", "trader", "all"],

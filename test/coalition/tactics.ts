@@ -61,7 +61,7 @@ class Planner {
       this.repeat(3, () => [this.move("wait", "a week")]),
       [this.move("wait", "a month")],
     ]);
-    const loans = [...this.borrow(), ...this.borrow()];
+    const loans = [...this.borrow(), ...this.borrow(), ...this.maybe(this.move("fill the register"))];
     const shown = [...lots.map((lotId) => this.move("observe", lotId)), this.move("appraise")];
     const bait = this.maybe(this.move("redeemer asks"));
     return [...loans, ...bait, ...harm, ...pause, ...shown, ...this.act(), ...this.press(), this.move("keep")];

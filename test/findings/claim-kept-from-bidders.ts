@@ -5,7 +5,7 @@ import { A, DAY, UNIT } from "../contracts/capital-stage.ts";
 import { US } from "../contracts/facility-world.ts";
 
 describe("Findings: the vault's offered claim in a full register", () => {
-  it("can be bought by an outsider although a holder sent the vault one unit", async () => {
+  it("can be bought by an outsider although a holder sent the vault one unit, or posted one for it", async () => {
     const w = await capitalFixture();
     const { facility, tokens } = w.deal2;
     const token = tokens[A]!;
@@ -24,6 +24,13 @@ describe("Findings: the vault's offered claim in a full register", () => {
     const bid = () => w.vault.connect(w.dave).buyClaim.staticCall(token, 50_000n * UNIT, MaxUint256);
     expect(await bid()).to.be.above(0n);
     await token.connect(w.alice).transfer(w.vault, 1);
+    expect(await bid()).to.be.above(0n);
+
+    const params = { ...w.senior.params, collateralToken: token };
+    await w.markets.createMarket(params);
+    await w.gate.ruleClass(token, { ...rules, maxHolderCount: (await token.holderCount()) + 1n });
+    await token.connect(w.alice).approve(w.markets, 1);
+    await w.markets.connect(w.alice).supplyCollateral(params, 1, w.vault, "0x");
     expect(await bid()).to.be.above(0n);
   });
 });

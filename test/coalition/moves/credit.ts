@@ -1,4 +1,5 @@
 import type { MarketPlace } from "../../contracts/capital-places.ts";
+import { US } from "../../contracts/facility-world.ts";
 import { flag, loansOf, sell } from "../actors/liquidator.ts";
 import type { Game } from "../game.ts";
 import { amount, amountOf, anyone, first, holder, kind, one } from "../move.ts";
@@ -94,6 +95,13 @@ export const CREDIT_MOVES = {
     if (isDone && to === "a friend" && !(await game.stage.gate.canSend(person)))
       throw new Violation(`shares of ${who} left to a friend while they were frozen`);
     return isDone;
+  }),
+  /** The group takes every free seat of the classes that are posted. A lower limit stands for its gifts of one unit. */
+  "fill the register": kind(0.5, [], async (game) => {
+    const { gate, places, tokens } = game.stage;
+    const rules = { homeCountry: US, homeLockUpSec: 0, abroadLockUpSec: 0, freeCategory: 0 };
+    for (const token of tokens.filter(({ target }) => places.some(({ params }) => params.collateralToken === target)))
+      await gate.ruleClass(token, { ...rules, maxHolderCount: await token.holderCount() });
   }),
   freeze: kind(1, [holder], (game, who) => game.stage.gate.freeze(game.person(who), true)),
   thaw: kind(3, [], (game) =>
