@@ -267,9 +267,9 @@ library LeaseEnds {
     }
 
     /// @dev Reverts if the price is below the lien holder's least price, if the holder is a contract that has one.
-    /// Returns whether the payee gets the price at once. It does if it is that holder, and the lease was made for it:
-    /// the lessee signed for it, or it is a facility that listed the lease. Anyone can complete a facility's hand-over.
-    /// Any other payee could keep both the price and the lot: an operator, a wallet, or a contract that got the lien.
+    /// Returns whether the payee gets the price at once. It does if it is a facility of the factory that holds the
+    /// lien, and that the lessee signed for or that listed the lease. Anyone can complete a facility's hand-over. Any
+    /// other payee could keep both the price and the lot, because an operator can give the lien to any contract.
     function _checkPrice(
         ILeases.Terms storage terms,
         address payee,
@@ -286,10 +286,8 @@ library LeaseEnds {
         if (!isDone || LowLevelCall.returnDataSize() < 32) return false;
         (uint256 assets, uint256 leastAssets) = (terms.exit.purchaseAssets, uint256(answer));
         require(assets >= leastAssets, ILeases.Lease_PriceTooLow(leaseId, assets, leastAssets));
-        if (payee != holder) return false;
-        if (payee == terms.payee) return true;
-        address factory = ILeases(address(this)).factory();
-        return isFacilityOf(factory, holder) && ILister(holder).listedLeaseOf(terms.lotId) == leaseId;
+        if (payee != holder || !isFacilityOf(ILeases(address(this)).factory(), holder)) return false;
+        return payee == terms.payee || ILister(holder).listedLeaseOf(terms.lotId) == leaseId;
     }
 
     /// @dev The damages of a default now: what the lessee's earliest notice would have left it to pay. That is the base
