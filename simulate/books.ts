@@ -91,9 +91,10 @@ export async function openBooks(stage: Stage): Promise<Books> {
     const rows: ClassPeriod[] = [];
     for (const [index, account] of accounts.entries()) {
       const { outstandingAssets } = await facility.classAt(index);
-      const paidAssets = paid.steps
+      const stepsAssets = paid.steps
         .filter(({ kind, subjectIndex }) => subjectIndex === index && OF_CLASSES.has(kind))
         .reduce((sum, step) => sum + BigInt(step.paid), 0n);
+      const paidAssets = stepsAssets - (account === accounts.at(-1) ? (paid.recourseAssets ?? 0n) : 0n);
       const loss = writtenOff.get(index) ?? 0n;
       const principal = account.outstanding - outstandingAssets - loss;
       const class_ = terms.classes[index]!;

@@ -16,6 +16,8 @@ export interface PaidDate {
   cashAssets: bigint;
   /** The part of that cash that the principal account paid. */
   principalAssets?: bigint;
+  /** The part of the Residual step that the operators of sold lots got. */
+  recourseAssets?: bigint;
   reserveBeforeAssets: bigint;
   /** The rent that belongs to this date. Rent that came early belongs to later dates. */
   rentAssets: bigint;
@@ -60,8 +62,8 @@ export function ledgerOf(stage: Stage): Ledger {
    */
   let rent = { openAssets: 0n, laterAssets: 0n };
   /** What the principal account paid on the current date, and what of it each class got ahead of its schedule. */
-  let used = { assets: 0n, refilledAssets: 0n, prepaid: new Map<number, bigint>() };
-  let [inAssets, claimedAssets, outAssets] = [0n, 0n, 0n];
+  let used = { assets: 0n, recourseAssets: 0n, refilledAssets: 0n, prepaid: new Map<number, bigint>() };
+  let [inAssets, claimedAssets, outAssets, repaidAssets] = [0n, 0n, 0n, 0n];
 
   const count = (log: Log) => {
     const parsed = TOKEN.parseLog(log);
@@ -85,10 +87,11 @@ export function ledgerOf(stage: Stage): Ledger {
     const reserveBeforeAssets = before.reserveAssets;
     before = { reserveAssets, trappedAssets };
     rent = { openAssets: rent.laterAssets, laterAssets: 0n };
-    const { assets: principalAssets, prepaid } = used;
-    used = { assets: 0n, refilledAssets: 0n, prepaid: new Map() };
+    const { assets: principalAssets, recourseAssets, prepaid } = used;
+    used = { assets: 0n, recourseAssets: 0n, refilledAssets: 0n, prepaid: new Map() };
     return {
       principalAssets,
+      recourseAssets,
       paymentIndex: Number(paymentIndex),
       dueAt: Number(dueAt),
       cashAssets,
@@ -153,6 +156,10 @@ export function ledgerOf(stage: Stage): Ledger {
         if (event.name === "PrincipalUsed") used.assets = args["priceAssets"]! + args["foundAssets"]!;
         if (event.name === "DeficiencyChanged") used.refilledAssets = args["refilledAssets"]!;
         if (event.name === "ClassPrepaid") used.prepaid.set(Number(args["classIndex"]), args["assets"]!);
+        if (event.name === "OperatorPaid") {
+          used.recourseAssets += args["assets"]!;
+          repaidAssets += args["assets"]!;
+        }
         if (event.name === "StepPaid") steps.push(event);
         if (event.name === "PaymentMade") {
           chapter.payments.push(payment(steps, event, cover));
@@ -196,7 +203,7 @@ export function ledgerOf(stage: Stage): Ledger {
         );
       }
       const amounts = {
-        received: inAssets - drawn + waiting,
+        received: inAssets - drawn - repaidAssets + waiting,
         fees,
         claimable: unclaimed.reduce((sum, assets) => sum + assets, 0n),
         claimed: claimedAssets,
@@ -234,7 +241,7 @@ function wordsOf(event: LogDescription, lots: string[], classes: string[]): stri
     case "LotSold":
       return `${lot()} is sold for ${args["priceAssets"]! / 1_000_000n} dollars`;
     case "OperatorPaid":
-      return `the buyer pays another ${args["assets"]! / 1_000_000n} dollars to the operator of ${lot()}`;
+      return `the operator of ${lot()} gets ${args["assets"]! / 1_000_000n} dollars of its price back`;
     case "LotPurchased":
       return `${lot()} now belongs to the lessee`;
     case "Redeemed":

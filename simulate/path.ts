@@ -190,6 +190,7 @@ function sell(facility: model.Facility, deal: Deal, month: number, resale: numbe
     total += Math.min(deal.auction.startBps, residualBps[year]! * resale) * (Number(assetsOf(cost)) / BPS);
   });
   model.bookSale(facility, units(total));
+  facility.recourses.push({ operator: "operator", assets: units(total) });
   return total;
 }
 

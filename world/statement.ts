@@ -28,7 +28,7 @@ export function dollars(assets: bigint): string {
 /**
  * A facility's cash according to its contracts. `received` has the rent that its leases were paid, surplus that was
  * booked, the price of lots and of a redemption, and funding that was not drawn and went back or into the reserve. It
- * does not have what was raised and drawn. `collections` includes trapped cash.
+ * does not have what was raised and drawn, or what operators got back. `collections` includes trapped cash.
  */
 export async function cashOf(contracts: Contracts, place: Deployment["facilities"][number]): Promise<Cash> {
   const facility = contracts.facility(place.address);
@@ -43,13 +43,15 @@ export async function cashOf(contracts: Contracts, place: Deployment["facilities
   const returned = await facility.queryFilter(facility.filters.PerformingStarted());
   const surplus = await facility.queryFilter(facility.filters.SurplusBooked());
   const sold = await facility.queryFilter(facility.filters.LotSold());
+  const repaid = await facility.queryFilter(facility.filters.OperatorPaid());
   const redeemed = await facility.queryFilter(facility.filters.Redeemed());
   return {
     received:
       (await rentPaid(contracts, place.address)) +
       sum(returned.map(({ args }) => args.returnedAssets + args.reserveAssets)) +
       sum(surplus.map((event) => event.args.assets)) +
-      sum([...sold.map(({ args }) => args.priceAssets), ...redeemed.map(({ args }) => args.priceAssets)]),
+      sum([...sold.map(({ args }) => args.priceAssets), ...redeemed.map(({ args }) => args.priceAssets)]) -
+      sum(repaid.map(({ args }) => args.assets)),
     fees: await facility.feesPaidAssets(),
     claimable: sum(unclaimed),
     claimed: sum(claims.flat().map((event) => event.args.assets)),

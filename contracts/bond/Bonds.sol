@@ -221,6 +221,8 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     error Bonds_InHearing(bytes32 lossId, uint256 untilAt, uint256 nowAt);
     /// The creditor used most of the gas of the call. With more gas it might have answered.
     error Bonds_NoAnswer(address creditor);
+    /// The creditor keeps its books in another token, so no cover could measure or pay its loss.
+    error Bonds_OtherAsset(address creditor);
     error Bonds_NothingToClaim(address account);
 
     /// @param settings `unbondingSec` must be more than the telemetry's challenge window and maximum delay together,
@@ -483,7 +485,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     /// @notice Pays an account all that it can claim. Anyone may call. A facility then books the money by its
     /// `sync`.
     function claim(address account) external nonReentrant returns (uint256 assets) {
-        return _pay(account, account);
+        return _pay(account, receiverOf(account));
     }
 
     /// @notice Pays all that the caller can claim to another address.
@@ -555,6 +557,11 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         return _orTreasury(registry.lienHolder(lotId));
     }
 
+    /// @inheritdoc IBonds
+    function receiverOf(address account) public view returns (address) {
+        return _hasOtherAsset(account) ? treasury : account;
+    }
+
     /// @notice An account's stake in a bond.
     /// @return assets The value of its shares that are not unbonding.
     /// @return unbondingAssets The value of its unbonding shares, which it can withdraw from `unbondsAt` on.
@@ -609,6 +616,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     ) private returns (uint256 coverIndex) {
         require(assets != 0, Bonds_NoAmount());
         require(expiresAt > block.timestamp, Bonds_CoverExpired(lotId, expiresAt, block.timestamp));
+        require(!_hasOtherAsset(creditor), Bonds_OtherAsset(creditor));
         registry.lot(lotId);
         coverIndex = _covers[lotId].length;
         _covers[lotId].push(Cover(msg.sender, uint64(block.timestamp), expiresAt, assets, creditor));
@@ -748,6 +756,13 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
     function _exposureAssets(address creditor) private view returns (uint256) {
         (bool isAnswered, uint256 assets) = _ask(creditor, abi.encodeCall(ICreditor.exposureAssets, ()));
         return isAnswered ? Math.saturatingSub(assets, claimableAssets[creditor]) : type(uint256).max;
+    }
+
+    /// @dev Whether an account states an exposure, as a facility does, in another token than that of the bonds.
+    function _hasOtherAsset(address account) private view returns (bool isOther) {
+        (, uint256 word) = _ask(account, abi.encodeCall(ICreditor.asset, ()));
+        if (word == 0 || word == uint160(address(asset))) return false;
+        (isOther, ) = _ask(account, abi.encodeCall(ICreditor.exposureAssets, ()));
     }
 
     /// @dev Asks a creditor for a sum. A wallet or another contract gives no answer.

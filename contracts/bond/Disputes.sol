@@ -233,7 +233,7 @@ contract Disputes is AccessManaged, ReentrancyGuardTransient {
     /// @notice Pays an account all that it can claim. Anyone may call. A facility then books the money by its
     /// `sync`.
     function claim(address account) external nonReentrant returns (uint256 assets) {
-        return _pay(account, account);
+        return _pay(account, bonds.receiverOf(account));
     }
 
     /// @notice Pays all that the caller can claim to another address.

@@ -49,6 +49,10 @@ interface IBonds {
     /// @notice The party that a fault at a lot would injure now: its lien holder, else the treasury.
     function injuredOf(LotId lotId) external view returns (address);
 
+    /// @notice Who is paid when somebody claims for an account: the account, or the treasury if it is a facility in
+    /// another token. That could never move the money, so the treasury exchanges it and pays it in.
+    function receiverOf(address account) external view returns (address);
+
     /// @notice The treasury, which receives money that belongs to nobody else.
     function treasury() external view returns (address);
 

@@ -38,19 +38,19 @@ import {Step, StepList} from "./Waterfall.sol";
 /// (Setup, Raise, Payments, Covenants, Sales, Enforcement). The libraries are linked at deployment and work on the one
 /// book below.
 /// Ledger. All money is in one of: escrow (raised, not drawn), rent, the principal account, reserve, trapped cash,
-/// recorded claims of the sponsor and the fee payees, income set aside for the classes. The token balance is never
+/// recorded claims of sponsor, fee payees and operators, income set aside for the classes. The token balance is never
 /// below their sum. Only `sync` reads the balance: it books a surplus in the principal account and emits an event.
 /// Income. Only rent is income. All other money replaces collateral, so the principal account pays the residual class
 /// nothing while a senior class is owed anything. What it pays in place of rent, later rent gives back before the
 /// residual class is paid. A closed facility still collects, and pays at once.
 /// Draws. Money leaves escrow only for a pledged lot whose evidence class is high enough, and whose live lease, if it
-/// has one, pays this facility in its token. The limit is the advance rate of its cost, and for an old lot that is not
-/// listed also its book value. A facility that lists lots lends on no other, and pays its sponsor nothing
+/// has one, pays this facility in its token. The limit is the advance rate of its cost, and its book value once that has
+/// fallen by a tenth. A facility that lists lots lends on no other, and pays its sponsor nothing
 /// until all of them are pledged. The terms can require a lot's bond. The initial reserve is not drawn.
 /// Lettings. A pledged lot is let only for rent in the facility's token, not in enforcement, and within the rules for
 /// lettings. Only a listed lease binds the classes: whoever buys a lot in enforcement can end any other.
 /// Prices. A lessee pays at least its lot's release price, unless its option is listed. A price falls with time only in
-/// enforcement, and only while anyone can pay it. With terms, an auction's surplus goes to the lot's operator.
+/// enforcement, and only while anyone can pay it. With terms, the lot's operator has a recourse for the price.
 /// Undrawn escrow. When performing starts, undrawn escrow fills the reserve. The rest goes back to the classes in
 /// proportion to their principal, so the ratio of senior to residual money stays as agreed.
 /// Interest. Each senior class accrues interest by the second from the start of funding, on its outstanding principal
@@ -69,7 +69,7 @@ import {Step, StepList} from "./Waterfall.sol";
 /// open. Debt service cover is tested on each payment date without a call. Early amortisation and enforcement are
 /// permanent.
 /// Residual. The residual class gets all cash that the steps above leave on a date: as income while a senior class is
-/// owed anything, then as principal until its own is repaid, then as income again.
+/// owed anything, then as principal until its own is repaid, then as income again, once the recourses are paid.
 /// Rounding. Interest is rounded down. The level payment is rounded up by less than a unit, and the last payment takes
 /// what is left.
 /// Liveness. Anyone may call the functions that move the facility on, and owners withdraw their own claims. Restricted
@@ -297,7 +297,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
 
     /// @notice Buys a lot in its auction at the current price, for at most `maxAssets`. The gate must have verified the
     /// caller. The buyer gets the lot and the rent of its lease from the next invoice on. In enforcement a lease
-    /// that is not listed ends within 30 days. If `paysSurplus`, the caller pays the surplus to the lot's operator.
+    /// that is not listed ends within 30 days. If `paysSurplus`, the lot's operator has a recourse for the price.
     function buy(LotId lotId, uint256 maxAssets) external nonReentrant returns (uint256 priceAssets) {
         return Sales.buy(_book, lotId, maxAssets, false);
     }
@@ -305,6 +305,18 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     /// @inheritdoc IFacility
     function buyLet(LotId lotId, uint256 maxAssets) external nonReentrant returns (uint256 priceAssets) {
         return Sales.buy(_book, lotId, maxAssets, true);
+    }
+
+    /// @notice Like `buy` or `buyLet`, and reverts if `offerHash` is not what the caller saw. So no buyer pays for rent
+    /// that an invoice or a notice has just taken out of the lease.
+    function buySeen(
+        LotId lotId,
+        uint256 maxAssets,
+        bool isLet,
+        bytes32 seenHash
+    ) external nonReentrant returns (uint256 priceAssets) {
+        require(offerHash(lotId) == seenHash, Facility_NotAsSeen(lotId));
+        return Sales.buy(_book, lotId, maxAssets, isLet);
     }
 
     /// @notice Agrees that the caller's lots pass to `successor` in a redemption; zero withdraws this. The price then
@@ -335,7 +347,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     // Views: settings
 
     /// @inheritdoc IFacility
-    function asset() external view returns (address) {
+    function asset() external view override(IFacility, ICreditor) returns (address) {
         return _book.asset;
     }
 
@@ -359,8 +371,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return _book.bonds;
     }
 
-    /// @notice Whether an auction's surplus, the price beyond the classes' claim, goes to the lot's operator. It does
-    /// in a facility of `createWithTerms`; in any other it is the residual class's.
+    /// @inheritdoc IFacility
     function paysSurplus() external view returns (bool) {
         return _book.paysSurplus;
     }
@@ -475,14 +486,20 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return _book.ledgerAssets();
     }
 
-    /// @notice The recorded claim of the sponsor or a fee payee.
+    /// @notice The recorded claim of the sponsor, a fee payee or an operator.
     function claimableAssets(address account) external view returns (uint256) {
         return _book.claimableAssets[account];
     }
 
-    /// @notice The recorded claims of the sponsor and all fee payees together.
+    /// @notice All recorded claims together.
     function totalClaimableAssets() external view returns (uint256) {
         return _book.totalClaimableAssets;
+    }
+
+    /// @notice The prices of sold lots that their operators have not got back. They are owed only from money that is
+    /// left once every class has its principal.
+    function recourseAssets() external view returns (uint256) {
+        return _book.recourseAssets;
     }
 
     /// @notice Income set aside for a class token's holders and not yet claimed.
@@ -581,6 +598,11 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return _book.lots[lotId].listedLeaseId;
     }
 
+    /// @notice A listed lot's book value when the facility was created, as a part of its cost.
+    function listedBookBps(LotId lotId) external view returns (uint256) {
+        return _book.lots[lotId].listedBookBps;
+    }
+
     /// @notice The money drawn on one lot, and on all lots.
     function drawnAssets(LotId lotId) external view returns (uint256) {
         return _book.lots[lotId].drawnAssets;
@@ -617,6 +639,11 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     /// @notice The current price of a lot that is up for sale.
     function auctionPriceAssets(LotId lotId) external view returns (uint256) {
         return Sales.auctionPriceAssets(_book, lotId);
+    }
+
+    /// @notice Changes with a lot's evidence class and its lease, and with each invoice, renewal and early end of that.
+    function offerHash(LotId lotId) public view returns (bytes32) {
+        return Sales.offerHash(_book, lotId);
     }
 
     /// @inheritdoc IFacility

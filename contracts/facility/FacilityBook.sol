@@ -7,7 +7,7 @@ import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
-import {LeaseId, LotId} from "../units.sol";
+import {BPS, LeaseId, LotId, mulDivDown} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
 import {DateTable, tabledAt} from "./DateTable.sol";
 import {IAppraisal} from "./IAppraisal.sol";
@@ -78,6 +78,7 @@ struct LotBook {
     bool isMissing; // it is listed, and was never pledged
     bool isPledged;
     uint8 placeIndex; // in the book's `lotIds`, while it is pledged
+    uint16 listedBookBps; // its book value at the listing, as a part of its cost
 }
 
 /// Money of the principal account.
@@ -90,6 +91,13 @@ struct Principal {
 struct Vacancy {
     LeaseId leaseId; // the lease in default; 0: none was shown
     uint64 shownAt;
+}
+
+/// The part of a sold lot's price that its operator has not got back.
+struct Recourse {
+    address operator;
+    LotId lotId;
+    uint256 assets;
 }
 
 /// The whole state of a facility, settings and ledger, in one struct that all libraries work on.
@@ -120,10 +128,10 @@ struct Book {
     uint32 offerRound; // how many times all auctions were voided
     DateTable dates;
     uint8 missingLotCount; // listed lots that were never pledged
-    bool paysSurplus; // what an auction brings beyond the classes' claim goes to the lot's operator
+    bool paysSurplus; // a sale gives the lot's operator a recourse
     IBonded bonds;
     // All money is in one of: escrow (raised, not drawn), rent, the principal account (prices and found money),
-    // reserve, trapped, claims of the sponsor and the fee payees, and income of the classes not yet claimed.
+    // reserve, trapped, claims of sponsor, fee payees and operators, and income of the classes not yet claimed.
     uint256 escrowAssets;
     uint256 rentAssets; // collected, and counted by no payment date yet
     uint256 priceAssets;
@@ -161,6 +169,8 @@ struct Book {
     mapping(LotId lotId => Vacancy) vacancies;
     mapping(uint256 dueAt => uint256) delaySec; // delay of late payment dates: whole days, at most MAX_DELAY_SEC
     mapping(address operator => address) allowedSuccessors; // the facility to which its lots may pass
+    Recourse[] recourses; // in the order of the sales
+    uint256 recourseAssets; // their sum
 }
 
 /// @title Functions on a facility's book that the facility and its libraries share.
@@ -287,7 +297,7 @@ library Books {
         emit IFacility.OffersVoided();
     }
 
-    /// @dev Records a claim of the sponsor or a fee payee.
+    /// @dev Records a claim of the sponsor, a fee payee or an operator.
     function credit(Book storage book, address account, uint256 assets) internal {
         book.claimableAssets[account] += assets;
         book.totalClaimableAssets += assets;
@@ -367,6 +377,12 @@ library Books {
     function bookAssets(Book storage book, LotId lotId) internal view returns (uint256) {
         if (address(book.appraisal).code.length == 0) return book.registry.lot(lotId).costAssets;
         return book.appraisal.bookAssets(lotId);
+    }
+
+    /// @dev The book value of a lot as a part of its cost, rounded down.
+    function bookBps(Book storage book, LotId lotId) internal view returns (uint16) {
+        (uint256 assets, uint256 costAssets) = (bookAssets(book, lotId), book.registry.lot(lotId).costAssets);
+        return uint16(assets >= costAssets ? BPS : mulDivDown(assets, BPS, costAssets));
     }
 
     /// @dev The margin that is added to each coupon in an interest period. Periods are counted like payment dates.

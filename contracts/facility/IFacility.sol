@@ -330,9 +330,10 @@ interface IFacility {
     event AuctionStarted(LotId indexed lotId, uint256 startAssets, uint256 floorAssets);
     /// Cash has come to cover all classes in enforcement, so every auction must start again from the top.
     event OffersVoided();
-    /// `priceAssets` is what the facility got. If the buyer paid more, `OperatorPaid` follows.
     event LotSold(LotId indexed lotId, address indexed buyer, uint256 priceAssets, uint256 collectionsAssets);
-    /// A lot's price was more than the classes could claim, and the buyer paid the rest to the lot's operator.
+    /// A sold lot's operator gets this much of its price back, if money is left once every class has its principal.
+    event RecourseOpened(LotId indexed lotId, address indexed operator, uint256 assets);
+    /// An operator can withdraw this part of its recourse. On a payment date it is a part of the Residual step.
     event OperatorPaid(LotId indexed lotId, address indexed operator, uint256 assets);
     event SuccessorAllowed(address indexed operator, address indexed successor);
     event LotRedeemed(LotId indexed lotId, address indexed facility);
@@ -364,6 +365,8 @@ interface IFacility {
     error Facility_VacancyShown(LotId lotId, LeaseId leaseId);
     error Facility_ClassesCovered(uint256 owedAssets, uint256 cashAssets);
     error Facility_NoAuction(LotId lotId);
+    /// The lot or its lease has changed since the buyer looked at them.
+    error Facility_NotAsSeen(LotId lotId);
     error Facility_AuctionRunning(LotId lotId, uint256 untilAt);
     error Facility_NotVerified(address account);
     error Facility_PriceAbove(LotId lotId, uint256 priceAssets, uint256 maxAssets);
@@ -450,6 +453,10 @@ interface IFacility {
 
     /// @notice The lease that was listed with a lot; 0 if there is none. Every other lease is subordinate.
     function listedLeaseOf(LotId lotId) external view returns (LeaseId);
+
+    /// @notice Whether a sold lot's operator gets the price back from money beyond the classes' claim. It does in a
+    /// facility of `createWithTerms`; in any other that money is the residual class's.
+    function paysSurplus() external view returns (bool);
 
     /// @notice The price of a lot's auction in enforcement; the greatest number if there is no such auction.
     function forcedPriceAssets(LotId lotId) external view returns (uint256);

@@ -12,6 +12,7 @@ import {Dues, Payday} from "./Dues.sol";
 import {Book, Books, Class, Cover, Fee, Principal} from "./FacilityBook.sol";
 import {IFacility, State, Trigger} from "./IFacility.sol";
 import {splitPrincipalAccount} from "./principalAccount.sol";
+import {Recourses} from "./Recourses.sol";
 import {Schedules} from "./Schedules.sol";
 import {Step, StepKind, StepList, Waterfall} from "./Waterfall.sol";
 
@@ -367,15 +368,15 @@ library Payments {
         return kind == StepKind.Fee || kind == StepKind.Interest || kind == StepKind.Principal;
     }
 
-    /// @dev Pays money that came after the close, as income: to each senior class what it still lacks, and the rest to
-    /// the residual class.
+    /// @dev Pays money that came after the close, as income: to each class what it still lacks, then the recourses,
+    /// and the rest to the residual class.
     function _recover(Book storage book, uint256 leftAssets) private {
         for (uint256 i = 0; leftAssets != 0; ++i) {
             uint256 assets = Math.min(leftAssets, book.unpaidAssets[i]);
             book.unpaidAssets[i] -= assets;
-            if (i + 1 == book.classes.length) assets = leftAssets;
-            if (assets == 0) continue;
             leftAssets -= assets;
+            if (i + 1 == book.classes.length) (assets, leftAssets) = (assets + Recourses.repay(book, leftAssets), 0);
+            if (assets == 0) continue;
             emit IFacility.RecoveryPaid(i, assets);
             book.accrue(book.classes[i].token, assets, 0);
         }
@@ -390,7 +391,8 @@ library Payments {
         uint256 leftAssets
     ) private view returns (uint256) {
         if (kind == StepKind.Interest) return book.accruedAssets(classIndex);
-        return kind == StepKind.Principal ? book.classes[classIndex].outstandingAssets : leftAssets;
+        if (kind == StepKind.Principal) return book.classes[classIndex].outstandingAssets;
+        return Recourses.residualAssets(book, leftAssets);
     }
 
     /// @dev Books the payment of a step.
@@ -417,6 +419,7 @@ library Payments {
                 isIncome
             );
             if (isInterest) class.interestDueAssets -= assets;
+            if (!isIncome) incomeAssets = Recourses.repay(book, incomeAssets);
             class.outstandingAssets -= principalAssets;
             book.accrue(class.token, incomeAssets, principalAssets);
         }

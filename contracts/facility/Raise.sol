@@ -35,8 +35,8 @@ library Raise {
     using Settlement for IERC20;
 
     uint256 private constant ISSUED_SEC = 31 days;
-    /// A lot whose book value is at least this part of its cost counts as new.
-    uint256 private constant NEW_BPS = 9000;
+    /// A lot counts at its cost while it keeps this part of the book value that the subscribers accepted.
+    uint256 private constant KEPT_BPS = 9000;
 
     /// @notice See `Facility.subscribe`.
     function subscribe(Book storage book, uint256 classIndex, uint256 assets) external {
@@ -245,18 +245,23 @@ library Raise {
         return Math.saturatingSub(book.escrowAssets, book.initialReserveAssets);
     }
 
-    /// @dev The most that may be drawn on a lot. The subscribers could judge a listed lot themselves; the sponsor
-    /// chooses any other after the raise, and would choose an old one. Reverts if the lot is not as it was listed.
+    /// @dev The most that may be drawn on a lot. The subscribers accepted a listed lot at its book value of that day,
+    /// and any other only as new. A lot that has fallen well below that is limited to its book value.
     function _limitAssets(Book storage book, LotId lotId, uint256 costAssets) private view returns (uint256 assets) {
         assets = mulDivDown(costAssets, book.advanceBps, BPS);
-        if (book.listedCount == 0) {
-            uint256 bookAssets = book.bookAssets(lotId);
-            return bookAssets * BPS >= costAssets * NEW_BPS ? assets : Math.min(assets, bookAssets);
-        }
+        LotBook storage lot = book.lots[lotId];
+        uint256 acceptedBps = lot.isListed ? lot.listedBookBps : BPS;
+        uint256 bookAssets = book.bookAssets(lotId);
+        if (bookAssets * BPS * BPS < costAssets * acceptedBps * KEPT_BPS) assets = Math.min(assets, bookAssets);
+    }
+
+    /// @dev Reverts if the facility lists lots, and this one is not as it was listed.
+    function _requireAsListed(Book storage book, LotId lotId) private view {
+        if (book.listedCount == 0) return;
         LotBook storage lot = book.lots[lotId];
         require(lot.isListed, IFacility.Facility_NotListed(lotId));
         LeaseId leaseId = lot.listedLeaseId;
-        if (LeaseId.unwrap(leaseId) == 0) return assets;
+        if (LeaseId.unwrap(leaseId) == 0) return;
         require(book.leases.isIntact(lotId, leaseId), IFacility.Facility_ListedLeaseEnded(lotId, leaseId));
         uint256 owedAssets = book.leases.arrearsAssets(leaseId);
         require(owedAssets == 0, IFacility.Facility_ListedLeaseOwes(lotId, leaseId, owedAssets));
@@ -293,6 +298,7 @@ library Raise {
         uint256 costAssets = book.registry.lot(lotId).costAssets;
         LotBook storage lot = book.lots[lotId];
         uint256 lotDrawnAssets = lot.drawnAssets + assets;
+        _requireAsListed(book, lotId);
         uint256 limitAssets = _limitAssets(book, lotId, costAssets);
         require(lotDrawnAssets <= limitAssets, IFacility.Facility_OverAdvance(lotId, lotDrawnAssets, limitAssets));
         // The lien then keeps the bond from being withdrawn.

@@ -2,22 +2,21 @@
 pragma solidity 0.8.37;
 
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
-import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {ILeases} from "../lease/ILeases.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, LeaseId, LotId, mulDivDown} from "../units.sol";
 import {Auction, Book, Books, Class, Fee, Vacancy} from "./FacilityBook.sol";
 import {IFacility, State} from "./IFacility.sol";
+import {Recourses} from "./Recourses.sol";
 import {releasePriceAssets} from "./releasePrice.sol";
 
 /// @title Prices a facility's lots and sells them.
 /// @notice Runs as a linked library, on the facility's own book and money. In enforcement a lot's price falls with
 /// time. In every other state it follows the net debt and the lot's book value, which no party to the deal can lower
-/// for a moment. With terms, the classes get a price up to what they can claim, and the lot's operator the rest.
+/// for a moment. With terms, the lot's operator has a recourse for the price (`Recourses`).
 library Sales {
     using Books for Book;
-    using SafeERC20 for IERC20;
     using Settlement for IERC20;
 
     // How long a lot must stay vacant, once its lessee's default was shown, before it can be sold.
@@ -54,8 +53,8 @@ library Sales {
             startAssets =
                 isAgain ? auction.floorAssets : _partAssets(book.registry.lot(lotId).costAssets, book.auction.startBps);
             floorAssets = _partAssets(startAssets, book.auction.floorBps);
-            // Anyone can pay into an escrow, so it must not raise the floor.
-            if (!isAgain) startAssets += _waitingRentAssets(book, lotId);
+            // The lessee may never pay, so its rent must not raise the floor.
+            if (!isAgain) startAssets += _listedRentAssets(book, lotId);
         } else {
             startAssets = floorAssets = _offerAssets(book, lotId);
         }
@@ -70,11 +69,11 @@ library Sales {
         priceAssets = auctionPriceAssets(book, lotId);
         require(priceAssets <= maxAssets, IFacility.Facility_PriceAbove(lotId, priceAssets, maxAssets));
 
-        uint256 keptAssets = book.paysSurplus ? Math.min(priceAssets, _lackingAssets(book)) : priceAssets;
-        address operator = book.registry.lot(lotId).operator;
         book.unpledge(lotId);
-        book.receivePrincipal(keptAssets, 0);
-        emit IFacility.LotSold(lotId, msg.sender, keptAssets, book.collectionsAssets());
+        book.receivePrincipal(priceAssets, 0);
+        emit IFacility.LotSold(lotId, msg.sender, priceAssets, book.collectionsAssets());
+        uint256 hardwareAssets = Math.saturatingSub(priceAssets, _listedRentAssets(book, lotId));
+        if (book.paysSurplus && hardwareAssets != 0) Recourses.open(book, lotId, hardwareAssets);
         ILeases leases = book.leases;
         LeaseId leaseId = leases.leaseOf(lotId);
         bool isForeclosed = book.state == State.Enforcement && leases.factory() == book.factory;
@@ -86,11 +85,7 @@ library Sales {
         }
         book.registry.passLot(lotId, msg.sender);
         if (leaseId != NONE) leases.assign(leaseId, msg.sender);
-        IERC20(book.asset).pullExact(msg.sender, keptAssets);
-        if (keptAssets == priceAssets) return priceAssets;
-        // As the residual class's, the surplus would return to a holder that buys the lot.
-        emit IFacility.OperatorPaid(lotId, operator, priceAssets - keptAssets);
-        IERC20(book.asset).safeTransferFrom(msg.sender, operator, priceAssets - keptAssets);
+        IERC20(book.asset).pullExact(msg.sender, priceAssets);
     }
 
     // Views
@@ -104,6 +99,19 @@ library Sales {
         uint256 durationSec = book.auction.durationSec;
         uint256 elapsedSec = Math.min(block.timestamp - auction.startedAt, durationSec);
         return startAssets - mulDivDown(startAssets - auction.floorAssets, elapsedSec, durationSec);
+    }
+
+    /// @notice See `Facility.offerHash`. Each fact can change only a few times, so nobody can keep a buyer out by them.
+    /// The escrow is none of them: anyone can add to it, and beyond the lease's debts only a new invoice lowers it.
+    function offerHash(Book storage book, LotId lotId) external view returns (bytes32) {
+        LeaseId leaseId = book.leases.leaseOf(lotId);
+        ILeases.Status memory status;
+        if (leaseId != NONE) (, status) = book.leases.lease(leaseId);
+        uint8 level = book.registry.evidenceClass(lotId);
+        return
+            keccak256(
+                abi.encode(level, leaseId, status.settledCount, status.endCount, status.endAt, status.isInDefault)
+            );
     }
 
     /// @notice See `Facility.forcedPriceAssets`.
@@ -154,31 +162,14 @@ library Sales {
         return book.reserveAssets + book.priceAssets + book.waitingPriceAssets();
     }
 
-    /// @dev The most that the classes can claim of a lot's value: the debt and the residual class's principal, less
-    /// what is set off.
-    function _claimAssets(Book storage book) private view returns (uint256) {
-        return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, _setOffAssets(book));
-    }
-
-    /// @dev The most that the classes keep of a sale. In enforcement all cash repays them, so all of it is set off.
-    function _lackingAssets(Book storage book) private view returns (uint256) {
-        if (book.state != State.Enforcement) return _claimAssets(book);
-        return Math.saturatingSub(_debtAssets(book) + book.residual().outstandingAssets, book.allCashAssets());
-    }
-
-    /// @dev The rent that a lot's listed lease holds for the lot's buyer: its escrow, or the base rent of the periods
-    /// that have ended and are not settled, if that is more.
-    function _waitingRentAssets(Book storage book, LotId lotId) private view returns (uint256 assets) {
+    /// @dev The base rent of the periods of a lot's listed lease that are not invoiced yet. The buyer gets it,
+    /// although it was promised to the classes. So it is added to the start price, and is no part of the recourse.
+    function _listedRentAssets(Book storage book, LotId lotId) private view returns (uint256 assets) {
         ILeases leases = book.leases;
         LeaseId leaseId = book.lots[lotId].listedLeaseId;
         if (leaseId == NONE || leaseId != leases.leaseOf(lotId)) return 0;
         (, ILeases.Status memory status) = leases.lease(leaseId);
-        for (uint32 i = status.settledCount; i < status.endCount; ++i) {
-            (, uint256 untilAt) = leases.periodAt(leaseId, i);
-            if (untilAt > block.timestamp) break;
-            assets += leases.rentAt(leaseId, i);
-        }
-        return Math.max(assets, status.prepaidAssets);
+        for (uint32 i = status.settledCount; i < status.endCount; ++i) assets += leases.rentAt(leaseId, i);
     }
 
     /// @dev Reverts if a lot may not be sold. Outside enforcement, either it has been vacant for `VACANT_SEC` since its
@@ -224,8 +215,10 @@ library Sales {
             if (otherId != lotId && !book.isBought(otherId)) drawnAssets += book.lots[otherId].drawnAssets;
         }
         if (drawnAssets == 0) (lotDrawnAssets, drawnAssets) = (1, 1);
-        uint256 debtAssets = Math.saturatingSub(_debtAssets(book), _setOffAssets(book));
-        return releasePriceAssets(debtAssets, lotDrawnAssets, drawnAssets, bookAssets, _claimAssets(book) - debtAssets);
+        (uint256 debtAssets, uint256 setOffAssets) = (_debtAssets(book), _setOffAssets(book));
+        uint256 netAssets = Math.saturatingSub(debtAssets, setOffAssets);
+        uint256 claimAssets = Math.saturatingSub(debtAssets + book.residual().outstandingAssets, setOffAssets);
+        return releasePriceAssets(netAssets, lotDrawnAssets, drawnAssets, bookAssets, claimAssets - netAssets);
     }
 
     /// @dev A part of a sum, and at least one unit.

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {RAY} from "../units.sol";
 import {DateTable} from "./DateTable.sol";
-import {Book, Class, Fee, LotBook} from "./FacilityBook.sol";
+import {Book, Books, Class, Fee, LotBook} from "./FacilityBook.sol";
 import {DealTerms, IFacility, Settings} from "./IFacility.sol";
 import {Step, StepList} from "./Waterfall.sol";
 
@@ -55,6 +55,7 @@ library Setup {
         for (uint256 i = 0; i < terms.listings.length; ++i) {
             LotBook storage lot = book.lots[terms.listings[i].lotId];
             (lot.isListed, lot.isMissing, lot.listedLeaseId) = (true, true, terms.listings[i].leaseId);
+            lot.listedBookBps = Books.bookBps(book, terms.listings[i].lotId);
         }
         if (terms.datesAt.length == 0) return;
         book.dateCount = uint16(terms.datesAt.length);

@@ -7,6 +7,7 @@ import {LotId} from "../units.sol";
 
 /// @title A lien holder whose seniors' loss a test sets.
 contract MockCreditor is ICreditor {
+    address public asset;
     uint256 public exposureAssets = type(uint256).max;
     uint256 public seniorLossAssets = LOSS_OPEN;
 

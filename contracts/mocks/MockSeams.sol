@@ -142,6 +142,10 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
         return classToken.length;
     }
 
+    function paysSurplus() external pure returns (bool) {
+        return false;
+    }
+
     function lotChangeCount() external view returns (uint256) {
         return _lotIds.length;
     }

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
 
-import {IFacility} from "../facility/IFacility.sol";
+import {IFacility, State} from "../facility/IFacility.sol";
 import {mulDivDown} from "../units.sol";
 import {IClaims} from "./IClaims.sol";
 import {IClassPrices} from "./IClassPrices.sol";
@@ -20,6 +20,8 @@ import {ClassValue} from "./IValuation.sol";
 /// - As a feed it returns the same price in whole tokens per whole share, with 18 decimals. A round is an appraisal:
 ///   its id and `updatedAt` are the time of its oldest input. A stale price is returned with its own age, for the
 ///   reader to judge. It reverts if there is no price. Only the latest round is known.
+/// - A facility that lists lots has no price while its sponsor can draw. Its escrow counts in full, and one call can
+///   turn it into lots that are worth less.
 /// - If the uptime feed of a sequencer is given, there is no price until the sequencer has been up for an hour.
 contract ClassPrice is IPrice, IAggregatorV3 {
     uint256 private constant GRACE_SEC = 1 hours;
@@ -34,6 +36,7 @@ contract ClassPrice is IPrice, IAggregatorV3 {
     IAggregatorV3 public immutable sequencer;
     uint256 private immutable _scaleUp;
     uint256 private immutable _scaleDown;
+    bool private immutable _isListing;
 
     /// @inheritdoc IAggregatorV3
     uint8 public immutable decimals = 18;
@@ -42,6 +45,8 @@ contract ClassPrice is IPrice, IAggregatorV3 {
     /// @inheritdoc IAggregatorV3
     string public description;
 
+    /// The facility's draws are not over.
+    error ClassPrice_NotDrawn(address facility);
     /// The sequencer is down or its feed has no answer yet (`upSinceAt` is 0), or it has not been up for `graceSec`.
     error ClassPrice_SequencerDown(uint256 upSinceAt, uint256 graceSec, uint256 nowAt);
 
@@ -55,13 +60,14 @@ contract ClassPrice is IPrice, IAggregatorV3 {
         loanAsset = IFacility(facility_).asset();
         _scaleUp = 10 ** (18 + IERC20Metadata(loanAsset).decimals());
         _scaleDown = 10 ** IERC20Metadata(classToken).decimals();
+        _isListing = _lists(facility_);
         description = string.concat(IERC20Metadata(classToken).symbol(), " / ", IERC20Metadata(loanAsset).symbol());
     }
 
     /// @inheritdoc IPrice
-    /// @dev Errors: ClassPrice_SequencerDown, those of `Valuation.classPriceWad`.
+    /// @dev Errors: ClassPrice_NotDrawn, _SequencerDown, those of `Valuation.classPriceWad`.
     function price() external view returns (uint256) {
-        _requireUp();
+        _requireOpen();
         return (valuation.classPriceWad(facility, classIndex) * _scaleUp) / _scaleDown;
     }
 
@@ -85,9 +91,9 @@ contract ClassPrice is IPrice, IAggregatorV3 {
 
     /// @notice Whether the class is known to be worth nothing now. `price` reverts for such a class. This reverts too
     /// if the price is stale or unknown.
-    /// @dev Errors: ClassPrice_SequencerDown, those of `Valuation.exitPriceWad`.
+    /// @dev Errors: ClassPrice_NotDrawn, _SequencerDown, those of `Valuation.exitPriceWad`.
     function isWorthless() external view returns (bool) {
-        _requireUp();
+        _requireOpen();
         return valuation.exitPriceWad(facility, classIndex) == 0;
     }
 
@@ -97,7 +103,7 @@ contract ClassPrice is IPrice, IAggregatorV3 {
         view
         returns (uint80 roundId, int256 answer, uint256 startedAt, uint256 updatedAt, uint80 answeredInRound)
     {
-        _requireUp();
+        _requireOpen();
         (uint256 priceWad, uint64 computedAt) = valuation.latestPriceWad(facility, classIndex);
         return (uint80(computedAt), int256(priceWad), computedAt, computedAt, uint80(computedAt));
     }
@@ -119,7 +125,20 @@ contract ClassPrice is IPrice, IAggregatorV3 {
         return (mulDivDown(assets, PRICE_SCALE * _scaleDown, shares * _scaleUp) * _scaleUp) / _scaleDown;
     }
 
-    function _requireUp() private view {
+    /// @dev Whether a facility lists lots. An older one lacks the function.
+    function _lists(address facility_) private view returns (bool) {
+        try IClaims(facility_).listedCount() returns (uint256 count) {
+            return count != 0;
+        } catch {
+            return false;
+        }
+    }
+
+    function _requireOpen() private view {
+        if (_isListing) {
+            State state = IFacility(facility).state();
+            require(state != State.Raising && state != State.Funding, ClassPrice_NotDrawn(facility));
+        }
         if (address(sequencer) == address(0)) return;
         (, int256 answer, uint256 startedAt, , ) = sequencer.latestRoundData();
         uint256 upSinceAt = answer == 0 ? startedAt : 0;

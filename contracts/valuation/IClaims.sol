@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title The function of a facility that a class's price calls for its claim.
+/// @title The functions that a class's price calls, and that older facilities lack.
 interface IClaims {
     /// @notice What a class has not been paid yet of its principal and accrued interest.
     function claimAssets(uint256 classIndex) external view returns (uint256);
+
+    /// @notice How many lots were listed when the facility was created.
+    function listedCount() external view returns (uint256);
 }

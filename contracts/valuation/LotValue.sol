@@ -58,6 +58,7 @@ struct Holder {
     IFacility facility;
     address asset;
     bool isEnforced;
+    bool paysSurplus;
     Rates rates;
     uint256 debtAssets; // all that lessees owe for the lots
     uint256 returningAssets; // see `appraiseInParts`
@@ -212,7 +213,7 @@ contract LotValue {
     /// @return sum of the lots, with the debts for lots that have left the facility
     /// @return returningAssets the part of `sum.entryAssets` that goes back to the operator once all classes are
     /// repaid: all but accrued or contracted rent
-    /// @return firmAssets the part of `sum.contractedAssets` that lessees owe whichever way they choose
+    /// @return firmAssets the part of `sum.contractedAssets` that neither a lessee's choice nor a sale takes away
     function appraiseInParts(
         address facility,
         address asset,
@@ -223,6 +224,7 @@ contract LotValue {
             IFacility(facility),
             asset,
             IFacility(facility).state() == State.Enforcement,
+            IFacility(facility).paysSurplus(),
             inputs.rates(),
             0,
             0,
@@ -419,7 +421,8 @@ contract LotValue {
         uint256 allAssets = leases.receivableAssets(address(facility), holder.asset);
         if (allAssets <= holder.debtAssets) return 0;
         uint256 drawnAssets = facility.totalDrawnAssets();
-        for (uint256 i; i < lotIds.length; ++i) drawnAssets -= facility.drawnAssets(lotIds[i]);
+        // A failed raise has undone all draws.
+        for (uint256 i; i < lotIds.length && drawnAssets != 0; ++i) drawnAssets -= facility.drawnAssets(lotIds[i]);
         return Math.min(allAssets - holder.debtAssets, drawnAssets);
     }
 
@@ -488,14 +491,10 @@ contract LotValue {
             (worth.exitAssets, worth.entryAssets, worth.hardwareAssets, worth.evidencedAssets) = (0, 0, 0, 0);
             worth.unknownModelId = 0;
         } else if (isOwn && !lease.isInDefault && lease.pricing == ILeases.Pricing.TakeOrPay) {
-            _appraiseLet(
-                worth,
-                signed,
-                subject,
-                lease,
-                holder.rates,
-                holder.facility.listedLeaseOf(subject.lotId) == leaseId
-            );
+            bool isListed = holder.facility.listedLeaseOf(subject.lotId) == leaseId;
+            _appraiseLet(worth, signed, subject, lease, holder.rates, isListed);
+            // What a buyer pays for a subordinate lease returns to the operator, not to the residual class.
+            if (!isListed && holder.paysSurplus) signed.firmAssets = 0;
             if (!signed.isCounted || worth.unpaidAssets == 0) return signed;
             // If the contracted rent of a lessee counts, its debts count too: together with the lot up to the cost.
             (worth.owedAssets, signed.owedAssets) = _debtAssets(leaseId, holder);

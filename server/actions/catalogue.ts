@@ -15,7 +15,7 @@ import { SHARE_ACTIONS } from "./shares.ts";
 import { VAULT_ACTIONS } from "./vault.ts";
 import { withdrawStatement } from "./auditor/statements.ts";
 import { postBond, takeBondBack } from "./operator/bonds.ts";
-import { drawOnLot, pledgeLot, releaseLot, START_ACTIONS } from "./operator/financing.ts";
+import { drawOnLot, pledgeLot, releaseLot, START_ACTIONS, withdrawClaim } from "./operator/financing.ts";
 import {
   agreeToCurtailment,
   agreeToMaintenance,
@@ -59,6 +59,7 @@ export const CATALOGUE: readonly Action[] = [
   ...START_ACTIONS,
   releaseLot,
   buyPledgedLot,
+  withdrawClaim,
   collectRent,
 
   // lease

@@ -15,8 +15,8 @@ import { max, min, minus, sum } from "./waterfall.ts";
 
 // The prices at which a lot enters a facility and leaves it (docs/rules/deal.md §3, §6).
 
-/** A lot that is not listed counts at its cost while its book value is at least this part of it. */
-const AS_NEW_BPS = 9_000n;
+/** A lot counts at its cost while it keeps this part of the book value that the subscribers accepted. */
+const KEPT_BPS = 9_000n;
 
 /** Facts outside a facility's books. */
 export interface Surroundings {
@@ -30,7 +30,7 @@ export interface Surroundings {
   readonly bookValues?: ReadonlyMap<string, bigint>;
   /** By lot: the price of the purchase option of its listed lease, while that is its lease. */
   readonly listedOptions?: ReadonlyMap<string, bigint>;
-  /** By lot: its listed lease's escrow, or the base rent of that lease's ended, unsettled periods if that is more. */
+  /** By lot: the base rent of its listed lease that is not invoiced yet. */
   readonly listedRents?: ReadonlyMap<string, bigint>;
 }
 
@@ -48,17 +48,20 @@ export interface OfferedLot {
   readonly lotId: string;
   readonly costAssets: bigint;
   readonly bookAssets: bigint;
+  /** Its book value at the listing, as a part of its cost. */
+  readonly listedBookBps?: bigint | undefined;
   /** The lease that is listed with it is over, in default, bought, ends early or has unpaid invoices. */
   readonly isLeaseBroken?: boolean;
 }
 
 /** The most that the sponsor can draw on a lot now. */
-export function drawLimit(facility: Facility, { lotId, costAssets, bookAssets, isLeaseBroken }: OfferedLot): bigint {
+export function drawLimit(facility: Facility, lot: OfferedLot): bigint {
+  const { lotId, costAssets, bookAssets, listedBookBps = BPS, isLeaseBroken } = lot;
   const { listedLotIds = [], advanceBps = BPS, initialReserveAssets } = facility.terms;
   const isListing = listedLotIds.length > 0;
   if (isListing && (!listedLotIds.includes(lotId) || isLeaseBroken === true)) return 0n;
   const advance = (costAssets * advanceBps) / BPS;
-  const isAged = !isListing && bookAssets * BPS < costAssets * AS_NEW_BPS;
+  const isAged = bookAssets * BPS * BPS < costAssets * listedBookBps * KEPT_BPS;
   const open = minus(isAged ? min(advance, bookAssets) : advance, facility.drawnAssets.get(lotId) ?? 0n);
   return min(open, minus(facility.escrowAssets, initialReserveAssets));
 }
@@ -92,12 +95,6 @@ function debtOf(facility: Facility, nowAt: bigint): bigint {
   const dateCount = BigInt(index - facility.nextIndex + 1);
   const fees = facility.fees.map((fee, place) => fee.dueAssets + dateCount * facility.terms.fees[place]!.fixedAssets);
   return sum(seniors) + sum(fees);
-}
-
-/** The most that a facility with terms keeps of a sale. In enforcement all cash is set off. */
-export function lackingAssets(facility: Facility, nowAt: bigint, around: Surroundings = {}): bigint {
-  if (facility.state !== "Enforcement") return claimAssets(facility, nowAt, around);
-  return minus(debtOf(facility, nowAt) + residualOf(facility).outstandingAssets, allCashAssets(facility, around));
 }
 
 /** The most that the classes can claim of a lot's value. */

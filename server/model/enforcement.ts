@@ -1,5 +1,5 @@
 import { BPS, DAY_SEC, YEAR_SEC } from "../protocol/units.ts";
-import { allCashAssets, bookValueOf, lackingAssets, releasePrice, type Surroundings } from "./collateral.ts";
+import { allCashAssets, bookValueOf, releasePrice, type Surroundings } from "./collateral.ts";
 import {
   accruedAssets,
   areSeniorsWhole,
@@ -97,19 +97,22 @@ function isForSale(facility: Facility, nowAt: bigint, { vacantAt, isBought }: Lo
 }
 
 /**
- * Sells a lot in an auction at its current price, and returns the price. A facility with terms gets it up to what
- * the classes lack, and the operator the rest. `buy` and `buyLet` differ only in what becomes of the lot's lease.
+ * Sells a lot in an auction at its current price, and returns the price. In a facility with terms, the lot's operator
+ * has a recourse for it, less the listed rent.
+ * `buy` and `buyLet` differ only in what becomes of the lot's lease.
  */
 export function buyLot(
   facility: Facility,
   nowAt: bigint,
   lotId: string,
   around: Surroundings = {},
+  operator = "operator",
 ): bigint | undefined {
   const assets = auctionPrice(facility, nowAt, lotId, around);
   if (assets === undefined || !isForSale(facility, nowAt, facility.lots.get(lotId)!, around)) return undefined;
-  const keptAssets = facility.terms.paysSurplus === true ? min(assets, lackingAssets(facility, nowAt, around)) : assets;
-  bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets: keptAssets }], around);
+  bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets }], around);
+  const recourse = { operator, assets: assets - (around.listedRents?.get(lotId) ?? 0n) };
+  if (facility.terms.paysSurplus === true && recourse.assets > 0n) facility.recourses.push(recourse);
   leave(facility, nowAt, lotId);
   return assets;
 }

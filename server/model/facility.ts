@@ -45,6 +45,12 @@ export interface LotBook {
   vacantAt: bigint;
 }
 
+/** The part of a sold lot's price that its operator has not got back. */
+export interface Recourse {
+  readonly operator: string;
+  readonly assets: bigint;
+}
+
 /** Only rent is income. Prices and found money form the principal account. */
 export type MoneyKind = "rent" | "price" | "found";
 
@@ -75,6 +81,8 @@ export interface Facility {
   readonly drawnAssets: Map<string, bigint>;
   /** Money that payees other than holders may withdraw. */
   readonly claimableAssets: Map<string, bigint>;
+  /** The open recourses, in the order of the sales. */
+  readonly recourses: Recourse[];
   /** Net rent and debt service of the last payment dates, as many as the coverage test needs. */
   readonly netAssets: bigint[];
   readonly serviceAssets: bigint[];
@@ -130,6 +138,7 @@ export function openFacility(terms: FacilityTerms): Facility {
     lots: new Map(),
     drawnAssets: new Map(),
     claimableAssets: new Map(),
+    recourses: [],
     netAssets: [],
     serviceAssets: [],
     state: "Raising",
@@ -162,6 +171,7 @@ export function cloneFacility(facility: Facility): Facility {
     lots: new Map([...facility.lots].map(([lotId, lot]) => [lotId, { ...lot }])),
     drawnAssets: new Map(facility.drawnAssets),
     claimableAssets: new Map(facility.claimableAssets),
+    recourses: [...facility.recourses],
     receipts: [...facility.receipts],
     rents: [...facility.rents],
     delayDays: new Map(facility.delayDays),
@@ -345,15 +355,28 @@ export function receive(facility: Facility, receipt: Receipt): void {
   if (receipt.kind === "rent") facility.rents.push(receipt);
 }
 
-/** Pays money as income: to each senior class up to what it has lost, and the rest to the residual class. */
+/** Pays money as income: to each class up to what it has lost, then the recourses, and the rest to the residual class. */
 function recover(facility: Facility, assets: bigint): void {
   let left = assets;
   facility.classes.forEach((book, classIndex) => {
-    const paid = book.terms.kind === "Residual" ? left : min(left, book.unrecoveredAssets);
-    book.unrecoveredAssets -= min(paid, book.unrecoveredAssets);
+    const paid = min(left, book.unrecoveredAssets);
+    book.unrecoveredAssets -= paid;
     left -= paid;
-    payClass(facility, classIndex, paid, 0n);
+    payClass(facility, classIndex, book.terms.kind === "Residual" ? paid + payRecourses(facility, left) : paid, 0n);
   });
+}
+
+/** Pays the recourses from money beyond all claims, the last sale first. Returns what is left. */
+export function payRecourses(facility: Facility, assets: bigint): bigint {
+  let left = assets;
+  while (left > 0n && facility.recourses.length > 0) {
+    const { operator, assets: open } = facility.recourses.pop()!;
+    const paid = min(left, open);
+    credit(facility, operator, paid);
+    if (paid < open) facility.recourses.push({ operator, assets: open - paid });
+    left -= paid;
+  }
+  return left;
 }
 
 /** The sum of these receipts: of one kind, or of all. */

@@ -233,6 +233,9 @@ const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
   LotSold({ facility }, event) {
     facility.lots.delete(stringArgument(event, "lotId"));
   },
+  RecourseOpened({ facility }, event) {
+    facility.recourses.push({ operator: stringArgument(event, "operator"), assets: amountOf(event, "assets") });
+  },
   Released({ facility }, event) {
     facility.lots.delete(stringArgument(event, "lotId"));
   },

@@ -1,4 +1,13 @@
-import { cashAssets, credit, dayOf, isEmpty, payClass, areSeniorsWhole, type Facility } from "./facility.ts";
+import {
+  cashAssets,
+  credit,
+  dayOf,
+  isEmpty,
+  payClass,
+  payRecourses,
+  areSeniorsWhole,
+  type Facility,
+} from "./facility.ts";
 import { ceilDiv, leftAfter } from "./schedule.ts";
 import type { Step } from "./types.ts";
 import { allocate, max, min, minus, sum } from "./waterfall.ts";
@@ -167,9 +176,10 @@ function pay(facility: Facility, { kind, subjectIndex }: Step, paid: bigint): vo
       facility.trappedAssets = paid;
       return;
     case "Residual": {
-      // It is income while a senior class is owed anything, then principal, and after that income again.
-      const principal = areSeniorsWhole(facility) ? min(paid, facility.classes[subjectIndex]!.outstandingAssets) : 0n;
-      payClass(facility, subjectIndex, paid - principal, principal);
+      // It is income while a senior class is owed anything. Then it is principal, the recourses, and income again.
+      const isWhole = areSeniorsWhole(facility);
+      const principal = isWhole ? min(paid, facility.classes[subjectIndex]!.outstandingAssets) : 0n;
+      payClass(facility, subjectIndex, isWhole ? payRecourses(facility, paid - principal) : paid, principal);
       return;
     }
   }

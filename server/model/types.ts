@@ -64,7 +64,7 @@ export interface FacilityTerms {
   readonly datesAt?: readonly bigint[];
   /** The lots that may be drawn on; none: any. */
   readonly listedLotIds?: readonly string[];
-  /** What an auction brings beyond the classes' claim goes to the lot's operator: it was created with terms. */
+  /** A sale gives the lot's operator a recourse: it was created with terms. */
   readonly paysSurplus?: boolean;
   /** The largest part of a lot's cost that may be drawn; all of it by default. */
   readonly advanceBps?: bigint;

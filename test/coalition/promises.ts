@@ -55,14 +55,16 @@ export async function unclaimedOf({ stage }: Game, deal: number): Promise<bigint
 
 /**
  * Returns the check to run after a payment date. While a senior class is owed anything, the residual class gets only
- * rent, and only the rent of that date.
+ * rent, and only the rent of that date. After that, a listing facility pays it no income out of sold lots.
  */
 export async function watchDate(game: Game, deal: number): Promise<() => Promise<void>> {
   const { leases, asset } = game.stage;
-  const { facility } = game.stage.deals[deal]!;
+  const { facility, tokens, listed } = game.stage.deals[deal]!;
   const record = game.books.record.facilities[deal]!;
   const dateAt = await facility.nextPaymentAt();
   const [moneyBefore, unclaimed] = [await moneyOf(game, deal), (await unclaimedOf(game, deal)).at(-1)!];
+  const operatorAssets = () => facility.claimableAssets(game.person("operator"));
+  const [principalAssets, hadAssets] = [await facility.outstandingAssets(tokens.length - 1), await operatorAssets()];
   const takings = await leases.takingsAfter(facility, asset, dateAt);
   return async () => {
     await game.read();
@@ -80,6 +82,11 @@ export async function watchDate(game: Game, deal: number): Promise<() => Promise
     hold(
       owedAssets === 0n || takenAssets <= DUST,
       `the residual class got ${money(takenAssets)} that was no rent, while the seniors are owed ${money(owedAssets)}`,
+    );
+    record.soldAssets -= (await operatorAssets()) - hadAssets;
+    hold(
+      listed.length === 0 || owedAssets > 0n || residualAssets <= principalAssets || record.soldAssets <= DUST,
+      `the residual class got income, while the operator's lots have paid ${money(record.soldAssets)} of the debt`,
     );
     // The record is a lower bound, so whatever was paid counts as paid from capital first.
     record.capitalAssets = most(record.capitalAssets - (moneyBefore - leftAssets - residualAssets), 0n);

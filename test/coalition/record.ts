@@ -7,6 +7,8 @@ export class FacilityRecord {
   ownRentAssets = 0n;
   /** The money of later payment dates that earlier dates have spent. */
   spentAssets = 0n;
+  /** The prices of sold lots that their operator has not got back. */
+  soldAssets = 0n;
   /** What the schedule let the most senior class owe after each date that was run. */
   readonly schedule: { readonly dateAt: number; readonly assets: bigint }[] = [];
 }
@@ -15,6 +17,8 @@ export class HistoryRecord {
   readonly facilities = [new FacilityRecord(), new FacilityRecord()];
   /** The lots that were put up for sale and are not sold, each with the index of its facility. */
   readonly offered = new Map<number, number>();
+  /** The listed rent in the start price of each lot's auction. */
+  readonly offeredRents = new Map<number, bigint>();
   /** The leases whose lots were sold at an auction. */
   readonly sold = new Set<bigint>();
   /** When a loan was last flagged, stepped or liquidated. */

@@ -65,6 +65,9 @@ export const HOLDINGS: Partial<Record<Person, readonly number[]>> = {
   buyer: [0, 1, 2, 3, 4],
 };
 
+/** What the honest debtor borrows at first. On a facility that lists lots, it has to wait for the draws. */
+export const DEBTORS_LOAN = 50_000n * UNIT;
+
 /** The honest people who hold shares or lend against them. They bear any loss that a rule puts on a class. */
 export const HOLDERS = [
   "residualHolder",
@@ -178,7 +181,7 @@ export async function coalitionStage(isListed: boolean) {
   const { params } = credit.places[0]!;
   await tokens[A]!.connect(people.otherSenior).transfer(debtor, 100_000n * UNIT);
   await markets.connect(debtor).supplyCollateral(params, 100_000n * UNIT, debtor, "0x");
-  await markets.connect(debtor).borrow(params, 50_000n * UNIT, 0, debtor, debtor);
+  if (!isListed) await markets.connect(debtor).borrow(params, DEBTORS_LOAN, 0, debtor, debtor);
   return stage;
 }
 

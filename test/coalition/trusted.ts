@@ -1,7 +1,6 @@
 import { WAD } from "../contracts/capital-places.ts";
 import { DISCOUNT_BPS } from "../contracts/capital-vault.ts";
 import type { Game, Standing } from "./game.ts";
-import { HARDWARE } from "./lots.ts";
 import { DAY, HOLDERS, UNIT, type Person } from "./stage.ts";
 import { daysFallAssets, least, most, type Letting } from "./worth.ts";
 
@@ -47,13 +46,12 @@ export function allowJuniorPayments(game: Game, paidAssets: bigint): void {
 }
 
 /**
- * The operator has the hardware, and a draw or a release price cannot know which GPUs it has removed. A listed lot is
- * drawn on at its cost whatever the index did, because the subscribers have read the list.
+ * The operator has the hardware, and a draw or a release price cannot know which GPUs it has removed. The index is no excuse,
+ * also for a listed lot.
  */
-export function allowDraw(game: Game, lotId: number, assets: bigint, isListed: boolean): void {
+export function allowDraw(game: Game, lotId: number, assets: bigint): void {
   const { hardware } = game.books;
-  const promisedAssets = isListed ? HARDWARE.get(lotId)!.costAssets : hardware.wholeAssets(lotId);
-  holdersMayLose(game, least(assets, promisedAssets - hardware.presentAssets(lotId)));
+  holdersMayLose(game, least(assets, hardware.wholeAssets(lotId) - hardware.presentAssets(lotId)));
 }
 
 /** A listed purchase option holds at its own price, because the subscribers have read it. */
@@ -63,7 +61,7 @@ export function allowListedOption(game: Game, { lotId, terms }: Letting): void {
 
 /** The least price of a lot at an auction. The one bidder that must exist wants a margin, and looks once a day. */
 export function leastLotPrice(game: Game, lotId: number): bigint {
-  return (game.books.hardware.presentAssets(lotId) * LOT_BID_PERCENT) / 100n - daysFallAssets(lotId);
+  return (game.books.hardware.presentAssets(lotId) * LOT_BID_PERCENT) / 100n - daysFallAssets(game.books, lotId);
 }
 
 /**

@@ -55,9 +55,10 @@ export const most = (one: bigint, other: bigint): bigint => (one > other ? one :
 export const sum = (values: readonly bigint[]): bigint => values.reduce((total, value) => total + value, 0n);
 
 /** The most that the price of a lot's auction falls in a day. */
-export function daysFallAssets(lotId: number): bigint {
+export function daysFallAssets({ record }: Books, lotId: number): bigint {
   const fallBps = (AUCTION.startBps * (10_000 - AUCTION.floorBps) * DAY) / 10_000 / AUCTION.durationSec;
-  return (HARDWARE.get(lotId)!.costAssets * BigInt(Math.ceil(fallBps))) / 10_000n;
+  const rentAssets = ((record.offeredRents.get(lotId) ?? 0n) * BigInt(DAY)) / BigInt(AUCTION.durationSec);
+  return rentAssets + (HARDWARE.get(lotId)!.costAssets * BigInt(Math.ceil(fallBps))) / 10_000n;
 }
 
 export class Books {
@@ -154,6 +155,13 @@ export class Books {
     return this.lettings.findLast((letting) => letting.lotId === lotId);
   }
 
+  /** The rent of a lot's listed lease that is not invoiced yet, as last read. */
+  listedRentAssets(lotId: number): bigint {
+    const letting = this.lettingOf(lotId);
+    if (!this.stage.deals.some(({ listed }) => listed.some(({ leaseId }) => leaseId === letting?.leaseId))) return 0n;
+    return (letting!.cells.endCount() - letting!.cells.settledCount()) * letting!.terms.baseRentAssets;
+  }
+
   /** The lots that a facility holds and that their lessees have not bought, as last read. */
   lotsOf(deal: number): number[] {
     const held = this.cells.lots.filter(({ holder }) => holder() === this.cells.deals[deal]!.address);
@@ -180,15 +188,15 @@ export class Books {
       return { assets: least(costAssets, wholeAssets + rentAssets) + costAssets / 12n, rentAssets };
     }
     // An appraisal may be used for a little more than a day, in which the auction's price falls.
-    const mostAssets = least(costAssets, price + 2n * daysFallAssets(lotId));
+    const mostAssets = least(costAssets, price + 2n * daysFallAssets(this, lotId));
     const assets = least(mostAssets, this.hardware.knownAssets(lotId) + rentAssets);
     return { assets, rentAssets: least(assets, rentAssets) };
   }
 
   /**
    * Computes a facility's payout, and returns the value of one share of each class. The seniors are paid first, then
-   * the residual class's principal. Hardware value beyond that goes back to the operator; cash and rent always go to
-   * the classes.
+   * the residual class's principal. Hardware value beyond that goes back to the operator, as do the prices of sold
+   * lots; other cash and rent go to the classes.
    */
   private countFacility(worth: Worth, deal: number, reading: Reading): readonly bigint[] {
     const cells = this.cells.deals[deal]!;
@@ -204,7 +212,7 @@ export class Books {
     // The servicer is paid first, also for late dates. If the cash is short, the fees come out of the lots' value.
     // A raise that can still be refunded owes no fees, and pays the classes only what they paid in.
     const paidOut = sum(cells.paidOut.map((cell) => cell()));
-    const fees = paidOut < PLENTY / 2n ? 0n : PLENTY - paidOut;
+    const fees = paidOut < PLENTY / 2n ? 0n : PLENTY - paidOut - cells.recourse();
     const lots = this.lotsOf(deal).map((lotId) => this.lotAssets(lotId, reading));
     const cash = most(came - fees, 0n) + sum(lots.map(({ rentAssets }) => rentAssets));
     let left = most(came - fees + sum(lots.map(({ assets }) => assets)), 0n);
@@ -213,7 +221,8 @@ export class Books {
       left -= paid;
       return paid;
     });
-    const residual = reading === "hopeful" ? left : least(left, most(cells.outstanding(), cash - sum(seniors)));
+    const residual =
+      reading === "hopeful" ? left : least(left, most(cells.outstanding(), cash - sum(seniors) - cells.recourse()));
     worth.operator += left - residual;
     return [...seniors, residual].map((assets, i) => (assets * SCALE) / most(cells.supplies[i]!(), 1n));
   }

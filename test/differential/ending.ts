@@ -1,9 +1,9 @@
-import { lackingAssets, drawLimit } from "../../server/model/collateral.ts";
+import { drawLimit } from "../../server/model/collateral.ts";
 import * as enforcement from "../../server/model/enforcement.ts";
 import * as model from "../../server/model/facility.ts";
 import { min, sum } from "../../server/model/waterfall.ts";
 import { randomDeal } from "./deal.ts";
-import { LOTS, ANYONE, FIRST_HOLDER, SPONSOR, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
+import { LOTS, ANYONE, FIRST_HOLDER, OPERATOR, SPONSOR, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
 import { surplus, takeWaiting } from "./money.ts";
 import { create, perform, subscribe } from "./raise.ts";
 import { setValue } from "./showing.ts";
@@ -11,8 +11,6 @@ import { setValue } from "./showing.ts";
 // How facilities end: sales of lots, releases, the close, a new facility that redeems.
 
 const DAY = 86_400;
-/** The operator of every lot in the registry's mock. */
-const OPERATOR = `0x${"1".padStart(40, "0")}`;
 
 export function putUp(player: FacilityPlayer, both: Both, lotId: string = player.random.pick(LOTS)): void {
   player.attempt(
@@ -65,12 +63,10 @@ export function buy(player: FacilityPlayer, both: Both, lotId: string = player.r
   const around = player.around(both);
   const limit = enforcement.auctionPrice(both.facility, nowAt, lotId, around) ?? 0n;
   const isTooLow = random.chance(0.2) && limit > 0n;
-  const isOver = both.facility.terms.paysSurplus === true && limit > lackingAssets(both.facility, nowAt, around);
   const price = isTooLow ? undefined : enforcement.buyLot(both.facility, nowAt, lotId, around);
   const verb = random.pick(["buy", "buyLet"]);
   player.act(FIRST_HOLDER, both, verb, [lotId, isTooLow ? limit - 1n : limit], price === undefined);
   player.count(price === undefined ? `${verb} refused` : verb);
-  if (price !== undefined && isOver) player.count("sale beyond all claims");
   if (price !== undefined && both.facility.state !== "Enforcement") player.count("sale outside enforcement");
 }
 
@@ -95,6 +91,7 @@ export function close(player: FacilityPlayer, both: Both): void {
   player.attempt(both, "close", [], isDone);
   player.queue(ANYONE, rent, "setReceivable", [both.address, 0n]);
   if (!isDone) return;
+  if (both.facility.claimableAssets.has("operator")) player.count("sale beyond all claims");
   const hasSeniorLoss = both.facility.classes.some(
     ({ terms, lossAssets }) => terms.kind === "Senior" && lossAssets > 0n,
   );
@@ -145,7 +142,12 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
   player.nowAt += random.big(1, 10 * DAY);
   if (!isRedeemable(old, player.nowAt)) return next;
   const limits = lots.map(([lotId, { costAssets }]) =>
-    drawLimit(next.facility, { lotId, costAssets, bookAssets: player.bookValues.get(lotId) ?? costAssets }),
+    drawLimit(next.facility, {
+      lotId,
+      costAssets,
+      bookAssets: player.bookValues.get(lotId) ?? costAssets,
+      listedBookBps: next.listedBookBps.get(lotId),
+    }),
   );
   const limit = sum(limits);
   const [hardware, letAssets] = [random.part(limit), random.part(limit)];

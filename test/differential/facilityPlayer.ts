@@ -11,6 +11,8 @@ import type { Stage } from "./stage.ts";
 // The actors and the state of a facility's history.
 
 export const HOLDERS = ["holder0", "holder1", "holder2"] as const;
+/** The operator of every lot in the registry's mock. */
+export const OPERATOR = `0x${"1".padStart(40, "0")}`;
 export const LOTS = ["1", "2", "3"] as const;
 export const [SPONSOR, ANYONE, FIRST_HOLDER] = [0, 1, 2] as const;
 const FIRST_PAYEE = FIRST_HOLDER + HOLDERS.length;
@@ -18,6 +20,8 @@ export const ACTOR_COUNT = FIRST_PAYEE + PAYEES.length;
 
 /** A facility in the model together with its contracts on the chain. */
 export interface Both {
+  /** The book value of each listed lot at the creation, as a part of its cost. */
+  readonly listedBookBps: ReadonlyMap<string, bigint>;
   readonly facility: model.Facility;
   readonly address: string;
   readonly tokens: readonly string[];
@@ -80,7 +84,7 @@ export class FacilityPlayer extends Player {
   accounts(): { holders: Map<string, string>; payees: Map<string, string> } {
     const named = (names: readonly string[], first: number) =>
       new Map(names.map((name, index) => [name, this.stage.actors[first + index]!]));
-    return { holders: named(HOLDERS, FIRST_HOLDER), payees: named(PAYEES, FIRST_PAYEE) };
+    return { holders: named(HOLDERS, FIRST_HOLDER), payees: named(PAYEES, FIRST_PAYEE).set("operator", OPERATOR) };
   }
 
   payeeActor(payeeIndex: number): number {

@@ -33,7 +33,22 @@ export async function create(player: FacilityPlayer, terms: FacilityTerms, raise
   const { random } = player;
   const doomIndex = random.chance(0.35) ? random.whole(0, 24) : Infinity;
   const tokens = [...classTokens];
-  const both: Both = { facility, address, tokens, newDates: [], waiting: [], mood: random.whole(0, 3), doomIndex };
+  const listedBookBps = new Map<string, bigint>();
+  for (const lotId of listedLotIds) {
+    const { costAssets } = await world.pledges.lot(lotId);
+    const bookAssets = player.bookValues.get(lotId) ?? costAssets;
+    if (bookAssets < costAssets) listedBookBps.set(lotId, (bookAssets * 10_000n) / costAssets);
+  }
+  const both: Both = {
+    facility,
+    listedBookBps,
+    address,
+    tokens,
+    newDates: [],
+    waiting: [],
+    mood: random.whole(0, 3),
+    doomIndex,
+  };
   await player.stage.watch(watched(viewOf(player, both)));
   player.nowAt += 2n;
   return both;

@@ -50,6 +50,7 @@ function ledgerOf({ facility, address, calls }: Watched): Value[] {
     shows("periodRentAssets", () => model.moneyOf(facility.receipts, "rent")),
     shows("principalAssets", () => model.principalAssets(facility)),
     shows("deficiencyAssets", () => facility.deficiencyAssets),
+    shows("recourseAssets", () => facility.recourses.reduce((sum, { assets }) => sum + assets, 0n)),
     shows("paymentCount", () => BigInt(nextIndex())),
     shows("feesPaidAssets", () => facility.fees.reduce((sum, fee) => sum + fee.paidAssets, 0n)),
     shows("lotCount", () => BigInt(facility.lots.size)),

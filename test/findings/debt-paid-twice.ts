@@ -5,7 +5,7 @@ import { DAY, USD, at } from "../contracts/facility-world.ts";
 describe("Finding: cash that was about to repay the seniors was not set off in a sale", () => {
   it("does not make an operator that paid the seniors' debt in pay it again out of its lot", async () => {
     const w = await enforcementWorld();
-    const { registry, sponsor, asset, carol, lessee: operator } = w;
+    const { registry, sponsor, asset, carol, bob: operator } = w;
     await registry.connect(sponsor).passLot(LOT_1, operator);
     const auction = { ...w.dealSettings.auction, startBps: 10_000 };
     const f = await w.subscribed(
@@ -24,13 +24,13 @@ describe("Finding: cash that was about to repay the seniors was not set off in a
     await asset.connect(operator).transfer(f, paid);
     await f.sync();
     const residual = await f.outstandingAssets(R);
-    const before = await asset.balanceOf(operator);
+    const before = await f.claimableAssets(operator);
     await f.startAuction(LOT_1);
     const price = await f.auctionPriceAssets(LOT_1);
     await f.connect(carol).buy(LOT_1, price);
     await w.runDate(f);
     const got = await f.unclaimedAssets(await f.classToken(R));
-    expect((await asset.balanceOf(operator)) - before).to.be.closeTo(price - residual, 1000n * USD);
+    expect((await f.claimableAssets(operator)) - before).to.be.closeTo(price - residual, 1000n * USD);
     const returned = (await f.classAt(R)).raisedAssets - residual;
     expect(got - returned).to.be.at.most(residual + 1000n * USD);
   });

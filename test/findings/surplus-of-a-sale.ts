@@ -7,12 +7,15 @@ import { DAY, USD, at } from "../contracts/facility-world.ts";
 
 const FEE = 500n * USD;
 
-/** Buys a lot for the residual class's holder. Returns what that costs it, and what the operator gets. */
-async function buy({ facility, asset, carol, sponsor }: EnforcementWorld, lotId: bigint) {
-  const balances = () => Promise.all([asset.balanceOf(carol), asset.balanceOf(sponsor)]);
-  await facility.startAuction(lotId);
+/** Buys lots for the residual class's holder and runs a date. Returns what they cost, and what the operator gets. */
+async function buy({ facility, asset, carol, sponsor, runDate }: EnforcementWorld, ...lotIds: bigint[]) {
+  const balances = () => Promise.all([asset.balanceOf(carol), facility.claimableAssets(sponsor)]);
   const before = await balances();
-  await facility.connect(carol).buy(lotId, 750_000n * USD);
+  for (const lotId of lotIds) {
+    await facility.startAuction(lotId);
+    await facility.connect(carol).buy(lotId, 750_000n * USD);
+  }
+  await runDate(facility);
   const after = await balances();
   return { paidAssets: before[0] - after[0], operatorAssets: after[1] - before[1] };
 }
@@ -42,7 +45,6 @@ describe("Finding: the residual class's holder bought a lot at no cost", () => {
     const w = await repaid();
     const operatorAssets = 750_000n * USD - w.owedAssets - FEE;
     expect(await buy(w, LOT_1)).to.deep.equal({ paidAssets: 750_000n * USD, operatorAssets });
-    await w.runDate(w.facility);
     expect([await w.facility.outstandingAssets(R), await w.facility.collectionsAssets()]).to.deep.equal([0n, 0n]);
     expect(await w.facility.ledgerAssets()).to.equal(await w.asset.balanceOf(w.facility));
   });
@@ -69,9 +71,7 @@ describe("Finding: the residual class's holder bought a lot at no cost", () => {
     await w.runDate(facility);
     await w.networkHelpers.time.increase(6 * DAY);
     await facility.declareInterestDefault(A);
-    expect((await buy(w, LOT_1)).operatorAssets).to.equal(0n);
-    expect((await buy(w, LOT_2)).operatorAssets).to.be.above(200_000n * USD);
-    await w.runDate(w.facility);
+    expect((await buy(w, LOT_1, LOT_2)).operatorAssets).to.be.above(200_000n * USD);
     for (const index of [A, B, R]) expect(await w.facility.outstandingAssets(index)).to.equal(0n);
   });
 });

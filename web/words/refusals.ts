@@ -84,6 +84,8 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Valuation_Held: (f) =>
     `評価額が急変したため、${f.time("heldUntilAt")} まで保留されています。その後にお試しください。`,
   Valuation_BadPrice: () => "この持分には、借入の基準にできる価格がありません。返済は可能です。",
+  ClassPrice_NotDrawn: () => "ファシリティの引き出しが終了するまで、この持分を担保にした借入はできません。",
+  Facility_NotAsSeen: () => "確認後にロットまたはリースが変更されました。前払金を確認し、もう一度入札してください。",
   ClassPrice_SequencerDown: () =>
     "チェーンが直前まで停止していたため、価格はまだ使用できません。しばらくしてからお試しください。",
   // The exchange

@@ -39,6 +39,7 @@ const WORDS = {
   drawn: { en: "Drawn on this lot", ja: "このロットの引き出し額" },
   escrow: { en: "The facility has left", ja: "ファシリティの残り資金" },
   paidTo: { en: "Paid to", ja: "支払先" },
+  withdrawClaim: { en: "Withdraw from a facility", ja: "ファシリティから資金を受け取る" },
   claim: { en: "Waits for you in the facility", ja: "ファシリティで受け取りを待つ額" },
   unpaidWarning: {
     en: "Nothing is drawn now, so the operator is paid nothing. If an earlier attempt ended before it paid the operator, transfer that amount yourself.",
@@ -242,16 +243,30 @@ export async function planDraw(
   };
 }
 
-/** Withdraws what the sponsor has drawn and left in a facility. */
+/** Withdraws the account's recorded claim from a facility. */
 export async function planDrawnWithdrawal(context: ActionContext, address: string, asset: string): Promise<Plan> {
   const { contracts, account } = context;
   const facility = contracts.facility(address);
   const assets = await facility.claimableAssets(account);
   return {
-    steps: assets === 0n ? [] : [await stepOf(DRAW_STEPS.withdraw, facility.withdraw.populateTransaction(account))],
+    steps: assets === 0n ? [] : [await stepOf(WORDS.withdrawClaim, facility.withdraw.populateTransaction(account))],
     effects: [{ label: WORDS.claim, after: exact(assets, await namedUnitOf(context, asset)) }],
+    preview: { facility: address, assets },
   };
 }
+
+export const withdrawClaim = defineAction({
+  group: "operator",
+  name: "withdraw",
+  title: WORDS.withdrawClaim,
+  about: "withdraw what a facility holds for this key: draws, fees, or what it gets back of a sold lot's price",
+  fields: { facility: facilityField(ONLY_ONE) },
+  isRepeatable: true,
+  async plan(context, { facility }) {
+    const { address, asset } = await lenderNamed(context, facility);
+    return await planDrawnWithdrawal(context, address, asset);
+  },
+});
 
 const STARTS = {
   startFunding: {

@@ -1,3 +1,4 @@
+import { minus } from "../../model/waterfall.ts";
 import { isOlder } from "../../older/marks.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -17,6 +18,7 @@ const WORDS = {
   price: { en: "Price", ja: "価格" },
   limit: { en: "You pay at most", ja: "支払いの上限" },
   keepLease: { en: "Keep a subordinate lease", ja: "劣後するリースを存続させる" },
+  escrow: { en: "Prepaid rent in the lease, less its debts", ja: "リースの前払金(未払額控除後)" },
   release: { en: "Release price", ja: "担保解除価格" },
   held: {
     en: "The lease ends with this hour. The lot is not yours until its operator or the holder of its lien hands it over.",
@@ -32,22 +34,29 @@ export const LEASE_FATES = {
   Kept: { en: "is subordinate, but stays and pays you", ja: "劣後しますが存続し、あなたに支払われます" },
 };
 
-/** The call that buys a lot from a facility. Only a buyer in enforcement can end a lease, and only an unlisted one. */
+/**
+ * The call that buys a lot from a facility, as the lot and its lease are now. Only a buyer in enforcement can end a
+ * lease, and only an unlisted one.
+ */
 export async function saleOf(
   { contracts }: Pick<ActionContext, "contracts">,
   address: string,
   { lotId, maxAssets, keepsLease }: { lotId: bigint; maxAssets: bigint; keepsLease: boolean },
 ) {
   const facility = contracts.facility(address);
+  const seenHash = (await isOlder("facility", facility)) ? undefined : await facility.offerHash(lotId);
   const leaseId = await contracts.leases.leaseOf(lotId);
   const isSubordinate =
     leaseId !== 0n &&
     FACILITY_STATES[Number(await facility.state())] === "Enforcement" &&
-    !(await isOlder("facility", facility)) &&
+    seenHash !== undefined &&
     (await facility.listedLeaseOf(lotId)) !== leaseId;
   let fate: keyof typeof LEASE_FATES = leaseId === 0n ? "None" : "Binding";
   if (isSubordinate) fate = keepsLease ? "Kept" : "Ends";
-  const call = await facility[fate === "Kept" ? "buyLet" : "buy"].populateTransaction(lotId, maxAssets);
+  const call =
+    seenHash === undefined
+      ? await facility.buy.populateTransaction(lotId, maxAssets)
+      : await facility.buySeen.populateTransaction(lotId, maxAssets, fate === "Kept", seenHash);
   return { call, leaseId, fate };
 }
 
@@ -79,6 +88,8 @@ export const buyPledgedLot = defineAction({
     });
     const held = await coveringHolding(context, token, priceAssets);
     const { call, leaseId, fate } = await saleOf(context, address, { lotId, maxAssets, keepsLease: keepLease });
+    const status = leaseId === 0n ? undefined : (await context.contracts.leases.lease(leaseId)).status;
+    const escrowAssets = status === undefined ? 0n : minus(status.prepaidAssets, status.owedAssets);
     return {
       steps: [
         ...(await approvalSteps(context, held, maxAssets, address, WORDS.facility)),
@@ -88,6 +99,7 @@ export const buyPledgedLot = defineAction({
         finalEffect(WORDS.price, priceAssets, unit),
         { label: WORDS.limit, after: exact(maxAssets, unit) },
         { label: LEASE, after: LEASE_FATES[fate] },
+        ...(status === undefined ? [] : [{ label: WORDS.escrow, after: exact(escrowAssets, unit) }]),
         walletEffect(held, -priceAssets),
       ],
       preview: { lotId, facility: address, priceAssets, maxAssets, leaseId, endsLease: fate === "Ends", bought: false },

@@ -57,7 +57,7 @@ function advanceLines(advanced: Advance, country: string, unit: Unit): string[] 
   const share =
     advanced.bookAssets === null
       ? `${formatAssets(BigInt(advanceBps), 2)}% of the cost of ${amount(advanced.costAssets)}`
-      : "its book value, because the lot is neither new nor listed";
+      : "its book value, because that has fallen by more than a tenth";
   const kept = advanced.keptAssets === "0" ? "" : `, and keeps ${amount(advanced.keptAssets)} for its reserve`;
   const isDone = stage === "Pledged" && obstacles.some(({ code }) => code === "AllDrawn" || code === "FundingOver");
   const more = [

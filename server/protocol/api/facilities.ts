@@ -176,6 +176,10 @@ export const PaymentSchema = Type.Object(
       ...Amount,
       description: "the part of that which repaid senior classes ahead of their schedules",
     }),
+    recourseAssets: Type.String({
+      ...Amount,
+      description: "the part of the Residual step that gave operators back the prices of their sold lots",
+    }),
   },
   strict,
 );

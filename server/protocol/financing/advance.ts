@@ -31,8 +31,8 @@ const MAX_LOT_COUNT = 100n;
 const ISSUED_SEC = 31n * DAY_SEC;
 const YEAR_HOURS = 8760n;
 const DELIVERED_BPS = 9900n;
-/** A lot whose book value is at least this part of its cost counts as new. */
-const NEW_BPS = 9000n;
+/** A lot counts at its cost while it keeps this part of the book value that the subscribers accepted. */
+const KEPT_BPS = 9000n;
 /** A book value falls every second. This part of the cost leaves a draw about two hours to be mined. */
 const BOOK_MARGIN_BPS = 1n;
 
@@ -76,7 +76,8 @@ export async function advanceOf(
   const isListing = !lender.isOlder && (await facility.listedCount()) > 0n;
   const keptAssets = lender.isOlder ? 0n : lender.initialReserveAssets;
   const shareAssets = (lot.costAssets * advanceBps) / BPS;
-  const bookAssets = lender.isOlder || isListing ? undefined : await oldLotAssets(contracts, lotId, lot.costAssets);
+  const acceptedBps = isListing ? await facility.listedBookBps(lotId) : BPS;
+  const bookAssets = lender.isOlder ? undefined : await fallenAssets(contracts, lotId, lot.costAssets, acceptedBps);
   const isByBook = bookAssets !== undefined && bookAssets < shareAssets;
   const limitAssets = isByBook ? bookAssets : shareAssets;
   const freeAssets = escrowAssets > keptAssets ? escrowAssets - keptAssets : 0n;
@@ -125,11 +126,16 @@ function obstacle<const Code extends string>(code: Code, found?: bigint | string
   return { code, found: found?.toString() ?? null, needed: needed?.toString() ?? null };
 }
 
-/** The book value that limits the draws on an unlisted lot; undefined if the lot counts as new. */
-async function oldLotAssets({ valuation }: Contracts, lotId: bigint, costAssets: bigint): Promise<bigint | undefined> {
+/** The book value that limits the draws on a lot; undefined if the lot counts at its cost. */
+async function fallenAssets(
+  { valuation }: Contracts,
+  lotId: bigint,
+  costAssets: bigint,
+  acceptedBps: bigint,
+): Promise<bigint | undefined> {
   const assets = (await valuation.bookAssets(lotId)) - (costAssets * BOOK_MARGIN_BPS) / BPS;
-  if (assets * BPS >= costAssets * NEW_BPS) return undefined;
-  return assets > 0n ? assets : 0n;
+  const bookAssets = assets > 0n ? assets : 0n;
+  return bookAssets * BPS * BPS < costAssets * acceptedBps * KEPT_BPS ? bookAssets : undefined;
 }
 
 async function listingObstacles(contracts: Contracts, address: string, lotId: bigint): Promise<Obstacle[]> {

@@ -89,6 +89,8 @@ const OWN = {
   Valuation_Held: (f) =>
     `The value of the facility jumped, so it is on hold until ${f.time("heldUntilAt")}. Try again then.`,
   Valuation_BadPrice: () => "These shares have no price that a loan can be based on. You can still repay.",
+  ClassPrice_NotDrawn: () => "Nobody can borrow on these shares until their facility has ended its draws.",
+  Facility_NotAsSeen: () => "The lot or its lease has changed since you looked. Check its escrow, and bid again.",
   ClassPrice_SequencerDown: () =>
     "The chain was down a short while ago, so its prices are not used yet. Try again later.",
   // The exchange

@@ -7,8 +7,8 @@ import type { View } from "../../chain/events.ts";
 /**
  * Sums up the money that facilities received for their fee payees and holders, and where it is now. `received` counts
  * rent and other income of their lots, booked surplus, the price of lots, redemptions, and raised money that was not drawn (it
- * was given back or went into the reserve), less what a failed raise left to its sponsor. So it equals the sum of the
- * other fields.
+ * was given back or went into the reserve), less what a failed raise left to its sponsor and what operators got back of
+ * their lots' prices. So it equals the sum of the other fields.
  */
 export async function cashOf(view: View, facilities: readonly Facility[]): Promise<Summary["cash"]> {
   const total = { received: 0n, fees: 0n, claimable: 0n, claimed: 0n, reserve: 0n, collections: 0n };
@@ -118,6 +118,7 @@ async function otherReceipts(db: Db, address: string): Promise<bigint> {
   const performing = eventSql("facility", "PerformingStarted", "e");
   const refunding = eventSql("facility", "RefundingStarted", "e");
   const sold = eventSql("facility", "LotSold", "e");
+  const repaid = eventSql("facility", "OperatorPaid", "e");
   const redeemed = eventSql("facility", "Redeemed", "e");
   const { rows } = await db.query<{ assets: bigint }>(
     `select coalesce(sum(case
@@ -126,9 +127,10 @@ async function otherReceipts(db: Db, address: string): Promise<bigint> {
            then ${performing.text("returnedAssets")}::numeric + ${performing.text("reserveAssets")}::numeric
          when ${refunding.is} then -${refunding.text("surplusAssets")}::numeric
          when ${sold.is} then ${sold.text("priceAssets")}::numeric
+         when ${repaid.is} then -${repaid.text("assets")}::numeric
          else ${redeemed.text("priceAssets")}::numeric end), 0) assets
      from events e where e.address = $1
-       and (${booked.is} or ${performing.is} or ${refunding.is} or ${sold.is} or ${redeemed.is})`,
+       and (${booked.is} or ${performing.is} or ${refunding.is} or ${sold.is} or ${repaid.is} or ${redeemed.is})`,
     [address],
   );
   return rows[0]?.assets ?? 0n;

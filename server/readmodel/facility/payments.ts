@@ -26,6 +26,7 @@ interface RunDate {
   /** What the principal account paid, and the prepayments in that. */
   principalAssets: bigint;
   prepaidAssets: bigint;
+  recourseAssets: bigint;
   accrued: (EventArgs<"classToken", "Accrued"> & { token: string })[];
   block: bigint;
 }
@@ -42,6 +43,7 @@ async function datesRun(
   const accrued = eventSql("classToken", "Accrued", "a");
   const used = eventSql("facility", "PrincipalUsed", "u");
   const prepaid = eventSql("facility", "ClassPrepaid", "r");
+  const repaid = eventSql("facility", "OperatorPaid", "o");
   const paymentIndex = made.text("paymentIndex");
   const { rows } = await db.query<RunDate>(
     `select p.args made, p.block, b.time "paidAt", p.tx_hash "transactionHash",
@@ -53,6 +55,10 @@ async function datesRun(
           where u.address = p.address and ${used.is} and ${used.text("paymentIndex")} = ${paymentIndex}) "principalAssets",
        (select coalesce(sum(${prepaid.text("assets")}::numeric), 0) from events r
           where r.address = p.address and ${prepaid.is} and ${prepaid.text("paymentIndex")} = ${paymentIndex}) "prepaidAssets",
+       (select coalesce(sum(${repaid.text("assets")}::numeric), 0) from events o
+          where o.block = p.block and o.address = p.address and ${repaid.is} and o.log_index < p.log_index
+            and o.log_index > (select max(s.log_index) from events s
+              where s.block = p.block and ${step.is} and s.log_index < p.log_index)) "recourseAssets",
        (select coalesce(json_agg(a.args || jsonb_build_object('token', a.address)), '[]') from events a
           where a.block = p.block and a.tx_hash = p.tx_hash and ${accrued.is} and a.address = any($2)) accrued
      from events p join blocks b on b.number = p.block
@@ -72,7 +78,7 @@ export async function paymentsBefore(
   const created = await createdAt(view, address);
   if (created === undefined) return undefined;
   const dates = await datesRun(view, created, page);
-  return dates.map(({ made, transactionHash, cover, steps, principalAssets, prepaidAssets }) => ({
+  return dates.map(({ made, transactionHash, cover, steps, principalAssets, prepaidAssets, recourseAssets }) => ({
     paymentIndex: made.paymentIndex,
     dueAt: made.dueAt,
     steps: steps.map(({ step, stepIndex, dueAssets, paidAssets }) => ({
@@ -85,6 +91,7 @@ export async function paymentsBefore(
     collectionsAssets: made.collectionsAssets,
     principalAssets: String(principalAssets),
     prepaidAssets: String(prepaidAssets),
+    recourseAssets: String(recourseAssets),
     reserveAssets: made.reserveAssets,
     trappedAssets: made.trappedAssets,
     netAssets: cover?.netAssets ?? "0",

@@ -5,6 +5,7 @@ import { refused } from "../refusal.ts";
 import type { Person } from "../stage.ts";
 import { holdersMayLose, leastLotPrice, LOT_BID_PERCENT } from "../trusted.ts";
 import { money } from "../violation.ts";
+import { most } from "../worth.ts";
 
 // The sale of pledged lots. The honest buyer inspects the hardware, and buys a lot as soon as its price is fair.
 
@@ -13,6 +14,7 @@ export async function putUp(game: Game, deal: number, lotId: number): Promise<vo
   await game.compare(async () => {
     await game.stage.deals[deal]!.facility.startAuction(lotId);
     game.books.record.offered.set(lotId, deal);
+    game.books.record.offeredRents.set(lotId, game.books.listedRentAssets(lotId));
   });
 }
 
@@ -25,6 +27,7 @@ export async function buyLot(game: Game, deal: number, lotId: number, who: Perso
   const { hardware, ledger, record } = game.books;
   const priceAssets = await facility.auctionPriceAssets(lotId);
   await game.read();
+  const rentAssets = game.books.listedRentAssets(lotId);
   const check = watchSale(game, lotId, isKept);
   await game.compare(async () => {
     // The price is checked below. The income of unsettled days goes to the lot's buyer.
@@ -32,6 +35,7 @@ export async function buyLot(game: Game, deal: number, lotId: number, who: Perso
     holdersMayLose(game, ledger.earnedAssets(lotId));
     await bring(game, "capitalAssets", () => (isKept ? facility.buyLet : facility.buy)(lotId, priceAssets));
     record.offered.delete(lotId);
+    record.facilities[deal]!.soldAssets += most(priceAssets - rentAssets, 0n);
     record.sold.add(game.books.lettingOf(lotId)?.leaseId ?? 0n);
   });
   const worth = money(hardware.presentAssets(lotId));

@@ -3,7 +3,7 @@ import { FIRST_PAYMENT_AT } from "../deals.ts";
 import type { Game } from "../game.ts";
 import { PLANNED_LOTS } from "../lots.ts";
 import { checkReserve, unclaimedOf } from "../promises.ts";
-import { advanceOf } from "../stage.ts";
+import { advanceOf, DEBTORS_LOAN } from "../stage.ts";
 import { allowDraw, allowFees, allowJuniorPayments } from "../trusted.ts";
 import { least, sum } from "../worth.ts";
 
@@ -23,9 +23,8 @@ async function pledgeAndDraw({ stage }: Game, deal: number, lotId: number, asset
 }
 
 export async function draw(game: Game, deal: number, lotId: number, assets: bigint): Promise<void> {
-  const isListed = game.stage.deals[deal]!.listed.some(({ terms }) => terms.lotId === BigInt(lotId));
   await game.compare(() => {
-    allowDraw(game, lotId, assets, isListed);
+    allowDraw(game, lotId, assets);
     return pledgeAndDraw(game, deal, lotId, assets);
   });
 }
@@ -52,4 +51,8 @@ export async function fundAsPlanned(game: Game): Promise<void> {
     await facility.connect(game.person("operator")).startPerforming();
   }
   await appraise(game.stage);
+  const { deals, markets, places } = game.stage;
+  const debtor = game.person("debtor");
+  if (deals[0]!.listed.length > 0)
+    await markets.connect(debtor).borrow(places[0]!.params, DEBTORS_LOAN, 0, debtor, debtor);
 }

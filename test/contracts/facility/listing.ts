@@ -128,9 +128,11 @@ describe("Facility: listed lots and leases", () => {
       });
     }
 
-    it("is limited by the book value only for an old lot that is not listed", async () => {
+    it("is limited by the book value once that has fallen by a tenth, listed or not", async () => {
       await w.appraisal.setLotAssets(LOT_2, 0n, 1n);
-      await w.draw(LOT_2, 400_000n * USD);
+      await expect(w.draw(LOT_2, 2n))
+        .to.be.revertedWithCustomError(w.facility, "Facility_OverAdvance")
+        .withArgs(LOT_2, 2n, 1n);
       const whole = await w.funded({ ...LATER, advanceBps: 10_000 });
       await whole.startFunding();
       const oldAssets = 675_000n * USD - 1n;

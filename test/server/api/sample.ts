@@ -160,6 +160,7 @@ const payment: Payment = {
   collectionsAssets: "0",
   reserveAssets: "0",
   principalAssets: "0",
+  recourseAssets: "0",
   prepaidAssets: "0",
   trappedAssets: "0",
   netAssets: "0",

@@ -171,14 +171,16 @@ describe("model of a deal: facility", () => {
   });
 
   describe("lots", () => {
-    it("are drawn on up to their book value once that is below 90 % of their cost, unless they are listed", () => {
+    it("are drawn on up to their book value once that is below 90 % of their cost, or of what it was at the listing", () => {
       const limit = (bookAssets: bigint, listedLotIds: string[] = [], isLeaseBroken = false) => {
         const facility = openFacility(dealTerms({ listedLotIds }));
         subscribe(facility, 0, "holder", 1_000_000n);
-        return drawLimit(facility, { lotId: "7", costAssets: 1_000_000n, bookAssets, isLeaseBroken });
+        const listedBookBps = listedLotIds.length > 0 ? 5_000n : undefined;
+        return drawLimit(facility, { lotId: "7", costAssets: 1_000_000n, bookAssets, listedBookBps, isLeaseBroken });
       };
       // 40,000 stay for the reserve.
-      expect([limit(900_000n), limit(899_999n), limit(1n, ["7"])]).to.deep.equal([960_000n, 899_999n, 960_000n]);
+      expect([limit(900_000n), limit(899_999n)]).to.deep.equal([960_000n, 899_999n]);
+      expect([limit(450_000n, ["7"]), limit(449_999n, ["7"])]).to.deep.equal([960_000n, 449_999n]);
       expect([limit(900_000n, ["8"]), limit(900_000n, ["7"], true)]).to.deep.equal([0n, 0n]);
     });
 

@@ -155,6 +155,11 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
             {words.prepaid} <Money assets={payment.prepaidAssets} />
           </Text>
         )}
+        {payment.recourseAssets !== "0" && (
+          <Text size="sm" mt="xs">
+            {words.recourse} <Money assets={payment.recourseAssets} />
+          </Text>
+        )}
         <Text size="sm" mt="xs">
           <Link href="/audit/waterfall">{words.replay}</Link>
         </Text>
