@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
+
 /// How the sales of a series change at the start of an hour.
 struct Step {
     int32 spotCount;
@@ -56,8 +58,7 @@ library Timeline {
             cursor.spotAssets = uint128(int128(cursor.spotAssets) + step.spotAssets);
             cursor.returnedCount = uint32(int32(cursor.returnedCount) + step.returnedCount);
         }
-        ++index;
-        while (index < untilIndex && !isMarked(sales.edges, index)) ++index;
+        index = _nextEdge(sales, index + 1, untilIndex);
         hourCount = index - cursor.hourIndex;
         cursor.hourIndex = uint16(index);
     }
@@ -65,6 +66,18 @@ library Timeline {
     /// @dev Moves a cursor on to an hour.
     function skip(Sales storage sales, Cursor memory cursor, uint256 hourIndex) internal view {
         while (cursor.hourIndex < hourIndex) advance(sales, cursor, hourIndex);
+    }
+
+    /// @dev The first edge from an hour on, or `untilIndex` if that comes first. Each word of edges is read once.
+    function _nextEdge(Sales storage sales, uint256 index, uint256 untilIndex) private view returns (uint256) {
+        while (index < untilIndex) {
+            uint256 bits = sales.edges[index >> 8] >> (index & 0xff);
+            if (bits & 1 != 0) return index;
+            // Subtracting 1 flips the lowest bit that is set, and all below it.
+            if (bits != 0) return Math.min(untilIndex, index + Math.log2(bits ^ (bits - 1)));
+            index = (index | 0xff) + 1;
+        }
+        return untilIndex;
     }
 
     function _shift(Sales storage sales, uint256 hourIndex, Step memory by) private {

@@ -17,9 +17,12 @@ function nextPriceAssets(
     uint256 floorAssets,
     Pricing memory pricing
 ) pure returns (uint256) {
-    (uint256 sold, uint256 wanted) = (soldCount * BPS, gpuCount * pricing.targetBps);
-    uint256 range = gpuCount * Math.max(pricing.targetBps, BPS - pricing.targetBps) * BPS;
-    if (sold > wanted) priceAssets += mulDivUp(priceAssets, (sold - wanted) * pricing.stepBps, range);
-    if (sold < wanted) priceAssets -= mulDivDown(priceAssets, (wanted - sold) * pricing.stepBps, range);
+    // A price has 72 bits and each other factor at most 16, and a step is less than the price.
+    unchecked {
+        (uint256 sold, uint256 wanted) = (soldCount * BPS, gpuCount * pricing.targetBps);
+        uint256 range = gpuCount * Math.max(pricing.targetBps, BPS - pricing.targetBps) * BPS;
+        if (sold > wanted) priceAssets += mulDivUp(priceAssets, (sold - wanted) * pricing.stepBps, range);
+        if (sold < wanted) priceAssets -= mulDivDown(priceAssets, (wanted - sold) * pricing.stepBps, range);
+    }
     return Math.min(pricing.capAssets, Math.max(floorAssets, priceAssets));
 }

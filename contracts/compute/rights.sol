@@ -35,5 +35,7 @@ function keyOf(uint256 rightId) pure returns (uint160) {
 /// can have.
 function hourCountOf(uint256 rightId) pure returns (uint256) {
     (uint256 fromIndex, uint256 untilIndex) = ((rightId >> 84) & HOUR_MASK, (rightId >> 72) & HOUR_MASK);
-    return untilIndex > fromIndex ? untilIndex - fromIndex : 1;
+    unchecked {
+        return untilIndex > fromIndex ? untilIndex - fromIndex : 1;
+    }
 }
