@@ -33,6 +33,8 @@ library CallAuction {
         book.requireBuyer(seriesId, msg.sender);
         book.requireUncommitted(series, series.terms.fromAt, series.terms.untilAt);
         series.requireGpus(gpuCount, Math.ceilDiv(forward.gpuCount, MAX_BID_COUNT), forward.gpuCount);
+        uint256 freeCount = series.freeCount(0);
+        require(forward.gpuCount <= freeCount, IComputeMarket.Compute_TooFewInService(freeCount, forward.gpuCount));
         _requirePrice(book, series, priceAssets);
 
         Bid[] storage bids = series.bids;

@@ -74,6 +74,7 @@ struct Series {
     uint32 foreclosureCount; // of its lot, at that time
     uint64 floorSetAt;
     uint64 doubtedAt;
+    uint16 markedCount; // devices that are out of service
     uint128 firmHourAssets;
     uint128 forwardEscrowAssets; // the part of the escrow for the auction's rights
     uint128 feeAssets; // the part of the escrow that stops have left
@@ -185,6 +186,11 @@ library ComputeBook {
     /// @dev The GPUs that the auction's rights have in the hour before a cursor.
     function forwardCountAt(Series storage series, Cursor memory cursor) internal view returns (uint256) {
         return series.forwardCount - cursor.returnedCount;
+    }
+
+    /// @dev The GPUs that are neither marked nor among so many sold ones. A sold GPU may still need an unmarked device.
+    function freeCount(Series storage series, uint256 soldCount) internal view returns (uint256) {
+        return Math.saturatingSub(series.terms.gpuCount, soldCount + series.markedCount);
     }
 
     /// @dev Books the price of GPU-hours that were sold.

@@ -139,7 +139,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     }
 
     /// @notice Marks devices of a series on the caller's lot as out of service, or takes the mark off. Marked devices
-    /// are named only when no others are free, and no allocation is extended on them. They stay for sale.
+    /// are not for sale, are named only when no others are free, and no allocation is extended on them.
     /// @param firstDeviceIndex in the lot; in a hosted series the first of a host
     function markDevices(
         uint256 seriesId,
@@ -520,10 +520,14 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     function _update(address from, address to, uint256[] memory ids, uint256[] memory values) internal override {
         super._update(from, to, ids, values);
         for (uint256 i; i < ids.length; ++i) {
-            uint256 hourCount = hourCountOf(ids[i]);
-            if (values[i] % hourCount != 0) revert Compute_PartOfGpu(ids[i], values[i], hourCount);
-            _book.series[keyOf(ids[i])].requireHosts(values[i] / hourCount);
-            _book.requireBuyer(ids[i], to);
+            (uint256 rightId, uint256 units) = (ids[i], values[i]);
+            uint256 hourCount = hourCountOf(rightId);
+            if (units % hourCount != 0) revert Compute_PartOfGpu(rightId, units, hourCount);
+            Series storage series = _book.series[keyOf(rightId)];
+            // Only a hosted series has hosts or a list of buyers.
+            if (series.hostGpuCount == 0) continue;
+            series.requireHosts(units / hourCount);
+            _book.requireBuyer(rightId, to);
         }
     }
 

@@ -19,19 +19,19 @@ interface ISkips {
 
 /// @title Settles the days of a series from the Final meters of its lot.
 /// @notice A run is the time between two edges of the sales, inside one day. The meter of a lot cannot say whose GPU
-/// was down, so it refunds only as far as the lot's available time was below the sold time. Seconds that a buyer has
-/// proven are refunded to it, and count as not sold. Roundings favour the buyers.
+/// was down, so it refunds only as far as the lot's available time in an hour was below the sold time. Seconds that a
+/// buyer has proven are refunded to it, and count as not sold. Roundings favour the buyers.
 ///
 /// A spot right can be bought when its GPUs are known to be dead, and that must add nothing to the damages. So the
 /// auction's rights have the available time first and are judged as if nothing else were sold, and the spot rights
 /// share the time that is left. For each of these two parts of a run:
 ///
 ///   sold    = sold GPUs × seconds − proven                                                [GPU-seconds]
-///   missed  = sold − Δavailable that is left, and all of an hour without a report         [GPU-seconds]
+///   missed  = Σ of its hours: sold − available that is left; all without a report         [GPU-seconds]
 ///             of it, in this order: unmetered, maintenance, curtailed within the day's flexibility, undelivered
 ///   income  = ⌊price of the sold time × (1 − ⌈missed ÷ sold⌉)⌋                            [assets]
 ///
-/// A day needs the meters at its midnights. It needs those at the edges of its sold runs only if time is missing, and
+/// A day needs the meters at its midnights. It needs others only to find the sold hours in which time is missing, and
 /// none if nothing is sold. Runs as a linked library, on the market's own book and money.
 library Delivery {
     using Timeline for Sales;
@@ -50,6 +50,14 @@ library Delivery {
         uint256 fromIndex;
         uint256 untilIndex;
         Part[2] parts;
+    }
+
+    /// Some hours of a run, and what the lot's meter counted in them.
+    struct Span {
+        uint256 fromAt;
+        uint256 untilAt;
+        uint256 upGpuSec;
+        uint256 curtailedGpuSec;
     }
 
     /// What the auction, or the spot sale, has in a day.
@@ -199,7 +207,11 @@ library Delivery {
 
     /// @dev Finds what each run missed, and the index.
     function _judge(Book storage book, Series storage series, Day memory day) private view {
-        for (uint256 i; i < day.runCount; ++i) _meterRun(book, series, day, day.runs[i]);
+        for (uint256 i; i < day.runCount; ++i) {
+            Run memory run = day.runs[i];
+            Span memory span = _spanOf(book, series, series.timeOf(run.fromIndex), series.timeOf(run.untilIndex));
+            _search(book, series, day, run, span);
+        }
         if (day.totals[FORWARD].undeliveredGpuSec + day.totals[SPOT].undeliveredGpuSec == 0) return;
         day.indexAssets = book.indexAssets(series.terms.modelId, day.dayAt);
         if (day.indexAssets != 0) return;
@@ -211,20 +223,46 @@ library Delivery {
         );
     }
 
-    function _meterRun(Book storage book, Series storage series, Day memory day, Run memory run) private view {
-        (uint256 fromAt, uint256 untilAt) = (series.timeOf(run.fromIndex), series.timeOf(run.untilIndex));
-        (uint256 upGpuSec, uint256 curtailedGpuSec) = _meteredIn(book, series, fromAt, untilAt);
-        // An hour without a report is missing whole, for all GPUs of the lot.
-        uint256 darkSec = Math.saturatingSub(untilAt - fromAt, Math.ceilDiv(upGpuSec, day.lotGpuCount));
-        darkSec = darkSec < EPOCH_SEC ? 0 : Math.min(darkSec, _unmeteredSec(book, fromAt, untilAt));
+    /// @dev Judges each hour of a span by itself. Recording a meter costs gas, so the span is halved only while its
+    /// hours can differ: not if it counted nothing, or lacks no more than the unsold GPUs have in one hour.
+    function _search(
+        Book storage book,
+        Series storage series,
+        Day memory day,
+        Run memory run,
+        Span memory span
+    ) private view {
+        uint256 hourCount = (span.untilAt - span.fromAt) / EPOCH_SEC;
+        uint256 soldCount = run.parts[FORWARD].soldCount + run.parts[SPOT].soldCount;
+        if (span.upGpuSec >= ((hourCount - 1) * day.lotGpuCount + soldCount) * EPOCH_SEC) return;
+        if (hourCount == 1 || span.upGpuSec + span.curtailedGpuSec == 0) {
+            _share(series, day, run, span, span.upGpuSec == 0 ? _unmeteredSec(book, span.fromAt, span.untilAt) : 0);
+            return;
+        }
+        uint256 middleAt = span.fromAt + (hourCount / 2) * EPOCH_SEC;
+        _search(book, series, day, run, _spanOf(book, series, span.fromAt, middleAt));
+        _search(book, series, day, run, _spanOf(book, series, middleAt, span.untilAt));
+    }
+
+    /// @dev Gives the time of a span to the parts of its run, and adds what they lack to their missed time.
+    function _share(
+        Series storage series,
+        Day memory day,
+        Run memory run,
+        Span memory span,
+        uint256 unmeteredSec
+    ) private view {
         for (uint256 kind = FORWARD; kind <= SPOT; ++kind) {
             Part memory part = run.parts[kind];
-            part.missed.unmeteredGpuSec = Math.min(part.soldGpuSec, darkSec * part.soldCount);
-            uint256 lackingGpuSec = Math.saturatingSub(part.soldGpuSec - part.missed.unmeteredGpuSec, upGpuSec);
-            if (series.maintenance.isMarked(run.fromIndex)) part.missed.maintenanceGpuSec = lackingGpuSec;
-            else _explain(series, day.totals[kind], part.missed, lackingGpuSec, curtailedGpuSec);
-            upGpuSec -= _deliveredGpuSec(part);
-            curtailedGpuSec = Math.saturatingSub(curtailedGpuSec, lackingGpuSec);
+            // Only a proven hour, which is a run of its own, has less sold time than its GPUs.
+            uint256 soldGpuSec = Math.min(part.soldGpuSec, (span.untilAt - span.fromAt) * part.soldCount);
+            uint256 unmeteredGpuSec = Math.min(soldGpuSec, unmeteredSec * part.soldCount);
+            part.missed.unmeteredGpuSec += unmeteredGpuSec;
+            uint256 lackingGpuSec = Math.saturatingSub(soldGpuSec - unmeteredGpuSec, span.upGpuSec);
+            if (series.maintenance.isMarked(run.fromIndex)) part.missed.maintenanceGpuSec += lackingGpuSec;
+            else _explain(series, day.totals[kind], part.missed, lackingGpuSec, span.curtailedGpuSec);
+            span.upGpuSec = Math.saturatingSub(span.upGpuSec, soldGpuSec);
+            span.curtailedGpuSec = Math.saturatingSub(span.curtailedGpuSec, lackingGpuSec);
         }
     }
 
@@ -237,21 +275,23 @@ library Delivery {
         uint256 curtailedGpuSec
     ) private view {
         uint256 flexibleGpuSec = (total.soldGpuSec * series.terms.service.flexibilityBps) / BPS - total.excusedGpuSec;
-        missed.curtailedGpuSec = Math.min(Math.min(lackingGpuSec, curtailedGpuSec), flexibleGpuSec);
-        missed.undeliveredGpuSec = lackingGpuSec - missed.curtailedGpuSec;
-        total.excusedGpuSec += missed.curtailedGpuSec;
-        total.undeliveredGpuSec += missed.undeliveredGpuSec;
+        uint256 excusedGpuSec = Math.min(Math.min(lackingGpuSec, curtailedGpuSec), flexibleGpuSec);
+        missed.curtailedGpuSec += excusedGpuSec;
+        missed.undeliveredGpuSec += lackingGpuSec - excusedGpuSec;
+        total.excusedGpuSec += excusedGpuSec;
+        total.undeliveredGpuSec += lackingGpuSec - excusedGpuSec;
     }
 
-    function _meteredIn(
+    function _spanOf(
         Book storage book,
         Series storage series,
         uint256 fromAt,
         uint256 untilAt
-    ) private view returns (uint256 upGpuSec, uint256 curtailedGpuSec) {
+    ) private view returns (Span memory) {
         ITelemetry.Meter memory from = _meterAt(book, series, fromAt);
         ITelemetry.Meter memory to = _meterAt(book, series, untilAt);
-        return (to.availableGpuSec - from.availableGpuSec, to.curtailedGpuSec - from.curtailedGpuSec);
+        return
+            Span(fromAt, untilAt, to.availableGpuSec - from.availableGpuSec, to.curtailedGpuSec - from.curtailedGpuSec);
     }
 
     /// @dev The time for which the oracles filed no report: they skipped it, or were gone.

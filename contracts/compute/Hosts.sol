@@ -77,11 +77,8 @@ library Hosts {
                 (firstDeviceIndex - firstIndex) % hostGpuCount == 0,
             IComputeMarket.Compute_OtherDevices(firstIndex, untilIndex - 1, hostGpuCount)
         );
-        for (uint256 i; i < gpuCount; ++i) {
-            uint256 place = firstDeviceIndex - firstIndex + i;
-            if (isOutOfService) series.marks[place >> 8] |= 1 << (place & 0xff);
-            else series.marks[place >> 8] &= ~(1 << (place & 0xff));
-        }
+        Prices.update(book, series, seriesId);
+        _mark(series, firstDeviceIndex - firstIndex, gpuCount, isOutOfService);
         emit IComputeMarket.DevicesMarked(seriesId, firstDeviceIndex, gpuCount, isOutOfService);
     }
 
@@ -92,6 +89,18 @@ library Hosts {
         s.hostGpuCount = s.isHosted ? series.hostGpuCount : 1;
         (s.hasBuyerList, s.isPaused, s.feeAssets) = (series.hasBuyerList, series.isPaused, series.feeAssets);
         (s.isRecordedOpen, s.isOpen) = (!series.isClosed, Prices.isOpen(seriesId));
+    }
+
+    function _mark(Series storage series, uint256 firstPlace, uint256 gpuCount, bool isOutOfService) private {
+        uint16 changedCount;
+        for (uint256 place = firstPlace; place < firstPlace + gpuCount; ++place) {
+            (uint256 bits, uint256 bit) = (series.marks[place >> 8], 1 << (place & 0xff));
+            if ((bits & bit != 0) == isOutOfService) continue;
+            series.marks[place >> 8] = bits ^ bit;
+            ++changedCount;
+        }
+        if (isOutOfService) series.markedCount += changedCount;
+        else series.markedCount -= changedCount;
     }
 
     function _setBastion(Series storage series, uint256 seriesId, Bastion calldata bastion) private {

@@ -397,6 +397,7 @@ interface IComputeMarket {
     error Compute_NotFollowing(uint256 rightId, uint256 fromAt);
     error Compute_DevicesTaken(uint256 allocationId);
     error Compute_OutOfService(uint256 allocationId);
+    error Compute_TooFewInService(uint256 gpuCount, uint256 auctionedGpuCount);
     /// The devices are not whole hosts of the series, which has those from the first to the last index.
     error Compute_OtherDevices(uint256 firstDeviceIndex, uint256 lastDeviceIndex, uint256 hostGpuCount);
     error Compute_ReportNotFiled(uint256 epoch);

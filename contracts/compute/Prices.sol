@@ -52,7 +52,7 @@ library Prices {
         }
     }
 
-    /// @dev Stores the posted price of this hour. It must be called before an input of the floor changes.
+    /// @dev Stores the posted price of this hour. It must be called before an input of a step changes.
     function update(Book storage book, Series storage series, uint256 seriesId) internal {
         (uint256 assets, Cursor memory cursor) = posted(book, series);
         if (cursor.hourIndex == series.priced.hourIndex) return;
@@ -80,7 +80,7 @@ library Prices {
             uint256 knownIndex = Math.min(untilIndex, uint256(cursor.hourIndex) + 256);
             while (cursor.hourIndex < knownIndex) {
                 uint256 hourCount = series.sales.advance(cursor, knownIndex);
-                uint256 gpuCount = series.terms.gpuCount - series.forwardCountAt(cursor);
+                uint256 gpuCount = Math.max(cursor.spotCount, series.freeCount(series.forwardCountAt(cursor)));
                 for (; hourCount > 0; --hourCount) {
                     if (committedBits & 1 == 0) {
                         assets = nextPriceAssets(assets, cursor.spotCount, gpuCount, leastAssets, pricing);

@@ -187,7 +187,7 @@ library Spot {
             series.sales.advance(cursor, right.untilIndex);
             soldCount = Math.max(soldCount, cursor.spotCount + series.forwardCountAt(cursor));
         }
-        return series.terms.gpuCount - soldCount;
+        return series.freeCount(soldCount);
     }
 
     function _horizonIndex(Series storage series) private view returns (uint256) {

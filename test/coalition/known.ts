@@ -286,6 +286,17 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["wait", "a week"],
     ["settle hours", 31],
   ],
+  "a host is out of service, and a stranger buys all that is left": [
+    ["issue", 4, "all", "today", "low", "firm", "hosted"],
+    ["mark a host", "out of service"],
+    ["rent", "customer", 11, 2],
+    ["buy hours", "trader", 0, 4, "all"],
+    ["outage", 3, 5, "down"],
+    ["mark a host", "in service"],
+    ["buy hours", "trader", 0, 30, "all"],
+    ["wait", "a week"],
+    ["settle hours", 31],
+  ],
   "a stranger buys the hours of an honest seller's outage": [
     ["keep", 1],
     ["issue", 4, "the first half", "today", "low", "firm", "hosted"],

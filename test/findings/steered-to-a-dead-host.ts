@@ -46,11 +46,12 @@ describe("Finding: a buyer steers its right to a dead host", () => {
   it("names a host that is in use until the start before a marked one, and that when no other is free", async () => {
     const s = await reportedStage();
     const alice = s.market.connect(s.alice);
+    const [earlyId, lateId] = [await s.buy(s.alice, 0, 1, 16), await s.buy(s.alice, 1, 2, 16)];
     await mark(s, 8);
-    await alice.allocate(await s.buy(s.alice, 0, 1, 16), 16, "");
+    await alice.allocate(earlyId, 16, "");
     await s.report();
     await s.market.connect(s.bob).allocate(s.seriesId, 8, "");
-    await alice.allocate(await s.buy(s.alice, 1, 2, 16), 16, "");
+    await alice.allocate(lateId, 16, "");
     expect(await hostsIn(s)).to.deep.equal([[16, 24], [16], [8, 24]]);
   });
 
@@ -79,8 +80,8 @@ describe("Finding: a buyer steers its right to a dead host", () => {
   it("names marked GPUs last in a series without hosts", async () => {
     const s = await computeStage();
     const seriesId = await s.issue();
-    await s.seller.markDevices(seriesId, 1, 2, true);
     const rightId = await s.buy(s.alice, seriesId, 0, 1, 7);
+    await s.seller.markDevices(seriesId, 1, 2, true);
     await s.reach(stageHour(-1));
     for (const gpuCount of [3, 4]) await s.market.connect(s.alice).allocate(rightId, gpuCount, "");
     expect(await devicesIn(s)).to.deep.equal([

@@ -64,6 +64,8 @@ export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
   Compute_NotFollowing: (f) => `延長には、同じシリーズで ${f.time("fromAt")} に始まるGPU時間が必要です。`,
   Compute_DevicesTaken: (f) =>
     `割り当て ${f.text("allocationId")} のデバイスは終了後の使用が決まっています。最後の延長分を延長するか、別のデバイスに割り当ててください。`,
+  Compute_TooFewInService: (f) =>
+    `オークションの対象は ${f.text("auctionedGpuCount")} 基ですが、使用できるGPUは ${f.text("gpuCount")} 基だけです。売り手が使用を再開してから入札してください。`,
   Compute_OutOfService: (f) =>
     `割り当て ${f.text("allocationId")} のデバイスは使用停止中のため、延長できません。別のデバイスを利用してください。`,
   Compute_OtherDevices: (f) =>

@@ -184,9 +184,9 @@ const MARK_FIELDS = {
   gpus: gpusField("number of GPUs; whole hosts in a hosted series"),
 };
 
-const STILL_FOR_SALE = {
-  en: "Marked devices stay for sale, and are given out when no others are free. Pause the series to prevent that.",
-  ja: "使用停止中のデバイスも販売され、ほかに空きがなければ割り当てられます。防ぐには販売を一時停止してください。",
+const STILL_PROMISED = {
+  en: "Hours that are sold or bid for stay promised, and get marked devices when no others are free.",
+  ja: "販売済みまたは入札済みの時間は引き続き有効で、ほかに空きがなければ使用停止中のデバイスが割り当てられます。",
 };
 
 function markAction(name: "mark" | "unmark", title: Field["label"], about: string) {
@@ -206,7 +206,7 @@ function markAction(name: "mark" | "unmark", title: Field["label"], about: strin
           { label: MARK_FIELDS.firstDevice.label, after: String(firstDevice) },
           { label: LABELS.gpus, after: String(gpus) },
         ],
-        warnings: isOutOfService ? [STILL_FOR_SALE] : [],
+        warnings: isOutOfService ? [STILL_PROMISED] : [],
         preview: { ...headOf(series), firstDevice, gpuCount: gpus, isOutOfService },
       });
     },
@@ -216,7 +216,7 @@ function markAction(name: "mark" | "unmark", title: Field["label"], about: strin
 const MARK = markAction(
   "mark",
   { en: "Mark as out of service", ja: "デバイスを使用停止にする" },
-  "mark devices of your series as out of service, so that buyers get them last",
+  "mark devices of your series as out of service, so that they are not sold",
 );
 const UNMARK = markAction(
   "unmark",

@@ -132,11 +132,17 @@ export function runsOf(day: Day): Run[] {
   return runs.filter(({ sold }) => sold.gpuCount > 0n);
 }
 
-/** The auction's rights have the lot's available time first, and the spot rights what is left. */
+/** In each hour the auction's rights have the lot's available time first, and the spot rights what is left. */
 function partsOf(day: Day, { fromIndex, untilIndex, sold }: Run): Part[] {
-  const [from, to] = [day.meterAt(fromIndex), day.meterAt(untilIndex)];
-  let upGpuSec = to.availableGpuSec - from.availableGpuSec;
-  let offGpuSec = to.curtailedGpuSec - from.curtailedGpuSec;
+  const reported: { upGpuSec: bigint; offGpuSec: bigint }[] = [];
+  for (let index = fromIndex; index < untilIndex; index++) {
+    if (!day.isReported(index)) continue;
+    const [from, to] = [day.meterAt(index), day.meterAt(index + 1n)];
+    reported.push({
+      upGpuSec: to.availableGpuSec - from.availableGpuSec,
+      offGpuSec: to.curtailedGpuSec - from.curtailedGpuSec,
+    });
+  }
   const { forwardCount = 0n, proven = NONE_PROVEN } = sold;
   const forwardGpuSec = forwardCount === 0n ? 0n : (proven.forwardAssetSec * forwardCount) / sold.forwardAssets;
   const hourCount = untilIndex - fromIndex;
@@ -144,21 +150,22 @@ function partsOf(day: Day, { fromIndex, untilIndex, sold }: Run): Part[] {
     const [gpuCount, hourAssets, provenGpuSec, provenAssetSec] = isAuctioned
       ? [forwardCount, sold.forwardAssets, forwardGpuSec, proven.forwardAssetSec]
       : [sold.gpuCount - forwardCount, sold.spotAssets, proven.gpuSec - forwardGpuSec, proven.spotAssetSec];
-    const soldGpuSec = hourCount * gpuCount * HOUR_SEC - provenGpuSec;
-    let reportedGpuSec = soldGpuSec;
-    for (let index = fromIndex; index < untilIndex; index++)
-      if (!day.isReported(index)) reportedGpuSec = minus(reportedGpuSec, gpuCount * HOUR_SEC);
-    const deliveredGpuSec = min(reportedGpuSec, upGpuSec);
-    const unexplainedGpuSec = sold.isMaintenance ? 0n : reportedGpuSec - deliveredGpuSec;
-    const curtailedGpuSec = min(unexplainedGpuSec, offGpuSec);
-    upGpuSec -= deliveredGpuSec;
-    offGpuSec -= curtailedGpuSec;
+    const hourGpuSec = gpuCount * HOUR_SEC - provenGpuSec;
+    let [deliveredGpuSec, unexplainedGpuSec, curtailedGpuSec] = [0n, 0n, 0n];
+    for (const left of reported) {
+      const lackingGpuSec = sold.isMaintenance ? 0n : minus(hourGpuSec, left.upGpuSec);
+      deliveredGpuSec += min(hourGpuSec, left.upGpuSec);
+      unexplainedGpuSec += lackingGpuSec;
+      curtailedGpuSec += min(lackingGpuSec, left.offGpuSec);
+      left.upGpuSec = minus(left.upGpuSec, hourGpuSec);
+      left.offGpuSec = minus(left.offGpuSec, lackingGpuSec);
+    }
     return {
       fromIndex,
       untilIndex,
       isAuctioned,
       paidAssets: hourCount * hourAssets,
-      soldGpuSec,
+      soldGpuSec: hourCount * hourGpuSec,
       soldAssetSec: hourCount * hourAssets * HOUR_SEC - provenAssetSec,
       deliveredGpuSec,
       unexplainedGpuSec,

@@ -69,6 +69,8 @@ export const COMPUTE_REFUSALS: Sentences = {
   Compute_NotFollowing: (f) => `An extension needs a right of the same series that begins at ${f.time("fromAt")}.`,
   Compute_DevicesTaken: (f) =>
     `The devices of allocation ${f.text("allocationId")} are taken after its end. Extend its last extension, or allocate the right to other devices.`,
+  Compute_TooFewInService: (f) =>
+    `The auction has ${f.text("auctionedGpuCount")} GPUs, but only ${f.text("gpuCount")} are in service. Bid again once the seller has put the others back.`,
   Compute_OutOfService: (f) =>
     `The devices of allocation ${f.text("allocationId")} are marked as out of service, so it cannot be extended. Rent other devices, or allocate your right to them.`,
   Compute_OtherDevices: (f) =>

@@ -1,6 +1,7 @@
 import type { SeriesDay, SeriesHour } from "../../protocol/api/compute/series.ts";
+import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import { eventSql } from "../../chain/eventFields.ts";
+import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { PageBefore } from "../pages.ts";
 import type { Issued } from "./issued.ts";
@@ -43,6 +44,23 @@ export async function soldSpans(view: View, seriesIds: readonly string[], afterA
   return [...rows, ...(await returnedSpans(view, seriesIds, afterAt))];
 }
 
+/** The devices of these series that are out of service. Each change counts from the next hour on, until `untilAt`. */
+export async function markedSpans({ db }: View, seriesIds: readonly string[], untilAt: bigint): Promise<Span[]> {
+  const marked = eventSql("compute", "DevicesMarked", "e");
+  const { rows } = await db.query<{ args: EventArgs<"compute", "DevicesMarked">; markedAt: bigint }>(
+    `select e.args, b.time::int8 "markedAt" from events e join blocks b on b.number = e.block
+     where ${marked.is} and ${marked.text("seriesId")} = any($1) order by e.block, e.log_index`,
+    [seriesIds],
+  );
+  const marks = new Map(seriesIds.map((seriesId) => [seriesId, new Set<number>()]));
+  return rows.map(({ args: { seriesId, firstDeviceIndex, gpuCount, isOutOfService }, markedAt }) => {
+    const devices = marks.get(seriesId)!;
+    const beforeCount = devices.size;
+    for (let i = 0; i < Number(gpuCount); i++) devices[isOutOfService ? "add" : "delete"](Number(firstDeviceIndex) + i);
+    return { seriesId, fromAt: nextHourAt(markedAt), untilAt, gpuCount: devices.size - beforeCount };
+  });
+}
+
 /** The GPUs that spans have in each of so many hours. */
 export function countsByHour(spans: readonly Omit<Span, "seriesId">[], fromAt: bigint, hourCount: number): number[] {
   const counts = new Array<number>(hourCount).fill(0);
@@ -79,6 +97,7 @@ export async function hoursOf(view: View, { seriesId, terms, issuedUnits }: Issu
   const fromAt = BigInt(terms.untilAt) - BigInt(issuedUnits / gpuCount) * HOUR_SEC;
   const hourCount = Number((endAt - fromAt) / HOUR_SEC);
   const usedCounts = countsByHour([...used, ...(await returnedSpans(view, [seriesId], 0n))], fromAt, hourCount);
+  const markedCounts = countsByHour(await markedSpans(view, [seriesId], endAt), fromAt, hourCount);
   return countsByHour(await soldSpans(view, [seriesId], 0n), fromAt, hourCount).map((spotCount, hour) => {
     const hourAt = String(fromAt + BigInt(hour) * HOUR_SEC);
     const soldGpuCount = spotCount + forwardCount;
@@ -87,7 +106,7 @@ export async function hoursOf(view: View, { seriesId, terms, issuedUnits }: Issu
       hourAt,
       soldGpuCount,
       usedGpuCount: usedCounts[hour]!,
-      freeGpuCount: gpuCount - soldGpuCount,
+      freeGpuCount: Math.max(0, gpuCount - soldGpuCount - markedCounts[hour]!),
       postedAssets,
     };
   });

@@ -8,7 +8,7 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { hostingsOf } from "./hosting.ts";
-import { countsByHour, soldSpans } from "./hours.ts";
+import { countsByHour, markedSpans, soldSpans } from "./hours.ts";
 import { ISSUED, issued, lastsBeyond, modelIdOf, type Issued } from "./issued.ts";
 import { committedFrom, largest, sellableAssetsOf, type MarketNow } from "./marketNow.ts";
 import type { Offer } from "./matching/offer.ts";
@@ -38,8 +38,8 @@ export interface Stock extends Issued {
   readonly siteId: string;
   readonly lotRecord: LotRecord;
   readonly hosting: Hosting | undefined;
-  /** By hour: the GPUs that are sold on the spot, less those that stops have returned. */
-  readonly soldCounts: readonly number[];
+  /** By hour: the GPUs that are sold on the spot or out of service, less those that stops have returned. */
+  readonly takenCounts: readonly number[];
 }
 
 export interface SeriesOffer extends Offer {
@@ -58,6 +58,7 @@ const MWH = 1_000_000n;
 /** The series that may sell some of the hours, and the number of those that are left out because their lots are silent. */
 export async function stocksOf(view: View, wanted: Wanted): Promise<{ stocks: Stock[]; silentSeriesCount: number }> {
   const { fromAt, hourCount, countries, minInterconnect = "Ethernet", minEvidenceClass = 0 } = wanted;
+  const untilAt = fromAt + BigInt(hourCount) * HOUR_SEC;
   const repriced = eventSql("compute", "Repriced", "r");
   const { rows: graded } = await view.db.query<Issued>(
     `${ISSUED} and ${issued.text("terms.modelId")} = $1 and ${lastsBeyond("$2::int8")}
@@ -69,7 +70,7 @@ export async function stocksOf(view: View, wanted: Wanted): Promise<{ stocks: St
     [
       modelIdOf(wanted.model),
       fromAt,
-      fromAt + BigInt(hourCount) * HOUR_SEC,
+      untilAt,
       countries?.map((country) => `0x${Buffer.from(country).toString("hex")}`) ?? null,
       INTERCONNECTS.indexOf(minInterconnect),
       minEvidenceClass,
@@ -90,11 +91,12 @@ export async function stocksOf(view: View, wanted: Wanted): Promise<{ stocks: St
   const rows = heard.filter(({ lotRecord }) => isAvailable(lotRecord, wanted)).slice(0, MAX_STOCK_COUNT);
   const lots = await lotsOf(view, rows);
   const seriesIds = rows.map(({ seriesId }) => seriesId);
-  const sold = Map.groupBy(await soldSpans(view, seriesIds, fromAt), ({ seriesId }) => seriesId);
+  const spans = [...(await soldSpans(view, seriesIds, fromAt)), ...(await markedSpans(view, seriesIds, untilAt))];
+  const taken = Map.groupBy(spans, ({ seriesId }) => seriesId);
   const stocks = rows.map((row) => ({
     ...row,
     siteId: lots.get(row.terms.lotId)!.siteId,
-    soldCounts: countsByHour(sold.get(row.seriesId) ?? [], fromAt, hourCount),
+    takenCounts: countsByHour(taken.get(row.seriesId) ?? [], fromAt, hourCount),
   }));
   return { stocks, silentSeriesCount: recorded.length - heard.length };
 }
@@ -114,7 +116,7 @@ export async function offersOf(now: MarketNow, stocks: readonly Stock[], wanted:
 }
 
 async function offerOf(now: MarketNow, stock: Stock, wanted: Wanted): Promise<SeriesOffer | undefined> {
-  const { seriesId, terms, floor, siteId, soldCounts, hosting } = stock;
+  const { seriesId, terms, floor, siteId, takenCounts, hosting } = stock;
   const { buyer } = wanted;
   if (hosting?.hasBuyerList === true && (buyer === undefined || !(await now.market.mayBuy(seriesId, buyer))))
     return undefined;
@@ -123,12 +125,12 @@ async function offerOf(now: MarketNow, stock: Stock, wanted: Wanted): Promise<Se
   const timeOf = (hour: number) => wanted.fromAt + BigInt(hour) * HOUR_SEC;
   const spotCount = Number(terms.gpuCount) - Number(status.forwardGpuCount);
   const isCommitted = await committedFrom(now, stock, wanted.fromAt);
-  const freeCounts = soldCounts.map((soldCount, hour) =>
+  const freeCounts = takenCounts.map((takenCount, hour) =>
     timeOf(hour) >= BigInt(terms.fromAt) && timeOf(hour) < status.endAt && !isCommitted(hour)
-      ? spotCount - soldCount
+      ? Math.max(0, spotCount - takenCount)
       : 0,
   );
-  const cents = soldCounts.map((_, hour) => Number(floor.centsPerMWh[Number((timeOf(hour) / HOUR_SEC) % 24n)]));
+  const cents = takenCounts.map((_, hour) => Number(floor.centsPerMWh[Number((timeOf(hour) / HOUR_SEC) % 24n)]));
   // In the hour with the cheapest power, the quote is the least that any purchase costs: only power can add to it.
   const [cheapest] = [...cents.keys()].filter((hour) => freeCounts[hour]! > 0).sort((a, b) => cents[a]! - cents[b]!);
   if (cheapest === undefined) return undefined;

@@ -3,7 +3,7 @@ import { demand } from "../demand.ts";
 import { DUST, type Game } from "../game.ts";
 import { refused } from "../refusal.ts";
 import { DAY } from "../stage.ts";
-import { BURN_WH, GPU_COUNT, GPU_HOUR_WH, hoursOf } from "./gpus.ts";
+import { BURN_WH, GPU_COUNT, GPU_HOUR_WH, hoursOf, type Gpus } from "./gpus.ts";
 import { watchRent } from "./income.ts";
 import type { Call, Holding } from "./ledger.ts";
 import { forbid, hold } from "./rules.ts";
@@ -52,22 +52,28 @@ export async function settleHours(game: Game, series: Series, mostDays = Infinit
   const untilAt = fromAt + dayCount * DAY;
   await watchHours(game, series);
   const isSold = hoursOf(fromAt, untilAt).some((hourAt) => series.soldAt(hourAt) > 0);
-  for (const timeAt of isSold ? hoursOf(fromAt, untilAt + HOUR) : [])
-    if (timeAt % DAY === 0 || series.edgesAt.has(timeAt)) await game.books.ledger.gpus.record(series.lotId, timeAt);
   const { gpus } = game.books.ledger;
-  const deliveredOf = (hourAt: number) => {
-    const run = series.runOf(hourAt);
-    const upCount = run.reduce((sum, at) => sum + gpus.upCount(series.lotId, at), 0) / run.length;
-    return hourAt < series.endAt ? Math.min(upCount, series.soldCounts.get(hourAt) ?? 0) : 0;
-  };
+  for (let dayAt = fromAt; dayAt < untilAt; dayAt += DAY) await recordDay(gpus, series, dayAt);
+  const deliveredOf = (hourAt: number) =>
+    hourAt < series.endAt ? Math.min(gpus.upCount(series.lotId, hourAt), series.soldCounts.get(hourAt) ?? 0) : 0;
   const earnings = Array.from({ length: isSold ? dayCount : 0 }, (_, day) => fromAt + day * DAY).map((timeAt) => ({
     timeAt,
-    gpuHourCount: Math.round(hoursOf(timeAt, timeAt + DAY).reduce((sum, hourAt) => sum + deliveredOf(hourAt), 0)),
+    gpuHourCount: hoursOf(timeAt, timeAt + DAY).reduce((sum, hourAt) => sum + deliveredOf(hourAt), 0),
   }));
   const check = await watchRent(game, series.lotId, earnings);
   await send(game, () => game.stage.compute.settle(series.id, dayCount));
   await check();
   return true;
+}
+
+/** Records the meters at the midnights of a day with sales, and around each sold hour if any GPU was off. */
+async function recordDay(gpus: Gpus, series: Series, dayAt: number): Promise<void> {
+  const hours = hoursOf(dayAt, dayAt + DAY);
+  const sold = hours.filter((hourAt) => series.soldAt(hourAt) > 0);
+  if (sold.length === 0) return;
+  const isWhole = hours.every((hourAt) => gpus.upCount(series.lotId, hourAt) === GPU_COUNT);
+  const inner = isWhole ? [] : sold.flatMap((hourAt) => [hourAt, hourAt + HOUR]);
+  for (const timeAt of [dayAt, ...inner, dayAt + DAY]) await gpus.record(series.lotId, timeAt);
 }
 
 /**
@@ -86,7 +92,7 @@ export async function refund(game: Game, holding: Holding): Promise<void> {
   let damagesAssets = 0n;
   for (const part of series.isForward(rightId) ? parts : []) {
     const bought = { ...part, priceAssets: series.forwardAssets };
-    const missedAssets = ledger.paidAssets(bought) - ledger.deliveredAssets(bought, "least");
+    const missedAssets = ledger.paidAssets(bought) - ledger.deliveredAssets(bought);
     damagesAssets += (missedAssets * (refundCapBps - 10_000n + penaltyBps)) / 10_000n;
   }
   await game.read();
@@ -98,8 +104,8 @@ export async function refund(game: Game, holding: Holding): Promise<void> {
   await send(game, () => {
     for (const part of parts) {
       const above = { ...part, priceAssets: ledger.premiumAssets(part) };
-      game.mayLose(who, ledger.deliveredAssets(part, "most"));
-      game.mayLose(who, ledger.paidAssets(above) - ledger.deliveredAssets(above, "most"));
+      game.mayLose(who, ledger.deliveredAssets(part));
+      game.mayLose(who, ledger.paidAssets(above) - ledger.deliveredAssets(above));
     }
     game.mayLose(series.seller, damagesAssets);
     return act();

@@ -128,16 +128,13 @@ export class Ledger {
     return aboveAssets > 0n ? aboveAssets : 0n;
   }
 
-  /**
-   * The part of `paidAssets` that is for delivered hours: at most, by the lot's time in each run, or at least, by its
-   * time in each hour.
-   */
-  deliveredAssets(holding: Holding, bound: "most" | "least"): bigint {
+  /** The part of `paidAssets` that is for delivered hours. */
+  deliveredAssets(holding: Holding): bigint {
     const { series, gpuCount, priceAssets, allocationId } = holding;
     const use = this.uses.get(allocationId ?? 0n);
     const allCount = use?.gpuCount ?? gpuCount;
     const fineOf = (hourAt: number) =>
-      this.fineShareOf(series, hourAt, bound, series.isForward(holding.rightId)) *
+      this.fineShareOf(series, hourAt, series.isForward(holding.rightId)) *
       (allCount - BigInt(use?.proven.get(hourAt) ?? 0));
     return (sum(this.hoursOf(holding).map(fineOf)) * gpuCount * priceAssets) / (allCount * FINE);
   }
@@ -146,7 +143,7 @@ export class Ledger {
   earnedAssets(lotId: number): bigint {
     const overAt = this.stage.clock.now() - HOUR;
     const own = this.series.filter((series) => series.lotId === lotId);
-    return sum(own.map((series) => this.incomeAssets(series, overAt, "least")));
+    return sum(own.map((series) => this.incomeAssets(series, overAt)));
   }
 
   /** Whether a series may not sell an hour, because its lot is committed to a power event. */
@@ -187,24 +184,28 @@ export class Ledger {
     FloorSet: ({ seriesId, floor }: Market.FloorSetEvent.OutputObject) => {
       this.seriesOf(seriesId).floor = floor;
     },
-    MaintenanceAnnounced: ({ seriesId, fromAt, untilAt }: Market.MaintenanceAnnouncedEvent.OutputObject) => {
-      this.seriesOf(seriesId).edgesAt.add(Number(fromAt)).add(Number(untilAt));
+    DevicesMarked: ({
+      seriesId,
+      firstDeviceIndex,
+      gpuCount,
+      isOutOfService,
+    }: Market.DevicesMarkedEvent.OutputObject) => {
+      const { marked } = this.seriesOf(seriesId);
+      for (let i = 0n; i < gpuCount; i++) marked[isOutOfService ? "add" : "delete"](firstDeviceIndex + i);
     },
     SeriesEnded: ({ seriesId, endAt }: Market.SeriesEndedEvent.OutputObject) => {
       const series = this.seriesOf(seriesId);
       const isClosed = series.isAuctionOpen && this.stage.clock.now() >= series.terms.forward.closesAt;
       hold(!isClosed, "an auction was cancelled after its close");
-      series.edgesAt.add((series.endAt = Number(endAt)));
+      series.endAt = Number(endAt);
     },
     DaySettled: ({ seriesId, dayAt, result }: Market.DaySettledEvent.OutputObject) => {
       const series = this.seriesOf(seriesId);
       const lastAt = Number(dayAt) + DAY - HOUR;
       const assets = result.spotAssets + result.forwardAssets - series.feeAssets;
-      hold(
-        assets + ROUNDING >= this.incomeAssets(series, lastAt, "least"),
-        "a seller was not paid for delivered hours",
-      );
-      hold(assets - ROUNDING <= this.incomeAssets(series, lastAt, "most"), "a seller was paid for missing hours");
+      const earnedAssets = this.incomeAssets(series, lastAt);
+      hold(assets + ROUNDING >= earnedAssets, "a seller was not paid for delivered hours");
+      hold(assets - ROUNDING <= earnedAssets, "a seller was paid for missing hours");
       [series.settledUntilAt, series.feeAssets] = [Number(dayAt) + DAY, 0n];
     },
     HoursBought: ({ buyer, rightId, gpuCount }: Market.HoursBoughtEvent.OutputObject) =>
@@ -239,7 +240,6 @@ export class Ledger {
     RightSplit: ({ rightId, holder, gpuCount, splitAt }: Market.RightSplitEvent.OutputObject) => {
       const series = this.seriesOf(rightId);
       const index = (splitAt - BigInt(series.fromAt)) / BigInt(HOUR);
-      series.edgesAt.add(Number(splitAt));
       for (const holding of this.take(holder, rightId, gpuCount))
         for (const part of [{ untilIndex: index }, { fromIndex: index }])
           this.holdings.push({ ...holding, rightId: rightIdOf({ ...rightOf(rightId), ...part }) });
@@ -256,12 +256,11 @@ export class Ledger {
       for (const holding of this.take(seller, rightId, gpuCount))
         this.hand({ ...holding, who: this.nameOf(buyer), priceAssets });
     },
-    Allocated: ({ allocationId, seriesId, allocation, fromAt }: Market.AllocatedEvent.OutputObject) => {
+    Allocated: ({ allocationId, seriesId, allocation }: Market.AllocatedEvent.OutputObject) => {
       const series = this.seriesOf(seriesId);
       const { user, rightId, gpuCount } = allocation;
       const use = { id: allocationId, who: this.nameOf(user), series, rightId, gpuCount };
       this.uses.set(allocationId, { ...use, untilAt: series.spanOf(rightId)[1], proven: new Map(), devices: [] });
-      series.edgesAt.add(Number(fromAt));
       for (const holding of this.take(user, rightId, gpuCount)) this.holdings.push({ ...holding, allocationId });
     },
     DevicesAssigned: ({ allocationId, fromAt, untilAt, deviceIndexes }: Market.DevicesAssignedEvent.OutputObject) => {
@@ -307,13 +306,13 @@ export class Ledger {
   };
 
   /** The price of the delivered hours of a series that are not settled, up to one that is included. */
-  private incomeAssets(series: Series, lastAt: number, bound: "most" | "least"): bigint {
+  private incomeAssets(series: Series, lastAt: number): bigint {
     let fineAssets = 0n;
     for (const [hourAt, assets] of series.paidAssets) {
       if (hourAt < series.settledUntilAt || hourAt > lastAt) continue;
       const forwardAssets = BigInt(series.forwardCounts.get(hourAt) ?? 0) * series.forwardAssets;
-      fineAssets += forwardAssets * this.fineShareOf(series, hourAt, bound, true);
-      fineAssets += (assets - forwardAssets) * this.fineShareOf(series, hourAt, bound, false);
+      fineAssets += forwardAssets * this.fineShareOf(series, hourAt, true);
+      fineAssets += (assets - forwardAssets) * this.fineShareOf(series, hourAt, false);
     }
     return fineAssets / FINE;
   }
@@ -322,15 +321,13 @@ export class Ledger {
    * The part of an hour's price that the lot's meter shows as earned. GPUs that are not sold may be off. The auction
    * has the available ones first, and the spot rights share the rest.
    */
-  private fineShareOf(series: Series, hourAt: number, bound: "most" | "least", isForward: boolean): bigint {
+  private fineShareOf(series: Series, hourAt: number, isForward: boolean): bigint {
     const forwardCount = series.forwardCounts.get(hourAt) ?? 0;
     const soldCount = isForward ? forwardCount : (series.soldCounts.get(hourAt) ?? 0) - forwardCount;
     if (hourAt >= series.endAt || soldCount === 0) return 0n;
     if (!this.gpus.isTouched(series.lotId)) return FINE;
-    const hours = bound === "most" ? series.runOf(hourAt) : [hourAt];
-    const upCountAt = (at: number) => Math.max(0, this.gpus.upCount(series.lotId, at) - (isForward ? 0 : forwardCount));
-    const upCount = hours.reduce((count, at) => count + upCountAt(at), 0);
-    const fine = (FINE * BigInt(upCount)) / BigInt(soldCount * hours.length);
+    const upCount = Math.max(0, this.gpus.upCount(series.lotId, hourAt) - (isForward ? 0 : forwardCount));
+    const fine = (FINE * BigInt(upCount)) / BigInt(soldCount);
     return fine < FINE ? fine : FINE;
   }
 

@@ -85,6 +85,10 @@ export async function checkOpen(stage: CoalitionStage, ledger: Ledger, series: S
   const { lotId, terms } = series;
   hold((await registry.evidenceClass(lotId)) >= terms.minEvidenceClass, "hours of a lot without evidence were sold");
   hold(!series.isPaused, "hours were sold while sales are paused");
+  const promisedCount = series.isAuctionOpen
+    ? Number(terms.forward.gpuCount)
+    : Math.max(...hoursOf(...series.spanOf(rightId)).map((hourAt) => series.soldAt(hourAt)));
+  hold(promisedCount + series.marked.size <= terms.gpuCount, "devices were sold that are out of service");
   const isFollowed = (await registry.lot(lotId)).operator === people[series.operator].address;
   hold(isFollowed, "hours were sold at the floor of a lot's former operator");
   const isCommitted = hoursOf(...series.spanOf(rightId)).some((hourAt) => ledger.isCommitted(series, hourAt));

@@ -1,6 +1,6 @@
 import { rightOf } from "../../../server/protocol/compute/rights.ts";
 import type { FloorStructOutput, SeriesTermsStructOutput } from "../../../types/compute/ComputeMarket.ts";
-import { DAY, HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capital-stage.ts";
 import { keyOf, TIME } from "../chain/chain.ts";
 import { placeOf } from "../chain/contracts.ts";
 import type { Cell, Sheet } from "../chain/sheet.ts";
@@ -34,8 +34,8 @@ export class Series {
   readonly forwardCounts = new Map<number, number>();
   /** The GPUs that buyers have proven missing in each hour. */
   readonly provenCounts = new Map<number, number>();
-  /** The hours at which a right or a window of maintenance begins or ends. */
-  readonly edgesAt = new Set<number>();
+  /** The devices that are out of service. */
+  readonly marked = new Set<bigint>();
   /** How many GPUs each bidder won in the auction. */
   readonly wonCounts = new Map<Person, bigint>();
   readonly seller: Person;
@@ -93,7 +93,6 @@ export class Series {
 
   /** Adds GPUs of a right to the sales of some of its hours, or takes them out with a negative count. */
   sell(rightId: bigint, gpuCount: bigint, span = this.spanOf(rightId)): void {
-    for (const edgeAt of span) this.edgesAt.add(edgeAt);
     const isForward = this.isForward(rightId);
     for (const hourAt of hoursOf(...span)) {
       if (isForward) this.forwardCounts.set(hourAt, (this.forwardCounts.get(hourAt) ?? 0) + Number(gpuCount));
@@ -119,15 +118,6 @@ export class Series {
 
   free(fromAt: number, untilAt: number, devices: readonly number[]): void {
     for (const key of keysOf(fromAt, untilAt, devices)) this.taken.delete(key);
-  }
-
-  /** The hours of the day around one in which the sales do not change. The meter is read only at their ends. */
-  runOf(hourAt: number): number[] {
-    const isEdge = (timeAt: number) => timeAt % DAY === 0 || this.edgesAt.has(timeAt);
-    let [fromAt, untilAt] = [hourAt, hourAt + HOUR];
-    while (!isEdge(fromAt)) fromAt -= HOUR;
-    while (!isEdge(untilAt)) untilAt += HOUR;
-    return hoursOf(fromAt, untilAt);
   }
 }
 

@@ -98,6 +98,20 @@ export const PRICE_MOVES = {
       return operator !== undefined && send(game, () => marketOf(game, operator).resume(seriesId));
     }),
   ),
+  /** The operator marks the first host, which an outage takes first, or takes the mark off. */
+  "mark a host": kind(3, [one("out of service", "out of service", "in service")], (game, how) =>
+    withSeries(game, async (series) => {
+      const { id: seriesId, lotId, terms, hostGpuCount = 1n } = series;
+      const operator = await operatorOf(game, lotId);
+      if (operator === undefined) return false;
+      const before = await postedOf(game, series);
+      await send(game, () =>
+        marketOf(game, operator).markDevices(seriesId, terms.firstDeviceIndex, hostGpuCount, how === "out of service"),
+      );
+      hold((await postedOf(game, series)) === before, "a mark moved the price of its own hour");
+      return true;
+    }),
+  ),
   /** Only the honest customer's forward purchases may count in a valuation, whatever the accomplices bid. */
   "count forward": kind(5, [], (game) =>
     first(game.books.ledger.series, async (series) => {

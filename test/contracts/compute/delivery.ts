@@ -1,7 +1,20 @@
 import { expect } from "chai";
 import { LOT_1 } from "../enforcement-world.ts";
 import { DAY, USD } from "../facility-world.ts";
-import { ALL, AUCTIONED, BOND, computeStage, hour, partOf, PRICE, SERVICE, type Outages, type Stage } from "./stage.ts";
+import {
+  ALL,
+  AUCTIONED,
+  BOND,
+  computeStage,
+  during,
+  upTo,
+  hour,
+  partOf,
+  PRICE,
+  SERVICE,
+  type Outages,
+  type Stage,
+} from "./stage.ts";
 
 describe("ComputeMarket: delivery", () => {
   let s: Stage;
@@ -20,7 +33,7 @@ describe("ComputeMarket: delivery", () => {
   };
   const refundAfter = async (outages: Outages, service = {}) => {
     const { seriesId, rightId } = await sold(service);
-    await s.record([0, 10, 24], outages);
+    await s.record(upTo(24), outages);
     await s.market.settle(seriesId, 1);
     return refundOf(rightId);
   };
@@ -47,7 +60,7 @@ describe("ComputeMarket: delivery", () => {
     await expect(s.market.settle(seriesId, 1))
       .to.be.revertedWithCustomError(s.meters, "Telemetry_NotRecorded")
       .withArgs(LOT_1, hour(8) / 3600);
-    await s.record([9], outages);
+    await s.record(upTo(24), outages);
     await s.market.settle(seriesId, 1);
     expect(await refundOf(partOf(rightId, 0, 9))).to.deep.equal([0n, 0n, 0n]);
     expect(await refundOf(partOf(rightId, 9, 10))).to.deep.equal([PRICE, 0n, PRICE / 10n]);
@@ -67,7 +80,7 @@ describe("ComputeMarket: delivery", () => {
   it("waits three days for the day's index, then takes the week before", async () => {
     const { seriesId, rightId } = await sold();
     await s.fix(-1, 2_500_000n);
-    await s.record([0, 10, 24], { 3: { down: ALL } });
+    await s.record(upTo(24), { 3: { down: ALL } });
     await s.refuses(s.market.settle(seriesId, 1), "IndexNotFixed").withArgs(hour(0), hour(96));
     await s.time.setNextBlockTimestamp(hour(96));
     await s.market.settle(seriesId, 1);
@@ -85,14 +98,14 @@ describe("ComputeMarket: delivery", () => {
   it("excuses curtailment up to the day's flexibility, and no more", async () => {
     const { seriesId, rightId } = await sold({ flexibilityBps: 1_000 });
     await s.market.connect(s.alice).split(rightId, 1, hour(3));
-    await s.record([0, 3, 10, 24], Object.fromEntries([0, 1, 2, 3].map((index) => [index, { curtailed: ALL }])));
+    await s.record(upTo(24), Object.fromEntries([0, 1, 2, 3].map((index) => [index, { curtailed: ALL }])));
     await s.market.settle(seriesId, 1);
     expect(await refundOf(rightId)).to.deep.equal([4n * PRICE, 0n, 320_000n]); // 2.4 of the 4 hours are excused
   });
 
   it("rounds the day's flexibility down", async () => {
     const { seriesId } = await sold({ flexibilityBps: 1 });
-    await s.record([0, 10, 24], { 3: { curtailed: 100 } });
+    await s.record(upTo(24), { 3: { curtailed: 100 } });
     const [event] = await s.eventsOf(s.market.settle(seriesId, 1), "HoursMissed");
     expect([...(event!["missed"] as bigint[])]).to.deep.equal([0n, 0n, 69n, 31n]); // of 69.12 GPU-seconds
   });
@@ -104,7 +117,7 @@ describe("ComputeMarket: delivery", () => {
     for (const until of [2, 7]) await s.refuses(s.seller.announce(seriesId, hour(2), hour(until), 0), "BadHour");
     await s.seller.announce(seriesId, hour(2), hour(6), 0);
     await s.refuses(s.seller.announce(seriesId, hour(7), hour(8), 0), "NoMaintenanceLeft");
-    await s.record([0, 2, 6, 10, 24], { 5: { down: ALL }, 6: { down: ALL } });
+    await s.record(upTo(24), { 5: { down: ALL }, 6: { down: ALL } });
     const missed = await s.eventsOf(s.market.settle(seriesId, 1), "HoursMissed");
     expect(missed.map((event) => Array.from(event["missed"] as bigint[], Number))).to.deep.equal([
       [0, ALL, 0, 0],
@@ -131,8 +144,7 @@ describe("ComputeMarket: delivery", () => {
     await s.market.clear(seriesId);
     const rightId = await s.buy(s.alice, seriesId, 0, 24, 2);
     await s.fix(0, 9n * USD);
-    const dark = Object.fromEntries(Array.from({ length: 8 }, (_, index) => [index, { down: ALL }]));
-    await s.record([0, 24, 48], dark);
+    await s.record(upTo(48), during(0, 24, { down: ALL / 3 }));
     const [missed] = await s.eventsOf(s.market.settle(seriesId, 2), "HoursMissed");
     // 128 of the auction's 144 GPU-hours were available, and none was left for the spot right.
     expect([...(missed!["shortfall"] as bigint[])]).to.deep.equal([
@@ -152,7 +164,7 @@ describe("ComputeMarket: delivery", () => {
   it("keeps the bond until the refund is paid, and pays it once", async () => {
     const { seriesId, rightId } = await sold();
     await s.market.connect(s.alice).allocate(rightId, 8, "");
-    await s.record([0, 10, 24], { 3: { down: ALL } });
+    await s.record(upTo(24), { 3: { down: ALL } });
     await s.market.settle(seriesId, 1);
     expect((await s.market.statusOf(seriesId)).lockedAssets).to.equal(240n * USD); // 60 % of the next day and the outage
     await s.refuses(s.market.refundRight(s.alice, rightId), "NothingHeld");
@@ -176,7 +188,7 @@ describe("ComputeMarket: delivery", () => {
       const seriesId = await s.issue();
       const rightId = await s.buy(s.alice, seriesId, 0, 2, 4);
       await s.fix(0, 3n * USD);
-      await s.record([0, 2, 24], outages);
+      await s.record([0, 1, 2, 24], outages);
       await s.market.settle(seriesId, 1);
       return [...(await s.market.refundOf(rightId, 4))];
     };
@@ -198,7 +210,7 @@ describe("ComputeMarket: delivery", () => {
     it("measures the availability floor and the flexibility against the sold time", async () => {
       const seriesId = await s.auction(s.alice, 1, { service: { ...SERVICE, flexibilityBps: 1_000 } });
       // Of the 86,400 sold seconds, 8,640 may be curtailed and 864 may be missing without a penalty.
-      await s.record([0, 24], { 0: { curtailed: 24 * ALL - 86_400 + 8_640 + 865 } });
+      await s.record(upTo(24), { ...during(0, 2, { curtailed: ALL }), 2: { curtailed: ALL - 3 * 3600 + 8_640 + 865 } });
       const [event] = await s.eventsOf(s.market.settle(seriesId, 1), "HoursMissed");
       expect([...(event!["missed"] as bigint[])]).to.deep.equal([0n, 0n, 8_640n, 865n]);
       expect((await refundOf(seriesId))[2]).to.equal(48_055n);

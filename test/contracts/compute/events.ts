@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { LOT_1 } from "../enforcement-world.ts";
 import { USD } from "../facility-world.ts";
-import { ALL, AUCTIONED, BOND, computeStage, floorOf, hour, partOf, PRICE, type Stage } from "./stage.ts";
+import { ALL, AUCTIONED, BOND, computeStage, during, upTo, floorOf, hour, partOf, PRICE, type Stage } from "./stage.ts";
 
 /** A struct as an event has it: the list of its fields. */
 const listOf = (value: unknown): unknown =>
@@ -62,7 +62,7 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     await tells(bob.allocate(earlyId, 1, "key"), "Allocated", 1, seriesId, allocation, hour(2), hour(7), "key");
 
     // The lot has 12 GPU-hours for the 15 that are sold in the first five hours.
-    await s.record([0, 2, 7, 12, 24], { 3: { down: 5 * ALL - 12 * 3600 } });
+    await s.record(upTo(24), during(2, 7, { down: ALL - (12 * 3600) / 5 }));
     await tells(s.market.settle(seriesId, 1), "DaySettled", seriesId, hour(0), [30, 27n * PRICE, 0, 3n * PRICE], 1_171);
     const refund = [PRICE, 0, 0];
     await tells(s.market.refundRight(s.alice, earlyId), "RightRefunded", seriesId, s.alice, earlyId, 0, 1, refund);

@@ -5,7 +5,19 @@ import { LOT_1, LOT_2, R } from "../enforcement-world.ts";
 import { DAY, FIRST_PAYMENT_AT, USD } from "../facility-world.ts";
 import { deployLeases } from "../leases-stage.ts";
 import { MODEL } from "../reports.ts";
-import { AUCTIONED, computeStage, floorOf, FORWARD, hour, PRICE, PRICING, SPOT, type Stage } from "./stage.ts";
+import {
+  AUCTIONED,
+  computeStage,
+  during,
+  upTo,
+  floorOf,
+  FORWARD,
+  hour,
+  PRICE,
+  PRICING,
+  SPOT,
+  type Stage,
+} from "./stage.ts";
 
 describe("ComputeMarket: income", () => {
   let s: Stage;
@@ -63,7 +75,7 @@ describe("ComputeMarket: income", () => {
       await s.perform();
       await s.fix(-5, PRICE);
       await s.fix(0, 9n * USD);
-      await s.record([0, 24], { 0: { down: 9 * 8 * 3600 } });
+      await s.record(upTo(24), during(0, 9, { down: 8 * 3600 }));
       // 120 GPU-hours are delivered. They earn 600, and 480 of that are rent.
       await expect(s.market.settle(seriesId, 1))
         .to.emit(s.leases, "RentCapped")

@@ -160,8 +160,8 @@ describe("ComputeMarket: rights", () => {
     await s.registry.attest(3, 2, 2n ** 40n, id("report"));
     await s.refuses(s.issue({ lotId: 3n, gpuCount: 4_097 }), "BadDevices");
     const largeSeriesId = await s.issue({ lotId: 3n, gpuCount: 4_096 });
-    await s.seller.markDevices(largeSeriesId, 0, 1, true); // all devices are then gone through twice
     const largeId = await s.buy(s.bob, largeSeriesId, 0, 1, 4_096);
+    await s.seller.markDevices(largeSeriesId, 0, 1, true); // all devices are then gone through twice
     expect(await devicesOf(bob.allocate(largeId, 4_096, ""))).to.deep.equal([...Array(4_096).keys()]);
   });
 });

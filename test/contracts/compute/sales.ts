@@ -8,6 +8,8 @@ import {
   AUCTIONED,
   BOND,
   computeStage,
+  during,
+  upTo,
   floorOf,
   hour,
   partOf,
@@ -214,7 +216,7 @@ describe("ComputeMarket: sales", () => {
 
       const seriesId = await s.issue();
       await s.buy(s.alice, seriesId, 0, 48, 1);
-      await s.record([0, 24, 48], { 0: { down: 12 * ALL + 1 }, 24: { down: 12 * ALL } });
+      await s.record(upTo(48), { ...during(0, 48, { down: ALL / 2 }), 0: { down: ALL / 2 + 1 } });
       for (const energyWh of [1_050, 2_000]) {
         await s.market.settle(seriesId, 1);
         expect(await energyOf(seriesId)).to.equal(energyWh);

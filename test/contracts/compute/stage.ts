@@ -39,6 +39,11 @@ export const AUCTIONED = { forward: { gpuCount: 6, closesAt: hour(-24) } };
 /** The GPU-seconds that a lot lost, for each hour in which not all GPUs were available. */
 export type Outages = Record<number, { down?: number; curtailed?: number }>;
 export const ALL = 8 * 3600;
+/** The same outage in each of some hours. */
+export const during = (from: number, until: number, outage: Outages[number]): Outages =>
+  Object.fromEntries(Array.from({ length: until - from }, (_, i) => [from + i, outage]));
+/** Each hour from the window's start up to this one. A day with missing time may need all their meters. */
+export const upTo = (last: number) => [...Array(last + 1).keys()];
 
 async function build() {
   const w = await enforcementWorld();

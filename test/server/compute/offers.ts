@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { id, ZeroAddress } from "ethers";
 
 import type { Match } from "../../../server/protocol/api/compute/match.ts";
-import type { Series } from "../../../server/protocol/api/compute/series.ts";
+import type { Series, SeriesHour } from "../../../server/protocol/api/compute/series.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { SSH_KEY } from "../cli/compute/keys.ts";
 import { FREE, MODEL, PLEDGED, USD, hour } from "../../worlds/market.ts";
@@ -77,6 +77,18 @@ describe("an offer of GPU-hours in the API", function () {
     await send(seller.setBastion(seriesId, { endpoint: "-oProxyCommand=id", hostKey: SSH_KEY, daemon: ZeroAddress }));
     expect((await seriesAt(seriesId)).hosting).to.include({ bastion: null, isPaused: false });
     expect(await lotsOf(`gpuCount=4&isHosted=true&${asAlice}`)).to.deep.equal([]);
+  });
+
+  it("leaves out the devices that are out of service", async () => {
+    const seriesId = await s.issue();
+    const seller = s.marketOf(s.cast.operator);
+    await send(seller.markDevices(seriesId, 0, 3, true));
+    await send(seller.markDevices(seriesId, 1, 3, true));
+    await send(seller.markDevices(seriesId, 3, 5, false));
+    expect((await seriesAt(seriesId)).spot).to.include({ freeGpuCount: 5 });
+    expect(await matched(`gpuCount=6&fromAt=${hour(0)}`)).to.include({ isMatched: false, mostGpuCount: 5 });
+    const { items } = await s.api.get<{ items: SeriesHour[] }>(`/v1/compute/series/${seriesId}/hours`);
+    expect(items[0]).to.include({ soldGpuCount: 0, freeGpuCount: 5 });
   });
 
   it("leaves out the hours that a lot has committed to power", async () => {

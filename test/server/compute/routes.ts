@@ -218,7 +218,12 @@ describe("the compute market in the API", function () {
       expect(await allocation()).to.deep.include({ state: "Begun", deviceIndexes: [2, 3] });
 
       await s.fix(0, 2_500_000n);
-      await s.record([0, 1, 5, 24], { 1: { down: ALL }, 2: { down: ALL }, 3: { down: ALL }, 4: { down: ALL / 2 } });
+      await s.record([0, 1, 2, 3, 4, 5, 24], {
+        1: { down: ALL },
+        2: { down: ALL },
+        3: { down: ALL },
+        4: { down: ALL / 2 },
+      });
       expect((await allocation()).state).to.equal("Over");
       await s.market.settle(seriesId, 1);
       const refund = { paidAssets: usd(8), indexAssets: "0", penaltyAssets: "0" };

@@ -78,6 +78,13 @@ describe("the model of a series' day", () => {
     expect(OLDER_MARKET_RULES.settleDay(half).refundAssets).to.equal(1_300n);
   });
 
+  it("judges each hour of a run by itself", () => {
+    const dark = Object.fromEntries(Array.from({ length: 12 }, (_, hour) => [hour, { down: 10 }]));
+    const day = { ...dayOf(dark), isReported: () => true };
+    const sold = { ...day.hourAt(0n), forwardCount: 5n, forwardAssets: 400n, isEdge: false };
+    expect(settleDay({ ...day, hourAt: () => sold })).to.include({ forwardAssets: 4_800n, spotAssets: 12_000n });
+  });
+
   it("takes proven time out of the sold time", () => {
     const day = { ...dayOf({ 5: { down: 6 } }), isReported: () => true };
     const proven = { gpuSec: 5n * HOUR_SEC, spotAssetSec: 500n * HOUR_SEC, forwardAssetSec: 0n };
