@@ -226,8 +226,8 @@ describe("the compute market in the API", function () {
       });
       expect((await allocation()).state).to.equal("Over");
       await s.market.settle(seriesId, 1);
-      const refund = { paidAssets: usd(8), indexAssets: "0", penaltyAssets: "0" };
-      const settled = { state: "Settled", settledUnits: 8, missedGpuSec: "14400", refund };
+      const refund = { paidAssets: usd(12), indexAssets: "0", penaltyAssets: "0" };
+      const settled = { state: "Settled", settledUnits: 8, missedGpuSec: "21600", refund };
       expect(await allocation()).to.deep.include({ ...settled, isRefunded: false });
       await expectFunded();
       await s.market.refundAllocation(1);
@@ -237,9 +237,9 @@ describe("the compute market in the API", function () {
       expect((await api.list<SeriesDay>(`/v1/compute/series/${seriesId}/days`))[0]).to.include({
         dayAt: at(0),
         soldUnits: 8,
-        spotAssets: usd(8),
-        refundAssets: usd(8),
-        undeliveredGpuSec: "14400",
+        spotAssets: usd(4),
+        refundAssets: usd(12),
+        undeliveredGpuSec: "21600",
         isPenalised: true,
       });
     });
