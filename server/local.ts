@@ -121,7 +121,7 @@ export interface Program {
    * epoch, with the readings and refusals of all. The oracles rest until the next `closeEpoch`.
    */
   closeEpochs(lastEpoch: bigint, file: FileCalls): Promise<ClosedEpoch>;
-  /** Lets the keeper do what is due at a chain time. */
+  /** Lets the keeper do what is due at a chain time: all that `rackbond keeper` does by default. */
   keep(nowAt: bigint): Promise<readonly KeeperAction[]>;
   /** The epoch that is closed next. */
   nextEpoch(): bigint;
@@ -172,7 +172,8 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     closing.add(() => oracleHost.close());
     const { store, provider, follower, files } = oracleHost;
     await follower.catchUp();
-    const contracts = contractsAt(addresses, new Wallet(new FastSigningKey(options.keeperKey), provider));
+    const keeperWallet = new Wallet(new FastSigningKey(options.keeperKey), provider);
+    const contracts = contractsAt(addresses, keeperWallet);
     const domain = readingDomain(BigInt(deployment.chainId), addresses.telemetry);
     const transmitter = startTransmitter(
       store,
@@ -223,7 +224,11 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     };
     closing.add(stopOracles);
     startOracles();
-    const keeper = startKeeper(contracts, deployment, onKeeperFailure && { onFailure: onKeeperFailure });
+    const keeper = startKeeper(contracts, deployment, {
+      isWarden: true,
+      capital: keeperWallet.address,
+      onFailure: onKeeperFailure,
+    });
     const agentOf = new Map<string, PlacedHost & { readonly agents: AgentHost }>();
     const allAgents = () => new Set([...agentOf.values()].map(({ agents }) => agents));
     const addAgents = async (hosts: readonly LocalHost[], folder: string) => {

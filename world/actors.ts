@@ -84,6 +84,15 @@ export function actorsOf(
     return assets;
   };
 
+  /** What the keeper has claimed of a class for the vault since a payment date. */
+  const vaultIncomeSince = async (paymentIndex: number, token: string): Promise<bigint> => {
+    const { vault, facility } = as(cast.keeper);
+    const paying = facility(place.address);
+    const [payment] = await paying.queryFilter(paying.filters.PaymentMade(paymentIndex));
+    const claims = await vault.queryFilter(vault.filters.IncomeClaimed(token), payment?.blockNumber);
+    return claims.reduce((sum, { args }) => sum + args.assets, 0n);
+  };
+
   /** Appraises all lots, as anyone may. The inputs were set and dated at the start. */
   const appraise = async () => {
     const lotIds = deployment.identities.map(({ lotId }) => BigInt(lotId));
@@ -224,8 +233,7 @@ export function actorsOf(
       const claimed = [];
       for (const investor of cast.investors) claimed.push(await claim(investor, senior));
       claimed.push(await claim(cast.equity, residual));
-      const income = await as(cast.keeper).classToken(senior).claimableAssets(addresses.vault);
-      await apart("the vault's income", send(as(cast.keeper).vault.claimIncome(senior)));
+      const income = await vaultIncomeSince(paymentIndex, senior);
       const story = [`holders claim ${claimed.map(dollars).join(" + ")}, the vault ${dollars(income)}`];
       await apart("the appraisal", appraise());
       for (const step of paymentIndex === 0 ? [trade, redeem, borrow] : [redeem, repay]) {

@@ -162,6 +162,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       provider,
       actors: actorsOf(world, fleet, provider, onRefusal),
       demo,
+      clock,
       payments: numberIn(folder.path, PAYMENTS_FILE) ?? 0,
       doHoldersAct: true,
       say,
@@ -208,6 +209,7 @@ interface Run {
   provider: JsonRpcProvider;
   actors: Actors;
   demo: RunningDemo | undefined;
+  clock: WorldClock | undefined;
   /** How many payment dates have been reported. */
   payments: number;
   doHoldersAct: boolean;
@@ -266,13 +268,15 @@ async function passInBulk(run: Run, untilAt: number): Promise<Hour> {
 
 /** Does what is due after the reports of the hours from `firstEpoch` on. */
 async function afterReport(run: Run, firstEpoch: bigint, closed: ClosedEpoch, isBulk: boolean): Promise<Hour> {
-  const { program, demo, say } = run;
+  const { program, demo, clock, say } = run;
   const epoch = program.nextEpoch() - 1n;
   const endAt = (Number(epoch) + 1) * HOUR_SEC;
   const hours = epoch === firstEpoch ? `epoch ${epoch}` : `epochs ${firstEpoch} to ${epoch}`;
   for (const refusal of closed.refusals) say(`${hours}: ${refusal.message}`);
+  // While time races, the keeper gets one turn a day, so that the start stays short.
+  const isCaughtUp = clock?.isDue(endAt + HOUR_SEC) === false;
   if (endAt % DAY_SEC === 0) await closeDay(run, endAt);
-  else if (await demo?.hasBuyers()) await program.keep(BigInt(endAt));
+  else if (isCaughtUp || (await demo?.hasBuyers())) await program.keep(BigInt(endAt));
   return { isBulk, hourCount: Number(epoch - firstEpoch) + 1, endAt, epoch, closed };
 }
 

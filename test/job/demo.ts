@@ -18,6 +18,7 @@ import { signReading } from "../../server/attestation/nodekey.ts";
 import type { Permission } from "../../server/protocol/api/credentials.ts";
 import type { PublishedProspectus } from "../../server/protocol/api/prospectus.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { FACILITY_STATES } from "../../server/protocol/deal.ts";
 import { signCredential } from "../../server/protocol/papers/credential.ts";
 import { signProspectus } from "../../server/protocol/papers/prospectus.ts";
 import { HOUR_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
@@ -161,6 +162,26 @@ describe("the main job at today's date", function () {
       // Where no sshd can be started, the demo says so.
       expect(faults.filter((text) => !text.includes("connection to a rented host is simulated"))).to.deep.equal([]);
     });
+
+    it("has the keeper test the covenants and serve the vault every hour, once it has caught up", async () => {
+      const { cast, deployment } = job.world;
+      const { registry } = contractsOf(cast.operator.connect(job.provider));
+      const { vault, facility } = contractsOf(cast.saver.connect(job.provider));
+      const stateAfterAnHour = async () => {
+        wallAt += HOUR_SEC;
+        await job.passHour();
+        return FACILITY_STATES[Number(await facility(deployment.facilities[0]!.address).state())];
+      };
+      await send(vault.requestRedeem(10n ** 12n, cast.saver.address, cast.saver.address));
+      await stateAfterAnHour();
+      expect(await stateAfterAnHour()).to.equal("Performing");
+      expect(await vault.pendingShares()).to.equal(0n);
+      const { siteId: homeId } = await registry.lot(2);
+      await send(registry.registerSite("0x4652", id("abroad")));
+      await send(registry.moveLot(2, await registry.siteCount()));
+      expect(await stateAfterAnHour()).to.equal("CashTrap");
+      await send(registry.moveLot(2, homeId));
+    });
   });
 
   describe("its demo", () => {
@@ -187,11 +208,11 @@ describe("the main job at today's date", function () {
 
     it("lets its holders leave out a step that a contract refuses", async () => {
       const { world, fleet, provider } = job;
-      const { registry } = contractsOf(await admitted("strict auditor", "auditor"));
-      for (const lotId of [1, 2]) await send(registry.revokeAttestation(lotId, 1));
+      const { vault } = contractsOf(world.cast.offices.LIMITER.connect(provider));
+      await send(vault.lowerCap(world.deployment.facilities[0]!.address, 0));
       const left: string[] = [];
       await actorsOf(world, fleet, provider, (subject) => left.push(subject)).afterPayment(0);
-      expect(left).to.include("the vault's income");
+      expect(left).to.include("a holder's trade");
       const strict = actorsOf(world, fleet, provider).afterPayment(0);
       expect(await strict.catch((error: unknown) => error)).to.be.an("error");
     });
