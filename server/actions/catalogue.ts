@@ -13,6 +13,7 @@ import { DELIVERING_ACTIONS } from "./power/delivering.ts";
 import { PAYING_ACTIONS } from "./power/paying.ts";
 import { SHARE_ACTIONS } from "./shares.ts";
 import { VAULT_ACTIONS } from "./vault.ts";
+import { buyClaim } from "./vaultClaim.ts";
 import { withdrawStatement } from "./auditor/statements.ts";
 import { postBond, takeBondBack } from "./operator/bonds.ts";
 import { drawOnLot, pledgeLot, releaseLot, START_ACTIONS, withdrawClaim } from "./operator/financing.ts";
@@ -27,6 +28,7 @@ import {
   defaultLease,
 } from "./operator/leases.ts";
 import { correctLot, retireLot } from "./operator/lots.ts";
+import { allowMove } from "./operator/refinancing.ts";
 import { buyPledgedLot, purchaseLeasedLot } from "./operator/sales.ts";
 import { registerSite } from "./operator/sites.ts";
 
@@ -37,6 +39,7 @@ export const CATALOGUE: readonly Action[] = [
   ...FILL_ACTIONS,
   ...ORDER_ACTIONS,
   ...VAULT_ACTIONS,
+  buyClaim,
   ...MARKET_ACTIONS,
   ...LIQUIDATION_ACTIONS,
 
@@ -58,6 +61,7 @@ export const CATALOGUE: readonly Action[] = [
   drawOnLot,
   ...START_ACTIONS,
   releaseLot,
+  allowMove,
   buyPledgedLot,
   withdrawClaim,
   collectRent,

@@ -1,5 +1,6 @@
 import { ZeroAddress } from "ethers";
 
+import { MOVE_WARNINGS } from "../actions/operator/refinancing.ts";
 import { Failure } from "../base/failure.ts";
 import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -39,10 +40,12 @@ export async function allowMove(exit: Exit, from: string, to: string): Promise<v
   const call = exit.contracts.facility(from).allowSuccessor.populateTransaction(to);
   if (isWithdrawn) await attempt(exit, `withdraw your consent to a move of ${from}`, call);
   else
-    await attempt(exit, `let your lots in ${from} pass to ${to}`, call, [
-      "The old residual class gets what they are worth beyond the debt, and you get nothing.",
-      "The sponsor can draw on them up to the successor's advance rate.",
-    ]);
+    await attempt(
+      exit,
+      `let your lots in ${from} pass to ${to}`,
+      call,
+      MOVE_WARNINGS.map(({ en }) => en),
+    );
 }
 
 async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {

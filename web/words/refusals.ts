@@ -121,6 +121,8 @@ export const JAPANESE_REFUSALS = withSynonyms({
     `${f.text("account")} に代わって操作する権限がありません。そのアカウントを使用してください。`,
   Vault_TooManyRequests: () => "未完了の申請が多すぎます。支払済みの分を受け取ってから申請してください。",
   Vault_NothingPending: () => "待機中の持分はありません。支払済みの場合は受け取ってください。",
+  Vault_NotOffered: () => "ボールトはこのクラスを売りに出していないか、すでに売却しました。",
+  Vault_PriceAbove: (f) => `持分の価格は ${f.amount("paidAssets", "up")} で、上限を超えています。`,
   Vault_NothingCancelled: () => "取り戻せる持分はありません。",
   Invest_NothingReady: () =>
     "受取可能額はありません。申請は、バッチの開始から1時間が経過し、ボールトに現金があるときに支払われます。",

@@ -163,6 +163,9 @@ async function vault(api: ApiClient): Promise<VerbResult> {
     cashAssets: now.cashAssets,
     queuedShares: now.pendingShares,
     holdings: holdings.map(({ symbol, exitAssets }) => ({ symbol, exitAssets })),
+    offers: holdings
+      .filter(({ offeredAssets }) => typeof offeredAssets === "string") // an older API has no such field
+      .map(({ symbol, entryAssets, offeredAssets }) => ({ symbol, claimAssets: entryAssets, offeredAssets })),
     inflows: inflows.slice(0, SHOWN_INFLOW_COUNT),
     allocators,
     curators,
@@ -191,6 +194,11 @@ async function vault(api: ApiClient): Promise<VerbResult> {
       "Holdings",
       ["class", "worth"],
       json.holdings.map((one) => [one.symbol, cash(one.exitAssets)]),
+    ),
+    ...section(
+      "Claims for sale (invest buy-claim)",
+      ["class", "owed", "price now"],
+      json.offers.map((one) => [one.symbol, cash(one.claimAssets), cash(one.offeredAssets)]),
     ),
     ...section(
       "Coming payments",

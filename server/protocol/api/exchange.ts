@@ -264,6 +264,9 @@ export const VaultHoldingSchema = Type.Object(
     maxAgeSec: Count,
     heldUntilAt: Type.String({ ...UnixTime, description: "0; on older contracts the end of a hold" }),
     isUsable: Type.Boolean(),
+    offeredAssets: Type.Union([Amount, Type.Null()], {
+      description: "the falling price of all these shares, if the vault offers its claim on a closed facility",
+    }),
   },
   strict,
 );

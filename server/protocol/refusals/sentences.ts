@@ -128,6 +128,8 @@ const OWN = {
   Vault_NotApproved: (f) => `You may not act for ${f.text("account")} in the vault. Use that account.`,
   Vault_TooManyRequests: () => "You have too many open requests. Claim those that were paid, then ask again.",
   Vault_NothingPending: () => "None of your shares wait in the queue. If they were paid, claim the money.",
+  Vault_NotOffered: () => "The vault does not offer this class, or has sold it already.",
+  Vault_PriceAbove: (f) => `The shares cost ${f.amount("paidAssets", "up")}, which is above the limit.`,
   Vault_NothingCancelled: () => "There are no cancelled shares to take back.",
   Invest_NothingReady: () =>
     "The vault has paid nothing that you could claim. A request is paid when its batch is an hour old and the vault has cash.",

@@ -1,7 +1,7 @@
 import { BATCH_STEP_SEC, neededStepCount, type FillLimit } from "../../model/batch.ts";
 import { isOlder } from "../../older/marks.ts";
 import type { Vault, VaultHolding, VaultRequest } from "../../protocol/api/exchange.ts";
-import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import { answerOr, answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
 import { BPS, RAY, WAD } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import type { Db } from "../../store/db.ts";
@@ -158,10 +158,11 @@ export async function holdingsNow(
         token.balanceOf(address),
         token.claimableAssets(address),
       ]);
-      const [worth, capAssets, claimAssets] = await Promise.all([
+      const [worth, capAssets, claimAssets, offer] = await Promise.all([
         contracts.valuation.classValue(facility, classIndex),
         vault.capAssets(facility),
         seniorClaimOf(contracts, facility, classIndex),
+        answerOrRefusal(answerOr(vault.offeredAssets(classToken), undefined)), // an older vault offers nothing
       ]);
       const shares = booked < balance ? booked : balance;
       const part = (assets: bigint) => (totalShares === 0n ? 0n : (assets * shares) / totalShares);
@@ -180,6 +181,7 @@ export async function holdingsNow(
         maxAgeSec: Number(maxAgeSec),
         heldUntilAt: String(heldUntilAt),
         isUsable: stateOf(worth, head.time) === "Usable",
+        offeredAssets: typeof offer === "bigint" ? String(offer) : null,
       };
     }),
   );

@@ -9,6 +9,7 @@ import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, type Language } from "../../language.tsx";
 import type { VaultFormatter } from "./vaultFormatter.tsx";
+import { VaultOffers } from "./VaultOffers.tsx";
 
 /** The vault's holdings, and the redemptions that wait. */
 export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
@@ -18,6 +19,7 @@ export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
   const requests = useList("/v1/vault/requests", "after");
   return (
     <>
+      <VaultOffers holdings={holdings.data ?? []} formatter={formatter} />
       <Section title={words.holdings} lead={words.holdingsLead}>
         <Answered of={holdings} empty={<Empty title={words.noHoldings} />}>
           {(rows) => (

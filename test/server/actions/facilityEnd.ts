@@ -1,0 +1,168 @@
+import { expect } from "chai";
+import { ZeroAddress, type Wallet } from "ethers";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import type { Program } from "../../../server/local.ts";
+import type { VaultHolding } from "../../../server/protocol/api/exchange.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
+import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
+import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
+import { headAt } from "../../../world/blockTime.ts";
+import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { writeDay } from "../../../world/history.ts";
+import { fund } from "../../../world/seed.ts";
+import { runHere } from "../../worlds/commands.ts";
+import {
+  advanceTo,
+  getJson,
+  START_AT,
+  startRunning,
+  startWorld,
+  type Page,
+  type RunningWorld,
+} from "../../worlds/withProgram.ts";
+
+const USD = 10n ** 6n;
+
+describe("the end of a facility", () => {
+  let world: RunningWorld;
+  let program: Program;
+
+  const as = (wallet: Wallet) => contractsAt(world.deployment.addresses, wallet.connect(world.provider));
+  const place = () => world.deployment.facilities[0]!;
+  const facility = () => program.contracts.facility(place().address);
+
+  /** Runs a command with a wallet's key, and returns all that it printed. */
+  async function run(wallet: Wallet, line: string, code = 0): Promise<string> {
+    const variables = {
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: world.rpcUrl,
+      RACKBOND_GAS_KEY: `plain:${wallet.privateKey}`,
+    };
+    const outcome = await runHere(world.folder, variables, line.split(" "));
+    expect(outcome.code, outcome.said).to.equal(code);
+    return outcome.out + outcome.said;
+  }
+
+  before(async () => {
+    world = await startWorld({ isListed: true });
+    writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
+    const dataDir = join(world.folder, "data");
+    mkdirSync(dataDir);
+    program = await startRunning(world, dataDir);
+    // After an hour in bulk the oracles rest. Live ones would file skipped hours in the middle of the keeper's turns.
+    const { provider, deployment, cast, fleet } = world;
+    const history = { program, provider, telemetry: deployment.addresses.telemetry, transmitter: cast.transmitter };
+    await writeDay(history, fleet[0]!.hosts, (Number(program.nextEpoch()) + 1) * HOUR_SEC);
+  });
+  after(async () => {
+    await program.stop();
+    await world.stop();
+  });
+
+  describe("operator allow-move", () => {
+    let next: string;
+    const allow = (flags: string, code = 0) => run(world.cast.operator, `operator allow-move ${flags}`, code);
+
+    before(async () => {
+      const settings = facilitySettings(world.deployment.addresses, world.cast, {
+        name: "Rackbond Two",
+        symbol: "RB2",
+        seniorAssets: 1_000n * USD,
+        costAssets: 2_000n * USD,
+        raiseUntilAt: START_AT + 10 * DAY_SEC,
+        firstPaymentAt: START_AT + 40 * DAY_SEC,
+      });
+      next = createdIn(await send(as(world.cast.admin).facilities.create(settings))).facility;
+    });
+
+    it("says what the operator gives up, names the successor, and withdraws that", async () => {
+      const said = await allow(`--from ${place().address} --to ${next}`);
+      expect(said).to.include("you get nothing").and.include("keep the whole price");
+      await allow(`--from ${place().address} --withdraw`);
+      const events = await facility().queryFilter(facility().filters.SuccessorAllowed(world.cast.operator.address));
+      expect(events.map(({ args }) => args.successor)).to.deep.equal([next, ZeroAddress]);
+    });
+
+    it("refuses without another facility, and where a consent would decide nothing", async () => {
+      const { address } = place();
+      expect(await allow(`--from ${address}`, 1)).to.include("Name another facility");
+      expect(await allow(`--from ${address} --to ${address}`, 1)).to.include("Name another facility");
+      expect(await allow(`--from ${next} --withdraw`, 1)).to.include("without its operators' consent");
+    });
+  });
+
+  // One story, in order: no rent comes, the lots are sold at a loss, and the vault offers what it is still owed.
+  describe("invest buy-claim", () => {
+    const buyer = () => world.cast.investors[0]!;
+    const senior = () => place().classTokens[0]!;
+    const coin = () => as(buyer()).classToken(world.deployment.addresses.asset);
+    const state = async () => FACILITY_STATES[Number(await facility().state())];
+    const keepAfter = async (dayCount: number) => {
+      const at = (await headAt(world.provider)) + dayCount * DAY_SEC;
+      await advanceTo(world.provider, at);
+      await program.keep(BigInt(at));
+    };
+    const offered = async () => {
+      await program.follow();
+      const { items } = await getJson<Page<VaultHolding>>(program, "/v1/vault/holdings");
+      return items.find(({ classToken }) => classToken === senior())!.offeredAssets;
+    };
+
+    it("follows a default, auctions and a close by the local program's keeper", async () => {
+      for (let turn = 0; turn < 8 && (await state()) !== "Enforcement"; turn++) await keepAfter(90);
+      expect(await state()).to.equal("Enforcement");
+      await keepAfter(60);
+      const { provider, deployment } = world;
+      await fund({ provider, addresses: deployment.addresses }, buyer(), place().address, 1_000_000n * USD);
+      for (const lotId of [1, 2])
+        await send(
+          as(buyer())
+            .facility(place().address)
+            .buy(lotId, 500_000n * USD),
+        );
+      await keepAfter(366);
+      expect(await state()).to.equal("Closed");
+    });
+
+    it("refuses a class that is not offered", async () => {
+      expect(await offered()).to.equal(null);
+      expect(await run(buyer(), "invest buy-claim", 1)).to.include("does not offer");
+    });
+
+    it("finds the offer and its falling price in the API and in `invest vault`", async () => {
+      await send(as(world.cast.admin).vault.closeClass(senior()));
+      const firstAssets = BigInt((await offered())!);
+      await keepAfter(15);
+      expect(firstAssets).to.be.above(1_000n * USD);
+      expect(BigInt((await offered())!)).to.be.closeTo(firstAssets / 2n, USD);
+      const whole = (BigInt((await offered())!) / USD).toLocaleString("en");
+      const said = await run(buyer(), `invest vault --api ${program.apiUrl}`);
+      expect(said).to.match(new RegExp(`Claims for sale.*\n.*\n.*RB1A.*${whole}`));
+    });
+
+    it("refuses a price above the limit, and a buyer without a credential", async () => {
+      expect(await run(buyer(), "invest buy-claim --max-price 1", 1)).to.include("above the limit");
+      expect(await run(world.cast.transmitter, "invest buy-claim", 1)).to.include("valid credential");
+    });
+
+    it("does not pay for money that would reach the vault first", async () => {
+      await send(coin().transfer(place().address, 100n * USD));
+      expect(await run(buyer(), "invest buy-claim", 1)).to.include("has paid its holders");
+      await keepAfter(1);
+    });
+
+    it("buys all shares at the price, although dust waits in the facility", async () => {
+      await send(coin().transfer(place().address, USD / 10n - 1n));
+      const token = program.contracts.classToken(senior());
+      const held = () => Promise.all([coin().balanceOf(buyer().address), token.balanceOf(buyer().address)]);
+      const [priceAssets, [hadAssets, hadShares]] = [BigInt((await offered())!), await held()];
+      const soldShares = await token.balanceOf(world.deployment.addresses.vault);
+      expect(await run(buyer(), "invest buy-claim --class RB1A")).to.include("may be nothing");
+      const [assets, shares] = await held();
+      expect(hadAssets - assets).to.be.within(priceAssets - USD, priceAssets);
+      expect([shares - hadShares, await offered()]).to.deep.equal([soldShares, null]);
+    });
+  });
+});

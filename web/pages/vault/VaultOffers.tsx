@@ -1,0 +1,38 @@
+import { buyClaim } from "../../../server/actions/vaultClaim.ts";
+import type { VaultHolding } from "../../../server/protocol/api/exchange.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Section } from "../../components/Section.tsx";
+import type { VaultFormatter } from "./vaultFormatter.tsx";
+
+/** The claims on closed facilities that the vault offers. Without any, nothing is shown. */
+export function VaultOffers({ holdings, formatter }: { holdings: readonly VaultHolding[]; formatter: VaultFormatter }) {
+  const { words, cash } = formatter;
+  const offers = holdings.filter(({ offeredAssets }) => offeredAssets !== null);
+  if (offers.length === 0) return null;
+  const columns: Column<VaultHolding>[] = [
+    { key: "class", title: words.class, cell: ({ symbol }) => symbol },
+    { key: "owed", title: words.offerClaim, isFigure: true, cell: (one) => cash(BigInt(one.entryAssets)) },
+    { key: "price", title: words.offerPrice, isFigure: true, cell: (one) => cash(BigInt(one.offeredAssets!)) },
+    {
+      key: "buy",
+      title: words.buyOffer,
+      cell: ({ facility, classIndex, classToken: token }) => (
+        <ActionButton
+          size="xs"
+          action={planned(buyClaim.title, (context) =>
+            buyClaim.plan(context, { class: { facility, classIndex: BigInt(classIndex), token } }),
+          )}
+        >
+          {words.buyOffer}
+        </ActionButton>
+      ),
+    },
+  ];
+  return (
+    <Section title={words.offers} lead={words.offersLead}>
+      <DataTable caption={words.offers} columns={columns} rows={offers} rowKey={({ classToken }) => classToken} />
+    </Section>
+  );
+}
