@@ -67,14 +67,13 @@ export async function startDemoBastion(account?: string): Promise<DemoBastion | 
         const alert = (text: string) => void process.stderr.write(`rackbond: the demo's provider: ${text}\n`);
         const telling = { note: () => undefined, alert };
         const own = startProvider({
-          chain,
+          connect: () => Promise.resolve({ chain }),
           deployment,
           data,
           hosts,
           hook,
           telling,
           confirmationCount: 1,
-          daemon: undefined,
         });
         const ending = new AbortController();
         const turns = async () => {

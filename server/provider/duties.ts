@@ -2,7 +2,9 @@ import type { ContractTransactionResponse } from "ethers";
 
 import type { ComputeMarket } from "../../types/compute/ComputeMarket.ts";
 import { messageOf } from "../base/failure.ts";
+import { chainOf } from "../protocol/compute/allocations.ts";
 import { seriesName } from "../protocol/compute/book.ts";
+import { rightOf } from "../protocol/compute/rights.ts";
 import { send } from "../protocol/contracts.ts";
 import { HOUR_SEC } from "../protocol/units.ts";
 import type { Telling } from "./hosts.ts";
@@ -10,7 +12,7 @@ import type { Booking } from "./tenants.ts";
 
 // What the provider sends to the market: it names devices, and makes amends to a buyer whom it cannot let in.
 
-/** A buyer who waits for so long of its paid hours may leave without a fee. */
+/** A buyer who waits for so long of its paid hours may leave a spot right without a fee. */
 export const PATIENCE_SEC = 300n;
 const RETRY_MS = 30_000;
 
@@ -38,17 +40,28 @@ interface Duty {
 export function openDuties({ address, market }: Daemon, { note, alert }: Telling): Duties {
   let waitsSinceAt = new Map<bigint, bigint>();
   const triedMs = new Map<string, number>();
+  /** The allocations for which sales were seen paused, so that the operator's `resume` is not undone. */
+  const pausedFor = new Set<bigint>();
   let sending: Promise<void> | undefined;
 
-  const amendsFor = ({ series, allocation: { allocationId, isWaived } }: Booking, cause: Cause): Duty[] => {
-    if (isWaived === true) return [];
-    const { seriesId, isPaused } = series;
+  const amendsFor = (booking: Booking, cause: Cause, nowAt: bigint): Duty[] => {
+    const { seriesId, isPaused } = booking.series;
+    const { allocationId, previousId, isWaived } = booking.allocation;
     const why = `allocation ${allocationId} was not let in for ${PATIENCE_SEC} s`;
-    // The waiver comes last, because it marks the amends as made. So the operator's `resume` is not undone.
-    const pause = { what: `pause series ${seriesName(seriesId)}, because ${why}`, call: () => market.pause(seriesId) };
-    const waive = { what: `waive the fee, because ${why}`, call: () => market.waive(allocationId) };
+    alert(`${why}; mend its host, and see "compute waive"`);
+    if (isPaused) pausedFor.add(allocationId);
     // What a buyer can cause must not stop the sales to all others.
-    return (cause === "seller" && !isPaused ? [pause, waive] : [waive]).map((duty) => ({ ...duty, isAlarming: true }));
+    const mustPause = cause === "seller" && isWaived !== true && !pausedFor.has(allocationId);
+    const pause = { what: `pause series ${seriesName(seriesId)}, because ${why}`, call: () => market.pause(seriesId) };
+    // A waiver is final. After a rental's first hour, "never opened" may only mean that the record was lost.
+    const isNew = previousId === undefined && nowAt < booking.fromAt + HOUR_SEC;
+    const waivers = (isNew ? chainOf(booking) : [])
+      .filter(({ allocation }) => allocation.isWaived !== true && rightOf(allocation.rightId).priceAssets !== 0n)
+      .map(({ allocation: { allocationId: id } }) => ({
+        what: `waive the fee of allocation ${id}, because ${why}`,
+        call: () => market.waive(id),
+      }));
+    return [...(mustPause ? [pause] : []), ...waivers].map((duty) => ({ ...duty, isAlarming: true }));
   };
 
   const naming = ({ allocation: { allocationId }, fromAt }: Booking, nowAt: bigint): Duty => ({
@@ -80,7 +93,7 @@ export function openDuties({ address, market }: Daemon, { note, alert }: Telling
           const cause = shutOut.get(booking);
           const sinceAt = waitsSinceAt.get(booking.allocation.allocationId) ?? nowAt;
           const isLate = nowAt - sinceAt >= PATIENCE_SEC && nowAt - booking.fromAt >= PATIENCE_SEC;
-          return cause !== undefined && isLate ? amendsFor(booking, cause) : [];
+          return cause !== undefined && isLate ? amendsFor(booking, cause, nowAt) : [];
         }),
         ...own
           .filter(({ allocation, fromAt }) => allocation.deviceIndexes === undefined && fromAt <= nowAt + HOUR_SEC)

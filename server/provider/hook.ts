@@ -15,7 +15,7 @@ export interface Opening {
 /** Each call throws unless it has succeeded, and can be repeated. */
 export interface Hook {
   open(host: Host, opening: Opening): Promise<Login>;
-  /** A host that has the tenancy `keep` may stay as it is. */
+  /** A host that has the tenancy `keep` stays as it is. */
   close(host: Host, keep?: string): Promise<void>;
   wipe(host: Host, keep?: string): Promise<void>;
 }

@@ -6,7 +6,7 @@ import { Type, type Static } from "typebox";
 import { Compile } from "typebox/compile";
 
 import { replaceFileSync } from "../base/disk.ts";
-import { messageOf } from "../base/failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import { readSettingsFile } from "../base/jsonFile.ts";
 import { addressOf, loginIn, type Login } from "../protocol/compute/ssh.ts";
 import type { Hook, Opening } from "./hook.ts";
@@ -17,15 +17,17 @@ import type { Host } from "./settings.ts";
 //   wiped → open → closed → wiping → wiped
 //
 // `open` and `wiping` are recorded before their call, `closed` and `wiped` after it. So after a crash no host counts as
-// cleaner than it is.
+// cleaner than it is. The record may be lost or old, so `close` and `wipe` always name the buyer whom the host must keep.
 
 const StateSchema = Type.Object({
   phase: Type.Enum(["wiped", "open", "closed", "wiping"]),
   tenancy: Type.Optional(Type.String()),
   /** What `open` printed for this tenancy. */
   ticket: Type.Optional(Type.Object({ address: Type.String(), user: Type.String(), hostKey: Type.String() })),
-  /** The end that the host was told. */
-  untilAt: Type.Optional(Type.Number()),
+  /** What the host was last told, until it is to be closed. */
+  opening: Type.Optional(Type.Object({ tenancy: Type.String(), accessKey: Type.String(), untilAt: Type.Number() })),
+  /** The devices for which it was opened. */
+  devices: Type.Optional(Type.String()),
   /** Why the last call failed. */
   fault: Type.Optional(Type.String()),
 });
@@ -36,6 +38,8 @@ export type HostState = Readonly<Static<typeof StateSchema>>;
 export interface Hosts {
   /** Starts the next call for a host, unless one runs or has just failed. It does not wait for the call. */
   tend(host: Host, opening: Opening | undefined): void;
+  /** The same while the chain is not read yet: it only keeps an open host open. */
+  renew(host: Host): void;
   /** The login of a host that has been opened for this tenancy. */
   loginOf(host: Host, tenancy: string): Login | undefined;
   /** Whether `open` has ever succeeded for this tenancy, which the host still has. */
@@ -60,15 +64,27 @@ const LAST_RETRY_MS = 30_000;
 const REOPEN_MS = 60_000;
 
 const fileOf = (folder: string) => join(folder, "hosts.json");
+const devicesOf = ({ lot, firstDevice, gpus }: Host) => `${gpus} GPUs from device ${firstDevice} of lot ${lot}`;
 
 /** What the provider last knew of its hosts, by name. */
 export function readHostStates(folder: string): Map<string, HostState> {
   return new Map(existsSync(fileOf(folder)) ? readSettingsFile(fileOf(folder), FILE_SCHEMA) : []);
 }
 
+/** Refuses settings that give a rented host other devices. It would seem to have no buyer, and be wiped. */
+export function demandUnmoved(folder: string, hosts: readonly Host[]): void {
+  const states = readHostStates(folder);
+  for (const host of hosts) {
+    const { devices = devicesOf(host) } = states.get(host.name) ?? {};
+    if (devices !== devicesOf(host))
+      throw new Failure("Config_Invalid", `${host.name} is rented as ${devices}; list it so until it is wiped`);
+  }
+}
+
 /** `onChange` is called after each call that succeeded. */
 export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, onChange: () => void): Hosts {
-  const states = readHostStates(folder);
+  // A host may have had a buyer since an old record called it wiped.
+  const states = new Map([...readHostStates(folder)].filter(([, { phase }]) => phase !== "wiped"));
   const calls = new Map<string, Promise<void>>();
   const retries = new Map<string, { readonly waitMs: number; readonly atMs: number }>();
   const opened = new Map<string, { readonly opening: Opening; readonly atMs: number }>();
@@ -87,31 +103,30 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
     if (state.phase !== "open") record(host, { ...state, phase: "open", tenancy });
     const login = await hook.open(host, opening);
     const ticket = { address: addressOf(login), user: login.user, hostKey: login.hostKey };
-    record(host, { phase: "open", tenancy, ticket, untilAt });
+    record(host, { phase: "open", tenancy, ticket, opening, devices: devicesOf(host) });
     opened.set(host.name, { opening, atMs: performance.now() });
-    if (state.phase !== "open" || state.untilAt !== untilAt)
+    if (state.opening?.untilAt !== untilAt)
       note(`${host.name} is open for ${login.user} until ${new Date(untilAt * 1000).toISOString()}`);
   };
 
-  const close = async (host: Host, state?: HostState) => {
+  const close = async (host: Host, state?: HostState, keep?: string) => {
+    const { opening, ...rest } = state ?? {};
     opened.delete(host.name);
-    await hook.close(host);
-    record(host, { ...state, phase: "closed" });
+    try {
+      // A buyer who blocks this call must not get a new lease from a restart.
+      if (opening !== undefined) record(host, { ...rest, phase: "open" });
+    } finally {
+      await hook.close(host, keep); // also if the disk is full
+    }
+    record(host, { ...rest, phase: "closed" });
     note(`${host.name} is closed`);
   };
 
-  const wipe = async (host: Host, state: HostState) => {
+  const wipe = async (host: Host, state: HostState, keep?: string) => {
     if (state.phase !== "wiping") record(host, { phase: "wiping" });
-    await hook.wipe(host);
-    record(host, { phase: "wiped" });
-    note(`${host.name} is wiped`);
-  };
-
-  /** A host without a record may have anybody's account. If the record was lost, it may be that of its buyer. */
-  const adopt = async (host: Host, { tenancy }: Opening) => {
-    await hook.close(host, tenancy);
-    await hook.wipe(host, tenancy);
-    record(host, { phase: "open", tenancy });
+    await hook.wipe(host, keep);
+    record(host, keep === undefined ? { phase: "wiped" } : { phase: "open", tenancy: keep });
+    note(`${host.name} is wiped${keep === undefined ? "" : " of earlier buyers"}`);
   };
 
   const callFor = (host: Host, opening: Opening | undefined): (() => Promise<void>) | undefined => {
@@ -121,16 +136,17 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
       const isShut = state !== undefined && state.phase !== "open";
       return isShut ? undefined : () => close(host, state);
     }
-    if (state === undefined) return opening ? () => adopt(host, opening) : () => close(host);
+    const keep = opening?.tenancy;
+    if (state === undefined) return () => close(host, state, keep);
     const isOwn = opening !== undefined && (state.phase === "wiped" || state.tenancy === opening.tenancy);
     if (isOwn) {
       const last = opened.get(host.name);
       const isRecent = last !== undefined && performance.now() - last.atMs < REOPEN_MS;
       const isDone = state.phase === "open" && isRecent && isDeepStrictEqual(last.opening, opening);
-      return isDone ? undefined : () => open(host, state, opening);
+      return isDone || opening.untilAt * 1000 <= Date.now() ? undefined : () => open(host, state, opening);
     }
     if (state.phase === "wiped") return undefined;
-    return state.phase === "open" ? () => close(host, state) : () => wipe(host, state);
+    return state.phase === "open" ? () => close(host, state, keep) : () => wipe(host, state, keep);
   };
 
   const failed = (host: Host, fault: string) => {
@@ -148,22 +164,28 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
 
   const isBusy = () => [...calls.keys()].filter((name) => states.get(name)?.phase !== "wiping").length >= CALLS_AT_ONCE;
 
+  const tend: Hosts["tend"] = (host, opening) => {
+    const { name } = host;
+    if (calls.has(name) || isBusy() || performance.now() < (retries.get(name)?.atMs ?? 0)) return;
+    const call = callFor(host, opening)?.().then(
+      () => {
+        calls.delete(name);
+        retries.delete(name);
+        onChange();
+      },
+      (error: unknown) => {
+        calls.delete(name);
+        failed(host, messageOf(error));
+      },
+    );
+    if (call !== undefined) calls.set(name, call);
+  };
+
   return {
-    tend(host, opening) {
-      const { name } = host;
-      if (calls.has(name) || isBusy() || performance.now() < (retries.get(name)?.atMs ?? 0)) return;
-      const call = callFor(host, opening)?.().then(
-        () => {
-          calls.delete(name);
-          retries.delete(name);
-          onChange();
-        },
-        (error: unknown) => {
-          calls.delete(name);
-          failed(host, messageOf(error));
-        },
-      );
-      if (call !== undefined) calls.set(name, call);
+    tend,
+    renew(host) {
+      const opening = states.get(host.name)?.opening;
+      if (opening !== undefined) tend(host, opening);
     },
     loginOf({ name, isClosed }, tenancy) {
       const state = states.get(name);

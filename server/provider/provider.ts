@@ -11,28 +11,33 @@ import { followBook, type BookAt } from "../chain/computeBook.ts";
 import { isLocalChain } from "../chain/pace.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { firstDevicesOf } from "../protocol/compute/allocations.ts";
-import { rightOf } from "../protocol/compute/rights.ts";
 import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { HOUR_SEC } from "../protocol/units.ts";
 import { openBastion, type Pass } from "./bastion.ts";
-import { openDuties, type Cause, type Daemon } from "./duties.ts";
+import { openDuties, type Cause, type Daemon, type Duties } from "./duties.ts";
 import type { Hook } from "./hook.ts";
-import { openHosts, type Telling } from "./hosts.ts";
+import { demandUnmoved, openHosts, type Telling } from "./hosts.ts";
 import type { Host, ProviderSettings } from "./settings.ts";
 import { bookingsOf, isHostOf, tenantOf, type Booking, type Tenant } from "./tenants.ts";
 import { measuredSilences, mismatchesOf, provenSilences } from "./warnings.ts";
 
 // The provider compares the market's confirmed blocks with a seller's hosts, and lets each buyer in and out. Hours begin
-// and end by the time of those blocks. So a node that is down delays a wipe, and never hides an extension.
+// and end by the time of those blocks. So a node that is down delays a wipe, and never hides an extension. Leases are
+// renewed on a timer, which never waits for the node.
+
+export interface Connection {
+  readonly chain: Provider;
+  /** Without an account, the provider sends nothing. */
+  readonly daemon?: Daemon;
+}
 
 export interface ProviderOptions extends Pick<ProviderSettings, "data" | "hosts" | "opensEarly" | "api"> {
-  readonly chain: Provider;
+  /** Each turn calls it until it has succeeded. */
+  readonly connect: () => Promise<Connection>;
   readonly deployment: PublicDeployment;
   readonly confirmationCount: number;
   readonly hook: Hook;
-  /** Without an account, the provider sends nothing. */
-  readonly daemon: Daemon | undefined;
   readonly telling: Telling;
 }
 
@@ -45,6 +50,7 @@ export interface HostProvider {
 
 /** A node whose newest confirmed block is older than this may not know a host's buyer. */
 const STALE_SEC = 600;
+const TEND_EVERY_MS = 2_000;
 const MEASURE_EVERY_MS = 300_000;
 const MAX_SAID_COUNT = 10_000;
 
@@ -60,17 +66,16 @@ function claimFolder(data: string, { chainId, addresses }: PublicDeployment): vo
 }
 
 export function startProvider(options: ProviderOptions): HostProvider {
-  const { chain, deployment, data, daemon, telling } = options;
+  const { deployment, data, telling } = options;
   const api = options.api === undefined ? undefined : apiAt(options.api, undefined, "api");
   claimFolder(data, deployment);
+  demandUnmoved(data, options.hosts);
   const unlock = takeLock(join(data, "provider.lock"), {
     code: "Provider_Running",
     what: data,
     remedy: "stop it first",
   });
   const writeBastion = openBastion(data);
-  const read = followBook(chain, deployment, options.confirmationCount);
-  const { power } = contractsAt(deployment.addresses, chain);
   const lots = new Set(options.hosts.map(({ lot }) => lot));
   const said = new Set<string>();
   /** The account for which each host was last opened. */
@@ -79,6 +84,9 @@ export function startProvider(options: ProviderOptions): HostProvider {
   let tenants = new Map<Host, Tenant | undefined>();
   let [lagSec, measuredMs, isStopped] = [0, -Infinity, false];
   let readAt = Date.now();
+  let read: ReturnType<typeof followBook> | undefined;
+  let connection: Connection | undefined;
+  let duties: Duties | undefined;
   let measuring: Promise<void> | undefined;
 
   const alertOnce = (text: string) => {
@@ -87,7 +95,6 @@ export function startProvider(options: ProviderOptions): HostProvider {
     said.add(text);
     telling.alert(text);
   };
-  const duties = daemon && openDuties(daemon, { note: telling.note, alert: alertOnce });
 
   const passesOf = (): Pass[] => {
     const passes = bookings.flatMap(({ accessKey, untilAt }) =>
@@ -108,6 +115,11 @@ export function startProvider(options: ProviderOptions): HostProvider {
 
   const reconcile = () => {
     if (isStopped) return;
+    if (tenants.size === 0) {
+      // The chain is not read yet, so the bastion's files stay as they are.
+      for (const host of options.hosts) hosts.renew(host);
+      return;
+    }
     try {
       writeBastion(passesOf());
     } catch (error) {
@@ -125,11 +137,20 @@ export function startProvider(options: ProviderOptions): HostProvider {
     }
   };
   const hosts = openHosts(data, options.hook, telling, reconcile);
+  reconcile();
+  const timer = setInterval(() => {
+    reconcile();
+    if (Date.now() - readAt > STALE_SEC * 1000)
+      alertOnce(
+        `no host changes, because the chain was not read since ${new Date(readAt).toISOString()}; check the node`,
+      );
+  }, TEND_EVERY_MS);
 
   /** A buyer who came early would draw the power that the lot has promised to save in this hour. */
-  const mayOpenEarly = async (lot: number, nowAt: bigint) => {
+  const mayOpenEarly = async (chain: Provider, lot: number, nowAt: bigint) => {
     const isAwaited = bookings.some((one) => one.lot === lot && one.fromAt > nowAt && one.fromAt <= nowAt + HOUR_SEC);
     if (options.opensEarly === false || !isAwaited) return false;
+    const { power } = contractsAt(deployment.addresses, chain);
     const bits = power && (await answerOr(power.committedHours(lot, nowAt - (nowAt % HOUR_SEC), false), 0n));
     return ((bits ?? 0n) & 1n) === 0n;
   };
@@ -137,19 +158,18 @@ export function startProvider(options: ProviderOptions): HostProvider {
   /** Why a buyer with a valid key is not on a host that was never opened for it. Its own wipe does not count. */
   const causeOf = (booking: Booking, nowAt: bigint): Cause | undefined => {
     if (booking.accessKey === undefined) return undefined;
-    // The earlier buyer may be this one's other account, and a waiver would free it from a forward sale.
-    const isAuctioned = rightOf(booking.allocation.rightId).priceAssets === 0n;
     const causes = firstDevicesOf(booking).flatMap((firstDevice): Cause[] => {
       const host = options.hosts.find((one) => one.firstDevice === firstDevice && isHostOf(one, booking));
       if (host === undefined) return booking.fromAt <= nowAt ? ["seller"] : [];
-      if (tenants.get(host)?.bookings[0] !== booking || hosts.wasOpened(host, booking.tenancy)) return [];
-      if (host.isClosed === true || hosts.refuses(host, booking.tenancy)) return ["seller"];
-      return lastUsers.get(host) === booking.allocation.user || isAuctioned ? [] : ["earlierBuyer"];
+      const [tenant, lastUser] = [tenants.get(host), lastUsers.get(host)];
+      if (tenant?.bookings[0] !== booking || hosts.wasOpened(host, tenant.tenancy)) return [];
+      if (host.isClosed === true || lastUser === undefined || hosts.refuses(host, tenant.tenancy)) return ["seller"];
+      return lastUser === booking.allocation.user ? [] : ["earlierBuyer"];
     });
     return causes.includes("seller") ? "seller" : causes[0];
   };
 
-  const warn = (market: BookAt) => {
+  const warn = (market: BookAt, daemon?: Daemon) => {
     if (daemon !== undefined) mismatchesOf(market, options.hosts, daemon.address).forEach(alertOnce);
     const running = new Set([...tenants.values()].flatMap((tenant) => tenant?.bookings[0] ?? []));
     [...running].flatMap(provenSilences).forEach(alertOnce);
@@ -163,12 +183,9 @@ export function startProvider(options: ProviderOptions): HostProvider {
 
   return {
     async turn() {
-      // While the node is down, the hosts keep their leases.
-      if (tenants.size > 0) reconcile();
-      if (Date.now() - readAt > STALE_SEC * 1000)
-        alertOnce(
-          `no host changes, because the node has not answered since ${new Date(readAt).toISOString()}; check it`,
-        );
+      const { chain, daemon } = (connection ??= await options.connect());
+      read ??= followBook(chain, deployment, options.confirmationCount);
+      duties ??= daemon && openDuties(daemon, { note: telling.note, alert: alertOnce });
       const market = await read();
       if (market === undefined) return;
       readAt = Date.now();
@@ -183,7 +200,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
       if (isLocal && Math.abs(ageSec - lagSec) > 60) lagSec = ageSec;
       bookings = bookingsOf(market, lots);
       const early = new Set<number>();
-      for (const lot of lots) if (await mayOpenEarly(lot, nowAt)) early.add(lot);
+      for (const lot of lots) if (await mayOpenEarly(chain, lot, nowAt)) early.add(lot);
       tenants = new Map(options.hosts.map((host) => [host, tenantOf(host, bookings, nowAt, early.has(host.lot))]));
       reconcile();
       const shutOut = new Map<Booking, Cause>();
@@ -192,10 +209,11 @@ export function startProvider(options: ProviderOptions): HostProvider {
         if (cause !== undefined) shutOut.set(booking, cause);
       }
       duties?.tend(bookings, shutOut, nowAt);
-      warn(market);
+      warn(market, daemon);
     },
     async stop() {
       isStopped = true;
+      clearInterval(timer);
       await Promise.all([hosts.settled(), duties?.settled(), measuring]);
       unlock();
     },

@@ -13,14 +13,15 @@ export interface Booking extends Placed {
   readonly lot: number;
   readonly fromAt: bigint;
   readonly untilAt: bigint;
-  /** The same for the allocations of one account with one key, and for their extensions. Only a change of it wipes. */
-  readonly tenancy: string;
+  /** The same for the allocations of one account with one key, and for their extensions. */
+  readonly buyer: string;
   /** Undefined if the series has no bastion, or if the buyer gave something else than a key. */
   readonly accessKey: string | undefined;
 }
 
 /** The buyer of a host, to the end of its last extension. */
 export interface Tenant {
+  /** Names this buyer on this host, because hosts may share their homes. Only a change of it wipes. */
   readonly tenancy: string;
   readonly accessKey: string;
   /** The one that runs or comes next is the first. */
@@ -38,7 +39,7 @@ export function bookingsOf({ book, origins, nowAt }: BookAt, lots: ReadonlySet<n
       ...placed,
       ...accessOf(placed),
       lot: Number(series.terms.lotId),
-      tenancy: hashOf(`${user} ${sshKeyIn(accessKey) ?? ""}`).slice(2, 18),
+      buyer: `${user} ${sshKeyIn(accessKey) ?? ""}`,
       accessKey: series.hosting === undefined ? undefined : sshKeyIn(allocation.accessKey),
     };
   });
@@ -59,10 +60,11 @@ export function tenantOf(host: Host, all: readonly Booking[], nowAt: bigint, isE
   );
   if (first?.accessKey === undefined || !isHostOf(host, first)) return undefined;
   if (first.fromAt > (isEarly ? nowAt + HOUR_SEC : nowAt)) return undefined;
-  const { tenancy, accessKey } = first;
+  const { buyer, accessKey } = first;
+  const tenancy = hashOf(`${buyer} ${host.lot} ${host.firstDevice}`).slice(2, 18);
   const bookings = [first];
   for (const next of later) {
-    const follows = next.fromAt === bookings.at(-1)!.untilAt && next.tenancy === tenancy;
+    const follows = next.fromAt === bookings.at(-1)!.untilAt && next.buyer === buyer;
     if (follows && next.accessKey !== undefined && isHostOf(host, next)) bookings.push(next);
   }
   return { tenancy, accessKey, bookings, untilAt: bookings.at(-1)!.untilAt };

@@ -81,25 +81,31 @@ async function run(options: Options): Promise<void> {
     const key = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
     closing.add(() => key.close());
     const { chainId, startBlock } = deployment;
-    const chain = await connectChain(required(config, "rpcUrls"), chainId, { startBlock });
-    closing.add(() => chain.destroy());
-    const contracts = contractsAt(deployment.addresses, new GasSigner(key, chain, feeRulesOf(config).maxFeePerGasWei));
-    if (!(await hasHandOver({ contracts })))
-      throw new Failure(
-        "Config_Deployment",
-        'this older market has no hosts; use "compute allocations --authorized-keys"',
-      );
     const telling = tellingOf(settings.alert);
-    if ((await chain.getBalance(key.address)) === 0n)
-      telling.alert(`${key.address} cannot pay for gas, so it can neither pause sales nor waive a fee; send it some`);
+    let chain: Awaited<ReturnType<typeof connectChain>> | undefined;
+    closing.add(() => chain?.destroy());
+    const connect = async () => {
+      chain ??= await connectChain(required(config, "rpcUrls"), chainId, { startBlock });
+      const contracts = contractsAt(
+        deployment.addresses,
+        new GasSigner(key, chain, feeRulesOf(config).maxFeePerGasWei),
+      );
+      if (!(await hasHandOver({ contracts })))
+        throw new Failure(
+          "Config_Deployment",
+          'this older market has no hosts; use "compute allocations --authorized-keys"',
+        );
+      if ((await chain.getBalance(key.address)) === 0n)
+        telling.alert(`${key.address} cannot pay for gas, so it can neither pause sales nor waive a fee; send it some`);
+      return { chain, daemon: { address: key.address, market: contracts.compute! } };
+    };
     const ending = new AbortController();
     const provider = startProvider({
       ...settings,
-      chain,
+      connect,
       deployment,
       confirmationCount: Number(options.confirmations ?? (isLocalChain(chainId) ? 1 : CONFIRMATION_COUNT)),
       hook: hookOf(settings.hook, ending.signal),
-      daemon: { address: key.address, market: contracts.compute! },
       telling,
     });
     closing.add(() => {
@@ -132,8 +138,8 @@ function status(options: Options): void {
   const settings = readProviderSettings(options.config);
   const states = readHostStates(settings.data);
   const hosts = settings.hosts.map(({ name }) => {
-    const { phase = "unknown", ticket, untilAt = null, fault = null } = states.get(name) ?? {};
-    return { name, phase, user: ticket?.user ?? null, untilAt, fault };
+    const { phase = "unknown", ticket, opening, fault = null } = states.get(name) ?? {};
+    return { name, phase, user: ticket?.user ?? null, untilAt: opening?.untilAt ?? null, fault };
   });
   const rows = hosts.map(({ name, phase, user, untilAt, fault }) => [
     name,
