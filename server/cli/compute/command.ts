@@ -29,7 +29,7 @@ import { rent, RENT_FIELDS } from "./rent.ts";
 import { settle } from "./settling.ts";
 import { ssh, SSH_FIELDS } from "./ssh.ts";
 import { ALLOCATIONS, allocations, LIST, list, positions, quote, withMarket, type MarketContext } from "./views.ts";
-import { watch, WATCH_FIELDS } from "./watch.ts";
+import { watch, WATCH_FIELDS, type WatchOptions } from "./watch.ts";
 
 // `rackbond compute`: the verbs of buyers and sellers of GPU-hours (docs/guide/compute.md). Those that send are the
 // actions of server/actions/compute.
@@ -146,10 +146,11 @@ function addHostVerbs(parent: Command): void {
     );
 
   // It runs for days, so it has a state file of its own: other verbs can send meanwhile.
-  const about = "hold a connection to your hosts, prove missing hours, and complain if you are not let in";
+  const about = "prove missing hours, alert when a login fails, and leave a host that is never opened";
   const watching = withOwn(withKey(parent.command("watch").description(about), STYLE.whose, WATCH_FILE), WATCH_FIELDS);
   watching.requiredOption("--api <url>", "address of the portal, which has the measured hours");
-  const run = (options: SendingOptions & KeyOptions): Promise<void> =>
+  watching.option("--alert <program>", "program that gets each alert as a line on standard input");
+  const run = (options: SendingOptions & WatchOptions): Promise<void> =>
     runSending(options, watching, { ...STYLE, isRepeatable: true }, async (context) =>
       watch(context, await readFields(WATCH_FIELDS, context, textsOf(options, WATCH_FIELDS)), options),
     ).catch((error: unknown) => {

@@ -19,15 +19,13 @@ export interface Reached {
   readonly words: readonly string[];
   /** Why the login failed; undefined if it worked. */
   readonly fault: string | undefined;
+  /** Whether the bastion took the key, and said that no host at all is open for it. */
+  readonly hasNoTickets?: boolean;
 }
 
 const LIMIT_SEC = 45;
 const LOGINS_AT_ONCE = 8;
 const UNATTENDED = ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=15"];
-/** A held connection stays open this long after its last use. */
-const HELD = ["-o", "ControlMaster=auto", "-o", "ControlPersist=10m"];
-/** A socket's path has at most 103 bytes, of which ssh needs 17. */
-const MAX_SOCKET_BYTES = 86;
 
 /** The bastion of a series. Refuses if it has none, or a malformed one. */
 export function bastionOf({ seriesId, hosting }: Series): Login {
@@ -104,31 +102,27 @@ function causeIn(fault: string): string {
 export interface Route {
   readonly stem: string;
   readonly identityFile: string;
-  /** Keeps each connection open, so that logins go on while the bastion takes no new ones. */
-  readonly isHeld?: boolean;
 }
 
 /** Fetches the tickets of an allocation, writes its configuration, and tries a login on each of its hosts. */
-export async function reach(placed: Placed, { stem, identityFile, isHeld = false }: Route): Promise<Reached[]> {
+export async function reach(placed: Placed, { stem, identityFile }: Route): Promise<Reached[]> {
   const { allocationId } = placed.allocation;
   const jump = { ...bastionOf(placed.series), name: "bastion", options: [] };
   const jumpFile = configure(`${stem}-bastion`, identityFile, [jump]);
   const hosts = firstDevicesOf(placed).map((firstDevice, at) => ({
     firstDevice,
     name: `rackbond-${allocationId}${at === 0 ? "" : `-${at + 1}`}`,
-    socket: `${stem}-${at + 1}.sock`,
   }));
-  const canShare = (socket: string) => process.platform !== "win32" && Buffer.byteLength(socket) <= MAX_SOCKET_BYTES;
 
   const asked = await runToEnd(["ssh", "-F", jumpFile, ...UNATTENDED, jump.name], { limitSec: LIMIT_SEC });
   const tickets = asked.fault === undefined ? ticketsIn(asked.out) : undefined;
-  const servers = hosts.flatMap(({ firstDevice, name, socket }) => {
+  const servers = hosts.flatMap(({ firstDevice, name }) => {
     // Anyone can allocate other hosts to this key, so the ticket must be for this allocation.
     const { login } =
       tickets?.find((one) => one.allocationId === String(allocationId) && one.firstDevice === firstDevice) ?? {};
     if (login === undefined) return [];
     const options = [`ProxyCommand ssh -F "${jumpFile}" -W "${addressOf(login)}" ${jump.name}`];
-    return [{ ...login, name, options: canShare(socket) ? [...options, `ControlPath "${socket}"`] : options }];
+    return [{ ...login, name, options }];
   });
   if (servers.length > 0) configure(stem, identityFile, servers);
 
@@ -138,12 +132,12 @@ export async function reach(placed: Placed, { stem, identityFile, isHeld = false
       : tickets === undefined
         ? "the bastion printed a malformed ticket"
         : "the host is not open yet";
-  return await atMost(LOGINS_AT_ONCE, hosts, async ({ firstDevice, name, socket }) => {
+  return await atMost(LOGINS_AT_ONCE, hosts, async ({ firstDevice, name }) => {
     const options = ["ssh", "-F", `${stem}.conf`];
     const words = [...options, name];
-    if (!servers.some((one) => one.name === name) && !existsSync(socket)) return { firstDevice, words, fault: lack };
-    const held = isHeld && canShare(socket) ? HELD : [];
-    const { fault } = await runToEnd([...options, ...UNATTENDED, ...held, name, "true"], { limitSec: LIMIT_SEC });
+    if (!servers.some((one) => one.name === name))
+      return { firstDevice, words, fault: lack, hasNoTickets: tickets?.length === 0 };
+    const { fault } = await runToEnd([...options, ...UNATTENDED, name, "true"], { limitSec: LIMIT_SEC });
     return { firstDevice, words, fault: fault === undefined ? undefined : `the host: ${causeIn(fault)}` };
   });
 }

@@ -1,71 +1,53 @@
-import { existsSync } from "node:fs";
-
-import { Type, type Static } from "typebox";
-import { Compile } from "typebox/compile";
-
-import { replaceFileSync } from "../../base/disk.ts";
-import { readSettingsFile } from "../../base/jsonFile.ts";
-import { chainOf, type Placed } from "../../protocol/compute/allocations.ts";
+import { accessOf, chainOf, type Placed } from "../../protocol/compute/allocations.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
-import { HOUR_SEC } from "../../protocol/units.ts";
+import type { Reached } from "./connection.ts";
 
-// The record of a buyer's logins to an allocation, and the rule for when it complains.
+// When `watch` stops a rental. A stop deletes the buyer's files, and a failed login does not show whose fault it is. So
+// unless the buyer has set a limit, it takes the bastion's own word that the host was never opened.
 
-const LoginsSchema = Type.Object({
-  hasLoggedIn: Type.Boolean(),
-  /** The GPU-seconds of the hosts that refused a login, by the start of their hour. */
-  failedGpuSec: Type.Record(Type.String({ pattern: "^\\d+$" }), Type.Integer({ minimum: 0 })),
-});
-const FILE_SCHEMA = Compile(LoginsSchema);
-
-export type Logins = Static<typeof LoginsSchema>;
-
-const FIRST_PATIENCE_SEC = 600n;
-const LATER_PATIENCE_SEC = 2n * HOUR_SEC;
-
-export function readLogins(stem: string): Logins {
-  const file = `${stem}.logins.json`;
-  return existsSync(file) ? readSettingsFile(file, FILE_SCHEMA) : { hasLoggedIn: false, failedGpuSec: {} };
+/** What this process has seen of a rental, which is an allocation with its extensions. */
+export interface Logins {
+  readonly checkedAt: bigint;
+  /** The first of an unbroken row of checks in which no host let the buyer in. */
+  readonly failedSinceAt: bigint | undefined;
+  /** Whether the bastion has had no host for the key at every check since the rental began. */
+  readonly isUnopened: boolean;
 }
 
-export function writeLogins(stem: string, logins: Logins): void {
-  replaceFileSync(`${stem}.logins.json`, JSON.stringify(logins));
+const UNOPENED_SEC = 600n;
+/** Two checks that are further apart say nothing about the time between them. */
+const MAX_GAP_SEC = 300n;
+
+/** A rental before its first check. An extension, or a key that has rented before, may have files on the host. */
+export function uncheckedOf(placed: Placed, all: readonly Placed[]): Logins {
+  const { accessKey, previousId } = placed.allocation;
+  const { fromAt } = accessOf(placed);
+  const hasRented = all.some((one) => one.allocation.accessKey === accessKey && accessOf(one).fromAt < fromAt);
+  return { checkedAt: fromAt, failedSinceAt: undefined, isUnopened: previousId === undefined && !hasRented };
 }
 
-export function noteLogin(stem: string): void {
-  const logins = readLogins(stem);
-  if (!logins.hasLoggedIn) writeLogins(stem, { ...logins, hasLoggedIn: true });
+export type Attempt = Pick<Reached, "fault" | "hasNoTickets">;
+
+/** Adds a check, which has an attempt for each host. */
+export function withCheck(before: Logins, nowAt: bigint, attempts: readonly Attempt[]): Logins {
+  const isUnbroken = nowAt - before.checkedAt <= MAX_GAP_SEC;
+  const sinceAt = isUnbroken ? (before.failedSinceAt ?? nowAt) : nowAt;
+  return {
+    checkedAt: nowAt,
+    failedSinceAt: attempts.every(({ fault }) => fault !== undefined) ? sinceAt : undefined,
+    isUnopened: before.isUnopened && isUnbroken && attempts.every(({ hasNoTickets }) => hasNoTickets === true),
+  };
 }
 
-/** Adds a time in which so many GPUs could not be reached. */
-export function withFailure(logins: Logins, fromAt: bigint, untilAt: bigint, gpuCount: bigint): Logins {
-  const failedGpuSec = { ...logins.failedGpuSec };
-  for (let at = fromAt; at < untilAt;) {
-    const hourAt = at - (at % HOUR_SEC);
-    const endAt = hourAt + HOUR_SEC < untilAt ? hourAt + HOUR_SEC : untilAt;
-    failedGpuSec[String(hourAt)] = (failedGpuSec[String(hourAt)] ?? 0) + Number((endAt - at) * gpuCount);
-    at = endAt;
-  }
-  return { ...logins, failedGpuSec };
-}
-
-/**
- * Why a buyer who cannot log in should complain now; undefined if it should wait. Failures add up over the allocation,
- * so a seller cannot reset the count by letting the buyer in for a moment.
- */
-export function complaintOf({ hasLoggedIn, failedGpuSec }: Logins, placed: Placed): string | undefined {
-  const { allocation } = placed;
-  const failures = Object.entries(failedGpuSec).map(([hourAt, gpuSec]) => [BigInt(hourAt), BigInt(gpuSec)] as const);
-  if (!hasLoggedIn && allocation.previousId === undefined) {
-    const waitedGpuSec = failures.reduce((sum, [, gpuSec]) => sum + gpuSec, 0n);
-    return waitedGpuSec >= FIRST_PATIENCE_SEC * allocation.gpuCount ? "no first login for ten minutes" : undefined;
-  }
-  const unpaidGpuSec = failures.reduce((sum, [hourAt, gpuSec]) => {
-    const provenGpuSec = allocation.provenGpuSec?.get(hourAt) ?? 0n;
-    return gpuSec > provenGpuSec ? sum + gpuSec - provenGpuSec : sum;
-  }, 0n);
-  return unpaidGpuSec >= LATER_PATIENCE_SEC * allocation.gpuCount
-    ? "two hours of failed logins that no proof refunds"
+/** Why the rental should be stopped now; undefined if it should not. */
+export function complaintOf(
+  { checkedAt, failedSinceAt, isUnopened }: Logins,
+  limitMinutes?: bigint,
+): string | undefined {
+  const failedSec = checkedAt - (failedSinceAt ?? checkedAt);
+  if (isUnopened && failedSec >= UNOPENED_SEC) return "no host was opened in the first ten minutes";
+  return limitMinutes !== undefined && failedSec >= 60n * limitMinutes
+    ? `no login for ${limitMinutes} minutes`
     : undefined;
 }
 

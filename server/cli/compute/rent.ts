@@ -21,7 +21,6 @@ import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
 import { bastionOf, demandAnswer, lineOf, reach, stemOf } from "./connection.ts";
 import { folderOf, freshIdentity, identityIn, kept, plainPath, type Identity, type KeyOptions } from "./identities.ts";
-import { noteLogin } from "./logins.ts";
 import { CONDITIONS, matched, MODEL } from "./matching.ts";
 
 // `compute rent`: checks the bastion, makes a key, pays, and waits until a login works.
@@ -120,11 +119,10 @@ async function awaited(
     const stem = stemOf(folder, deployment, allocationId);
     const [host] = await reach(placed, { stem, identityFile });
     if (host === undefined || host.fault !== undefined) {
-      const advice = `it must work by ${utcText(fromAt)}, and "compute watch" complains for you if it does not`;
+      const advice = `it must work by ${utcText(fromAt)}, and "compute watch" tells you if it does not`;
       faults.set(allocationId, `no login works yet (${host?.fault ?? "no host is named"}); ${advice}`);
       return;
     }
-    noteLogin(stem);
     found.set(allocationId, { allocationId, ssh: lineOf(host.words), waits: null });
   };
   for (;;) {

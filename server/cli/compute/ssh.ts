@@ -16,7 +16,6 @@ import { accessOf, allocationIn, chainOf, type Placed } from "../../protocol/com
 import type { ChainContext, VerbResult } from "../verb.ts";
 import { bastionOf, lineOf, reach, stemOf } from "./connection.ts";
 import { folderOf, openIdentities, type KeyOptions } from "./identities.ts";
-import { noteLogin } from "./logins.ts";
 
 // `compute ssh`: logs in on a rented host. It needs the SSH key, but not the account's.
 
@@ -67,7 +66,6 @@ export async function ssh(
     const hosts = await reach(placed, { stem, identityFile });
     const host = hosts[Number(input.host) - 1];
     if (host !== undefined && host.fault === undefined) {
-      if (hosts.every(({ fault }) => fault === undefined)) noteLogin(stem);
       // Without `--`, ssh would take a command that begins with a dash for its own options.
       const words = command.length === 0 ? host.words : [...host.words, "--", ...command];
       const json = { allocationId, ssh: lineOf(words) };

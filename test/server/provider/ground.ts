@@ -128,7 +128,7 @@ export async function startGround() {
       reset_gpus() { [[ ! -e ${at("broken")} ]] && echo reset >>${at("calls")}; }\n`;
     writeFileSync(at("host.conf"), settings);
     const login: Login = { user: jump, host: "127.0.0.1", port: bastion.port, hostKey: bastion.hostKey };
-    return { ...ground, bastion: login, bastionPid: bastion.pid, host };
+    return { ...ground, bastion: login, host };
   } catch (error) {
     await ground.stop();
     throw error;

@@ -1,11 +1,21 @@
-import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { once } from "node:events";
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  globSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 import type { Wallet } from "ethers";
 
-import { readLogins } from "../../../server/cli/compute/logins.ts";
 import { GREETING, startDemoBastion, type DemoBastion } from "../../../server/provider/demo.ts";
 import { unfinishedIn } from "../../../server/protocol/compute/allocations.ts";
 import { send } from "../../../server/protocol/contracts.ts";
@@ -50,6 +60,33 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
   async function rent(by: Wallet, flags = "--hours 2") {
     const paid = await pay(by, flags);
     return { ...paid, ssh: await lineOf(by, paid.id) };
+  }
+
+  function startWatch(by: Wallet, id: string, flags = "") {
+    const line = `compute watch --api ${s.apiUrl} --every 1 --json --allocation ${id} ${flags}`;
+    const watch = s.start(by, line.trim().split(" "));
+    const said = (text: string) =>
+      until(
+        text,
+        () => watch.printed.said.includes(text),
+        () => watch.printed.said,
+      );
+    /** Waits until a check begins, which shows in that it mends its ssh configuration. */
+    const checked = async () => {
+      const files = () => globSync(`${s.variablesOf(by).HOME}/.rackbond/ssh/*/*-bastion.conf`);
+      for (const file of files()) appendFileSync(file, "#");
+      const isMended = (file: string) => !readFileSync(file, "utf8").endsWith("#");
+      await until("a check", () => files().some(isMended) || watch.printed.said.includes("complaint"));
+    };
+    /** Lets time pass in steps of 200 s, each of which the watch sees. */
+    const sees = async (sec: number) => {
+      for (let passedSec = 0; passedSec < sec; passedSec += 200) {
+        await s.wait(200);
+        await checked(); // this one may have read the chain before
+        await checked();
+      }
+    };
+    return { ...watch, said, sees };
   }
 
   before(async function () {
@@ -149,6 +186,26 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     expect(await ended).to.equal(255);
   });
 
+  it("a provider that starts while its node is silent renews the lease, and leaves the bastion open", async () => {
+    const { ssh } = await rent(s.alice);
+    await provider.stop();
+    const node = createServer((socket) => socket.on("error", () => undefined).resume()).listen(0, "127.0.0.1");
+    await once(node, "listening");
+    const lease = s.ground.at("state/lock");
+    utimesSync(lease, 0, 0);
+    const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;
+    provider = s.start(s.daemon, ["provider", "--config", "provider.json"], { RACKBOND_RPC_URL: url });
+    try {
+      await until("a new lease", () => statSync(lease).mtimeMs > 0, told);
+      expect((await shell(`${ssh} true`)).fault).to.equal(undefined);
+    } finally {
+      provider.child.kill("SIGKILL");
+      await provider.stop();
+      node.close();
+      startProvider();
+    }
+  });
+
   it("after a failed wipe nobody gets in; the provider waives the fee but sells on, and watch complains", async () => {
     const first = await rent(s.alice);
     writeFileSync(s.ground.at("broken"), "");
@@ -164,23 +221,15 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     const before = await s.coin.balanceOf(s.bob);
     const { id, waits } = await pay(s.bob, "--hours 3");
     expect(waits).to.contain("no login works yet");
-    const watch = s.start(s.bob, ["compute", "watch", "--api", s.apiUrl, "--allocation", id, "--every", "1"]);
+    const watch = startWatch(s.bob, id);
     await until("the provider knows the key", () => globSync(s.ground.at("data/tickets/*")).length === 1, told);
     await s.nextHour();
-    await s.wait(310);
-    await until("the fee is waived", () => alerts().includes(`sent: waive the fee, because allocation ${id}`), told);
+    await watch.said("the host is not open yet");
+    await watch.sees(400);
+    await until("the fee is waived", () => alerts().includes(`sent: waive the fee of allocation ${id}`), told);
     expect((await s.marketOf(s.bob).saleOf(seriesId)).isPaused).to.equal(false);
-    await until(
-      "a failed login",
-      () => watch.printed.said.includes("the host is not open yet"),
-      () => watch.printed.said,
-    );
-    await s.wait(610);
-    await until(
-      "the complaint",
-      () => watch.printed.said.includes("stopped with a complaint"),
-      () => watch.printed.said,
-    );
+    await watch.sees(200);
+    await watch.said("stopped with a complaint");
     await watch.stop();
     // Only the hour that had begun is paid.
     expect(before - (await s.coin.balanceOf(s.bob))).to.equal(16n * USD);
@@ -211,7 +260,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
       async () => {
         await s.wait(310);
         await sleep(1_200);
-        return alerts().includes(`sent: waive the fee, because allocation ${id}`);
+        return alerts().includes(`sent: waive the fee of allocation ${id}`);
       },
       told,
     );
@@ -220,57 +269,37 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     await s.json(s.operator, `resume --series ${seriesId}`);
   });
 
-  it("watch proves an outage and stays, and complains after two hours of a lockout", async () => {
-    const { id } = await rent(s.alice, "--hours 6");
+  it("watch proves an outage and alerts; it stops a host that has worked only if asked, also across an extension", async () => {
+    const { id, identityFile } = await rent(s.alice, "--hours 2");
+    await s.json(s.alice, `extend --allocation ${id} --hours 4`);
     await s.nextHour();
-    const watch = s.start(s.alice, [
-      "compute",
-      "watch",
-      "--api",
-      s.apiUrl,
-      "--every",
-      "1",
-      "--json",
-      "--state",
-      "own.json",
-      "--allocation",
-      id,
-    ]);
-    const said = (text: string) =>
-      until(
-        text,
-        () => watch.printed.said.includes(text),
-        () => watch.printed.said,
-      );
-    await said("logged in");
-    // The connection that watch holds outlasts a bastion that takes no more logins.
+    writeFileSync(s.ground.at("tell"), `#!/bin/sh\ncat >>${s.ground.at("alerts")}\n`, { mode: 0o755 });
     await setBastion(`${s.ground.key("stranger").file}.pub`);
-    const ssh = await lineOf(s.alice, id);
-    await until("the lockout", async () => {
-      await shell(ssh.replace(/^ssh/, "ssh -O exit"));
-      return watch.printed.said.includes("its host key is not the pinned one");
-    });
-
-    const stem = globSync(join(s.variablesOf(s.alice).HOME, `.rackbond/ssh/*/${id}.conf`))[0]!.replace(/\.conf$/, "");
-    const failed = (hourCount: number) =>
-      until(
-        "failed hours",
-        () => Object.keys(readLogins(stem).failedGpuSec).length >= hourCount,
-        () => watch.printed.said,
-      );
+    const usual = startWatch(s.alice, id, `--state usual.json --alert ${s.ground.at("tell")}`);
+    await until("the buyer's alert", () => alerts().includes(`allocation ${id}: ALERT: no login`));
+    await usual.sees(600);
     await s.nextHour({ isDown: true });
-    await said(`proved ${8 * 3600} missing GPU-seconds`);
+    await usual.said(`proved ${8 * 3600} missing GPU-seconds`);
     await until("the seller's alert", () => alerts().includes(`devices of allocation ${id} were missing`), told);
-    await s.nextHour();
-    await s.wait(1_800);
-    await failed(3);
-    expect(watch.printed.said).not.to.contain("complaint");
-    await s.nextHour();
-    await s.wait(1_800);
-    await said("stopped with a complaint: two hours");
+    expect((await usual.stop()).said).not.to.contain("complaint");
+
+    // ssh refuses a key that has the usual mode of a copied file. That time does not count.
+    chmodSync(identityFile, 0o644);
+    const watch = startWatch(s.alice, id, "--state own.json --stop-and-delete-after 10");
+    await watch.said("cannot be used");
+    await s.wait(3_300 - ((await s.nowAt()) % 3_600));
+    await sleep(1_500);
+    expect(watch.printed.said).not.to.contain("no login");
+    chmodSync(identityFile, 0o600);
+    await watch.said("its host key is not the pinned one");
+    await watch.sees(600);
+    await watch.said("stopped with a complaint: no login for 10 minutes");
     await s.nextHour();
     const { code, out } = await watch.ended;
-    expect([code, (JSON.parse(out) as { complaints: string[] }).complaints]).to.deep.equal([1, [id]]);
+    expect([code, (JSON.parse(out) as { complaints: string[] }).complaints]).to.deep.equal([
+      1,
+      [String(Number(id) + 1)],
+    ]);
     expect(await s.marketOf(s.alice).burnedAssets(1)).to.equal(16n * USD);
     await setBastion();
   });

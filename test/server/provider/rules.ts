@@ -6,9 +6,10 @@ import { generateKeyPairSync } from "node:crypto";
 import { expect } from "chai";
 
 import { runToEnd } from "../../../server/base/subprocess.ts";
-import { complaintOf, isAuctioned, withFailure } from "../../../server/cli/compute/logins.ts";
+import { complaintOf, isAuctioned, uncheckedOf, withCheck, type Attempt } from "../../../server/cli/compute/logins.ts";
+import { openDuties, type Daemon } from "../../../server/provider/duties.ts";
 import type { Hook, Opening } from "../../../server/provider/hook.ts";
-import { openHosts } from "../../../server/provider/hosts.ts";
+import { demandUnmoved, openHosts } from "../../../server/provider/hosts.ts";
 import { bookingsOf, tenantOf } from "../../../server/provider/tenants.ts";
 import { openBook, type Allocation, type Series } from "../../../server/protocol/compute/book.ts";
 import { bastionIn, ticketsIn } from "../../../server/protocol/compute/ssh.ts";
@@ -16,6 +17,8 @@ import { sshKeyIn } from "../../../server/protocol/compute/sshKey.ts";
 import { SSH_KEY } from "../cli/compute/keys.ts";
 
 const HOST = { name: "gpu-1", lot: 1, firstDevice: 2, gpus: 2 };
+const SILENT = { note: () => undefined, alert: () => undefined };
+const AUCTIONED = { rightId: 1n << 72n };
 const HOUR = 3600n;
 
 function keyOf(type: string, ...fields: (string | Buffer)[]): string {
@@ -32,8 +35,19 @@ function seriesWith(...allocations: (Partial<Allocation> & { hours: [bigint, big
     const usual = { rightId: 1n, user: "alice", gpuCount: 2n, accessKey: SSH_KEY, deviceIndexes: [2n, 3n] };
     return { ...usual, allocationId: BigInt(at + 1), fromAt: from * HOUR, untilAt: until * HOUR, ...own };
   });
-  const series = { terms: { lotId: 1n }, endAt: 100n * HOUR, hosting: { hostGpuCount: 2n } };
+  const series = {
+    seriesId: 1n,
+    terms: { lotId: 1n },
+    endAt: 100n * HOUR,
+    hosting: { hostGpuCount: 2n, bastion: { daemon: "daemon" } },
+  };
   return { ...series, allocations: new Map(all.map((one) => [one.allocationId, one])) } as Series;
+}
+
+function bookingsIn(series: Series, nowAt: bigint) {
+  const book = openBook();
+  book.series.set(1n, series);
+  return bookingsOf({ book, nowAt, origins: new Map() }, new Set([1]));
 }
 
 describe("the rules of the hand-over", () => {
@@ -105,10 +119,7 @@ describe("the rules of the hand-over", () => {
 
   describe("a host admits", () => {
     function admitted(series: Series, nowAt: bigint, isEarly = true) {
-      const book = openBook();
-      book.series.set(1n, series);
-      const bookings = bookingsOf({ book, nowAt, origins: new Map() }, new Set([1]));
-      return tenantOf(HOST, bookings, nowAt, isEarly)?.bookings.map(({ allocation }) =>
+      return tenantOf(HOST, bookingsIn(series, nowAt), nowAt, isEarly)?.bookings.map(({ allocation }) =>
         Number(allocation.allocationId),
       );
     }
@@ -127,6 +138,14 @@ describe("the rules of the hand-over", () => {
       expect(admitted(series, HOUR)).to.deep.equal([1, 2]);
     });
 
+    it("a buyer under another name than its other hosts do, whatever the host is called", () => {
+      const bookings = bookingsIn(seriesWith({ hours: [1n, 2n], deviceIndexes: [0n, 1n, 2n, 3n] }), HOUR);
+      const nameOn = (own: object) => tenantOf({ ...HOST, ...own }, bookings, HOUR, false)!.tenancy;
+      expect(nameOn({}))
+        .to.equal(nameOn({ name: "renamed" }))
+        .and.not.equal(nameOn({ firstDevice: 0 }));
+    });
+
     it("nobody after the hours were taken back, and nobody who has only a part of it", () => {
       expect(admitted({ ...seriesWith({ hours: [1n, 5n] }), endAt: 2n * HOUR }, 2n * HOUR)).to.equal(undefined);
       expect(admitted(seriesWith({ hours: [1n, 5n], deviceIndexes: [1n, 2n] }), HOUR)).to.equal(undefined);
@@ -135,7 +154,7 @@ describe("the rules of the hand-over", () => {
 
   describe("the calls of the hook", () => {
     let folder: string;
-    const [alice, bob] = ["alice", "bob"].map((tenancy) => ({ tenancy, accessKey: SSH_KEY, untilAt: 1 })) as [
+    const [alice, bob] = ["alice", "bob"].map((tenancy) => ({ tenancy, accessKey: SSH_KEY, untilAt: 2 ** 36 })) as [
       Opening,
       Opening,
     ];
@@ -143,35 +162,59 @@ describe("the rules of the hand-over", () => {
     afterEach(() => rmSync(folder, { recursive: true }));
 
     /** Starts a provider on the folder, and returns its calls until the host needs none or one has failed. */
-    async function callsFor(opening: Opening | undefined, failing = "", host = HOST): Promise<string> {
+    async function callsFor(opening: Opening | undefined | "unread", failing = "", host = HOST): Promise<string> {
       const calls: string[] = [];
-      const call = (verb: string) =>
-        calls.push(verb) > 0 && verb === failing ? Promise.reject(new Error(verb)) : Promise.resolve();
+      const call = (verb: string, keep?: string) =>
+        calls.push(keep === undefined ? verb : `${verb}-but-${keep}`) > 0 && verb === failing
+          ? Promise.reject(new Error(verb))
+          : Promise.resolve();
       const login = { user: "b", host: "a", port: 22, hostKey: SSH_KEY };
       const hook: Hook = {
         open: () => call("open").then(() => login),
-        close: () => call("close"),
-        wipe: () => call("wipe"),
+        close: (_, keep) => call("close", keep),
+        wipe: (_, keep) => call("wipe", keep),
       };
-      const hosts = openHosts(folder, hook, { note: () => undefined, alert: () => undefined }, () => undefined);
+      const hosts = openHosts(folder, hook, SILENT, () => undefined);
       for (let count = 0; count < 5; count++) {
-        hosts.tend(host, opening);
+        if (opening === "unread") hosts.renew(host);
+        else hosts.tend(host, opening);
         await hosts.settled();
       }
       return calls.join(" ");
     }
 
-    it("wipe an unknown host, and only open it again after a restart", async () => {
-      expect([await callsFor(undefined), await callsFor(undefined)]).to.deep.equal(["close wipe", ""]);
-      expect([await callsFor(alice), await callsFor(alice)]).to.deep.equal(["open", "open"]);
+    it("wipe an idle host at each start, and only open a rented one again", async () => {
+      expect([await callsFor(undefined), await callsFor(undefined)]).to.deep.equal(["close wipe", "close wipe"]);
+      await callsFor(alice);
+      expect(await callsFor(alice)).to.equal("open");
+    });
+
+    it("keep the present buyer, whatever an old record says", async () => {
+      await callsFor(bob);
+      expect(await callsFor(alice)).to.equal("close-but-alice wipe-but-alice open");
     });
 
     it("wipe between two buyers, also if the first one's open or the wipe had failed", async () => {
+      await callsFor(alice, "open");
+      expect(await callsFor(bob, "close")).to.equal("close-but-bob");
+      expect(await callsFor(bob, "wipe")).to.equal("close-but-bob wipe-but-bob");
+      expect(await callsFor(alice)).to.equal("wipe-but-alice open");
+    });
+
+    it("renew a lease before the chain is read, but not after its end or a blocked close", async () => {
+      expect(await callsFor("unread")).to.equal("");
+      await callsFor(alice);
+      expect([await callsFor("unread"), await callsFor({ ...alice, untilAt: 1 })]).to.deep.equal(["open", ""]);
+      await callsFor(undefined, "close");
+      expect(await callsFor("unread")).to.equal("");
+    });
+
+    it("do not begin with settings that move a rented host", async () => {
+      const move = () => demandUnmoved(folder, [{ ...HOST, lot: 2 }]);
+      await callsFor(alice);
+      expect(move).to.throw("gpu-1 is rented as 2 GPUs from device 2 of lot 1");
       await callsFor(undefined);
-      expect(await callsFor(alice, "open")).to.equal("open");
-      expect(await callsFor(bob, "close")).to.equal("close");
-      expect(await callsFor(bob, "wipe")).to.equal("close wipe");
-      expect(await callsFor(alice)).to.equal("wipe open");
+      expect(move).not.to.throw();
     });
 
     it("close a host for its operator without a wipe, and open it again for the same buyer", async () => {
@@ -190,34 +233,87 @@ describe("the rules of the hand-over", () => {
     });
   });
 
+  describe("the amends for a host that does not open", () => {
+    async function sentFor(sinceAt: bigint, ...all: Partial<Allocation>[]): Promise<string> {
+      const sent: string[] = [];
+      const call = (verb: string) => (id: bigint) => {
+        sent.push(`${verb} ${id}`);
+        return Promise.resolve({ wait: () => Promise.resolve({ status: 1 }) });
+      };
+      const market = { pause: call("pause"), waive: call("waive") } as unknown as Daemon["market"];
+      const duties = openDuties({ address: "daemon", market }, SILENT);
+      const bookings = bookingsIn(
+        seriesWith(...all.map((one) => ({ ...one, hours: [0n, 9n] as [bigint, bigint] }))),
+        0n,
+      );
+      for (const sec of [0n, 300n, 301n, 302n, 303n]) {
+        duties.tend(bookings, new Map([[bookings[0]!, "seller"]]), sinceAt + sec);
+        await duties.settled();
+      }
+      return sent.join(", ");
+    }
+
+    it("waive the fees of extensions too, but never an auction's", async () => {
+      expect(await sentFor(0n, { nextId: 2n }, { nextId: 3n }, AUCTIONED)).to.equal("pause 1, waive 1, waive 2");
+      expect(await sentFor(0n, AUCTIONED)).to.equal("pause 1");
+    });
+
+    it("waive nothing after a rental's first hour", async () => {
+      expect([await sentFor(HOUR, {}), await sentFor(0n, { previousId: 9n })]).to.deep.equal(["pause 1", "pause 1"]);
+    });
+  });
+
   describe("a buyer who cannot log in", () => {
     const placed = (own: Partial<Allocation> = {}, ...others: Partial<Allocation>[]) => {
       const series = seriesWith(...[own, ...others].map((one) => ({ ...one, hours: [0n, 9n] as [bigint, bigint] })));
       return { series, allocation: series.allocations.get(1n)! };
     };
-    const failed = (hasLoggedIn: boolean, sec: bigint) => withFailure({ hasLoggedIn, failedGpuSec: {} }, 0n, sec, 2n);
+    const [works, fails, unopened] = [
+      { fault: undefined },
+      { fault: "timeout" },
+      { fault: "not open", hasNoTickets: true },
+    ];
 
-    it("complains after ten minutes without a first login, but not in an extension", () => {
-      expect(complaintOf(failed(false, 599n), placed())).to.equal(undefined);
-      expect(complaintOf(failed(false, 600n), placed())).to.contain("ten minutes");
-      expect(complaintOf(failed(false, 600n), placed({ previousId: 9n }))).to.equal(undefined);
+    /** The minute of a day in which a watch stops. It checks in each minute that has attempts. */
+    function stopMinuteOf(
+      attemptsIn: (minute: number) => Attempt[] | undefined,
+      limit?: bigint,
+      logins = uncheckedOf(placed(), []),
+    ) {
+      for (let minute = 0; minute < 1_440; minute++) {
+        const attempts = attemptsIn(minute);
+        if (attempts !== undefined) logins = withCheck(logins, BigInt(60 * minute), attempts);
+        if (complaintOf(logins, limit) !== undefined) return minute;
+      }
+      return undefined;
+    }
+
+    it("leaves when the bastion has had no host for the first ten minutes", () => {
+      expect(stopMinuteOf(() => [unopened])).to.equal(10);
     });
 
-    it("complains after two hours that no proof of the same hours refunds", () => {
-      const proven = (hourAt: bigint) => placed({ provenGpuSec: new Map([[hourAt, 1n]]) });
-      expect(complaintOf(failed(true, 2n * HOUR), proven(HOUR))).to.equal(undefined);
-      expect(complaintOf(failed(true, 2n * HOUR), proven(2n * HOUR))).to.contain("two hours");
+    it("stays if the watch began late, if a login has worked, or if its own machine may be at fault", () => {
+      expect(stopMinuteOf((minute) => (minute < 360 ? undefined : [unopened]))).to.equal(undefined);
+      expect(stopMinuteOf((minute) => [minute === 0 ? works : unopened])).to.equal(undefined);
+      expect(stopMinuteOf(() => [fails])).to.equal(undefined);
     });
 
-    it("waits two hours for an allocation of many hosts too", () => {
-      const many = placed({ gpuCount: 128n });
-      const after = (sec: bigint) => withFailure({ hasLoggedIn: true, failedGpuSec: {} }, 0n, sec, 128n);
-      expect(complaintOf(after(2n * HOUR - 1n), many)).to.equal(undefined);
-      expect(complaintOf(after(2n * HOUR), many)).to.contain("two hours");
+    it("stays in an extension, and with a key that has rented before", () => {
+      const all = [
+        uncheckedOf(placed({ previousId: 9n }), []),
+        uncheckedOf(placed(), [placed({ devicesFromAt: -HOUR })]),
+      ];
+      for (const logins of all) expect(stopMinuteOf(() => [unopened], undefined, logins)).to.equal(undefined);
+    });
+
+    it("counts its own limit from a failed check, anew after a gap, and not while one host works", () => {
+      expect(stopMinuteOf((minute) => [minute < 5 ? works : fails], 120n)).to.equal(125);
+      expect(stopMinuteOf((minute) => (minute > 0 && minute < 600 ? undefined : [fails]), 120n)).to.equal(720);
+      expect(stopMinuteOf(() => [works, fails], 120n)).to.equal(undefined);
     });
 
     it("is not stopped by a program if that would end an auction's right", () => {
-      const all = [placed(), placed({ rightId: 1n << 72n }), placed({ nextId: 2n }, { rightId: 1n << 72n })];
+      const all = [placed(), placed(AUCTIONED), placed({ nextId: 2n }, AUCTIONED)];
       expect(all.map(isAuctioned)).to.deep.equal([false, true, true]);
     });
   });

@@ -82,8 +82,8 @@ async function build(closing: ReturnType<typeof openClosing>) {
     RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
   });
   const nowAt = async () => (await provider.getBlock("latest"))!.timestamp;
-  const start = (by: Wallet, args: string[]): Running => {
-    const running = startProcess(folder, variablesOf(by), args);
+  const start = (by: Wallet, args: string[], variables = {}): Running => {
+    const running = startProcess(folder, { ...variablesOf(by), ...variables }, args);
     return { ...running, stop: ground.own(running.child.pid!, running.stop) };
   };
   let scrapedAt = DAY_AT - HOUR_SEC / 2;
