@@ -1,11 +1,10 @@
 import { answerOr } from "../protocol/contracts.ts";
 import { demand } from "../protocol/refusal.ts";
-import { RAY } from "../protocol/units.ts";
 import { defineAction, stepOf } from "./action.ts";
 import { CLASS_FIELDS } from "./classes.ts";
 import { amountField, optional } from "./fields.ts";
 import { amount } from "./figures.ts";
-import { paidRayOf } from "./paidPerShare.ts";
+import { bidPaidRayOf } from "./paidPerShare.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 
 // The vault offers its shares of a facility that has closed with a loss, at a falling price (docs/rules/capital.md).
@@ -37,7 +36,7 @@ export const buyClaim = defineAction({
     const { vault: address } = context.deployment.addresses;
     const classToken = contracts.classToken(token);
     // The limit is read before the figures, so that it never allows a payment that they do not show.
-    const paidRay = await paidRayOf(context, token);
+    const maxPaidRay = await bidPaidRayOf(context, token);
     const priceAssets = await answerOr(vault.offeredAssets(token), undefined); // an older vault offers nothing
     demand(priceAssets !== undefined, "Vault_NotOffered", { classToken: token });
     const [cash, held, mayHold, gotShares, totalShares, classClaimAssets] = await Promise.all([
@@ -52,9 +51,6 @@ export const buyClaim = defineAction({
     demand(mayHold, "Invest_NoCredential", { account });
     demand(priceAssets <= maxAssets, "Vault_PriceAbove", { classToken: token, paidAssets: priceAssets, maxAssets });
     demandHeld(cash, priceAssets);
-    // The sale books what waits in the facility, and the keeper leaves dust there. So the class may pay one more token:
-    // otherwise a gift of one unit would keep all buyers away while the price falls.
-    const maxPaidRay = paidRay + (10n ** BigInt(cash.decimalCount) * RAY) / totalShares;
     const claimAssets = (classClaimAssets * gotShares) / totalShares;
     return {
       steps: [

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ALL, computeStage, upTo, floorOf, PRICE, PRICING, SERVICE } from "../contracts/compute/stage.ts";
+import { ALL, computeStage, floorOf, PRICE, PRICING, SERVICE } from "../contracts/compute/stage.ts";
 import type { Outages, Stage } from "../contracts/compute/stage.ts";
 import { USD } from "../contracts/facility-world.ts";
 
@@ -23,7 +23,7 @@ describe("Finding: a purchase of dead GPUs", () => {
     const gain = await s.gainOf(s.mallory, async () => {
       const deadIds = deadCount === 0 ? [] : [await s.buy(s.mallory, seriesId, 0, 48, deadCount)];
       for (const day of [0, 1]) await s.fix(day, 4n * USD);
-      await s.record(upTo(48), outages);
+      await s.record([0, 24, 48], outages);
       await s.market.settle(seriesId, 2);
       for (const rightId of [heldId, ...deadIds]) await s.market.refundRight(s.mallory, rightId);
     });
@@ -78,7 +78,7 @@ describe("Finding: a purchase of dead GPUs", () => {
     await s.buy(s.mallory, seriesId, 0, 2, 8);
     await s.seller.setFloor(seriesId, floorOf(4n * USD));
     const rightId = await s.buy(s.alice, seriesId, 2, 4, 8);
-    await s.record([0, 2, 3, 4, 24], { 2: { down: ALL } });
+    await s.record([0, 2, 4, 24], { 2: { down: ALL } });
     await s.market.settle(seriesId, 1);
     expect((await s.market.refundOf(rightId, 8)).paidAssets).to.equal(32n * USD);
   });

@@ -25,7 +25,7 @@ describe("Finding: an outage in a part of a run", () => {
     await s.seller.setFloor(seriesId, floorOf(5n * USD));
     const rightId = await s.buy(s.mallory, seriesId, 0, 24, 4);
     for (const edge of edges) await s.market.connect(s.mallory).split(rightId, 1, hour(edge));
-    await s.record(metered, outages);
+    await s.recordOnly(metered, outages);
     await s.market.settle(seriesId, 1);
     const [forward, spot] = [await s.market.refundOf(seriesId, 4), await s.market.refundOf(rightId, 4)];
     const inCents = (assets: bigint) => Math.round(Number(assets) / 10_000) / 100;
@@ -60,7 +60,7 @@ describe("Finding: an outage in a part of a run", () => {
     it(`lets unsold GPUs cover only their own hour, if ${down} GPU-seconds of it are missing`, async () => {
       const seriesId = await s.issue();
       const rightId = await s.buy(s.alice, seriesId, 0, 24, 4);
-      await s.record([...metered], { 0: { down } });
+      await s.recordOnly([...metered], { 0: { down } });
       await s.market.settle(seriesId, 1);
       expect((await s.market.refundOf(rightId, 4)).paidAssets).to.equal(refundAssets);
     });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ALL, computeStage, upTo, floorOf, PRICE, PRICING } from "../contracts/compute/stage.ts";
+import { ALL, computeStage, floorOf, PRICE, PRICING } from "../contracts/compute/stage.ts";
 import { USD } from "../contracts/facility-world.ts";
 
 // A seller's own cheap purchase lowers nobody's refund. Missing spot time was once refunded at the lowest price at
@@ -25,7 +25,7 @@ describe("Finding: a spot price that the seller plants", () => {
         await s.seller.setFloor(seriesId, floorOf(PRICE));
         const gpuCount = isStopped ? 8 : 7;
         const rightId = await s.buy(s.alice, seriesId, 0, 24, gpuCount);
-        await s.record(upTo(24), dark(darkCount));
+        await s.record([0, 24], dark(darkCount));
         await s.market.settle(seriesId, 1);
         const { paidAssets } = await s.market.refundOf(rightId, gpuCount);
         expect(paidAssets).to.be.closeTo(BigInt(darkCount * gpuCount) * PRICE, 2);

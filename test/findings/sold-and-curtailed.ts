@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ALL, computeStage, upTo, hour, PRICE, type Stage } from "../contracts/compute/stage.ts";
+import { ALL, computeStage, hour, PRICE, type Stage } from "../contracts/compute/stage.ts";
 import { LOT_1 } from "../contracts/enforcement-world.ts";
 import { USD } from "../contracts/facility-world.ts";
 
@@ -31,7 +31,7 @@ describe("Finding: hours that are both sold and committed to a power event", () 
       return; // either may be refused
     }
     const outages = Object.fromEntries([12, 13, 14, 15, 16, 17].map((index) => [index, { curtailed: ALL }]));
-    await s.record(upTo(24), outages);
+    await s.record([0, 12, 18, 24], outages);
     await s.market.settle(seriesId, 1);
     await s.market.refundRight(s.mallory, rightId);
     expect((await s.asset.balanceOf(s.mallory)) - before, "the stranger's gain on 96").to.be.at.most(0);

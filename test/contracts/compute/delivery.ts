@@ -56,7 +56,7 @@ describe("ComputeMarket: delivery", () => {
     const { seriesId, rightId } = await sold();
     await s.market.connect(s.alice).split(rightId, 1, hour(9));
     const outages = { 9: { down: ALL }, 15: { down: ALL } };
-    await s.record([0, 10, 24], outages);
+    await s.recordOnly([0, 10, 24], outages);
     await expect(s.market.settle(seriesId, 1))
       .to.be.revertedWithCustomError(s.meters, "Telemetry_NotRecorded")
       .withArgs(LOT_1, hour(8) / 3600);

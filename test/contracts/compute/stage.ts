@@ -117,7 +117,7 @@ async function build() {
     return seriesId;
   };
   /** Records the meters at the starts of these hours, and moves the clock to the last. The lot draws 8 kW. */
-  const record = async (hours: number[], outages: Outages = {}) => {
+  const recordOnly = async (hours: number[], outages: Outages = {}) => {
     for (const until of hours) {
       const before = Object.entries(outages).filter(([index]) => Number(index) < until);
       const sum = (kind: "down" | "curtailed") => before.reduce((sec, [, one]) => sec + (one[kind] ?? 0), 0);
@@ -129,6 +129,11 @@ async function build() {
       });
     }
     await reach(hour(Math.max(...hours)));
+  };
+  /** Like `recordOnly`. With an outage it also records the hours between, as a keeper does when it is asked for them. */
+  const record = (hours: number[], outages?: Outages) => {
+    const [first, last] = [Math.min(...hours), Math.max(...hours)];
+    return recordOnly(outages === undefined ? hours : upTo(last - first).map((index) => first + index), outages);
   };
   /** Fixes the index of a day, counted from the window's start. */
   const fix = (day: number, assets: bigint) => index.setRate(id(MODEL), hour(24 * day), assets * 10n ** 12n);
@@ -161,6 +166,7 @@ async function build() {
     auction,
     reach,
     record,
+    recordOnly,
     fix,
     gainOf,
     refuses,

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { id } from "ethers";
 import { LOT_1 } from "../enforcement-world.ts";
 import { DAY, USD } from "../facility-world.ts";
-import { ALL, BOND, computeStage, upTo, hour, partOf, PRICE, type Stage } from "./stage.ts";
+import { ALL, BOND, computeStage, hour, partOf, PRICE, type Stage } from "./stage.ts";
 
 describe("ComputeMarket: stops", () => {
   let s: Stage;
@@ -80,7 +80,7 @@ describe("ComputeMarket: stops", () => {
       await alice.stop(1, false);
       await s.buy(s.bob, seriesId, 4, 6, 8);
       await s.refuses(s.market.refundAllocation(1), "NotSettled");
-      await s.record(upTo(24), { 1: { down: ALL }, 5: { down: ALL } });
+      await s.record([0, 4, 6, 24], { 1: { down: ALL }, 5: { down: ALL } });
       await s.market.settle(seriesId, 1);
       expect([...(await s.market.allocationRefundOf(1))]).to.deep.equal([HOUR_ASSETS, 0n, 0n]);
       const refunded = s.market.refundAllocation(1);
