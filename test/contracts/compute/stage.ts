@@ -119,8 +119,11 @@ async function build() {
   /** Records the meters at the starts of these hours, and moves the clock to the last. The lot draws 8 kW. */
   const recordOnly = async (hours: number[], outages: Outages = {}) => {
     for (const until of hours) {
-      const before = Object.entries(outages).filter(([index]) => Number(index) < until);
-      const sum = (kind: "down" | "curtailed") => before.reduce((sec, [, one]) => sec + (one[kind] ?? 0), 0);
+      // An outage that is longer than its hour goes on in the next ones.
+      const sum = (kind: "down" | "curtailed") =>
+        Object.entries(outages)
+          .filter(([index]) => Number(index) < until)
+          .reduce((sec, [index, one]) => sec + Math.min(one[kind] ?? 0, (until - Number(index)) * ALL), 0);
       await meters.record(LOT_1, hour(until) / 3600 - 1, {
         ...emptyMeter(8n),
         availableGpuSec: (until + 5) * ALL - sum("down") - sum("curtailed"),
