@@ -136,8 +136,9 @@ library Delivery {
             uint256 soldCount = cursor.spotCount + series.forwardCountAt(cursor);
             if (soldCount == 0) continue;
             _fill(series, run, cursor);
-            day.totals[FORWARD].soldGpuSec += run.parts[FORWARD].soldGpuSec;
-            day.totals[SPOT].soldGpuSec += run.parts[SPOT].soldGpuSec;
+            // Proven time counts here, or a proof would shrink the day's flexibility and so create damages.
+            day.totals[FORWARD].soldGpuSec += hourCount * run.parts[FORWARD].soldCount * EPOCH_SEC;
+            day.totals[SPOT].soldGpuSec += hourCount * run.parts[SPOT].soldCount * EPOCH_SEC;
             usedUnits += hourCount * cursor.usedCount;
             day.result.soldUnits += hourCount * soldCount;
             if (day.runCount == 0) day.runs = new Run[](untilIndex - run.untilIndex + 1);

@@ -66,6 +66,7 @@ interface Part extends Hours {
   readonly isAuctioned: boolean;
   readonly paidAssets: bigint;
   readonly soldGpuSec: bigint;
+  readonly provenGpuSec: bigint;
   readonly soldAssetSec: bigint;
   readonly deliveredGpuSec: bigint;
   /** The missed time that neither the oracles nor maintenance explain, and the curtailed part of it. */
@@ -101,7 +102,7 @@ export function settleDay(day: Day): SettledDay {
 /** The auction and the spot sale each have their own flexibility and availability floor. */
 function judged({ service }: Day, all: readonly Part[], isAuctioned: boolean) {
   const own = all.filter((part) => part.isAuctioned === isAuctioned);
-  const dayGpuSec = sumOf(own, (part) => part.soldGpuSec);
+  const dayGpuSec = sumOf(own, (part) => part.soldGpuSec + part.provenGpuSec);
   let flexibleGpuSec = (dayGpuSec * service.flexibilityBps) / BPS;
   const parts = own.map((part) => {
     const excusedGpuSec = min(part.curtailedGpuSec, flexibleGpuSec);
@@ -166,6 +167,7 @@ function partsOf(day: Day, { fromIndex, untilIndex, sold }: Run): Part[] {
       isAuctioned,
       paidAssets: hourCount * hourAssets,
       soldGpuSec: hourCount * hourGpuSec,
+      provenGpuSec,
       soldAssetSec: hourCount * hourAssets * HOUR_SEC - provenAssetSec,
       deliveredGpuSec,
       unexplainedGpuSec,
