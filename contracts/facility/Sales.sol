@@ -3,6 +3,7 @@ pragma solidity 0.8.37;
 
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
+import {addMonths} from "../calendar.sol";
 import {ILeases} from "../lease/ILeases.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, LeaseId, LotId, mulDivDown} from "../units.sol";
@@ -168,8 +169,12 @@ library Sales {
         ILeases leases = book.leases;
         LeaseId leaseId = book.lots[lotId].listedLeaseId;
         if (leaseId == NONE || leaseId != leases.leaseOf(lotId)) return 0;
-        (, ILeases.Status memory status) = leases.lease(leaseId);
-        for (uint32 i = status.settledCount; i < status.endCount; ++i) assets += leases.rentAt(leaseId, i);
+        (ILeases.Terms memory terms, ILeases.Status memory status) = leases.lease(leaseId);
+        // A renewal does not count, so this sum never rises: no recourse is cut by rent that the price did not have.
+        for (uint32 i = status.settledCount; i < Math.min(status.endCount, terms.periodCount); ++i) {
+            (uint256 fromAt, uint256 untilAt) = leases.periodAt(leaseId, i);
+            assets += mulDivDown(leases.rentAt(leaseId, i), untilAt - fromAt, addMonths(terms.startAt, i + 1) - fromAt);
+        }
     }
 
     /// @dev Reverts if a lot may not be sold. Outside enforcement, either it has been vacant for `VACANT_SEC` since its

@@ -493,8 +493,11 @@ contract LotValue {
         } else if (isOwn && !lease.isInDefault && lease.pricing == ILeases.Pricing.TakeOrPay) {
             bool isListed = holder.facility.listedLeaseOf(subject.lotId) == leaseId;
             _appraiseLet(worth, signed, subject, lease, holder.rates, isListed);
-            // What a buyer pays for a subordinate lease returns to the operator, not to the residual class.
-            if (!isListed && holder.paysSurplus) signed.firmAssets = 0;
+            if (holder.paysSurplus) {
+                // What a buyer pays beyond the listed rent returns to the operator, not to the residual class.
+                uint256 monthCount = isListed ? Math.saturatingSub(lease.termCount, lease.settledCount) : 0;
+                signed.firmAssets = Math.min(signed.firmAssets, monthCount * lease.rentAssets);
+            }
             if (!signed.isCounted || worth.unpaidAssets == 0) return signed;
             // If the contracted rent of a lessee counts, its debts count too: together with the lot up to the cost.
             (worth.owedAssets, signed.owedAssets) = _debtAssets(leaseId, holder);
