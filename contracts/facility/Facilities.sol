@@ -235,19 +235,21 @@ contract Facilities is IFacilities, AccessManaged {
         emit LotListed(facility, lotId, leaseId, settings.registry.lot(lotId));
         if (LeaseId.unwrap(leaseId) == 0) return;
         ILeases leases = settings.leases;
-        // Only a take-or-pay lease has a base rent.
+        require(leases.isIntact(lotId, leaseId), Facilities_BadListing(i, lotId, leaseId));
+        (address asset, ILeases.Pricing pricing) = _publish(facility, leases, leaseId);
         require(
-            leases.isIntact(lotId, leaseId) &&
-                leases.rentAt(leaseId, 0) != 0 &&
-                leases.assetOf(leaseId) == settings.asset,
+            asset == settings.asset && pricing == ILeases.Pricing.TakeOrPay,
             Facilities_BadListing(i, lotId, leaseId)
         );
-        _publish(facility, leases, leaseId);
     }
 
     /// @dev Emits `LeaseListed` with the answer of `ILeases.lease` as it is. Decoding and encoding it again for a
-    /// hundred leases would not fit into a transaction.
-    function _publish(address facility, ILeases leases, LeaseId leaseId) private {
+    /// hundred leases would not fit into a transaction. Returns the fourth and fifth field of the terms.
+    function _publish(
+        address facility,
+        ILeases leases,
+        LeaseId leaseId
+    ) private returns (address asset, ILeases.Pricing pricing) {
         if (!LowLevelCall.staticcallNoReturn(address(leases), abi.encodeCall(ILeases.lease, (leaseId)))) {
             LowLevelCall.bubbleRevert();
         }
@@ -261,6 +263,9 @@ contract Facilities is IFacilities, AccessManaged {
             let answer := mload(0x40)
             returndatacopy(answer, 0, returndatasize())
             log3(answer, returndatasize(), topic, facilityWord, leaseWord)
+            let terms := add(answer, mload(answer))
+            asset := mload(add(terms, 96))
+            pricing := mload(add(terms, 128))
         }
     }
 

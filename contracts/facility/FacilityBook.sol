@@ -7,7 +7,7 @@ import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
-import {BPS, LeaseId, LotId, mulDivDown} from "../units.sol";
+import {LeaseId, LotId} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
 import {DateTable, tabledAt} from "./DateTable.sol";
 import {IAppraisal} from "./IAppraisal.sol";
@@ -79,6 +79,7 @@ struct LotBook {
     bool isPledged;
     uint8 placeIndex; // in the book's `lotIds`, while it is pledged
     uint16 listedBookBps; // its book value at the listing, as a part of its cost
+    uint16 listedPeriodCount; // of its listed lease when it was pledged; a lease has at most 240
 }
 
 /// Money of the principal account.
@@ -283,8 +284,7 @@ library Books {
         book.laterOf[paymentIndex].foundAssets += foundAssets;
     }
 
-    /// @dev Books money. No lot can be bought while the cash covers all classes, and a price must not fall meanwhile.
-    /// So money that brings this about in enforcement voids all auctions.
+    /// @dev Books money. In enforcement it voids all auctions if the cash then covers all classes.
     function receiveAssets(Book storage book, uint256 rentAssets, uint256 priceAssets, uint256 foundAssets) internal {
         book.rentAssets += rentAssets;
         if (priceAssets + foundAssets != 0) {
@@ -379,12 +379,6 @@ library Books {
         return book.appraisal.bookAssets(lotId);
     }
 
-    /// @dev The book value of a lot as a part of its cost, rounded down.
-    function bookBps(Book storage book, LotId lotId) internal view returns (uint16) {
-        (uint256 assets, uint256 costAssets) = (bookAssets(book, lotId), book.registry.lot(lotId).costAssets);
-        return uint16(assets >= costAssets ? BPS : mulDivDown(assets, BPS, costAssets));
-    }
-
     /// @dev The margin that is added to each coupon in an interest period. Periods are counted like payment dates.
     function marginBps(Book storage book, uint256 periodIndex) internal view returns (uint256) {
         uint256 rowCount = book.ratchet.length;
@@ -477,7 +471,7 @@ library Books {
     }
 
     /// @dev The cash with all that waits for the facility in the leases: to be collected, or for the hand-over of a
-    /// lot. It decides whether a default can be declared, a lot can be sold, and auctions are void.
+    /// lot. It decides whether a default can be declared, a lot can be offered, and auctions are void.
     function allCashAssets(Book storage book) internal view returns (uint256) {
         return
             cashAssets(book) +

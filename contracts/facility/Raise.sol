@@ -311,6 +311,8 @@ library Raise {
         if (lot.isMissing) {
             lot.isMissing = false;
             --book.missingLotCount;
+            LeaseId leaseId = lot.listedLeaseId;
+            if (LeaseId.unwrap(leaseId) != 0) lot.listedPeriodCount = uint16(book.leases.standing(leaseId).endCount);
         }
         if (!lot.isPledged) {
             (lot.isPledged, lot.placeIndex) = (true, uint8(book.lotIds.length));

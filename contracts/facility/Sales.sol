@@ -44,6 +44,7 @@ library Sales {
     /// @notice See `Facility.startAuction`.
     function startAuction(Book storage book, LotId lotId) external {
         _requireForSale(book, lotId);
+        _requireShort(book);
         Auction storage auction = book.auctions[lotId];
         bool isAgain = _isOffered(book, auction);
         uint256 untilAt = auction.startedAt + book.auction.durationSec;
@@ -66,6 +67,8 @@ library Sales {
     /// @notice See `Facility.buy` and `Facility.buyLet`.
     function buy(Book storage book, LotId lotId, uint256 maxAssets, bool isLet) external returns (uint256 priceAssets) {
         _requireForSale(book, lotId);
+        // An auction whose price falls is either void or open. Money that only waits must not refuse a bid meanwhile.
+        if (book.state != State.Enforcement || !_isOffered(book, book.auctions[lotId])) _requireShort(book);
         require(book.gate.isVerified(msg.sender), IFacility.Facility_NotVerified(msg.sender));
         priceAssets = auctionPriceAssets(book, lotId);
         require(priceAssets <= maxAssets, IFacility.Facility_PriceAbove(lotId, priceAssets, maxAssets));
@@ -170,16 +173,17 @@ library Sales {
         LeaseId leaseId = book.lots[lotId].listedLeaseId;
         if (leaseId == NONE || leaseId != leases.leaseOf(lotId)) return 0;
         (ILeases.Terms memory terms, ILeases.Status memory status) = leases.lease(leaseId);
-        // A renewal does not count, so this sum never rises: no recourse is cut by rent that the price did not have.
-        for (uint32 i = status.settledCount; i < Math.min(status.endCount, terms.periodCount); ++i) {
+        // A later renewal does not count. So this sum never rises, and the start price had all of it.
+        uint256 endCount = Math.min(status.endCount, book.lots[lotId].listedPeriodCount);
+        for (uint32 i = status.settledCount; i < endCount; ++i) {
             (uint256 fromAt, uint256 untilAt) = leases.periodAt(leaseId, i);
             assets += mulDivDown(leases.rentAt(leaseId, i), untilAt - fromAt, addMonths(terms.startAt, i + 1) - fromAt);
         }
     }
 
     /// @dev Reverts if a lot may not be sold. Outside enforcement, either it has been vacant for `VACANT_SEC` since its
-    /// lessee's default was shown, or the senior classes are paid and it has no live lease. In every state the cash,
-    /// collected or not, must be less than what the classes are owed, and the lessee must not have bought the lot.
+    /// lessee's default was shown, or the senior classes are paid and it has no live lease. In every state the
+    /// lessee must not have bought the lot.
     function _requireForSale(Book storage book, LotId lotId) private view {
         require(book.lots[lotId].isPledged, IFacility.Facility_NotPledged(lotId));
         LeaseId leaseId = book.leases.leaseOf(lotId);
@@ -193,10 +197,14 @@ library Sales {
                 IFacility.Facility_LotLeased(lotId, leaseId)
             );
         }
+        book.requireNotBought(lotId, leaseId);
+    }
+
+    /// @dev Reverts if the cash, collected or not, covers what the classes are owed.
+    function _requireShort(Book storage book) private view {
         uint256 owedAssets = book.claimAssets();
         uint256 cashAssets = book.allCashAssets();
         require(owedAssets > cashAssets, IFacility.Facility_ClassesCovered(owedAssets, cashAssets));
-        book.requireNotBought(lotId, leaseId);
     }
 
     /// @dev Whether an auction was started, and not voided since.

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {RAY} from "../units.sol";
+import {IRegistry} from "../registry/IRegistry.sol";
+import {BPS, RAY, mulDivDown} from "../units.sol";
 import {DateTable} from "./DateTable.sol";
 import {Book, Books, Class, Fee, LotBook} from "./FacilityBook.sol";
-import {DealTerms, IFacility, Settings} from "./IFacility.sol";
+import {DealTerms, IFacility, Listing, Settings} from "./IFacility.sol";
 import {Step, StepList} from "./Waterfall.sol";
 
 /// @title Writes the settings and terms of a new facility into its book. `Facilities` has checked them.
@@ -52,14 +53,37 @@ library Setup {
         book.paysSurplus = true;
         book.bonds = terms.bonds;
         book.listedCount = book.missingLotCount = uint8(terms.listings.length);
-        for (uint256 i = 0; i < terms.listings.length; ++i) {
-            LotBook storage lot = book.lots[terms.listings[i].lotId];
-            (lot.isListed, lot.isMissing, lot.listedLeaseId) = (true, true, terms.listings[i].leaseId);
-            lot.listedBookBps = Books.bookBps(book, terms.listings[i].lotId);
-        }
+        _list(book, terms.listings);
         if (terms.datesAt.length == 0) return;
         book.dateCount = uint16(terms.datesAt.length);
         book.dates = new DateTable(terms.datesAt);
+    }
+
+    /// @dev Neighbours of one model, age and cost share a reading of their book value, because gas limits the list.
+    function _list(Book storage book, Listing[] memory listings) private {
+        IRegistry registry = book.registry;
+        IRegistry.Lot memory valued;
+        uint16 bookBps;
+        for (uint256 i = 0; i < listings.length; ++i) {
+            Listing memory listing = listings[i];
+            IRegistry.Lot memory lot = registry.lot(listing.lotId);
+            if (
+                lot.modelId != valued.modelId ||
+                lot.commissionedAt != valued.commissionedAt ||
+                lot.costAssets != valued.costAssets
+            ) {
+                uint256 assets = Books.bookAssets(book, listing.lotId);
+                bookBps = uint16(assets >= lot.costAssets ? BPS : mulDivDown(assets, BPS, lot.costAssets));
+                valued = lot;
+            }
+            LotBook storage own = book.lots[listing.lotId];
+            (own.isListed, own.isMissing, own.listedLeaseId, own.listedBookBps) = (
+                true,
+                true,
+                listing.leaseId,
+                bookBps
+            );
+        }
     }
 
     function _setSteps(Book storage book, StepList list, Step[] memory steps) private {

@@ -26,6 +26,7 @@ export type WardenVerb =
   | "ratchet"
   | "completePurchase"
   | "startAuction"
+  | "collect"
   | "close";
 
 /** One thing the keeper did. */

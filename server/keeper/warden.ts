@@ -147,7 +147,10 @@ class Review {
     }
     // Only in Enforcement does another start lower the price.
     const isOffered = !((await answerOrRefusal(this.facility.auctionPriceAssets(lotId))) instanceof Refusal);
-    if (!isOffered || (await this.state()) === "Enforcement") await this.attempt("startAuction", about, [lotId]);
+    if (isOffered && (await this.state()) !== "Enforcement") return;
+    const refusal = await this.attempt("startAuction", about, [lotId]);
+    // A price that is held for a hand-over can cover the classes. It voids the auctions once anybody collects.
+    if (isOffered && refusal === "Facility_ClassesCovered") await this.attempt("collect", "", []);
   }
 
   /**

@@ -31,7 +31,7 @@ const VACANT_SEC = 60n * DAY_SEC;
 export function startAuction(facility: Facility, nowAt: bigint, lotId: string, around: Surroundings = {}): boolean {
   const lot = facility.lots.get(lotId);
   const { durationSec, startBps, floorBps } = facility.terms.auction;
-  if (lot === undefined || !isForSale(facility, nowAt, lot, around)) return false;
+  if (lot === undefined || !isForSale(facility, nowAt, lot) || areAllCovered(facility, nowAt, around)) return false;
   if (lot.startedAt > 0n && nowAt < lot.startedAt + durationSec) return false;
   const isAgain = lot.startedAt > 0n;
   const baseAssets = isAgain ? lot.floorAssets : max((lot.costAssets * startBps) / BPS, 1n);
@@ -88,12 +88,12 @@ export function declareVacant(facility: Facility, nowAt: bigint, lotId: string):
 
 /**
  * Whether a lot may be sold: in enforcement, when only the residual class is left, or 60 days after a defaulted lessee
- * left it vacant. In all cases only while the cash, collected or not, does not cover the classes.
+ * left it vacant. In all cases only if its lessee has not bought it.
  */
-function isForSale(facility: Facility, nowAt: bigint, { vacantAt, isBought }: LotBook, around: Surroundings): boolean {
+function isForSale(facility: Facility, nowAt: bigint, { vacantAt, isBought }: LotBook): boolean {
   const isVacant = vacantAt > 0n && nowAt >= vacantAt + VACANT_SEC;
   const maySell = facility.state === "Enforcement" || areSeniorsWhole(facility) || isVacant;
-  return isRunning(facility) && maySell && !isBought && !areAllCovered(facility, nowAt, around);
+  return isRunning(facility) && maySell && !isBought;
 }
 
 /**
@@ -109,7 +109,8 @@ export function buyLot(
   operator = "operator",
 ): bigint | undefined {
   const assets = auctionPrice(facility, nowAt, lotId, around);
-  if (assets === undefined || !isForSale(facility, nowAt, facility.lots.get(lotId)!, around)) return undefined;
+  if (assets === undefined || !isForSale(facility, nowAt, facility.lots.get(lotId)!)) return undefined;
+  if (facility.state !== "Enforcement" && areAllCovered(facility, nowAt, around)) return undefined;
   bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets }], around);
   const recourse = { operator, assets: assets - (around.listedRents?.get(lotId) ?? 0n) };
   if (facility.terms.paysSurplus === true && recourse.assets > 0n) facility.recourses.push(recourse);

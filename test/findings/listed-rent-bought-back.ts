@@ -5,13 +5,24 @@ import { B, LOT_1, LOT_2, R, enforcementWorld, openLease, settle } from "../cont
 import { DAY, USD, at } from "../contracts/facility-world.ts";
 
 /** Lot 1 has an honest listed lease, 60,000 for 36 firm months. The sponsor's friend rents lot 2 for 12,500. */
-async function residualGets(move: "honest" | "late and bought") {
+async function residualGets(move: "honest" | "late and bought", renewalPeriodCount = 0) {
   const w = await enforcementWorld();
   const { sponsor, leases, mallory: friend, alice: lessee } = w;
   await w.admit(sponsor.address);
   const common = { payee: sponsor.address, startAt: at("2027-01-01") };
-  const exit = { ...NO_CLAUSES.exit, minPeriodCount: 36n };
-  const good = await openLease(w, lessee, { ...common, periodCount: 36, baseRentAssets: 60_000n * USD, exit });
+  const exit = {
+    ...NO_CLAUSES.exit,
+    minPeriodCount: 36n,
+    renewalPeriodCount: BigInt(renewalPeriodCount),
+    renewalRentBps: renewalPeriodCount > 0 ? 10_000n : 0n,
+  };
+  const good = await openLease(w, lessee, {
+    ...common,
+    periodCount: 36 - renewalPeriodCount,
+    baseRentAssets: 60_000n * USD,
+    exit,
+  });
+  if (renewalPeriodCount > 0) await leases.connect(lessee).renew(good);
   const own = await openLease(w, friend, { ...common, lotId: LOT_2, baseRentAssets: 12_500n * USD });
   const listings = [
     { lotId: LOT_1, leaseId: good },
@@ -56,6 +67,7 @@ describe("Finding: an operator's own default took a listed lease's rent from the
   it("leaves the residual class the rent that the senior classes leave", async () => {
     const honest = await residualGets("honest");
     expect(await residualGets("late and bought")).to.be.at.least(honest);
+    expect(await residualGets("late and bought", 24), "renewed before the listing").to.be.at.least(honest);
   });
 });
 

@@ -25,16 +25,24 @@ describe("Finding: a price that the leases held was no cash", () => {
     await expect(facility.declareInterestDefault(A)).to.be.revertedWithCustomError(facility, "Facility_CashCovers");
   });
 
-  it("sells no other lot, and voids its auction", async () => {
+  it("voids the other lot's auction on anybody's call, and then sells no lot", async () => {
     const { facility, purchase, alice } = await missed();
     await facility.declareInterestDefault(A);
     await facility.startAuction(LOT_2);
     await purchase();
+    await expect(facility.collect()).to.emit(facility, "OffersVoided");
     await expect(facility.connect(alice).buy(LOT_2, 400_000n * USD)).to.be.revertedWithCustomError(
       facility,
       "Facility_ClassesCovered",
     );
-    await expect(facility.collect()).to.emit(facility, "OffersVoided");
+  });
+
+  it("refuses no bid while the auction is not void, because its price still falls", async () => {
+    const { facility, purchase, alice } = await missed();
+    await facility.declareInterestDefault(A);
+    await facility.startAuction(LOT_2);
+    await purchase();
+    await expect(facility.connect(alice).buy(LOT_2, 400_000n * USD)).to.emit(facility, "LotSold");
   });
 });
 
@@ -55,14 +63,14 @@ describe("Finding: an auction's buyer got the rent that waited in a listed lease
     return { ...w, facility, leaseId };
   };
 
-  it("starts higher by the rent of the ended periods", async () => {
+  it("starts higher by the rent of the ended periods, and of those to come", async () => {
     const { facility } = await enforced();
     await expect(facility.startAuction(LOT_1))
       .to.emit(facility, "AuctionStarted")
-      .withArgs(LOT_1, 600_000n * USD + RENT, 300_000n * USD);
+      .withArgs(LOT_1, 600_000n * USD + 12n * RENT, 300_000n * USD);
   });
 
-  it("starts higher by the escrow, which delays neither the floor nor the next auction", async () => {
+  it("counts prepaid rent once, and delays neither the floor nor the next auction by it", async () => {
     const { facility, leases, bob, leaseId, networkHelpers } = await enforced();
     await leases.connect(bob).prepay(leaseId, 240_000n * USD);
     await facility.startAuction(LOT_1);

@@ -66,7 +66,7 @@ describe("Facility: the gas of one transaction", () => {
     await w.perform(facility);
     await facility.declareInterestDefault(A);
     await facility.startAuction(102n);
-    await expect(facility.connect(w.alice).buy(102n, 30_000n * USD)).to.emit(facility, "LotSold");
+    await expect(facility.connect(w.alice).buy(102n, 5_000_000n * USD)).to.emit(facility, "LotSold");
 
     const listings = Array.from({ length: 101 }, (_, i) => ({ lotId: i + 1, leaseId: 0 }));
     await expect(w.createdWith({ listings }, { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") }))
