@@ -331,6 +331,16 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
     execFileSync("/usr/sbin/userdel", [user]);
   });
 
+  it("neither closes nor wipes for a request that is not one whole JSON object", async () => {
+    const { ssh } = await admit(ALICE);
+    for (const verb of ["close", "wipe"])
+      for (const input of ["", "null", "{} {}", '{"keep":'])
+        expect((await runToEnd([...g.hook, verb], { input, limitSec: 30 })).fault ?? "done").to.contain(
+          "not one JSON object",
+        );
+    expect((await shell(`${ssh} true`)).fault).to.equal(undefined);
+  });
+
   it("is reached with the shipped ssh configuration while the host's own sshd takes no login", async () => {
     mkdirSync(g.at("system"));
     const [user, key] = [g.addAccount("admin"), g.key("hook-key")];
