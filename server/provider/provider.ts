@@ -157,7 +157,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
 
   /** Why a buyer with a valid key is not on a host that was never opened for it. Its own wipe does not count. */
   const causeOf = (booking: Booking, nowAt: bigint): Cause | undefined => {
-    if (booking.accessKey === undefined) return undefined;
+    if (booking.accessKey === undefined || booking.isInGrace) return undefined;
     const causes = firstDevicesOf(booking).flatMap((firstDevice): Cause[] => {
       const host = options.hosts.find((one) => one.firstDevice === firstDevice && isHostOf(one, booking));
       if (host === undefined) return booking.fromAt <= nowAt ? ["seller"] : [];

@@ -2,17 +2,21 @@ import { id as hashOf } from "ethers";
 
 import type { BookAt } from "../chain/computeBook.ts";
 import { accessOf, firstDevicesOf, unfinishedIn, type Placed } from "../protocol/compute/allocations.ts";
+import { hasGrace } from "../protocol/compute/cuts.ts";
 import { sshKeyIn } from "../protocol/compute/sshKey.ts";
 import { HOUR_SEC } from "../protocol/units.ts";
 import type { Host } from "./settings.ts";
 
 // Decides whom a host admits at a time.
 
-/** An allocation that has hours left. */
+/** An allocation that has hours or a grace left. */
 export interface Booking extends Placed {
   readonly lot: number;
   readonly fromAt: bigint;
+  /** The end of its grace, if it has one. */
   readonly untilAt: bigint;
+  /** Whether only its grace is left. */
+  readonly isInGrace: boolean;
   /** The same for the allocations of one account with one key, and for their extensions. */
   readonly buyer: string;
   /** Undefined if the series has no bastion, or if the buyer gave something else than a key. */
@@ -30,14 +34,20 @@ export interface Tenant {
 }
 
 /** The bookings of some lots, the earliest first. */
-export function bookingsOf({ book, origins, nowAt }: BookAt, lots: ReadonlySet<number>): Booking[] {
+export function bookingsOf({ book, origins, cuts, nowAt }: BookAt, lots: ReadonlySet<number>): Booking[] {
   const own = [...book.series.values()].filter(({ terms }) => lots.has(Number(terms.lotId)));
-  const bookings = unfinishedIn(own, nowAt).map((placed) => {
+  const graced = new Map([...cuts].filter(([, cut]) => hasGrace(cut, nowAt) && own.includes(cut.series)));
+  const others = unfinishedIn(own, nowAt).filter(({ allocation }) => !graced.has(allocation.allocationId));
+  const bookings = [...graced.values(), ...others].map((placed) => {
     const { series, allocation } = placed;
     const { user, accessKey } = origins.get(allocation.allocationId) ?? allocation;
+    const { fromAt, untilAt } = accessOf(placed);
     return {
-      ...placed,
-      ...accessOf(placed),
+      series,
+      allocation,
+      fromAt,
+      untilAt: graced.get(allocation.allocationId)?.graceUntilAt ?? untilAt,
+      isInGrace: untilAt <= nowAt,
       lot: Number(series.terms.lotId),
       buyer: `${user} ${sshKeyIn(accessKey) ?? ""}`,
       accessKey: series.hosting === undefined ? undefined : sshKeyIn(allocation.accessKey),
@@ -52,11 +62,13 @@ export function isHostOf(host: Host, booking: Booking): boolean {
   return isAlike && firstDevicesOf(booking).includes(host.firstDevice);
 }
 
-/** The buyer whose hours run on a host. If none do and `isEarly`, it is the buyer of the next hour. */
+/** The buyer whose hours run on a host. If none do, it is one in its grace, or with `isEarly` that of the next hour. */
 export function tenantOf(host: Host, all: readonly Booking[], nowAt: bigint, isEarly: boolean): Tenant | undefined {
   const isOwn = (device: bigint) => device >= host.firstDevice && device < host.firstDevice + host.gpus;
-  const [first, ...later] = all.filter(
-    ({ lot, allocation }) => lot === host.lot && allocation.deviceIndexes?.some(isOwn),
+  const own = all.filter(({ lot, allocation }) => lot === host.lot && allocation.deviceIndexes?.some(isOwn));
+  // A grace yields to every booking that has begun after it.
+  const [first, ...later] = own.filter(
+    ({ isInGrace, fromAt }) => !isInGrace || !own.some((other) => other.fromAt > fromAt && other.fromAt <= nowAt),
   );
   if (first?.accessKey === undefined || !isHostOf(host, first)) return undefined;
   if (first.fromAt > (isEarly ? nowAt + HOUR_SEC : nowAt)) return undefined;

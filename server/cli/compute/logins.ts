@@ -3,7 +3,7 @@ import { rightOf } from "../../protocol/compute/rights.ts";
 import type { Reached } from "./connection.ts";
 
 // When `watch` stops a rental. A stop deletes the buyer's files, and a failed login does not show whose fault it is. So
-// unless the buyer has set a limit, it takes the bastion's own word that the host was never opened.
+// unless the buyer has set a limit, it takes the bastion's own word that the host was never opened, and a free stop.
 
 /** What this process has seen of a rental, which is an allocation with its extensions. */
 export interface Logins {
@@ -28,26 +28,34 @@ export function uncheckedOf(placed: Placed, all: readonly Placed[]): Logins {
 
 export type Attempt = Pick<Reached, "fault" | "hasNoTickets">;
 
-/** Adds a check, which has an attempt for each host. */
-export function withCheck(before: Logins, nowAt: bigint, attempts: readonly Attempt[]): Logins {
-  const isUnbroken = nowAt - before.checkedAt <= MAX_GAP_SEC;
-  const sinceAt = isUnbroken ? (before.failedSinceAt ?? nowAt) : nowAt;
+/** Adds a check, which has an attempt for each host. `busySec` is the last turn's length, which a seller can stretch. */
+export function withCheck(before: Logins, nowAt: bigint, attempts: readonly Attempt[], busySec = 0n): Logins {
+  const gapSec = nowAt - before.checkedAt;
+  const sinceAt = gapSec - busySec <= MAX_GAP_SEC ? (before.failedSinceAt ?? nowAt) : nowAt;
   return {
     checkedAt: nowAt,
     failedSinceAt: attempts.every(({ fault }) => fault !== undefined) ? sinceAt : undefined,
-    isUnopened: before.isUnopened && isUnbroken && attempts.every(({ hasNoTickets }) => hasNoTickets === true),
+    isUnopened:
+      before.isUnopened && gapSec <= MAX_GAP_SEC && attempts.every(({ hasNoTickets }) => hasNoTickets === true),
   };
+}
+
+export interface Complaint {
+  readonly why: string;
+  /** Whether the buyer's own limit is reached. Only then may the stop cost a fee. */
+  readonly isAsked: boolean;
 }
 
 /** Why the rental should be stopped now; undefined if it should not. */
 export function complaintOf(
   { checkedAt, failedSinceAt, isUnopened }: Logins,
   limitMinutes?: bigint,
-): string | undefined {
+): Complaint | undefined {
   const failedSec = checkedAt - (failedSinceAt ?? checkedAt);
-  if (isUnopened && failedSec >= UNOPENED_SEC) return "no host was opened in the first ten minutes";
-  return limitMinutes !== undefined && failedSec >= 60n * limitMinutes
-    ? `no login for ${limitMinutes} minutes`
+  if (limitMinutes !== undefined && failedSec >= 60n * limitMinutes)
+    return { why: `no login for ${limitMinutes} minutes`, isAsked: true };
+  return isUnopened && failedSec >= UNOPENED_SEC
+    ? { why: "no host was opened in the first ten minutes", isAsked: false }
     : undefined;
 }
 

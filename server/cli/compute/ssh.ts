@@ -10,9 +10,10 @@ import { switchField } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { environmentForOthers } from "../../base/subprocess.ts";
-import { followBook, type BookAt } from "../../chain/computeBook.ts";
+import { continues, followBook, isOfRental, type BookAt } from "../../chain/computeBook.ts";
 import { utcText } from "../../protocol/calendar.ts";
-import { accessOf, allocationIn, chainOf, type Placed } from "../../protocol/compute/allocations.ts";
+import { accessOf, unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
+import { cutText, hasGrace } from "../../protocol/compute/cuts.ts";
 import type { ChainContext, VerbResult } from "../verb.ts";
 import { bastionOf, lineOf, reach, stemOf } from "./connection.ts";
 import { folderOf, openIdentities, type KeyOptions } from "./identities.ts";
@@ -43,6 +44,7 @@ export async function ssh(
   const identityOf = await openIdentities(options);
   const read = followBook(provider, deployment, 1);
   const untilMs = performance.now() + Number(input.wait) * 1_000;
+  let said = "";
   for (let isFirst = true; ; isFirst = false) {
     if (!isFirst) await sleep(RETRY_MS);
     const market = await read();
@@ -50,6 +52,9 @@ export async function ssh(
       if (performance.now() < untilMs) continue;
       throw new Failure("Chain_NodeLate", "the chain node does not have its newest block yet; try again");
     }
+    const cuts = [...market.cuts.values()].filter((cut) => isOfRental(market, cut, input.allocation));
+    const alert = cuts.length === 0 ? "" : `allocation ${input.allocation}: ${cutText(cuts)}\n`;
+    if (alert !== said) process.stderr.write((said = alert));
     const placed = runningOf(market, input.allocation);
     const { allocationId, accessKey, gpuCount } = placed.allocation;
     bastionOf(placed.series);
@@ -74,20 +79,24 @@ export async function ssh(
       return { json, lines: [] };
     }
     if (performance.now() < untilMs) continue;
-    const { fromAt } = accessOf(placed);
+    const { fromAt, untilAt } = accessOf(placed);
     const remedy =
       fromAt > market.nowAt
         ? `Its hours begin at ${utcText(fromAt)}; --wait waits for the host`
-        : `If that lasts, leave with "rackbond compute stop --allocation ${allocationId} --complain"`;
+        : untilAt <= market.nowAt
+          ? "Its hours are over, and another buyer may have the host"
+          : `If that lasts, leave with "rackbond compute stop --allocation ${allocationId} --complain"`;
     const cause = host?.fault ?? "its hosts are named in the hour before it begins";
     throw new Failure("Compute_NoLogin", `no login to allocation ${allocationId}: ${cause}. ${remedy}`);
   }
 }
 
 /** An allocation, or its extension if it is over. It is never chosen by its key, which a stranger can copy. */
-function runningOf({ book, nowAt }: BookAt, allocationId: bigint): Placed {
-  const placed = allocationIn(book, allocationId);
-  const running = placed && chainOf(placed).find((one) => accessOf(one).untilAt > nowAt);
+function runningOf(market: BookAt, allocationId: bigint): Placed {
+  const { book, cuts, nowAt } = market;
+  const running =
+    unfinishedIn(book.series.values(), nowAt).find((one) => continues(market, one, allocationId)) ??
+    [...cuts.values()].find((cut) => hasGrace(cut, nowAt) && isOfRental(market, cut, allocationId));
   if (running === undefined) throw notOpen(allocationId);
   return running;
 }

@@ -10,17 +10,28 @@ import { countField } from "../../actions/quantities.ts";
 import { codeOf, Failure, messageOf } from "../../base/failure.ts";
 import { runToEnd } from "../../base/subprocess.ts";
 import { atMost } from "../../chain/atMost.ts";
-import { followBook, type BookAt } from "../../chain/computeBook.ts";
+import { continues, followBook, isOfRental, rentalIdOf, type BookAt } from "../../chain/computeBook.ts";
+import { isLocalChain } from "../../chain/pace.ts";
+import { utcText } from "../../protocol/calendar.ts";
 import { accessOf, type Placed } from "../../protocol/compute/allocations.ts";
+import { cutText } from "../../protocol/compute/cuts.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
 import { reach, stemOf } from "./connection.ts";
 import { folderOf, identityIn, openIdentities, type KeyOptions } from "./identities.ts";
-import { complaintOf, isAuctioned, uncheckedOf, withCheck, type Attempt, type Logins } from "./logins.ts";
+import {
+  complaintOf,
+  isAuctioned,
+  uncheckedOf,
+  withCheck,
+  type Attempt,
+  type Complaint,
+  type Logins,
+} from "./logins.ts";
 
-// `compute watch`: stands in for a buyer. It proves missing hours, alerts when a login fails, and leaves a seller
-// who never opens the host. It ends when no hour is left to run or to prove.
+// `compute watch`: stands in for a buyer. It proves missing hours, alerts when a login fails or a series ends
+// early, and leaves a seller who never opens the host. It ends when no hour is left to run or to prove.
 
 export const WATCH_FIELDS = {
   allocation: optional({
@@ -50,6 +61,9 @@ export interface WatchOptions extends KeyOptions {
 const LEAST_GPU_SEC = 300n;
 const ALLOCATIONS_AT_ONCE = 8;
 const ALERT_LIMIT_SEC = 30;
+const STALE_BLOCK_MS = 600_000;
+/** An hour should be measured so long after its end. */
+const STALE_HOUR_SEC = 2n * HOUR_SEC;
 
 export async function watch(
   context: VerbContext,
@@ -57,17 +71,19 @@ export async function watch(
   options: WatchOptions,
 ): Promise<VerbResult> {
   const { provider, deployment, account, isDryRun } = context;
-  await handOverOf(context);
+  const compute = await handOverOf(context);
   const [folder, identityOf] = [folderOf(options), await openIdentities(options)];
   const read = followBook(provider, deployment, 1);
   /** By the first allocation of each rental. */
   const logins = new Map<bigint, Logins>();
   let alerting = Promise.resolve();
   const said = new Map<string, string>();
-  const chosen = new Set(input.allocation === undefined ? [] : [input.allocation]);
+  const cutShort = new Set<bigint>();
   const done = new Set<bigint>();
   const complaints: bigint[] = [];
   let provenGpuSec = 0n;
+  let busySec = 0n;
+  let newest = { blockAt: 0n, sinceMs: Date.now() };
 
   /** Says what has changed about one topic, and passes an alert on to the buyer's program. */
   const say = (topic: string, allocationId: bigint | undefined, text: string) => {
@@ -91,13 +107,30 @@ export async function watch(
       .filter(({ allocation }) => allocation.user === account)
       .sort((a, b) => Number(a.allocation.allocationId - b.allocation.allocationId));
 
-  const watchedIn = (market: BookAt): Placed[] => {
-    const own = ownIn(market);
-    for (const { allocation } of own)
-      if (chosen.has(allocation.allocationId) && allocation.nextId !== undefined) chosen.add(allocation.nextId);
-    return own.filter(
-      ({ allocation: { allocationId } }) => !done.has(allocationId) && (chosen.size === 0 || chosen.has(allocationId)),
-    );
+  const watchedIn = (market: BookAt): Placed[] =>
+    ownIn(market)
+      .filter(({ allocation }) => !done.has(allocation.allocationId))
+      .filter((one) => input.allocation === undefined || continues(market, one, input.allocation));
+
+  /** Alerts for each rental that has lost paid hours after `startAt`, even if they are refunded already. */
+  const tellCuts = (market: BookAt, startAt: bigint) => {
+    const own = [...market.cuts.values()]
+      .filter(({ allocation, paidUntilAt }) => allocation.user === account && paidUntilAt > startAt)
+      .filter((cut) => input.allocation === undefined || isOfRental(market, cut, input.allocation));
+    for (const [rentalId, cuts] of Map.groupBy(own, ({ allocation }) => rentalIdOf(market, allocation.allocationId))) {
+      if (cuts.every(({ allocation }) => allocation.stop !== undefined)) continue;
+      cutShort.add(rentalId);
+      say("end", rentalId, cutText(cuts));
+    }
+  };
+
+  /** Alerts if the newest block is old. A local chain has its own clock, so there a block's age counts from its arrival. */
+  const tellStandstill = (blockAt = newest.blockAt) => {
+    if (blockAt !== newest.blockAt)
+      newest = { blockAt, sinceMs: isLocalChain(deployment.chainId) ? Date.now() : Number(blockAt) * 1_000 };
+    if (Date.now() - newest.sinceMs <= STALE_BLOCK_MS) said.delete("node");
+    else
+      say("node", undefined, "ALERT: the node has no block of the last ten minutes; check it and this machine's clock");
   };
 
   /** Tries a login on each host. Throws if this machine cannot use the key. */
@@ -115,16 +148,16 @@ export async function watch(
   };
 
   /** Checks an allocation whose hours run. Returns why it should be stopped, if it should. */
-  const check = async (placed: Placed, market: BookAt): Promise<string | undefined> => {
+  const check = async (placed: Placed, market: BookAt): Promise<Complaint | undefined> => {
     const { allocationId, stop } = placed.allocation;
-    const [{ fromAt, untilAt }, { nowAt, origins }] = [accessOf(placed), market];
+    const [{ fromAt, untilAt }, { nowAt }] = [accessOf(placed), market];
     if (placed.series.hosting === undefined || stop !== undefined || nowAt < fromAt || nowAt >= untilAt)
       return undefined;
     const attempts = await tryLogins(placed);
     const fault = attempts.length === 0 ? "no host is named" : attempts.find((one) => one.fault !== undefined)?.fault;
     say("check", allocationId, fault === undefined ? "logged in" : `ALERT: no login: ${fault}`);
-    const rentalId = origins.get(allocationId)?.allocationId ?? allocationId;
-    const seen = withCheck(logins.get(rentalId) ?? uncheckedOf(placed, ownIn(market)), nowAt, attempts);
+    const rentalId = rentalIdOf(market, allocationId);
+    const seen = withCheck(logins.get(rentalId) ?? uncheckedOf(placed, ownIn(market)), nowAt, attempts, busySec);
     logins.set(rentalId, seen);
     return complaintOf(seen, input.stopAndDeleteAfter);
   };
@@ -136,6 +169,18 @@ export async function watch(
     if (endAt <= fromAt || placed.series.settledUntilAt >= endAt) done.add(allocationId);
     if (done.has(allocationId) || nowAt < fromAt + HOUR_SEC) return;
     const hours = await measuredHoursOf(context, allocationId);
+    // A portal that stands still does not list the newer hours at all.
+    const measured = new Set(
+      hours.filter(({ state }) => state === "Measured" || state === "Skipped").map(({ hourAt }) => BigInt(hourAt)),
+    );
+    let dueAt = placed.allocation.deviceIndexes === undefined ? endAt : fromAt;
+    while (measured.has(dueAt) || dueAt < placed.series.settledUntilAt) dueAt += HOUR_SEC;
+    if (dueAt < endAt && nowAt >= dueAt + HOUR_SEC + STALE_HOUR_SEC)
+      say(
+        "hours",
+        allocationId,
+        `ALERT: the portal has not measured the hour from ${utcText(dueAt)}; try another --api`,
+      );
     const plan = await provePlan(
       context,
       allocationId,
@@ -148,14 +193,17 @@ export async function watch(
       return;
     }
     if (plan.steps.length > 0) say("proof", allocationId, "would prove missing hours");
-    const isMeasured = hours.every(({ state }) => state === "Measured" || state === "Skipped");
-    const hasLast =
-      hours.length === 0 ? placed.allocation.deviceIndexes === undefined : BigInt(hours[0]!.hourAt) + HOUR_SEC >= endAt;
-    if (nowAt >= endAt && isMeasured && hasLast) done.add(allocationId);
+    if (nowAt >= endAt && dueAt >= endAt) done.add(allocationId);
   };
 
-  const complain = async (placed: Placed, why: string) => {
+  const complain = async (placed: Placed, { why, isAsked }: Complaint) => {
     const { allocationId } = placed.allocation;
+    const { feeAssets, refundAssets } = await compute.stopOf(allocationId);
+    if (!isAsked && (feeAssets > 0n || refundAssets === 0n)) {
+      const loss = feeAssets > 0n ? "costs a fee" : "refunds nothing";
+      say("complaint", allocationId, `ALERT: ${why}; a stop ${loss}, so that is left to you`);
+      return;
+    }
     if (isAuctioned(placed) || isDryRun) {
       const alert = `ALERT: ${why}; a stop costs half of an auction's hours, so that is left to you`;
       say("complaint", allocationId, isAuctioned(placed) ? alert : `would stop and complain: ${why}`);
@@ -189,20 +237,28 @@ export async function watch(
     return watchedIn(market).length;
   };
 
-  for (let isFirst = true, waitMs = 0; ; waitMs = Number(input.every) * 1_000) {
+  let startAt: bigint | undefined;
+  for (let waitMs = 0; ; waitMs = Number(input.every) * 1_000) {
     await sleep(waitMs);
+    const [isFirst, beganMs] = [startAt === undefined, performance.now()];
     const market = await read().catch((error: unknown) => {
       if (isFirst) throw error;
       say("chain", undefined, `ALERT: the chain is not read, and is asked again: ${messageOf(error)}`);
       return undefined;
     });
+    tellStandstill(market?.nowAt);
     if (market === undefined) continue;
     said.delete("chain");
-    if (isFirst && watchedIn(market).length === 0)
+    startAt ??= market.nowAt;
+    tellCuts(market, startAt);
+    if (isFirst && cutShort.size === 0 && watchedIn(market).length === 0)
       throw new Failure("Compute_NothingHeld", `${account} has no such allocation; "compute positions" shows its own`);
-    isFirst = false;
     if ((await turn(market)) === 0) break;
+    busySec = BigInt(Math.floor((performance.now() - beganMs) / 1_000));
   }
   await alerting;
-  return { json: { provenGpuSec, complaints }, isAmiss: complaints.length > 0 };
+  return {
+    json: { provenGpuSec, complaints, cutShort: [...cutShort] },
+    isAmiss: complaints.length + cutShort.size > 0,
+  };
 }

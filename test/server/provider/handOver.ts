@@ -14,11 +14,11 @@ import { createServer, type AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
-import type { Wallet } from "ethers";
+import { ZeroHash, type Wallet } from "ethers";
 
 import { GREETING, startDemoBastion, type DemoBastion } from "../../../server/provider/demo.ts";
 import { unfinishedIn } from "../../../server/protocol/compute/allocations.ts";
-import { send } from "../../../server/protocol/contracts.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { readBook } from "../../../server/protocol/systemEvents.ts";
 import { runHere, type Running } from "../../worlds/commands.ts";
 import { needsSshd, openSession, shell } from "./ground.ts";
@@ -239,16 +239,18 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     startProvider();
   });
 
-  it("a buyer's own slow wipe waives no fee; an open that fails waives it and pauses sales", async () => {
+  it("a buyer's own slow wipe waives no fee, and watch burns none; an open that fails waives it and pauses sales", async () => {
     const first = await rent(s.alice, "--hours 1");
     writeFileSync(s.ground.at("broken"), "");
     await s.json(s.alice, `stop --allocation ${first.id}`);
     await reached("wiping");
     const { id } = await pay(s.alice, "--hours 2");
+    const watch = startWatch(s.alice, id, "--state slow.json");
     await until("the provider knows the key", () => globSync(s.ground.at("data/tickets/*")).length === 1, told);
     await s.nextHour();
-    await s.wait(310);
-    await sleep(2_000);
+    await watch.said("the host is not open yet");
+    await watch.sees(600);
+    expect((await watch.stop()).said).to.contain("a stop costs a fee, so that is left to you");
     expect(alerts()).not.to.contain(`allocation ${id} was not let in`);
 
     const settings = readFileSync(s.ground.at("host.conf"), "utf8");
@@ -331,5 +333,26 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
       await demo.stop();
       await setBastion();
     }
+  });
+
+  // Mocha runs a nested suite after the tests beside it, which need the series.
+  describe("at the early end of the series", () => {
+    it("after a void the buyer fetches its files, also through a restart; the end of the grace wipes them", async () => {
+      const { registry } = contractsAt(s.deployment.addresses, s.operator.connect(s.provider));
+      const { id, ssh } = await rent(s.alice, "--hours 2");
+      await shell(`${ssh} touch kept`);
+      await s.nextHour();
+      const siteId = await registry.registerSite.staticCall("0x4e5a", ZeroHash);
+      await send(registry.registerSite("0x4e5a", ZeroHash));
+      await send(registry.moveLot(1, siteId));
+      await send(s.marketOf(s.bob).declareVoid(seriesId));
+      await provider.stop();
+      rmSync(s.ground.at("data"), { recursive: true });
+      await s.nextHour();
+      startProvider();
+      expect((await shell(`${await lineOf(s.alice, id)} ls`)).out).to.equal("kept\n");
+      await s.nextHour();
+      await reached("wiped");
+    });
   });
 });

@@ -47,7 +47,7 @@ function seriesWith(...allocations: (Partial<Allocation> & { hours: [bigint, big
 function bookingsIn(series: Series, nowAt: bigint) {
   const book = openBook();
   book.series.set(1n, series);
-  return bookingsOf({ book, nowAt, origins: new Map() }, new Set([1]));
+  return bookingsOf({ book, nowAt, origins: new Map(), cuts: new Map() }, new Set([1]));
 }
 
 describe("the rules of the hand-over", () => {
@@ -310,6 +310,12 @@ describe("the rules of the hand-over", () => {
       expect(stopMinuteOf((minute) => [minute < 5 ? works : fails], 120n)).to.equal(125);
       expect(stopMinuteOf((minute) => (minute > 0 && minute < 600 ? undefined : [fails]), 120n)).to.equal(720);
       expect(stopMinuteOf(() => [works, fails], 120n)).to.equal(undefined);
+    });
+
+    it("counts its own limit through slow turns, but does not take them as proof that no host was opened", () => {
+      let logins = uncheckedOf(placed(), []);
+      for (const nowAt of [0n, 400n, 800n]) logins = withCheck(logins, nowAt, [unopened], 370n);
+      expect([complaintOf(logins, 10n)?.isAsked, complaintOf(logins)]).to.deep.equal([true, undefined]);
     });
 
     it("is not stopped by a program if that would end an auction's right", () => {
