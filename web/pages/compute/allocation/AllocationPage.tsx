@@ -41,6 +41,19 @@ export default function AllocationPage() {
   );
 }
 
+/** Warns if the series ends before the paid hours of an allocation, or of one of its extensions. */
+function EarlyEnd({ allocation: { stop, endAt, untilAt, nextAllocationId } }: { allocation: AllocationDetail }) {
+  const { localTime } = useFormatter();
+  const words = useWords(allocationWords);
+  const next = useAnswer(
+    "/v1/compute/allocations/:allocationId",
+    nextAllocationId === null ? null : { params: { allocationId: nextAllocationId } },
+  ).data;
+  if (stop !== null) return null;
+  if (endAt !== untilAt) return <Alert color="yellow">{words.endsEarly(localTime(endAt))}</Alert>;
+  return nextAllocationId === null || next === undefined ? null : <EarlyEnd allocation={next} />;
+}
+
 function OneAllocation({ allocation }: { allocation: AllocationDetail }) {
   const { words: market, price, cash, localTime } = useFormatter();
   const named = useWords(hoursWords);
@@ -81,6 +94,7 @@ function OneAllocation({ allocation }: { allocation: AllocationDetail }) {
             {cash(owedAssets)}
           </Figure>
         </Figures>
+        <EarlyEnd allocation={allocation} />
         {stop !== null && (
           <Alert color="gray" role="status">
             {words.stopped(cash(stop.refundAssets), cash(stop.feeAssets))} {stop.isComplaint && words.complained}{" "}

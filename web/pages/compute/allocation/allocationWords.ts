@@ -3,6 +3,8 @@ import { inBoth } from "../../../language.tsx";
 /** Texts of the page of one allocation. */
 export const allocationWords = inBoth({
   en: {
+    endsEarly: (time: string) =>
+      `The series was ended early: this rental has no hours from ${time} on. Fetch your files before then. If there was no notice, a hosted rental has a short grace, and "rackbond compute ssh" shows its end.`,
     takenBack: "The later hours were taken back",
     refund: "Refund for missing time",
     refundNote: "of the days that are settled",
@@ -61,6 +63,8 @@ export const allocationWords = inBoth({
     complainHint: "You pay the same. The fee is burned instead of going to the seller, and other buyers see that.",
   },
   ja: {
+    endsEarly: (time: string) =>
+      `シリーズの早期終了により、${time} 以降は利用できません。それまでにファイルを取り出してください。予告がなかった場合、ホストには短い猶予があり、期限は「rackbond compute ssh」で確認できます。`,
     takenBack: "以降の時間は回収されました",
     refund: "未提供分の返金",
     refundNote: "精算済みの日の分",
