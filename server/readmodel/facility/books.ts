@@ -185,7 +185,7 @@ const BOOKINGS: Bookings = {
   StepPaid(books, { step, dueAssets, paidAssets }) {
     const paid = BigInt(paidAssets);
     const kind = STEP_KINDS[Number(step.kind)];
-    if (kind === "Fee") books.feesPaid += paid;
+    if (kind === "Fee" || kind === "FeeExcess") books.feesPaid += paid;
     if (kind === "Interest") books.interestDue.set(Number(step.subjectIndex), BigInt(dueAssets) - paid);
   },
   SetAside(books, { collectionsAssets, rentAssets }) {

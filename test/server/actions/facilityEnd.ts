@@ -4,7 +4,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { Program } from "../../../server/local.ts";
+import type { Summary } from "../../../server/protocol/api/api.ts";
 import type { VaultHolding } from "../../../server/protocol/api/exchange.ts";
+import type { Payment } from "../../../server/protocol/api/facilities.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
@@ -24,6 +26,8 @@ import {
 } from "../../worlds/withProgram.ts";
 
 const USD = 10n ** 6n;
+/** More than the facility owes. */
+const DEBTS = 5_000_000n * USD;
 
 describe("the end of a facility", () => {
   let world: RunningWorld;
@@ -110,18 +114,38 @@ describe("the end of a facility", () => {
       return items.find(({ classToken }) => classToken === senior())!.offeredAssets;
     };
 
-    it("follows a default, auctions and a close by the local program's keeper", async () => {
+    it("follows a default and auctions by the local program's keeper", async () => {
       for (let turn = 0; turn < 8 && (await state()) !== "Enforcement"; turn++) await keepAfter(90);
       expect(await state()).to.equal("Enforcement");
       await keepAfter(60);
       const { provider, deployment } = world;
       await fund({ provider, addresses: deployment.addresses }, buyer(), place().address, 1_000_000n * USD);
-      for (const lotId of [1, 2])
-        await send(
-          as(buyer())
-            .facility(place().address)
-            .buy(lotId, 500_000n * USD),
-        );
+      for (const lotId of [1, 2]) await run(buyer(), `operator buy --lot ${lotId}`);
+      expect(await facility().lotCount()).to.equal(0n);
+    });
+
+    it("would give the operator its prices back, if the debts were paid now", async () => {
+      const { operator } = world.cast;
+      const snapshot: unknown = await world.provider.send("evm_snapshot", []);
+      const priceAssets = await facility().recourseAssets();
+      expect(priceAssets).to.be.above(1_000n * USD);
+      await fund({ provider: world.provider, addresses: world.deployment.addresses }, buyer(), place().address, DEBTS);
+      await send(coin().transfer(place().address, DEBTS));
+      await send(facility().sync());
+      await advanceTo(world.provider, Number(await facility().nextPaymentAt()) + 16 * DAY_SEC);
+      await send(facility().distribute());
+      await program.follow();
+      const { items } = await getJson<Page<Payment>>(program, `/v1/facilities/${place().address}/payments?limit=2`);
+      expect(items.map(({ recourseAssets }) => BigInt(recourseAssets))).to.deep.equal([priceAssets, 0n]);
+      const { received, ...parts } = (await getJson<Summary>(program, "/v1/summary")).cash;
+      expect(Object.values(parts).reduce((sum, part) => sum + BigInt(part), 0n)).to.equal(BigInt(received));
+      const hadAssets = await coin().balanceOf(operator.address);
+      await run(operator, `operator withdraw --facility ${place().address}`);
+      expect((await coin().balanceOf(operator.address)) - hadAssets).to.equal(priceAssets);
+      await world.provider.send("evm_revert", [snapshot]);
+    });
+
+    it("is closed by the keeper a year later", async () => {
       await keepAfter(366);
       expect(await state()).to.equal("Closed");
     });
@@ -148,7 +172,7 @@ describe("the end of a facility", () => {
     });
 
     it("does not pay for money that would reach the vault first", async () => {
-      await send(coin().transfer(place().address, 100n * USD));
+      await send(coin().transfer(place().address, 2_000n * USD));
       expect(await run(buyer(), "invest buy-claim", 1)).to.include("has paid its holders");
       await keepAfter(1);
     });

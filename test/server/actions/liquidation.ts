@@ -148,6 +148,20 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect(warnings![0]!.en).to.include("more than the exit price");
   });
 
+  it("tells a bidder without a seat that its shares stay in the market", async () => {
+    const { admin, equity } = world.cast;
+    const token = as(equity).classToken(market().collateralToken);
+    const rules = { homeCountry: "0x5553", homeLockUpSec: 0, abroadLockUpSec: 0, freeCategory: 0 };
+    await send(as(admin).gate.ruleClass(token, { ...rules, maxHolderCount: await token.holderCount() }));
+    const { addresses } = world.deployment;
+    await fund({ provider: world.provider, addresses }, equity, addresses.markets, 10n * USD);
+    const bid = { market: market().id, borrower: borrower.address, shares: "1", limitPrice: "0.95" };
+    const { warnings } = await carryOut(bidForCollateral, equity, bid);
+    expect(warnings!.at(-1)!.en).to.include("stay in the market");
+    expect((await as(equity).markets.position(market().id, equity)).collateralShares).to.equal(USD);
+    await send(as(admin).gate.ruleClass(token, { ...rules, maxHolderCount: 0 }));
+  });
+
   it("warns a redeemer, takes the vault's step, and tells the redeemer that it can cancel", async () => {
     const { saver } = world.cast;
     const { warnings } = await carryOut(redeem, saver, {});
