@@ -284,7 +284,7 @@ library Books {
         book.laterOf[paymentIndex].foundAssets += foundAssets;
     }
 
-    /// @dev Books money. In enforcement it voids all auctions if the cash then covers all classes.
+    /// @dev Books money.
     function receiveAssets(Book storage book, uint256 rentAssets, uint256 priceAssets, uint256 foundAssets) internal {
         book.rentAssets += rentAssets;
         if (priceAssets + foundAssets != 0) {
@@ -292,6 +292,11 @@ library Books {
             book.foundAssets += foundAssets;
             emit IFacility.PrincipalBooked(priceAssets, foundAssets);
         }
+        voidNeedless(book);
+    }
+
+    /// @dev Voids all auctions in enforcement, if the cash covers all classes.
+    function voidNeedless(Book storage book) internal {
         if (book.state != State.Enforcement || allCashAssets(book) < claimAssets(book)) return;
         ++book.offerRound;
         emit IFacility.OffersVoided();

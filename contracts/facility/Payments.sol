@@ -102,6 +102,7 @@ library Payments {
         book.rentAssets = later.rentAssets;
         book.priceAssets = later.priceAssets;
         book.foundAssets += later.foundAssets;
+        book.voidNeedless();
         for (uint256 i = 0; i + 1 < book.classes.length; ++i) {
             Class storage class = book.classes[i];
             if ((class.interestDueAssets == 0) == (class.missedAt == 0)) continue;

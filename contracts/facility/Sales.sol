@@ -56,7 +56,8 @@ library Sales {
                 isAgain ? auction.floorAssets : _partAssets(book.registry.lot(lotId).costAssets, book.auction.startBps);
             floorAssets = _partAssets(startAssets, book.auction.floorBps);
             // The lessee may never pay, so its rent must not raise the floor.
-            if (!isAgain) startAssets += _listedRentAssets(book, lotId);
+            (uint256 rentAssets, ) = _listedRent(book, lotId);
+            if (!isAgain) startAssets += rentAssets;
         } else {
             startAssets = floorAssets = _offerAssets(book, lotId);
         }
@@ -76,8 +77,8 @@ library Sales {
         book.unpledge(lotId);
         book.receivePrincipal(priceAssets, 0);
         emit IFacility.LotSold(lotId, msg.sender, priceAssets, book.collectionsAssets());
-        uint256 hardwareAssets = Math.saturatingSub(priceAssets, _listedRentAssets(book, lotId));
-        if (book.paysSurplus && hardwareAssets != 0) Recourses.open(book, lotId, hardwareAssets);
+        (, uint256 firmAssets) = _listedRent(book, lotId);
+        if (book.paysSurplus && priceAssets > firmAssets) Recourses.open(book, lotId, priceAssets - firmAssets);
         ILeases leases = book.leases;
         LeaseId leaseId = leases.leaseOf(lotId);
         bool isForeclosed = book.state == State.Enforcement && leases.factory() == book.factory;
@@ -166,19 +167,35 @@ library Sales {
         return book.reserveAssets + book.priceAssets + book.waitingPriceAssets();
     }
 
-    /// @dev The base rent of the periods of a lot's listed lease that are not invoiced yet. The buyer gets it,
-    /// although it was promised to the classes. So it is added to the start price, and is no part of the recourse.
-    function _listedRentAssets(Book storage book, LotId lotId) private view returns (uint256 assets) {
-        ILeases leases = book.leases;
+    /// @dev The base rent that a lot's listed lease will still invoice, and the part of it that no notice can end. The
+    /// buyer gets that rent, so the start price has it. The firm part was promised to the classes, so no recourse has.
+    function _listedRent(Book storage book, LotId lotId) private view returns (uint256 assets, uint256 firmAssets) {
         LeaseId leaseId = book.lots[lotId].listedLeaseId;
-        if (leaseId == NONE || leaseId != leases.leaseOf(lotId)) return 0;
-        (ILeases.Terms memory terms, ILeases.Status memory status) = leases.lease(leaseId);
-        // A later renewal does not count. So this sum never rises, and the start price had all of it.
+        if (leaseId == NONE || leaseId != book.leases.leaseOf(lotId)) return (0, 0);
+        (ILeases.Terms memory terms, ILeases.Status memory status) = book.leases.lease(leaseId);
+        // A later renewal does not count. So the rent never rises, and the start price had all of it.
         uint256 endCount = Math.min(status.endCount, book.lots[lotId].listedPeriodCount);
         for (uint32 i = status.settledCount; i < endCount; ++i) {
-            (uint256 fromAt, uint256 untilAt) = leases.periodAt(leaseId, i);
-            assets += mulDivDown(leases.rentAt(leaseId, i), untilAt - fromAt, addMonths(terms.startAt, i + 1) - fromAt);
+            (uint256 rentAssets, uint256 leastAssets) = _periodRent(book.leases, leaseId, terms, i);
+            assets += rentAssets;
+            firmAssets += leastAssets;
         }
+    }
+
+    /// @dev The base rent of a period, and what the lessee would pay of it, as rent or fee, after its earliest notice.
+    function _periodRent(
+        ILeases leases,
+        LeaseId leaseId,
+        ILeases.Terms memory terms,
+        uint32 periodIndex
+    ) private view returns (uint256 assets, uint256 firmAssets) {
+        (uint256 fromAt, uint256 untilAt) = leases.periodAt(leaseId, periodIndex);
+        uint256 wholeSec = addMonths(terms.startAt, periodIndex + 1) - fromAt;
+        assets = mulDivDown(leases.rentAt(leaseId, periodIndex), untilAt - fromAt, wholeSec);
+        uint256 freeAt = block.timestamp + terms.exit.noticeSec;
+        if (periodIndex < terms.exit.minPeriodCount || untilAt <= freeAt) firmAssets = assets;
+        else if (fromAt < freeAt) firmAssets = mulDivDown(assets, freeAt - fromAt, untilAt - fromAt);
+        else firmAssets = Math.min(assets, terms.exit.terminationFeeAssets);
     }
 
     /// @dev Reverts if a lot may not be sold. Outside enforcement, either it has been vacant for `VACANT_SEC` since its

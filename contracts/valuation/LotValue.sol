@@ -110,7 +110,7 @@ struct Worth {
     uint256 exitAssets;
     uint256 entryAssets;
     uint256 hardwareAssets; // exit value as if the lot were not let
-    uint256 evidencedAssets; // book value or a counted lease, as if the lot worked and had the best evidence
+    uint256 evidencedAssets; // book value or a counted or listed lease, working and with the best evidence
     uint256 marketAssets; // hardware without haircut or working share, even if the lessee bought the lot
     uint256 contractedAssets; // rent in the exit figure
     uint256 owedAssets; // debts of its lessee that count on exit, on top of `exitAssets`
@@ -522,13 +522,14 @@ contract LotValue {
             lease,
             monthRateRay(rates.baseRateBps, rates.spreadBps[bucketIndex])
         );
+        // A sponsor pays this figure of its own will, so a listed lease needs no rating for it.
+        worth.evidencedAssets = Math.max(worth.evidencedAssets, Math.min(leased.evidencedAssets, worth.costAssets));
         if (!signed.isCounted) {
             worth.exitAssets = _exitOf(subject, Math.min(worth.marketAssets, leased.wholeAssets));
             return;
         }
         (signed.wholeAssets, signed.firmAssets) = (Math.max(worth.entryAssets, leased.wholeAssets), leased.firmAssets);
         // At most the cost: a lessee may sign a rent that it never pays.
-        worth.evidencedAssets = Math.max(worth.evidencedAssets, Math.min(leased.evidencedAssets, worth.costAssets));
         if (!isListed && leased.exitAssets <= worth.exitAssets) return;
         worth.exitAssets = Math.min(leased.exitAssets, worth.costAssets);
         worth.contractedAssets = Math.min(leased.contractedAssets, worth.costAssets);

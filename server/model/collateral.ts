@@ -7,6 +7,7 @@ import {
   moneyOf,
   paymentAt,
   residualOf,
+  seniorOwedAssets,
   type Facility,
   type Receipt,
 } from "./facility.ts";
@@ -32,11 +33,23 @@ export interface Surroundings {
   readonly listedOptions?: ReadonlyMap<string, bigint>;
   /** By lot: the base rent of its listed lease that is not invoiced yet. */
   readonly listedRents?: ReadonlyMap<string, bigint>;
+  /** By lot: the part of that which no notice can end. */
+  readonly firmRents?: ReadonlyMap<string, bigint>;
 }
 
 /** All cash: the facility's own, and what waits for it in the leases. */
 export function allCashAssets(facility: Facility, { waiting = [], heldAssets = 0n }: Surroundings): bigint {
   return cashAssets(facility) + moneyOf(waiting) + heldAssets;
+}
+
+/** Whether all cash covers what the classes are owed. No lot is put up for sale then. */
+export function areAllCovered(facility: Facility, nowAt: bigint, around: Surroundings = {}): boolean {
+  return allCashAssets(facility, around) >= seniorOwedAssets(facility, nowAt) + residualOf(facility).outstandingAssets;
+}
+
+/** Makes all auctions count as never started. */
+export function voidAuctions({ lots }: Facility): void {
+  for (const lot of lots.values()) [lot.startedAt, lot.startAssets] = [0n, 0n];
 }
 
 export function bookValueOf({ lots }: Facility, lotId: string, { bookValues }: Surroundings): bigint {

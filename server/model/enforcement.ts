@@ -1,5 +1,5 @@
 import { BPS, DAY_SEC, YEAR_SEC } from "../protocol/units.ts";
-import { allCashAssets, bookValueOf, releasePrice, type Surroundings } from "./collateral.ts";
+import { areAllCovered, bookValueOf, releasePrice, voidAuctions, type Surroundings } from "./collateral.ts";
 import {
   accruedAssets,
   areSeniorsWhole,
@@ -12,7 +12,6 @@ import {
   payClass,
   receive,
   residualOf,
-  seniorOwedAssets,
   type Facility,
   type LotBook,
   type Receipt,
@@ -57,11 +56,6 @@ export function auctionPrice(
   return lot.startAssets - (fall * min(nowAt - lot.startedAt, durationSec)) / durationSec;
 }
 
-/** Makes all auctions count as never started. */
-export function voidAuctions({ lots }: Facility): void {
-  for (const lot of lots.values()) [lot.startedAt, lot.startAssets] = [0n, 0n];
-}
-
 /** Books money as `collect`, `sync` and a sale do. Cash that covers all classes stops the prices from falling. */
 export function bookMoney(
   facility: Facility,
@@ -72,10 +66,6 @@ export function bookMoney(
   for (const receipt of receipts) receive(facility, receipt);
   if (facility.state === "Enforcement" && moneyOf(receipts) > 0n && areAllCovered(facility, nowAt, around))
     voidAuctions(facility);
-}
-
-function areAllCovered(facility: Facility, nowAt: bigint, around: Surroundings): boolean {
-  return allCashAssets(facility, around) >= seniorOwedAssets(facility, nowAt) + residualOf(facility).outstandingAssets;
 }
 
 /** Notes that a lot is vacant: its lessee defaulted, and nobody has let it since. */
@@ -98,7 +88,7 @@ function isForSale(facility: Facility, nowAt: bigint, { vacantAt, isBought }: Lo
 
 /**
  * Sells a lot in an auction at its current price, and returns the price. In a facility with terms, the lot's operator
- * has a recourse for it, less the listed rent.
+ * has a recourse for it, less the firm rent.
  * `buy` and `buyLet` differ only in what becomes of the lot's lease.
  */
 export function buyLot(
@@ -112,7 +102,7 @@ export function buyLot(
   if (assets === undefined || !isForSale(facility, nowAt, facility.lots.get(lotId)!)) return undefined;
   if (facility.state !== "Enforcement" && areAllCovered(facility, nowAt, around)) return undefined;
   bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets }], around);
-  const recourse = { operator, assets: assets - (around.listedRents?.get(lotId) ?? 0n) };
+  const recourse = { operator, assets: assets - (around.firmRents?.get(lotId) ?? 0n) };
   if (facility.terms.paysSurplus === true && recourse.assets > 0n) facility.recourses.push(recourse);
   leave(facility, nowAt, lotId);
   return assets;

@@ -1,4 +1,5 @@
 import { BPS, DAY_SEC } from "../protocol/units.ts";
+import { areAllCovered, voidAuctions } from "./collateral.ts";
 import { periodInterest } from "./dates.ts";
 import { areSeniorsWhole, dayOf, marginBps, moneyOf, paymentAt, periodOf, type Facility } from "./facility.ts";
 import { runAccount } from "./principalAccount.ts";
@@ -35,6 +36,7 @@ export function distribute(facility: Facility, nowAt = 0n): PaymentDate {
   const date = openDate(facility, moneyOf(facility.receipts, "rent"));
   const run = payReceipts(facility, date.index, date.dueAt);
   facility.receipts.push(...later);
+  if (facility.state === "Enforcement" && areAllCovered(facility, max(nowAt, date.dueAt))) voidAuctions(facility);
   noteMissed(facility, date.dueAt, nowAt);
   if (facility.repaidAt === 0n && areSeniorsWhole(facility)) facility.repaidAt = max(nowAt, date.dueAt);
   return { ...date, ...run };

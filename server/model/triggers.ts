@@ -1,6 +1,5 @@
 import { BPS, DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
-import { allCashAssets, bookValueOf, type Surroundings } from "./collateral.ts";
-import { voidAuctions } from "./enforcement.ts";
+import { allCashAssets, bookValueOf, voidAuctions, type Surroundings } from "./collateral.ts";
 import {
   dayOf,
   isRunning,

@@ -1,4 +1,6 @@
 import { expect } from "chai";
+import { BrowserProvider } from "ethers";
+import { facilityWarden } from "../../server/keeper/warden.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { A, AUCTION, LOT_1, LOT_2, RENT, enforcementWorld, openLease } from "../contracts/enforcement-world.ts";
 import { DAY, USD, at } from "../contracts/facility-world.ts";
@@ -35,6 +37,28 @@ describe("Finding: a price that the leases held was no cash", () => {
       facility,
       "Facility_ClassesCovered",
     );
+  });
+
+  it("is voided by the keeper, although there is nothing to collect", async () => {
+    const { facility, purchase, networkHelpers, ethers } = await missed();
+    await facility.declareInterestDefault(A);
+    await facility.startAuction(LOT_2);
+    await purchase();
+    const recorder = { prepare: () => Promise.resolve({ kind: "NotFiled" }) };
+    const parts = { recorder, pledgedTo: () => Promise.resolve([LOT_2]) };
+    // The keeper reads refusals as ethers gives them for a node.
+    const asNode = facility.connect(
+      await new BrowserProvider({
+        request: ({ method, params }) => ethers.provider.send(method, params as unknown[]),
+      }).getSigner(),
+    );
+    const review = facilityWarden({ facility: () => asNode } as never, parts as never);
+    const turn = {
+      nowAt: BigInt(await networkHelpers.time.latest()),
+      act: (_: unknown, send: () => unknown) => send(),
+    };
+    await review(await facility.getAddress(), new Map(), turn as never);
+    await expect(facility.auctionPriceAssets(LOT_2)).to.be.revertedWithCustomError(facility, "Facility_NoAuction");
   });
 
   it("refuses no bid while the auction is not void, because its price still falls", async () => {
