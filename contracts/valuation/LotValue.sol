@@ -58,7 +58,6 @@ struct Holder {
     IFacility facility;
     address asset;
     bool isEnforced;
-    bool paysSurplus;
     Rates rates;
     uint256 debtAssets; // all that lessees owe for the lots
     uint256 returningAssets; // see `appraiseInParts`
@@ -213,7 +212,7 @@ contract LotValue {
     /// @return sum of the lots, with the debts for lots that have left the facility
     /// @return returningAssets the part of `sum.entryAssets` that goes back to the operator once all classes are
     /// repaid: all but accrued or contracted rent
-    /// @return firmAssets the part of `sum.contractedAssets` that neither a lessee's choice nor a sale takes away
+    /// @return firmAssets the part of `sum.contractedAssets` that lessees owe whichever way they choose
     function appraiseInParts(
         address facility,
         address asset,
@@ -224,7 +223,6 @@ contract LotValue {
             IFacility(facility),
             asset,
             IFacility(facility).state() == State.Enforcement,
-            IFacility(facility).paysSurplus(),
             inputs.rates(),
             0,
             0,
@@ -493,11 +491,6 @@ contract LotValue {
         } else if (isOwn && !lease.isInDefault && lease.pricing == ILeases.Pricing.TakeOrPay) {
             bool isListed = holder.facility.listedLeaseOf(subject.lotId) == leaseId;
             _appraiseLet(worth, signed, subject, lease, holder.rates, isListed);
-            if (holder.paysSurplus) {
-                // What a buyer pays beyond the listed rent returns to the operator, not to the residual class.
-                uint256 monthCount = isListed ? Math.saturatingSub(lease.termCount, lease.settledCount) : 0;
-                signed.firmAssets = Math.min(signed.firmAssets, monthCount * lease.rentAssets);
-            }
             if (!signed.isCounted || worth.unpaidAssets == 0) return signed;
             // If the contracted rent of a lessee counts, its debts count too: together with the lot up to the cost.
             (worth.owedAssets, signed.owedAssets) = _debtAssets(leaseId, holder);

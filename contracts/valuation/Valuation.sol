@@ -89,7 +89,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         uint128 evidencedAssets; // the lots for a redemption: working, and with the best evidence
         uint128 capitalAssets; // the cash that counted on exit
         uint256 returningAssets; // the part of the lots on entry that goes back to the operator in the end
-        uint256 firmAssets; // the contracted rent that lessees owe whichever way they choose
+        uint256 firmAssets; // the contracted rent that the residual class can count on
         bytes32 unknownModelId; // of a lot whose hardware counts nothing on exit, because its price is not known
     }
 
@@ -238,7 +238,8 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
             evidencedAssets: sum.evidencedAssets.toUint128(),
             capitalAssets: _narrow(IFacility(facility).capitalAssets()),
             returningAssets: returningAssets,
-            firmAssets: firmAssets,
+            // With terms, a sale or a redemption can take the rent to come from the residual class.
+            firmAssets: IFacility(facility).paysSurplus() ? 0 : firmAssets,
             unknownModelId: sum.unknownModelId
         });
         _appraisals[facility] = Appraisal({

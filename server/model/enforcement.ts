@@ -10,6 +10,7 @@ import {
   isRunning,
   moneyOf,
   payClass,
+  principalAssets,
   receive,
   residualOf,
   type Facility,
@@ -20,7 +21,7 @@ import { distribute, moveTrap, payReceipts } from "./payment.ts";
 import { ceilDiv } from "./schedule.ts";
 import { accrueLoss } from "./shares.ts";
 import type { PaidSteps } from "./steps.ts";
-import { max, min } from "./waterfall.ts";
+import { max, min, minus } from "./waterfall.ts";
 
 // Sales of lots, the close of a facility, and its redemption (docs/rules/deal.md §6).
 
@@ -179,10 +180,16 @@ export function writeOff(facility: Facility): void {
 
 /**
  * The price that a new facility must pay: the highest of the appraised lots, the exit value without the cash, and all
- * senior claims with the call premium.
+ * senior claims with the call premium. With terms, the last has the residual class's principal too, less the capital.
  */
-export function redemptionPrice(facility: Facility, nowAt: bigint, hardwareAssets: bigint, letAssets = 0n): bigint {
-  let claims = 0n;
+export function redemptionPrice(
+  facility: Facility,
+  nowAt: bigint,
+  hardwareAssets: bigint,
+  letAssets = 0n,
+  capitalAssets = facility.reserveAssets + principalAssets(facility),
+): bigint {
+  let claims = facility.terms.paysSurplus === true ? minus(residualOf(facility).outstandingAssets, capitalAssets) : 0n;
   facility.classes.forEach(({ terms }, index) => {
     if (terms.kind === "Senior") claims += outstandingOf(facility, index) + incomeOf(facility, index, nowAt);
   });

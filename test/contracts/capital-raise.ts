@@ -46,7 +46,7 @@ export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () =
     raiseUntilAt: at("2027-01-20"),
     firstPaymentAt: at("2027-02-28"),
     anticipatedRepaymentAt: 0,
-    callableAt: 0,
+    callableAt: at("2027-01-05"),
     advanceBps: 8000,
     minEvidenceClass: 2,
     reserveTargetAssets: 0,

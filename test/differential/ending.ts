@@ -151,10 +151,10 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
   );
   const limit = sum(limits);
   const [hardware, letAssets] = [random.part(limit), random.part(limit)];
-  const price = enforcement.redemptionPrice(old.facility, player.nowAt, hardware, letAssets);
-  if (price === 0n || price > limit) return next;
   const capital =
     old.facility.reserveAssets + model.principalAssets(old.facility) + model.moneyOf(old.waiting, "price");
+  const price = enforcement.redemptionPrice(old.facility, player.nowAt, hardware, letAssets, capital);
+  if (price === 0n || price > limit) return next;
   setValue(player, old, letAssets + capital, hardware);
   const total = price + random.part(limit - price);
   let left = total;

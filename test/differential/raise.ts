@@ -105,11 +105,12 @@ export async function perform(player: FacilityPlayer, both: Both): Promise<void>
 /** Draws one unit on each listed lot that is missing. Until then the facility must refuse to perform. */
 function completePool(player: FacilityPlayer, both: Both): void {
   const { facility, address } = both;
-  const costAssets = facility.escrowAssets + 2n;
   for (const lotId of facility.terms.listedLotIds ?? []) {
     if (facility.lots.has(lotId)) continue;
     player.act(SPONSOR, both, "startPerforming", [], model.missingLotCount(facility) > 0);
     player.count("listed lot missing");
+    // Equal lots have equal book values, which the mock does not ensure. So no two costs are equal.
+    const costAssets = facility.escrowAssets + 10n * BigInt(lotId);
     player.queue(SPONSOR, player.world.pledges, "setLot", [lotId, costAssets, 4, address]);
     player.act(SPONSOR, both, "draw", [lotId, 1n]);
     model.draw(facility, lotId, costAssets, 1n);

@@ -43,7 +43,7 @@ describe("Findings: the residual class's value counted rent that a sale gives to
       await w.reprice(200);
       await valuation.appraise(facility, [4]);
       const before = (await valuation.classValue(facility, R)).exitAssets;
-      expect(before > 200_000n * UNIT, "above its principal").to.equal(isListed);
+      expect(before, "its principal").to.equal(200_000n * UNIT);
       const lent = (before * 769n) / 1000n;
       await token.connect(dave).approve(markets, MaxUint256);
       await markets.connect(dave).supplyCollateral(params, 200_000n * UNIT, dave, "0x");
