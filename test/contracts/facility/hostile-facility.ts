@@ -64,6 +64,7 @@ function moneyVerbs({ facility, alice }: EnforcementWorld): string[] {
     face.encodeFunctionData("startAuction", [LOT_2]),
     face.encodeFunctionData("buy", [LOT_2, 2n ** 128n]),
     face.encodeFunctionData("buyLet", [LOT_2, 2n ** 128n]),
+    face.encodeFunctionData("buySeen", [LOT_2, 2n ** 128n, false, new Uint8Array(32)]),
     face.encodeFunctionData("redeem", [[LOT_1], 1n]),
     face.encodeFunctionData("close"),
   ];

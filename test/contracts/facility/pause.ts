@@ -13,7 +13,7 @@ const STOPPED = ["subscribe", "draw", "refinance"];
 type Call = readonly [by: Signer, args: readonly unknown[]];
 
 /** One call of each verb, from an account that is allowed to make it. */
-function callsOf(w: EnforcementWorld): Record<string, Call> {
+async function callsOf(w: EnforcementWorld): Promise<Record<string, Call>> {
   const { alice, sponsor, mallory, unit } = w;
   return {
     subscribe: [alice, [A, unit]],
@@ -45,6 +45,7 @@ function callsOf(w: EnforcementWorld): Record<string, Call> {
     startAuction: [mallory, [LOT_2]],
     buy: [alice, [LOT_1, 10n ** 30n]],
     buyLet: [alice, [LOT_1, 10n ** 30n]],
+    buySeen: [alice, [LOT_1, 10n ** 30n, false, await w.facility.offerHash(LOT_1)]],
     redeem: [sponsor, [[LOT_1, LOT_2], 1]],
     allowSuccessor: [sponsor, [mallory]],
     close: [mallory, []],
@@ -99,7 +100,7 @@ const STAGES: Record<string, { reach: (w: EnforcementWorld) => Promise<unknown>;
       await w.enforce();
       await w.facility.startAuction(LOT_1);
     },
-    open: ["buy", "buyLet", "startAuction", "withdraw", "collect"],
+    open: ["buy", "buyLet", "buySeen", "startAuction", "withdraw", "collect"],
   },
 };
 
@@ -125,14 +126,14 @@ describe("Facility: while the factory is paused", () => {
       FunctionFragment.isFragment(fragment) && !fragment.constant ? [fragment.name] : [],
     );
     const setUp = ["initialize", "setLetting", "setTerms", "setAuthority"];
-    expect(verbs.filter((name) => !setUp.includes(name))).to.have.members(Object.keys(callsOf(w)));
+    expect(verbs.filter((name) => !setUp.includes(name))).to.have.members(Object.keys(await callsOf(w)));
   });
 
   for (const [stage, { reach, open }] of Object.entries(STAGES)) {
     it(`${stage}: ${open.filter((name) => !STOPPED.includes(name)).join(", ")} stay open, and nothing else changes`, async () => {
       const w = await enforcementWorld();
       await reach(w);
-      const calls = callsOf(w);
+      const calls = await callsOf(w);
       const before = await outcomes(w, calls);
       for (const name of open) expect(before[name], name).to.equal("");
       await w.facilities.pause();
