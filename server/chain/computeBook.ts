@@ -1,12 +1,19 @@
 import type { Provider } from "ethers";
 
-import { allocationIn, type Placed } from "../protocol/compute/allocations.ts";
-import { openBook, type Allocation, type Book } from "../protocol/compute/book.ts";
-import { cutOf, type Cut } from "../protocol/compute/cuts.ts";
+import type { Placed } from "../protocol/compute/allocations.ts";
+import {
+  hoursOf,
+  openBook,
+  type Allocation,
+  type Book,
+  type Series,
+  type Shortfall,
+} from "../protocol/compute/book.ts";
+import { cutsOf, type Cut } from "../protocol/compute/cuts.ts";
 import { rightOf } from "../protocol/compute/rights.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
-import { eventsBetween } from "../protocol/systemEvents.ts";
+import { eventsBetween, forEachYielding } from "../protocol/systemEvents.ts";
 
 // Keeps the book of the compute market up to date, for a program that runs for days and has no store.
 
@@ -35,21 +42,79 @@ export function continues(market: BookAt, placed: Placed, givenId: bigint): bool
   return placed.allocation.allocationId >= givenId && isOfRental(market, placed, givenId);
 }
 
-/** The cuts that an event makes, once the book has it. A right can be allocated after its later hours were taken. */
-function cutsBy(book: Book, { name, args }: PlainEvent<"compute">): (Cut | undefined)[] {
-  if (name === "Allocated") return [cutOf(allocationIn(book, args.allocationId)!)];
-  if (name !== "SeriesEnded") return [];
-  const series = book.series.get(rightOf(args.seriesId).seriesKey)!;
-  return [...series.allocations.values()].map((allocation) => cutOf({ series, allocation }, args.shortfall));
+/** The last early end of a series. */
+interface Ending {
+  readonly taken: Shortfall;
+  /** The allocations that have left the book and still count: those refunded for lost hours, and others since this end. */
+  readonly lost: Allocation[];
+  readonly closed: Allocation[];
+}
+
+/**
+ * Returns a function that adds the next events. Anyone can make events, so none may cost a pass over the book: the cuts
+ * of a series are found once, after the last event. With `lots`, only these have cuts.
+ */
+export function openReplay(lots?: ReadonlySet<number>) {
+  const book = openBook();
+  const origins = new Map<bigint, Allocation>();
+  const open = new Map<bigint, Placed>();
+  const endings = new Map<Series, Ending>();
+  const cuts = new Map<Series, Cut[]>();
+  const seriesOf = (id: bigint) => book.series.get(rightOf(id).seriesKey)!;
+
+  /** Returns the series whose cuts an event may change. A right can be allocated after its later hours were taken. */
+  const note = ({ name, args }: PlainEvent<"compute">): Series | undefined => {
+    if (name === "DevicesAssigned") return open.get(args.allocationId)!.series;
+    if (name === "Allocated") {
+      const series = seriesOf(args.seriesId);
+      open.set(args.allocationId, { series, allocation: series.allocations.get(args.allocationId)! });
+      return series;
+    }
+    if (name === "SeriesEnded") {
+      const series = seriesOf(args.seriesId);
+      if (lots?.has(Number(series.terms.lotId)) ?? true)
+        endings.set(series, { taken: args.shortfall, lost: endings.get(series)?.lost ?? [], closed: [] });
+      return series;
+    }
+    if (name === "Extended")
+      origins.set(args.nextId, origins.get(args.allocationId) ?? open.get(args.allocationId)!.allocation);
+    if (name === "RightRefunded" && open.has(args.allocationId)) {
+      const { series, allocation } = open.get(args.allocationId)!;
+      const isLost = allocation.stop === undefined && hoursOf(series, allocation.rightId).untilAt > series.endAt;
+      endings.get(series)?.[isLost ? "lost" : "closed"].push(allocation);
+      open.delete(args.allocationId);
+    }
+    return undefined;
+  };
+
+  return async (events: Iterable<PlainEvent<"compute">>): Promise<Omit<BookAt, "nowAt">> => {
+    const changed = new Set<Series | undefined>();
+    await forEachYielding(events, (event) => {
+      book.add(event);
+      changed.add(note(event));
+    });
+    await forEachYielding(endings, ([series, { taken, lost, closed }]) => {
+      if (!changed.has(series)) return;
+      const all = [...series.allocations.values(), ...lost, ...closed];
+      all.sort((a, b) => Number(a.allocationId - b.allocationId));
+      cuts.set(series, cutsOf(series, all, taken));
+    });
+    return { book, origins, cuts: new Map([...cuts.values()].flat().map((cut) => [cut.allocation.allocationId, cut])) };
+  };
 }
 
 /**
  * Returns a function that reads on to the newest block with so many confirmations, itself included. It returns
  * undefined while the node is behind what was read before. After a re-org it reads all events again.
  */
-export function followBook(provider: Provider, deployment: PublicDeployment, confirmationCount: number) {
-  const empty = () => ({ book: openBook(), origins: new Map<bigint, Allocation>(), cuts: new Map<bigint, Cut>() });
-  let known = empty();
+export function followBook(
+  provider: Provider,
+  deployment: PublicDeployment,
+  confirmationCount: number,
+  lots?: ReadonlySet<number>,
+) {
+  let replay = openReplay(lots);
+  let known: Omit<BookAt, "nowAt">;
   let last: { readonly number: number; readonly hash: string | null } | undefined;
   const isThere = async ({ number, hash }: NonNullable<typeof last>) =>
     (await provider.getBlock(number))?.hash === hash;
@@ -63,16 +128,9 @@ export function followBook(provider: Provider, deployment: PublicDeployment, con
       const from = last !== undefined && (await isThere(last)) ? last.number + 1 : undefined;
       const events = await eventsBetween(provider, deployment, ["compute"], [from ?? deployment.startBlock, number]);
       if (!(await isThere(block))) return undefined;
-      if (from === undefined) known = empty();
+      if (from === undefined) replay = openReplay(lots);
       last = undefined; // if an event throws, the book is built again
-      const { book, origins, cuts } = known;
-      for (const event of events) {
-        book.add(event);
-        for (const cut of cutsBy(book, event)) if (cut !== undefined) cuts.set(cut.allocation.allocationId, cut);
-        if (event.name !== "Extended") continue;
-        const { allocationId, nextId } = event.args;
-        origins.set(nextId, origins.get(allocationId) ?? allocationIn(book, allocationId)!.allocation);
-      }
+      known = await replay(events);
       last = block;
     }
     return { ...known, nowAt: BigInt(block.timestamp) };

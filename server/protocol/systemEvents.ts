@@ -10,6 +10,19 @@ import { deployedContracts, type SystemContract } from "./systemContracts.ts";
 
 type Place = Pick<PublicDeployment, "addresses" | "startBlock">;
 
+const SLICE_MS = 50;
+
+/** A loop over a list that strangers can make long. It lets timers run, which renew leases and pass alerts on. */
+export async function forEachYielding<T>(items: Iterable<T>, work: (item: T) => unknown): Promise<void> {
+  let sinceMs = performance.now();
+  for (const item of items) {
+    work(item);
+    if (performance.now() - sinceMs < SLICE_MS) continue;
+    await new Promise((resolve) => setTimeout(resolve));
+    sinceMs = performance.now();
+  }
+}
+
 /**
  * The events of those of these contracts that a deployment has, from one block to another, in the chain's order. With
  * `eventNames`, the node is asked only for events of these names.
@@ -29,7 +42,12 @@ export async function eventsBetween<Name extends SystemContract>(
   const topics = eventNames?.flatMap((event) => abis.flatMap((abi) => abi.getEvent(event)?.topicHash ?? []));
   const filter = { address: [...watched.keys()], fromBlock, toBlock };
   const logs = await provider.getLogs(topics === undefined ? filter : { ...filter, topics: [topics] });
-  return logs.flatMap((log) => plainEvent(watched.get(log.address.toLowerCase())!, log) ?? []);
+  const events: PlainEvent<Name>[] = [];
+  await forEachYielding(logs, (log) => {
+    const event = plainEvent(watched.get(log.address.toLowerCase())!, log);
+    if (event !== undefined) events.push(event);
+  });
+  return events;
 }
 
 /** The book of the compute market at the newest block. It is empty if the deployment has no market. */

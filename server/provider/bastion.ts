@@ -44,7 +44,7 @@ export function openBastion(folder: string): (passes: readonly Pass[]) => void {
       const targets = [...new Set(tickets.map(({ login }) => `permitopen="${addressOf(login)}"`))];
       // Without a `permitopen`, `port-forwarding` would allow every target.
       const forwarding = targets.length === 0 ? [] : ["port-forwarding", ...targets];
-      const expiry = `expiry-time="${expiryOf(Math.max(...own.map(({ untilAt }) => untilAt)))}"`;
+      const expiry = `expiry-time="${expiryOf(own.reduce((lastAt, { untilAt }) => Math.max(lastAt, untilAt), 0))}"`;
       return `${["restrict", ...forwarding, expiry, `command="cat ${file}"`].join(",")} ${accessKey}\n`;
     });
     files.set(join(folder, KEYS_FILE), lines.join(""));

@@ -13,6 +13,7 @@ import { utcText } from "../protocol/calendar.ts";
 import { firstDevicesOf } from "../protocol/compute/allocations.ts";
 import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
+import { forEachYielding } from "../protocol/systemEvents.ts";
 import { HOUR_SEC } from "../protocol/units.ts";
 import { openBastion, type Pass } from "./bastion.ts";
 import { openDuties, type Cause, type Daemon, type Duties } from "./duties.ts";
@@ -77,6 +78,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
   });
   const writeBastion = openBastion(data);
   const lots = new Set(options.hosts.map(({ lot }) => lot));
+  const hostsAt = Map.groupBy(options.hosts, ({ firstDevice }) => firstDevice);
   const said = new Set<string>();
   /** The account for which each host was last opened. */
   const lastUsers = new Map<Host, string>();
@@ -146,11 +148,13 @@ export function startProvider(options: ProviderOptions): HostProvider {
       );
   }, TEND_EVERY_MS);
 
-  /** A buyer who came early would draw the power that the lot has promised to save in this hour. */
+  /** Not while the lot lacks its evidence, which makes a stop free, or has promised to save power in this hour. */
   const mayOpenEarly = async (chain: Provider, lot: number, nowAt: bigint) => {
-    const isAwaited = bookings.some((one) => one.lot === lot && one.fromAt > nowAt && one.fromAt <= nowAt + HOUR_SEC);
-    if (options.opensEarly === false || !isAwaited) return false;
-    const { power } = contractsAt(deployment.addresses, chain);
+    const awaited = bookings.filter((one) => one.lot === lot && one.fromAt > nowAt && one.fromAt <= nowAt + HOUR_SEC);
+    if (options.opensEarly === false || awaited.length === 0) return false;
+    const { power, registry } = contractsAt(deployment.addresses, chain);
+    const evidenceClass = await answerOr(registry.valuedEvidenceClass(lot), 0n);
+    if (awaited.some(({ series }) => evidenceClass < series.terms.minEvidenceClass)) return false;
     const bits = power && (await answerOr(power.committedHours(lot, nowAt - (nowAt % HOUR_SEC), false), 0n));
     return ((bits ?? 0n) & 1n) === 0n;
   };
@@ -159,7 +163,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
   const causeOf = (booking: Booking, nowAt: bigint): Cause | undefined => {
     if (booking.accessKey === undefined || booking.isInGrace) return undefined;
     const causes = firstDevicesOf(booking).flatMap((firstDevice): Cause[] => {
-      const host = options.hosts.find((one) => one.firstDevice === firstDevice && isHostOf(one, booking));
+      const host = hostsAt.get(firstDevice)?.find((one) => isHostOf(one, booking));
       if (host === undefined) return booking.fromAt <= nowAt ? ["seller"] : [];
       const [tenant, lastUser] = [tenants.get(host), lastUsers.get(host)];
       if (tenant?.bookings[0] !== booking || hosts.wasOpened(host, tenant.tenancy)) return [];
@@ -184,7 +188,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
   return {
     async turn() {
       const { chain, daemon } = (connection ??= await options.connect());
-      read ??= followBook(chain, deployment, options.confirmationCount);
+      read ??= followBook(chain, deployment, options.confirmationCount, lots);
       duties ??= daemon && openDuties(daemon, { note: telling.note, alert: alertOnce });
       const market = await read();
       if (market === undefined) return;
@@ -201,7 +205,11 @@ export function startProvider(options: ProviderOptions): HostProvider {
       bookings = bookingsOf(market, lots);
       const early = new Set<number>();
       for (const lot of lots) if (await mayOpenEarly(chain, lot, nowAt)) early.add(lot);
-      tenants = new Map(options.hosts.map((host) => [host, tenantOf(host, bookings, nowAt, early.has(host.lot))]));
+      const next: typeof tenants = new Map();
+      await forEachYielding(options.hosts, (host) =>
+        next.set(host, tenantOf(host, bookings, nowAt, early.has(host.lot))),
+      );
+      tenants = next;
       reconcile();
       const shutOut = new Map<Booking, Cause>();
       for (const booking of bookings) {

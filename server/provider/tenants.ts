@@ -1,7 +1,7 @@
 import { id as hashOf } from "ethers";
 
 import type { BookAt } from "../chain/computeBook.ts";
-import { accessOf, firstDevicesOf, unfinishedIn, type Placed } from "../protocol/compute/allocations.ts";
+import { accessOf, unfinishedIn, type Placed } from "../protocol/compute/allocations.ts";
 import { hasGrace } from "../protocol/compute/cuts.ts";
 import { sshKeyIn } from "../protocol/compute/sshKey.ts";
 import { HOUR_SEC } from "../protocol/units.ts";
@@ -12,6 +12,8 @@ import type { Host } from "./settings.ts";
 /** An allocation that has hours or a grace left. */
 export interface Booking extends Placed {
   readonly lot: number;
+  /** The place of each device among those of the allocation. */
+  readonly places: ReadonlyMap<number, number>;
   readonly fromAt: bigint;
   /** The end of its grace, if it has one. */
   readonly untilAt: bigint;
@@ -33,10 +35,15 @@ export interface Tenant {
   readonly untilAt: bigint;
 }
 
+/** With the prefix `rb-`, a tenancy fills the 32 characters of an account's name. */
+const TENANCY_LENGTH = 29;
+
 /** The bookings of some lots, the earliest first. */
 export function bookingsOf({ book, origins, cuts, nowAt }: BookAt, lots: ReadonlySet<number>): Booking[] {
   const own = [...book.series.values()].filter(({ terms }) => lots.has(Number(terms.lotId)));
-  const graced = new Map([...cuts].filter(([, cut]) => hasGrace(cut, nowAt) && own.includes(cut.series)));
+  const graced = new Map(
+    [...cuts].filter(([, cut]) => hasGrace(cut, nowAt) && lots.has(Number(cut.series.terms.lotId))),
+  );
   const others = unfinishedIn(own, nowAt).filter(({ allocation }) => !graced.has(allocation.allocationId));
   const bookings = [...graced.values(), ...others].map((placed) => {
     const { series, allocation } = placed;
@@ -49,6 +56,7 @@ export function bookingsOf({ book, origins, cuts, nowAt }: BookAt, lots: Readonl
       untilAt: graced.get(allocation.allocationId)?.graceUntilAt ?? untilAt,
       isInGrace: untilAt <= nowAt,
       lot: Number(series.terms.lotId),
+      places: new Map(allocation.deviceIndexes?.map((device, at) => [Number(device), at])),
       buyer: `${user} ${sshKeyIn(accessKey) ?? ""}`,
       accessKey: series.hosting === undefined ? undefined : sshKeyIn(allocation.accessKey),
     };
@@ -59,21 +67,22 @@ export function bookingsOf({ book, origins, cuts, nowAt }: BookAt, lots: Readonl
 /** Whether a host is exactly one of those of a booking. */
 export function isHostOf(host: Host, booking: Booking): boolean {
   const isAlike = booking.lot === host.lot && booking.series.hosting?.hostGpuCount === BigInt(host.gpus);
-  return isAlike && firstDevicesOf(booking).includes(host.firstDevice);
+  const place = booking.places.get(host.firstDevice);
+  return isAlike && place !== undefined && place % host.gpus === 0;
 }
 
 /** The buyer whose hours run on a host. If none do, it is one in its grace, or with `isEarly` that of the next hour. */
 export function tenantOf(host: Host, all: readonly Booking[], nowAt: bigint, isEarly: boolean): Tenant | undefined {
-  const isOwn = (device: bigint) => device >= host.firstDevice && device < host.firstDevice + host.gpus;
-  const own = all.filter(({ lot, allocation }) => lot === host.lot && allocation.deviceIndexes?.some(isOwn));
+  const devices = Array.from({ length: host.gpus }, (_, at) => host.firstDevice + at);
+  const own = all.filter(({ lot, places }) => lot === host.lot && devices.some((device) => places.has(device)));
   // A grace yields to every booking that has begun after it.
-  const [first, ...later] = own.filter(
-    ({ isInGrace, fromAt }) => !isInGrace || !own.some((other) => other.fromAt > fromAt && other.fromAt <= nowAt),
-  );
+  const begunAt = own.findLast(({ fromAt }) => fromAt <= nowAt)?.fromAt ?? 0n;
+  const [first, ...later] = own.filter(({ isInGrace, fromAt }) => !isInGrace || fromAt >= begunAt);
   if (first?.accessKey === undefined || !isHostOf(host, first)) return undefined;
-  if (first.fromAt > (isEarly ? nowAt + HOUR_SEC : nowAt)) return undefined;
+  // A buyer whose fee is waived could work early, and then stop for nothing.
+  if (first.fromAt > (isEarly && first.allocation.isWaived !== true ? nowAt + HOUR_SEC : nowAt)) return undefined;
   const { buyer, accessKey } = first;
-  const tenancy = hashOf(`${buyer} ${host.lot} ${host.firstDevice}`).slice(2, 18);
+  const tenancy = hashOf(`${buyer} ${host.lot} ${host.firstDevice}`).slice(2, 2 + TENANCY_LENGTH);
   const bookings = [first];
   for (const next of later) {
     const follows = next.fromAt === bookings.at(-1)!.untilAt && next.buyer === buyer;

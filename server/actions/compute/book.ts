@@ -111,7 +111,8 @@ export function factsOf({ models }: MarketBook, { seriesId, terms, floor, endAt,
 /** The rights that an account holds as tokens. */
 export function rightsOf({ book }: MarketBook, account: string): RightFacts[] {
   return [...book.series.values()].flatMap((series) =>
-    [...series.balances].flatMap(([rightId, holders]) => {
+    [...series.balances].flatMap(([id, holders]) => {
+      const rightId = BigInt(id);
       const { hourCount, ...hours } = hoursOf(series, rightId);
       const units = holders.get(account);
       const endAt = hours.untilAt < series.endAt ? hours.untilAt : series.endAt;

@@ -1,9 +1,16 @@
 import type { TransactionReceipt } from "ethers";
 
-import { allocationIn, chainOf, unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
+import {
+  allocationIn,
+  chainOf,
+  unfinishedFrom,
+  unfinishedIn,
+  type Placed,
+} from "../../protocol/compute/allocations.ts";
 import { hoursOf } from "../../protocol/compute/book.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Input, type LateStep, type Plan } from "../action.ts";
@@ -115,6 +122,12 @@ export const RENT = defineAction({
   plan: async (context, { key, ...input }) => await rentPlan(context, [await rentedOf(context, input)], key),
 });
 
+/** The extension that runs once an allocation is over. Otherwise it is the given number. */
+async function runningIdOf(context: ActionContext, givenId: bigint): Promise<bigint> {
+  const { book } = await bookOf(context);
+  return unfinishedFrom(book, givenId, await chainTimeAt(context))?.allocation.allocationId ?? givenId;
+}
+
 export const STOP = defineAction({
   group: "compute",
   name: "stop",
@@ -127,9 +140,12 @@ export const STOP = defineAction({
       "burn the fee, which the seller then does not get; you pay the same",
     ),
   },
-  async plan(context, { allocation: allocationId, complain }): Promise<Plan> {
+  async plan(context, { allocation: givenId, complain }): Promise<Plan> {
     const market = await handOverOf(context);
     const isComplaint = complain === true;
+    // The market is asked first, so that a usual stop reads no events.
+    const isOver = (await answerOrRefusal(market.stopOf(givenId))) instanceof Refusal;
+    const allocationId = isOver ? await runningIdOf(context, givenId) : givenId;
     const { refundAssets, feeAssets } = await market.stopOf(allocationId, { from: context.account });
     const burned = { en: "Fee, which is burned", ja: "停止手数料(焼却されます)" };
     return await marketPlan(context, STOP.title, {
@@ -208,7 +224,7 @@ export const EXTEND = defineAction({
       ja: "時間数と保有GPU時間のどちらか一方を入力してください。",
     });
     const market = await handOverOf(context);
-    const last = await extensibleOf(context, givenId);
+    const last = await extensibleOf(context, await runningIdOf(context, givenId));
     const { allocationId, gpuCount, accessKey, untilAt: fromAt } = last.allocation;
     const untilAt = right?.endAt ?? fromAt + hours! * HOUR_SEC;
     const extension = (rightId: bigint) => market.extend.populateTransaction(allocationId, rightId, accessKey);

@@ -6,11 +6,12 @@ import { CATALOGUE } from "../../actions/catalogue.ts";
 import { BUY, ONE_SOURCE, spotPlan } from "../../actions/compute/buying.ts";
 import { GPUS, SERIES, SPAN } from "../../actions/compute/fields.ts";
 import { optional, readFields } from "../../actions/fields.ts";
-import { codeOf } from "../../base/failure.ts";
+import { codeOf, messageOf } from "../../base/failure.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
 import { withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
+import { plainLines } from "../printer.ts";
 import {
   addAction,
   addActions,
@@ -23,6 +24,7 @@ import {
   type VerbResult,
   type VerbStyle,
 } from "../verb.ts";
+import { openAlerts, type Alerts } from "./alerts.ts";
 import { keyOptions, type KeyOptions } from "./identities.ts";
 import { CONDITIONS, MATCH, matched, MODEL, shownMatch } from "./matching.ts";
 import { rent, RENT_FIELDS } from "./rent.ts";
@@ -60,6 +62,8 @@ const STYLE: VerbStyle = {
 
 const API = ["--api <url>", "address of the portal, which finds the cheapest hours"] as const;
 const WATCH_FILE = "rackbond-watch.json";
+/** A watch that has failed waits no longer for its alerts, because only its end lets a supervisor restart it. */
+const LAST_ALERTS_MS = 60_000;
 const MAX_KEY_FILE_BYTES = 16_384;
 
 /** An action whose keys are read from the files that its flags name. */
@@ -150,15 +154,23 @@ function addHostVerbs(parent: Command): void {
   const watching = withOwn(withKey(parent.command("watch").description(about), STYLE.whose, WATCH_FILE), WATCH_FIELDS);
   watching.requiredOption("--api <url>", "address of the portal, which has the measured hours");
   watching.option("--alert <program>", "program that gets each alert as a line on standard input");
-  const run = (options: SendingOptions & WatchOptions): Promise<void> =>
+  const run = (options: SendingOptions & WatchOptions, alerts: Alerts): Promise<void> =>
     runSending(options, watching, { ...STYLE, isRepeatable: true }, async (context) =>
-      watch(context, await readFields(WATCH_FIELDS, context, textsOf(options, WATCH_FIELDS)), options),
+      watch(context, await readFields(WATCH_FIELDS, context, textsOf(options, WATCH_FIELDS)), options, alerts),
     ).catch((error: unknown) => {
       // A start sees an earlier transaction to its end.
       if (codeOf(error) !== "Send_Unsettled") throw error;
-      return run(options);
+      return run(options, alerts);
     });
-  watching.action(run);
+  watching.action(async (options: SendingOptions & WatchOptions) => {
+    const alerts = openAlerts(options.alert);
+    await run(options, alerts).catch(async (error: unknown) => {
+      alerts.add(plainLines([`ALERT: the watch has ended; start it again: ${messageOf(error).replaceAll("\n", " ")}`]));
+      await alerts.delivered(LAST_ALERTS_MS);
+      throw error;
+    });
+    await alerts.delivered();
+  });
 }
 
 function addBuy(parent: Command): void {

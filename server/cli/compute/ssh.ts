@@ -10,9 +10,9 @@ import { switchField } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { environmentForOthers } from "../../base/subprocess.ts";
-import { continues, followBook, isOfRental, type BookAt } from "../../chain/computeBook.ts";
+import { followBook, isOfRental, type BookAt } from "../../chain/computeBook.ts";
 import { utcText } from "../../protocol/calendar.ts";
-import { accessOf, unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
+import { accessOf, unfinishedFrom, type Placed } from "../../protocol/compute/allocations.ts";
 import { cutText, hasGrace } from "../../protocol/compute/cuts.ts";
 import type { ChainContext, VerbResult } from "../verb.ts";
 import { bastionOf, lineOf, reach, stemOf } from "./connection.ts";
@@ -95,7 +95,7 @@ export async function ssh(
 function runningOf(market: BookAt, allocationId: bigint): Placed {
   const { book, cuts, nowAt } = market;
   const running =
-    unfinishedIn(book.series.values(), nowAt).find((one) => continues(market, one, allocationId)) ??
+    unfinishedFrom(book, allocationId, nowAt) ??
     [...cuts.values()].find((cut) => hasGrace(cut, nowAt) && isOfRental(market, cut, allocationId));
   if (running === undefined) throw notOpen(allocationId);
   return running;

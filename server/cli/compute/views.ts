@@ -89,7 +89,7 @@ function listingsOf(context: MarketContext) {
     ({ listingId, rightId, seller, gpuCount: listedCount, priceAssets }) => {
       const series = seriesOf(context, rightId);
       const { fromAt, untilAt, hourCount, priceAssets: firstAssets } = hoursOf(series, rightId);
-      const gpuCount = min(listedCount, (series.balances.get(rightId)?.get(seller) ?? 0n) / hourCount);
+      const gpuCount = min(listedCount, (series.balances.get(String(rightId))?.get(seller) ?? 0n) / hourCount);
       if (gpuCount === 0n || fromAt <= context.nowAt || untilAt > series.endAt) return [];
       const prices = { priceAssets, premiumAssets: priceAssets - min(priceAssets, firstAssets) };
       return [{ listingId, right: rightName(rightId), rightId, fromAt, untilAt, gpuCount, ...prices, seller }];

@@ -8,7 +8,6 @@ import { STOP } from "../../actions/compute/renting.ts";
 import { optional } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { codeOf, Failure, messageOf } from "../../base/failure.ts";
-import { runToEnd } from "../../base/subprocess.ts";
 import { atMost } from "../../chain/atMost.ts";
 import { continues, followBook, isOfRental, rentalIdOf, type BookAt } from "../../chain/computeBook.ts";
 import { isLocalChain } from "../../chain/pace.ts";
@@ -18,6 +17,7 @@ import { cutText } from "../../protocol/compute/cuts.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
+import type { Alerts } from "./alerts.ts";
 import { reach, stemOf } from "./connection.ts";
 import { folderOf, identityIn, openIdentities, type KeyOptions } from "./identities.ts";
 import {
@@ -60,7 +60,6 @@ export interface WatchOptions extends KeyOptions {
 /** A proof of less costs more gas than it refunds. */
 const LEAST_GPU_SEC = 300n;
 const ALLOCATIONS_AT_ONCE = 8;
-const ALERT_LIMIT_SEC = 30;
 const STALE_BLOCK_MS = 600_000;
 /** An hour should be measured so long after its end. */
 const STALE_HOUR_SEC = 2n * HOUR_SEC;
@@ -68,7 +67,8 @@ const STALE_HOUR_SEC = 2n * HOUR_SEC;
 export async function watch(
   context: VerbContext,
   input: Input<typeof WATCH_FIELDS>,
-  options: WatchOptions,
+  options: KeyOptions,
+  alerts: Alerts,
 ): Promise<VerbResult> {
   const { provider, deployment, account, isDryRun } = context;
   const compute = await handOverOf(context);
@@ -76,7 +76,6 @@ export async function watch(
   const read = followBook(provider, deployment, 1);
   /** By the first allocation of each rental. */
   const logins = new Map<bigint, Logins>();
-  let alerting = Promise.resolve();
   const said = new Map<string, string>();
   const cutShort = new Set<bigint>();
   const done = new Set<bigint>();
@@ -90,13 +89,9 @@ export async function watch(
     const subject = allocationId === undefined ? "" : `allocation ${allocationId}: `;
     if (said.get(subject + topic) === text) return;
     said.set(subject + topic, text);
-    const [line, program] = [plainLines([subject + text]), options.alert];
+    const line = plainLines([subject + text]);
     process.stderr.write(line);
-    if (program === undefined || !text.startsWith("ALERT")) return;
-    alerting = alerting.then(async () => {
-      const { fault } = await runToEnd([program], { input: line, limitSec: ALERT_LIMIT_SEC });
-      if (fault !== undefined) process.stderr.write(plainLines([`the alert was not passed on: ${fault}`]));
-    });
+    if (text.startsWith("ALERT")) alerts.add(line);
   };
 
   const ownIn = ({ book }: BookAt): Placed[] =>
@@ -148,7 +143,7 @@ export async function watch(
   };
 
   /** Checks an allocation whose hours run. Returns why it should be stopped, if it should. */
-  const check = async (placed: Placed, market: BookAt): Promise<Complaint | undefined> => {
+  const check = async (placed: Placed, market: BookAt, own: readonly Placed[]): Promise<Complaint | undefined> => {
     const { allocationId, stop } = placed.allocation;
     const [{ fromAt, untilAt }, { nowAt }] = [accessOf(placed), market];
     if (placed.series.hosting === undefined || stop !== undefined || nowAt < fromAt || nowAt >= untilAt)
@@ -157,7 +152,7 @@ export async function watch(
     const fault = attempts.length === 0 ? "no host is named" : attempts.find((one) => one.fault !== undefined)?.fault;
     say("check", allocationId, fault === undefined ? "logged in" : `ALERT: no login: ${fault}`);
     const rentalId = rentalIdOf(market, allocationId);
-    const seen = withCheck(logins.get(rentalId) ?? uncheckedOf(placed, ownIn(market)), nowAt, attempts, busySec);
+    const seen = withCheck(logins.get(rentalId) ?? uncheckedOf(placed, own), nowAt, attempts, busySec);
     logins.set(rentalId, seen);
     return complaintOf(seen, input.stopAndDeleteAfter);
   };
@@ -199,8 +194,8 @@ export async function watch(
   const complain = async (placed: Placed, { why, isAsked }: Complaint) => {
     const { allocationId } = placed.allocation;
     const { feeAssets, refundAssets } = await compute.stopOf(allocationId);
-    if (!isAsked && (feeAssets > 0n || refundAssets === 0n)) {
-      const loss = feeAssets > 0n ? "costs a fee" : "refunds nothing";
+    if (refundAssets === 0n || (!isAsked && feeAssets > 0n)) {
+      const loss = !isAsked && feeAssets > 0n ? "costs a fee" : "refunds nothing";
       say("complaint", allocationId, `ALERT: ${why}; a stop ${loss}, so that is left to you`);
       return;
     }
@@ -227,8 +222,8 @@ export async function watch(
 
   /** Returns the number of allocations that are left to watch. */
   const turn = async (market: BookAt): Promise<number> => {
-    const [all, { nowAt }] = [watchedIn(market), market];
-    const whys = await atMost(ALLOCATIONS_AT_ONCE, all, (one) => guarded("check", one, check(one, market)));
+    const [all, own, { nowAt }] = [watchedIn(market), ownIn(market), market];
+    const whys = await atMost(ALLOCATIONS_AT_ONCE, all, (one) => guarded("check", one, check(one, market, own)));
     for (const [at, one] of all.entries()) {
       const why = whys[at];
       if (why !== undefined) await guarded("complaint", one, complain(one, why));
@@ -256,7 +251,6 @@ export async function watch(
     if ((await turn(market)) === 0) break;
     busySec = BigInt(Math.floor((performance.now() - beganMs) / 1_000));
   }
-  await alerting;
   return {
     json: { provenGpuSec, complaints, cutShort: [...cutShort] },
     isAmiss: complaints.length + cutShort.size > 0,

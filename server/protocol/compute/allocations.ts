@@ -34,8 +34,17 @@ export function unfinishedIn(all: Iterable<Series>, nowAt: bigint): Placed[] {
 
 /** An allocation and its extensions, in order. */
 export function chainOf({ series, allocation }: Placed): Placed[] {
-  const next = allocation.nextId === undefined ? undefined : series.allocations.get(allocation.nextId);
-  return [{ series, allocation }, ...(next === undefined ? [] : chainOf({ series, allocation: next }))];
+  const chain: Placed[] = [];
+  for (let one: Allocation | undefined = allocation; one !== undefined; one = series.allocations.get(one.nextId ?? 0n))
+    chain.push({ series, allocation: one });
+  return chain;
+}
+
+/** An allocation if it has hours left, or else the first of its extensions that has. */
+export function unfinishedFrom(book: Book, allocationId: bigint, nowAt: bigint): Placed | undefined {
+  const ids = new Set<bigint>();
+  for (let id: bigint | undefined = allocationId; id !== undefined; id = book.nextIds.get(id)) ids.add(id);
+  return unfinishedIn(book.series.values(), nowAt).find(({ allocation }) => ids.has(allocation.allocationId));
 }
 
 /** The first device of each of an allocation's hosts. There is none before its devices are named. */

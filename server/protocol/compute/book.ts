@@ -35,8 +35,8 @@ export interface Series {
   readonly bids: Args<"BidPlaced">[];
   readonly maintenance: Args<"MaintenanceAnnounced">[];
   readonly shortfalls: Shortfall[];
-  /** Units by right and holder. */
-  readonly balances: Map<bigint, Map<string, bigint>>;
+  /** Units by right and holder. The id is text: V8 hashes only the last 64 bits of a bigint, which rights share. */
+  readonly balances: Map<string, Map<string, bigint>>;
   /** The allocations that were neither stopped nor refunded. */
   readonly allocations: Map<bigint, Allocation>;
   /** The stopped allocations whose other hours were not refunded. */
@@ -84,6 +84,8 @@ export interface Book {
   /** The orders and listings that are open. */
   readonly orders: Map<bigint, Order>;
   readonly listings: Map<bigint, Listing>;
+  /** The last extension of each allocation that has one, also after their refunds. */
+  readonly nextIds: ReadonlyMap<bigint, bigint>;
   /** Notes the market's next event. */
   add(event: PlainEvent<"compute">): void;
 }
@@ -100,6 +102,7 @@ export function openBook(): Book {
   const all = new Map<bigint, Series>();
   const orders = new Map<bigint, Order>();
   const listings = new Map<bigint, Listing>();
+  const nextIds = new Map<bigint, bigint>();
   /** The allocations that may still get a refund, stopped or not. */
   const open = new Map<bigint, Allocation>();
   /** The access key of the order that was filled last. Its allocation is the next event, apart from a payment. */
@@ -111,12 +114,12 @@ export function openBook(): Book {
   const move = (from: string, to: string, rightId: bigint, units: bigint) => {
     if (units === 0n) return; // anyone can transfer zero units of any id
     const { balances } = seriesOf(rightId);
-    const held = balances.get(rightId) ?? new Map<string, bigint>();
+    const held = balances.get(String(rightId)) ?? new Map<string, bigint>();
     if (from !== ZeroAddress) held.set(from, held.get(from)! - units);
     if (to !== ZeroAddress) held.set(to, (held.get(to) ?? 0n) + units);
     if (held.get(from) === 0n) held.delete(from);
-    if (held.size === 0) balances.delete(rightId);
-    else balances.set(rightId, held);
+    if (held.size === 0) balances.delete(String(rightId));
+    else balances.set(String(rightId), held);
   };
 
   const addOfSeries = ({ name, args }: PlainEvent<"compute">) => {
@@ -200,6 +203,7 @@ export function openBook(): Book {
     if (name === "FeeWaived") open.get(args.allocationId)!.isWaived = true;
     else if (name === "Extended") {
       open.get(args.allocationId)!.nextId = args.nextId;
+      nextIds.set(args.allocationId, args.nextId);
       open.get(args.nextId)!.previousId = args.allocationId;
     } else if (name === "HourProven") {
       const proven = (open.get(args.allocationId)!.provenGpuSec ??= new Map<bigint, bigint>());
@@ -221,6 +225,7 @@ export function openBook(): Book {
     series: all,
     orders,
     listings,
+    nextIds,
     add(event) {
       addOfSeries(event);
       addOfRights(event);
@@ -259,7 +264,8 @@ function dropBid({ bids }: Series, { buyer, gpuCount, priceAssets }: Args<"BidCl
 
 /** The rights and allocations of a series that were neither stopped nor refunded. */
 export function claimsOf({ balances, allocations }: Series): Claim[] {
-  const held = [...balances].flatMap(([rightId, holders]) => {
+  const held = [...balances].flatMap(([id, holders]) => {
+    const rightId = BigInt(id);
     const { fromIndex, untilIndex } = rightOf(rightId);
     return [...holders].map(([holder, units]) => ({ holder, rightId, gpuCount: units / (untilIndex - fromIndex) }));
   });

@@ -1,7 +1,7 @@
 import { utcText } from "../calendar.ts";
 import { HOUR_SEC } from "../units.ts";
 import { accessOf, type Placed } from "./allocations.ts";
-import { hoursOf, type Shortfall } from "./book.ts";
+import { hoursOf, type Allocation, type Series, type Shortfall } from "./book.ts";
 
 // What the early end of a series means for its buyers. A void gives no notice, so a grace takes the notice's place.
 
@@ -15,26 +15,30 @@ export interface Cut extends Placed {
 /** Nobody pays for a grace, and the GPUs work in it. */
 const MAX_GRACE_SEC = 6n * HOUR_SEC;
 
-function paidUntilOf({ series, allocation }: Placed): bigint {
-  const { untilAt } = hoursOf(series, allocation.rightId);
-  const next = [...series.allocations.values()].find(
-    ({ user, fromAt, deviceIndexes }) =>
-      fromAt === untilAt &&
-      user === allocation.user &&
-      deviceIndexes?.some((one) => allocation.deviceIndexes?.includes(one)),
-  );
-  return next === undefined ? untilAt : paidUntilOf({ series, allocation: next });
+/** The cuts among these allocations of a series, in their order. `taken` are the hours that it lost last. */
+export function cutsOf(series: Series, allocations: readonly Allocation[], taken: Shortfall): Cut[] {
+  const paid = new Map<Allocation, bigint>();
+  /** By user, device and first hour. The latest allocation comes first, so that no chain is walked twice. */
+  const following = new Map<string, bigint>();
+  for (const allocation of allocations.toSorted((a, b) => Number(b.fromAt - a.fromAt))) {
+    const { user, fromAt, rightId, deviceIndexes = [] } = allocation;
+    const { untilAt } = hoursOf(series, rightId);
+    const paidUntilAt = deviceIndexes
+      .map((device) => following.get(`${user} ${device} ${untilAt}`) ?? untilAt)
+      .reduce((a, b) => (a > b ? a : b), untilAt);
+    for (const device of deviceIndexes) following.set(`${user} ${device} ${fromAt}`, paidUntilAt);
+    paid.set(allocation, paidUntilAt);
+  }
+  return allocations.flatMap((allocation) => cutOf({ series, allocation }, paid.get(allocation)!, taken) ?? []);
 }
 
-/** Undefined if no paid hour is lost. `taken` are the hours that the series has just lost. */
-export function cutOf(placed: Placed, taken?: Shortfall): Cut | undefined {
+/** Undefined if no paid hour is lost. */
+function cutOf(placed: Placed, paidUntilAt: bigint, taken: Shortfall): Cut | undefined {
   const { endAt, terms, hosting } = placed.series;
-  if (endAt === terms.untilAt) return undefined;
-  const paidUntilAt = paidUntilOf(placed);
   if (paidUntilAt <= endAt) return undefined;
   const { fromAt, untilAt } = accessOf(placed);
   const hasHosts = hosting !== undefined && placed.allocation.deviceIndexes !== undefined;
-  if (taken?.isPenalised !== true || !hasHosts || fromAt >= endAt || untilAt < endAt) return { ...placed, paidUntilAt };
+  if (!taken.isPenalised || !hasHosts || fromAt >= endAt || untilAt < endAt) return { ...placed, paidUntilAt };
   // A void bars the lot from new promises for the time of the notice, so a grace within it is in nobody's way.
   const formerEndAt = terms.fromAt + taken.untilIndex * HOUR_SEC;
   const limits = [endAt + terms.service.noticeSec, endAt + MAX_GRACE_SEC, paidUntilAt, formerEndAt];

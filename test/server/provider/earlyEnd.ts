@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -175,7 +175,7 @@ describe("a rental that does not go as it was paid", function () {
       await said("ALERT: the node has no block");
     });
 
-    it("follows an extension from a first allocation that is refunded, as ssh does", async () => {
+    it("follows an extension from a first allocation that is refunded, as ssh, extend and stop do", async () => {
       await rent(2, 150);
       await s.report(24);
       await s.reach(hour(120));
@@ -183,6 +183,22 @@ describe("a rental that does not go as it was paid", function () {
       await send(s.marketOf(s.bob).refundAllocation(1));
       expect((await run("ssh --allocation 1")).said).to.contain("the key of allocation 2");
       await startWatch()("allocation 2: ");
+      for (const line of ["extend --allocation 1 --hours 1", "stop --allocation 1"]) {
+        const { code, said } = await run(line);
+        expect(code, said).to.equal(0);
+      }
+    });
+
+    it("passes on a void and its own failed start, although each first try fails", async () => {
+      await rent(20);
+      await voidBefore(1);
+      const tell = join(s.folder, "tell");
+      writeFileSync(tell, '#!/bin/sh\nmkdir "$0.tried" && exit 1\nrmdir "$0.tried"\ncat >>"$0.told"\n', {
+        mode: 0o755,
+      });
+      await run(`${watchLine()} --alert ${tell}`);
+      await run(`${watchLine()} --alert ${tell} --deployment missing.json`);
+      expect(readFileSync(`${tell}.told`, "utf8")).to.match(/^.*ends early.*\nALERT: the watch has ended.*\n$/);
     });
   });
 });

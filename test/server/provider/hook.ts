@@ -14,7 +14,7 @@ import { addressOf, sshLine, ticketsIn, ticketsLine, type Login } from "../../..
 import { HOOK, needsSshd, openSession, shell, startGround, type Ground } from "./ground.ts";
 
 const HOST = { name: "gpu-1", lot: 1, firstDevice: 0, gpus: 8 };
-const [ALICE, BOB] = ["a".repeat(16), "b".repeat(16)];
+const [ALICE, BOB] = ["a".repeat(29), "b".repeat(29)];
 const inAnHour = () => Math.floor(Date.now() / 1000) + 3_600;
 
 /** Stands in for cron: runs a job as the buyer, and reaps it. The job takes another process id each millisecond, for 8 s. */
@@ -61,7 +61,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
     it("lets the key in as a fresh account without privileges, and can be repeated", async () => {
       const { ssh, jump, login } = await admit(ALICE);
       expect(ticketsIn((await shell(jump)).out)).to.deep.equal([ticketOf(login)]);
-      const user = g.prefix + ALICE;
+      const user = (g.prefix + ALICE).slice(0, 32);
       expect(await shell(`${ssh} 'id -un; id -Gn; stat -c %a .; ls -A; touch mine'`)).to.deep.equal({
         out: `${user}\n${user}\n700\n`,
         fault: undefined,
@@ -78,7 +78,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       await admit(ALICE);
       await hook().close(HOST);
       expect(await faultOf(admit(BOB))).to.contain("it opens again after a wipe");
-      expect(g.accounts()).to.deep.equal([g.prefix + ALICE]);
+      expect(g.accounts()).to.deep.equal([(g.prefix + ALICE).slice(0, 32)]);
     });
 
     it("takes no text that could become an option, a line or a path", async () => {
@@ -220,7 +220,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       silence(1_801);
       await admit(ALICE);
       await expire();
-      expect((await shell(`pgrep -U ${g.prefix + ALICE} -x sleep`)).fault).to.equal(undefined);
+      expect((await shell(`pgrep -U ${(g.prefix + ALICE).slice(0, 32)} -x sleep`)).fault).to.equal(undefined);
       silence(1_801);
       await expire();
       expect(await ended).to.equal(255);
@@ -234,7 +234,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       const { ended } = await openSession(ssh);
       await admit(ALICE, inAnHour() - 3_660);
       await expire();
-      expect((await shell(`pgrep -U ${g.prefix + ALICE} -x sleep`)).fault).to.equal(undefined);
+      expect((await shell(`pgrep -U ${(g.prefix + ALICE).slice(0, 32)} -x sleep`)).fault).to.equal(undefined);
       await admit(ALICE, inAnHour() - 3_800);
       await expire();
       expect(await ended).to.equal(255);
@@ -274,7 +274,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       const { ssh } = await admit(ALICE);
       const { ended } = await openSession(ssh, "touch filling; sleep 600");
       // No write succeeds while the buyer's file exists.
-      const room = `[[ ! -e ${g.at("homes", g.prefix + ALICE, "filling")} ]]`;
+      const room = `[[ ! -e ${g.at("homes", (g.prefix + ALICE).slice(0, 32), "filling")} ]]`;
       const full = ["usermod", "sync"].map((name) => `${name}() { ${room} && command ${name} "$@"; }`);
       writeFileSync(g.at("full.conf"), [`source ${g.at("host.conf")}`, ...full].join("\n"));
       const onFullDisk = hookOf([HOOK, "--settings", g.at("full.conf")], new AbortController().signal);
@@ -298,7 +298,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
     it("keeps the tenancy that it is told to keep, and no other", async () => {
       await admit(ALICE);
       await hook().wipe(HOST, ALICE);
-      expect(g.accounts()).to.deep.equal([g.prefix + ALICE]);
+      expect(g.accounts()).to.deep.equal([(g.prefix + ALICE).slice(0, 32)]);
       await hook().wipe(HOST, BOB);
       expect(g.accounts()).to.deep.equal([]);
     });
@@ -311,7 +311,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
     const child = spawn("sleep", ["600"], { uid });
     const end = g.own(child.pid!, () => (child.kill(), once(child, "exit")));
     // One account has the recorded name and id. Another has only the id.
-    for (const name of [ALICE, "other"]) {
+    for (const name of [login.user.slice(g.prefix.length), "other"]) {
       const user = g.addAccount(name, uid);
       for (const call of [() => hook().close(HOST), () => hook().wipe(HOST), () => admit(ALICE)])
         expect(await faultOf(call())).to.contain("was not made by this hook");
@@ -324,7 +324,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
     }
     await end();
     await hook().wipe(HOST);
-    const user = g.addAccount(BOB);
+    const user = g.addAccount(BOB.slice(0, 32 - g.prefix.length));
     expect(await faultOf(admit(BOB))).to.contain("was not made by this hook");
     await hook().wipe(HOST);
     expect(g.accounts()).to.deep.equal([user]);

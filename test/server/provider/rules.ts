@@ -133,6 +133,11 @@ describe("the rules of the hand-over", () => {
       );
     });
 
+    it("no buyer early whose fee is waived", () => {
+      const series = seriesWith({ hours: [2n, 3n], isWaived: true });
+      expect([admitted(series, HOUR), admitted(series, 2n * HOUR)]).to.deep.equal([undefined, [1]]);
+    });
+
     it("one account with one key without a break, but not another account with a copy of the key", () => {
       const series = seriesWith({ hours: [1n, 2n] }, { hours: [2n, 3n] }, { hours: [3n, 4n], user: "bob" });
       expect(admitted(series, HOUR)).to.deep.equal([1, 2]);
