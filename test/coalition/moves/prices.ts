@@ -38,6 +38,8 @@ export const PRICE_MOVES = {
    */
   "wash trade": kind(5, [anyone], (game, who) =>
     withRunning(game, async (series, fromAt) => {
+      // A series that is still recorded as closed would not rise to a new floor without the purchase.
+      await send(game, () => game.stage.compute.reprice(series.id));
       const [before, without] = [await postedOf(game, series), await postedAt(game, series, fromAt)];
       if (!(await buy(game, who, series, [fromAt, 1]))) return false;
       hold((await postedOf(game, series)) === before, "a purchase moved the price of its own hour");
