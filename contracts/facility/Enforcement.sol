@@ -154,8 +154,9 @@ library Enforcement {
         priceAssets = book.seniorClaimAssets();
         for (uint256 i = 0; i + 1 < book.classes.length; ++i) priceAssets += _premiumAssets(book.classes[i]);
         // With terms, no appraisal lets the sponsor take the lots and leave the residual class without its principal.
-        if (book.paysSurplus)
+        if (book.paysSurplus) {
             priceAssets += Math.saturatingSub(book.residual().outstandingAssets, book.capitalAssets());
+        }
         (uint256 valueAssets, uint256 hardwareAssets) = book.freshValue();
         // The residual class gets what its lots are worth beyond what is owed on them: let as they are, or empty. The
         // cash is not in the price, because it stays with this facility.

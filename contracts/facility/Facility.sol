@@ -44,8 +44,8 @@ import {Step, StepList} from "./Waterfall.sol";
 /// nothing while a senior class is owed anything. What it pays in place of rent, later rent gives back before the
 /// residual class is paid. A closed facility still collects, and pays at once.
 /// Draws. Money leaves escrow only for a pledged lot whose evidence class is high enough, and whose live lease, if it
-/// has one, pays this facility in its token. The limit is the advance rate of its cost, and its book value once that has
-/// fallen by a tenth. A facility that lists lots lends on no other, and pays its sponsor nothing
+/// has one, pays this facility in its token. The limit is the advance rate of its cost, and its book value once that
+/// has fallen by a tenth. A facility that lists lots lends on no other, and pays its sponsor nothing
 /// until all of them are pledged. The terms can require a lot's bond. The initial reserve is not drawn.
 /// Lettings. A pledged lot is let only for rent in the facility's token, not in enforcement, and within the rules for
 /// lettings. Only a listed lease binds the classes: whoever buys a lot in enforcement can end any other.
@@ -284,6 +284,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
 
     /// @notice Shows that the lessee of a pledged lot defaulted and that the lot was not let again. If it is still not
     /// let 60 days later, the lot may be put up for sale, for no less than it is worth. Anyone may call.
+    /// @dev A facility with terms refuses.
     /// @param leaseId the lease in default
     function declareVacant(LotId lotId, LeaseId leaseId) external nonReentrant {
         Sales.declareVacant(_book, lotId, leaseId);

@@ -361,6 +361,8 @@ interface IFacility {
     error Facility_NotBought(LotId lotId, LeaseId leaseId);
     error Facility_LeaseUnsettled(LotId lotId, LeaseId leaseId, uint256 untilAt);
     error Facility_LotBought(LotId lotId, address purchaser);
+    /// A facility with terms sells no lot for being vacant.
+    error Facility_NoVacancies();
     error Facility_NotVacant(LotId lotId, LeaseId leaseId);
     error Facility_VacancyShown(LotId lotId, LeaseId leaseId);
     error Facility_ClassesCovered(uint256 owedAssets, uint256 cashAssets);

@@ -26,6 +26,8 @@ library Sales {
 
     /// @notice See `Facility.declareVacant`.
     function declareVacant(Book storage book, LotId lotId, LeaseId leaseId) external {
+        // A price that prepays the senior classes frees rent for the residual class, at the cost of the lot's operator.
+        require(!book.paysSurplus, IFacility.Facility_NoVacancies());
         require(book.lots[lotId].isPledged, IFacility.Facility_NotPledged(lotId));
         (ILeases.Terms memory terms, ILeases.Status memory status) = book.leases.lease(leaseId);
         LeaseId liveId = book.leases.leaseOf(lotId);

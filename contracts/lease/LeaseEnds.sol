@@ -172,8 +172,8 @@ library LeaseEnds {
         // The call always gets this much gas, because with less it would fail. A payee that uses it all up and does not
         // hand the lot over cannot block the end of the purchase.
         require(gasleft() > 2 * HAND_OVER_GAS_UNITS, ILeases.Lease_NoAnswer(payee));
-        // The caller then checks in the registry whether the lot was handed over. A payee may be unable to, as with a
-        // frozen lot. But nobody may make it fail by asking from within one of its own transfers.
+        // The caller then checks in the registry whether the lot was handed over. A payee that is no facility may
+        // refuse. But nobody may make it fail by asking from within one of its own transfers.
         // solhint-disable-next-line no-empty-blocks
         try ILienholder(payee).completePurchase{gas: HAND_OVER_GAS_UNITS}(terms.lotId) {} catch (bytes memory reason) {
             bool isLocked = bytes4(reason) == ReentrancyGuardTransient.ReentrancyGuardReentrantCall.selector;

@@ -69,10 +69,10 @@ export function bookMoney(
     voidAuctions(facility);
 }
 
-/** Notes that a lot is vacant: its lessee defaulted, and nobody has let it since. */
+/** Notes that a lot is vacant: its lessee defaulted, and nobody has let it since. A facility with terms refuses. */
 export function declareVacant(facility: Facility, nowAt: bigint, lotId: string): boolean {
   const lot = facility.lots.get(lotId);
-  if (lot === undefined) return false;
+  if (lot === undefined || facility.terms.paysSurplus === true) return false;
   lot.vacantAt = nowAt;
   return true;
 }
