@@ -97,6 +97,8 @@ export function openDuties({ address, market }: Daemon, { note, alert }: Telling
         }),
         ...own
           .filter(({ allocation, fromAt }) => allocation.deviceIndexes === undefined && fromAt <= nowAt + HOUR_SEC)
+          // The market names devices only for hours that have not begun.
+          .filter(({ untilAt }) => nowAt + HOUR_SEC < untilAt)
           .map((booking) => naming(booking, nowAt)),
       ];
       for (const [what, atMs] of triedMs) if (performance.now() - atMs > RETRY_MS) triedMs.delete(what);

@@ -40,6 +40,8 @@ export interface Hosts {
   tend(host: Host, opening: Opening | undefined): void;
   /** The same while the chain is not read yet: it only keeps an open host open. */
   renew(host: Host): void;
+  /** The order in which to tend hosts: the longest without a call first, so that hosts that hang starve no other. */
+  inTurn(hosts: readonly Host[]): Host[];
   /** The login of a host that has been opened for this tenancy. */
   loginOf(host: Host, tenancy: string): Login | undefined;
   /** Whether `open` has ever succeeded for this tenancy, which the host still has. */
@@ -86,6 +88,7 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
   // A host may have had a buyer since an old record called it wiped.
   const states = new Map([...readHostStates(folder)].filter(([, { phase }]) => phase !== "wiped"));
   const calls = new Map<string, Promise<void>>();
+  const calledMs = new Map<string, number>();
   const retries = new Map<string, { readonly waitMs: number; readonly atMs: number }>();
   const opened = new Map<string, { readonly opening: Opening; readonly atMs: number }>();
 
@@ -178,7 +181,9 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
         failed(host, messageOf(error));
       },
     );
-    if (call !== undefined) calls.set(name, call);
+    if (call === undefined) return;
+    calls.set(name, call);
+    calledMs.set(name, performance.now());
   };
 
   return {
@@ -187,6 +192,7 @@ export function openHosts(folder: string, hook: Hook, { note, alert }: Telling, 
       const opening = states.get(host.name)?.opening;
       if (opening !== undefined) tend(host, opening);
     },
+    inTurn: (hosts) => hosts.toSorted((a, b) => (calledMs.get(a.name) ?? 0) - (calledMs.get(b.name) ?? 0)),
     loginOf({ name, isClosed }, tenancy) {
       const state = states.get(name);
       if (isClosed === true || state?.phase !== "open" || state.tenancy !== tenancy) return undefined;

@@ -86,6 +86,9 @@ export function startProvider(options: ProviderOptions): HostProvider {
   let tenants = new Map<Host, Tenant | undefined>();
   let [lagSec, measuredMs, isStopped] = [0, -Infinity, false];
   let readAt = Date.now();
+  // A node that is behind the last run's would miss its newest buyers, and have them wiped.
+  const seenFile = join(data, "seen-at");
+  const seenAt = existsSync(seenFile) ? Number(readFileSync(seenFile, "utf8")) : 0;
   let read: ReturnType<typeof followBook> | undefined;
   let connection: Connection | undefined;
   let duties: Duties | undefined;
@@ -96,6 +99,15 @@ export function startProvider(options: ProviderOptions): HostProvider {
     if (said.size >= MAX_SAID_COUNT) said.clear();
     said.add(text);
     telling.alert(text);
+  };
+
+  /** A block's time that is far ahead must not keep the next run waiting. */
+  const noteSeen = (nowAt: bigint) => {
+    try {
+      replaceFileSync(seenFile, String(Math.min(Number(nowAt), Math.floor(Date.now() / 1000))));
+    } catch (error) {
+      alertOnce(`${seenFile} was not written: ${messageOf(error)}`);
+    }
   };
 
   const passesOf = (): Pass[] => {
@@ -119,7 +131,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
     if (isStopped) return;
     if (tenants.size === 0) {
       // The chain is not read yet, so the bastion's files stay as they are.
-      for (const host of options.hosts) hosts.renew(host);
+      for (const host of hosts.inTurn(options.hosts)) hosts.renew(host);
       return;
     }
     try {
@@ -127,7 +139,8 @@ export function startProvider(options: ProviderOptions): HostProvider {
     } catch (error) {
       alertOnce(`the bastion's files were not written: ${messageOf(error)}`);
     }
-    for (const [host, tenant] of tenants) {
+    for (const host of hosts.inTurn(options.hosts)) {
+      const tenant = tenants.get(host);
       const opening = tenant && {
         tenancy: tenant.tenancy,
         accessKey: tenant.accessKey,
@@ -191,7 +204,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
       read ??= followBook(chain, deployment, options.confirmationCount, lots);
       duties ??= daemon && openDuties(daemon, { note: telling.note, alert: alertOnce });
       const market = await read();
-      if (market === undefined) return;
+      if (market === undefined || market.nowAt < seenAt) return;
       readAt = Date.now();
       const { nowAt } = market;
       const ageSec = Math.floor(Date.now() / 1000) - Number(nowAt);
@@ -209,6 +222,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
       await forEachYielding(options.hosts, (host) =>
         next.set(host, tenantOf(host, bookings, nowAt, early.has(host.lot))),
       );
+      if ([...next].some(([host, tenant]) => tenant?.untilAt !== tenants.get(host)?.untilAt)) noteSeen(nowAt);
       tenants = next;
       reconcile();
       const shutOut = new Map<Booking, Cause>();

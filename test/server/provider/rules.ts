@@ -268,6 +268,31 @@ describe("the rules of the hand-over", () => {
     });
   });
 
+  it("spends no turn on naming devices for a last hour that has begun", async () => {
+    const named: bigint[] = [];
+    const assign = (id: bigint) => {
+      named.push(id);
+      return Promise.reject(new Error("not mined"));
+    };
+    const duties = openDuties({ address: "daemon", market: { assign } as unknown as Daemon["market"] }, SILENT);
+    const series = seriesWith({ hours: [0n, 1n] }, { hours: [0n, 2n] });
+    for (const allocation of series.allocations.values()) delete allocation.deviceIndexes;
+    duties.tend(bookingsIn(series, 0n), new Map(), 0n);
+    await duties.settled();
+    expect(named).to.deep.equal([2n]);
+  });
+
+  it("calls first the hosts that found no free slot", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "rackbond-turns-"));
+    const fail = () => Promise.reject(new Error("no answer"));
+    const hosts = openHosts(folder, { open: fail, close: fail, wipe: fail }, SILENT, () => undefined);
+    const all = Array.from({ length: 130 }, (_, at) => ({ ...HOST, name: `gpu-${at}` }));
+    for (const host of hosts.inTurn(all)) hosts.tend(host, undefined);
+    await hosts.settled();
+    rmSync(folder, { recursive: true });
+    expect(hosts.inTurn(all).slice(0, 3)).to.deep.equal([all[128], all[129], all[0]]);
+  });
+
   describe("a buyer who cannot log in", () => {
     const placed = (own: Partial<Allocation> = {}, ...others: Partial<Allocation>[]) => {
       const series = seriesWith(...[own, ...others].map((one) => ({ ...one, hours: [0n, 9n] as [bigint, bigint] })));
