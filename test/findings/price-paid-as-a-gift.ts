@@ -16,9 +16,10 @@ async function sold(isGift: boolean) {
     ...names,
     terms: terms.kind === 0 ? { ...terms, principalKind: BALLOON, balloonAssets: 0n, termMonthCount: MONTHS } : terms,
   }));
-  const facility = (w.facility = await w.subscribed(
-    await w.createdWith({}, { classes, raiseUntilAt: at("2027-01-10") }),
-  ));
+  const settings = { ...w.dealSettings, classes, raiseUntilAt: at("2027-01-10") };
+  const address = await w.facilities.create.staticCall(settings);
+  await w.facilities.create(settings);
+  const facility = (w.facility = await w.subscribed(await w.ethers.getContractAt("Facility", address)));
   await facility.startFunding();
   for (const [lotId, cost] of [
     [BIG, 1_240_000n * USD],
