@@ -4,7 +4,7 @@ import { SPREAD_BPS } from "../server/deploy/parameters.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import type { Scenario } from "./scenario.ts";
 import { conductOf, monthAt } from "./scenario.ts";
-import { assetsOf, centsOf } from "../server/model/dealFigures.ts";
+import { assetsOf } from "../server/model/dealFigures.ts";
 import { fund, openLease, type Scene, type Stage } from "./stage.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
 import type { Rates } from "./rates.ts";
@@ -133,13 +133,11 @@ export function tenantsOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
         if (purchase === undefined || !isLast || one.isDefaulted || one.unpaid.size > 0) continue;
         const { lot } = deal.leases[one.leaseIndex]!;
         const lotName = deal.lots[lot]!.name;
-        // Only a listed lease's option holds at its own price.
+        // Only a listed lease's option can be used.
         const facility = as(parties.keeper).facility(payee);
         const leastAssets = await facility.releaseAssets(lot + 1, addresses.asset);
         if (assetsOf(purchase) < leastAssets) {
-          story.push(
-            `${nameOf(one.leaseIndex)} cannot buy ${lotName} for $${purchase}: its release price is $${centsOf(leastAssets)}`,
-          );
+          story.push(`${nameOf(one.leaseIndex)} cannot buy ${lotName} for $${purchase}: its lease is not listed`);
           continue;
         }
         await chain.send(() => as(parties.lessees[one.leaseIndex]!).leases.purchase(one.leaseId));

@@ -49,8 +49,8 @@ import {Step, StepList} from "./Waterfall.sol";
 /// until all of them are pledged. The terms can require a lot's bond. The initial reserve is not drawn.
 /// Lettings. A pledged lot is let only for rent in the facility's token, not in enforcement, and within the rules for
 /// lettings. Only a listed lease binds the classes: whoever buys a lot in enforcement can end any other.
-/// Prices. A lessee pays at least its lot's release price, unless its option is listed. A price falls with time only in
-/// enforcement, and only while anyone can pay it. With terms, the lot's operator has a recourse for the price.
+/// Prices. A lessee buys by a listed option, or without terms for at least the release price. An auction's price falls
+/// only in enforcement, and only while anyone can pay it. With terms, the lot's operator has a recourse for that price.
 /// Undrawn escrow. When performing starts, undrawn escrow fills the reserve. The rest goes back to the classes in
 /// proportion to their principal, so the ratio of senior to residual money stays as agreed.
 /// Interest. Each senior class accrues interest by the second from the start of funding, on its outstanding principal
@@ -613,6 +613,7 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     }
 
     /// @inheritdoc ILienholder
+    /// @dev With terms only a listed option can be used: for every other lot this is the largest number.
     function releaseAssets(LotId lotId, address asset_) external view returns (uint256) {
         return Sales.releaseAssets(_book, lotId, asset_);
     }

@@ -136,6 +136,8 @@ library Sales {
             uint256 optionAssets = book.leases.standing(leaseId).purchaseAssets;
             if (optionAssets != 0) return optionAssets;
         }
+        // The price would end with the residual class, which was promised no option that is not listed.
+        if (book.paysSurplus) return type(uint256).max;
         return _releaseAssets(book, lotId, book.bookAssets(lotId));
     }
 

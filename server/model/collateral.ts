@@ -126,8 +126,10 @@ export function releasePrice(facility: Facility, nowAt: bigint, lotId: string, a
   );
 }
 
-/** The least that the lessee of a lot must pay for it. Only a listed option holds at its own price. */
+/** The least that the lessee of a lot must pay for it. A listed option holds at its own price; with terms no other holds. */
 export function leastPurchase(facility: Facility, nowAt: bigint, lotId: string, around: Surroundings = {}): bigint {
   if (!facility.lots.has(lotId)) return 0n;
-  return around.listedOptions?.get(lotId) ?? releasePrice(facility, nowAt, lotId, around);
+  const listedAssets = around.listedOptions?.get(lotId);
+  if (listedAssets !== undefined) return listedAssets;
+  return facility.terms.paysSurplus === true ? 2n ** 256n - 1n : releasePrice(facility, nowAt, lotId, around);
 }

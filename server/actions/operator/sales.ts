@@ -1,3 +1,5 @@
+import { MaxUint256 } from "ethers";
+
 import { minus } from "../../model/waterfall.ts";
 import { isOlder } from "../../older/marks.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
@@ -112,7 +114,8 @@ export const purchaseLeasedLot = defineAction({
   group: "lease",
   name: "purchase",
   title: WORDS.purchase,
-  about: "buy the lot at the price of the lease's option, as the lessee; a pledged lot not below its release price",
+  about:
+    "buy the lot at the price of the lease's option, as the lessee; a pledged lot only if its facility allows that",
   fields: { lease: wholeField(LEASE, "id of the lease", "id") },
   async plan(context, { lease: leaseId }) {
     const { leases, registry, facilities, facility } = context.contracts;
@@ -125,6 +128,10 @@ export const purchaseLeasedLot = defineAction({
     demand(priceAssets > 0n && lessee.toLowerCase() === context.account.toLowerCase(), "Lease_NoPurchase", {
       en: `Lease ${leaseId} gives this account no option to buy its lot.`,
       ja: `リース ${leaseId} には、このアカウントがロットを購入できる権利がありません。`,
+    });
+    demand(releaseAssets !== MaxUint256, "Lease_BelowRelease", {
+      en: `The facility that holds lot ${lotId} accepts only an option that it has listed. Ask the operator to sell you the lot after its release.`,
+      ja: `ロット ${lotId} を担保に持つファシリティは、事前に指定した購入権しか認めません。担保の解除後に売却するようオペレーターに依頼してください。`,
     });
     const [price, least] = [priceAssets, releaseAssets ?? 0n].map(formatterOf(unit).amount);
     demand(priceAssets >= (releaseAssets ?? 0n), "Lease_BelowRelease", {

@@ -259,7 +259,8 @@ export const ReleasePricesSchema = Type.Object(
         "what fees and senior classes will be owed, less the reserve and the prices that are not paid out yet",
     }),
     lots: Type.Array(Type.Object({ lotId: U64, priceAssets: orNull(Amount) }, strict), {
-      description: "the least that a lessee must pay for each pledged lot",
+      description:
+        "the least that a lessee must pay for each pledged lot; null if it cannot buy, or the price is unknown",
     }),
   },
   strict,

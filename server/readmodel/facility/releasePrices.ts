@@ -1,3 +1,5 @@
+import { MaxUint256 } from "ethers";
+
 import type { BlockRow } from "../../chain/events.ts";
 import type { ReleasePrices } from "../../protocol/api/facilities.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
@@ -20,7 +22,11 @@ export async function releasePricesAt(
   });
   if (found === undefined) return undefined;
   const facility = contractsAfter(found.head).facility(address);
-  const textOf = (answer: Promise<bigint>) => answerOr(answer.then(String), null);
+  const textOf = (answer: Promise<bigint>) =>
+    answerOr(
+      answer.then((assets) => (assets === MaxUint256 ? null : String(assets))),
+      null,
+    );
   const [netDebtAssets, lots] = await Promise.all([
     textOf(facility.netDebtAssets()),
     Promise.all(

@@ -145,7 +145,7 @@ describe("Facility: listed lots and leases", () => {
     });
   });
 
-  it("a listed option holds at its own price, and a later lease's does not", async () => {
+  it("a listed option holds at its own price, and a later lease's at none", async () => {
     await w.perform();
     expect(await w.facility.releaseAssets(LOT_1, w.asset)).to.equal(OPTION);
     await w.networkHelpers.time.increase(DAY);
@@ -155,8 +155,14 @@ describe("Facility: listed lots and leases", () => {
     await start.restore();
     await w.leases.connect(w.bob).terminate(w.leaseId);
     await settle(w, w.leaseId, 0n);
-    await openLease(w, w.bob, { exit: { ...NO_CLAUSES.exit, purchaseAssets: OPTION } });
-    expect(await w.facility.releaseAssets(LOT_1, w.asset)).to.equal(750_000n * USD);
+    // Whatever the price, a lessee that holds the residual class would get it back.
+    const laterId = await openLease(w, w.bob, { exit: { ...NO_CLAUSES.exit, purchaseAssets: 900_000n * USD } });
+    await w.asset.mint(w.bob, 900_000n * USD);
+    await w.networkHelpers.time.increase(2 * DAY);
+    await expect(w.leases.connect(w.bob).purchase(laterId)).to.be.revertedWithCustomError(
+      w.leases,
+      "Lease_PriceTooLow",
+    );
   });
 
   describe("a sale in enforcement", () => {
