@@ -198,7 +198,8 @@ describe("Facility: listed lots and leases", () => {
 
   it("a refinancing must list the listed lease again", async () => {
     await w.perform();
-    await w.deposit(100_000n * USD);
+    await w.asset.mint(w.facility, 100_000n * USD);
+    await w.facility.sync();
     await w.runDate(w.facility);
     await w.networkHelpers.time.increaseTo(at("2027-02-15"));
     const value = { valueAssets: 0n, hardwareAssets: 0n, computedAt: at("2027-02-15"), maxAgeSec: DAY };
