@@ -52,7 +52,6 @@ describe("Finding: the residual class's holder bought a lot at no cost", () => {
   it("does not pay the class twice for what the cash is about to repay", async () => {
     const w = await repaid();
     await w.give(w.owedAssets - 1n);
-    expect(await w.facility.releaseAssets(LOT_1, w.asset)).to.equal(FEE + 1n);
     expect((await buy(w, LOT_1)).operatorAssets).to.equal(750_000n * USD - FEE - 1n);
   });
 

@@ -234,7 +234,7 @@ describe("what a facility lists", function () {
       await advanceTo(world.provider, START_AT + 10 * DAY_SEC);
       await send(facility.declareInterestDefault(0));
       for (const lotId of [1, 2]) await send(facility.startAuction(lotId));
-      await give(equity, equity.address, world.costAssets);
+      await give(equity, equity.address, world.costAssets + (await facility.auctionPriceAssets(1)));
     });
     beforeEach(async () => {
       snapshot = await world.provider.send("evm_snapshot", []);

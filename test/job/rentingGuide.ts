@@ -110,7 +110,7 @@ describe("the guide to renting GPU hosts", function () {
     }
     this.test!.title += ` (${tookSec.toFixed(1)} s)`;
     expect(tookSec).to.be.below(LIMIT_SEC);
-    expect(outs[2]).to.match(new RegExp(`^hello from ${s.ground.prefix}[0-9a-f]{16}\n$`));
+    expect(outs[2]).to.match(new RegExp(`^hello from ${s.ground.prefix}[0-9a-f]{${32 - s.ground.prefix.length}}\n$`));
     expect(outs[4]).to.equal("train.py\n");
     expect(outs[5]).to.contain(`proven GPU time: 8 h`);
     expect(readFileSync(join(s.folder, "fetched.py"), "utf8")).to.equal("print(1)\n");

@@ -107,7 +107,9 @@ describe("npm run simulate", function () {
         schedule: ["1", "1"],
         target: "6000000",
       };
-      const leases = SMALL_DEAL.leases.map((lease) => ({ ...lease, months: 6, purchase: "9000000" }));
+      // Only the first lease is listed, so its option must repay the residual class.
+      const [listed, metered] = SMALL_DEAL.leases.map((lease) => ({ ...lease, months: 6 }));
+      const leases = [{ ...listed, purchase: "18000000" }, metered];
       const deal = {
         ...SMALL_DEAL,
         paymentDates,

@@ -81,12 +81,7 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
 }
 
 async function purchasesOf(context: VerbContext, { series, model, ...request }: Request): Promise<Purchase[]> {
-  if (series !== undefined && model === undefined) {
-    const conditions = Object.entries(request).filter(([name, value]) => name in CONDITIONS && value !== undefined);
-    if (conditions.length > 0)
-      throw new Failure("Config_NoSource", "conditions such as --countries choose a series; give them with --model");
-    return [await rentedOf(context, { ...request, series })];
-  }
+  if (series !== undefined && model === undefined) return [await rentedOf(context, { ...request, series })];
   const { gpus } = request;
   if (series !== undefined || model === undefined || gpus === undefined)
     throw new Failure("Config_NoSource", "say what to rent with either --series, or --model and --gpus");

@@ -308,8 +308,6 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
 
   it("rent pays nothing to a seller whose bastion has another host key, or is an attack", async () => {
     const before = await s.coin.balanceOf(s.alice);
-    const choosy = await s.compute(s.alice, `rent --series ${seriesId} --hours 1 --price 3 --countries JP`);
-    expect(choosy.said).to.contain("give them with --model");
     const refusal = async () => (await s.compute(s.alice, `rent --series ${seriesId} --hours 1 --price 3`)).said;
     await setBastion(`${s.ground.key("stranger").file}.pub`);
     expect(await refusal()).to.contain("its host key is not the pinned one. Nothing was paid");

@@ -76,14 +76,13 @@ describe("the next payment date in the API", function () {
     expect((await waitAt(0)).paymentIndex).to.equal(1);
   });
 
-  it("has release prices beside it, which together repay the net debt", async () => {
+  it("has the net debt beside it, and no release price for a lot without a listed option", async () => {
     await stage.head();
     const answer = await app.inject(`/v1/facilities/${facility}/release-prices`);
     const { netDebtAssets, lots } = answer.json<ReleasePrices>();
     expect(netDebtAssets).to.equal(String(await stage.contracts.facility(facility).netDebtAssets()));
     expect(lots.map(({ lotId }) => lotId)).to.deep.equal(["1", "2"]);
-    const total = lots.reduce((sum, { priceAssets }) => sum + BigInt(priceAssets!), 0n);
-    expect(total).to.be.at.least(BigInt(netDebtAssets!)).and.above(0n);
+    expect(lots.map(({ priceAssets }) => priceAssets)).to.deep.equal([null, null]);
   });
 
   it("is unknown of what is no facility", async () => {
