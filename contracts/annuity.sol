@@ -8,9 +8,14 @@ import {BPS, RAY, WAD, mulDivDown, mulDivUp} from "./units.sol";
 // Interest and level payments. Rates have 27 decimals, so that the rounding error of a twelfth of a yearly rate is far
 // below a cent.
 
+// A basis point in the seven decimals of a yearly rate that published indices need.
+uint256 constant BPS_E7 = 1000;
+
 enum DayCount {
     Thirty360, // every month has 30 days (30/360 bond basis)
-    Actual360 // the time that has passed, to the second, over a year of 360 days
+    Actual360, // the time that has passed, to the second, over a year of 360 days
+    Actual365, // the same over a year of 365 days
+    BondBasis // the 30/360 days between the two dates of a period, for dates that are not monthly
 }
 
 /// A level payment needs at least one period.
@@ -70,14 +75,12 @@ function interestAssets(
     uint256 fromAt,
     uint256 toAt
 ) pure returns (uint256) {
-    return
-        dayCount == DayCount.Thirty360
-            ? mulDivDown(principalAssets, couponBps * days30360(fromAt, toAt), BPS * 360)
-            : mulDivDown(principalAssets, couponBps * (toAt - fromAt), BPS * 360 * DAY_SEC);
+    if (toAt == fromAt) return 0;
+    if (dayCount == DayCount.Thirty360) dayCount = DayCount.BondBasis;
+    return periodInterestAssets(principalAssets, couponBps, dayCount, fromAt, toAt, toAt);
 }
 
-/// @dev Simple interest in the period from one payment date to the next. By 30/360 this period has 30 days, whatever
-/// its length. They accrue by the second, so that nobody gains by buying just before midnight.
+/// @dev `earnedAssets` for a coupon in basis points.
 function periodInterestAssets(
     uint256 principalAssets,
     uint256 couponBps,
@@ -86,8 +89,25 @@ function periodInterestAssets(
     uint256 nextAt,
     uint256 toAt
 ) pure returns (uint256) {
-    if (dayCount == DayCount.Actual360) return interestAssets(principalAssets, couponBps, dayCount, fromAt, toAt);
-    return spreadInterestAssets(principalAssets, couponBps * 30, toAt - fromAt, nextAt - fromAt);
+    return earnedAssets(principalAssets, couponBps * BPS_E7, dayCount, fromAt, nextAt, toAt);
+}
+
+/// @dev Simple interest until `toAt` in the period from one payment date to the next, rounded down. By `Thirty360` this
+/// period has 30 days, whatever its length. Days accrue by the second, so that nobody gains by buying before midnight.
+function earnedAssets(
+    uint256 principalAssets,
+    uint256 couponE7,
+    DayCount dayCount,
+    uint256 fromAt,
+    uint256 nextAt,
+    uint256 toAt
+) pure returns (uint256) {
+    uint256 yearSec = (dayCount == DayCount.Actual365 ? 365 : 360) * DAY_SEC;
+    if (dayCount == DayCount.Thirty360 || dayCount == DayCount.BondBasis) {
+        couponE7 *= dayCount == DayCount.Thirty360 ? 30 : days30360(fromAt, nextAt);
+        yearSec = 360 * (nextAt - fromAt);
+    }
+    return mulDivDown(principalAssets, couponE7 * (toAt - fromAt), BPS * BPS_E7 * yearSec);
 }
 
 /// @dev Interest by 30/360, `elapsedSec` after the start of a period of `periodSec`. The period's 30/360 days accrue

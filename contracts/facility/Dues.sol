@@ -2,7 +2,7 @@
 pragma solidity 0.8.37;
 
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
-import {mulDivUp} from "../units.sol";
+import {BPS, mulDivUp} from "../units.sol";
 import {Book, Books, Class, Fee} from "./FacilityBook.sol";
 import {ClassTerms, PrincipalKind, State} from "./IFacility.sol";
 import {Step, StepKind, StepList, Waterfall} from "./Waterfall.sol";
@@ -128,9 +128,14 @@ library Dues {
         }
     }
 
-    /// @dev The reserve's target, or the outstanding principal of the senior classes if that is less.
+    /// @dev The reserve's target, or the outstanding principal of the senior classes if that is less. A reserve that
+    /// shrinks needs only its part of that principal, or its floor.
     function _reserveAssets(Book storage book, Payday memory date) private view returns (uint256) {
-        return _isAllDue(book, date) ? 0 : Math.min(book.reserveTargetAssets, seniorAssets(book));
+        if (_isAllDue(book, date)) return 0;
+        uint256 debtAssets = seniorAssets(book);
+        uint256 assets = Math.min(book.reserveTargetAssets, debtAssets);
+        if (book.reserveBps == 0) return assets;
+        return Math.min(assets, Math.max(book.reserveFloorAssets, mulDivUp(debtAssets, book.reserveBps, BPS)));
     }
 
     /// @dev Whether each senior class is repaid, or has to be repaid on this date. No cash is kept back then.

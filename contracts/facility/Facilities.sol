@@ -9,8 +9,11 @@ import {isContract} from "../accounts.sol";
 import {DayCount} from "../annuity.sol";
 import {DAY_SEC, addMonths} from "../calendar.sol";
 import {ILeases} from "../lease/ILeases.sol";
+import {Currencies} from "../rates/Currencies.sol";
+import {ExchangeRate} from "../rates/exchangeRate.sol";
+import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
-import {BPS, LeaseId, LotId, WAD} from "../units.sol";
+import {BPS, LeaseId, LotId, RAY, WAD} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
 import {Facility} from "./Facility.sol";
 import {
@@ -20,7 +23,9 @@ import {
     ClassTerms,
     Covenants,
     DealTerms,
+    DebtTerms,
     FeeTerms,
+    Floating,
     IFacilities,
     IFacility,
     LettingRules,
@@ -37,8 +42,8 @@ import {Step, StepKind, StepList} from "./Waterfall.sol";
 /// @notice Both are clones, created and initialised in one transaction, so nobody else can initialise them. A facility
 /// and its tokens have the same access manager as this contract. Settings are checked here, emitted in full, and never
 /// change afterwards.
-/// Units. A lot's cost is in units of the settlement token, but the registry does not say of which token. So all
-/// facilities of a factory must use tokens with the same number of decimals.
+/// Units. A lot's cost is in dollars, so a facility's token must be listed in `currencies`. A factory that has no
+/// listed token takes every token for a dollar, and requires that all have the same decimals.
 /// Pause. While the factory is paused, no facility takes subscriptions, draws or refinancings. All their other
 /// functions still work, so that everyone can get their money out. One switch pauses all facilities, because it is
 /// meant for a fault in the code or in the evidence.
@@ -58,11 +63,16 @@ contract Facilities is IFacilities, AccessManaged {
     uint256 private constant MAX_PERIOD_SEC = 372 days; // a year, and a week for business days
     uint256 private constant MAX_SHIFT_SEC = 10 days; // of a monthly date from its day of the month
 
+    /// @notice The tokens that facilities may use. This contract creates the list.
+    Currencies public immutable currencies;
+    /// @notice The indices of floating coupons. This contract creates them too.
+    ReferenceRates public immutable referenceRates;
+
     /// @inheritdoc IFacilities
     mapping(address facility => bool) public isFacility;
     /// @inheritdoc IFacilities
     bool public isPaused;
-    /// @notice The decimals of every facility's token; 0 until there is one.
+    /// @notice The decimals of the lots' costs; 0 until there is a facility.
     uint8 public decimalCount;
     /// @notice The newest version of the code, counted from 0.
     uint32 public versionIndex;
@@ -82,6 +92,8 @@ contract Facilities is IFacilities, AccessManaged {
     event LettingRuled(address indexed facility, LettingRules rules);
     /// The table of a new facility's payment dates.
     event DatesSet(address indexed facility, uint64[] datesAt);
+    /// The floating coupons of a new facility, and how its reserve shrinks.
+    event DebtTermsSet(address indexed facility, DebtTerms terms);
     /// A new facility draws on a lot only while it has the bond that these bonds require.
     event BondsRequired(address indexed facility, address bonds);
     /// A new facility lists a lot, as it is now. `leaseId` is 0 if it lists no lease with it.
@@ -98,7 +110,7 @@ contract Facilities is IFacilities, AccessManaged {
     /// The successor has another version of the code. The facility's sponsor has to name it first.
     error Facilities_NotSuccessor(address facility, address successor);
     error Facilities_BadAsset(address asset, uint256 decimalCount);
-    /// The token has other decimals than the lots' costs. Use another token, or a registry and a factory of its own.
+    /// The token has other decimals than the lots' costs. List both in `currencies`.
     error Facilities_OtherUnit(address asset, uint256 assetDecimalCount, uint256 costDecimalCount);
     error Facilities_BadCounts(uint256 classCount, uint256 feeCount);
     error Facilities_BadClass(uint256 classIndex);
@@ -111,6 +123,11 @@ contract Facilities is IFacilities, AccessManaged {
     error Facilities_BadCovenants(uint256 trapDscrBps, uint256 amortiseDscrBps, uint256 dscrPeriodCount);
     /// A covenant traps cash, but the performing list has no Trap step.
     error Facilities_NoTrap();
+    /// Each senior class needs an entry. An index needs a published rate, a cap that is neither 0 nor below its floor
+    /// nor above 100 % with the coupon, and a class that is not LevelPay.
+    error Facilities_BadFloating(uint256 classIndex);
+    /// The part is above 100 %, or the floor is above the reserve's target or has no part.
+    error Facilities_BadShrinking(uint256 reserveBps, uint256 floorAssets);
     error Facilities_BadRatchet(uint256 rowIndex);
     error Facilities_BadAuction(uint256 startBps, uint256 floorBps, uint256 durationSec);
     /// There are too many listings, the lots do not rise, or the lease is not an open take-or-pay lease of the lot in
@@ -125,6 +142,8 @@ contract Facilities is IFacilities, AccessManaged {
         address facilityImplementation_,
         address classTokenImplementation_
     ) AccessManaged(authority_) {
+        currencies = new Currencies(authority_);
+        referenceRates = new ReferenceRates(authority_);
         facilityImplementation = facilityImplementation_;
         classTokenImplementation = classTokenImplementation_;
     }
@@ -153,20 +172,19 @@ contract Facilities is IFacilities, AccessManaged {
         Settings calldata settings,
         DealTerms calldata terms
     ) external restricted returns (address facility) {
-        facility = _create(settings);
-        AuctionTerms calldata auction = settings.auction;
-        require(
-            auction.durationSec >= DAY_SEC,
-            Facilities_BadAuction(auction.startBps, auction.floorBps, auction.durationSec)
-        );
-        emit LettingRuled(facility, terms.letting);
-        if (address(terms.bonds) != address(0)) emit BondsRequired(facility, address(terms.bonds));
-        if (terms.datesAt.length != 0) {
-            _checkDates(settings, terms.datesAt);
-            emit DatesSet(facility, terms.datesAt);
-        }
-        for (uint256 i = 0; i < terms.listings.length; ++i) _list(facility, settings, terms.listings, i);
-        Facility(facility).setTerms(terms);
+        return _createWithTerms(settings, terms);
+    }
+
+    /// @notice Like `createWithTerms`, with floating coupons or a reserve that shrinks with the debt.
+    function createWithDebtTerms(
+        Settings calldata settings,
+        DealTerms calldata terms,
+        DebtTerms calldata debtTerms
+    ) external restricted returns (address facility) {
+        facility = _createWithTerms(settings, terms);
+        _checkDebt(settings, debtTerms);
+        emit DebtTermsSet(facility, debtTerms);
+        Facility(facility).setDebtTerms(debtTerms, referenceRates);
     }
 
     /// @notice Stops subscriptions, draws and refinancings of all facilities.
@@ -210,9 +228,26 @@ contract Facilities is IFacilities, AccessManaged {
 
     // Internal
 
+    function _createWithTerms(Settings calldata settings, DealTerms calldata terms) private returns (address facility) {
+        facility = _create(settings);
+        AuctionTerms calldata auction = settings.auction;
+        require(
+            auction.durationSec >= DAY_SEC,
+            Facilities_BadAuction(auction.startBps, auction.floorBps, auction.durationSec)
+        );
+        emit LettingRuled(facility, terms.letting);
+        if (address(terms.bonds) != address(0)) emit BondsRequired(facility, address(terms.bonds));
+        if (terms.datesAt.length != 0) {
+            _checkDates(settings, terms.datesAt);
+            emit DatesSet(facility, terms.datesAt);
+        }
+        for (uint256 i = 0; i < terms.listings.length; ++i) _list(facility, settings, terms.listings, i);
+        Facility(facility).setTerms(terms);
+    }
+
     function _create(Settings calldata settings) private returns (address facility) {
+        bool isConverting = _takeUnit(settings.asset);
         _check(settings);
-        decimalCount = IERC20Metadata(settings.asset).decimals();
         facility = Clones.clone(facilityImplementation);
         isFacility[facility] = true;
         versionOf[facility] = versionIndex;
@@ -225,6 +260,42 @@ contract Facilities is IFacilities, AccessManaged {
         }
         emit FacilityCreated(facility, tokens, settings);
         Facility(facility).initialize(settings, tokens, authority());
+        if (isConverting) Facility(facility).setCurrencies(currencies);
+    }
+
+    /// @dev Returns whether a token has other units than the lots' costs. Reverts if its unit is not known.
+    function _takeUnit(address asset) private returns (bool isConverting) {
+        uint8 decimals = IERC20Metadata(asset).decimals();
+        require(decimals >= 6 && decimals <= 18, Facilities_BadAsset(asset, decimals));
+        uint8 costDecimalCount = currencies.costDecimalCount();
+        if (costDecimalCount != 0) {
+            ExchangeRate memory rate = currencies.rateOf(asset);
+            (isConverting, decimals) = (rate.isForeign || rate.rateRay != RAY, costDecimalCount);
+        }
+        require(decimalCount == 0 || decimals == decimalCount, Facilities_OtherUnit(asset, decimals, decimalCount));
+        decimalCount = decimals;
+    }
+
+    function _checkDebt(Settings calldata settings, DebtTerms calldata terms) private view {
+        uint256 mostAssets = terms.reserveBps == 0 ? 0 : settings.reserveTargetAssets;
+        require(
+            terms.reserveBps <= BPS && terms.reserveFloorAssets <= mostAssets,
+            Facilities_BadShrinking(terms.reserveBps, terms.reserveFloorAssets)
+        );
+        uint256 count = terms.floating.length;
+        require(count == 0 || count + 1 == settings.classes.length, Facilities_BadFloating(count));
+        for (uint256 i = 0; i < count; ++i) {
+            Floating calldata floating = terms.floating[i];
+            (uint256 floorBps, uint256 capBps) = (floating.floorBps, floating.capBps);
+            if (floating.indexId == 0 && floorBps + capBps == 0) continue;
+            ClassTerms calldata class = settings.classes[i].terms;
+            (, uint256 publishedAt) = referenceRates.rateBefore(floating.indexId, uint48(block.timestamp));
+            bool isCapped = capBps != 0 && floorBps <= capBps && capBps + class.couponBps <= BPS;
+            require(
+                publishedAt != 0 && isCapped && class.principalKind != PrincipalKind.LevelPay,
+                Facilities_BadFloating(i)
+            );
+        }
     }
 
     /// @dev Checks a listing and publishes it.
@@ -308,11 +379,6 @@ contract Facilities is IFacilities, AccessManaged {
         );
         require(settings.advanceBps <= BPS, Facilities_BadAdvance(settings.advanceBps));
         uint256 decimals = IERC20Metadata(settings.asset).decimals();
-        require(decimals >= 6 && decimals <= 18, Facilities_BadAsset(settings.asset, decimals));
-        require(
-            decimalCount == 0 || decimals == decimalCount,
-            Facilities_OtherUnit(settings.asset, decimals, decimalCount)
-        );
         for (uint256 i = 0; i < classCount; ++i) {
             ClassTerms calldata class = settings.classes[i].terms;
             bool good = i + 1 < classCount ? _isSenior(class) : _isResidual(class);

@@ -7,6 +7,9 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {ILeases, ILienholder, Letting} from "../lease/ILeases.sol";
+import {Currencies} from "../rates/Currencies.sol";
+import {ExchangeRate} from "../rates/exchangeRate.sol";
+import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {ICreditor} from "../registry/ICreditor.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
@@ -17,6 +20,8 @@ import {Book, Books, Class, Cover, Fee} from "./FacilityBook.sol";
 import {
     Covenants as CovenantTerms,
     DealTerms,
+    DebtTerms,
+    Floating,
     IFacility,
     LettingRules,
     LotDraw,
@@ -112,6 +117,20 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     function setLetting(LettingRules calldata rules) external {
         require(msg.sender == _book.factory, Facility_Foreign(msg.sender));
         _book.letting = rules;
+    }
+
+    /// @notice Sets the debt terms that `Facilities` has checked. Only the factory may call, in the transaction that
+    /// creates the facility.
+    function setDebtTerms(DebtTerms calldata terms, ReferenceRates rates) external {
+        (terms, rates); // the library reads them from the call
+        Setup.setDebtTerms(_book, msg.data);
+    }
+
+    /// @notice Makes the facility convert the lots' costs into its token. Only the factory may call, in the transaction
+    /// that creates the facility.
+    function setCurrencies(Currencies currencies) external {
+        require(msg.sender == _book.factory, Facility_Foreign(msg.sender));
+        (_book.isConverting, _book.currencies) = (true, currencies);
     }
 
     // Raising
@@ -415,6 +434,36 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     /// row's.
     function marginBps(uint256 periodIndex) external view returns (uint256) {
         return _book.marginBps(periodIndex);
+    }
+
+    /// @notice The yearly rate of a senior class in the period that the next date pays: coupon, margin and index. Before
+    /// funding it is the rate of a period that would start now. 10,000,000 is 100 %.
+    function couponE7(uint256 classIndex) external view returns (uint256) {
+        uint256 fromAt = _book.periodStartAt == 0 ? block.timestamp : _book.periodStartAt;
+        return _book.couponE7(_book.seniorAt(classIndex), _book.paymentCount, fromAt);
+    }
+
+    /// @notice The index of each senior class, and how the reserve shrinks.
+    function debtTerms() external view returns (DebtTerms memory terms) {
+        terms = DebtTerms(new Floating[](_book.classes.length - 1), _book.reserveBps, _book.reserveFloorAssets);
+        for (uint256 i = 0; i < terms.floating.length; ++i) terms.floating[i] = _book.classes[i].floating;
+    }
+
+    /// @inheritdoc IFacility
+    function exchangeRate() external view returns (ExchangeRate memory) {
+        return _book.exchangeRate();
+    }
+
+    /// @inheritdoc IFacility
+    function rateId() external view returns (uint32) {
+        if (!_book.isConverting) return 0;
+        ExchangeRate memory rate = _book.exchangeRate();
+        return uint32(bytes4(keccak256(abi.encode(rate.rateRay, rate.baseRateBps))));
+    }
+
+    /// @inheritdoc IFacility
+    function listsSteps() external view returns (bool) {
+        return _book.listsSteps;
     }
 
     // Views: life and ledger

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {DayCount, periodInterestAssets, spreadInterestAssets} from "../annuity.sol";
-import {DAY_SEC, addMonths, days30360} from "../calendar.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
+import {BPS_E7, DayCount, earnedAssets} from "../annuity.sol";
+import {DAY_SEC, addMonths} from "../calendar.sol";
 import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
+import {Currencies} from "../rates/Currencies.sol";
+import {ExchangeRate, convertedAssets, parRate} from "../rates/exchangeRate.sol";
+import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId} from "../units.sol";
@@ -16,6 +20,7 @@ import {
     ClassTerms,
     Covenants,
     FeeTerms,
+    Floating,
     IFacility,
     LettingRules,
     RatchetStep,
@@ -28,6 +33,7 @@ import {Step} from "./Waterfall.sol";
 struct Class {
     address token;
     uint64 missedAt; // the first payment date that missed interest still due; 0: none
+    bool isFloating;
     ClassTerms terms;
     uint256 raisedAssets;
     uint256 principalAssets; // raised, less what went back undrawn
@@ -36,6 +42,7 @@ struct Class {
     uint256 levelPaymentAssets; // LevelPay: the monthly payment without the balloon, before prepayments
     uint256 balloonAssets; // LevelPay: due with the last payment, before prepayments
     uint256 interestDueAssets; // accrued up to the last payment date, unpaid
+    Floating floating;
 }
 
 /// The books of a fee.
@@ -108,6 +115,9 @@ struct Book {
     uint16 advanceBps;
     uint8 minEvidenceClass;
     uint32 paymentCount; // payment dates run so far
+    uint16 reserveBps;
+    bool isConverting; // the token has other units than the lots' costs
+    bool listsSteps; // a listed lease has steps of rent
     address sponsor;
     uint64 raiseUntilAt;
     ILeases leases;
@@ -172,6 +182,9 @@ struct Book {
     mapping(address operator => address) allowedSuccessors; // the facility to which its lots may pass
     Recourse[] recourses; // in the order of the sales
     uint256 recourseAssets; // their sum
+    uint256 reserveFloorAssets;
+    Currencies currencies; // if it is converting
+    ReferenceRates referenceRates; // if it has debt terms
 }
 
 /// @title Functions on a facility's book that the facility and its libraries share.
@@ -378,8 +391,28 @@ library Books {
         return true;
     }
 
-    /// @dev The book value of a lot; its cost if the facility has no appraisal.
+    /// @dev See `IFacility.exchangeRate`.
+    function exchangeRate(Book storage book) internal view returns (ExchangeRate memory) {
+        return book.isConverting ? book.currencies.rateOf(book.asset) : parRate();
+    }
+
+    /// @dev A sum of dollars in the facility's token, by the newest rate, however old.
+    function converted(Book storage book, uint256 assets) internal view returns (uint256) {
+        return book.isConverting ? convertedAssets(assets, exchangeRate(book).rateRay) : assets;
+    }
+
+    /// @dev The cost of a lot in the facility's token.
+    function costAssets(Book storage book, LotId lotId) internal view returns (uint256) {
+        return converted(book, book.registry.lot(lotId).costAssets);
+    }
+
+    /// @dev The book value of a lot in the facility's token.
     function bookAssets(Book storage book, LotId lotId) internal view returns (uint256) {
+        return converted(book, dollarBookAssets(book, lotId));
+    }
+
+    /// @dev The book value of a lot in the units of its cost; that cost if the facility has no appraisal.
+    function dollarBookAssets(Book storage book, LotId lotId) internal view returns (uint256) {
         if (address(book.appraisal).code.length == 0) return book.registry.lot(lotId).costAssets;
         return book.appraisal.bookAssets(lotId);
     }
@@ -390,6 +423,21 @@ library Books {
         if (periodIndex == 0 || rowCount == 0) return 0;
         Margin storage margin = book.margins[periodIndex];
         return margin.isShown ? margin.marginBps : book.ratchet[rowCount - 1].marginBps;
+    }
+
+    /// @dev The yearly rate of a class in an interest period that starts at `fromAt`: coupon, margin and index.
+    function couponE7(
+        Book storage book,
+        Class storage class,
+        uint256 periodIndex,
+        uint256 fromAt
+    ) internal view returns (uint256 rateE7) {
+        rateE7 = (class.terms.couponBps + marginBps(book, periodIndex)) * BPS_E7;
+        if (!class.isFloating) return rateE7;
+        Floating storage floating = class.floating;
+        (int32 indexE7, ) = book.referenceRates.rateBefore(floating.indexId, uint48(fromAt));
+        uint256 flooredE7 = Math.max(indexE7 < 0 ? 0 : uint32(indexE7), floating.floorBps * BPS_E7);
+        rateE7 += Math.min(flooredE7, floating.capBps * BPS_E7);
     }
 
     /// @dev Interest of a class on a principal from the start of the current period to a time. If payment dates are
@@ -423,12 +471,8 @@ library Books {
         uint256 toAt
     ) private view returns (uint256) {
         DayCount dayCount = class.terms.dayCount;
-        uint256 couponBps = class.terms.couponBps + marginBps(book, periodIndex);
-        if (periodIndex != 0 || dayCount == DayCount.Actual360) {
-            return periodInterestAssets(baseAssets, couponBps, dayCount, fromAt, nextAt, toAt);
-        }
-        uint256 dayCouponBps = couponBps * days30360(fromAt, nextAt);
-        return spreadInterestAssets(baseAssets, dayCouponBps, toAt - fromAt, nextAt - fromAt);
+        if (periodIndex == 0 && dayCount == DayCount.Thirty360) dayCount = DayCount.BondBasis;
+        return earnedAssets(baseAssets, couponE7(book, class, periodIndex, fromAt), dayCount, fromAt, nextAt, toAt);
     }
 
     /// @dev Interest of a class accrued until now and unpaid.

@@ -11,12 +11,12 @@ interface IAppraisal {
         address facility
     ) external view returns (uint256 valueAssets, uint256 hardwareAssets, uint64 computedAt, uint32 maxAgeSec);
 
-    /// @notice The value of a lot's hardware alone today, with its working share and haircut, and without. Both are
+    /// @notice A lot's hardware alone today, in dollars, with its working share and haircut, and without. Both are
     /// 0 if they cannot be known: no lot, no curve, or an index that is too old or out of range. Never reverts.
     function lotAssets(LotId lotId) external view returns (uint256 exitAssets, uint256 entryAssets);
 
     /// @notice The book value of a lot: its cost × its model's curve × the newest index, however old. Without a curve
-    /// it is the cost. No party to a deal can move it. Never reverts for a known lot.
+    /// it is the cost. It is in dollars. No party to a deal can move it. Never reverts for a known lot.
     function bookAssets(LotId lotId) external view returns (uint256);
 
     /// @notice The part of a lot's registered GPUs that reported at the seven midnights up to `dayAt`, from recorded

@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {DayCount} from "../annuity.sol";
 import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
+import {ExchangeRate} from "../rates/exchangeRate.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId} from "../units.sol";
@@ -32,7 +33,7 @@ struct ClassTerms {
     ClassKind kind;
     PrincipalKind principalKind;
     DayCount dayCount;
-    uint16 couponBps; // a year, without margin; residual: 0
+    uint16 couponBps; // a year, without margin and index; residual: 0
     uint16 termMonthCount; // payments from the first date to the last; residual: 0
     uint16 callPremiumBps; // of the outstanding principal when the facility is redeemed; residual: 0
     uint256 targetAssets; // the most that the class raises
@@ -126,6 +127,20 @@ struct DealTerms {
     Listing[] listings; // lot ids rising; none: any lot may be drawn on, and every lease is subordinate
     uint64[] datesAt; // the payment dates from `firstPaymentAt` on; monthly dates follow the last
     IBonded bonds; // a draw needs the bond that they require of its lot; zero: it needs none
+}
+
+/// The index that is added to a class's coupon. All fields are 0 for a fixed coupon.
+struct Floating {
+    bytes32 indexId; // in `ReferenceRates`
+    uint16 floorBps; // the least …
+    uint16 capBps; // … and the most that the index counts
+}
+
+/// Floating coupons, and a reserve that shrinks with the debt. They never change after a facility's creation.
+struct DebtTerms {
+    Floating[] floating; // one for each senior class, or none
+    uint16 reserveBps; // the reserve's target falls to this part of the senior principal; 0: it does not
+    uint256 reserveFloorAssets; // but not below this
 }
 
 /// The sum that a refinancing draws on a lot.
@@ -225,6 +240,10 @@ interface IFacility {
     error Facility_LeaseTooLong(LotId lotId, uint256 endAt, uint256 latestAt);
     error Facility_UnpaidTooLong(LotId lotId, uint256 unpaidSec, uint256 maxSec);
     error Facility_OverAdvance(LotId lotId, uint256 wantedAssets, uint256 limitAssets);
+    /// The exchange rate of the facility's token is too old to draw by.
+    error Facility_StaleRate(uint256 freshUntilAt, uint256 timeAt);
+    /// The lot's lease has steps of rent, and the facility has not listed it.
+    error Facility_StepsNotListed(LotId lotId, LeaseId leaseId);
     error Facility_TooManyLots(uint256 lotCount);
     error Facility_OverEscrow(uint256 askedAssets, uint256 escrowAssets);
     error Facility_CannotPerform(uint256 totalDrawnAssets, uint256 escrowAssets, uint256 firstPaymentAt);
@@ -390,6 +409,15 @@ interface IFacility {
 
     /// @notice The settlement token, in which the facility is paid and pays.
     function asset() external view returns (address);
+
+    /// @notice What a lot's cost is worth in the facility's token, however old the rate is.
+    function exchangeRate() external view returns (ExchangeRate memory);
+
+    /// @notice A number that changes with the exchange rate and its base rate; 0 if the facility converts nothing.
+    function rateId() external view returns (uint32);
+
+    /// @notice Whether a listed lease has steps of rent.
+    function listsSteps() external view returns (bool);
 
     /// @notice The account that draws money, and that may redeem the facility with a new one.
     function sponsor() external view returns (address);

@@ -138,7 +138,7 @@ library Raise {
     function requireLetting(Book storage book, Letting memory letting) public view {
         LettingRules memory rules = book.letting;
         LotId lotId = letting.lotId;
-        uint256 costAssets = book.registry.lot(lotId).costAssets;
+        uint256 costAssets = book.costAssets(lotId);
         uint256 leastAssets = mulDivUp(costAssets, rules.minRentBps, BPS);
         require(
             letting.yearRentAssets >= leastAssets,
@@ -237,6 +237,8 @@ library Raise {
         try book.leases.collectableOf(address(this), book.asset) {} catch {
             revert IFacility.Facility_Foreign(address(book.leases));
         }
+        uint256 freshUntilAt = book.exchangeRate().freshUntilAt;
+        require(block.timestamp <= freshUntilAt, IFacility.Facility_StaleRate(freshUntilAt, block.timestamp));
         uint256 drawableAssets = _drawableAssets(book);
         require(assets <= drawableAssets, IFacility.Facility_OverEscrow(assets, drawableAssets));
     }
@@ -281,6 +283,11 @@ library Raise {
         }
         address asset = book.leases.assetOf(leaseId);
         require(asset == book.asset, IFacility.Facility_RentInOther(lotId, asset));
+        // The rules for lettings see only a base rent, so the subscribers must have seen any steps.
+        require(
+            leaseId == book.lots[lotId].listedLeaseId || book.leases.stepBitsOf(leaseId) == 0,
+            IFacility.Facility_StepsNotListed(lotId, leaseId)
+        );
         LettingRules memory rules = book.letting;
         if (rules.maxUnpaidSec | rules.maxMonthCount | rules.minPurchaseBps | rules.minRentBps == 0) return;
         (ILeases.Terms memory terms, ) = book.leases.lease(leaseId);
@@ -295,7 +302,7 @@ library Raise {
             evidenceClass >= book.minEvidenceClass,
             IFacility.Facility_WeakEvidence(lotId, evidenceClass, book.minEvidenceClass)
         );
-        uint256 costAssets = book.registry.lot(lotId).costAssets;
+        uint256 costAssets = book.costAssets(lotId);
         LotBook storage lot = book.lots[lotId];
         uint256 lotDrawnAssets = lot.drawnAssets + assets;
         _requireAsListed(book, lotId);

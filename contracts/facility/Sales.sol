@@ -54,8 +54,7 @@ library Sales {
         uint256 startAssets;
         uint256 floorAssets;
         if (book.state == State.Enforcement) {
-            startAssets =
-                isAgain ? auction.floorAssets : _partAssets(book.registry.lot(lotId).costAssets, book.auction.startBps);
+            startAssets = isAgain ? auction.floorAssets : _partAssets(book.costAssets(lotId), book.auction.startBps);
             floorAssets = _partAssets(startAssets, book.auction.floorBps);
             // The lessee may never pay, so its rent must not raise the floor.
             (uint256 rentAssets, ) = _listedRent(book, lotId);

@@ -105,7 +105,7 @@ interface ILeases {
         LotId lotId;
         address lessee;
         address payee; // gets the rent: the facility that holds the lien, or the operator
-        address asset; // settlement token; one whole token is one dollar of the index
+        address asset; // settlement token; an index counts in whole tokens
         Pricing pricing;
         uint64 startAt; // midnight UTC; its day of the month is the anchor day
         uint32 periodCount; // months
@@ -122,6 +122,12 @@ interface ILeases {
         SlaStep[] sla; // availability strictly falling, credit strictly rising
         bytes32 documentHash; // the legal contract
         bytes32 salt; // tells apart two leases with equal terms
+    }
+
+    /// A change of a take-or-pay rent. It lasts until the next step; before the first, the base rent is due.
+    struct RentStep {
+        uint8 fromPeriodIndex;
+        uint16 rentBps; // of the base rent; 0 makes the months free
     }
 
     // What happens to a lease
@@ -231,6 +237,10 @@ interface ILeases {
     error Lease_BadEfficiency(EfficiencyMetric metric, uint32 targetUnits, uint16 sharedBps, uint16 maxBps);
     error Lease_BadPayment(uint32 dueSec, uint16 lateFeeBps, uint32 cureSec, uint32 prepaidMonthCount);
     error Lease_BadExit(uint32 noticeSec, uint32 renewalPeriodCount, uint16 renewalRentBps);
+    /// Steps need a take-or-pay lease. There are 1 to 10, in rising periods of its term, and the last has a rent.
+    error Lease_BadSteps(uint256 stepCount);
+    /// A lease with steps must be opened before its lot is pledged.
+    error Lease_StepsUnderLien(LotId lotId);
     error Lease_TooLarge(uint256 assets, uint256 maxAssets);
     error Lease_NotNet(Pricing pricing, uint256 stepCount, EfficiencyMetric metric);
     error Lease_TooManyCountries(uint256 countryCount, uint256 maxCount);
@@ -279,6 +289,9 @@ interface ILeases {
 
     /// @notice A lease was opened with `terms`.
     event Opened(LeaseId indexed leaseId, LotId indexed lotId, address indexed lessee, address operator, Terms terms);
+
+    /// @notice The rent of the lease that was just opened changes in these steps.
+    event RentStepped(LeaseId indexed leaseId, RentStep[] steps);
 
     /// @notice The lessee paid a deposit of `assets` in.
     event Deposited(LeaseId indexed leaseId, address indexed lessee, uint256 assets);
@@ -414,6 +427,9 @@ interface ILeases {
     /// @notice The base rent of a whole period, before credits and whatever an early end cuts off; 0 for a rent by the
     /// hour. Periods that the lessee may still add have their rent too.
     function rentAt(LeaseId leaseId, uint32 periodIndex) external view returns (uint256 assets);
+
+    /// @notice The steps of a lease's rent, packed as `RentSteps` describes; 0 if it has none.
+    function stepBitsOf(LeaseId leaseId) external view returns (uint256 stepBits);
 
     /// @notice The unpaid assets that a lease owes `payee` for its three newest invoices and for an early end, by the
     /// ages of `ageing`.

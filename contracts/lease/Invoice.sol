@@ -11,6 +11,7 @@ import {ILotIncome, IMaintenance} from "./ILotIncome.sol";
 import {IPowerHours} from "./IPowerHours.sol";
 import {IRateIndex} from "./IRateIndex.sol";
 import {Receivable} from "./Receivable.sol";
+import {RentSteps} from "./RentSteps.sol";
 import {skippedSec} from "./skippedTime.sol";
 
 /// @title Computes what a lessee owes from the terms, the two meters at a period's ends, and time.
@@ -111,6 +112,7 @@ library Invoice {
         ITelemetry telemetry
     ) external returns (ILeases.Statement memory) {
         ILeases.Terms memory terms = stored;
+        terms.baseRentAssets = RentSteps.rentAt(stored, p.periodIndex);
         Span memory span;
         span.periodSec = p.untilAt - p.fromAt;
         span.wholeSec = periodStartAt(stored, p.periodIndex + 1) - p.fromAt;
@@ -149,6 +151,18 @@ library Invoice {
     ) external view returns (uint256 fromAt, uint256 untilAt) {
         (fromAt, untilAt) = (periodStartAt(terms, periodIndex), periodStartAt(terms, periodIndex + 1));
         if (status.endAt > fromAt) untilAt = Math.min(untilAt, status.endAt);
+    }
+
+    /// @notice See `ILeases.rentAt`.
+    function knownRentAt(
+        ILeases.Terms storage terms,
+        ILeases.Status storage status,
+        LeaseId leaseId,
+        uint32 periodIndex
+    ) external view returns (uint256) {
+        uint32 periodCount = uint32(Math.max(terms.periodCount + terms.exit.renewalPeriodCount, status.periodCount));
+        require(periodIndex < periodCount, ILeases.Lease_UnknownPeriod(leaseId, periodIndex, periodCount));
+        return rentAt(terms, periodIndex);
     }
 
     /// @notice The end of a lease, early or not.
@@ -315,7 +329,7 @@ library Invoice {
 
     /// @dev The table of a lease's rents: the base rent of a whole period.
     function rentAt(ILeases.Terms storage terms, uint256 periodIndex) internal view returns (uint256) {
-        uint256 assets = terms.baseRentAssets;
+        uint256 assets = RentSteps.rentAt(terms, periodIndex);
         return periodIndex < terms.periodCount ? assets : mulDivDown(assets, terms.exit.renewalRentBps, BPS);
     }
 

@@ -11,6 +11,7 @@ import {ILeases, ILienholder, ILister} from "./ILeases.sol";
 import {Invoice} from "./Invoice.sol";
 import {isFacilityOf, requireSilence} from "./letting.sol";
 import {Receivable} from "./Receivable.sol";
+import {RentSteps} from "./RentSteps.sol";
 
 /// @title Decides when a lease ends: by notice, default, purchase, a sale in enforcement or a renewal. It also hands
 /// a lot over to the lessee that bought it. A linked library that works on the storage of the leases.
@@ -256,7 +257,8 @@ library LeaseEnds {
             ILeases.Lease_DepositSecures(leaseId, owedAssets, depositAssets)
         );
         uint256 monthAssets =
-            terms.baseRentAssets + MONTH_HOUR_COUNT * (terms.gpuHourRateAssets + terms.index.floorAssets);
+            RentSteps.rentAt(terms, periodIndex) +
+                MONTH_HOUR_COUNT * (terms.gpuHourRateAssets + terms.index.floorAssets);
         require(owedAssets * SECURED_COUNT > monthAssets, ILeases.Lease_SmallRest(leaseId, owedAssets, monthAssets));
     }
 

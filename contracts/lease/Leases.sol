@@ -16,7 +16,9 @@ import {Category, ILotHours, ILotIncome} from "./ILotIncome.sol";
 import {Invoice} from "./Invoice.sol";
 import {LeaseEnds} from "./LeaseEnds.sol";
 import {LeaseTerms} from "./LeaseTerms.sol";
+import {Opening} from "./Opening.sol";
 import {Receivable} from "./Receivable.sol";
+import {RentSteps} from "./RentSteps.sol";
 
 /// @title Turns metered GPU time into rent: one lease per lot, one invoice per month, no claim form.
 /// @notice
@@ -209,35 +211,19 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
         Terms calldata terms,
         bytes calldata lesseeSignature
     ) external nonReentrant returns (LeaseId leaseId) {
-        LotId lotId = terms.lotId;
-        require(msg.sender == registry.lot(lotId).operator, Lease_NotOperator(lotId, msg.sender));
-        bytes32 termsHash = _unused(terms);
-        Lease storage last = _leases[leaseOf[lotId]];
-        require(LeaseEnds.isFree(last.terms, last.status), Lease_LotLeased(lotId, leaseOf[lotId]));
-        // A lessee that lets the lot it bought is its operator, so the seller gets the held price.
-        _freePrice(leaseOf[lotId], address(0));
-        uint8 assetDecimalCount = LeaseTerms.check(terms, registry);
-        LeaseTerms.checkSignature(terms.lessee, _hashTypedDataV4(termsHash), lesseeSignature);
+        return _open(terms, lesseeSignature);
+    }
 
-        leaseId = LeaseId.wrap(++leaseCount);
-        if (leaseOf[lotId] != NONE) _lastOf[lotId] = leaseOf[lotId]; // it was in default, or its lessee bought the lot
-        leaseOf[lotId] = leaseId;
-        leaseByTerms[termsHash] = leaseId;
-        Lease storage l = _leases[leaseId];
-        LeaseTerms.store(l.terms, terms);
-        uint256 depositAssets = terms.payment.depositAssets;
-        uint256 prepaidAssets = terms.baseRentAssets * terms.payment.prepaidMonthCount;
-        (l.status.payee, l.status.assetDecimalCount) = (terms.payee, assetDecimalCount);
-        (l.status.periodCount, l.status.endCount) = (terms.periodCount, terms.periodCount);
-        l.status.prepaidAssets = prepaidAssets;
-        l.status.depositAssets = depositAssets;
-        if (terms.relatedParty) revenueOf[leaseId][terms.payee].isRelated = true;
-        emit Opened(leaseId, lotId, terms.lessee, msg.sender, terms);
-        if (depositAssets > 0) emit Deposited(leaseId, terms.lessee, depositAssets);
-        if (prepaidAssets > 0) emit Prepaid(leaseId, terms.lessee, prepaidAssets, prepaidAssets);
-        if (depositAssets + prepaidAssets > 0) {
-            IERC20(terms.asset).pullExact(terms.lessee, depositAssets + prepaidAssets);
-        }
+    /// @notice Like `open`, for a take-or-pay lease whose rent changes in steps, on a lot without a lien. The lessee
+    /// signs terms and steps together. Terms open one lease at most, whatever their steps.
+    /// @dev Errors: those of `open`, Lease_BadSteps, Lease_StepsUnderLien.
+    function openWithSteps(
+        Terms calldata terms,
+        RentStep[] calldata steps,
+        bytes calldata lesseeSignature
+    ) external nonReentrant returns (LeaseId leaseId) {
+        steps; // the library reads them from the call
+        return _open(terms, lesseeSignature);
     }
 
     /// @notice Withdraws the caller's signature from terms that nobody has opened yet. No lease can be opened with them
@@ -620,9 +606,12 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     /// @dev Errors: Lease_Unknown, Lease_UnknownPeriod.
     function rentAt(LeaseId leaseId, uint32 periodIndex) external view returns (uint256 assets) {
         Lease storage l = _known(leaseId);
-        uint32 periodCount = l.terms.periodCount + l.terms.exit.renewalPeriodCount;
-        _requirePeriod(leaseId, periodIndex, uint32(Math.max(periodCount, l.status.periodCount)));
-        return Invoice.rentAt(l.terms, periodIndex);
+        return Invoice.knownRentAt(l.terms, l.status, leaseId, periodIndex);
+    }
+
+    /// @inheritdoc ILeases
+    function stepBitsOf(LeaseId leaseId) external view returns (uint256 stepBits) {
+        return RentSteps.slotOf(_leases[leaseId].terms).value;
     }
 
     /// @notice The unpaid rent of a period, the time since which it is due, and the late fee if it were paid now. All
@@ -643,6 +632,31 @@ contract Leases is ILeases, ILotIncome, EIP712, ReentrancyGuardTransient {
     }
 
     // Internal
+
+    function _open(Terms calldata terms, bytes calldata signature) private returns (LeaseId leaseId) {
+        LotId lotId = terms.lotId;
+        require(msg.sender == registry.lot(lotId).operator, Lease_NotOperator(lotId, msg.sender));
+        bytes32 termsHash = _unused(terms);
+        Lease storage l = _leases[leaseOf[lotId]];
+        require(LeaseEnds.isFree(l.terms, l.status), Lease_LotLeased(lotId, leaseOf[lotId]));
+        // A lessee that lets the lot it bought is its operator, so the seller gets the held price.
+        _freePrice(leaseOf[lotId], address(0));
+        uint8 assetDecimalCount = LeaseTerms.check(terms, registry);
+
+        leaseId = LeaseId.wrap(++leaseCount);
+        if (leaseOf[lotId] != NONE) _lastOf[lotId] = leaseOf[lotId]; // it was in default, or its lessee bought the lot
+        leaseOf[lotId] = leaseId;
+        leaseByTerms[termsHash] = leaseId;
+        l = _leases[leaseId];
+        LeaseTerms.store(l.terms, terms);
+        if (l.terms.relatedParty) revenueOf[leaseId][l.terms.payee].isRelated = true;
+        emit Opened(leaseId, lotId, terms.lessee, msg.sender, terms);
+        if (msg.sig == this.openWithSteps.selector)
+            termsHash = Opening.step(l.terms, leaseId, termsHash, msg.data, registry);
+        LeaseTerms.checkSignature(terms.lessee, _hashTypedDataV4(termsHash), signature);
+        uint256 assets = Opening.start(l.terms, l.status, leaseId, assetDecimalCount);
+        if (assets > 0) IERC20(l.terms.asset).pullExact(terms.lessee, assets);
+    }
 
     /// @dev Returns the data that a library call has just returned, unchanged. Decoding and encoding it again would
     /// make the contract larger than allowed.

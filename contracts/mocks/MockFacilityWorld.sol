@@ -89,6 +89,7 @@ contract MockRent {
     mapping(LeaseId leaseId => address) public payeeOf;
     mapping(LeaseId leaseId => bool) public isLocated;
     mapping(LeaseId leaseId => address) public purchaserOf;
+    mapping(LeaseId leaseId => uint256) public stepBitsOf;
     mapping(address payee => uint256) public collectable;
     mapping(address payee => uint256) public receivable;
     mapping(address payee => uint256) public revenue;

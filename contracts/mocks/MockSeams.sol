@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IFacility, State} from "../facility/IFacility.sol";
+import {ExchangeRate, parRate} from "../rates/exchangeRate.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {LeaseId, LotId, NodeId} from "../units.sol";
@@ -140,6 +141,18 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
 
     function classCount() external view returns (uint256) {
         return classToken.length;
+    }
+
+    function exchangeRate() external pure returns (ExchangeRate memory) {
+        return parRate();
+    }
+
+    function rateId() external pure returns (uint32) {
+        return 0;
+    }
+
+    function listsSteps() external pure returns (bool) {
+        return false;
     }
 
     function paysSurplus() external pure returns (bool) {

@@ -11,7 +11,7 @@ interface IRegistry {
         uint32 gpuCount;
         uint32 tdpW; // of one GPU of the lot's model
         bytes32 modelId;
-        uint256 costAssets; // acquisition cost of the whole lot, in units of the settlement asset
+        uint256 costAssets; // acquisition cost of the whole lot, in units of the dollar token
         uint64 commissionedAt;
         bytes32 identityRoot; // Merkle tree of (index, identity anchor, node key hash)
     }

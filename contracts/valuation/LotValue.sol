@@ -7,6 +7,8 @@ import {presentRay} from "../annuity.sol";
 import {addMonths, DAY_SEC} from "../calendar.sol";
 import {IFacility, State} from "../facility/IFacility.sol";
 import {ILeases} from "../lease/ILeases.sol";
+import {RentSteps} from "../lease/RentSteps.sol";
+import {ExchangeRate, convertedAssets} from "../rates/exchangeRate.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, EPOCH_SEC, LeaseId, LotId, mulDivDown, mulDivUp, RAY, WAD} from "../units.sol";
 import {ComputeIndex} from "./ComputeIndex.sol";
@@ -58,6 +60,8 @@ struct Holder {
     IFacility facility;
     address asset;
     bool isEnforced;
+    bool listsSteps;
+    uint256 rateRay; // of exchange
     Rates rates;
     uint256 debtAssets; // all that lessees owe for the lots
     uint256 returningAssets; // see `appraiseInParts`
@@ -72,6 +76,7 @@ struct Subject {
     uint256 workingShareBps;
     uint256 bestHaircutBps; // of the best evidence
     uint256 endAt; // of its live lease
+    uint256 stepBits; // of that lease's rent
 }
 
 /// Today's worth of a lease's rent up to a month, and of 1 at that time.
@@ -82,6 +87,7 @@ struct Present {
     uint256 runCount; // the months of the last run, and `presentRay` of them: most runs are a year long
     uint256 sumRay;
     uint256 lastRay;
+    uint256 stepBits;
 }
 
 /// The cheapest of a lessee's ways. Haircuts can change which way that is, so each figure has its own.
@@ -153,7 +159,7 @@ interface IDraws {
 ///   i          = ⌈(base rate + spread) ÷ 12⌉, in 27 decimals                                          [1 a month]
 ///   s(n), v(n) = what 1 after each of n months, and 1 after the last, is worth today: `presentRay`    [1]
 ///   PV(n)      = Σ ⌊⌊rent × s(m)⌋ × v(k)⌋ over runs of m months of one rent after k months            [assets]
-///   rent       = a month's base rent less the largest credits                                         [assets]
+///   rent       = a month's base rent less the largest credits, × its step                             [assets]
 ///   leased     = the smallest of these values, since the lessee chooses between them
 ///                kept       PV(n) + cut(⌊min(hardware at the end, price) × v(n)⌋)
 ///                left       PV(m) + ⌊fees × v(m)⌋ + cut(⌊hardware then × v(m)⌋), after m months
@@ -161,6 +167,8 @@ interface IDraws {
 ///                prolonged  the same as kept, with the rent of the renewed months and the hardware after them
 ///   accrued    = ⌈rent a second × seconds from the last invoiced month to the value's expiry or the lease's end⌉; the
 ///                rent a second is that of the shortest month, or of all GPUs at work                  [assets]
+///
+/// An appraisal converts each cost into the facility's token. `hardwareOf` and `bookAssets` stay in dollars.
 ///
 /// Leases
 /// - Only a take-or-pay lease changes an exit value. It raises one only if it is counted: its lessee is rated, and its
@@ -218,20 +226,14 @@ contract LotValue {
         address asset,
         LotId[] calldata lotIds
     ) public view returns (Worth memory sum, uint256 returningAssets, uint256 firmAssets) {
-        sum.knownAt = block.timestamp;
-        Holder memory holder = Holder(
-            IFacility(facility),
-            asset,
-            IFacility(facility).state() == State.Enforcement,
-            inputs.rates(),
-            0,
-            0,
-            0
-        );
+        Holder memory holder;
+        (holder, sum.knownAt) = _holderOf(IFacility(facility), asset);
+        if (lotIds.length == 0) sum.knownAt = block.timestamp;
         // Each model is read only once, whatever the order of its lots.
         Model[] memory models = new Model[](lotIds.length);
         for (uint256 i; i < lotIds.length; ++i) {
             IRegistry.Lot memory lot = registry.lot(lotIds[i]);
+            lot.costAssets = convertedAssets(lot.costAssets, holder.rateRay);
             uint256 place = _placeOf(models, lot.modelId);
             if (models[place].modelId == 0) {
                 models[place] = _modelOf(lot.modelId);
@@ -316,17 +318,7 @@ contract LotValue {
         uint256 lateAssets,
         uint256 rateRay
     ) public pure returns (Way[3] memory ways) {
-        Present memory present = Present(rents.fromIndex, 0, RAY, 0, 0, RAY);
-        bool isSellable = rents.priceAssets != type(uint256).max && rents.optionCount < rents.endCount;
-        if (isSellable) ways[1].hardwareAssets = rents.priceAssets;
-        while (present.monthIndex < rents.endCount) {
-            _advance(present, rentAssets(rents, present.monthIndex), _runEnd(rents, present.monthIndex), rateRay);
-            if (isSellable && present.monthIndex == rents.optionCount) _end(ways[1], present, rents.priceAssets);
-        }
-        _end(ways[0], present, Math.min(endAssets, rents.priceAssets));
-        if (!isSellable) ways[1] = ways[0];
-        _advance(present, rents.renewedAssets, present.monthIndex + rents.moreCount, rateRay);
-        _end(ways[2], present, Math.min(rents.moreCount == 0 ? endAssets : lateAssets, rents.priceAssets));
+        return _waysOf(rents, endAssets, lateAssets, rateRay, 0);
     }
 
     /// @notice The least of three ways with a haircut on the hardware, and the rent in it. An appraisal also weighs
@@ -413,6 +405,16 @@ contract LotValue {
 
     // Internal: a lot
 
+    /// @dev A facility's part in an appraisal, and the date by which its exchange rate counts.
+    function _holderOf(IFacility facility, address asset) private view returns (Holder memory holder, uint256 knownAt) {
+        ExchangeRate memory rate = facility.exchangeRate();
+        (holder.facility, holder.asset, holder.rateRay) = (facility, asset, rate.rateRay);
+        (holder.isEnforced, holder.listsSteps) = (facility.state() == State.Enforcement, facility.listsSteps());
+        holder.rates = inputs.rates();
+        if (rate.isForeign) holder.rates.baseRateBps = rate.baseRateBps;
+        knownAt = Math.min(block.timestamp, Math.saturatingSub(rate.freshUntilAt, maxAgeSec));
+    }
+
     /// @dev What lessees owe for lots that have left the facility, up to what was drawn on these lots.
     function _leftDebtAssets(Holder memory holder, LotId[] calldata lotIds) private view returns (uint256) {
         IDraws facility = IDraws(address(holder.facility));
@@ -483,6 +485,7 @@ contract LotValue {
         ILeases.Standing memory lease = leases.standing(leaseId);
         bool isOwn = lease.payee == address(holder.facility) && lease.asset == holder.asset;
         subject.endAt = lease.endAt == 0 ? addMonths(lease.startAt, lease.endCount) : lease.endAt;
+        if (holder.listsSteps) subject.stepBits = leases.stepBitsOf(leaseId);
         if (isOwn) signed.accruedAssets = _accruedAssets(lease, subject);
         if (lease.purchaser != address(0)) {
             // The lessee bought the lot: its price is part of the facility's cash.
@@ -574,9 +577,30 @@ contract LotValue {
         if (rents.moreCount > 0) {
             lateAssets = hardwareAssets(subject.hardware, addMonths(lease.startAt, lease.endCount + rents.moreCount));
         }
-        Way[3] memory ways = waysOf(rents, endAssets, lateAssets, rateRay);
+        Way[3] memory ways = _waysOf(rents, endAssets, lateAssets, rateRay, subject.stepBits);
         for (uint256 i; i < ways.length; ++i) _weigh(cheapest, subject, ways[i].rentAssets, ways[i].hardwareAssets);
         _weighLeaving(cheapest, subject, rents, lease.startAt, rateRay);
+    }
+
+    /// @dev `waysOf` for a rent with steps.
+    function _waysOf(
+        Rents memory rents,
+        uint256 endAssets,
+        uint256 lateAssets,
+        uint256 rateRay,
+        uint256 stepBits
+    ) private pure returns (Way[3] memory ways) {
+        Present memory present = Present(rents.fromIndex, 0, RAY, 0, 0, RAY, stepBits);
+        bool isSellable = rents.priceAssets != type(uint256).max && rents.optionCount < rents.endCount;
+        if (isSellable) ways[1].hardwareAssets = rents.priceAssets;
+        while (present.monthIndex < rents.endCount) {
+            _advance(present, rentAssets(rents, present.monthIndex), _runEnd(rents, present.monthIndex), rateRay);
+            if (isSellable && present.monthIndex == rents.optionCount) _end(ways[1], present, rents.priceAssets);
+        }
+        _end(ways[0], present, Math.min(endAssets, rents.priceAssets));
+        if (!isSellable) ways[1] = ways[0];
+        _advance(present, rents.renewedAssets, present.monthIndex + rents.moreCount, rateRay);
+        _end(ways[2], present, Math.min(rents.moreCount == 0 ? endAssets : lateAssets, rents.priceAssets));
     }
 
     /// @dev Weighs leaving early: in the first month in which the lessee may, and then at the next points of the curve,
@@ -589,7 +613,7 @@ contract LotValue {
         uint256 startAt,
         uint256 rateRay
     ) private view {
-        Present memory present = Present(rents.fromIndex, 0, RAY, 0, 0, RAY);
+        Present memory present = Present(rents.fromIndex, 0, RAY, 0, 0, RAY, subject.stepBits);
         uint256 leftIndex = Math.max(rents.firmCount, rents.fromIndex);
         unchecked {
             for (uint256 i; i < LEAVING_COUNT && leftIndex < rents.endCount + rents.moreCount; ++i) {
@@ -612,15 +636,21 @@ contract LotValue {
         }
     }
 
-    /// @dev Adds the months up to `untilIndex`, each with the same rent, unless they are added already.
+    /// @dev Adds the months up to `untilIndex`, each with its step of the same rent, unless they are added already.
     function _advance(Present memory present, uint256 monthAssets, uint256 untilIndex, uint256 rateRay) private pure {
-        if (untilIndex <= present.monthIndex) return;
         unchecked {
-            uint256 runCount = untilIndex - present.monthIndex;
-            if (runCount != present.runCount) (present.sumRay, present.lastRay) = presentRay(rateRay, runCount);
-            present.rentAssets += (((monthAssets * present.sumRay) / RAY) * present.factorRay) / RAY;
-            present.factorRay = (present.factorRay * present.lastRay) / RAY;
-            (present.monthIndex, present.runCount) = (untilIndex, runCount);
+            while (present.monthIndex < untilIndex) {
+                (uint256 assets, uint256 nextIndex) = (monthAssets, untilIndex);
+                if (present.stepBits != 0) {
+                    (uint256 rentBps, uint256 stepIndex) = RentSteps.stepAt(present.stepBits, present.monthIndex);
+                    (assets, nextIndex) = ((monthAssets * rentBps) / BPS, Math.min(untilIndex, stepIndex));
+                }
+                uint256 runCount = nextIndex - present.monthIndex;
+                if (runCount != present.runCount) (present.sumRay, present.lastRay) = presentRay(rateRay, runCount);
+                present.rentAssets += (((assets * present.sumRay) / RAY) * present.factorRay) / RAY;
+                present.factorRay = (present.factorRay * present.lastRay) / RAY;
+                (present.monthIndex, present.runCount) = (nextIndex, runCount);
+            }
         }
     }
 
@@ -718,12 +748,26 @@ contract LotValue {
         uint256 elapsedSec = Math.saturatingSub(untilAt, fromAt);
         if (lease.pricing == ILeases.Pricing.TakeOrPay) {
             assets = mulDivUp(lease.rentAssets, elapsedSec, SHORTEST_MONTH_SEC);
+            if (subject.stepBits != 0) assets = mulDivUp(assets, _topStepBps(subject.stepBits, lease, untilAt), BPS);
         } else {
             uint256 rateAssets = Math.max(lease.rentAssets, lease.capAssets);
             assets = mulDivUp(rateAssets * subject.gpuCount, elapsedSec, EPOCH_SEC);
         }
         uint256 mostBps = Math.max(BPS, lease.renewalRentBps);
         assets = mulDivUp(assets * mostBps, BPS + lease.bonusBps, BPS * BPS);
+    }
+
+    /// @dev The highest step of the months that are not invoiced and begin before a time.
+    function _topStepBps(
+        uint256 stepBits,
+        ILeases.Standing memory lease,
+        uint256 untilAt
+    ) private pure returns (uint256 topBps) {
+        for (uint256 i = lease.settledCount; i < lease.endCount && addMonths(lease.startAt, i) < untilAt;) {
+            uint256 rentBps;
+            (rentBps, i) = RentSteps.stepAt(stepBits, i);
+            topBps = Math.max(topBps, rentBps);
+        }
     }
 
     /// @dev The debts of a lease to a facility that are at most 13 weeks late: less the haircuts of their ages, and in

@@ -43,7 +43,8 @@ import {Meters, Observation} from "./Meters.sol";
 ///   carried forward.
 /// - An appraisal is void, as if never made, once a lot is pledged, released or bought, an input is set, a newer day of
 ///   the index is fixed, a payment date is run, or a lease of the facility is declared in default. It is also void once
-///   a lot is frozen, loses a level by a revocation, or is observed with a lower working share.
+///   a lot is frozen, loses a level by a revocation, or is observed with a lower working share, and while the exchange
+///   rate of the facility's token is another.
 /// - Whoever acts on a value reads `classPriceWad` or `exitPriceWad`, which revert when it is stale or unknown, or asks
 ///   `isUsable`.
 ///
@@ -463,7 +464,8 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         return uint128(Math.min(assets, type(uint128).max));
     }
 
-    /// @dev Counts the changes that void an appraisal, except a lot's sale and observation. No counter ever falls.
+    /// @dev Counts the changes that void an appraisal, except a lot's sale and observation. No counter ever falls,
+    /// and nobody chooses the id of a rate.
     function _changeCount(address facility) private view returns (uint64) {
         return
             uint64(
@@ -472,6 +474,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
                     registry.setbackCount(facility) +
                     IFacility(facility).lotChangeCount() +
                     IFacility(facility).paymentCount() +
+                    IFacility(facility).rateId() +
                     leases.midTermDefaultCount(facility)
             );
     }

@@ -21,6 +21,7 @@ import { Setup__factory } from "../../types/factories/facility/Setup__factory.ts
 import { Invoice__factory } from "../../types/factories/lease/Invoice__factory.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { LeaseEnds__factory } from "../../types/factories/lease/LeaseEnds__factory.ts";
+import { Opening__factory } from "../../types/factories/lease/Opening__factory.ts";
 import { LeaseTerms__factory } from "../../types/factories/lease/LeaseTerms__factory.ts";
 import { Maintenance__factory } from "../../types/factories/lease/Maintenance__factory.ts";
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
@@ -106,6 +107,7 @@ export async function placeContracts(
   const leaseLibraries = {
     "project/contracts/lease/Invoice.sol:Invoice": await placeCode("Invoice", Invoice__factory.bytecode),
     "project/contracts/lease/LeaseEnds.sol:LeaseEnds": await placeCode("LeaseEnds", LeaseEnds__factory.bytecode),
+    "project/contracts/lease/Opening.sol:Opening": await placeCode("Opening", Opening__factory.bytecode),
     "project/contracts/lease/LeaseTerms.sol:LeaseTerms": await placeCode("LeaseTerms", LeaseTerms__factory.bytecode),
   };
   const leases = await place(

@@ -113,6 +113,7 @@ export async function deployLeases(registry: Addressable, telemetry: Addressable
   const libraries = {
     Invoice: await deployCode(chain, "Invoice"),
     LeaseEnds: await deployCode(chain, "LeaseEnds"),
+    Opening: await deployCode(chain, "Opening"),
     LeaseTerms: await deployCode(chain, "LeaseTerms"),
   };
   return quick(chain).deployContract("Leases", [registry, telemetry], { libraries });

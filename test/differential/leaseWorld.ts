@@ -24,6 +24,7 @@ export async function createLeaseWorld(decimals: number) {
   const libraries = {
     Invoice: await place("Invoice"),
     LeaseEnds: await place("LeaseEnds"),
+    Opening: await place("Opening"),
     LeaseTerms: await place("LeaseTerms"),
   };
   const lots = await ethers.deployContract("MockLots");
