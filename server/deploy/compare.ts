@@ -16,6 +16,7 @@ import { IndexFeed__factory } from "../../types/factories/valuation/IndexFeed__f
 import { Failure } from "../base/failure.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
+import type { SystemContract } from "../protocol/systemContracts.ts";
 import type { Builder, Creation } from "./builder.ts";
 import { linksOf, placeContracts, placeVersion } from "./deploy.ts";
 
@@ -31,7 +32,7 @@ export interface Comparison {
   readonly name: string;
   readonly address: string;
   readonly isSame: boolean;
-  /** The data of a transaction that gives the same code; for LotValue, that of the valuation. A clone has none. */
+  /** The data of a transaction that gives the same code, or of the one that deploys its creator. A clone has none. */
   readonly creation?: string;
 }
 
@@ -60,6 +61,11 @@ const NOBODY = new VoidSigner(ZeroAddress);
  * constructor creates gets an address that is free.
  */
 const REPLAY_NONCE = 0x7fff_ffff;
+/** The contracts that a constructor creates, in their order. */
+const CREATED: Readonly<Record<string, readonly string[]>> = {
+  valuation: ["LotValue"],
+  facilities: ["currencies", "referenceRates"],
+};
 /** Code that returns 1: it shows whether the node replaces code in a call. */
 const RETURNS_ONE = "0x600160005260206000f3";
 
@@ -96,6 +102,11 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
       getAddress(factory) === (await answerOr(contracts.leases.factory(), undefined)),
     compute: areSame([asset, registry, telemetry, leases, computeIndex], wiring),
   };
+  // The factory's code shows where these two are, and the deployment file must say the same.
+  for (const name of CREATED["facilities"]!) {
+    const recorded = deployment.addresses[name as SystemContract];
+    isWired[name] = results.some((one) => one.name === name && one.address.toLowerCase() === recorded?.toLowerCase());
+  }
   return results.map((one) => (isWired[one.name] === false ? { ...one, isSame: false } : one));
 }
 
@@ -123,7 +134,8 @@ async function compareEach(provider: JsonRpcProvider, placed: Placed[], standIns
     const address = standIns.has(given) ? standIns.get(given) : given;
     if (address === undefined) continue; // the contract that uses it differs, and does not show it
     const { data } = await creation;
-    const replayed = creator === undefined ? replay(provider, address, data) : replayCreated(provider, creator, data);
+    const replayed =
+      creator === undefined ? replay(provider, address, data) : replayCreated(provider, creator, given, data);
     const [expected, actual] = await Promise.all([replayed, provider.getCode(address)]);
     const isSame = expected !== undefined && matches(expected, actual, standIns);
     results.push({ name, address, isSame, creation: withAddresses(data, standIns) });
@@ -151,7 +163,7 @@ function standInOf(name: string): string {
 /** The contracts of the system in the order of their deployment, with the transactions that would create them again. */
 async function systemOf({ bonds, telemetry, classToken }: Contracts, deployment: Deployment): Promise<Placed[]> {
   const { addresses } = deployment;
-  const { asset, valuation } = addresses;
+  const { asset } = addresses;
   const placed: Placed[] = [];
   // The deployer is stored by a constructor, and is no part of any code.
   const builder = listingBuilder(placed, addresses.authority, addresses);
@@ -161,14 +173,15 @@ async function systemOf({ bonds, telemetry, classToken }: Contracts, deployment:
     treasury: await answerOr(bonds.treasury(), ZeroAddress),
     startEpoch: await answerOr(telemetry.startEpoch(), 1n),
   });
-  const place = placed.findIndex(({ name }) => name === "valuation");
-  const { creation } = placed[place]!;
-  return placed.toSpliced(place, 0, { name: "LotValue", address: createdBy(valuation), creation, creator: valuation });
+  return placed.flatMap((one) => [...createdBy(one), one]);
 }
 
-/** The address of what a constructor creates while it runs again. */
-function createdBy(creator: string): string {
-  return getCreateAddress({ from: creator, nonce: REPLAY_NONCE });
+/** What a constructor creates, at the addresses that it gets while the constructor runs again. */
+function createdBy({ name: creatorName, address: creator, creation }: Placed): Placed[] {
+  return (CREATED[creatorName] ?? []).map((name, place) => {
+    const address = getCreateAddress({ from: creator, nonce: REPLAY_NONCE + place });
+    return { name, address, creation, creator };
+  });
 }
 
 /** The price feeds of classes and of the compute index. */
@@ -212,10 +225,10 @@ async function replay(provider: JsonRpcProvider, address: string, creation: stri
 async function replayCreated(
   provider: JsonRpcProvider,
   creator: string,
+  created: string,
   creation: string,
 ): Promise<string | undefined> {
   const constructor = standInOf("a constructor");
-  const created = createdBy(creator);
   // Runs the constructor by DELEGATECALL, then returns the code of what it created.
   const run = concat(["0x600060006000600073", constructor, "0x5af450"]);
   const code = concat([run, "0x73", created, "0x3b806000600073", created, "0x3c6000f3"]);

@@ -1,4 +1,4 @@
-import { VoidSigner, ZeroAddress, type Signer } from "ethers";
+import { VoidSigner, ZeroAddress, getCreateAddress, toUtf8Bytes, type Signer } from "ethers";
 
 import { AuditStatements__factory } from "../../types/factories/audit/AuditStatements__factory.ts";
 import { Bonds__factory } from "../../types/factories/bond/Bonds__factory.ts";
@@ -48,7 +48,7 @@ export interface SystemOptions {
   readonly auditor: string;
   /** Oracle signers, n = 3f+1. */
   readonly oracles: readonly string[];
-  /** The settlement token. By default a test token is deployed, which anyone can mint. */
+  /** The settlement token, a dollar. By default a test token is deployed, which anyone can mint. */
   readonly asset?: string | undefined;
   /** The decimals of the settlement token; 6 by default. */
   readonly assetDecimalCount?: number | undefined;
@@ -216,6 +216,9 @@ export async function placeContracts(
     maintenance,
     power,
     profiles,
+    // The factory's constructor creates these two.
+    currencies: getCreateAddress({ from: facilities, nonce: 1 }),
+    referenceRates: getCreateAddress({ from: facilities, nonce: 2 }),
   };
 }
 
@@ -254,10 +257,12 @@ export async function placeVersion(builder: Builder): Promise<{ facilityCode: st
 
 /** Assigns the roles, names the oracles and sets the first parameters. */
 async function configure(builder: Builder, addresses: Addresses, options: SystemOptions): Promise<void> {
-  const { telemetry, valuation, markets, gate, leases, vault } = INTERFACES;
+  const { telemetry, valuation, markets, gate, leases, vault, currencies } = INTERFACES;
   await builder.call("roles", addresses.authority, rolesCall(builder.deployer, addresses, options));
   await builder.call("links", addresses.leases, leases.encodeFunctionData("link", linksOf(addresses)));
   await builder.call("factory", addresses.leases, leases.encodeFunctionData("setFactory", [addresses.facilities]));
+  const dollar = currencies.encodeFunctionData("list", [addresses.asset, toUtf8Bytes("USD"), ZeroAddress, 0, 0]);
+  await builder.call("dollar", addresses.currencies!, dollar);
   await builder.call("seniors", addresses.vault, vault.encodeFunctionData("keepToSeniors"));
   const oracles = options.oracles.toSorted((a, b) => (BigInt(a) < BigInt(b) ? -1 : 1));
   const faultyCount = Math.floor((oracles.length - 1) / 3);

@@ -40,7 +40,7 @@ export const ROLES = {
   ARBITER: {
     roleId: 4n,
     delaySec: 0,
-    why: "decides disputes; both parties have had days to answer by then, and the ruling has a deadline",
+    why: "decides disputes and publishes reference rates, as the neutral party; both have a deadline",
   },
   RISK: {
     roleId: 5n,
@@ -145,10 +145,13 @@ export const FUNCTIONS = {
     create: ["ISSUER", "creates a facility"],
     createWithLetting: ["ISSUER", "creates a facility with rules for the leases of its lots"],
     createWithTerms: ["ISSUER", "creates a facility with listed lots and leases, or a table of dates"],
+    createWithDebtTerms: ["ISSUER", "creates a facility with floating coupons, or a reserve that shrinks"],
     addVersion: ["ADMIN", "sets the code of new facilities; those that exist keep theirs"],
     pause: ["GUARDIAN", "pauses subscriptions, draws and refinancings of all facilities"],
     resume: ["RISK", "ends this pause"],
   },
+  currencies: { list: ["RISK", "lets facilities use a token, or changes its price feed and base rate"] },
+  referenceRates: { publish: ["ARBITER", "publishes the index of floating coupons, for periods that start later"] },
   facility: { cancel: ["ADMIN", "ends a raise of which nothing was drawn; subscribers are refunded"] },
   classToken: {
     forcedTransfer: ["COMPLIANCE", "moves shares of a holder by law"],

@@ -22,7 +22,7 @@ export function governedTargets(deployment: Place): GovernedTarget[] {
     (kind): kind is Governed & keyof Addresses => kind in addresses,
   );
   return [
-    ...single.map((contract): GovernedTarget => ({ contract, target: addresses[contract] })),
+    ...single.map((contract): GovernedTarget => ({ contract, target: addresses[contract]! })),
     ...facilities.flatMap(({ address, classTokens }) => clonesOf(address, classTokens)),
   ];
 }

@@ -48,6 +48,17 @@ const ARTIFACTS = join(import.meta.dirname, "../../artifacts");
 /** The number of blocks in each request when searching for a deployment's first event. */
 const WINDOW_COUNT = 200;
 const CODER = AbiCoder.defaultAbiCoder();
+/** The contracts that a constructor creates: their arguments, from those of that constructor. */
+const CREATED: Readonly<Record<string, (given: Result) => unknown[]>> = {
+  LotValue: (given): unknown[] => [
+    given["registry_"],
+    given["leases_"],
+    given["index_"],
+    (given["limits"] as Result)["maxAgeSec"],
+  ],
+  currencies: (given): unknown[] => [given["authority_"]],
+  referenceRates: (given): unknown[] => [given["authority_"]],
+};
 
 /** The sources of the contracts that equal the build, and of the test token. Clones have none of their own. */
 export async function sourcesOf(
@@ -63,7 +74,7 @@ export async function sourcesOf(
     if (artifact === undefined) throw noBuild(`it lacks ${name}`);
     let [own, encoded] = [artifact, `0x${creation.slice(artifact.bytecode.length)}`];
     if (name === "authority") encoded = CODER.encode(["address"], [await deployerOf(provider, deployment)]);
-    if (name === "LotValue") [own, encoded] = lotValueOf(artifacts, artifact, encoded);
+    if (name in CREATED) [own, encoded] = createdOf(name, artifacts, artifact, encoded);
     sources.push({ name, address, ...compilationOf(own, creation), constructorArguments: encoded.slice(2) });
   }
   const { asset } = deployment.addresses;
@@ -74,12 +85,16 @@ export async function sourcesOf(
   return sources;
 }
 
-/** The valuation's constructor creates LotValue. So its code was compiled with the valuation's settings, not its own. */
-function lotValueOf(artifacts: readonly Artifact[], valuation: Artifact, encoded: string): [Artifact, string] {
-  const own = artifacts.find(({ contractName }) => contractName === "LotValue")!;
-  const given = CODER.decode(new Interface(valuation.abi).deploy.inputs, encoded);
-  const values = [given["registry_"], given["leases_"], given["index_"], (given["limits"] as Result)["maxAgeSec"]];
-  return [{ ...own, buildInfoId: valuation.buildInfoId }, new Interface(own.abi).encodeDeploy(values)];
+/** The code of a contract that a constructor creates was compiled with its creator's settings, not its own. */
+function createdOf(
+  name: string,
+  artifacts: readonly Artifact[],
+  creator: Artifact,
+  encoded: string,
+): [Artifact, string] {
+  const own = artifacts.find(({ contractName }) => contractName.toLowerCase() === name.toLowerCase())!;
+  const given = CODER.decode(new Interface(creator.abi).deploy.inputs, encoded);
+  return [{ ...own, buildInfoId: creator.buildInfoId }, new Interface(own.abi).encodeDeploy(CREATED[name]!(given))];
 }
 
 /** The argument of the access manager's constructor, which only its first event records. */

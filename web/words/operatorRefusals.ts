@@ -62,6 +62,27 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
     `リース ${f.text("leaseId")} の未払額は月額賃料の100分の1以下のため、期間満了までは債務不履行になりません。`,
   Lease_InDefault: (f) => `リース ${f.text("leaseId")} はすでに債務不履行です。`,
   Lease_TooEarly: (f) => `実行できるのは ${f.time("earliestAt")} からです。`,
+  Facility_StaleRate: (f) =>
+    `ファシリティのトークンの為替レートは ${f.time("freshUntilAt")} に期限が切れました。価格フィードの更新後に引き出してください。`,
+  Facility_StepsNotListed: (f) =>
+    `ロット ${f.text("lotId")} のリース ${f.text("leaseId")} は段階賃料です。このリースを対象に含むファシリティを利用してください。`,
+  Facilities_BadFloating: (f) =>
+    `クラス ${f.text("classIndex")} の変動金利の条件が正しくありません。先に基準金利を公表し、上限は 0 より大きく下限以上、スプレッドとの合計で 100% 以下とし、元利均等返済は指定しないでください。`,
+  Facilities_BadShrinking: () => "逓減する準備金は、債務に対する割合を 100% 以下、下限を目標額以下にしてください。",
+  Lease_BadSteps: () =>
+    "段階賃料はテイク・オア・ペイのリースに限られます。期間内の月の昇順で 1〜10 段階を指定し、最後の段階は有償にしてください。",
+  Lease_StepsUnderLien: (f) =>
+    `ロット ${f.text("lotId")} は担保に入っています。段階賃料のリースは担保設定の前に開始するか、段階なしで作成してください。`,
+  Currencies_NotListed: (f) =>
+    `トークン ${f.text("token")} は登録されていません。登録済みのトークンを使うか、リスク担当に登録を依頼してください。`,
+  Currencies_BadToken: (f) =>
+    `トークン ${f.text("token")} は登録できません。小数は 6〜18 桁で、通貨は変更できず、最初のトークンは米ドルに限られます。`,
+  Currencies_BadFeed: () =>
+    "米ドルのトークンには価格フィード、有効期間、基準金利を指定しません。他の通貨には、小数 18 桁以内のフィード、1 週間以内の有効期間、100% 以下の基準金利を指定してください。",
+  Currencies_NotFixable: (f) =>
+    `${f.text("token")} のフィードに新しい価格がないか、本日のレートは確定済みです。フィードと有効期間を確認してください。`,
+  Currencies_NoAnswer: (f) => `価格フィード ${f.text("feed")} が応答しません。ガスを増やして再実行してください。`,
+  Rates_BadRate: () => "基準金利には名前が必要で、値は −100% から 100% の間にしてください。",
   Maintenance_NotLessee: (f) =>
     `メンテナンスや出力抑制に同意できるのは、リース ${f.text("leaseId")} の賃借人だけです。`,
   Maintenance_NotOperator: (f) =>

@@ -24,7 +24,9 @@ export async function readBuild(
     },
     call: () => Promise.resolve(),
   };
-  const addresses = await placeContracts(reader, options);
+  const { currencies, referenceRates, ...placed } = await placeContracts(reader, options);
+  // The factory of a version that listed no dollar has created neither of the two.
+  const addresses = steps.some(({ name }) => name === "dollar") ? { ...placed, currencies, referenceRates } : placed;
   return { addresses, isOtherBuild: differing.length > 0 };
 }
 

@@ -57,6 +57,28 @@ export const OPERATOR_REFUSALS = {
     `Lease ${f.text("leaseId")} owes at most a hundredth of a month's rent, so there is no default before its end.`,
   Lease_InDefault: (f) => `Lease ${f.text("leaseId")} is in default already.`,
   Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
+  Facility_StaleRate: (f) =>
+    `The exchange rate of the facility's token has been too old since ${f.time("freshUntilAt")}. Draw when its feed has a new price.`,
+  Facility_StepsNotListed: (f) =>
+    `Lease ${f.text("leaseId")} of lot ${f.text("lotId")} has rent in steps. Use a facility that lists this lease.`,
+  Facilities_BadFloating: (f) =>
+    `The floating coupon of class ${f.text("classIndex")} does not fit. Have a rate of its index published first, give it a cap above 0, not below its floor and at most 100 % with the spread, and no level payments.`,
+  Facilities_BadShrinking: () =>
+    "A shrinking reserve needs a part of the debt of at most 100 %, and a floor of at most its target.",
+  Lease_BadSteps: () =>
+    "Rent in steps needs a take-or-pay lease and 1 to 10 steps in rising months of its term. The last step must have a rent.",
+  Lease_StepsUnderLien: (f) =>
+    `Lot ${f.text("lotId")} is pledged. Open a lease with rent in steps before the pledge, or draft one without steps.`,
+  Currencies_NotListed: (f) =>
+    `The token ${f.text("token")} is not listed for this. Use a listed token, or ask the risk office to list it.`,
+  Currencies_BadToken: (f) =>
+    `The token ${f.text("token")} cannot be listed like this. It needs 6 to 18 decimals and keeps its currency, and the first token must be a dollar.`,
+  Currencies_BadFeed: () =>
+    "A dollar token has no feed, age or base rate. Give any other a feed of at most 18 decimals, an age of at most a week and a base rate of at most 100 %.",
+  Currencies_NotFixable: (f) =>
+    `The feed of ${f.text("token")} has no fresh price, or today's is fixed already. Check the feed and its greatest age.`,
+  Currencies_NoAnswer: (f) => `The price feed ${f.text("feed")} did not answer. Try again with more gas.`,
+  Rates_BadRate: () => "A reference rate needs a name, and must lie between −100 % and 100 %.",
   Maintenance_NotLessee: (f) =>
     `Only the lessee of lease ${f.text("leaseId")} can agree to maintenance or curtailment.`,
   Maintenance_NotOperator: (f) =>
