@@ -2,7 +2,16 @@ import type { Marked } from "../server/model/dealFigures.ts";
 import { parseDeal, type Deal } from "../server/model/dealFile.ts";
 import { readNamed } from "./named.ts";
 
-export const DEAL_NAMES = ["xai-2026", "xai-2026-balloon", "crusoe-2023", "ddtl", "equipment-abs"] as const;
+export const DEAL_NAMES = [
+  "xai-2026",
+  "xai-2026-balloon",
+  "crusoe-2023",
+  "ddtl",
+  "equipment-abs",
+  "h200-japan",
+  "ddtl-floating",
+  "xai-quarterly",
+] as const;
 
 /** Reads a deal by its name, or from a user's file. */
 export function readDeal(name: string): Marked<Deal> {

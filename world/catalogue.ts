@@ -3,32 +3,10 @@
  * them being right. Marks: V read in a primary or well-sourced text, V2 secondary source, D arithmetic from others.
  */
 
+import { GPU_MODELS, MONTH_HOURS, type GpuModel } from "../server/protocol/hardware/gpuModels.ts";
+
+export { GPU_MODELS, MONTH_HOURS, type GpuModel };
 export { SITE_FACTORS } from "../server/deploy/siteFactors.ts";
-
-/** A GPU model: its name in dcgm-exporter, its thermal design power and a rent. */
-export interface GpuModel {
-  name: string;
-  matches: RegExp;
-  tdpW: number;
-  /** US cents per GPU-hour. */
-  rateCents: number;
-  /** The name of the model in price panels. */
-  priceName: string;
-}
-
-/**
- * TDP: vendor data sheets, as listed by mlco2/impact (MIT); B200: NVIDIA DGX B200 data sheet. H100 rate: $1.70, contract
- * rent of October 2025 (V); the others: median offer of 2026-08-22 at gpurentalprices.com (CC BY 4.0).
- */
-export const GPU_MODELS: readonly GpuModel[] = [
-  { name: "NVIDIA H100 80GB HBM3", matches: /H100/, tdpW: 700, rateCents: 170, priceName: "h100-sxm" },
-  { name: "NVIDIA H200", matches: /H200/, tdpW: 700, rateCents: 450, priceName: "h200" },
-  { name: "NVIDIA B200", matches: /B200/, tdpW: 1000, rateCents: 555, priceName: "b200" },
-  { name: "NVIDIA A100-SXM4-80GB", matches: /A100/, tdpW: 400, rateCents: 174, priceName: "a100-sxm-80" },
-  { name: "NVIDIA L40S", matches: /L40S/, tdpW: 350, rateCents: 157, priceName: "l40s" },
-  { name: "NVIDIA L4", matches: /L4\b/, tdpW: 72, rateCents: 80, priceName: "l4" },
-  { name: "Tesla T4", matches: /T4\b/, tdpW: 70, rateCents: 35, priceName: "t4" },
-];
 
 /** The catalogue's entry for a model name as dcgm-exporter prints it. */
 export function gpuModel(name: string): GpuModel {
@@ -86,9 +64,6 @@ export const DEAL = {
   trusteeFeeBps: 2n,
   servicerFeeBps: 5n,
 } as const;
-
-/** Hours of an average month, 8,760 ÷ 12. */
-export const MONTH_HOURS = 730n;
 
 /** 419 interruptions in 54 days on 16,384 H100 (V), for each GPU and hour. */
 export const INTERRUPTIONS_PER_GPU_HOUR = 419 / (54 * 24 * 16_384);

@@ -10,6 +10,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   backup: async () => (await import("./backup/command.ts")).backupCommand(),
   compute: async () => (await import("./compute/command.ts")).computeCommand(),
   credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
+  deal: async () => (await import("./deal/command.ts")).dealCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
   exit: async () => (await import("./exit/command.ts")).exitCommand(),
   facility: async () => (await import("./deploy/command.ts")).facilityCommand(),

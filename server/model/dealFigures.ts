@@ -7,7 +7,7 @@ import { formatAssets, parseAssets } from "../protocol/units.ts";
  * Where a figure of a deal or scenario comes from: V read in a primary or well-sourced text, V2 secondary source,
  * G general knowledge, unchecked, D arithmetic from others, A an assumption of this project.
  */
-const MARKS = ["V", "V2", "G", "D", "A"] as const;
+export const MARKS = ["V", "V2", "G", "D", "A"] as const;
 
 export interface Figure {
   /** The place in the file, such as `/classes/0/couponBps`. */
@@ -31,16 +31,44 @@ export function assetsOf(dollars: string): bigint {
   return parseAssets(dollars, DECIMALS);
 }
 
+/** The inverse of `assetsOf`. */
+export function decimalOf(assets: bigint): string {
+  return formatAssets(assets, DECIMALS);
+}
+
+/** An amount with six decimals as a text with commas between its thousands. */
+export function groupedOf(assets: bigint): string {
+  return decimalOf(assets).replace(/^\d+/, (whole) => BigInt(whole).toLocaleString("en-US"));
+}
+
 /** An amount in dollars and cents, rounded down. */
 export function centsOf(assets: bigint): string {
   const [whole = "0", fraction = ""] = formatAssets(assets, DECIMALS).split(".");
   return `${whole}.${fraction.padEnd(2, "0").slice(0, 2)}`;
 }
 
-/** The error about one place of a file: its path, its value and the broken rule. */
-export function refuse(file: string, path: string, value: unknown, rule: string): Error {
+/** A fault at one place of a file: its path, its value and the broken rule. */
+export function faultText(path: string, value: unknown, rule: string): string {
   const shown = value === undefined ? "missing" : JSON.stringify(value).slice(0, 120);
-  return new Error(`${file}: ${path === "" ? "/" : path} is ${shown}: ${rule}`);
+  return `${path === "" ? "/" : path} is ${shown}: ${rule}`;
+}
+
+export function refuse(file: string, path: string, value: unknown, rule: string): Error {
+  return new Error(`${file}: ${faultText(path, value, rule)}`);
+}
+
+export const MARK_RULE = `a figure with a source must have the form { value, mark, source }, where mark is one of ${MARKS.join(", ")}`;
+
+export function isMarked(json: unknown): json is { value: unknown; mark: unknown } {
+  return typeof json === "object" && json !== null && "mark" in json && "value" in json;
+}
+
+/** The figure of a marked value; undefined if it breaks `MARK_RULE`. */
+export function figureOf(path: string, json: object): Figure | undefined {
+  const { value, mark: written, source, ...others } = json as Record<string, unknown>;
+  const mark = MARKS.find((known) => known === written);
+  const isSound = mark !== undefined && typeof source === "string" && source !== "" && Object.keys(others).length === 0;
+  return isSound ? { path, value, mark, source } : undefined;
 }
 
 /** Removes the marks and checks the rest against the schema. Throws an error with the path, the value and the rule. */
@@ -70,19 +98,11 @@ function at(content: unknown, path: string): unknown {
 function unmark(file: string, path: string, json: unknown, figures: Figure[]): unknown {
   if (Array.isArray(json)) return json.map((item, index) => unmark(file, `${path}/${index}`, item, figures));
   if (typeof json !== "object" || json === null) return json;
-  if ("mark" in json && "value" in json) {
-    const { value, mark, source, ...others } = json as Record<string, unknown>;
-    const isSound = typeof source === "string" && source !== "" && Object.keys(others).length === 0;
-    if (!isSound || !MARKS.includes(mark as Figure["mark"])) {
-      throw refuse(
-        file,
-        path,
-        json,
-        `a figure with a source must have the form { value, mark, source }, where mark is one of ${MARKS.join(", ")}`,
-      );
-    }
-    figures.push({ path, value, mark: mark as Figure["mark"], source });
-    return value;
+  if (isMarked(json)) {
+    const figure = figureOf(path, json);
+    if (figure === undefined) throw refuse(file, path, json, MARK_RULE);
+    figures.push(figure);
+    return figure.value;
   }
   return Object.fromEntries(
     Object.entries(json).map(([key, value]) => [key, unmark(file, `${path}/${key}`, value, figures)]),

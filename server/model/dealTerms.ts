@@ -1,13 +1,18 @@
-import { addMonths } from "../protocol/calendar.ts";
+import { encodeBytes32String } from "ethers";
+
+import type { DayCount } from "../protocol/calendar.ts";
 import type { ClassTerms, FacilityTerms, Step, StepKind } from "./types.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
 import { WAD } from "../protocol/units.ts";
-import { periodCountOf, type Deal, type DealClass } from "./dealFile.ts";
+import { amountOf, periodCountOf, type Deal, type DealClass } from "./dealFile.ts";
 import { assetsOf } from "./dealFigures.ts";
+import { isMonthly, later, paymentAtOf } from "./deal/dates.ts";
+
+export { later, paymentAtOf };
 
 /** The dates of a deal, in unix seconds. */
 export interface Calendar {
-  /** The start of the first lease and of the first reported hour: midnight UTC on the first of a month. */
+  /** The start of the first lease and of the first reported hour, at midnight UTC. */
   startAt: number;
   /** Noon of that day: classes are raised and lots drawn on. */
   fundedAt: number;
@@ -34,19 +39,6 @@ export function calendarOf(deal: Deal): Calendar {
   return { startAt, fundedAt, firstPaymentAt: paymentAtOf(deal, 0), periodCount, monthCount };
 }
 
-/** The time of a payment date, counted from 0. */
-export function paymentAtOf({ startOn, paymentDates }: Deal, index: number): number {
-  const noonOf = (day: string) => Date.parse(day) / 1000 + DAY_SEC / 2;
-  if (paymentDates === undefined) return later(noonOf(startOn), index + 1);
-  const inTable = Math.min(index, paymentDates.length - 1);
-  return later(noonOf(paymentDates[inTable]!), index - inTable);
-}
-
-/** The time this many calendar months later. */
-export function later(timeAt: number, monthCount: number): number {
-  return Number(addMonths(BigInt(timeAt), monthCount));
-}
-
 /** The terms of a facility, as docs/rules/deal.md describes them. Addresses are added when it is created on-chain. */
 export function facilityTermsOf(deal: Deal, payees: readonly string[]): FacilityTerms {
   const { firstPaymentAt, fundedAt } = calendarOf(deal);
@@ -59,19 +51,26 @@ export function facilityTermsOf(deal: Deal, payees: readonly string[]): Facility
     paysSurplus: true,
     anticipatedRepaymentAt: dateOf(deal.anticipatedRepaymentMonth),
     callableAt: dateOf(deal.callableMonth),
-    reserveTargetAssets: assetsOf(reserve.target),
-    initialReserveAssets: assetsOf(reserve.initial),
-    classes: [...deal.classes.map(seniorTerms), residualTerms(assetsOf(deal.residual.target))],
+    reserveTargetAssets: amountOf(deal, reserve.target),
+    initialReserveAssets: amountOf(deal, reserve.initial),
+    ...(reserve.debtBps !== undefined && {
+      reserveBps: BigInt(reserve.debtBps),
+      reserveFloorAssets: amountOf(deal, reserve.floor ?? "0"),
+    }),
+    classes: [
+      ...deal.classes.map((one) => seniorTerms(deal, one)),
+      residualTerms(amountOf(deal, deal.residual.target)),
+    ],
     fees: deal.fees.map((fee, index) => ({
       payee: payees[index]!,
       collectionsBps: BigInt(fee.collectionsBps),
-      fixedAssets: assetsOf(fee.fixed),
-      capAssets: assetsOf(fee.cap),
+      fixedAssets: amountOf(deal, fee.fixed),
+      capAssets: amountOf(deal, fee.cap),
     })),
     covenants: {
       trapDscrBps: BigInt(covenants.trapDscrBps),
       amortiseDscrBps: BigInt(covenants.amortiseDscrBps),
-      dscrPeriodCount: covenants.dscrPeriods,
+      dscrPeriodCount: covenants.trapDscrBps === 0 ? 0 : covenants.dscrPeriods,
       maxLtvBps: BigInt(covenants.maxLtvBps),
       minCoverageBps: BigInt(covenants.minCoverageBps),
       covenantCureSec: BigInt(covenants.covenantCureDays * DAY_SEC),
@@ -83,22 +82,34 @@ export function facilityTermsOf(deal: Deal, payees: readonly string[]): Facility
       floorBps: BigInt(auction.floorBps),
       durationSec: BigInt(auction.days * DAY_SEC),
     },
-    ...stepsOf(deal.classes.length, deal.fees.length, assetsOf(reserve.target) > 0n),
+    ...stepsOf(deal.classes.length, deal.fees.length, amountOf(deal, reserve.target) > 0n),
   };
 }
 
-function seniorTerms(one: DealClass): ClassTerms {
-  const target = assetsOf(one.target);
+function dayCountOf({ paymentDates }: Deal, { dayCount }: DealClass): DayCount {
+  if (dayCount === "30/360") return isMonthly(paymentDates) ? "Thirty360" : "BondBasis";
+  return dayCount === "actual/360" ? "Actual360" : "Actual365";
+}
+
+function seniorTerms(deal: Deal, one: DealClass): ClassTerms {
+  const target = amountOf(deal, one.target);
   return {
     kind: "Senior",
     principalKind: one.principal,
-    dayCount: one.dayCount === "30/360" ? "Thirty360" : "Actual360",
+    dayCount: dayCountOf(deal, one),
+    ...(one.floating && {
+      floating: {
+        indexId: encodeBytes32String(one.floating.index),
+        floorBps: BigInt(one.floating.floorBps),
+        capBps: BigInt(one.floating.capBps),
+      },
+    }),
     couponBps: BigInt(one.couponBps),
     termMonthCount: one.months,
     callPremiumBps: BigInt(one.callPremiumBps),
     targetAssets: target,
     minimumAssets: target,
-    balloonAssets: assetsOf(one.balloon ?? "0"),
+    balloonAssets: amountOf(deal, one.balloon ?? "0"),
     scheduledWad: scheduleOf(one.schedule ?? []),
   };
 }

@@ -1,0 +1,68 @@
+import { writeFileSync } from "node:fs";
+
+import { Command, Option } from "commander";
+
+import { codeOf, Failure, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
+import { dayOf } from "../../model/deal/dates.ts";
+import { DEAL_SCHEMA } from "../../model/deal/fields.ts";
+import { resolveDeal } from "../../model/deal/resolve.ts";
+import { dealTemplate } from "../../model/deal/template.ts";
+import { faultText } from "../../model/dealFigures.ts";
+import { jsonText, plainLines } from "../printer.ts";
+import { summaryLines } from "./summary.ts";
+
+interface Flags {
+  readonly template?: boolean;
+  readonly schema?: boolean;
+  readonly json?: boolean;
+}
+
+/** `rackbond deal`: writes and checks deal files. It needs no chain and no key. */
+export function dealCommand(): Command {
+  return new Command("deal")
+    .description("write a template of a deal file, or check a deal file (docs/reference/deal-file.md)")
+    .argument("[file]", "the file to check or to write; a template or schema without one is printed")
+    .addOption(new Option("--template", "write a simple deal to start from").conflicts(["schema", "check"]))
+    .addOption(new Option("--schema", "write the JSON Schema, for an editor").conflicts("check"))
+    .option("--check", "list all faults of the file, or show the deal as it is understood (the default)")
+    .option("--json", "print the faults, the notes and the deal with all its defaults as one line of JSON")
+    .action((file: string | undefined, { template = false, schema = false, json = false }: Flags) => {
+      const now = new Date(Date.now());
+      if (template) write(file, dealTemplate(dayOf(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2) / 1000)));
+      else if (schema) write(file, DEAL_SCHEMA);
+      else if (file !== undefined) check(file, json);
+      else throw new Failure("Config_Deal", "name a deal file, or write one with: rackbond deal --template deal.json");
+    });
+}
+
+function write(file: string | undefined, content: object): void {
+  const text = `${JSON.stringify(content, undefined, 2)}\n`;
+  try {
+    if (file !== undefined) writeFileSync(file, text, { flag: "wx" });
+  } catch (error) {
+    const cause = codeOf(error) === "EEXIST" ? "it exists; delete it, or name another file" : messageOf(error);
+    throw new Failure("Config_Deal", `cannot write ${file!}: ${cause}`);
+  }
+  process.stdout.write(file === undefined ? text : `Wrote ${file}\n`);
+}
+
+function check(file: string, isJson: boolean): void {
+  let json: unknown;
+  try {
+    json = readJsonFile(file);
+  } catch (error) {
+    throw new Failure("Config_Deal", `cannot read ${file}: ${messageOf(error)}`);
+  }
+  const { deal, reading } = resolveDeal(json);
+  const { faults, notes } = reading;
+  const isSound = faults.length === 0;
+  const lines = isSound
+    ? [...summaryLines(deal), ...notes.map((note) => `Note: ${note}`), `${file} has no faults.`]
+    : [
+        ...faults.map(({ path, value, rule }) => faultText(path, value, rule)),
+        `${file} has ${faults.length} ${faults.length === 1 ? "fault" : "faults"}.`,
+      ];
+  process.stdout.write(isJson ? `${jsonText({ faults, ...(isSound && { notes, deal }) })}\n` : plainLines(lines));
+  if (!isSound) process.exitCode = 1;
+}

@@ -1,0 +1,104 @@
+import { assetsOf } from "../dealFigures.ts";
+import { DATE_FIELDS, isMonthly, type Timetable } from "./dates.ts";
+import type { Written } from "./fields.ts";
+import { withLevelTable } from "./levelTable.ts";
+import type { Reading } from "./reading.ts";
+import type { DealClass } from "./types.ts";
+
+// The senior classes of a deal file.
+
+type WrittenClass = Written["classes"][number];
+
+const [MAX_SENIOR_COUNT, MAX_DATE_COUNT] = [7, 120];
+/** What the symbol of the residual class ends in. */
+export const RESIDUAL_SYMBOL = "RES";
+
+export function seniorsOf(file: Written, timetable: Timetable, termMonths: number, reading: Reading): DealClass[] {
+  const names = [RESIDUAL_SYMBOL, "RESIDUAL"];
+  const seniors = file.classes.flatMap((written, index) => {
+    const path = `/classes/${index}`;
+    if (written.residual === true) {
+      reading.demand(index === file.classes.length - 1, `${path}/residual`, "is possible only for the last class");
+      for (const key of Object.keys(written).filter((one) => !["name", "target", "residual"].includes(one)))
+        reading.refuse(`${path}/${key}`, "the residual class gets what is left, and has only a name and a principal");
+      return [];
+    }
+    reading.demandOne(`${path}/termMonths`, `${path}/months`);
+    const term = written.termMonths ?? written.months ?? termMonths;
+    const hasTerm = (written.termMonths ?? file.termMonths) !== undefined;
+    const tabledCount = file.paymentDates && (written.months ?? (hasTerm ? undefined : file.paymentDates.length));
+    const one = seniorOf(written, index, tabledCount ?? timetable.countOf(term), reading);
+    const rule = 'must differ from the other classes and from Residual; mark the residual class with "residual": true';
+    reading.demand(!names.includes(one.name.toUpperCase()), `${path}/name`, rule, ["residual"]);
+    names.push(one.name.toUpperCase());
+    checkRepayment(one, path, reading);
+    if (one.principal !== "LevelPay" || one.months > MAX_DATE_COUNT || isLevelOnChain(one, file, timetable)) return one;
+    return withLevelTable(one, timetable.dates, sixthsOf(one.months, term, timetable));
+  });
+  const isCounted = seniors.length >= 1 && seniors.length <= MAX_SENIOR_COUNT;
+  reading.demand(isCounted, "/classes", `must have 1 to ${MAX_SENIOR_COUNT} senior classes`, ["residual"]);
+  return seniors;
+}
+
+function seniorOf(written: WrittenClass, index: number, dateCount: number, reading: Reading): DealClass {
+  const path = `/classes/${index}`;
+  const { amortisation, termMonths, residual, couponBps = 0, ...kept } = written;
+  const { floating, schedule } = written;
+  reading.demand("couponBps" in written, `${path}/couponBps`, 'a senior class needs its yearly interest, like "4.5%"', [
+    "residual",
+  ]);
+  const isSpread = reading.writtenPath(`${path}/couponBps`).includes("spread");
+  reading.demand(!isSpread || floating !== undefined, `${path}/floating`, 'a spread needs its index, like "SOFR"');
+  if (floating !== undefined) {
+    const { floorBps, capBps } = floating;
+    reading.demand(floorBps <= capBps, `${path}/floating/floorBps`, `must not be above the cap of ${capBps / 100}%`, [
+      "capBps",
+    ]);
+    reading.demand(capBps + couponBps <= 10_000, `${path}/floating/capBps`, "must be at most 100% less the spread");
+  }
+  return {
+    name: String.fromCharCode(65 + index),
+    ...kept,
+    couponBps,
+    principal: amortisation ?? (schedule ? "Scheduled" : reading.assume(`${path}/amortisation`, "LevelPay")),
+    dayCount: kept.dayCount ?? reading.assume(`${path}/dayCount`, floating ? "actual/360" : "30/360"),
+    months: dateCount,
+    callPremiumBps: kept.callPremiumBps ?? reading.assume(`${path}/callPremiumBps`, 0),
+  };
+}
+
+function checkRepayment(one: DealClass, path: string, reading: Reading): void {
+  const { principal, target, balloon = "0", schedule, levelPayment, months } = one;
+  const demand = (isSound: boolean, key: string, rule: string, needs: string[] = []) =>
+    reading.demand(isSound, `${path}/${key}`, rule, ["amortisation", ...needs]);
+  demand(
+    months <= MAX_DATE_COUNT,
+    "termMonths",
+    `must give at most ${MAX_DATE_COUNT} dates, not ${months}`,
+    DATE_FIELDS,
+  );
+  demand(assetsOf(balloon) <= assetsOf(target), "balloon", "must not be above the target", ["target"]);
+  demand(assetsOf(balloon) === 0n || principal === "LevelPay", "balloon", "is possible only with principal LevelPay");
+  if (principal === "Scheduled") {
+    demand(schedule?.length === months, "schedule", `must have ${months} entries, one for each date`, DATE_FIELDS);
+    demand(schedule?.some((part) => assetsOf(part) > 0n) ?? true, "schedule", "must have an entry above zero");
+  } else {
+    demand(schedule === undefined, "schedule", "must have no entries unless the class is Scheduled");
+    demand(levelPayment === undefined, "levelPayment", "is computed; leave it out");
+  }
+}
+
+/** Whether the contracts' own level payment fits. It takes every period for a month at a fixed rate. */
+function isLevelOnChain({ floating, dayCount }: DealClass, file: Written, { dates }: Timetable): boolean {
+  const { startOn, paymentDates = [] } = dates;
+  const hasOddStart = file.paymentDates === undefined && !isMonthly([startOn, ...paymentDates.slice(0, 1)]);
+  return floating === undefined && dayCount !== "actual/365" && isMonthly(paymentDates) && !hasOddStart;
+}
+
+/** Each date's part of the level payment. A first or last date with fewer months of rent pays as much less. */
+function sixthsOf(dateCount: number, termMonths: number, { periodMonths, monthsOf }: Timetable): number[] {
+  return Array.from({ length: dateCount }, (_, index) => {
+    const months = index === 0 || index === dateCount - 1 ? monthsOf(index, termMonths) : periodMonths;
+    return (6 * Math.min(Math.max(months, 1), periodMonths)) / periodMonths;
+  });
+}

@@ -1,0 +1,158 @@
+import { addMonths } from "../../protocol/calendar.ts";
+import { DAY_SEC } from "../../protocol/seconds.ts";
+import { businessDayAt } from "./businessDays.ts";
+import type { Written } from "./fields.ts";
+import type { Reading } from "./reading.ts";
+import type { Deal, DealLease } from "./types.ts";
+
+// The payment dates of a deal (docs/reference/deal-file.md). All times here are at noon UTC.
+
+export type DealDates = Pick<Deal, "startOn" | "paymentDates">;
+
+export interface Timetable {
+  readonly dates: DealDates;
+  /** The months of a regular period. */
+  readonly periodMonths: number;
+  /** The number of dates of a class with this term. */
+  readonly countOf: (termMonths: number) => number;
+  /** The months of a term whose rent falls to a date, if lessees pay on their last day. */
+  readonly monthsOf: (index: number, termMonths: number) => number;
+}
+
+/** The fields that decide how many dates there are. */
+export const DATE_FIELDS = [
+  "startOn",
+  "termMonths",
+  "months",
+  "paymentFrequency",
+  "firstPeriod",
+  "firstPayment",
+  "paymentDates",
+  "dueDays",
+  "freeMonths",
+];
+
+const PERIOD_MONTHS = { monthly: 1, quarterly: 3, "half-yearly": 6 };
+/** The factory's limits on a table of dates: between two dates, and from a monthly date. */
+const [MAX_GAP_DAYS, MAX_SHIFT_DAYS] = [372, 10];
+/** A date waits fifteen days for a month's rent. Four may pass until the last meter is Final and the month invoiced. */
+const [WAIT_DAYS, INVOICE_DAYS] = [15, 4];
+/** The fewest days of 0, 1, 2 and 3 months in a row. */
+const FEWEST_DAYS = [0, 28, 59, 89];
+
+export const noonOf = (day: string): number => Date.parse(day) / 1000 + DAY_SEC / 2;
+export const dayOf = (timeAt: number): string => new Date(timeAt * 1000).toISOString().slice(0, 10);
+
+/** The time this many calendar months later. */
+export function later(timeAt: number, monthCount: number): number {
+  return Number(addMonths(BigInt(timeAt), monthCount));
+}
+
+/** The time of a payment date, counted from 0. */
+export function paymentAtOf({ startOn, paymentDates }: DealDates, index: number): number {
+  if (paymentDates === undefined) return later(noonOf(startOn), index + 1);
+  const inTable = Math.min(index, paymentDates.length - 1);
+  return later(noonOf(paymentDates[inTable]!), index - inTable);
+}
+
+/** Whether the factory takes these days for one a month. */
+export function isMonthly(days: readonly string[] = []): boolean {
+  return days.every((day, index) => Math.abs(noonOf(day) - later(noonOf(days[0]!), index)) <= MAX_SHIFT_DAYS * DAY_SEC);
+}
+
+/** How many of the numbers 0, 1, … pass a test before the first one fails. */
+function countWhile(passes: (index: number) => boolean): number {
+  let count = 0;
+  while (passes(count)) count++;
+  return count;
+}
+
+/** The first month of the deal in which a lease has rent. */
+function firstRentMonthOf({ startMonth, steps = [] }: DealLease): number {
+  return startMonth + (steps[0]?.fromMonth === 0 ? (steps.find(({ rentBps }) => rentBps > 0)?.fromMonth ?? 0) : 0);
+}
+
+/** The dates until the end of the longest class, after `termMonths`. */
+export function timetableOf(
+  file: Written,
+  leases: readonly DealLease[],
+  termMonths: number,
+  reading: Reading,
+): Timetable {
+  const { startOn, calendar, businessDayConvention = calendar === undefined ? "unadjusted" : "following" } = file;
+  reading.demandOne("/paymentDates", "/paymentFrequency");
+  reading.demandOne("/paymentDates", "/firstPayment", "/firstPeriod");
+  const startAt = noonOf(startOn);
+  const periodMonths = PERIOD_MONTHS[file.paymentFrequency ?? "monthly"];
+  const moved = (timeAt: number) => businessDayAt(timeAt, calendar ?? "weekends", businessDayConvention);
+  const slowestDays = INVOICE_DAYS + Math.max(0, ...leases.map(({ dueDays }) => dueDays));
+  const lagDays = slowestDays > WAIT_DAYS ? slowestDays : 0;
+  /** The earliest date that is sure of a month's rent. */
+  const rentAt = (month: number) => later(startAt, month + 1) + lagDays * DAY_SEC;
+  const firstRentAt = rentAt(leases.length === 0 ? 0 : Math.min(...leases.map(firstRentMonthOf)));
+
+  let plannedAt: number[];
+  if (file.paymentDates !== undefined) plannedAt = file.paymentDates.map(noonOf);
+  else if (file.firstPayment !== undefined) {
+    plannedAt = countedOn(noonOf(file.firstPayment), periodMonths, later(startAt, termMonths));
+    const rule = `must not be paid before ${dayOf(firstRentAt)}, when the first rent has come`;
+    reading.demand(moved(plannedAt[0]!) >= firstRentAt, "/firstPayment", rule, DATE_FIELDS);
+  } else {
+    const restSec = (lagDays - FEWEST_DAYS.findLast((days) => days <= lagDays)!) * DAY_SEC;
+    const endsAt = countedBack(termMonths, periodMonths, file.firstPeriod).map(
+      (months) => later(startAt, months) + restSec,
+    );
+    // A date that its convention moved back before the rent would lose a whole month of it.
+    const spareDays = countWhile((days) => endsAt.some((endAt) => moved(endAt + days * DAY_SEC) < endAt));
+    if (spareDays > 0)
+      reading.notes.push(
+        `The payment day is put off by ${spareDays} day(s), so that "${businessDayConvention}" moves no date before its rent. To choose the day, set firstPayment.`,
+      );
+    plannedAt = endsAt.filter((endAt) => endAt >= firstRentAt).map((endAt) => endAt + spareDays * DAY_SEC);
+    if (plannedAt.length === 0) plannedAt = [businessDayAt(firstRentAt, calendar ?? "weekends", "following")];
+  }
+
+  const paymentDates = plannedAt.map((timeAt) => dayOf(moved(timeAt)));
+  checkGaps(file, paymentDates, reading);
+  // Without a table the contracts count from the first date, so they would keep the end of a short month.
+  const isPlain =
+    file.paymentDates === undefined &&
+    Number(startOn.slice(8)) <= 28 &&
+    paymentDates.every((day, index) => noonOf(day) === later(startAt, index + 1));
+  const dates = isPlain ? { startOn } : { startOn, paymentDates };
+  const planned = { startOn, paymentDates: plannedAt.map(dayOf) };
+  const paidBy = (index: number, months: number) => {
+    const dateAt = index < 0 ? 0 : paymentAtOf(dates, index);
+    return countWhile((month) => month < months && rentAt(month) <= dateAt);
+  };
+  return {
+    dates,
+    periodMonths,
+    countOf: (months) => 1 + countWhile((index) => paymentAtOf(planned, index) < later(startAt, months)),
+    monthsOf: (index, months) => paidBy(index, months) - paidBy(index - 1, months),
+  };
+}
+
+/** Dates from the first until one is at or after the end. If the first is a month's last day, all are. */
+function countedOn(firstAt: number, periodMonths: number, endAt: number): number[] {
+  const shiftSec = dayOf(firstAt + DAY_SEC).endsWith("-01") ? DAY_SEC : 0;
+  const dateAt = (index: number) => later(firstAt + shiftSec, index * periodMonths) - shiftSec;
+  return Array.from({ length: 1 + countWhile((index) => dateAt(index) < endAt) }, (_, index) => dateAt(index));
+}
+
+/** The months from the start to each date. Odd months are a period of their own, or join the first. */
+function countedBack(termMonths: number, periodMonths: number, firstPeriod = "short"): number[] {
+  const length = Math.max(1, (firstPeriod === "long" ? Math.floor : Math.ceil)(termMonths / periodMonths));
+  return Array.from({ length }, (_, index) => termMonths - (length - 1 - index) * periodMonths);
+}
+
+function checkGaps(file: Written, days: readonly string[], reading: Reading): void {
+  for (const [index, day] of days.entries()) {
+    const before = days[index - 1] ?? file.startOn;
+    const isSound = day > before && noonOf(day) - noonOf(before) <= MAX_GAP_DAYS * DAY_SEC;
+    const rule = `must be 1 to ${MAX_GAP_DAYS} days after ${before}`;
+    if (file.paymentDates !== undefined)
+      reading.demand(isSound, `/paymentDates/${index}`, rule, ["startOn", "paymentDates"]);
+    else reading.demand(isSound, "/firstPayment", `the first date with rent, ${day}, ${rule}`, DATE_FIELDS);
+  }
+}

@@ -1,0 +1,255 @@
+import { MARKS } from "../dealFigures.ts";
+import { listOf, objectOf, optional, preset, required, type ValueOf } from "./form.ts";
+import { AMOUNT, dayUntil, oneOf, POSITIVE_AMOUNT, rate, textOf, whole, YES_OR_NO } from "./values.ts";
+
+// Every field of a deal file, with its meaning, its limits and its default.
+
+const NAME = textOf("a text of 1 to 60 characters", /^.{1,60}$/su);
+const PROSE = textOf("a text", /^/);
+const CODE = textOf("a text of 1 to 31 bytes", {
+  test: (text) => text !== "" && new TextEncoder().encode(text).length < 32,
+});
+const COUNTRY = textOf("a country's two letters, like US", /^[A-Z]{2}$/, (text) => text.toUpperCase());
+const CLASS_NAME = textOf("up to 12 letters and digits, a letter first", /^[A-Z][A-Za-z0-9]{0,11}$/, (text) =>
+  text
+    .replace(/^class\s+/i, "")
+    .replace(/\b[a-z]/g, (letter) => letter.toUpperCase())
+    .replace(/[ -]/g, ""),
+);
+const PART = rate();
+const RATIO = rate(0, 60_000);
+const MONTHS = whole(1, 120);
+const DAYS = whole(0, 365);
+const PAYMENT_DAY = dayUntil(2999);
+
+const CURRENCY = objectOf(
+  {
+    code: required(oneOf({ USD: ["dollar"], EUR: ["euro"], JPY: ["yen"] }), "the currency"),
+    decimals: optional(whole(6, 18), "the token's decimals", "6; JPY 18"),
+    perDollar: optional(POSITIVE_AMOUNT, "what a dollar costs at the start", "EUR 0.9, JPY 150"),
+    baseRateBps: optional(rate(0, 5_000), "the rate that discounts rent in a simulation", "EUR 2.5%, JPY 1%"),
+  },
+  "code",
+);
+
+const STEP = objectOf({
+  fromMonth: required(whole(0, 119), "the lease's month, from 0"),
+  rentBps: required(RATIO, "the part of the rent from then on"),
+});
+
+const SLA_STEP = objectOf({
+  availabilityBps: required(PART, "the availability below which the credit is due"),
+  creditBps: required(rate(1), "the credited part of the rent"),
+});
+
+const LEASE = objectOf({
+  lot: optional(whole(0, 7), "the lot's place in lots, from 0", "the lot around it, or the lease's own place"),
+  lessee: optional(NAME, "the lessee's name; leases of one name default together", "Lessee 1, 2, …"),
+  bucket: preset(whole(0, 9), "the lessee's credit, from 0 (best) to 7", 4),
+  pricing: optional(
+    oneOf({ TakeOrPay: ["take-or-pay"], Metered: ["metered"] }),
+    "whether unused hours are paid",
+    "TakeOrPay; Metered with gpuHourRate",
+  ),
+  rent: optional(POSITIVE_AMOUNT, "the take-or-pay rent of a month"),
+  rentPerGpuHour: optional(POSITIVE_AMOUNT, "the rent by the GPU-hour; a take-or-pay month has 730 hours"),
+  gpuHourRate: optional(POSITIVE_AMOUNT, "the price of a metered GPU-hour"),
+  freeMonths: optional(whole(0, 119), "months without rent at the start"),
+  stepDownBpsPerYear: optional(rate(0, 9_999), "each year's fall from the rent of the year before"),
+  stepUpBpsPerYear: optional(PART, "each year's rise"),
+  steps: optional(listOf(STEP, 1, 10), "any other steps of the rent"),
+  startMonth: preset(whole(0, 12), "the deal's month in which the lease starts", 0),
+  months: optional(MONTHS, "the lease's term", "the rest of the deal's term", { also: ["termMonths"] }),
+  dueDays: preset(whole(0, 91), "days to pay an invoice", 10),
+  lateFeeBps: preset(PART, "yearly interest on late rent", "12%"),
+  cureDays: preset(DAYS, "days from overdue to default", 20),
+  deposit: preset(AMOUNT, "the lessee's deposit", "0"),
+  tripleNet: preset(YES_OR_NO, "the rent is due whatever the meters show", false),
+  sla: preset(listOf(SLA_STEP, 0, 8), "credits for downtime", []),
+  purchase: optional(AMOUNT, "the price at which the lessee may buy the lot at the end"),
+});
+
+const LOT = objectOf({
+  name: optional(NAME, "the lot's name", "Lot 1, 2, …"),
+  model: required(NAME, "the GPU model, like NVIDIA H200"),
+  gpuCount: required(whole(1, 1_000_000), "the number of GPUs", { also: ["gpus"] }),
+  cost: required(POSITIVE_AMOUNT, "the cost of the whole lot"),
+  country: required(COUNTRY, "where the site is"),
+  gridZone: optional(CODE, "the site's power grid", "the country"),
+  tdpW: optional(whole(1, 10_000), "the design power of a GPU in watts", "from the catalogue"),
+  evidenceClass: preset(whole(0, 4), "the lot's evidence; a draw needs the deal's lowest", 2),
+  residualBps: optional(
+    listOf(PART, 1, 21),
+    "the model's value as a part of cost after year 0, 1, …",
+    "the H100's: 100%, 62.5%, 42.5%, 30%, 17.5%, 12.5%",
+  ),
+  lease: optional(LEASE, "the lot's lease"),
+});
+
+const FLOATING = objectOf(
+  {
+    index: required(CODE, "the published index, like SOFR"),
+    floorBps: preset(PART, "the least that the index counts", "0%"),
+    capBps: preset(rate(1), "the most that the index counts", "20%"),
+    assumedBps: preset(PART, "the index for level payments, the reserve and simulations", "4%"),
+  },
+  "index",
+);
+
+const CLASS = objectOf({
+  name: optional(CLASS_NAME, "the class's name; Class A is read as A", "A, B, …"),
+  target: required(POSITIVE_AMOUNT, "the principal that the class raises", {
+    also: ["principal"],
+    claims: (json) => typeof json !== "string" || !/^[a-z -]+$/i.test(json),
+  }),
+  couponBps: optional(PART, "the yearly interest, or the spread over the index", "required of a senior class", {
+    also: ["spreadBps"],
+  }),
+  floating: optional(FLOATING, "the index that is added to the coupon"),
+  dayCount: optional(
+    oneOf({
+      "30/360": ["bond basis"],
+      "actual/360": ["act/360"],
+      "actual/365": ["act/365", "act/365F", "actual/365 fixed"],
+    }),
+    "how interest counts days",
+    "30/360; actual/360 if floating",
+  ),
+  amortisation: optional(
+    oneOf({ LevelPay: ["level"], Scheduled: ["scheduled"], Balloon: ["balloon"], Sequential: ["sequential"] }),
+    "how principal is repaid: in level payments, by a table, at the end, or from all spare cash",
+    "LevelPay; Scheduled with a schedule",
+    { also: ["amortization", "principal"] },
+  ),
+  termMonths: optional(MONTHS, "the class's term", "the deal's"),
+  months: optional(MONTHS, "as termMonths, but beside paymentDates it counts dates"),
+  balloon: optional(AMOUNT, "what level payments leave for the last date"),
+  schedule: optional(listOf(AMOUNT, 1, 120), "the principal due on each date, in any unit"),
+  levelPayment: optional(AMOUNT, "the payment behind a computed schedule; it only informs"),
+  callPremiumBps: optional(PART, "the premium of an early redemption", "0%"),
+  residual: optional(YES_OR_NO, "this last class is the residual class", "false"),
+});
+
+const FEE = objectOf({
+  name: required(NAME, "who gets the fee"),
+  fixed: preset(AMOUNT, "the fee of each date", "0"),
+  collectionsBps: preset(PART, "the fee's part of the rent", "0%"),
+  cap: optional(AMOUNT, "the most that a date pays before interest", "the fee on rent as large as the lots' cost"),
+});
+
+const RESERVE = objectOf({
+  target: optional(AMOUNT, "the full reserve", "by reserveMonths, or else by debtBps"),
+  initial: optional(
+    AMOUNT,
+    "the part that is raised at the start",
+    "the target, as far as the classes exceed the cost",
+  ),
+  debtBps: optional(rate(1), "the reserve shrinks to this part of the senior principal"),
+  floor: optional(AMOUNT, "where it stops shrinking"),
+});
+
+const COVENANTS = objectOf({
+  trapDscrBps: optional(RATIO, "the debt service cover below which cash is trapped; 0 for no test", "1.35x"),
+  amortiseDscrBps: optional(RATIO, "the cover below which the debt amortises early", "0.1x less"),
+  dscrPeriods: optional(whole(1, 12), "the dates that the cover is summed over", "3; quarterly 2; half-yearly 1"),
+  maxLtvBps: preset(RATIO, "the most debt for the value after haircuts; 0 for no test", "120%"),
+  minCoverageBps: preset(PART, "the part of a lot's GPUs that must report", "80%"),
+  covenantCureDays: preset(DAYS, "days from a breach to early amortisation", 120),
+  interestCureDays: preset(DAYS, "days from missed interest to enforcement", 10),
+  countries: optional(listOf(COUNTRY, 0, 32), "where lots may be; empty for anywhere", "the lots' countries"),
+});
+
+const AUCTION = objectOf({
+  startBps: preset(rate(1), "the first price as a part of cost", "90%"),
+  floorBps: preset(rate(1), "the last price as a part of the first", "10%"),
+  days: preset(whole(1, 90), "days between them", 30),
+});
+
+const OPERATION = objectOf({
+  allocatedBps: preset(PART, "the used part of the time", "90%"),
+  powerBps: preset(PART, "power as a part of design power", "80%"),
+  itPerGpuE4: preset(RATIO, "IT energy ÷ GPU energy", "1.23x"),
+  pueE4: preset(RATIO, "site energy ÷ IT energy", "1.25x"),
+  cfeBps: preset(PART, "the carbon-free part of energy", "40%"),
+});
+
+const PATHS = objectOf({
+  defaultBpsAYear: preset(PART, "a lessee's chance of default", "3%"),
+  reletMonths: preset(whole(0, 36), "empty months after a default", 4),
+  reletRentBps: preset(RATIO, "the new rent as a part of the market's", "80%"),
+  rentDriftBpsAYear: preset(rate(-6_000, 6_000), "the trend of market rents", "-15%"),
+  rentVolatilityBpsAYear: preset(RATIO, "the volatility of market rents", "35%"),
+  utilizationVolatilityBps: preset(PART, "the volatility of metered use", "5%"),
+  residualVolatilityBpsAYear: preset(RATIO, "the volatility of resale prices", "25%"),
+  correlationBps: optional(PART, "how defaults, rents and resale prices move together", "50%"),
+  rateVolatilityBpsAYear: optional(PART, "the volatility of a floating index", "1%"),
+  exchangeVolatilityBpsAYear: optional(PART, "the volatility of the exchange rate", "10%"),
+});
+
+export const DEAL_FILE = objectOf({
+  $schema: optional(PROSE, "where an editor finds the JSON Schema"),
+  name: required(
+    textOf("up to 41 small letters, digits and hyphens", /^[a-z0-9][a-z0-9-]{0,40}$/),
+    "the deal's short name",
+  ),
+  title: optional(NAME, "the name in reports and of the tokens", "the short name"),
+  about: preset(PROSE, "a description", ""),
+  currency: optional(CURRENCY, "the currency of all amounts", "USD"),
+  startOn: required(dayUntil(2099), "the day of funding and of the first leases", { also: ["start"] }),
+  termMonths: optional(MONTHS, "the term of classes and leases that name none", "the longest class, or else lease"),
+  paymentFrequency: optional(
+    oneOf({ monthly: [], quarterly: [], "half-yearly": ["semi-annual", "semi-annually"] }),
+    "how often the classes are paid",
+    "monthly",
+  ),
+  firstPeriod: optional(oneOf({ short: [], long: [] }), "where odd months of the term go", "short"),
+  firstPayment: optional(PAYMENT_DAY, "the first payment date, from which the others are counted"),
+  paymentDates: optional(listOf(PAYMENT_DAY, 1, 600), "your own dates; monthly ones follow the last"),
+  calendar: optional(
+    oneOf({ US: ["United States", "New York"], JP: ["Japan", "Tokyo"], TARGET: ["TARGET2", "T2"], weekends: [] }),
+    "the days without payments",
+    "none; weekends with a convention",
+  ),
+  businessDayConvention: optional(
+    oneOf({ following: [], "modified following": [], preceding: [], "modified preceding": [], unadjusted: [] }),
+    "where a date on such a day moves",
+    "following",
+  ),
+  lots: required(listOf(LOT, 1, 8), "the hardware, by model and site"),
+  leases: preset(listOf(LEASE, 0, 8), "leases that are not written in their lots", []),
+  classes: required(listOf(CLASS, 1, 8), "the classes, the most senior first"),
+  residual: optional(
+    objectOf({ target: required(POSITIVE_AMOUNT, "what it raises", { also: ["principal"] }) }),
+    "the residual class, unless classes has it",
+    "cost + initial reserve − senior classes",
+  ),
+  advanceBps: preset(PART, "the most that is drawn of a lot's cost", "100%"),
+  fees: preset(listOf(FEE, 0, 6), "fees in the order of payment", []),
+  reserveMonths: optional(whole(0, 24), "the reserve in months of senior interest and fixed fees", "6"),
+  reserve: preset(RESERVE, "the reserve in amounts", {}),
+  minDscrBps: optional(RATIO, "short for covenants.trapDscrBps", "1.35x"),
+  covenants: preset(COVENANTS, "the tests that protect the senior classes", {}),
+  auction: preset(AUCTION, "the sale of a lot in enforcement", {}),
+  callableMonth: optional(MONTHS, "the month from which the classes can be redeemed", "never"),
+  anticipatedRepaymentMonth: optional(MONTHS, "the month from which all spare cash repays debt", "never"),
+  operation: preset(OPERATION, "how the GPUs run in a simulation", {}),
+  paths: preset(PATHS, "the assumptions of random paths", {}),
+});
+
+/** A file's values, before the defaults that follow from other fields. */
+export type Written = ValueOf<typeof DEAL_FILE>;
+
+/** The JSON Schema of a deal file. It has the fields and their types, but not the rules between them. */
+export const DEAL_SCHEMA = {
+  $schema: "http://json-schema.org/draft-07/schema#",
+  title: "Rackbond deal file",
+  ...DEAL_FILE.schema,
+  definitions: {
+    marked: {
+      type: "object",
+      properties: { value: {}, mark: { enum: MARKS }, source: { type: "string", minLength: 1 } },
+      required: ["value", "mark", "source"],
+      additionalProperties: false,
+    },
+  },
+};

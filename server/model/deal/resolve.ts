@@ -1,0 +1,141 @@
+import { assetsOf } from "../dealFigures.ts";
+import { seniorsOf } from "./classes.ts";
+import { dayOf, paymentAtOf, timetableOf, type Timetable } from "./dates.ts";
+import { DEAL_FILE, type Written } from "./fields.ts";
+import { readValue } from "./form.ts";
+import { fundingOf } from "./funding.ts";
+import { leasesOf, lotsOf } from "./pool.ts";
+import { Reading } from "./reading.ts";
+import type { Deal, DealCurrency } from "./types.ts";
+
+/** Round assumptions, and no quotes. A dollar facility has the base rate of its deployment. */
+const CURRENCIES = {
+  EUR: { decimals: 6, perDollar: "0.9", baseRateBps: 250 },
+  JPY: { decimals: 18, perDollar: "150", baseRateBps: 100 },
+};
+/** Coverage is measured over seven days, and only later days can cure it. */
+const MIN_COVERAGE_CURE_DAYS = 8;
+
+/** Reads a deal file and fills in its defaults and tables. The deal means nothing if the reading has a fault. */
+export function resolveDeal(json: unknown): { deal: Deal; reading: Reading } {
+  // The first pass only finds out whether the file has decimal points or commas.
+  const glance = new Reading();
+  readValue(DEAL_FILE, json, "", "", glance);
+  const reading = new Reading(glance.decimalMarks);
+  const file = readValue(DEAL_FILE, json, "", "", reading);
+
+  const {
+    name,
+    title = name,
+    about,
+    advanceBps,
+    auction,
+    callableMonth,
+    anticipatedRepaymentMonth,
+    operation,
+    paths,
+  } = file;
+  const currency = currencyOf(file, reading);
+  const termMonths = termOf(file, reading);
+  const lots = lotsOf(file, reading);
+  const leases = leasesOf(file, termMonths, reading);
+  const terms = file.classes.map((one) => (one.residual === true ? 1 : (one.termMonths ?? one.months ?? termMonths)));
+  const timetable = timetableOf(file, leases, Math.max(...terms), reading);
+  const classes = seniorsOf(file, timetable, termMonths, reading);
+  const deal = {
+    name,
+    title,
+    about,
+    ...(currency && { currency }),
+    ...timetable.dates,
+    lots,
+    leases,
+    classes,
+    ...fundingOf(file, classes, timetable.periodMonths, currency?.decimals ?? 6, reading),
+    advanceBps,
+    covenants: covenantsOf(file, timetable, reading),
+    auction,
+    ...(callableMonth !== undefined && { callableMonth }),
+    ...(anticipatedRepaymentMonth !== undefined && { anticipatedRepaymentMonth }),
+    operation,
+    paths,
+  };
+  if (reading.faults.length === 0) reading.notes.push(...cautionsOf(deal, timetable));
+  return { deal, reading };
+}
+
+function currencyOf({ currency = { code: "USD" } }: Written, reading: Reading): DealCurrency | undefined {
+  const { code } = currency;
+  for (const [path, named] of reading.currencies)
+    reading.demand(named === code, path, `must be in ${code}, the deal's currency`, ["currency", "code"]);
+  if (code === "USD") {
+    const { decimals = 6, perDollar = "1", baseRateBps = 0 } = currency;
+    reading.demand(assetsOf(perDollar) === assetsOf("1"), "/currency/perDollar", "must be 1 for USD", ["code"]);
+    reading.demand(baseRateBps === 0, "/currency/baseRateBps", "is the deployment's for USD; leave it out", ["code"]);
+    return decimals === 6 ? undefined : { code, decimals, perDollar, baseRateBps };
+  }
+  const usual = CURRENCIES[code];
+  for (const [key, value] of Object.entries(usual)) if (!(key in currency)) reading.assume(`/currency/${key}`, value);
+  if (currency.perDollar === undefined)
+    reading.notes.push(
+      `A dollar is assumed to cost ${usual.perDollar} ${code}. Set currency.perDollar to the day's rate.`,
+    );
+  return { ...usual, ...currency };
+}
+
+/** The deal's term: as it is written, or that of the longest class, or else of the longest lease. */
+function termOf({ termMonths, paymentDates, classes, lots, leases }: Written, reading: Reading): number {
+  const ofClasses = classes.map((one) => one.termMonths ?? (paymentDates ? undefined : one.months) ?? 0);
+  const ofLeases = [...lots.map(({ lease }) => lease), ...leases].map((lease) =>
+    lease?.months === undefined ? 0 : lease.startMonth + lease.months,
+  );
+  const months = termMonths ?? (Math.max(...ofClasses) || Math.max(...ofLeases));
+  reading.demand(
+    months > 0,
+    "/termMonths",
+    "is required unless a class or a lease has a term, and must be from 1 to 120",
+  );
+  return months || 1;
+}
+
+function covenantsOf(
+  { covenants, minDscrBps, lots }: Written,
+  { periodMonths }: Timetable,
+  reading: Reading,
+): Deal["covenants"] {
+  reading.demandOne("/covenants/trapDscrBps", "/minDscrBps");
+  const {
+    trapDscrBps = minDscrBps ?? reading.assume("/covenants/trapDscrBps", 13_500),
+    amortiseDscrBps = reading.assume("/covenants/amortiseDscrBps", Math.max(0, trapDscrBps - 1_000)),
+    dscrPeriods = reading.assume("/covenants/dscrPeriods", Math.min(3, 6 / periodMonths)),
+    countries = reading.assume("/covenants/countries", [...new Set(lots.map(({ country }) => country))]),
+  } = covenants;
+  const rule = `must not be above trapDscrBps, which is ${trapDscrBps / 10_000}x`;
+  reading.demand(amortiseDscrBps <= trapDscrBps, "/covenants/amortiseDscrBps", rule, ["trapDscrBps", "minDscrBps"]);
+  reading.demand(
+    covenants.minCoverageBps === 0 || covenants.covenantCureDays >= MIN_COVERAGE_CURE_DAYS,
+    "/covenants/covenantCureDays",
+    `must be at least ${MIN_COVERAGE_CURE_DAYS}, because the cure of minCoverageBps takes a week of reports`,
+  );
+  return { ...covenants, trapDscrBps, amortiseDscrBps, dscrPeriods, countries };
+}
+
+/** What the contracts accept, although it leaves the senior classes exposed. */
+function cautionsOf(deal: Deal, { monthsOf }: Timetable): string[] {
+  const { lots, leases, classes, reserve, covenants } = deal;
+  const letMonths = Math.max(...leases.map(({ startMonth, months }) => startMonth + months));
+  const dateCount = Math.max(...classes.map(({ months }) => months));
+  const dry = Array.from({ length: dateCount }, (_, index) => index).filter(
+    (index) => monthsOf(index, letMonths) === 0,
+  );
+  const outside = lots.filter(
+    ({ country }) => covenants.countries.length > 0 && !covenants.countries.includes(country),
+  );
+  return [
+    dry.length > 0 &&
+      `No rent falls to ${dry.length} of the ${dateCount} payment dates, first to ${dayOf(paymentAtOf(deal, dry[0]!))}.`,
+    assetsOf(reserve.target) === 0n && "The deal has no reserve.",
+    covenants.maxLtvBps === 0 && "The deal has no loan-to-value covenant.",
+    ...outside.map(({ name, country }) => `${name} is in ${country}, which covenants.countries does not allow.`),
+  ].filter((caution) => caution !== false);
+}

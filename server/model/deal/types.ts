@@ -1,0 +1,110 @@
+// A deal with every default and table filled in. Amounts are decimal texts in the deal's currency, and days are
+// written 2027-02-01. fields.ts says what each field means. A deal of this form is itself a valid deal file.
+
+export interface DealCurrency {
+  code: "USD" | "EUR" | "JPY";
+  decimals: number;
+  perDollar: string;
+  baseRateBps: number;
+}
+
+/** GPUs of one model at one site. */
+export interface DealLot {
+  name: string;
+  model: string;
+  tdpW: number;
+  gpuCount: number;
+  cost: string;
+  country: string;
+  gridZone: string;
+  evidenceClass: number;
+  residualBps: number[];
+}
+
+export interface DealLease {
+  lot: number;
+  lessee: string;
+  bucket: number;
+  pricing: "TakeOrPay" | "Metered";
+  rent?: string;
+  gpuHourRate?: string;
+  steps?: { fromMonth: number; rentBps: number }[];
+  startMonth: number;
+  months: number;
+  dueDays: number;
+  lateFeeBps: number;
+  cureDays: number;
+  deposit: string;
+  tripleNet: boolean;
+  sla: { availabilityBps: number; creditBps: number }[];
+  purchase?: string;
+}
+
+export interface DealClass {
+  name: string;
+  principal: "LevelPay" | "Scheduled" | "Balloon" | "Sequential";
+  dayCount: "30/360" | "actual/360" | "actual/365";
+  /** The spread, if the class floats. */
+  couponBps: number;
+  floating?: { index: string; floorBps: number; capBps: number; assumedBps: number };
+  /** The number of the class's payment dates. */
+  months: number;
+  target: string;
+  balloon?: string;
+  schedule?: string[];
+  /** The payment from which `schedule` was computed. */
+  levelPayment?: string;
+  callPremiumBps: number;
+}
+
+export interface Deal {
+  name: string;
+  title: string;
+  about: string;
+  /** Absent for dollars with six decimals. */
+  currency?: DealCurrency;
+  startOn: string;
+  /** Monthly dates follow the last. Absent if all dates are whole months after `startOn`. */
+  paymentDates?: string[];
+  lots: DealLot[];
+  leases: DealLease[];
+  /** The senior classes, the most senior first. */
+  classes: DealClass[];
+  residual: { target: string };
+  advanceBps: number;
+  fees: { name: string; fixed: string; collectionsBps: number; cap: string }[];
+  reserve: { target: string; initial: string; debtBps?: number; floor?: string };
+  covenants: {
+    trapDscrBps: number;
+    amortiseDscrBps: number;
+    dscrPeriods: number;
+    maxLtvBps: number;
+    minCoverageBps: number;
+    covenantCureDays: number;
+    interestCureDays: number;
+    countries: string[];
+  };
+  auction: { startBps: number; floorBps: number; days: number };
+  callableMonth?: number;
+  anticipatedRepaymentMonth?: number;
+  operation: { allocatedBps: number; powerBps: number; itPerGpuE4: number; pueE4: number; cfeBps: number };
+  paths: {
+    defaultBpsAYear: number;
+    reletMonths: number;
+    reletRentBps: number;
+    rentDriftBpsAYear: number;
+    rentVolatilityBpsAYear: number;
+    utilizationVolatilityBps: number;
+    residualVolatilityBpsAYear: number;
+    correlationBps?: number;
+    rateVolatilityBpsAYear?: number;
+    exchangeVolatilityBpsAYear?: number;
+  };
+}
+
+/** What is wrong at one place of a deal file. The path and the value are as the file has them. */
+export interface DealFault {
+  path: string;
+  value: unknown;
+  rule: string;
+}
