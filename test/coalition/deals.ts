@@ -2,6 +2,7 @@ import { DAY, PARTS, UNIT } from "../contracts/capital-stage.ts";
 import type { Signer } from "../contracts/capital-values.ts";
 import { at, FEE, FEE_EXCESS, INTEREST, PRINCIPAL, RESERVE, RESIDUAL, TRAP } from "../contracts/facility-world.ts";
 import { has, placeOf } from "./chain/contracts.ts";
+import { INDEX_ID } from "./rates.ts";
 import type { System } from "./system.ts";
 import type { Signed } from "./terms.ts";
 
@@ -22,11 +23,16 @@ export interface Offer {
   /** The leases that the facility lists, with their lots. */
   readonly listed?: readonly Signed[];
   readonly reserveAssets?: bigint;
+  /** Whether the coupons float and the reserve shrinks. */
+  readonly hasDebtTerms?: boolean;
 }
 
 const step = (kind: number, subjectIndex = 0) => ({ kind, subjectIndex });
 
-function classesOf(deal: number) {
+const FLOATING = { indexId: INDEX_ID, floorBps: 100, capBps: 600 };
+const EQUAL_PARTS = Array.from({ length: 24 }, (_, i) => (10n ** 18n * BigInt(23 - i)) / 24n);
+
+function classesOf({ deal, hasDebtTerms = false }: Offer) {
   return PARTS[deal]!.map((targetAssets, i) => {
     const couponBps = COUPONS_BPS[deal]![i];
     const symbol = `F${deal + 1}${couponBps === undefined ? "R" : "AB"[i]!}`;
@@ -42,7 +48,9 @@ function classesOf(deal: number) {
       balloonAssets: 0n,
       scheduledWad: [],
     };
-    return { name: symbol, symbol, terms };
+    if (!hasDebtTerms || couponBps === undefined) return { name: symbol, symbol, terms };
+    const floating = { principalKind: 1, dayCount: 2 + i, couponBps: couponBps - 300, scheduledWad: EQUAL_PARTS };
+    return { name: symbol, symbol, terms: { ...terms, ...floating } };
   });
 }
 
@@ -50,7 +58,7 @@ function classesOf(deal: number) {
 export async function createDeal(system: System, sponsor: Signer, servicer: Signer, offer: Offer) {
   const { ethers, facilities } = system;
   const { deal, letting = NO_RULES, listed = [], reserveAssets = 0n } = offer;
-  const classes = classesOf(deal);
+  const classes = classesOf(offer);
   const seniors = [...COUPONS_BPS[deal]!.keys()];
   const [interest, principal] = [seniors.map((i) => step(INTEREST, i)), seniors.map((i) => step(PRINCIPAL, i))];
   const reserve = reserveAssets > 0n ? [step(RESERVE)] : [];
@@ -97,6 +105,12 @@ export async function createDeal(system: System, sponsor: Signer, servicer: Sign
     }
     const listings = listed.map(({ leaseId, terms }) => ({ lotId: terms.lotId, leaseId }));
     const terms = { letting, listings, datesAt: [], bonds: ethers.ZeroAddress };
+    if (offer.hasDebtTerms === true) {
+      const debt = { floating: seniors.map(() => FLOATING), reserveBps: 250, reserveFloorAssets: 5_000n * UNIT };
+      const address = await facilities.createWithDebtTerms.staticCall(settings, terms, debt);
+      await facilities.createWithDebtTerms(settings, terms, debt);
+      return address;
+    }
     const address = await facilities.createWithTerms.staticCall(settings, terms);
     await facilities.createWithTerms(settings, terms);
     return address;

@@ -41,9 +41,14 @@ export class Game {
   /**
    * @param prepare changes the stage before the snapshot that every history starts from
    * @param isListed whether the first facility lists its lots and leases
+   * @param isForeign whether the stage has euros, floating coupons and steps of rent
    */
-  static async create(prepare?: (stage: CoalitionStage) => Promise<unknown>, isListed = false): Promise<Game> {
-    const stage = await coalitionStage(isListed);
+  static async create(
+    prepare?: (stage: CoalitionStage) => Promise<unknown>,
+    isListed = false,
+    isForeign = false,
+  ): Promise<Game> {
+    const stage = await coalitionStage(isListed, isForeign);
     await prepare?.(stage);
     const sheet = new Sheet(stage.clock, await stage.ethers.deployContract("MockReader"));
     return new Game(stage, new Books(stage, sheet), await stage.clock.mark());

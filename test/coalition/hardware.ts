@@ -24,6 +24,9 @@ export const partOf = (assets: bigint, part: number): bigint =>
 export class Hardware {
   /** The price of a GPU-hour, in cents, on the newest day that the index has. */
   cents = REFERENCE_CENTS;
+  /** The price of the token in cents of a dollar, and the lowest that it had. */
+  euroCents = 100;
+  lowestEuroCents = 100;
   /** The lots of which the operator replaces a board every day. */
   readonly churned = new Set<number>();
   private readonly stage: CoalitionStage;
@@ -40,13 +43,22 @@ export class Hardware {
     [this.stage, this.gpus] = [stage, gpus];
   }
 
+  setEuro(cents: number): void {
+    [this.euroCents, this.lowestEuroCents] = [cents, Math.min(cents, this.lowestEuroCents)];
+  }
+
+  /** A lot's cost in the token. */
+  costAssets(lotId: number, cents = this.euroCents): bigint {
+    return (HARDWARE.get(lotId)!.costAssets * 100n) / BigInt(cents);
+  }
+
   /** What a lot is worth with all its GPUs, at the lower of cost and market. */
   wholeAssets(lotId: number): bigint {
-    const { costAssets, commissionedAt, isIndexed } = HARDWARE.get(lotId)!;
+    const { commissionedAt, isIndexed } = HARDWARE.get(lotId)!;
     const years = (this.stage.clock.now() - commissionedAt) / YEAR_SEC;
     const pointOf = (year: number) => (POINTS_BPS[Math.floor(year)] ?? POINTS_BPS.at(-1)!) / 10_000;
     const left = pointOf(years) - (pointOf(years) - pointOf(years + 1)) * (years % 1);
-    return partOf(costAssets, Math.min(1, isIndexed ? (left * this.cents) / REFERENCE_CENTS : left));
+    return partOf(this.costAssets(lotId), Math.min(1, isIndexed ? (left * this.cents) / REFERENCE_CENTS : left));
   }
 
   /** What the GPUs that are still in a lot are worth. Those that are switched off can be switched on again. */

@@ -38,9 +38,10 @@ describe("Coalition", () => {
     this.timeout(24 * 3_600_000);
     const counts = new Counts();
     const [unlisted, listed] = [await Game.create(), await Game.create(undefined, true)];
+    const foreign = await Game.create(undefined, true, true);
     const broken = [];
     for (const { name, setting, moves } of RUNS_TO_PLAY) {
-      const game = setting.isListed ? listed : unlisted;
+      const game = setting.isForeign === true ? foreign : setting.isListed ? listed : unlisted;
       const found = await play(game, moves(), { depth: DEPTH, counts, isFunding: setting.isFunding });
       if (found === undefined) {
         if (isDeep) process.stdout.write(`    ${name}: held\n`);

@@ -4,6 +4,7 @@ import { end } from "./ending.ts";
 import type { Game } from "./game.ts";
 import type { Move } from "./move.ts";
 import { COMPUTE_MOVES, MOVES } from "./moves/all.ts";
+import { RATE_MOVES } from "./moves/rates.ts";
 import { TIME_MOVES } from "./moves/time.ts";
 import { isIdle, reasonOf } from "./refusal.ts";
 import { computeTacticOf, moveOf, tacticOf } from "./tactics.ts";
@@ -37,14 +38,16 @@ export interface Setting {
   readonly isListed: boolean;
   /** Whether the facilities are still in Funding, so that the group chooses what is pledged. */
   readonly isFunding: boolean;
+  /** Whether the stage has euros, floating coupons and steps of rent. Only one that lists can. */
+  readonly isForeign?: boolean;
 }
 
 /** A series lasts for days, so its moves must come close together. */
 const COMPUTE_FACTOR = 4;
 
-/** Of any twelve seeds in a row, six list and four start in Funding. */
+/** Of any twelve seeds in a row, six list and four start in Funding. Every eighth is in euros. */
 export function settingOf(seed: number): Setting {
-  return { isListed: seed % 4 >= 2, isFunding: seed % 3 === 0 };
+  return { isListed: seed % 4 >= 2, isFunding: seed % 3 === 0, isForeign: seed % 8 === 6 };
 }
 
 /**
@@ -57,13 +60,15 @@ export function* draw(seed: number): Generator<Move> {
   const isCompute = seed % 2 === 1;
   const factorOf = (name: string) => {
     if (name in COMPUTE_MOVES) return isCompute ? COMPUTE_FACTOR : 0;
-    return name in TIME_MOVES ? 1 : random.pick([0, 1, 1, 2]);
+    return name in TIME_MOVES || name in RATE_MOVES ? 1 : random.pick([0, 1, 1, 2]);
   };
   const weights = Object.entries(MOVES).map(([name, { weight }]) => ({ name, weight: weight * factorOf(name) }));
   const allWeight = weights.reduce((sum, { weight }) => sum + weight, 0);
   if (settingOf(seed).isFunding) for (let count = 0; count < 5; ++count) yield moveOf(random, "draw");
   if (settingOf(seed).isFunding && random.chance(0.5)) yield moveOf(random, "start performing");
   for (;;) {
+    if (settingOf(seed).isForeign === true && random.chance(0.12))
+      yield moveOf(random, random.pick(Object.keys(RATE_MOVES)));
     if (random.chance(isCompute ? 0.02 : 0.12)) yield* tacticOf(random);
     if (isCompute && random.chance(0.04)) yield* computeTacticOf(random);
     let at = random.next() * allWeight;

@@ -7,7 +7,7 @@ import { DUST, type Game } from "./game.ts";
 import { partOf } from "./hardware.ts";
 import { refused } from "./refusal.ts";
 import { DAY, type Person } from "./stage.ts";
-import { SLA } from "./terms.ts";
+import { rentsOf, SLA } from "./terms.ts";
 import { money } from "./violation.ts";
 import { least, most, sum, type Letting } from "./worth.ts";
 
@@ -106,29 +106,38 @@ export async function checkReserve({ stage }: Game, deal: number): Promise<void>
  * Returns the check to run after a lease's default: it costs the lessee the rent of the firm months that it cuts off,
  * and the fee of the others. The books must be up to date.
  */
-export function watchDefault(game: Game, { terms, cells }: Letting): () => Promise<void> {
+export function watchDefault(game: Game, letting: Letting): () => Promise<void> {
+  const { terms, cells } = letting;
   const debtOf = () => cells.owed() - cells.prepaid() - cells.deposit();
   const [endCount, debtAssets] = [cells.endCount(), debtOf()];
-  const { baseRentAssets, exit } = terms;
+  const { exit } = terms;
   return async () => {
     await game.read();
     const firmCount = most(least(exit.minPeriodCount, endCount) - cells.endCount(), 0n);
-    const otherCount = endCount - cells.endCount() - firmCount;
-    const promised = firmCount * baseRentAssets + otherCount * least(baseRentAssets, exit.terminationFeeAssets);
+    const rents = rentsOf(letting, cells.endCount(), endCount);
+    const promised = sum(rents.map((assets, i) => (i < firmCount ? assets : least(assets, exit.terminationFeeAssets))));
     const shortAssets = least(promised, MOST_INVOICED) - (debtOf() - debtAssets);
     hold(shortAssets <= DUST, `a lessee's default freed it of ${money(shortAssets)} that it had promised`);
   };
 }
 
 /** The tenant owes the whole rent of a month in which its GPUs ran, and gets its credit for one in which they did not. */
-export function checkInvoice(game: Game, { lotId, terms }: Letting, period: readonly bigint[], assets: bigint): void {
+export function checkInvoice(
+  game: Game,
+  letting: Letting,
+  index: bigint,
+  period: readonly bigint[],
+  assets: bigint,
+): void {
+  const { lotId, terms } = letting;
+  const rentAssets = sum(rentsOf(letting, index, index + 1n));
   const availability = game.books.hardware.availability(lotId, Number(period[0]), Number(period[1]));
-  const shortAssets = terms.baseRentAssets - assets;
+  const shortAssets = rentAssets - assets;
   hold(shortAssets >= 0n, "the tenant was invoiced more than its rent");
   hold(availability < 1 || shortAssets === 0n, `the tenant was credited ${money(shortAssets)} for GPUs that ran`);
   // Curtailed hours are no downtime, and a month has few of them.
   const isDue = terms.sla.length > 0 && availability < 0.5;
-  const creditAssets = partOf(terms.baseRentAssets, SLA.creditBps / 10_000);
+  const creditAssets = partOf(rentAssets, SLA.creditBps / 10_000);
   hold(!isDue || shortAssets >= creditAssets, "the tenant got no credit for GPUs that were down");
 }
 

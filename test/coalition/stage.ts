@@ -9,6 +9,7 @@ import { MODEL } from "../contracts/reports.ts";
 import { openCompute } from "./compute/stage.ts";
 import { ADVANCE_BPS, createDeal, LETTING_RULES, type Offer } from "./deals.ts";
 import { HARDWARE, OLD_LOT, PLANNED_LOTS, UNKNOWN_LOT } from "./lots.ts";
+import { openRates } from "./rates.ts";
 import { openBonds } from "./surety.ts";
 import { deploySystem, OTHER_MODEL, type System } from "./system.ts";
 import { leaseOpener, SLA } from "./terms.ts";
@@ -93,8 +94,9 @@ const MONEY = 100_000_000n * UNIT;
  * Deploys everything. Both facilities are in Funding, and the sponsor has made a small first draw on each.
  * @param isListed whether the first facility lists its lots and leases and has a reserve; if not, it has rules for
  *   lettings. The second facility has neither.
+ * @param isForeign whether the token is a euro, listed leases have steps, and their facility has debt terms
  */
-export async function coalitionStage(isListed: boolean) {
+export async function coalitionStage(isListed: boolean, isForeign = false) {
   const system = await deploySystem();
   const { asset, leases, registry, clock } = system;
   const people = await peopleOf(system);
@@ -109,8 +111,9 @@ export async function coalitionStage(isListed: boolean) {
   const surety = await openBonds(system, operator, people.treasury);
   for (const lotId of [OLD_LOT, UNKNOWN_LOT]) await register(system, operator, lotId);
 
+  const rates = isForeign ? await openRates(system) : undefined;
   const openLease = await leaseOpener(system, operator);
-  const offer = isListed ? await listedOffer(openLease, people) : { deal: 0, letting: LETTING_RULES };
+  const offer = isListed ? await listedOffer(openLease, people, isForeign) : { deal: 0, letting: LETTING_RULES };
   const deals = [];
   for (const one of [offer, { deal: 1 }]) deals.push(await createDeal(system, operator, servicer, one));
   const tokens = deals.flatMap((deal) => deal.tokens);
@@ -144,7 +147,7 @@ export async function coalitionStage(isListed: boolean) {
       for (const spender of [markets, exchange]) await tokens[place]!.connect(who).approve(spender, MaxUint256);
   }
 
-  const stage = { ...system, ...credit, ...trade, ...surety, ...hours, people, deals, tokens, openLease };
+  const stage = { ...system, ...credit, ...trade, ...surety, ...hours, people, deals, tokens, openLease, rates };
   for (const [deal, { facility }] of deals.entries()) {
     const parts = PARTS[deal]!;
     const owners: Person[][] = [["seniorHolder", "otherSenior"], ["mezzanine"]];
@@ -153,6 +156,7 @@ export async function coalitionStage(isListed: boolean) {
       for (const who of owners[i]!) await facility.connect(people[who]).subscribe(i, part / BigInt(owners[i]!.length));
   }
   await clock.pass(FUNDED_AT - clock.now());
+  await rates?.feed.set(100);
   await system.fixYesterday(REFERENCE_CENTS);
   await system.report();
   for (const who of RATED) await system.rate(people[who].address);
@@ -224,15 +228,18 @@ async function register({ registry }: System, operator: Signer, lotId: number): 
 async function listedOffer(
   openLease: Awaited<ReturnType<typeof leaseOpener>>,
   { tenant, borrower }: Record<Person, Signer>,
+  isForeign: boolean,
 ): Promise<Offer> {
+  const steps = (...parts: number[]) =>
+    isForeign ? parts.map((rentBps, i) => ({ fromPeriodIndex: 1 + i * i, rentBps })) : [];
   const term = { startAt: FUNDED_AT, periodCount: 24 };
   const firm = { ...NO_CLAUSES.exit, minPeriodCount: 12n, terminationFeeAssets: 30_000n * UNIT };
   const loose = { ...NO_CLAUSES.exit, terminationFeeAssets: 20_000n * UNIT, purchaseAssets: 450_000n * UNIT };
   const listed = [
-    await openLease(1, tenant, { ...term, exit: firm, sla: [SLA] }),
-    await openLease(2, borrower, { ...term, exit: loose, baseRentAssets: 25_000n * UNIT }),
+    await openLease(1, tenant, { ...term, exit: firm, sla: [SLA] }, steps(0, 11_000, 9_000)),
+    await openLease(2, borrower, { ...term, exit: loose, baseRentAssets: 25_000n * UNIT }, steps(20_000, 0, 5_000)),
   ];
-  return { deal: 0, listed, reserveAssets: 20_000n * UNIT };
+  return { deal: 0, listed, reserveAssets: 20_000n * UNIT, hasDebtTerms: isForeign };
 }
 
 export { A, DAY, R, UNIT };

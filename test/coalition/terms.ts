@@ -2,7 +2,7 @@ import { id, toBeHex } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { DAY, RENT } from "../contracts/capital-stage.ts";
 import type { Signer } from "../contracts/capital-values.ts";
-import { domainOf, TERMS_TYPES, type Terms } from "../contracts/leases-stage.ts";
+import { domainOf, STEPPED_TYPES, TERMS_TYPES, type RentStep, type Terms } from "../contracts/leases-stage.ts";
 import { placeOf } from "./chain/contracts.ts";
 import type { System } from "./system.ts";
 
@@ -12,6 +12,15 @@ import type { System } from "./system.ts";
 export interface Signed {
   readonly leaseId: bigint;
   readonly terms: Terms;
+  readonly steps?: readonly RentStep[];
+}
+
+/** The base rents of the months from one period up to another. */
+export function rentsOf({ terms, steps = [] }: Signed, fromIndex: bigint, untilIndex: bigint): bigint[] {
+  return Array.from({ length: Number(untilIndex - fromIndex) }, (_, i) => {
+    const step = steps.findLast(({ fromPeriodIndex }) => fromPeriodIndex <= Number(fromIndex) + i);
+    return (terms.baseRentAssets * BigInt(step?.rentBps ?? 10_000)) / 10_000n;
+  });
 }
 
 export const PAYMENT = { ...NO_CLAUSES.payment, dueSec: BigInt(10 * DAY), cureSec: BigInt(5 * DAY) };
@@ -21,7 +30,12 @@ export const SLA = { availabilityBps: 9_500, creditBps: 1_000 };
 /** Returns a function that signs and opens a take-or-pay lease. It pays the lot's lien holder, or else the operator. */
 export async function leaseOpener({ leases, registry, asset, clock, today }: System, operator: Signer) {
   const domain = await domainOf(leases);
-  return async (lotId: number, lessee: Signer, changed: Partial<Terms> = {}): Promise<Signed> => {
+  return async (
+    lotId: number,
+    lessee: Signer,
+    changed: Partial<Terms> = {},
+    steps: RentStep[] = [],
+  ): Promise<Signed> => {
     const holder = await registry.lienHolder(lotId);
     const terms = {
       ...NO_CLAUSES,
@@ -39,7 +53,9 @@ export async function leaseOpener({ leases, registry, asset, clock, today }: Sys
       salt: toBeHex(clock.now() + clock.sent(), 32),
       ...changed,
     };
-    await leases.connect(operator).open(terms, await lessee.signTypedData(domain, TERMS_TYPES, terms));
-    return { leaseId: await leases.leaseOf(lotId), terms };
+    const own = leases.connect(operator);
+    if (steps.length === 0) await own.open(terms, await lessee.signTypedData(domain, TERMS_TYPES, terms));
+    else await own.openWithSteps(terms, steps, await lessee.signTypedData(domain, STEPPED_TYPES, { terms, steps }));
+    return { leaseId: await leases.leaseOf(lotId), terms, steps };
   };
 }

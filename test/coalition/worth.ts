@@ -9,7 +9,7 @@ import { HARDWARE } from "./lots.ts";
 import { HistoryRecord } from "./record.ts";
 import { refused } from "./refusal.ts";
 import { DAY, PEOPLE, type CoalitionStage, type Person } from "./stage.ts";
-import type { Signed } from "./terms.ts";
+import { rentsOf, type Signed } from "./terms.ts";
 
 // What each person would get if everything were paid out now: money, claims, lots at the value of their hardware, and
 // shares and loans at the value that really backs them. An accomplice's debt under a lease counts as nothing; the
@@ -54,11 +54,14 @@ export const least = (one: bigint, other: bigint): bigint => (one < other ? one 
 export const most = (one: bigint, other: bigint): bigint => (one > other ? one : other);
 export const sum = (values: readonly bigint[]): bigint => values.reduce((total, value) => total + value, 0n);
 
+const rentToComeAssets = (letting: Letting) =>
+  sum(rentsOf(letting, letting.cells.settledCount(), letting.cells.endCount()));
+
 /** The most that the price of a lot's auction falls in a day. */
-export function daysFallAssets({ record }: Books, lotId: number): bigint {
+export function daysFallAssets({ record, hardware }: Books, lotId: number): bigint {
   const fallBps = (AUCTION.startBps * (10_000 - AUCTION.floorBps) * DAY) / 10_000 / AUCTION.durationSec;
   const rentAssets = ((record.offeredRents.get(lotId) ?? 0n) * BigInt(DAY)) / BigInt(AUCTION.durationSec);
-  return rentAssets + (HARDWARE.get(lotId)!.costAssets * BigInt(Math.ceil(fallBps))) / 10_000n;
+  return rentAssets + (hardware.costAssets(lotId, hardware.lowestEuroCents) * BigInt(Math.ceil(fallBps))) / 10_000n;
 }
 
 export class Books {
@@ -159,7 +162,7 @@ export class Books {
   listedRentAssets(lotId: number): bigint {
     const letting = this.lettingOf(lotId);
     if (!this.stage.deals.some(({ listed }) => listed.some(({ leaseId }) => leaseId === letting?.leaseId))) return 0n;
-    return (letting!.cells.endCount() - letting!.cells.settledCount()) * letting!.terms.baseRentAssets;
+    return rentToComeAssets(letting!);
   }
 
   /** The lots that a facility holds and that their lessees have not bought, as last read. */
@@ -176,13 +179,12 @@ export class Books {
 
   /** What a pledged lot is worth by a reading, and the part of that which is rent. */
   private lotAssets(lotId: number, reading: Reading): { assets: bigint; rentAssets: bigint } {
-    const { costAssets, isIndexed } = HARDWARE.get(lotId)!;
+    const [costAssets, { isIndexed }] = [this.hardware.costAssets(lotId), HARDWARE.get(lotId)!];
     const price = this.prices.get(lotId) ?? PLENTY;
     if (reading === "low") return { assets: least(this.hardware.presentAssets(lotId), price), rentAssets: 0n };
     if (reading === "halved") return { assets: least(this.hardware.presentAssets(lotId), price) / 2n, rentAssets: 0n };
     const letting = this.lettingOf(lotId);
-    const monthCount = letting?.lessee === "tenant" ? letting.cells.endCount() - letting.cells.settledCount() : 0n;
-    const rentAssets = monthCount * (letting?.terms.baseRentAssets ?? 0n);
+    const rentAssets = letting?.lessee === "tenant" ? rentToComeAssets(letting) : 0n;
     if (reading === "hopeful") {
       const wholeAssets = isIndexed ? this.hardware.wholeAssets(lotId) : costAssets;
       return { assets: least(costAssets, wholeAssets + rentAssets) + costAssets / 12n, rentAssets };
@@ -207,7 +209,7 @@ export class Books {
     const earned = (sum(held.map(({ lotId }) => this.ledger.earnedAssets(lotId))) * NET_PERCENT) / 100n;
     const ownRent = reading === "hopeful" ? 0n : this.record.facilities[deal]!.ownRentAssets;
     const money = most(cells.cash() + cells.waiting() - (ownRent * NET_PERCENT) / 100n, 0n);
-    const hoped = reading === "hopeful" ? this.leftDebtAssets(deal) : 0n;
+    const hoped = reading === "hopeful" ? this.leftDebtAssets(deal) + this.lastRentAssets(deal) : 0n;
     const came = reading === "halved" ? 0n : money + earned + hoped + sum(owed.map(({ cells: of }) => of.owed()));
     // The servicer is paid first, also for late dates. If the cash is short, the fees come out of the lots' value.
     // A raise that can still be refunded owes no fees, and pays the classes only what they paid in.
@@ -225,6 +227,15 @@ export class Books {
       reading === "hopeful" ? left : least(left, most(cells.outstanding(), cash - sum(seniors) - cells.recourse()));
     worth.operator += left - residual;
     return [...seniors, residual].map((assets, i) => (assets * SCALE) / most(cells.supplies[i]!(), 1n));
+  }
+
+  /** The rent that lots may still earn which their lessees have bought. An entry value counts a twelfth of their cost. */
+  private lastRentAssets(deal: number): bigint {
+    const held = this.cells.lots.filter(({ holder }) => holder() === this.cells.deals[deal]!.address);
+    const rents = held
+      .flatMap(({ lotId }) => this.purchaseOf(lotId) ?? [])
+      .map((of) => least(rentToComeAssets(of) + of.cells.owed(), this.hardware.costAssets(of.lotId) / 12n));
+    return sum(rents);
   }
 
   /** What accomplices owe a facility for lots that have left it. An entry value counts that up to the lots' draws. */

@@ -14,7 +14,7 @@ import {
   TRAP,
   US,
 } from "./facility-world.ts";
-import { deployLeases, domainOf, TERMS_TYPES, type Terms } from "./leases-stage.ts";
+import { deployLeases, domainOf, STEPPED_TYPES, TERMS_TYPES, type RentStep, type Terms } from "./leases-stage.ts";
 import { deployRegistry, MODEL } from "./reports.ts";
 import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } from "./capital-values.ts";
 
@@ -244,7 +244,12 @@ export async function capitalStage(letting = NO_RULES) {
   }
 
   /** Signs and opens a take-or-pay lease of a lot. */
-  const openLease = async (lotId: bigint, lessee: EthersSigner, changed: Partial<Terms> = {}): Promise<bigint> => {
+  const openLease = async (
+    lotId: bigint,
+    lessee: EthersSigner,
+    changed: Partial<Terms> = {},
+    rentSteps?: RentStep[],
+  ): Promise<bigint> => {
     const now = await networkHelpers.time.latest();
     const deal = deals[lotIds.findIndex((ids) => ids.includes(lotId))];
     const terms = {
@@ -263,6 +268,11 @@ export async function capitalStage(letting = NO_RULES) {
       salt: toBeHex(now, 32),
       ...changed,
     };
+    if (rentSteps !== undefined) {
+      const signed = await lessee.signTypedData(await domainOf(leases), STEPPED_TYPES, { terms, steps: rentSteps });
+      await leases.connect(sponsor).openWithSteps(terms, rentSteps, signed);
+      return leases.leaseOf(lotId);
+    }
     const signature = await lessee.signTypedData(await domainOf(leases), TERMS_TYPES, terms);
     const { open } = leases.connect(sponsor);
     const leaseId = await open.staticCall(terms, signature);

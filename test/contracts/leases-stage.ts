@@ -103,6 +103,23 @@ function typesOf(struct: AbiField): Record<string, TypedDataField[]> {
 const openAbi = Leases__factory.abi.find((entry) => entry.type === "function" && entry.name === "open");
 export const TERMS_TYPES = typesOf((openAbi as unknown as { inputs: [AbiField] }).inputs[0]);
 
+export interface RentStep {
+  fromPeriodIndex: number;
+  rentBps: number;
+}
+
+export const STEPPED_TYPES = {
+  ...TERMS_TYPES,
+  SteppedTerms: [
+    { name: "terms", type: "Terms" },
+    { name: "steps", type: "RentStep[]" },
+  ],
+  RentStep: [
+    { name: "fromPeriodIndex", type: "uint8" },
+    { name: "rentBps", type: "uint16" },
+  ],
+};
+
 export async function domainOf(leases: Leases): Promise<TypedDataDomain> {
   const { name, version, chainId, verifyingContract } = await leases.eip712Domain();
   return { name, version, chainId, verifyingContract };

@@ -53,8 +53,10 @@ export async function keepDay(game: Game): Promise<void> {
   await liquidate(game, true);
 }
 
-/** Sends the publishers' quotes for yesterday, which anyone may do. */
+/** Sends the publishers' quotes for yesterday, which anyone may do. The feed answers, and its price is fixed. */
 export async function fixIndex({ stage, books, cents }: Game): Promise<void> {
+  await stage.rates?.feed.set(books.hardware.euroCents);
+  await stage.rates?.currencies.fix(stage.asset).catch(refused);
   if ((await stage.index.rateWad(id(MODEL), stage.today() - DAY)) > 0n) return;
   if ((await stage.fixYesterday(cents).catch(refused)) !== undefined) books.hardware.cents = cents;
 }
@@ -86,7 +88,7 @@ export async function settle(game: Game, lotId: number): Promise<number> {
     if ((await settling.catch(refused)) === undefined) return count;
     if (lessee !== "tenant") continue;
     const assets = await payAsTenant(game, letting, settledCount);
-    if (endAt !== period.untilAt) checkInvoice(game, letting, period, assets);
+    if (endAt !== period.untilAt) checkInvoice(game, letting, settledCount, period, assets);
   }
 }
 

@@ -8,6 +8,7 @@ import { ISSUE_MOVES } from "./issues.ts";
 import { LETTING_MOVES } from "./lettings.ts";
 import { POWER_MOVES } from "./power.ts";
 import { PRICE_MOVES } from "./prices.ts";
+import { RATE_MOVES } from "./rates.ts";
 import { SURETY_MOVES } from "./surety.ts";
 import { TIME_MOVES } from "./time.ts";
 import { TRADE_MOVES } from "./trade.ts";
@@ -25,6 +26,7 @@ export const COMPUTE_MOVES: Readonly<Record<string, Kind>> = {
 /** All moves, by name. */
 export const MOVES: Readonly<Record<string, Kind>> = {
   ...TIME_MOVES,
+  ...RATE_MOVES,
   ...HARDWARE_MOVES,
   ...FUNDING_MOVES,
   ...LETTING_MOVES,

@@ -2,57 +2,77 @@ import { expect } from "chai";
 import { id, Wallet } from "ethers";
 import { addFacility, addLot } from "../capital-more.ts";
 import { A, capitalStage, DAY, UNIT } from "../capital-stage.ts";
+import type { RentStep } from "../leases-stage.ts";
 
-const LOT_COUNT = 100;
 const MODEL_COUNT = 10;
 /** Ethereum allows 16,777,216 gas (EIP-7825). The rest is room for acting on the value in the same transaction. */
 const MOST_GAS = 15_900_000n;
 
-describe("Valuation: the gas of the dearest appraisal", () => {
-  it("of 100 lots, of ten models, each with its own rated lessee, debts and auction, leaves room in a transaction", async () => {
-    const w = await capitalStage();
-    const { registry, valuation, leases } = w;
-    const { time } = w.networkHelpers;
-    const now = await time.latest();
-    const todayAt = now - (now % DAY);
-    const points = Array.from({ length: 32 }, (_, year) => 10_000 - 301 * year);
-    const lotIds = [];
-    for (let i = 0; i < LOT_COUNT; ++i) {
-      const model = `model ${i % MODEL_COUNT}`;
-      if (i < MODEL_COUNT) {
-        await registry.addModel(model, 700);
-        await w.fix(todayAt - DAY, [200, 200, 200], model);
-        await valuation.setCurve(id(model), now, 400 * DAY, todayAt - DAY, points);
-      }
-      lotIds.push(await addLot(w, model));
+async function dearestGas(lotCount: number, steps?: RentStep[]): Promise<bigint> {
+  const w = await capitalStage();
+  const { registry, valuation, leases } = w;
+  const { time } = w.networkHelpers;
+  const now = await time.latest();
+  const todayAt = now - (now % DAY);
+  const points = Array.from({ length: 32 }, (_, year) => 10_000 - 301 * year);
+  const lotIds = [];
+  for (let i = 0; i < lotCount; ++i) {
+    const model = `model ${i % MODEL_COUNT}`;
+    if (i < MODEL_COUNT) {
+      await registry.addModel(model, 700);
+      await w.fix(todayAt - DAY, [200, 200, 200], model);
+      await valuation.setCurve(id(model), now, 400 * DAY, todayAt - DAY, points);
     }
-    const facility = await addFacility(w, lotIds);
-    const leaseIds = [];
-    for (const lotId of lotIds) {
-      const lessee = new Wallet(id(`lessee ${lotId}`));
-      await w.rate(lessee.address);
-      // Twenty years, in which the lessee may leave, buy and prolong. The counts have many binary digits.
-      const exit = { minPeriodCount: 6n, noticeSec: 0n, renewalPeriodCount: 113n, renewalRentBps: 9_999n };
-      leaseIds.push(
-        await w.openLease(lotId, lessee, {
-          payee: await facility.getAddress(),
+    lotIds.push(await addLot(w, model));
+  }
+  // A lease with steps is opened first, and then listed.
+  const early = steps === undefined ? await addFacility(w, lotIds) : undefined;
+  const leaseIds: bigint[] = [];
+  for (const lotId of lotIds) {
+    const lessee = new Wallet(id(`lessee ${lotId}`));
+    await w.rate(lessee.address);
+    // Twenty years, in which the lessee may leave, buy and prolong. The counts have many binary digits.
+    const exit = { minPeriodCount: 6n, noticeSec: 0n, renewalPeriodCount: 113n, renewalRentBps: 9_999n };
+    leaseIds.push(
+      await w.openLease(
+        lotId,
+        lessee,
+        {
+          payee: (await early?.getAddress()) ?? w.sponsor.address,
           startAt: todayAt,
           periodCount: 127,
           baseRentAssets: 10_000n * UNIT,
           sla: [{ availabilityBps: 9_900, creditBps: 100 }],
           exit: { ...exit, terminationFeeAssets: UNIT, purchaseAssets: 900_000n * UNIT },
-        }),
-      );
-    }
-    await time.increase(92 * DAY);
-    for (const leaseId of leaseIds) for (const month of [0, 1, 2]) await leases.settle(leaseId, month);
-    await facility.distribute();
-    await time.increase(25 * DAY);
-    await facility.declareInterestDefault(A);
-    for (const lotId of lotIds) await facility.startAuction(lotId);
+        },
+        steps,
+      ),
+    );
+  }
+  const listings = lotIds.map((lotId, i) => ({ lotId, leaseId: leaseIds[i]! }));
+  const facility = early ?? (await addFacility(w, lotIds, listings));
+  await time.increase(92 * DAY);
+  for (const leaseId of leaseIds) for (const month of [0, 1, 2]) await leases.settle(leaseId, month);
+  await facility.distribute();
+  await time.increase(25 * DAY);
+  await facility.declareInterestDefault(A);
+  for (const lotId of lotIds) await facility.startAuction(lotId);
 
-    const { gasUsed } = (await (await valuation.appraise(facility, lotIds, { gasLimit: 2 ** 24 })).wait())!;
-    expect((await valuation.appraisal(facility)).owedAssets).to.be.above(0n);
-    expect(gasUsed).to.be.below(MOST_GAS);
+  const { gasUsed } = (await (await valuation.appraise(facility, lotIds, { gasLimit: 2 ** 24 })).wait())!;
+  expect((await valuation.appraisal(facility)).owedAssets).to.be.above(0n);
+  return gasUsed;
+}
+
+describe("Valuation: the gas of the dearest appraisal", () => {
+  it("of 100 lots, of ten models, each with its own rated lessee, debts and auction, leaves room in a transaction", async () => {
+    expect(await dearestGas(100)).to.be.below(MOST_GAS);
+  });
+
+  it("of 50 such lots whose rents have ten steps does too", async () => {
+    const steps = [1, 4, 11, 14, 21, 24, 31, 46, 77, 92].map((fromPeriodIndex) => ({
+      fromPeriodIndex,
+      rentBps: 9_999,
+    }));
+    expect(await dearestGas(50, steps)).to.be.below(MOST_GAS);
   });
 });

@@ -1,0 +1,89 @@
+import { expect } from "chai";
+import { id } from "ethers";
+import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
+import { addFacility, addLot } from "../capital-more.ts";
+import { capitalStage, DAY, RENT, UNIT } from "../capital-stage.ts";
+import { enforcementWorld, signTerms } from "../enforcement-world.ts";
+import { domainOf, STEPPED_TYPES } from "../leases-stage.ts";
+import { MODEL } from "../reports.ts";
+
+const stepsOf = (...pairs: [number, number][]) =>
+  pairs.map(([fromPeriodIndex, rentBps]) => ({ fromPeriodIndex, rentBps }));
+/** A free month, two at the base rent, three a tenth above it, and the rest at half. */
+const STEPS = stepsOf([0, 0], [1, 10_000], [3, 11_000], [6, 5_000]);
+const RENTS = [0, 40, 40, 44, 44, 44, 20, 20, 20, 20, 20, 20].map((thousands) => BigInt(thousands) * 1_000n * UNIT);
+const FIRM = { exit: { ...NO_CLAUSES.exit, minPeriodCount: 12n } };
+
+describe("Leases: steps of rent", () => {
+  it("invoices each month by its step, and renews at the last", async () => {
+    const w = await capitalStage();
+    const exit = { ...FIRM.exit, renewalPeriodCount: 2n, renewalRentBps: 9_000n };
+    const leaseId = await w.openLease(await addLot(w), w.erin, { exit }, STEPS);
+    expect(await w.leases.rentAt(leaseId, 13)).to.equal(18_000n * UNIT);
+    await w.networkHelpers.time.increase(370 * DAY);
+    for (const [month, assets] of RENTS.entries()) {
+      await w.leases.settle(leaseId, month);
+      expect((await w.leases.receivable(leaseId, month)).assets).to.equal(assets);
+    }
+  });
+
+  it("charges a lessee in default all steps, also if it owes only a tiny one", async () => {
+    const w = await capitalStage();
+    const leaseId = await w.openLease(await addLot(w), w.erin, FIRM, stepsOf([0, 1], [1, 0], [10, 20_000]));
+    await w.networkHelpers.time.increase(33 * DAY);
+    await w.leases.settle(leaseId, 0);
+    await w.networkHelpers.time.increase(16 * DAY);
+    await w.leases.declareDefault(leaseId, 0);
+    expect(await w.leases.arrearsAssets(leaseId)).to.equal(RENT / 10_000n + 4n * RENT);
+  });
+
+  it("opens only with the steps that the lessee signed, and only valid ones", async () => {
+    const w = await enforcementWorld();
+    const leases = w.leases.connect(w.sponsor);
+    const { terms, signature: plain } = await signTerms(w, w.alice, { payee: w.sponsor.address });
+    const signature = await w.alice.signTypedData(await domainOf(leases), STEPPED_TYPES, { terms, steps: STEPS });
+    const refused = (act: Promise<unknown>, error: string) => expect(act).to.be.revertedWithCustomError(leases, error);
+    await refused(leases.open(terms, signature), "Lease_BadSignature");
+    await refused(leases.openWithSteps(terms, STEPS, plain), "Lease_BadSignature");
+    await refused(leases.openWithSteps(terms, STEPS.slice(1), signature), "Lease_BadSignature");
+    const eleven = Array.from({ length: 11 }, (_, fromPeriodIndex) => ({ fromPeriodIndex, rentBps: 1 }));
+    for (const steps of [[], eleven, stepsOf([12, 1]), stepsOf([1, 1], [1, 2]), stepsOf([1, 0])])
+      await refused(leases.openWithSteps(terms, steps, signature), "Lease_BadSteps");
+    const metered = { ...terms, pricing: 1, baseRentAssets: 0n, gpuHourRateAssets: 1n };
+    await refused(leases.openWithSteps(metered, STEPS, signature), "Lease_BadSteps");
+    await expect(leases.openWithSteps(terms, STEPS, signature)).to.emit(leases, "RentStepped");
+    await refused(leases.open(terms, plain), "Lease_TermsUsed");
+  });
+
+  it("reaches a facility only by its listing, where it counts as a second lot", async () => {
+    const w = await capitalStage();
+    const { facility } = w.deals[0]!;
+    await expect(w.openLease(1n, w.erin, {}, STEPS)).to.be.revertedWithCustomError(w.leases, "Lease_StepsUnderLien");
+    const lotId = await addLot(w);
+    const listings = [{ lotId, leaseId: await w.openLease(lotId, w.erin, {}, STEPS) }];
+    await expect(addFacility(w, [lotId])).to.be.revertedWithCustomError(facility, "Facility_StepsNotListed");
+    while (listings.length < 100) listings.push({ lotId: await addLot(w), leaseId: 0n });
+    await expect(addFacility(w, [], listings))
+      .to.be.revertedWithCustomError(facility, "Facility_TooManyLots")
+      .withArgs(101);
+  });
+
+  it("values the rent month by month, and accrues none in a free month", async () => {
+    const w = await capitalStage();
+    const now = await w.networkHelpers.time.latest();
+    await w.valuation.setCurve(id(MODEL), now, 400 * DAY, 0, [1_000]);
+    const lotId = await addLot(w);
+    const leaseId = await w.openLease(lotId, w.erin, { ...FIRM, startAt: now - (now % DAY) }, STEPS);
+    const facility = await addFacility(w, [lotId], [{ lotId, leaseId }]);
+    const appraise = async () => {
+      await w.valuation.appraise(facility, [lotId]);
+      return w.valuation.appraisal(facility);
+    };
+    expect((await appraise()).entryAssets).to.equal(62_500n * UNIT);
+    await w.networkHelpers.time.increase(32 * DAY);
+    expect((await appraise()).entryAssets).to.be.above(62_500n * UNIT);
+    await w.rate(w.erin.address);
+    const present = RENTS.reduce((sum, assets, month) => sum + Number(assets) / (1 + 0.07 / 12) ** (month + 1), 0);
+    expect(Number((await appraise()).contractedAssets)).to.be.within(present - 10, present);
+  });
+});
