@@ -1,8 +1,10 @@
 import { isOlder } from "../older/marks.ts";
+import { answerOr } from "../protocol/contracts.ts";
 import { CAUTION_WORDS } from "../protocol/financing/cautions.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
 import { BPS } from "../protocol/units.ts";
-import { defineAction, stepOf, type ActionContext, type Plan } from "./action.ts";
+import { DEBT_WORDS, floatingText, indexNameOf } from "../protocol/wording/debtTerms.ts";
+import { defineAction, stepOf, type ActionContext, type Effect, type Plan } from "./action.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
 import { addressField, amountField } from "./fields.ts";
 import { change, percent, type Text } from "./figures.ts";
@@ -11,6 +13,7 @@ import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from
 // An investor's actions on the shares of a class.
 
 const WORDS = {
+  floating: { en: "Floating coupon", ja: "変動金利" },
   freeSeat: { en: "Free your seat in the register", ja: "保有者名簿の枠を手放す" },
   seats: { en: "Seats in the register", ja: "保有者名簿の使用枠数" },
   noWayBack: {
@@ -44,6 +47,21 @@ async function listingWarnings({ contracts }: ActionContext, address: string): P
   const facility = contracts.facility(address);
   if (await isOlder("facility", facility)) return [CAUTION_WORDS.OlderContracts];
   return (await facility.listedCount()) === 0n ? [CAUTION_WORDS.NothingListed] : [];
+}
+
+/** The rule of a class's coupon, if it floats. Older facilities have no debt terms. */
+async function floatingEffects(
+  { contracts }: ActionContext,
+  facility: string,
+  classIndex: number,
+  spreadBps: bigint,
+): Promise<Effect[]> {
+  const debt = await answerOr(contracts.facility(facility).debtTerms(), undefined);
+  const own = [...(debt?.floating ?? [])][classIndex];
+  if (own === undefined || own.capBps === 0n) return [];
+  const floating = { index: indexNameOf(own.indexId), floorBps: Number(own.floorBps), capBps: Number(own.capBps) };
+  const text = (language: keyof Text) => floatingText(floating, Number(spreadBps), DEBT_WORDS[language]);
+  return [{ label: WORDS.floating, after: { en: text("en"), ja: text("ja") } }];
 }
 
 export const subscribe = defineAction({
@@ -85,6 +103,7 @@ export const subscribe = defineAction({
           before: part(shares.units, raisedAssets),
           after: part(shares.units + assets, raisedAssets + assets),
         },
+        ...(await floatingEffects(context, facility, classIndex, terms.couponBps)),
       ],
       warnings: await listingWarnings(context, facility),
       preview: {

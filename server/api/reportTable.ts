@@ -86,7 +86,13 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
     ...report.classes.map((each) => ({
       title: `Class ${each.symbol}: ${each.name}`,
       lines: [
-        ...(each.couponBps === 0 ? [] : [percent("Coupon", each.couponBps)]),
+        ...(each.couponBps === 0 ? [] : [percent(each.floating ? "Spread" : "Coupon", each.couponBps)]),
+        ...(each.floating
+          ? [
+              plain("Index", each.floating.index),
+              plain("Rate at the end", (each.floating.rateE7 / 1e5).toFixed(5), "%"),
+            ]
+          : []),
         money("Outstanding at the start", each.startAssets),
         money("Interest due", each.interestDueAssets),
         money("Interest paid", each.interestPaidAssets),

@@ -1,4 +1,4 @@
-import { BPS } from "../protocol/units.ts";
+import { BPS, RAY } from "../protocol/units.ts";
 import {
   accruedAssets,
   areSeniorsWhole,
@@ -27,6 +27,8 @@ export interface Surroundings {
   readonly stalledAssets?: bigint;
   /** Prices of lots that the leases hold until the hand-over. */
   readonly heldAssets?: bigint;
+  /** The exchange rate of the facility's token. With it, costs and book values are in dollars. */
+  readonly rateRay?: bigint;
   /** The book value of each lot; without one it is the cost. */
   readonly bookValues?: ReadonlyMap<string, bigint>;
   /** By lot: the price of the purchase option of its listed lease, while that is its lease. */
@@ -52,8 +54,13 @@ export function voidAuctions({ lots }: Facility): void {
   for (const lot of lots.values()) [lot.startedAt, lot.startAssets] = [0n, 0n];
 }
 
-export function bookValueOf({ lots }: Facility, lotId: string, { bookValues }: Surroundings): bigint {
-  return bookValues?.get(lotId) ?? lots.get(lotId)!.costAssets;
+/** A sum of dollars in the facility's token (docs/rules/rates.md). */
+export function converted(dollarAssets: bigint, { rateRay }: Surroundings): bigint {
+  return rateRay === undefined ? dollarAssets : (dollarAssets * rateRay) / RAY;
+}
+
+export function bookValueOf({ lots }: Facility, lotId: string, around: Surroundings): bigint {
+  return converted(around.bookValues?.get(lotId) ?? lots.get(lotId)!.costAssets, around);
 }
 
 /** A lot that the sponsor wants to draw on. */
@@ -68,8 +75,9 @@ export interface OfferedLot {
 }
 
 /** The most that the sponsor can draw on a lot now. */
-export function drawLimit(facility: Facility, lot: OfferedLot): bigint {
-  const { lotId, costAssets, bookAssets, listedBookBps = BPS, isLeaseBroken } = lot;
+export function drawLimit(facility: Facility, lot: OfferedLot, around: Surroundings = {}): bigint {
+  const { lotId, listedBookBps = BPS, isLeaseBroken } = lot;
+  const [costAssets, bookAssets] = [converted(lot.costAssets, around), converted(lot.bookAssets, around)];
   const { listedLotIds = [], advanceBps = BPS, initialReserveAssets } = facility.terms;
   const isListing = listedLotIds.length > 0;
   if (isListing && (!listedLotIds.includes(lotId) || isLeaseBroken === true)) return 0n;

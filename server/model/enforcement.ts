@@ -1,5 +1,5 @@
 import { BPS, DAY_SEC, YEAR_SEC } from "../protocol/units.ts";
-import { areAllCovered, bookValueOf, releasePrice, voidAuctions, type Surroundings } from "./collateral.ts";
+import { areAllCovered, bookValueOf, converted, releasePrice, voidAuctions, type Surroundings } from "./collateral.ts";
 import {
   accruedAssets,
   areSeniorsWhole,
@@ -34,7 +34,7 @@ export function startAuction(facility: Facility, nowAt: bigint, lotId: string, a
   if (lot === undefined || !isForSale(facility, nowAt, lot) || areAllCovered(facility, nowAt, around)) return false;
   if (lot.startedAt > 0n && nowAt < lot.startedAt + durationSec) return false;
   const isAgain = lot.startedAt > 0n;
-  const baseAssets = isAgain ? lot.floorAssets : max((lot.costAssets * startBps) / BPS, 1n);
+  const baseAssets = isAgain ? lot.floorAssets : max((converted(lot.costAssets, around) * startBps) / BPS, 1n);
   lot.startAssets = baseAssets + (isAgain ? 0n : (around.listedRents?.get(lotId) ?? 0n));
   lot.floorAssets = max((baseAssets * floorBps) / BPS, 1n);
   lot.startedAt = nowAt;

@@ -1,5 +1,5 @@
 import { BPS, DAY_SEC, RAY, WAD } from "../protocol/units.ts";
-import { dateAt, interestSince, type Period } from "./dates.ts";
+import { dateAt, interestSince, periodRateE7, type Fixing, type Period } from "./dates.ts";
 import { scheduleOf, type Schedule } from "./schedule.ts";
 import { accrue, mint, openShares, type ShareBook } from "./shares.ts";
 import type { ClassTerms, FacilityTerms, State } from "./types.ts";
@@ -9,7 +9,7 @@ import { min } from "./waterfall.ts";
 // assume that the contract would allow the call. Those that anyone may try (triggers.ts) return whether it would.
 
 export interface ClassBook {
-  readonly terms: ClassTerms;
+  terms: ClassTerms;
   readonly shares: ShareBook;
   raisedAssets: bigint;
   outstandingAssets: bigint;
@@ -113,6 +113,7 @@ export interface Facility {
   readonly delayDays: Map<bigint, bigint>;
   /** The margin that was set for the current interest period, if any. */
   shownMarginBps: bigint | undefined;
+  readonly rates: Map<string, Fixing[]>;
 }
 
 export function openFacility(terms: FacilityTerms): Facility {
@@ -157,6 +158,7 @@ export function openFacility(terms: FacilityTerms): Facility {
     nextIndex: 0,
     delayDays: new Map(),
     shownMarginBps: undefined,
+    rates: new Map(),
   };
 }
 
@@ -175,6 +177,7 @@ export function cloneFacility(facility: Facility): Facility {
     receipts: [...facility.receipts],
     rents: [...facility.rents],
     delayDays: new Map(facility.delayDays),
+    rates: new Map([...facility.rates].map(([indexId, fixings]) => [indexId, [...fixings]])),
     netAssets: [...facility.netAssets],
     serviceAssets: [...facility.serviceAssets],
   };
@@ -278,6 +281,18 @@ export function marginBps(facility: Facility, index = facility.nextIndex): bigin
   return shown ?? ratchet[ratchet.length - 1]!.marginBps;
 }
 
+/** Notes a rate of an index. Rates come in the order of time, and count for the periods that start later. */
+export function publishRate({ rates }: Pick<Facility, "rates">, indexId: string, timeAt: bigint, rateE7: bigint): void {
+  const fixings = rates.get(indexId) ?? [];
+  fixings.push({ publishedAt: timeAt, rateE7 });
+  rates.set(indexId, fixings);
+}
+
+/** The rate of a senior class in an interest period. */
+export function couponE7(facility: Facility, terms: ClassTerms, index = facility.nextIndex): bigint {
+  return periodRateE7(terms, marginBps(facility, index), facility.rates, periodOf(facility, index).fromAt);
+}
+
 /** A senior class's interest from the last payment date that was run until now. It is not due yet. */
 export function accruedAssets(facility: Facility, classIndex: number, nowAt: bigint): bigint {
   const { terms, outstandingAssets } = facility.classes[classIndex]!;
@@ -289,7 +304,7 @@ export function accruedAssets(facility: Facility, classIndex: number, nowAt: big
 function interestUntil(facility: Facility, terms: ClassTerms, principal: bigint, nowAt: bigint): bigint {
   return interestSince(principal, terms.dayCount, facility.nextIndex, nowAt, (index) => ({
     period: periodOf(facility, index),
-    couponBps: terms.couponBps + marginBps(facility, index),
+    rateE7: couponE7(facility, terms, index),
   }));
 }
 

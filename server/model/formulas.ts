@@ -1,12 +1,13 @@
-import { days30360 } from "../protocol/calendar.ts";
-import { DAY_SEC } from "../protocol/units.ts";
-import { marginBps, periodOf, type Facility } from "./facility.ts";
+import { yearDaysOf } from "../protocol/calendar.ts";
+import { DAY_SEC, formatAssets } from "../protocol/units.ts";
+import { countedSec, E7_A_BPS } from "./dates.ts";
+import { couponE7, marginBps, periodOf, type Facility } from "./facility.ts";
 import { leftAfter } from "./schedule.ts";
 import type { PaidSteps } from "./steps.ts";
 import { min, sum } from "./waterfall.ts";
 
 // Explains how the amount due in each step of a payment date is computed, so that a person can check it with a
-// calculator. Products are rounded down to the token's smallest unit.
+// calculator. Products are rounded down to the token's smallest unit, except in `ceil`.
 
 /** The figures from which a step's amount due follows. `arrearsAssets` is what earlier dates left unpaid. */
 export type Formula =
@@ -15,6 +16,9 @@ export type Formula =
       readonly balanceAssets: bigint;
       /** The coupon with the margin of the period. */
       readonly rateBps: bigint;
+      /** Of a floating class: the period's index, between floor and cap. */
+      readonly indexE7?: bigint;
+      readonly yearDayCount: bigint;
       /** The length of the period by the class's day count. */
       readonly periodSec: bigint;
       readonly arrearsAssets: bigint;
@@ -39,6 +43,14 @@ export type Formula =
     }
   | { readonly kind: "whole"; readonly balanceAssets: bigint }
   | { readonly kind: "reserve"; readonly targetAssets: bigint; readonly balanceAssets: bigint }
+  | {
+      readonly kind: "shrinking";
+      /** The target, or the senior balance if that is less. */
+      readonly mostAssets: bigint;
+      readonly floorAssets: bigint;
+      readonly balanceAssets: bigint;
+      readonly rateBps: bigint;
+    }
   | { readonly kind: "rest"; readonly cashAssets: bigint; readonly aboveAssets: bigint }
   | { readonly kind: "none" };
 
@@ -86,8 +98,11 @@ function formulaOf(date: RunDate, place: number, dueAssets: bigint, aboveAssets:
     case "Reserve": {
       const seniors = before.classes.filter(({ terms }) => terms.kind === "Senior");
       const balanceAssets = seniors.reduce((sum, { outstandingAssets }) => sum + outstandingAssets, 0n);
-      const targetAssets = before.terms.reserveTargetAssets;
-      return dueAssets === 0n ? { kind: "none" } : { kind: "reserve", targetAssets, balanceAssets };
+      const { reserveTargetAssets: targetAssets, reserveBps = 0n, reserveFloorAssets: floorAssets = 0n } = before.terms;
+      if (dueAssets === 0n) return { kind: "none" };
+      if (reserveBps === 0n) return { kind: "reserve", targetAssets, balanceAssets };
+      const mostAssets = min(targetAssets, balanceAssets);
+      return { kind: "shrinking", mostAssets, floorAssets, balanceAssets, rateBps: reserveBps };
     }
     case "Trap":
     case "Residual": {
@@ -117,10 +132,16 @@ function feeFormula(
 function interestFormula({ before, isClose }: RunDate, classIndex: number, dueAssets: bigint): Formula {
   const { terms, outstandingAssets: balanceAssets, interestDueAssets: arrearsAssets } = before.classes[classIndex]!;
   if (isClose) return { kind: "accrued", accruedAssets: dueAssets - arrearsAssets, arrearsAssets };
-  const { fromAt, untilAt, isFirst } = periodOf(before, before.nextIndex);
-  const dayCount = isFirst ? days30360(fromAt, untilAt) : 30n;
-  const periodSec = terms.dayCount === "Actual360" ? untilAt - fromAt : dayCount * DAY_SEC;
-  return { kind: "interest", balanceAssets, rateBps: terms.couponBps + marginBps(before), periodSec, arrearsAssets };
+  const rateBps = terms.couponBps + marginBps(before);
+  return {
+    kind: "interest",
+    balanceAssets,
+    rateBps,
+    ...(terms.floating && { indexE7: couponE7(before, terms) - rateBps * E7_A_BPS }),
+    yearDayCount: yearDaysOf(terms.dayCount),
+    periodSec: countedSec(terms.dayCount, periodOf(before, before.nextIndex)),
+    arrearsAssets,
+  };
 }
 
 /** A formula with its figures, in mathematical signs only. `money` must write every digit of an amount. */
@@ -129,9 +150,10 @@ export function formulaText(formula: Formula, money: (assets: bigint) => string)
   const plus = (assets: bigint) => (assets === 0n ? "" : ` + ${money(assets)}`);
   switch (formula.kind) {
     case "interest": {
-      const { balanceAssets, rateBps, periodSec, arrearsAssets } = formula;
+      const { balanceAssets, rateBps, indexE7, periodSec, yearDayCount, arrearsAssets } = formula;
+      const rate = indexE7 === undefined ? percent(rateBps) : `(${formatAssets(indexE7, 5)} % + ${percent(rateBps)})`;
       const days = periodSec % DAY_SEC === 0n ? String(periodSec / DAY_SEC) : `(${periodSec} / ${DAY_SEC})`;
-      return `${money(balanceAssets)} × ${percent(rateBps)} × ${days} / 360${plus(arrearsAssets)}`;
+      return `${money(balanceAssets)} × ${rate} × ${days} / ${yearDayCount}${plus(arrearsAssets)}`;
     }
     case "accrued":
       return `${money(formula.accruedAssets)}${plus(formula.arrearsAssets)}`;
@@ -150,6 +172,10 @@ export function formulaText(formula: Formula, money: (assets: bigint) => string)
       return money(formula.balanceAssets);
     case "reserve":
       return `min(${money(formula.targetAssets)}; ${money(formula.balanceAssets)})`;
+    case "shrinking": {
+      const part = `ceil(${money(formula.balanceAssets)} × ${percent(formula.rateBps)})`;
+      return `min(${money(formula.mostAssets)}; max(${money(formula.floorAssets)}; ${part}))`;
+    }
     case "rest":
       return `${money(formula.cashAssets)} - ${money(formula.aboveAssets)}`;
     case "none":
@@ -159,7 +185,7 @@ export function formulaText(formula: Formula, money: (assets: bigint) => string)
 
 /** Each kind of formula in English words. */
 export const FORMULA_WORDS: Readonly<Record<Formula["kind"], string>> = {
-  interest: "balance × rate × days / 360 + arrears",
+  interest: "balance × rate × days / days a year + arrears",
   accrued: "interest accrued until the close + arrears",
   fee: "fixed fee + income × rate + arrears, at most the cap",
   feeExcess: "fixed fee + income × rate + arrears, above the cap",
@@ -168,6 +194,7 @@ export const FORMULA_WORDS: Readonly<Record<Formula["kind"], string>> = {
   prepaid: "balance - balance that may stay + prepayment from prices",
   whole: "the whole balance that is left",
   reserve: "target of the reserve, at most the senior balance",
+  shrinking: "part of the senior balance, at least the floor, at most the target and that balance",
   rest: "cash available - payments above",
   none: "nothing is due on this date",
 };

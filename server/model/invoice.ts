@@ -28,8 +28,11 @@ export interface InvoicePeriod {
   readonly mostCurtailedSec?: bigint | undefined;
 }
 
-/** The terms that decide an invoice. */
-export type InvoicedTerms = Omit<LeaseTerms, "startAt" | "periodCount" | "payment" | "exit" | "relatedParty"> & {
+/** The terms that decide an invoice. The base rent is that of the period's step. */
+export type InvoicedTerms = Omit<
+  LeaseTerms,
+  "startAt" | "periodCount" | "steps" | "payment" | "exit" | "relatedParty"
+> & {
   readonly exit: Pick<LeaseTerms["exit"], "renewalRentBps">;
 };
 

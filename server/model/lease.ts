@@ -1,4 +1,5 @@
 import { addMonths } from "../protocol/calendar.ts";
+import { steppedRent } from "../protocol/leasing/rentSteps.ts";
 import { BPS, HOUR_SEC } from "../protocol/units.ts";
 import { FREE_CURTAILED_SEC, invoice, type Statement } from "./invoice.ts";
 import type { LeaseMeter, LeaseTerms } from "./types.ts";
@@ -70,7 +71,7 @@ export interface HeldPrice {
 
 /** What decides the dates and the base rents of a lease. */
 export interface Course {
-  readonly terms: Pick<LeaseTerms, "startAt" | "periodCount" | "baseRentAssets" | "exit">;
+  readonly terms: Pick<LeaseTerms, "startAt" | "periodCount" | "baseRentAssets" | "steps" | "exit">;
   readonly periodCount: number;
   readonly endAt: bigint | undefined;
 }
@@ -120,8 +121,13 @@ export function leaseEndAt(lease: Course): bigint {
 
 /** The base rent of a whole period. */
 export function rentAt({ terms }: Course, periodIndex: number): bigint {
-  const { baseRentAssets, periodCount, exit } = terms;
-  return periodIndex < periodCount ? baseRentAssets : (baseRentAssets * exit.renewalRentBps) / BPS;
+  const assets = steppedRent(terms.baseRentAssets, terms.steps, periodIndex);
+  return periodIndex < terms.periodCount ? assets : (assets * terms.exit.renewalRentBps) / BPS;
+}
+
+/** The terms with the base rent of a period's step. */
+function termsAt({ terms }: Lease, periodIndex: number): LeaseTerms {
+  return { ...terms, baseRentAssets: steppedRent(terms.baseRentAssets, terms.steps, periodIndex) };
 }
 
 /** The number of a lease's periods that begin before a time. */
@@ -189,7 +195,7 @@ export function settle(
     skippedSec,
     mostCurtailedSec: FREE_CURTAILED_SEC,
   };
-  const statement = invoice(lease.terms, period, from, to);
+  const statement = invoice(termsAt(lease, index), period, from, to);
   lease.settledCount = index + 1;
   owe(lease, nowAt, index, statement.dueAssets);
   return statement;
@@ -311,7 +317,8 @@ export function declareDefault(lease: Lease, nowAt: bigint, periodIndex: number)
   if (nowAt < receivable.dueAt + lease.terms.payment.cureSec) return false;
   if (owedOn(lease, periodIndex, nowAt) <= lease.escrowAssets) return false;
   const owedAssets = lease.receivables.reduce((sum, one) => sum + (one?.leftAssets ?? 0n), 0n);
-  if (nowAt < leaseEndAt(lease) && isSmallRest(owedAssets, lease.depositAssets, lease.terms)) return false;
+  if (nowAt < leaseEndAt(lease) && isSmallRest(owedAssets, lease.depositAssets, termsAt(lease, periodIndex)))
+    return false;
   lease.isDefaulted = true;
   lease.escrowAssets += lease.depositAssets;
   lease.depositAssets = 0n;

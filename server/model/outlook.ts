@@ -1,4 +1,4 @@
-import { dateAt, periodInterest, type Dates } from "./dates.ts";
+import { dateAt, periodInterest, periodRateE7, type Dates, type Rates } from "./dates.ts";
 import { leftAfter, type Schedule } from "./schedule.ts";
 import type { ClassTerms } from "./types.ts";
 import { min } from "./waterfall.ts";
@@ -18,6 +18,8 @@ export interface Standing extends Dates {
   readonly periodStartAt: bigint;
   /** The margin that is added to the coupon in an interest period. */
   readonly marginBpsOf: (periodIndex: number) => bigint;
+  /** For a floating class. The newest rate stands for the periods that are not fixed yet. */
+  readonly rates?: Rates;
 }
 
 /** One future payment date. */
@@ -45,10 +47,10 @@ export function expectedDates(standing: Standing): ExpectedDate[] {
   let fromAt = standing.periodStartAt;
   for (let index = standing.nextIndex; left > 0n; index++) {
     const dueAt = dateAt(standing, index);
-    const couponBps = terms.couponBps + marginBpsOf(index);
+    const rateE7 = periodRateE7(terms, marginBpsOf(index), standing.rates, fromAt);
     const period = { fromAt, untilAt: dueAt, isFirst: index === 0 };
     const late = index === standing.nextIndex ? standing.interestDueAssets : 0n;
-    const interestAssets = late + periodInterest(left, couponBps, terms.dayCount, period);
+    const interestAssets = late + periodInterest(left, rateE7, terms.dayCount, period);
     const stays = index >= terms.termMonthCount - 1 ? 0n : min(left, leftAfter(schedule, index));
     dates.push({ index, dueAt, interestAssets, principalAssets: left - stays, leftAssets: stays });
     left = stays;

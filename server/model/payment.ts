@@ -1,6 +1,6 @@
 import { BPS, DAY_SEC } from "../protocol/units.ts";
 import { areAllCovered, voidAuctions } from "./collateral.ts";
-import { periodInterest } from "./dates.ts";
+import { periodInterest, periodRateE7 } from "./dates.ts";
 import { areSeniorsWhole, dayOf, marginBps, moneyOf, paymentAt, periodOf, type Facility } from "./facility.ts";
 import { runAccount } from "./principalAccount.ts";
 import { ceilDiv, leftAfter, scaled, type Schedule } from "./schedule.ts";
@@ -98,7 +98,8 @@ function addInterest(facility: Facility, index: number, margin: bigint): bigint[
   return facility.classes.map((book) => {
     const { terms, outstandingAssets } = book;
     if (terms.kind === "Residual") return 0n;
-    const assets = periodInterest(outstandingAssets, terms.couponBps + margin, terms.dayCount, period);
+    const rateE7 = periodRateE7(terms, margin, facility.rates, period.fromAt);
+    const assets = periodInterest(outstandingAssets, rateE7, terms.dayCount, period);
     book.interestDueAssets += assets;
     return assets;
   });

@@ -4,14 +4,14 @@ import { payLast, redeem, writeOff } from "./enforcement.ts";
 import * as model from "./facility.ts";
 import { formulasOf, type Formula } from "./formulas.ts";
 import { distribute, moveTrap, type PaymentDate } from "./payment.ts";
-import { stepOf, termsOf, type SettingsJson } from "./settings.ts";
+import { stepOf, termsOf, withDebtTerms, type DebtTermsJson, type SettingsJson } from "./settings.ts";
 import type { PaidSteps } from "./steps.ts";
 import type { State, Step } from "./types.ts";
 
 // Replays a facility's whole life with the model, from its events. Money that came in and facts that were proven are
 // taken from the chain. Dues and payments are computed here and compared with those of the chain.
 
-/** An event of a facility, of its class tokens, of its creation or of a lot's purchase. Integers are decimal text. */
+/** An event of a facility, its class tokens, its creation, its indices or a lot's purchase. Integers are decimal text. */
 export interface FacilityEvent {
   readonly contract: string;
   readonly name: string;
@@ -176,6 +176,15 @@ function indexOf(event: FacilityEvent, name: string): number {
 }
 
 const MOVES: Record<string, (play: Play, event: FacilityEvent) => void> = {
+  DebtTermsSet({ facility }, { args }) {
+    facility.terms = withDebtTerms(facility.terms, args["terms"] as DebtTermsJson);
+    for (const [index, book] of facility.classes.entries()) book.terms = facility.terms.classes[index]!;
+    for (const rate of (args["earlierRates"] ?? []) as Record<"indexId" | "publishedAt" | "rateE7", string>[])
+      model.publishRate(facility, rate.indexId, BigInt(rate.publishedAt), BigInt(rate.rateE7));
+  },
+  RatePublished({ facility }, event) {
+    model.publishRate(facility, stringArgument(event, "indexId"), BigInt(event.blockAt), amountOf(event, "rateE7"));
+  },
   Subscribed({ facility }, event) {
     model.subscribe(
       facility,

@@ -51,6 +51,28 @@ export interface SettingsJson {
   readonly enforcementSteps: readonly StepJson[];
 }
 
+/** The `terms` of DebtTermsSet. */
+export interface DebtTermsJson {
+  readonly floating: readonly Readonly<Record<"indexId" | "floorBps" | "capBps", string>>[];
+  readonly reserveBps: string;
+  readonly reserveFloorAssets: string;
+}
+
+/** A facility's terms with its floating coupons and the rule of its reserve. */
+export function withDebtTerms(terms: FacilityTerms, debt: DebtTermsJson): FacilityTerms {
+  const classes = terms.classes.map((one, classIndex) => {
+    const { indexId = "0x0", floorBps = "0", capBps = "0" } = debt.floating[classIndex] ?? {};
+    if (capBps === "0") return one;
+    return { ...one, floating: { indexId, floorBps: BigInt(floorBps), capBps: BigInt(capBps) } };
+  });
+  return {
+    ...terms,
+    classes,
+    reserveBps: BigInt(debt.reserveBps),
+    reserveFloorAssets: BigInt(debt.reserveFloorAssets),
+  };
+}
+
 /** A facility's terms as the model takes them. */
 export function termsOf(settings: SettingsJson): FacilityTerms {
   const { covenants, auction } = settings;

@@ -1,3 +1,4 @@
+import { BPS } from "../protocol/units.ts";
 import {
   cashAssets,
   credit,
@@ -9,7 +10,7 @@ import {
   type Facility,
 } from "./facility.ts";
 import { ceilDiv, leftAfter } from "./schedule.ts";
-import type { Step } from "./types.ts";
+import type { FacilityTerms, Step } from "./types.ts";
 import { allocate, max, min, minus, sum } from "./waterfall.ts";
 
 // The list of steps of a payment date: what each step is due, and what the list pays it (docs/rules/deal.md §4).
@@ -95,12 +96,22 @@ function dueOf(facility: Facility, { kind, subjectIndex }: Step, { dueAt, isAllD
     case "Turbo":
       return isAnticipated ? staysAssets[subjectIndex]! : 0n;
     case "Reserve":
-      return isAllDue ? 0n : min(terms.reserveTargetAssets, seniorOutstanding(facility));
+      return isAllDue ? 0n : reserveDue(terms, seniorOutstanding(facility));
     case "Trap":
       return isTrapping(facility, dueAt) && !isAnticipated && !isAllDue ? cashAssets(facility) : 0n;
     case "Residual":
       return cashAssets(facility);
   }
+}
+
+/** What the reserve should hold beside this much senior principal. */
+export function reserveDue(
+  terms: Pick<FacilityTerms, "reserveTargetAssets" | "reserveBps" | "reserveFloorAssets">,
+  seniorAssets: bigint,
+): bigint {
+  const { reserveTargetAssets, reserveBps = 0n, reserveFloorAssets = 0n } = terms;
+  const most = min(reserveTargetAssets, seniorAssets);
+  return reserveBps === 0n ? most : min(most, max(reserveFloorAssets, ceilDiv(seniorAssets * reserveBps, BPS)));
 }
 
 /**

@@ -1,14 +1,24 @@
 import type { DayCount } from "../protocol/calendar.ts";
 import type { FACILITY_STATES, STEP_KINDS } from "../protocol/deal.ts";
+import type { AnyRentStep } from "../protocol/leasing/rentSteps.ts";
 
 // The terms of a deal as the model uses them, in the words of docs/rules/deal.md. Money, times (unix seconds),
 // durations and rates are bigint; indices and counts are number.
+
+/** The index that a coupon floats over, and the limits within which that index counts. */
+export interface Floating {
+  readonly indexId: string;
+  readonly floorBps: bigint;
+  readonly capBps: bigint;
+}
 
 export interface ClassTerms {
   readonly kind: "Senior" | "Residual";
   readonly principalKind: "LevelPay" | "Scheduled" | "Balloon" | "Sequential";
   readonly dayCount: DayCount;
+  /** Of a floating class: the spread over its index. */
   readonly couponBps: bigint;
+  readonly floating?: Floating;
   /** N: how many payment dates the schedule has. */
   readonly termMonthCount: number;
   readonly callPremiumBps: bigint;
@@ -73,6 +83,9 @@ export interface FacilityTerms {
   /** 0: never. */
   readonly callableAt: bigint;
   readonly reserveTargetAssets: bigint;
+  /** The reserve shrinks to this part of the senior principal, but not below its floor. None or 0: it does not. */
+  readonly reserveBps?: bigint;
+  readonly reserveFloorAssets?: bigint;
   readonly initialReserveAssets: bigint;
   /** Senior classes in order of seniority, the residual class last. */
   readonly classes: readonly ClassTerms[];
@@ -132,6 +145,8 @@ export interface LeaseTerms {
   readonly startAt: bigint;
   readonly periodCount: number;
   readonly baseRentAssets: bigint;
+  /** TakeOrPay only, in rising order. */
+  readonly steps?: readonly AnyRentStep[] | undefined;
   readonly gpuHourRateAssets: bigint;
   readonly index: IndexClause;
   readonly efficiency: EfficiencyClause;

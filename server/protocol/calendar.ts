@@ -48,8 +48,17 @@ export function periodDays30360(fromAt: bigint, nextAt: bigint, toAt: bigint): b
   return dayCount < 30n ? dayCount : 30n;
 }
 
-export const DAY_COUNTS = ["Thirty360", "Actual360"] as const;
+export const DAY_COUNTS = ["Thirty360", "Actual360", "Actual365", "BondBasis"] as const;
 export type DayCount = (typeof DAY_COUNTS)[number];
+
+/** Whether a day count counts the seconds that pass, and not 30 days a month. */
+export function isActual(dayCount: DayCount): boolean {
+  return dayCount === "Actual360" || dayCount === "Actual365";
+}
+
+export function yearDaysOf(dayCount: DayCount): bigint {
+  return dayCount === "Actual365" ? 365n : 360n;
+}
 
 /** Simple interest on a principal from one time to another, rounded down. */
 export function interestAssets(
@@ -59,9 +68,8 @@ export function interestAssets(
   fromAt: bigint,
   toAt: bigint,
 ): bigint {
-  return dayCount === "Thirty360"
-    ? (principalAssets * couponBps * days30360(fromAt, toAt)) / (BPS * 360n)
-    : (principalAssets * couponBps * (toAt - fromAt)) / (BPS * 360n * DAY_SEC);
+  const sec = isActual(dayCount) ? toAt - fromAt : days30360(fromAt, toAt) * DAY_SEC;
+  return (principalAssets * couponBps * sec) / (BPS * yearDaysOf(dayCount) * DAY_SEC);
 }
 
 /**
@@ -76,7 +84,7 @@ export function periodInterestAssets(
   nextAt: bigint,
   toAt: bigint,
 ): bigint {
-  return dayCount === "Thirty360"
-    ? (principalAssets * couponBps * 30n * (toAt - fromAt)) / (BPS * 360n * (nextAt - fromAt))
-    : interestAssets(principalAssets, couponBps, dayCount, fromAt, toAt);
+  if (isActual(dayCount)) return interestAssets(principalAssets, couponBps, dayCount, fromAt, toAt);
+  const days = dayCount === "Thirty360" ? 30n : days30360(fromAt, nextAt);
+  return (principalAssets * couponBps * days * (toAt - fromAt)) / (BPS * 360n * (nextAt - fromAt));
 }

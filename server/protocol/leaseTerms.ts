@@ -1,10 +1,11 @@
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import type { LeaseTermsJson } from "./api/drafts.ts";
 import { hexOf, type Hex } from "./bytes.ts";
+import { INTERFACES } from "./contracts.ts";
 import { asContractsTake } from "./telemetry/signature.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "./lease.ts";
 import type { TypedSigner } from "./order.ts";
-import { structDigest, structOf, type Domain } from "./typed.ts";
+import { structDigest, structOf, typedStruct, type Domain } from "./typed.ts";
 import { BPS, DAY_SEC } from "./units.ts";
 
 // The terms of a lease that is not open yet: the form that the contract takes, the lessee's signature, and the errors
@@ -12,18 +13,27 @@ import { BPS, DAY_SEC } from "./units.ts";
 
 /** The EIP-712 types of the terms, read from the ABI. */
 export const TERMS = structOf(Leases__factory.abi, "open", "terms");
+const STEPPED_TERMS = typedStruct("SteppedTerms", {
+  SteppedTerms: [
+    { name: "terms", type: "Terms" },
+    { name: "steps", type: "RentStep[]" },
+  ],
+  ...TERMS.types,
+  ...structOf(Leases__factory.abi, "openWithSteps", "steps").types,
+});
 
 const MAX_PERIOD_COUNT = 240;
 const MAX_AHEAD_SEC = 366 * 86_400;
 const MAX_DUE_SEC = 91 * 86_400;
 const MAX_SLA_COUNT = 8;
+const MAX_RENT_STEP_COUNT = 10;
 const MAX_COUNTRY_COUNT = 16;
 const MAX_ASSETS = 2n ** 128n - 1n;
 const MAX_DECIMAL_COUNT = 18;
 const NOBODY = `0x${"0".repeat(40)}`;
 
-/** Terms as `Leases.open` takes them. */
-export function contractTerms(terms: LeaseTermsJson) {
+/** Terms as `Leases.open` takes them: without the steps of the rent. */
+export function contractTerms({ rentSteps: _, ...terms }: LeaseTermsJson) {
   const { index, efficiency, payment, exit } = terms;
   const { kWhRateAssets } = efficiency;
   return {
@@ -49,6 +59,19 @@ export function contractTerms(terms: LeaseTermsJson) {
   };
 }
 
+/** The call of the leases that opens signed terms. */
+export function openingData(terms: LeaseTermsJson, signature: string): string {
+  const { leases } = INTERFACES;
+  return terms.rentSteps === undefined
+    ? leases.encodeFunctionData("open", [contractTerms(terms), signature])
+    : leases.encodeFunctionData("openWithSteps", [contractTerms(terms), terms.rentSteps, signature]);
+}
+
+/** What a lessee signs for terms in the contract's form. */
+export function signedOf(terms: Record<string, unknown>, steps: readonly object[] | undefined) {
+  return steps === undefined ? { struct: TERMS, value: terms } : { struct: STEPPED_TERMS, value: { terms, steps } };
+}
+
 /** A country's code as the contracts store it. */
 export function countryBytes(code: string): Hex {
   return hexOf(new TextEncoder().encode(code));
@@ -56,12 +79,14 @@ export function countryBytes(code: string): Hex {
 
 /** The digest that the lessee signs. It is also the draft's id. */
 export function termsDigest(domain: Domain, terms: LeaseTermsJson): Hex {
-  return structDigest(TERMS, domain, contractTerms(terms));
+  const { struct, value } = signedOf(contractTerms(terms), terms.rentSteps);
+  return structDigest(struct, domain, value);
 }
 
 /** A lessee's signature of terms. */
 export async function signTerms(signer: TypedSigner, domain: Domain, terms: LeaseTermsJson): Promise<Hex> {
-  const signature = await signer.signTypedData(domain, TERMS.types, contractTerms(terms));
+  const { struct, value } = signedOf(contractTerms(terms), terms.rentSteps);
+  const signature = await signer.signTypedData(domain, struct.types, value);
   return asContractsTake(signature, termsDigest(domain, terms), terms.lessee);
 }
 
@@ -75,6 +100,7 @@ export interface TermsPlace {
   readonly nowAt: bigint;
   /** The lot's lien holder, else its operator. */
   readonly payee: string;
+  readonly hasLien?: boolean;
   readonly country: string;
   readonly isRetired: boolean;
   readonly assetDecimalCount: number;
@@ -123,6 +149,8 @@ export function termsFaults(terms: LeaseTermsJson, place: TermsPlace): TermsFaul
   demand(terms.sla.length <= MAX_SLA_COUNT, "sla", "Lease_SlaTooLong");
   const unsorted = terms.sla.findIndex((step, at) => !isStepSound(step, terms.sla[at - 1]));
   demand(unsorted === -1, `sla.${unsorted}`, "Lease_SlaUnsorted");
+  demand(areRentStepsSound(terms), "rentSteps", "Lease_BadSteps");
+  demand(terms.rentSteps === undefined || place.hasLien !== true, "rentSteps", "Lease_StepsUnderLien");
   return faults;
 }
 
@@ -134,6 +162,13 @@ function isRentSound(terms: LeaseTermsJson): boolean {
   const [base, rate] = [BigInt(terms.baseRentAssets), BigInt(terms.gpuHourRateAssets)];
   if (terms.pricing === "TakeOrPay") return base > 0n && base <= MAX_ASSETS && rate === 0n;
   return base === 0n && rate > 0n === (terms.pricing === "Metered") && rate <= MAX_ASSETS;
+}
+
+function areRentStepsSound({ rentSteps: steps, pricing, periodCount }: LeaseTermsJson): boolean {
+  if (steps === undefined) return true;
+  const isRising = steps.every((step, at) => step.fromPeriodIndex < (steps[at + 1]?.fromPeriodIndex ?? periodCount));
+  const isLastPaid = (steps.at(-1)?.rentBps ?? 0) > 0;
+  return pricing === "TakeOrPay" && steps.length <= MAX_RENT_STEP_COUNT && isRising && isLastPaid;
 }
 
 function isIndexSound({ pricing, index }: LeaseTermsJson, assetDecimalCount: number): boolean {

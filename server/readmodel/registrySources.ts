@@ -109,6 +109,10 @@ export function factSources(options: FactsOptions) {
       const { head, lot } = await view(async (now) => ({ head: now.head, lot: await lotAt(now, BigInt(terms.lotId)) }));
       const asset = contractsAfter(provider, deployment.addresses, head).classToken(deployment.addresses.asset);
       const place = { nowAt: head.time, assetDecimalCount: Number(await asset.decimals()) };
+      // Leases have had steps for as long as deployments have had reference rates.
+      demand(terms.rentSteps === undefined || deployment.addresses.referenceRates !== undefined, "Draft_NoSteps", {
+        remedy: "the leases of this older deployment have one rent for all months; leave out the steps",
+      });
       const draftId = checkedDraft(at, terms, by, lot, place);
       const isNew =
         (await draftAt(draftId)) === undefined &&

@@ -6,6 +6,7 @@ import { randomDeal } from "./deal.ts";
 import { LOTS, ANYONE, FIRST_HOLDER, OPERATOR, SPONSOR, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
 import { surplus, takeWaiting } from "./money.ts";
 import { create, perform, subscribe } from "./raise.ts";
+import { moveRates } from "./rates.ts";
 import { setValue } from "./showing.ts";
 
 // How facilities end: sales of lots, releases, the close, a new facility that redeems.
@@ -140,14 +141,21 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
   await player.step();
 
   player.nowAt += random.big(1, 10 * DAY);
+  // A draw needs a fresh exchange rate.
+  moveRates(player);
+  if (player.rateSources !== undefined) await player.step();
   if (!isRedeemable(old, player.nowAt)) return next;
   const limits = lots.map(([lotId, { costAssets }]) =>
-    drawLimit(next.facility, {
-      lotId,
-      costAssets,
-      bookAssets: player.bookValues.get(lotId) ?? costAssets,
-      listedBookBps: next.listedBookBps.get(lotId),
-    }),
+    drawLimit(
+      next.facility,
+      {
+        lotId,
+        costAssets,
+        bookAssets: player.bookValues.get(lotId) ?? costAssets,
+        listedBookBps: next.listedBookBps.get(lotId),
+      },
+      player,
+    ),
   );
   const limit = sum(limits);
   const [hardware, letAssets] = [random.part(limit), random.part(limit)];

@@ -1,6 +1,7 @@
 import { playHistory } from "./history.ts";
 import { createWorld } from "../contracts/facility-world.ts";
 import { ACTOR_COUNT, FacilityPlayer } from "./facilityPlayer.ts";
+import { openRateSources } from "./rates.ts";
 import { runHistories, type Lane } from "./running.ts";
 import { Stage } from "./stage.ts";
 
@@ -68,7 +69,23 @@ const EVENTS = [
 /** Seeds that together show all of these. */
 const SEEDS = [...Array.from({ length: 26 }, (_, place) => place + 1), 29, 37, 43, 64, 66];
 
-async function createLane(): Promise<Lane> {
+const DEBT_EVENTS = [
+  "Actual365",
+  "BondBasis",
+  "date of a table",
+  "index below its floor",
+  "index within its limits",
+  "index above its cap",
+  "fixing missed",
+  "fixing a second too late",
+  "reserve shrunk",
+  "reserve at its floor",
+  "missed dates",
+  "startAuction",
+  "close",
+];
+
+async function createLane(hasDebtTerms = false): Promise<Lane> {
   const world = await createWorld();
   const { asset, rent, facility, senior } = world;
   const stage = await Stage.create(world, ACTOR_COUNT, [facility.interface, senior.interface]);
@@ -80,9 +97,10 @@ async function createLane(): Promise<Lane> {
     acts.push({ actorIndex, target: await asset.getAddress(), data, isRefused: false, text: "approve" });
   }
   await stage.play((await stage.latestAt()) + 1n, acts, true);
+  const rateSources = hasDebtTerms ? await openRateSources(world, stage) : undefined;
   await stage.keep();
   return {
-    play: (random, monthCount) => playHistory(new FacilityPlayer(stage, random, world), monthCount),
+    play: (random, monthCount) => playHistory(new FacilityPlayer(stage, random, world, rateSources), monthCount),
     restart: () => stage.restart(),
   };
 }
@@ -91,5 +109,10 @@ describe("Differential: facilities", () => {
   it("show the balances of the model after every step of random histories", async function () {
     this.timeout(3_600_000);
     await runHistories(createLane, EVENTS, SEEDS);
+  });
+
+  it("do so with debt terms, in a token whose exchange rate moves", async function () {
+    this.timeout(3_600_000);
+    await runHistories(() => createLane(true), DEBT_EVENTS, [1, 2, 3, 4, 5, 6, 7, 8]);
   });
 });

@@ -3,8 +3,9 @@ import type { World } from "../contracts/facility-world.ts";
 import type { Surroundings } from "../../server/model/collateral.ts";
 import type * as model from "../../server/model/facility.ts";
 import type { PaymentDate } from "../../server/model/payment.ts";
+import { RAY } from "../../server/protocol/units.ts";
 import { PAYEES } from "./deal.ts";
-import { Player } from "./player.ts";
+import { Player, type Contract } from "./player.ts";
 import type { Random } from "./random.ts";
 import type { Stage } from "./stage.ts";
 
@@ -43,14 +44,20 @@ export class FacilityPlayer extends Player {
   /** Whether lessees buy lots. The mock of the leases has no event for that, which a replay would need. */
   hasPurchases = true;
 
-  constructor(stage: Stage, random: Random, world: World) {
+  /** With these, its facilities have debt terms and a foreign token. */
+  readonly rateSources: Record<"feed" | "referenceRates", Contract> | undefined;
+  readonly rates: model.Facility["rates"] = new Map();
+  rateRay = RAY;
+
+  constructor(stage: Stage, random: Random, world: World, rateSources?: FacilityPlayer["rateSources"]) {
     super(stage, random);
     this.world = world;
+    this.rateSources = rateSources;
   }
 
   /** The facts outside the facility's books that a lot's price depends on. */
   around({ waiting }: Both): Surroundings {
-    return { waiting, bookValues: this.bookValues };
+    return { waiting, bookValues: this.bookValues, rateRay: this.rateRay };
   }
 
   setBookValue(lotId: string, assets: bigint): void {

@@ -6,6 +6,7 @@ import type { FacilityPlayer } from "./facilityPlayer.ts";
 import type { Both } from "./facilityPlayer.ts";
 import { max } from "./player.ts";
 import { raise } from "./raise.ts";
+import { countDebtTerms, moveRates } from "./rates.ts";
 import { watchedCover } from "./watched.ts";
 import type { Events } from "./running.ts";
 import * as showing from "./showing.ts";
@@ -109,6 +110,7 @@ async function paymentDates(player: FacilityPlayer, both: Both, dueAt: bigint): 
   else if (kind > 0.6) player.nowAt += random.big(1, 20 * 86_400);
   if (random.chance(0.4)) things(player, both);
   if (model.isRunning(both.facility)) money.payRent(player, both);
+  if (player.rateSources !== undefined) countDebtTerms(player, both.facility);
   let count = 0;
   while (money.payOut(player, both)) {
     count++;
@@ -137,6 +139,7 @@ async function watchCover(player: FacilityPlayer, both: Both): Promise<void> {
 /** Plays a few random actions, some of which must be refused. */
 function things(player: FacilityPlayer, both: Both): void {
   const { random } = player;
+  moveRates(player);
   for (let count = random.whole(1, 4); count > 0; count--) {
     random.pick(listOf(both, random.chance(0.7)))(player, both);
   }

@@ -1,8 +1,9 @@
+import { ZeroAddress } from "ethers";
 import * as model from "../../server/model/lease.ts";
 import type { LeaseMeter } from "../../server/model/types.ts";
 import { meteredUntilAt } from "../../server/protocol/leasing/missingMeters.ts";
 import { LotMeters } from "./leaseMeters.ts";
-import { randomTerms, termsOf } from "./leaseTerms.ts";
+import { randomTerms, termsOf, withRandomSteps } from "./leaseTerms.ts";
 import {
   collectable,
   pricesOf,
@@ -38,6 +39,7 @@ interface OneLease {
 export class LeaseHistory {
   private readonly world: LeaseWorld;
   private readonly random: Random;
+  private readonly hasSteps: boolean;
   private readonly player: Player;
   private readonly ledger: Ledger = {
     leases: [],
@@ -50,7 +52,8 @@ export class LeaseHistory {
   private readonly all: OneLease[] = [];
   private readonly skippedHoursAt = new Set<bigint>();
 
-  constructor(world: LeaseWorld, random: Random) {
+  constructor(world: LeaseWorld, random: Random, hasSteps: boolean) {
+    this.hasSteps = hasSteps;
     this.world = world;
     this.random = random;
     this.player = new Player(world.stage, random);
@@ -88,7 +91,8 @@ export class LeaseHistory {
   private async open(lotIndex: number): Promise<void> {
     const { player, random, world } = this;
     const midnight = player.nowAt - (player.nowAt % DAY);
-    const terms = randomTerms(random, midnight + random.big(0, 60) * DAY, world.dollarAssets);
+    const plain = randomTerms(random, midnight + random.big(0, 60) * DAY, world.dollarAssets);
+    const terms = this.hasSteps ? withRandomSteps(random, plain) : plain;
     const payee = random.whole(0, PAYEES.length - 1);
     const leaseId = this.all.length + 1;
     const { actors } = world.stage;
@@ -100,8 +104,21 @@ export class LeaseHistory {
       `0x${leaseId.toString(16).padStart(64, "0")}`,
     );
     player.queue(ANYONE, world.lots, "passLien", [lotId, parties.payee]);
-    player.queue(OPERATOR, world.leases, "open", [called, "0x"]);
-    const lease = model.openLease(terms, PAYEES[payee]!);
+    if (!this.hasSteps) player.queue(OPERATOR, world.leases, "open", [called, "0x"]);
+    else {
+      // Steps need a lot without a lien. So the operator lets it first, and pledges it then.
+      player.queue(OPERATOR, world.leases, "openWithSteps", [called, terms.steps, "0x"], true);
+      player.queue(ANYONE, world.lots, "passLien", [lotId, ZeroAddress]);
+      player.queue(OPERATOR, world.leases, "openWithSteps", [
+        { ...called, payee: actors[OPERATOR] },
+        terms.steps,
+        "0x",
+      ]);
+      player.queue(ANYONE, world.lots, "passLien", [lotId, parties.payee]);
+      player.queue(OPERATOR, world.leases, "assign", [leaseId, parties.payee]);
+    }
+    const lease = model.openLease(terms, this.hasSteps ? "operator" : PAYEES[payee]!);
+    lease.payee = PAYEES[payee]!;
     this.ledger.leases.push(lease);
     const one = { lease, leaseId, lotIndex, isGood: random.chance(0.6), watchedCount: 0, isPassed: false };
     this.all.push(one);

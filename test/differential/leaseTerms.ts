@@ -52,6 +52,26 @@ export function randomTerms(random: Random, startAt: bigint, dollarAssets: bigin
   };
 }
 
+/** The terms as take-or-pay in 1 to 10 steps, some of them free. The lease is short, so that it is renewed too. */
+export function withRandomSteps(random: Random, terms: LeaseTerms): LeaseTerms {
+  const periodCount = random.whole(3, 12);
+  const drawn = Array.from({ length: random.whole(1, 10) }, () => random.whole(0, periodCount - 1));
+  const months = [...new Set(drawn)].sort((a, b) => a - b);
+  return {
+    ...terms,
+    periodCount,
+    payment: { ...terms.payment, dueSec: random.big(0, 10 * DAY), cureSec: random.big(0, 10 * DAY) },
+    pricing: "TakeOrPay",
+    baseRentAssets: random.amount(1, 14),
+    gpuHourRateAssets: 0n,
+    index: { participationBps: 0n, floorAssets: 0n, capAssets: 0n },
+    steps: months.map((fromPeriodIndex, at) => ({
+      fromPeriodIndex,
+      rentBps: at < months.length - 1 && random.chance(0.25) ? 0 : random.whole(1, random.pick([12_000, 65_535])),
+    })),
+  };
+}
+
 /** A random SLA table, with strictly falling availability and strictly rising credit. */
 function randomSla(random: Random): SlaStep[] {
   const steps: SlaStep[] = [];

@@ -32,11 +32,11 @@ const EVENTS = [
   "markRelated",
 ];
 
-async function createLane(): Promise<Lane> {
+async function createLane(hasSteps = false): Promise<Lane> {
   const world = await createLeaseWorld(6);
   return {
     // One to three years: there are several leases, one after the other.
-    play: (random, monthCount) => new LeaseHistory(world, random).play(monthCount / 2),
+    play: (random, monthCount) => new LeaseHistory(world, random, hasSteps).play(monthCount / 2),
     restart: () => world.stage.restart(),
   };
 }
@@ -45,5 +45,11 @@ describe("Differential: leases", () => {
   it("show the balances of the model after every step of random histories", async function () {
     this.timeout(3_600_000);
     await runHistories(createLane, EVENTS);
+  });
+
+  it("do so with rents in steps", async function () {
+    this.timeout(3_600_000);
+    const events = ["settle", "cut period", "renewed period", "SLA credit", "damages with rent", "terminate"];
+    await runHistories(() => createLane(true), events, [1, 2, 3, 4, 5, 6, 7, 8]);
   });
 });

@@ -6,6 +6,7 @@ import { min } from "../../server/model/waterfall.ts";
 import { PAYEES, SHARE_ASSETS } from "./deal.ts";
 import { ANYONE, FIRST_HOLDER, HOLDERS, LOTS, SPONSOR, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
 import { max } from "./player.ts";
+import { debtTermsOf, moveRates, withRandomDebtTerms } from "./rates.ts";
 import { settingsOf } from "./settings.ts";
 import { watched, watchedLots, type Watched } from "./watched.ts";
 
@@ -14,8 +15,10 @@ import { watched, watchedLots, type Watched } from "./watched.ts";
 const DAY = 86_400n;
 
 /** Creates a facility and watches it; costs no time in the history. */
-export async function create(player: FacilityPlayer, terms: FacilityTerms, raiseUntilAt: bigint): Promise<Both> {
+export async function create(player: FacilityPlayer, deal: FacilityTerms, raiseUntilAt: bigint): Promise<Both> {
   const { world } = player;
+  const hasDebtTerms = player.rateSources !== undefined;
+  const terms = hasDebtTerms ? withRandomDebtTerms(player.random, deal) : deal;
   const { actors } = player.stage;
   const payeeOf = (payee: string) => actors[player.payeeActor(PAYEES.findIndex((name) => name === payee))]!;
   const settings = settingsOf(terms, { ...world.settings, sponsor: actors[SPONSOR]! }, raiseUntilAt, payeeOf);
@@ -23,13 +26,14 @@ export async function create(player: FacilityPlayer, terms: FacilityTerms, raise
   const { datesAt = [], listedLotIds = [] } = terms;
   const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
   const listings = listedLotIds.map((lotId) => ({ lotId, leaseId: 0 }));
-  const hasTerms = terms.paysSurplus === true || datesAt.length + listings.length > 0;
+  const given = { letting, listings, datesAt: [...datesAt], bonds: ZeroAddress };
+  const hasTerms = hasDebtTerms || terms.paysSurplus === true || datesAt.length + listings.length > 0;
   if (!hasTerms) await world.facilities.create(settings);
-  else
-    await world.facilities.createWithTerms(settings, { letting, listings, datesAt: [...datesAt], bonds: ZeroAddress });
+  else if (hasDebtTerms) await world.facilities.createWithDebtTerms(settings, given, debtTermsOf(terms));
+  else await world.facilities.createWithTerms(settings, given);
   const [created] = await world.facilities.queryFilter(world.facilities.filters.FacilityCreated(), "latest");
   const { facility: address, classTokens } = created!.args;
-  const facility = model.openFacility({ ...terms, paysSurplus: hasTerms });
+  const facility = { ...model.openFacility({ ...terms, paysSurplus: hasTerms }), rates: player.rates };
   const { random } = player;
   const doomIndex = random.chance(0.35) ? random.whole(0, 24) : Infinity;
   const tokens = [...classTokens];
@@ -77,16 +81,20 @@ export function subscribe(player: FacilityPlayer, both: Both, isWhole: boolean):
 export async function raise(player: FacilityPlayer, terms: FacilityTerms): Promise<Both> {
   const { random } = player;
   const fundedAt = terms.firstPaymentAt - random.big(1, 100) * DAY - random.big(0, 3_600);
+  moveRates(player);
+  if (player.rateSources !== undefined) await player.step();
   const both = await create(player, terms, fundedAt - random.big(1, 5 * 86_400));
   subscribe(player, both, false);
   await player.step();
 
   player.nowAt = fundedAt;
+  moveRates(player);
   player.act(ANYONE, both, "startFunding");
   model.startFunding(both.facility, player.nowAt);
   await player.step();
 
   player.nowAt += random.chance(0.7) ? random.big(1, 86_400) : random.big(0, 60) * DAY + 1n;
+  moveRates(player);
   draw(player, both);
   completePool(player, both);
   await perform(player, both);
@@ -138,7 +146,7 @@ function draw(player: FacilityPlayer, both: Both): void {
     const edge = (costAssets * 9n) / 10n + random.big(-1, 1);
     if (random.chance(0.5)) player.setBookValue(lotId, random.chance(0.6) ? edge : edge / 2n);
     const bookAssets = player.bookValues.get(lotId) ?? costAssets;
-    const limit = drawLimit(facility, { lotId, costAssets, bookAssets });
+    const limit = drawLimit(facility, { lotId, costAssets, bookAssets }, player);
     player.act(SPONSOR, both, "draw", [lotId, limit + 1n], true);
     if (limit === 0n) player.count("lot that cannot be drawn on");
     if (limit === bookAssets && limit < costAssets) player.count("draw limited by the book value");

@@ -33,6 +33,31 @@ const made = (fields: Partial<DraftFields>): LeaseTermsJson => {
 };
 
 describe("portal: the form of a lease", () => {
+  it("reads steps of the rent with either decimal mark, and in full-width signs", () => {
+    for (const rentSteps of [
+      "1:0,2:92.5,13:110",
+      "1:0,2:92,5,13:110",
+      " 1: 0 %; 2: 92,5 % 13:110%",
+      "１：０、２：９２．５、１３：１１０％",
+    ])
+      expect(made({ rentSteps }).rentSteps, rentSteps).to.deep.equal([
+        { fromPeriodIndex: 0, rentBps: 0 },
+        { fromPeriodIndex: 1, rentBps: 9_250 },
+        { fromPeriodIndex: 12, rentBps: 11_000 },
+      ]);
+    for (const rentSteps of ["0:50", "13", "13:", "13:-5", "13:656", "2:50 90"])
+      expect(() => made({ rentSteps }), rentSteps).to.throw('"what":"steps"');
+  });
+
+  it("refuses the steps that the contract would refuse", () => {
+    const codes = (fields: Partial<DraftFields>) => termsFaults(made(fields), contract).map(({ code }) => code);
+    const ten = Array.from({ length: 10 }, (_, place) => `${27 + place}:90`).join(" ");
+    expect(codes({ rentSteps: ten })).to.deep.equal([]);
+    for (const rentSteps of [`1:0 ${ten}`, "37:90", "2:90 2:80", "2:0"])
+      expect(codes({ rentSteps }), rentSteps).to.deep.equal(["Lease_BadSteps"]);
+    expect(codes({ rentSteps: "2:90", pricing: "Metered", gpuHourRate: "2" })).to.deep.equal(["Lease_BadSteps"]);
+  });
+
   it("is the terms that the contract takes: percent as basis points, days as seconds, amounts exact", () => {
     const terms = made({ deposit: "0.000001", sla: [{ availability: "99.5", credit: "10" }], countries: "us, Canada" });
     expect(terms).to.deep.equal({

@@ -1,6 +1,6 @@
 import type { LeaseDraft } from "../../protocol/api/drafts.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
-import { contractTerms, openingAssets, signTerms, termsDigest } from "../../protocol/leaseTerms.ts";
+import { contractTerms, openingAssets, openingData, signTerms, termsDigest } from "../../protocol/leaseTerms.ts";
 import { TERM_WORDS, termLines, type ShownTerms } from "../../protocol/leasing/termLines.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import type { Unit } from "../../protocol/refusals/telling.ts";
@@ -17,6 +17,7 @@ import { LEASE, LEASE_CONTRACT } from "./leases.ts";
 const WORDS = {
   willPay: { en: "To pay at the start", ja: "開始時の支払額" },
   rent: { en: "Rent", ja: "賃料" },
+  baseRent: { en: "Base rent, before its steps", ja: "基準賃料(段階適用前)" },
   digest: { en: "Hash of the terms", ja: "条件のハッシュ" },
   sign: { en: "Sign the terms", ja: "条件に署名" },
   open: { en: "Open", ja: "開始" },
@@ -54,7 +55,8 @@ export function termEffects(terms: ShownTerms, unit: Unit): Effect[] {
 }
 
 function paymentEffects({ terms }: LeaseDraft, unit: Unit): Effect[] {
-  const rent = terms.baseRentAssets === "0" ? [] : [finalEffect(WORDS.rent, BigInt(terms.baseRentAssets), unit)];
+  const label = terms.rentSteps === undefined ? WORDS.rent : WORDS.baseRent;
+  const rent = terms.baseRentAssets === "0" ? [] : [finalEffect(label, BigInt(terms.baseRentAssets), unit)];
   return [finalEffect(WORDS.willPay, openingAssets(terms), unit), ...rent];
 }
 
@@ -95,10 +97,10 @@ export async function planOpening(context: ActionContext, draft: LeaseDraft): Pr
   const { leases } = context.contracts;
   const { draftId, terms, signature } = draft;
   await checkedDomain(context, draft);
-  const given = [contractTerms(terms), signature ?? "0x"] as const;
-  const leaseId = await leases.open.staticCall(...given, { from: context.account });
+  const call = { to: context.deployment.addresses.leases, data: openingData(terms, signature ?? "0x") };
+  const leaseId = BigInt(await context.provider.call({ ...call, from: context.account }));
   return {
-    steps: [await stepOf(WORDS.open, leases.open.populateTransaction(...given))],
+    steps: [await stepOf(WORDS.open, Promise.resolve(call))],
     effects: [
       { label: LEASE, after: String(leaseId) },
       { label: WORDS.lessee, after: terms.lessee },

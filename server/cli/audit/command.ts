@@ -243,6 +243,9 @@ function incomeLines(income: AuditResult["income"]): string[] {
   return [
     ...lots.map((one) => `income of lot ${one.lotId}: ${sums(one)}`),
     ...payees.map((one) => `income for ${one.payee}: ${sums(one)}`),
+    ...(income.otherRents ?? []).map(
+      (one) => `rent in the token ${one.token}: ${formatAssets(one.assets, one.decimalCount)} ${one.code}`,
+    ),
     `income: ${invoiceCount} invoices, ${dayCount} days of series, ${refundCount} refunds, ${commitmentCount} power commitments`,
   ];
 }

@@ -3,12 +3,14 @@ import type { ApiClient } from "../../base/apiClient.ts";
 import type { Facility } from "../../protocol/api/api.ts";
 import type { FacilityListing } from "../../protocol/api/listing.ts";
 import { TERM_WORDS, termLines } from "../../protocol/leasing/termLines.ts";
+import { DEBT_WORDS, debtLines } from "../../protocol/wording/debtTerms.ts";
 import { indented } from "../printer.ts";
 import type { VerbResult } from "../verb.ts";
 
 /** `rackbond invest listing`: what a subscriber should read first. */
 export async function listingOf(api: ApiClient, address: string): Promise<VerbResult> {
-  const { cautions, assetSymbol, assetDecimalCount } = await api.request<Facility>("GET", `v1/facilities/${address}`);
+  const facility = await api.request<Facility>("GET", `v1/facilities/${address}`);
+  const { cautions, assetSymbol, assetDecimalCount } = facility;
   const listing = await api.request<FacilityListing>("GET", `v1/facilities/${address}/listing`);
   const format = { ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }), words: TERM_WORDS.en };
   const lotLines = ({ lot, lease }: FacilityListing["lots"][number]) => [
@@ -27,6 +29,7 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
     json: { facility: address, cautions, ...listing },
     lines: [
       ...cautions.map(({ text }) => `WARNING: ${text}`),
+      ...debtLines(facility, DEBT_WORDS.en, format.amount).map(({ label, text }) => `${label}: ${text}`),
       ...listing.lots.flatMap(lotLines),
       ...listing.subordinateLeases.map(({ leaseId, lotId }) => `Lease ${leaseId} of lot ${lotId} is subordinate.`),
     ],

@@ -88,13 +88,16 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
   for (const facility of await api.list<Facility>("v1/facilities", "after")) {
     const { name, address, state, assetSymbol, assetDecimalCount, reserveAssets, nextPaymentAt } = facility;
     const value = await api.request<FacilityValue>("GET", `v1/facilities/${address}/value`);
-    const classes = facility.classes.map(({ classIndex, symbol, kind, couponBps, targetAssets, totalShares }) => ({
-      symbol,
-      kind,
-      couponBps,
-      yieldBps: value.classes[classIndex]?.scheduledYieldBps ?? null,
-      openAssets: state === "Raising" ? BigInt(targetAssets) - BigInt(totalShares) : 0n,
-    }));
+    const classes = facility.classes.map(
+      ({ classIndex, symbol, kind, couponBps, floating, targetAssets, totalShares }) => ({
+        symbol,
+        kind,
+        couponBps,
+        ...(floating && { floating }),
+        yieldBps: value.classes[classIndex]?.scheduledYieldBps ?? null,
+        openAssets: state === "Raising" ? BigInt(targetAssets) - BigInt(totalShares) : 0n,
+      }),
+    );
     const netAssets = value.computedAt === null ? null : value.exitAssets;
     const coverBps = facility.cover?.ratioBps ?? null;
     // The API of an older version does not tell of these.
@@ -103,7 +106,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
     const rows = classes.map((one) => [
       one.symbol,
       one.kind,
-      rate(one.couponBps),
+      `${one.floating ? `${one.floating.index} + ` : ""}${rate(one.couponBps)}`,
       rate(one.yieldBps),
       money(one.openAssets, unit),
     ]);

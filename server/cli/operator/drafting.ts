@@ -47,6 +47,7 @@ const FIELD_OPTIONS: Readonly<Record<Exclude<DraftField, "lotId">, readonly [fla
   months: ["--months <count>", "length of the lease"],
   pricing: ["--pricing <kind>", "fixed rent, by use, or by use at the compute index"],
   baseRent: ["--rent <amount>", "TakeOrPay: rent per month"],
+  rentSteps: ["--rent-steps <list>", "TakeOrPay: month:percent of the rent from then on, such as 1:0,2:100,13:90"],
   prepaidMonths: ["--prepaid-months <count>", "TakeOrPay: months paid in advance"],
   gpuHourRate: ["--rate <amount>", "Metered: rate per GPU-hour"],
   indexShare: ["--index-share <percent>", "IndexLinked: share of the index"],
@@ -186,7 +187,14 @@ async function checkedTerms(context: KeyContext, options: Partial<DraftFields> &
       terms.map(({ at, what, meanings }) => [at, meanings ? twoMeanings(meanings) : DRAFT_FAULT_WORDS[what]]),
     );
   const [country, isRetired] = [countryText(await registry.country(lotId)), await registry.isRetired(lotId)];
-  const faults = termsFaults(terms, { nowAt, payee, country, isRetired, assetDecimalCount });
+  const faults = termsFaults(terms, {
+    nowAt,
+    payee,
+    hasLien: holder !== ZeroAddress,
+    country,
+    isRetired,
+    assetDecimalCount,
+  });
   const sentences: Partial<Record<string, string>> = DRAFT_FAULT_WORDS;
   if (faults.length > 0) throw refuse(faults.map(({ at, code }) => [fieldOf(at), sentences[code] ?? code]));
   return terms;

@@ -1,4 +1,5 @@
 import type { FiledEpoch, OnDifference } from "../../protocol/audit/auditHistory.ts";
+import type { ListedToken } from "../../protocol/currencies.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { min, minus } from "../waterfall.ts";
@@ -14,10 +15,14 @@ import { rentAuditor, type Money, type RentRules } from "./rent.ts";
 /** Income by category, in the settlement token. Rent counts when it is invoiced, the rest when it is settled. */
 export type Income = Record<`${IncomeCategory}Assets`, bigint>;
 
+type OtherRent = ListedToken & { readonly assets: bigint };
+
 export interface IncomeTotals {
   readonly lots: readonly (Income & { readonly lotId: bigint })[];
   /** The facilities and operators that get it. */
   readonly payees: readonly (Income & { readonly payee: string })[];
+  /** The rent in each other token, if there is any. It is in none of the sums above. */
+  readonly otherRents?: readonly OtherRent[];
   readonly invoiceCount: number;
   readonly dayCount: number;
   readonly refundCount: number;
@@ -29,7 +34,7 @@ export interface IncomeAudit {
   readonly events: readonly IncomeEvent[];
   readonly filed: readonly FiledEpoch[];
   readonly money: Money;
-  /** The facilities that keep their books in the settlement token. They get the income of the lots that they hold. */
+  /** Facilities get the income of the lots that they hold, unless their creation shows another token. */
   readonly facilities: readonly string[];
   /** Those of today's leases, if none are given. */
   readonly rentRules?: RentRules | undefined;
@@ -53,6 +58,8 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
   const { events, filed, money, facilities, rentRules, onDifference } = audit;
   const facts = openFacts(filed, money.oneAssets);
   const [lots, payees] = [new Map<bigint, Income>(), new Map<string, Income>()];
+  const otherRents = new Map<string, OtherRent>();
+  const foreignFacilities = new Set<string>();
   const dues: Due[] = [];
   /** The part of the next remittance that is not rent. */
   let cappedAssets = 0n;
@@ -85,7 +92,7 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
   /** No event says which token another lien holder uses. If it is not the settlement token, the operator is paid. */
   const payeeOf = (lotId: bigint, paid?: string) => {
     const { lienHolder, operator } = facts.lot(lotId);
-    if (lienHolder === undefined) return operator;
+    if (lienHolder === undefined || foreignFacilities.has(lienHolder)) return operator;
     const isFacility = facilities.some((address) => address.toLowerCase() === lienHolder.toLowerCase());
     return isFacility || paid !== operator ? lienHolder : operator;
   };
@@ -119,12 +126,16 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
     now = event;
     facts.add(event);
     for (const take of takers) take(event);
+    if (event.name === "FacilityCreated" && event.args.settings.asset.toLowerCase() !== money.asset.toLowerCase())
+      foreignFacilities.add(event.args.facility);
     if (event.name === "Remitted") remitted(event.args);
     cappedAssets = event.name === "RentCapped" ? event.args.assets : 0n;
     const rent = rentOf(event);
     if (rent === undefined) continue;
     invoiceCount++;
-    book(rent.lotId, rent.payee, "lease", rent.assets);
+    const { lotId, payee, assets, token } = rent;
+    if (token === undefined) book(lotId, payee, "lease", assets);
+    else otherRents.set(token.token, { ...token, assets: assets + (otherRents.get(token.token)?.assets ?? 0n) });
   }
   endTransaction();
 
@@ -132,6 +143,7 @@ export function auditIncome(audit: IncomeAudit): IncomeTotals {
   return {
     lots: [...lots].map(([lotId, income]) => ({ lotId, ...income })).sort((a, b) => Number(a.lotId - b.lotId)),
     payees: [...payees].map(([payee, income]) => ({ payee, ...income })),
+    ...(otherRents.size === 0 ? {} : { otherRents: [...otherRents.values()] }),
     invoiceCount,
     dayCount: countOf("DaySettled"),
     refundCount: countOf("RightRefunded"),

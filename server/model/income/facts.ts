@@ -7,7 +7,16 @@ import { DAY_SEC, EPOCH_SEC, WAD } from "../../protocol/units.ts";
 // Keeps what the recomputation of income needs beside the events of the income itself: lots, meters and the index, as they
 // were known at the time of the newest event.
 
-export const INCOME_CONTRACTS = ["registry", "computeIndex", "leases", "maintenance", "compute", "power"] as const;
+export const INCOME_CONTRACTS = [
+  "registry",
+  "computeIndex",
+  "leases",
+  "maintenance",
+  "compute",
+  "power",
+  "currencies",
+  "facilities",
+] as const;
 
 /** An event with the time of its block and its transaction. */
 export type IncomeEvent = PlainEvent<(typeof INCOME_CONTRACTS)[number]> & {

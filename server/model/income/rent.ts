@@ -1,12 +1,15 @@
 import { addMonths } from "../../protocol/calendar.ts";
+import type { ListedToken } from "../../protocol/currencies.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
+import { steppedRent } from "../../protocol/leasing/rentSteps.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { Hours } from "../compute/power.ts";
 import { FREE_CURTAILED_SEC, invoice, maintenanceGpuSec, type InvoicedTerms } from "../invoice.ts";
 import { damages, terminationFee, type Course } from "../lease.ts";
 import { max, min, minus, sum } from "../waterfall.ts";
+import { openCurrencies } from "./currencies.ts";
 import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 
 // Replays the leases, and makes every invoice again: rents, termination fees and damages.
@@ -15,6 +18,7 @@ type Terms = ArgsOf<"leases", "Opened">["terms"];
 
 interface Lease {
   readonly terms: Terms;
+  steps?: ArgsOf<"leases", "RentStepped">["steps"];
   /** The time of its early end. */
   endAt: bigint | undefined;
   /** With renewed periods, and without those that an early end cut. */
@@ -47,19 +51,22 @@ export const RENT_RULES: RentRules = {
   damagesAssets: damages,
 };
 
-/** An invoice in the settlement token, as it was recomputed. */
+/** An invoice, as it was recomputed. */
 export interface Rent {
   readonly lotId: bigint;
   readonly payee: string;
   readonly assets: bigint;
+  /** Its token, if that is not the settlement token. */
+  readonly token: ListedToken | undefined;
 }
 
 /** The settlement token, one whole token of it, and the deployment's index. */
 export type Money = Pick<Addresses, "asset" | "computeIndex"> & { readonly oneAssets: bigint };
 
 /**
- * Returns a function that takes the next event, and returns the rent that it invoices. Leases in another token are left
- * out. If a lease follows an index other than the deployment's, the index is taken from the invoice.
+ * Returns a function that takes the next event, and returns the rent that it invoices. Invoices in a token that is not
+ * listed are left out. If a lease follows an index other than the deployment's, converted or not, the index
+ * is taken from the invoice.
  */
 export function rentAuditor(
   facts: Facts,
@@ -68,6 +75,7 @@ export function rentAuditor(
   rules = RENT_RULES,
 ): (event: IncomeEvent) => Rent | undefined {
   const leases = new Map<bigint, Lease>();
+  const currencies = openCurrencies();
   const powerEvents = new Map<bigint, Hours>();
   const commitments = new Map<bigint, Hours & { readonly lotId: bigint }>();
   const isSame = (one: string, other: string) => one.toLowerCase() === other.toLowerCase();
@@ -87,7 +95,7 @@ export function rentAuditor(
     else if (name === "LotUncommitted") commitments.delete(args.commitmentId);
   };
 
-  const invoiced = (lease: Lease, args: ArgsOf<"leases", "Invoiced">): Rent => {
+  const invoiced = (lease: Lease, args: ArgsOf<"leases", "Invoiced">): Rent | undefined => {
     const { terms, endAt: earlyAt, maintenance } = lease;
     const { leaseId, periodIndex, payee, statement } = args;
     const { lotId, startAt } = terms;
@@ -97,8 +105,13 @@ export function rentAuditor(
     lease.meteredUntilAt = undefined;
     const meterAt = (at: bigint) => facts.meterAt(lotId, min(at, meteredAt));
     const skippedSecOf = (from: bigint, until: bigint) => rules.skippedSec(facts, from, until);
-    const isOwnIndex = isSame(terms.index.source, money.computeIndex);
-    const indexWad = isOwnIndex ? facts.indexWad(facts.lot(lotId).modelId, fromAt) : statement.indexWad;
+    const isSettlement = isSame(terms.asset, money.asset);
+    const token = isSettlement ? undefined : currencies.listed(terms.asset);
+    if (!isSettlement && token === undefined) return undefined;
+    const { source } = terms.index;
+    const indexWad = isSame(currencies.sourceOf(source), money.computeIndex)
+      ? currencies.convertedWad(source, facts.indexWad(facts.lot(lotId).modelId, fromAt), fromAt)
+      : statement.indexWad;
     const period = {
       fromAt,
       untilAt,
@@ -111,16 +124,20 @@ export function rentAuditor(
         lease.curtailedHourCount * HOUR_SEC + committedSec(lotId, fromAt, endAt),
       ),
     };
-    const expected = invoice(invoicedTerms(terms, money.oneAssets), period, meterAt(fromAt), meterAt(endAt));
+    const baseRentAssets = steppedRent(terms.baseRentAssets, lease.steps, Number(periodIndex));
+    const oneAssets = token === undefined ? money.oneAssets : 10n ** BigInt(token.decimalCount);
+    const stepped = invoicedTerms({ ...terms, baseRentAssets }, oneAssets);
+    const expected = invoice(stepped, period, meterAt(fromAt), meterAt(endAt));
     const { slaCreditAssets, bonusAssets, excessCreditAssets: efficiencyCreditAssets, dueAssets } = statement;
     const rentAssets = statement.baseAssets + statement.meteredAssets;
     const found = { rentAssets, slaCreditAssets, bonusAssets, efficiencyCreditAssets, dueAssets };
     findings.compare(`lease ${leaseId}, period ${periodIndex}`, expected, found);
-    return { lotId, payee, assets: expected.dueAssets };
+    return { lotId, payee, assets: expected.dueAssets, token };
   };
 
   return (event) => {
     notePower(event);
+    currencies.add(event);
     if (event.contract === "maintenance") {
       const lease = leases.get(event.args.leaseId);
       if (event.name === "Announced") lease?.maintenance.push(event.args);
@@ -129,7 +146,7 @@ export function rentAuditor(
     }
     if (event.contract !== "leases" || !("leaseId" in event.args)) return undefined;
     const { name, args } = event;
-    if (name === "Opened" && isSame(args.terms.asset, money.asset))
+    if (name === "Opened")
       leases.set(args.leaseId, {
         terms: args.terms,
         endAt: undefined,
@@ -141,6 +158,7 @@ export function rentAuditor(
       });
     const lease = leases.get(event.args.leaseId);
     if (lease === undefined) return undefined;
+    if (name === "RentStepped") lease.steps = args.steps;
     if (name === "MetersMissed") lease.meteredUntilAt = args.meteredUntilAt;
     if (name === "Renewed") lease.periodCount = Number(args.periodCount);
     if (name === "Terminated") lease.feeAssets = terminationFee(courseOf(lease), args.endAt);
@@ -155,14 +173,18 @@ export function rentAuditor(
   };
 }
 
-function courseOf({ terms, periodCount, endAt }: Lease): Course {
+function courseOf({ terms, steps, periodCount, endAt }: Lease): Course {
   const { startAt, baseRentAssets } = terms;
   const exit = {
     ...terms.exit,
     minPeriodCount: Number(terms.exit.minPeriodCount),
     renewalPeriodCount: Number(terms.exit.renewalPeriodCount),
   };
-  return { terms: { startAt, periodCount: Number(terms.periodCount), baseRentAssets, exit }, periodCount, endAt };
+  return {
+    terms: { startAt, periodCount: Number(terms.periodCount), baseRentAssets, steps, exit },
+    periodCount,
+    endAt,
+  };
 }
 
 function invoicedTerms(terms: Terms, dollarAssets: bigint): InvoicedTerms {

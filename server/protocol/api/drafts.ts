@@ -22,7 +22,14 @@ import { EFFICIENCY_METRICS, PRICINGS } from "../lease.ts";
 const U32 = Type.Integer(COUNT);
 const U16 = Type.Integer({ minimum: 0, maximum: 65_535 });
 
-/** All terms of a lease, as the lessee signs them and `Leases.open` takes them. */
+export const RentStepsSchema = Type.Array(Type.Object({ fromPeriodIndex: U32, rentBps: U16 }, strict), {
+  minItems: 1,
+  maxItems: 64,
+  description:
+    "from each period on, counted from 0, the rent is this part of the base rent; left out if there are no steps",
+});
+
+/** All terms of a lease, as the lessee signs them and `Leases.open` or `openWithSteps` takes them. */
 export const LeaseTermsSchema = Type.Object(
   {
     lotId: U64,
@@ -67,6 +74,7 @@ export const LeaseTermsSchema = Type.Object(
     sla: Type.Array(Type.Object({ availabilityBps: U16, creditBps: U16 }, strict), { maxItems: 64 }),
     documentHash: Hash,
     salt: Hash,
+    rentSteps: Type.Optional(RentStepsSchema),
   },
   strict,
 );

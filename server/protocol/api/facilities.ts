@@ -26,6 +26,31 @@ const EvidenceClass = Type.Integer({ minimum: 0, maximum: 4, description: "evide
 
 // Facilities
 
+const RateE7 = Type.Integer({ minimum: -(2 ** 31), maximum: 2 ** 31 - 1, description: "a yearly rate; 10^7 is 100 %" });
+const FixingSchema = Type.Object({ rateE7: RateE7, publishedAt: UnixTime, ageSec: Count }, strict);
+
+export const FloatingCouponSchema = Type.Object(
+  {
+    index: Type.String(),
+    floorBps: Bps,
+    capBps: Bps,
+    rateE7: Type.Integer({
+      ...RateE7,
+      description: "index, spread and margin: by `fixing`, or else by `latest`; 10^7 is 100 %",
+    }),
+    fixing: Type.Union([FixingSchema, Type.Null()], {
+      description: "the index of the period that the next date pays; null while no interest runs",
+    }),
+    latest: FixingSchema,
+  },
+  {
+    ...strict,
+    description: "only of a floating class; its `couponBps` is the spread, and floor and cap limit the index",
+  },
+);
+
+export type FloatingCoupon = Static<typeof FloatingCouponSchema>;
+
 const ClassSchema = Type.Object(
   {
     classIndex: Count,
@@ -53,6 +78,7 @@ const ClassSchema = Type.Object(
     holderCount: Count,
     largestHolderBps: Bps,
     topTenHoldersBps: Bps,
+    floating: Type.Optional(FloatingCouponSchema),
   },
   strict,
 );
@@ -127,6 +153,16 @@ export const FacilitySchema = Type.Object(
     }),
     reserveAssets: Amount,
     reserveTargetAssets: Amount,
+    reserveRule: Type.Optional(
+      Type.Object(
+        { debtBps: Bps, floorAssets: Amount, dueAssets: Amount },
+        {
+          ...strict,
+          description:
+            "only of a reserve that shrinks: its part of the senior principal, its floor, and what they give now",
+        },
+      ),
+    ),
     trappedAssets: Amount,
     feesPaidAssets: Amount,
     dscrBps: orNull(Bps),

@@ -7,7 +7,8 @@ import type { Json } from "../eventJson.ts";
 
 /**
  * An event. `args` has its arguments by name: integers as decimal strings, structs as objects, enumerations as their
- * index. A lease's `Purchased` also has the `lotId` of that lease.
+ * index. A lease's `Purchased` also has the `lotId` of that lease. `DebtTermsSet` also has `earlierRates`: the
+ * last rates of its indices before the creation, each with `indexId`, `rateE7` and `publishedAt`.
  */
 export const HistoryEventSchema = Type.Object(
   {
@@ -16,7 +17,7 @@ export const HistoryEventSchema = Type.Object(
     logIndex: Count,
     blockAt: UnixTime,
     transactionHash: Hash,
-    contract: oneOf(["facilities", "facility", "classToken", "leases"]),
+    contract: oneOf(["facilities", "facility", "classToken", "leases", "referenceRates"]),
     address: Address,
     name: Type.String(),
     args: Type.Unsafe<Record<string, Json>>({ type: "object", additionalProperties: true }),

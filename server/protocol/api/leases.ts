@@ -16,6 +16,7 @@ import {
   Wad,
 } from "../schemaTypes.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../lease.ts";
+import { RentStepsSchema } from "./drafts.ts";
 
 export const LEASE_STATES = ["Running", "Ended", "Defaulted", "Bought"] as const;
 
@@ -87,6 +88,7 @@ export const LeaseSchema = Type.Object(
     owedAssets: Amount,
     prepaidAssets: Amount,
     depositAssets: Amount,
+    rentSteps: Type.Optional(RentStepsSchema),
     endCause: Type.Optional({
       ...oneOf(END_CAUSES),
       description: "what set endAt; Sale: the lot was sold in enforcement, and its buyer did not keep the lease",

@@ -14,7 +14,7 @@ import {
   UnixTime,
   Wad,
 } from "../schemaTypes.ts";
-import { ArrearsSchema, BreachSchema, CoverSchema, PaymentSchema } from "./facilities.ts";
+import { ArrearsSchema, BreachSchema, CoverSchema, FloatingCouponSchema, PaymentSchema } from "./facilities.ts";
 import { FacilityTelemetrySchema } from "./values.ts";
 import { FACILITY_STATES } from "../deal.ts";
 
@@ -45,6 +45,7 @@ const ClassMonthSchema = Type.Object(
     symbol: Type.String(),
     token: Address,
     couponBps: Bps,
+    floating: Type.Optional(FloatingCouponSchema),
     startAssets: Amount,
     interestDueAssets: Amount,
     interestPaidAssets: Amount,

@@ -19,6 +19,8 @@ export interface DraftFields {
   readonly startDay: string;
   readonly months: string;
   readonly baseRent: string;
+  /** Pairs such as 13:90: from this month on, counted from 1, so many percent of the rent. */
+  readonly rentSteps: string;
   readonly gpuHourRate: string;
   readonly indexShare: string;
   readonly indexFloor: string;
@@ -63,7 +65,7 @@ export interface DraftPlace {
 /** A field whose text cannot be read as the required type. */
 export interface FieldFault {
   readonly at: DraftField;
-  readonly what: "number" | "whole" | "address" | "day" | "country" | "hash";
+  readonly what: "number" | "whole" | "address" | "day" | "country" | "hash" | "steps";
   /** The two amounts that the text can mean. */
   readonly meanings?: readonly [string, string];
 }
@@ -83,6 +85,7 @@ export const USUAL: DraftFields = {
   startDay: "",
   months: "36",
   baseRent: "",
+  rentSteps: "",
   gpuHourRate: "",
   indexShare: "90",
   indexFloor: "",
@@ -153,6 +156,8 @@ export function termsFromFields(
   const documentHash = fields.documentHash.trim().toLowerCase() || NO_HASH;
   if (!/^0x[0-9a-f]{64}$/.test(documentHash)) refuse("documentHash", "hash");
   const renewalPeriodCount = whole("renewalMonths");
+  const rentSteps = rentStepsIn(fields.rentSteps);
+  if (rentSteps === null) refuse("rentSteps", "steps");
   const terms: LeaseTermsJson = {
     lotId: fields.lotId,
     lessee: fields.lessee.trim(),
@@ -203,8 +208,23 @@ export function termsFromFields(
         })),
     documentHash,
     salt: place.salt,
+    ...(rentSteps && { rentSteps }),
   };
   return faults.length > 0 ? faults : terms;
+}
+
+/** Undefined for no steps, null for a text that cannot be read. A comma ends a pair only before the next month. */
+function rentStepsIn(text: string): LeaseTermsJson["rentSteps"] | null {
+  const plain = text.normalize("NFKC").trim();
+  if (plain === "") return undefined;
+  const steps = [];
+  for (const pair of plain.split(/[,;、\s]+(?=\d+\s*:)/)) {
+    const [, month, percent = ""] = /^([1-9]\d{0,3})\s*:\s*([\d.,]+)\s*%?$/.exec(pair) ?? [];
+    const typed = amountIn(percent, BPS_DIGITS, undefined);
+    if (typed.kind !== "amount" || typed.units > MAX_BPS) return null;
+    steps.push({ fromPeriodIndex: Number(month) - 1, rentBps: Number(typed.units) });
+  }
+  return steps;
 }
 
 const FIELDS: readonly (readonly [at: string, field: DraftField])[] = [
@@ -215,6 +235,7 @@ const FIELDS: readonly (readonly [at: string, field: DraftField])[] = [
   ["startAt", "startDay"],
   ["baseRentAssets", "baseRent"],
   ["gpuHourRateAssets", "gpuHourRate"],
+  ["rentSteps", "rentSteps"],
   ["index", "indexCap"],
   ["efficiency.kWhRateAssets", "kWhRate"],
   ["efficiency", "target"],

@@ -1,5 +1,6 @@
 import type { LeaseTermsJson } from "../api/drafts.ts";
 import { formatAssets } from "../units.ts";
+import { steppedRent } from "./rentSteps.ts";
 
 // Every term of a lease as a line for people. The portal and the command line show these lines before a lessee signs.
 
@@ -16,6 +17,10 @@ const ENGLISH = {
   startAt: "Start",
   periodCount: "Months",
   baseRent: "Rent per month",
+  inSteps: "in steps",
+  rentSteps: "Steps of the rent",
+  rentStep: (month: string, rent: string, share: string) => `from month ${month}: ${rent} (${share})`,
+  steppedRenewal: (months: string, share: string) => `${months} months at ${share} of the last step's rent`,
   gpuHourRate: "Rate per GPU-hour",
   index: "Index",
   indexClause: (share: string, floor: string, cap: string, source: string) =>
@@ -64,6 +69,10 @@ export const TERM_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     startAt: "開始日",
     periodCount: "期間(月)",
     baseRent: "月額賃料",
+    inSteps: "段階あり",
+    rentSteps: "段階賃料",
+    rentStep: (month: string, rent: string, share: string) => `${month} か月目から: ${rent}(${share})`,
+    steppedRenewal: (months: string, share: string) => `${months} か月、最終段階の賃料の ${share}`,
     gpuHourRate: "GPU 時間あたりの単価",
     index: "指数",
     indexClause: (share: string, floor: string, cap: string, source: string) =>
@@ -126,6 +135,7 @@ export function termLines(terms: ShownTerms, format: TermFormatter): TermLine[] 
   const amountOrNone = (assets: string) => (assets === "0" ? words.none : format.amount(assets));
   const flag = (isSo: boolean) => (isSo ? words.yes : words.no);
   const hasRenewal = exit.renewalPeriodCount > 0 || exit.renewalRentBps > 0;
+  const renewalClause = terms.rentSteps === undefined ? words.renewalClause : words.steppedRenewal;
   const steps = terms.sla.map((step) => words.slaStep(percent(step.availabilityBps), percent(step.creditBps)));
   const lines: [label: string, text: string | undefined][] = [
     [words.lotId, terms.lotId],
@@ -135,6 +145,7 @@ export function termLines(terms: ShownTerms, format: TermFormatter): TermLine[] 
     [words.periodCount, String(terms.periodCount)],
     [words.pricing, words[terms.pricing]],
     [words.baseRent, amountOrNone(terms.baseRentAssets)],
+    [words.rentSteps, rentStepsText(terms, format)],
     [words.gpuHourRate, amountOrNone(terms.gpuHourRateAssets)],
     [words.index, indexText(terms, format)],
     [words.prepaid, String(payment.prepaidMonthCount)],
@@ -149,7 +160,7 @@ export function termLines(terms: ShownTerms, format: TermFormatter): TermLine[] 
     [words.terminationFee, amountOrNone(exit.terminationFeeAssets)],
     [
       words.renewal,
-      hasRenewal ? words.renewalClause(String(exit.renewalPeriodCount), percent(exit.renewalRentBps)) : words.none,
+      hasRenewal ? renewalClause(String(exit.renewalPeriodCount), percent(exit.renewalRentBps)) : words.none,
     ],
     [words.purchase, amountOrNone(exit.purchaseAssets)],
     [words.tripleNet, flag(terms.tripleNet)],
@@ -167,6 +178,14 @@ export function termLines(terms: ShownTerms, format: TermFormatter): TermLine[] 
 export function exactSpan(sec: number, language: "en" | "ja"): string {
   const [unit, unitSec] = sec % 86_400 === 0 ? ["day", 86_400] : sec % 3600 === 0 ? ["hour", 3600] : ["second", 1];
   return new Intl.NumberFormat(language, { style: "unit", unit, unitDisplay: "long" }).format(sec / unitSec);
+}
+
+function rentStepsText({ baseRentAssets, rentSteps }: ShownTerms, format: TermFormatter): string | undefined {
+  const texts = rentSteps?.map(({ fromPeriodIndex, rentBps }) => {
+    const rent = format.amount(String(steppedRent(BigInt(baseRentAssets), rentSteps, fromPeriodIndex)));
+    return format.words.rentStep(String(fromPeriodIndex + 1), rent, percent(rentBps));
+  });
+  return texts?.join("; ");
 }
 
 function indexText({ index }: ShownTerms, format: TermFormatter): string {

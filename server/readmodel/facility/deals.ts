@@ -1,6 +1,8 @@
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { Dates } from "../../model/dates.ts";
+import { termsOf, withDebtTerms, type DebtTermsJson } from "../../model/settings.ts";
+import type { FacilityTerms } from "../../model/types.ts";
 import type { Db } from "../../store/db.ts";
 
 // Facilities as the factory created them, with the terms that never change.
@@ -15,6 +17,8 @@ export interface Created {
   settings: Settings;
   /** The table of payment dates; null if there is none. */
   datesAt: string[] | null;
+  /** Floating coupons and the rule of the reserve; null if it was created without them. */
+  debtTerms: DebtTermsJson | null;
   /** Whether a draw needs the lot's bond. */
   needsBonds: boolean;
   createdAt: bigint;
@@ -27,6 +31,7 @@ export interface Created {
 export const facilityCreated = eventSql("facilities", "FacilityCreated", "e");
 
 const datesSet = eventSql("facilities", "DatesSet", "d");
+const debtTermsSet = eventSql("facilities", "DebtTermsSet", "d");
 const bondsRequired = eventSql("facilities", "BondsRequired", "r");
 
 /** The query for all facilities. A caller may append conditions that begin with "and". */
@@ -35,6 +40,8 @@ export const CREATED = `select ${facilityCreated.text("facility")} address,
     e.block, e.log_index "logIndex",
     (select ${datesSet.json("datesAt")} from events d where ${datesSet.is} and d.block = e.block
        and ${datesSet.text("facility")} = ${facilityCreated.text("facility")}) "datesAt",
+    (select ${debtTermsSet.json("terms")} from events d where ${debtTermsSet.is} and d.block = e.block
+       and ${debtTermsSet.text("facility")} = ${facilityCreated.text("facility")}) "debtTerms",
     exists (select from events r where ${bondsRequired.is} and r.block = e.block
        and ${bondsRequired.text("facility")} = ${facilityCreated.text("facility")}) "needsBonds"
   from events e join blocks b on b.number = e.block where ${facilityCreated.is}`;
@@ -51,6 +58,12 @@ export async function createdAt({ db, head }: View, address: string): Promise<Cr
 /** What a facility's payment dates follow from. */
 export function datesOf({ settings, datesAt }: Created): Dates {
   return { firstPaymentAt: BigInt(settings.firstPaymentAt), datesAt: datesAt?.map(BigInt) ?? [] };
+}
+
+/** A facility's terms as the model takes them. */
+export function modelTermsOf(created: Created): FacilityTerms {
+  const terms = { ...termsOf(created.settings), ...datesOf(created) };
+  return created.debtTerms === null ? terms : withDebtTerms(terms, created.debtTerms);
 }
 
 /** A class of a facility, by its token. */

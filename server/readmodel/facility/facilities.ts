@@ -1,16 +1,18 @@
 import type { Facility } from "../../protocol/api/api.ts";
 import type { FacilityClass } from "../../protocol/api/facilities.ts";
 import { countryText } from "../../protocol/bytes.ts";
-import { dateAt, interestByDays, interestSince } from "../../model/dates.ts";
-import { DAY_COUNTS } from "../../protocol/calendar.ts";
+import { dateAt, E7_A_BPS, interestByDays, interestSince, periodRateE7, type Rates } from "../../model/dates.ts";
+import { reserveDue } from "../../model/steps.ts";
+import type { ClassTerms } from "../../model/types.ts";
 import { facilityNameOf, LIVE_STATES, PRINCIPAL_KINDS } from "../../protocol/deal.ts";
 import { CAUTION_WORDS, cautionsOf } from "../../protocol/financing/cautions.ts";
 import { BPS, WAD } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import { inTurn, type View } from "../../chain/events.ts";
-import { CREATED, createdAt, datesOf, facilityCreated, type Created, type Settings } from "./deals.ts";
+import { CREATED, createdAt, datesOf, facilityCreated, modelTermsOf, type Created, type Settings } from "./deals.ts";
 import { arrearsHistory, arrearsOf } from "./arrears.ts";
 import { booksOf, marginOf, type Books } from "./books.ts";
+import { floatingOf, ratesSince } from "./floating.ts";
 import { concentrationsOf, NO_HOLDERS } from "./holders.ts";
 import { lotsWith } from "../registry/lots.ts";
 import { incomesOf, NO_INCOME, principalOf } from "./income.ts";
@@ -66,6 +68,8 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     hasReserve: settings.initialReserveAssets !== "0",
     hasLtvCovenant: settings.covenants.maxLtvBps !== "0",
   });
+  const classes = await classesOf(view, created, books, { hasHolders, isByDays });
+  const reserveRule = reserveRuleOf(created, books, classes);
   const isOver = books.state === "Closed" || books.state === "Refunding";
   return {
     address,
@@ -89,6 +93,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     principalAssets: String(books.principal),
     reserveAssets: String(books.reserve),
     reserveTargetAssets: settings.reserveTargetAssets,
+    ...(reserveRule && { reserveRule }),
     trappedAssets: String(books.trapped),
     feesPaidAssets: String(books.feesPaid),
     dscrBps: cover?.paymentCount === periodCount ? cover.ratioBps : null,
@@ -102,12 +107,25 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     breaches: [...books.breaches.values()],
     paymentCount: books.paymentCount,
     nextPaymentAt: isOver ? null : String(dateAt(datesOf(created), books.paymentCount)),
-    classes: await classesOf(view, created, books, { hasHolders, isByDays }),
+    classes,
     lotIds: [...books.lotIds],
     listedLotIds,
     cover,
     arrears: arrearsOf(await arrearsHistory(view, created)),
     deficiencyAssets: String(books.deficiency),
+  };
+}
+
+/** While money is being raised, the full targets are assumed. */
+function reserveRuleOf(created: Created, { state }: Books, classes: readonly FacilityClass[]): Facility["reserveRule"] {
+  const { debtTerms } = created;
+  if (debtTerms === null || debtTerms.reserveBps === "0") return undefined;
+  const field = state === "Raising" ? "targetAssets" : "outstandingAssets";
+  const seniorAssets = classes.slice(0, -1).reduce((sum, one) => sum + BigInt(one[field]), 0n);
+  return {
+    debtBps: Number(debtTerms.reserveBps),
+    floorAssets: debtTerms.reserveFloorAssets,
+    dueAssets: String(reserveDue(modelTermsOf(created), seniorAssets)),
   };
 }
 
@@ -121,6 +139,13 @@ async function classesOf(
   const raised = await principalOf(view, address);
   const incomes = await incomesOf(view, tokens);
   const concentrations = await concentrationsOf(view, hasHolders ? tokens : []);
+  const period = {
+    marginBps: marginOf(books, settings, books.paymentCount),
+    fromAt: LIVE_STATES.includes(books.state) ? books.periodStartAt : undefined,
+    nowAt: view.head.time,
+  };
+  const rates = await ratesSince(view, created, period.fromAt ?? period.nowAt);
+  const { classes } = modelTermsOf(created);
   return settings.classes.map(({ name, symbol, terms }, classIndex) => {
     const token = tokens[classIndex] ?? "";
     const isResidual = classIndex + 1 === tokens.length;
@@ -128,7 +153,9 @@ async function classesOf(
     const { interest, repaid, lost, claimed } = incomes.get(token) ?? NO_INCOME;
     const outstanding = shares - repaid - lost;
     const due = books.interestDue.get(classIndex) ?? 0n;
-    const owed = outstanding + due + accruedOf(view, created, books, { classIndex, outstanding, isByDays });
+    const modelled = classes[classIndex]!;
+    const floating = floatingOf(modelled, rates, period);
+    const owed = outstanding + due + accruedOf(view, created, books, { terms: modelled, rates, outstanding, isByDays });
     return {
       classIndex,
       token,
@@ -136,8 +163,9 @@ async function classesOf(
       symbol,
       kind: terms.kind === "0" ? ("Senior" as const) : ("Residual" as const),
       principalKind: PRINCIPAL_KINDS[Number(terms.principalKind)] ?? "Sequential",
-      dayCount: DAY_COUNTS[Number(terms.dayCount)] ?? "Thirty360",
+      dayCount: modelled.dayCount,
       couponBps: Number(terms.couponBps),
+      ...(floating && { floating }),
       termMonthCount: Number(terms.termMonthCount),
       targetAssets: terms.targetAssets,
       totalShares: String(shares),
@@ -163,26 +191,24 @@ function accruedOf(
   { head }: View,
   created: Created,
   books: Books,
-  of: { classIndex: number; outstanding: bigint; isByDays: boolean },
+  of: { terms: ClassTerms; rates: Rates; outstanding: bigint; isByDays: boolean },
 ): bigint {
   if (!LIVE_STATES.includes(books.state) || head.time <= books.periodStartAt) return 0n;
   const { settings } = created;
-  const { couponBps, dayCount } = settings.classes[of.classIndex]!.terms;
-  const counted = DAY_COUNTS[Number(dayCount)] ?? "Thirty360";
+  const counted = of.terms.dayCount;
   const { paymentCount } = books;
   const dates = datesOf(created);
   const paymentAt = (index: number) => dateAt(dates, index);
-  const termsOf = (index: number) => ({
-    period: {
-      fromAt: index === paymentCount ? books.periodStartAt : paymentAt(index - 1),
-      untilAt: paymentAt(index),
-      isFirst: index === 0,
-    },
-    couponBps: BigInt(couponBps) + marginOf(books, settings, index),
-  });
+  const termsOf = (index: number) => {
+    const fromAt = index === paymentCount ? books.periodStartAt : paymentAt(index - 1);
+    return {
+      period: { fromAt, untilAt: paymentAt(index), isFirst: index === 0 },
+      rateE7: periodRateE7(of.terms, marginOf(books, settings, index), of.rates, fromAt),
+    };
+  };
   if (!of.isByDays) return interestSince(of.outstanding, counted, paymentCount, head.time, termsOf);
   const open = termsOf(paymentCount);
-  return interestByDays(of.outstanding, open.couponBps, counted, open.period, head.time);
+  return interestByDays(of.outstanding, open.rateE7 / E7_A_BPS, counted, open.period, head.time);
 }
 
 function covenantsOf({ covenants }: Settings): Facility["covenants"] {

@@ -3,7 +3,8 @@ import { EVENT_ID, placeOf } from "../eventIds.ts";
 import type { PageAfter } from "../pages.ts";
 import { eventSql, type EventName } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import { createdAt } from "./deals.ts";
+import { createdAt, type Created } from "./deals.ts";
+import { indexIdsOf, published, ratesSince } from "./floating.ts";
 
 /** Events that move none of the facility's money: transfers of shares, and approvals. The index leaves them out too. */
 const LEFT_OUT: readonly EventName<"classToken">[] = ["Transfer", "Approval"];
@@ -17,8 +18,8 @@ type HistoryRow = Omit<HistoryEvent, "eventId" | "block" | "blockAt"> & {
 
 /**
  * The events of a facility and its classes, the oldest first, starting with the facility's creation; undefined for an
- * address that is no facility. Payments also depend on its table of dates, and on the purchases of its lots. So these
- * events are among them, and a purchase has the `lotId` of its lease added.
+ * address that is no facility. Payments also depend on its table of dates, its debt terms, the rates of its indices
+ * and the purchases of its lots. So these events are among them, with the additions that `HistoryEventSchema` names.
  */
 export async function historyAfter(
   view: View,
@@ -28,7 +29,7 @@ export async function historyAfter(
   const created = await createdAt(view, address);
   if (created === undefined) return undefined;
   const last = after === undefined ? { block: -1n, logIndex: -1 } : placeOf(after);
-  const dates = eventSql("facilities", "DatesSet", "e");
+  const terms = eventSql("facilities", ["DatesSet", "DebtTermsSet"], "e");
   const purchased = eventSql("leases", "Purchased", "e");
   const opened = eventSql("leases", "Opened", "l");
   const { rows } = await view.db.query<HistoryRow>(
@@ -38,7 +39,8 @@ export async function historyAfter(
            and (e.block, e.log_index) > ($2, $3) and (e.block, e.log_index) > ($4, $5)
          order by e.block, e.log_index limit $6) own
        union all select e.block, e.log_index from events e
-         where (${dates.is} and ${dates.text("facility")} = $7 or ${purchased.is} and ${purchased.text("payee")} = $7)
+         where (${terms.is} and ${terms.text("facility")} = $7 or ${purchased.is} and ${purchased.text("payee")} = $7
+             or ${published.is} and ${published.text("indexId")} = any($8::text[]))
            and (e.block, e.log_index) > ($2, $3) and (e.block, e.log_index) > ($4, $5)
        union all select $2::int8, $3::int4 where ($2::int8, $3::int4) > ($4, $5))
      select ${EVENT_ID} "eventId", e.block, e.log_index "logIndex", b.time "blockAt", e.tx_hash "transactionHash",
@@ -48,8 +50,19 @@ export async function historyAfter(
      from places p join events e on e.block = p.block and e.log_index = p.log_index
        join blocks b on b.number = e.block
      order by e.block, e.log_index limit $6`,
-    [[address, ...created.tokens], created.block, created.logIndex, last.block, last.logIndex, limit, address],
+    [
+      [address, ...created.tokens],
+      created.block,
+      created.logIndex,
+      last.block,
+      last.logIndex,
+      limit,
+      address,
+      indexIdsOf(created),
+    ],
   );
+  const debt = rows.find(({ name }) => name === "DebtTermsSet");
+  if (debt !== undefined) debt.args["earlierRates"] = await earlierRatesOf(view, created);
   return rows.map(({ eventId, block, logIndex, blockAt, ...event }) => ({
     ...event,
     logIndex,
@@ -57,4 +70,15 @@ export async function historyAfter(
     blockAt: String(blockAt),
     eventId: String(eventId),
   }));
+}
+
+/** The rates from before a facility's creation that a period of it can take. */
+async function earlierRatesOf(view: View, created: Created) {
+  return [...(await ratesSince(view, created, created.createdAt))].flatMap(([indexId, fixings]) =>
+    fixings
+      .filter(
+        ({ block, logIndex }) => block < created.block || (block === created.block && logIndex < created.logIndex),
+      )
+      .map(({ rateE7, publishedAt }) => ({ indexId, rateE7: String(rateE7), publishedAt: String(publishedAt) })),
+  );
 }

@@ -4,13 +4,13 @@ import { SCHEDULED_STATES, STEP_KINDS } from "../../protocol/deal.ts";
 import { dateAt } from "../../model/dates.ts";
 import { expectedDates, isScheduled, type ExpectedDate, type Standing } from "../../model/outlook.ts";
 import { leftAfter, scheduleOf } from "../../model/schedule.ts";
-import { classTermsOf } from "../../model/settings.ts";
 import { ALL, type PageBefore } from "../pages.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { arrearsHistory, arrearsOfStep, type ArrearsChange } from "./arrears.ts";
 import { booksOf, marginOf, scaleOf, type Books } from "./books.ts";
-import { createdAt, datesOf, type Created } from "./deals.ts";
+import { createdAt, datesOf, modelTermsOf, type Created } from "./deals.ts";
+import { ratesSince } from "./floating.ts";
 import { principalOf, repaidOf } from "./income.ts";
 
 // The payment dates of a facility: past ones from events, future ones from the schedules of its classes.
@@ -105,8 +105,9 @@ export async function standingsOf(view: View, created: Created, books: Books): P
   const { address, tokens, settings } = created;
   const raised = await principalOf(view, address);
   const repaid = await repaidOf(view, tokens);
-  return settings.classes.map((each, classIndex) => {
-    const terms = classTermsOf(each.terms);
+  const periodStartAt = books.state === "Raising" ? BigInt(settings.raiseUntilAt) : books.periodStartAt;
+  const rates = await ratesSince(view, created, periodStartAt);
+  return modelTermsOf(created).classes.map((terms, classIndex) => {
     const issued = books.state === "Raising" ? terms.targetAssets : (raised.get(classIndex) ?? 0n);
     return {
       ...datesOf(created),
@@ -115,7 +116,8 @@ export async function standingsOf(view: View, created: Created, books: Books): P
       outstandingAssets: issued - (repaid.get(tokens[classIndex] ?? "") ?? 0n),
       interestDueAssets: books.interestDue.get(classIndex) ?? 0n,
       nextIndex: books.paymentCount,
-      periodStartAt: books.state === "Raising" ? BigInt(settings.raiseUntilAt) : books.periodStartAt,
+      periodStartAt,
+      rates,
       marginBpsOf: (index) => marginOf(books, settings, index),
     };
   });

@@ -6,6 +6,7 @@ import type { Facility } from "../../protocol/api/api.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { SCHEDULED_STATES } from "../../protocol/deal.ts";
 import { BPS, WAD } from "../../protocol/units.ts";
+import { rateBpsOf } from "../../protocol/wording/debtTerms.ts";
 import type { BlockRow } from "../../chain/events.ts";
 
 // The value of a facility and its classes. The valuation contract computes it at a block. This file adds the parts that
@@ -181,7 +182,7 @@ const NO_YIELDS = { runningYieldBps: null, scheduledYieldBps: null };
  */
 export function yieldsOf(
   { state, marginBps }: Pick<Facility, "state" | "marginBps">,
-  of: Pick<FacilityClass, "kind" | "couponBps" | "outstandingAssets" | "owedAssets">,
+  of: Pick<FacilityClass, "kind" | "couponBps" | "floating" | "outstandingAssets" | "owedAssets">,
   { entryAssets, computedAt }: { readonly entryAssets: bigint; readonly computedAt: bigint },
   standing: Standing,
   nowAt: bigint,
@@ -195,14 +196,14 @@ export function yieldsOf(
   if (state === "Raising") {
     // The standing is that of the whole target, and interest starts when the raise ends.
     const scheduledYieldBps = scheduledBps(standing.periodStartAt, standing.outstandingAssets);
-    return { runningYieldBps: of.couponBps, scheduledYieldBps };
+    return { runningYieldBps: rateBpsOf(of), scheduledYieldBps };
   }
   const outstandingAssets = BigInt(of.outstandingAssets);
   if (outstandingAssets === 0n || computedAt === 0n) return NO_YIELDS;
   const cleanAssets = entryAssets - (BigInt(of.owedAssets) - outstandingAssets);
   return {
     runningYieldBps:
-      cleanAssets <= 0n ? null : partBps(outstandingAssets * BigInt(of.couponBps + marginBps), cleanAssets * BPS),
+      cleanAssets <= 0n ? null : partBps(outstandingAssets * BigInt(rateBpsOf(of, marginBps)), cleanAssets * BPS),
     scheduledYieldBps: scheduledBps(nowAt, entryAssets),
   };
 }

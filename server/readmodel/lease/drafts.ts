@@ -1,13 +1,14 @@
 import type { LeaseDraft, LeaseTermsJson } from "../../protocol/api/drafts.ts";
 import type { LotDetail } from "../../protocol/api/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { TERMS, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
+import { signedOf, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { structDigest, type Domain } from "../../protocol/typed.ts";
 import type { PageBefore } from "../pages.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { Db } from "../../store/db.ts";
 import { bytes } from "../../store/queries.ts";
+import { stepsSql, type StoredSteps } from "./leases.ts";
 
 // Lease drafts: a lot's operator drafts a lease, and its lessee may sign it. Events tell which drafts were opened as
 // leases.
@@ -27,7 +28,7 @@ interface DraftRow {
    * Opened leases with the lot and the salt of this draft. The draft's own lease is the one whose terms have its
    * digest.
    */
-  opened: Pick<EventArgs<"leases", "Opened">, "leaseId" | "terms">[];
+  opened: (Pick<EventArgs<"leases", "Opened">, "leaseId" | "terms"> & { steps: StoredSteps })[];
 }
 
 const opened = eventSql("leases", "Opened", "e");
@@ -39,12 +40,16 @@ const IS_OPENED = `${opened.is} and ${opened.text("lotId")} = d.lot_id::text
 const DRAFT = `select d.draft_id "draftId", d.place, d.operator, d.terms, d.drafted_at "draftedAt", d.signature,
     d.signed_at "signedAt", d.withdrawn_at is not null "isWithdrawn",
     (select coalesce(jsonb_agg(
-        jsonb_build_object('leaseId', ${opened.text("leaseId")}, 'terms', ${opened.json("terms")})), '[]')
+        jsonb_build_object('leaseId', ${opened.text("leaseId")}, 'terms', ${opened.json("terms")},
+          'steps', ${stepsSql(opened.text("leaseId"))})), '[]')
      from events e where ${IS_OPENED}) opened
   from lease_drafts d`;
 
 function shown(domain: Domain, { draftId, operator, terms, opened, ...row }: DraftRow): LeaseDraft {
-  const lease = opened.find((one) => structDigest(TERMS, domain, one.terms) === draftId);
+  const lease = opened.find((one) => {
+    const { struct, value } = signedOf(one.terms, one.steps ?? undefined);
+    return structDigest(struct, domain, value) === draftId;
+  });
   const { draftedAt, signature, signedAt, isWithdrawn } = row;
   const unopened = isWithdrawn ? "Withdrawn" : signature !== null ? "Signed" : "Drafted";
   return {
@@ -119,8 +124,9 @@ export function checkedDraft(
   const { lotId } = terms;
   if (lot === undefined) throw new Refusal("Draft_UnknownLot", { lotId });
   demand(lot.operator === by, "Draft_NotOperator", { lotId, address: by });
-  const { country, isRetired } = lot;
-  const [fault] = termsFaults(terms, { ...place, country, isRetired, payee: lot.lienHolder ?? lot.operator });
+  const { country, isRetired, lienHolder } = lot;
+  const payee = lienHolder ?? lot.operator;
+  const [fault] = termsFaults(terms, { ...place, country, isRetired, payee, hasLien: lienHolder !== null });
   if (fault !== undefined) throw new Refusal(fault.code, { at: fault.at, lotId });
   return termsDigest(domain, terms);
 }

@@ -7,9 +7,18 @@ import type { View } from "../../chain/events.ts";
 
 // Leases with what was invoiced and paid, computed from events.
 
+export type StoredSteps = EventArgs<"leases", "RentStepped">["steps"] | null;
+
+/** The steps of a lease's rent in SQL. */
+export function stepsSql(leaseId: string): string {
+  const stepped = eventSql("leases", "RentStepped", "s");
+  return `(select ${stepped.json("steps")} from events s where ${stepped.is} and ${stepped.text("leaseId")} = ${leaseId})`;
+}
+
 interface LeaseRow {
   leaseId: string;
   terms: EventArgs<"leases", "Opened">["terms"];
+  steps: StoredSteps;
   payee: string;
   state: LeaseState;
   periodCount: string | null;
@@ -119,6 +128,7 @@ const LEASES = `select l.*, case when l.purchaser is not null then 'Bought' when
     ${has(markedRelated)} "isMarkedRelated", ${has(optionsEnded)} "areOptionsEnded",
     coalesce(${PREPAID}, 0) prepaid,
     coalesce(${DEPOSIT}, 0) deposit,
+    ${stepsSql(opened.text("leaseId"))} steps,
     money.*
   from events o, lateral (${MONEY}) money
   where ${opened.is}`;
@@ -165,6 +175,10 @@ export async function leaseAt({ db }: View, leaseId: bigint): Promise<Lease | un
 
 function leaseFrom({ leaseId, terms, ...row }: LeaseRow): Lease {
   const { index, efficiency, payment, exit } = terms;
+  const rentSteps = row.steps?.map((step) => ({
+    fromPeriodIndex: Number(step.fromPeriodIndex),
+    rentBps: Number(step.rentBps),
+  }));
   return {
     leaseId,
     lotId: terms.lotId,
@@ -182,6 +196,7 @@ function leaseFrom({ leaseId, terms, ...row }: LeaseRow): Lease {
     isInDefault: row.isInDefault,
     purchaser: row.purchaser,
     baseRentAssets: terms.baseRentAssets,
+    ...(rentSteps && { rentSteps }),
     gpuHourRateAssets: terms.gpuHourRateAssets,
     index: { ...index, participationBps: Number(index.participationBps) },
     efficiency: {

@@ -14,6 +14,7 @@ const DECIMALS = 2;
 function performing(changes: Partial<FacilityTerms> = {}): model.Facility {
   const facility = model.openFacility(dealTerms(changes));
   [1_000_000n, 400_000n, 500_000n].forEach((assets, index) => model.subscribe(facility, index, "holder", assets));
+  model.publishRate(facility, "SOFR", at("2027-01-09"), 431_234n);
   model.startFunding(facility, at("2027-01-10T07:30:00Z"));
   model.draw(facility, "1", 1_860_000n, 1_860_000n);
   model.startPerforming(facility, at("2027-01-11"));
@@ -49,11 +50,20 @@ describe("the formulas of a payment date", () => {
     ]);
   });
 
-  it("give the amount due on a calculator: with arrears, margins, sales, either day count, and at a close", () => {
+  it("give the amount due on a calculator: with arrears, margins, sales, every day count, debt terms, and at a close", () => {
     const kinds = new Set<string>();
     const actual = { ...SENIOR, dayCount: "Actual360" as const };
     const deals: Partial<FacilityTerms>[] = [
       {},
+      {
+        classes: [
+          { ...SENIOR, dayCount: "Actual365", floating: { indexId: "SOFR", floorBps: 0n, capBps: 900n } },
+          { ...SENIOR, dayCount: "BondBasis", targetAssets: 400_000n },
+          RESIDUAL,
+        ],
+        reserveBps: 333n,
+        reserveFloorAssets: 20_000n,
+      },
       { classes: [actual, { ...actual, targetAssets: 400_000n, principalKind: "Sequential" }, RESIDUAL] },
       { ratchet: [{ maxPueE4: 13_000n, marginBps: 25n }], anticipatedRepaymentAt: at("2027-02-01") },
     ];

@@ -24,20 +24,20 @@ describe("model of a deal: parts", () => {
     const second = { fromAt: at("2027-01-31"), untilAt: at("2027-02-28"), isFirst: false };
 
     it("counts a stub by the bond basis, a month as 30 days, and actual/360 by the second", () => {
-      expect(periodInterest(360_000n, 1_000n, "Thirty360", first)).to.equal(4_600n);
-      expect(periodInterest(360_000n, 1_000n, "Actual360", first)).to.equal(4_700n);
-      expect(periodInterest(360_000n, 1_000n, "Thirty360", second)).to.equal(3_000n);
-      expect(periodInterest(360_000n, 1_000n, "Actual360", second)).to.equal(2_800n);
+      expect(periodInterest(360_000n, 1_000_000n, "Thirty360", first)).to.equal(4_600n);
+      expect(periodInterest(360_000n, 1_000_000n, "Actual360", first)).to.equal(4_700n);
+      expect(periodInterest(360_000n, 1_000_000n, "Thirty360", second)).to.equal(3_000n);
+      expect(periodInterest(360_000n, 1_000_000n, "Actual360", second)).to.equal(2_800n);
     });
 
     it("accrues a month by the second, whatever its length, and continues past a late date", () => {
-      const accrued = (iso: string) => accruedInterest(360_000n, 1_000n, "Thirty360", second, at(iso));
+      const accrued = (iso: string) => accruedInterest(360_000n, 1_000_000n, "Thirty360", second, at(iso));
       expect(accrued("2027-02-15")).to.equal(1_607n);
       expect(accrued("2027-02-27")).to.equal(2_892n);
       expect(accrued("2027-02-28")).to.equal(3_000n);
       const long = { fromAt: at("2027-02-28"), untilAt: at("2027-03-31"), isFirst: false };
-      expect(accruedInterest(360_000n, 1_000n, "Thirty360", long, at("2027-03-30"))).to.equal(2_903n);
-      const termsOf = (index: number) => ({ period: [second, long][index]!, couponBps: 1_000n });
+      expect(accruedInterest(360_000n, 1_000_000n, "Thirty360", long, at("2027-03-30"))).to.equal(2_903n);
+      const termsOf = (index: number) => ({ period: [second, long][index]!, rateE7: 1_000_000n });
       expect(interestSince(360_000n, "Thirty360", 0, at("2027-03-02"), termsOf)).to.equal(3_193n);
     });
   });

@@ -149,7 +149,7 @@ export const booksWords = inBoth({
     Residual: (symbol: string) => `${symbol} への残額`,
     kept: "準備金に残る額",
     formulas: {
-      interest: "残高 × 利率 × 日数 / 360 + 未払額",
+      interest: "残高 × 利率 × 日数 / 年間日数 + 未払額",
       accrued: "終了までの経過利息 + 未払額",
       fee: "固定費用 + 収入 × 料率 + 未払額(上限まで)",
       feeExcess: "固定費用 + 収入 × 料率 + 未払額(上限を超える分)",
@@ -158,6 +158,7 @@ export const booksWords = inBoth({
       prepaid: "残高 - 残してよい残高 + 売却代金等による期限前返済",
       whole: "残高の全額",
       reserve: "準備金の目標額(シニア残高まで)",
+      shrinking: "シニア残高の一定割合(下限以上、目標額とシニア残高まで)",
       rest: "支払原資 - 上位の支払額",
       none: "この支払日に支払予定額はありません",
     },

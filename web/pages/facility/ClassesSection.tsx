@@ -1,6 +1,7 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { FacilityClass } from "../../../server/protocol/api/facilities.ts";
 import type { ClassValue } from "../../../server/protocol/api/values.ts";
+import { DEBT_WORDS, rateBpsOf } from "../../../server/protocol/wording/debtTerms.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Bar } from "../../components/Bar.tsx";
@@ -37,7 +38,7 @@ export function ClassesSection({ facility }: { facility: Facility }) {
           <strong>{of.symbol}</strong>
           <span className="unit">
             {deal.classKind[of.kind]}
-            {of.kind === "Senior" && `, ${deal.principal[of.principalKind]}`}
+            {of.kind === "Senior" && `, ${deal.principal[of.principalKind]}, ${DEBT_WORDS[language][of.dayCount]}`}
           </span>
         </>
       ),
@@ -46,7 +47,19 @@ export function ClassesSection({ facility }: { facility: Facility }) {
       key: "coupon",
       title: words.coupon,
       isFigure: true,
-      cell: ({ of }) => (of.kind === "Senior" ? percent(of.couponBps) : "—"),
+      cell: ({ of }) =>
+        of.kind === "Senior" ? (
+          <>
+            {percent(rateBpsOf(of))}
+            {of.floating && (
+              <span className="unit">
+                {of.floating.index} + {percent(of.couponBps)}
+              </span>
+            )}
+          </>
+        ) : (
+          "—"
+        ),
     },
     { key: "scheduled", title: words.scheduled, isFigure: true, cell: (row) => percent(row.value?.scheduledYieldBps) },
     {

@@ -1,5 +1,6 @@
 import type { Facility, LotDetail } from "../../../server/protocol/api/api.ts";
 import type { Lease, Receivable } from "../../../server/protocol/api/leases.ts";
+import { TERM_WORDS } from "../../../server/protocol/leasing/termLines.ts";
 import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
@@ -124,7 +125,17 @@ function LeasesSection({ facility: { address } }: { facility: Facility }) {
       ),
     },
     { key: "pricing", title: words.pricing, cell: ({ pricing }) => deal.pricing[pricing] },
-    { key: "rent", title: words.rent, isFigure: true, cell: ({ baseRentAssets }) => <Money assets={baseRentAssets} /> },
+    {
+      key: "rent",
+      title: words.rent,
+      isFigure: true,
+      cell: ({ baseRentAssets, rentSteps }) => (
+        <>
+          <Money assets={baseRentAssets} />
+          {rentSteps !== undefined && <span className="unit">{TERM_WORDS[language].inSteps}</span>}
+        </>
+      ),
+    },
     {
       key: "term",
       title: words.term,

@@ -19,6 +19,7 @@ import { homeWords } from "../../words/home.ts";
 import { OwnShares } from "./actions/OwnShares.tsx";
 import { SubscribePanel } from "./actions/SubscribePanel.tsx";
 import { CollateralTab } from "./CollateralTab.tsx";
+import { DebtTermsSection } from "./DebtTermsSection.tsx";
 import { HoldersTab } from "./HoldersTab.tsx";
 import { KeyFigures } from "./KeyFigures.tsx";
 import { Cautions } from "./listing/Cautions.tsx";
@@ -78,6 +79,7 @@ function Shown({ facility }: { facility: Facility }) {
       <InAMinute facility={facility}>
         <KeyFigures facility={facility} />
       </InAMinute>
+      <DebtTermsSection facility={facility} />
       <ProspectusSection facility={facility} />
       {facility.state === "Raising" && <ListingSection facility={facility} />}
       <SubscribePanel facility={facility} />

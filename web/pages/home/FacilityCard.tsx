@@ -2,6 +2,7 @@ import { Group, SimpleGrid, Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/protocol/api/api.ts";
+import { rateBpsOf } from "../../../server/protocol/wording/debtTerms.ts";
 import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
@@ -41,7 +42,14 @@ export function FacilityCard({ facility }: { facility: Facility }) {
             </Text>
           )}
           <SimpleGrid cols={{ base: 2, xs: 3 }} spacing="md" verticalSpacing="sm" component="dl" m={0}>
-            <Fact label={words.coupon}>{senior === undefined ? "—" : percentText(senior.couponBps, language)}</Fact>
+            <Fact label={words.coupon}>
+              {senior === undefined ? "—" : percentText(rateBpsOf(senior), language)}
+              {senior?.floating && (
+                <span className="unit">
+                  {senior.floating.index} + {percentText(senior.couponBps, language)}
+                </span>
+              )}
+            </Fact>
             {facility.state === "Raising" || facility.state === "Funding" ? (
               <RaiseFacts facility={facility} />
             ) : (

@@ -2,6 +2,7 @@ import type { Facility } from "../../../../server/protocol/api/api.ts";
 import type { CalendarDate } from "../../../../server/protocol/api/facilities.ts";
 import type { FacilityValue } from "../../../../server/protocol/api/values.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
+import { rateBpsOf } from "../../../../server/protocol/wording/debtTerms.ts";
 import { amountShort, amountText, percentText, priceText, timeText, timesText } from "../../../format.ts";
 import type { Language } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
@@ -40,7 +41,7 @@ function sumOf(amounts: readonly (string | null)[]): bigint {
 function yieldOf({ facility, value, calendar, language }: Facts): Explained {
   const words = minuteWords[language];
   const senior = facility.classes.find(({ kind }) => kind === "Senior");
-  const coupon = senior === undefined ? "—" : percentText(senior.couponBps + facility.marginBps, language);
+  const coupon = senior === undefined ? "—" : percentText(rateBpsOf(senior, facility.marginBps), language);
   const worth = senior && value.classes[senior.classIndex];
   const last = calendar.findLast(
     ({ classes }) => BigInt(classes[senior?.classIndex ?? 0]?.principalDueAssets ?? 0) > 0n,
@@ -84,9 +85,10 @@ function navOf(facts: Facts): Explained {
 function reserveOf(facts: Facts): Explained {
   const { facility, calendar, language } = facts;
   const [words, money] = [minuteWords[language], moneyOf(facts)];
-  const { reserveAssets, reserveTargetAssets } = facility;
+  const { reserveAssets, reserveRule } = facility;
+  const reserveTargetAssets = reserveRule?.dueAssets ?? facility.reserveTargetAssets;
   const explained = (sentence: string) => ({ label: words.reserve, figure: money(reserveAssets), sentence });
-  if (reserveTargetAssets === "0") return explained(words.reserveNone);
+  if (facility.reserveTargetAssets === "0") return explained(words.reserveNone);
   const next = calendar.find(({ state }) => state !== "Paid")?.classes ?? [];
   const serviceAssets = sumOf(next.flatMap((one) => [one.interestDueAssets, one.principalDueAssets]));
   if (reserveAssets === "0" || serviceAssets === 0n) return explained(words.reserveTarget(money(reserveTargetAssets)));
@@ -132,6 +134,7 @@ export function risksOf({ facility, value, language }: Facts, shortBondCount = 0
     ...(relatedPartyBps === 0 ? [] : [words.relatedRisk(percent(relatedPartyBps))]),
     ...(evidenceClass === null ? [] : [words.evidenceRisk(evidence[`c${evidenceClass}` as keyof typeof evidence])]),
     ...(shortBondCount === 0 ? [] : [words.bondRisk(shortBondCount)]),
+    ...(facility.classes.some(({ floating }) => floating !== undefined) ? [words.rateRisk] : []),
     words.saleRisk,
     words.codeRisk,
   ];

@@ -45,6 +45,8 @@ export const minuteWords = inBoth({
       `The GPUs may not be what their operator says. The weakest evidence for a lot is: ${evidence}.`,
     bondRisk: (count: number) =>
       `Lots whose operator's bond is too small or missing: ${count}. If their GPUs are registered twice, little or nothing is paid.`,
+    rateRisk:
+      "The coupon floats. A lower index lowers your interest; a higher one raises the payments, but not the rent that pays them.",
     saleRisk: "You may not find a buyer. Before the last payment date, you get out only by selling to another holder.",
     codeRisk: "The contracts, the oracles or the settlement token can fail. No deposit insurance covers this.",
     simulated: "What is simulated",
@@ -93,6 +95,7 @@ export const minuteWords = inBoth({
     evidenceRisk: (evidence: string) => `GPU が申告どおりでない。ロットのうち最も弱い証拠は「${evidence}」です。`,
     bondRisk: (count: number) =>
       `運用者の保証金が不足しているロットが ${count} 件あります。GPU が二重に登録されても、ほとんど補償されません。`,
+    rateRisk: "金利が変動する。指標が下がると利息が減り、上がると支払額は増えますが、その原資の賃料は増えません。",
     saleRisk: "買い手が見つからない。最終支払日より前に換金するには、他の保有者に売却するしかありません。",
     codeRisk: "コントラクト、オラクル、決済トークンに障害が起きる。預金保険の対象ではありません。",
     simulated: "シミュレーションの範囲",

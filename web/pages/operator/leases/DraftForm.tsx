@@ -65,6 +65,7 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
           payee,
           country: lot.country,
           isRetired: lot.isRetired,
+          hasLien: lot.lienHolder !== null,
           assetDecimalCount: money.decimalCount,
         });
   const text = (code: string) => (words as unknown as Record<string, string>)[code] ?? code;
@@ -173,6 +174,9 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
           <SimpleGrid cols={{ base: 2, sm: 3 }} spacing="sm">
             {fields.pricing === "TakeOrPay" && <Field hold={hold} name="baseRent" label={words.baseRent} isMoney />}
             {fields.pricing === "TakeOrPay" && <Field hold={hold} name="prepaidMonths" label={words.prepaidMonths} />}
+            {(fields.pricing === "TakeOrPay" || fields.rentSteps !== "") && (
+              <Field hold={hold} name="rentSteps" label={words.rentSteps} description={words.rentStepsHint} />
+            )}
             {fields.pricing === "Metered" && <Field hold={hold} name="gpuHourRate" label={words.gpuHourRate} isMoney />}
             {fields.pricing === "IndexLinked" && (
               <>

@@ -34,7 +34,7 @@ export function Field({ hold, name, label, isMoney = false, description: hint }:
   return (
     <TextInput
       label={isMoney ? `${label} (${unit})` : label}
-      inputMode="decimal"
+      inputMode={name === "rentSteps" ? "text" : "decimal"}
       value={hold.fields[name]}
       onChange={(event) => hold.change({ [name]: event.currentTarget.value })}
       error={hold.fault(name)}

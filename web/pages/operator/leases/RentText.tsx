@@ -1,11 +1,12 @@
 import type { Lease } from "../../../../server/protocol/api/leases.ts";
+import { TERM_WORDS } from "../../../../server/protocol/leasing/termLines.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import type { Money } from "../money.ts";
 
-type Priced = Pick<Lease, "pricing" | "baseRentAssets" | "gpuHourRateAssets"> & {
+type Priced = Pick<Lease, "pricing" | "baseRentAssets" | "rentSteps" | "gpuHourRateAssets"> & {
   index: Pick<Lease["index"], "participationBps">;
 };
 
@@ -18,6 +19,7 @@ export function RentText({ terms, money }: { terms: Priced; money: Money }) {
       return (
         <>
           <Amount assets={terms.baseRentAssets} {...money} /> <span className="unit">{words.aMonth}</span>
+          {terms.rentSteps !== undefined && <span className="unit">{TERM_WORDS[language].inSteps}</span>}
         </>
       );
     case "Metered":

@@ -1,0 +1,16 @@
+import { BPS } from "../units.ts";
+
+// A rent in steps (docs/rules/leases.md).
+
+/** A step as the API, the model or an event has it. */
+export type AnyRentStep = Readonly<Record<"fromPeriodIndex" | "rentBps", number | bigint>>;
+
+/** The rent of a whole month by the last step that has begun. A renewal's part applies to that. */
+export function steppedRent(
+  baseRentAssets: bigint,
+  steps: readonly AnyRentStep[] | undefined,
+  periodIndex: number,
+): bigint {
+  const step = steps?.findLast(({ fromPeriodIndex }) => fromPeriodIndex <= periodIndex);
+  return step === undefined ? baseRentAssets : (baseRentAssets * BigInt(step.rentBps)) / BPS;
+}
