@@ -77,10 +77,11 @@ async function onChain(
 ): Promise<SimulationResult> {
   // Hardhat takes a second to load, so random paths and wrong options do without it.
   const { simulate } = await import("../simulate/run.ts");
+  const { code: currency = "USD", decimals = 6 } = deal.content.currency ?? {};
   const bar = startBar(PLAIN_LINE_MONTHS);
   const run = await simulate(deal, scenario, (period, done, of) => {
     bar.end();
-    say(periodText(period));
+    say(periodText(period, { currency, decimals }));
     bar.show(done, Math.max(done, of), `${period.dueOn} · ${period.state} · DSCR ${timesOf(period.dscrBps)}`);
   });
   bar.end();

@@ -25,7 +25,7 @@ export interface Distribution {
 
 export interface ClassPaths {
   name: string;
-  /** The share of paths on which the class lost principal. */
+  /** The share of paths on which the class has a loss. */
   lossShare: number;
   loss: Distribution;
   coverage: Distribution;
@@ -48,13 +48,6 @@ export interface PathsResult {
 const PERCENTS = [1, 5, 25, 50, 75, 95, 99];
 const BARS = 30;
 const BLOCK_PATHS = 250;
-
-/** The seed of one path (FNV-1a). It is the same whichever thread runs the path. */
-export function seedOf(seed: string, path: number): number {
-  let hash = 0x811c9dc5;
-  for (const character of `${seed}/${path}`) hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193);
-  return hash >>> 0;
-}
 
 /** Runs random paths on every core. `onProgress` gets the number of finished paths. */
 export async function runPaths(

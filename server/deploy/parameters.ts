@@ -43,13 +43,7 @@ export function amountIn(assets: bigint, decimalCount: number): bigint {
 
 /** A value is valid for two days after its oldest input. The valuation takes the other two, but no rule reads them. */
 export const VALUE_LIMITS = { maxAgeSec: 48n * 3600n, maxMoveBps: 1_000n, holdSec: 6n * 3600n };
-/** Haircuts by evidence class: the better the evidence, the smaller. Self-reported hardware has no value. */
-export const EVIDENCE_HAIRCUT_BPS = [10_000n, 5_000n, 2_000n, 1_000n, 500n] as const;
-/** Haircuts on unpaid rent of rated lessees, by its age: not due, up to 4, 8 and 13 weeks, and older. */
-export const RECEIVABLES_HAIRCUT_BPS = [1_000n, 2_500n, 5_000n, 8_000n, 10_000n] as const;
-/** Contracted rent is discounted at 4 % a year plus a spread that depends on the lessee's bucket. */
-export const BASE_RATE_BPS = 400n;
-export const SPREAD_BPS = [100n, 150n, 200n, 300n, 450n, 700n, 1_100n, 2_000n] as const;
+export { BASE_RATE_BPS, EVIDENCE_HAIRCUT_BPS, RECEIVABLES_HAIRCUT_BPS, SPREAD_BPS } from "../model/risk/valueInputs.ts";
 /**
  * A compute rate needs at least three quotes, at most a fifth of their median apart, and differs from the last rate by
  * half at most.

@@ -31,7 +31,7 @@ export function yearlyRate(flows: readonly Flow[]): number | null {
   return rate === LOWEST || rate === HIGHEST ? null : rate;
 }
 
-/** Like `xirr`, for points in years, which is the form in which random paths keep their flows. */
+/** Like `xirr`, for points in years. */
 export function rateOf(points: readonly { years: number; amount: number }[]): number | null {
   const isPaidIn = points.some(({ amount }) => amount < 0);
   const isPaidOut = points.some(({ amount }) => amount > 0);
@@ -48,24 +48,4 @@ export function rateOf(points: readonly { years: number; amount: number }[]): nu
     else high = middle;
   }
   return Math.expm1((low + high) / 2);
-}
-
-/** The yearly rate of monthly flows, the first of them now; null as in `xirr`. It is many times faster than `xirr`. */
-export function monthlyYield(flows: Float64Array): number | null {
-  let [isPaidIn, isPaidOut] = [false, false];
-  for (const flow of flows) {
-    if (flow < 0) isPaidIn = true;
-    if (flow > 0) isPaidOut = true;
-  }
-  if (!isPaidIn || !isPaidOut) return null;
-  // Bisects the monthly discount factor: the lower it is, the less the later flows are worth.
-  let [low, high] = [(1 + HIGHEST) ** (-1 / 12), (1 + LOWEST) ** (-1 / 12)];
-  for (let step = 0; step < 50; step++) {
-    const middle = (low + high) / 2;
-    let value = 0;
-    for (let month = flows.length - 1; month >= 0; month--) value = value * middle + flows[month]!;
-    if (value > 0) high = middle;
-    else low = middle;
-  }
-  return ((low + high) / 2) ** -12 - 1;
 }

@@ -1,6 +1,8 @@
 import { scaleLinear, scalePoint } from "d3-scale";
 import { area, line, stack } from "d3-shape";
 
+import { escapeHtml } from "../../server/protocol/papers/booklet.ts";
+
 /** One line of a chart: a value for each label, null if there is none. */
 export interface Series {
   name: string;
@@ -32,10 +34,6 @@ const RIGHT = 12;
 // Colours that people with red-green blindness can tell apart (Okabe and Ito).
 const COLOURS = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#7f7f7f", "#b8a800", "#332288"];
 
-export function escape(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
-}
-
 function colourOf(index: number): string {
   return COLOURS[index % COLOURS.length]!;
 }
@@ -48,8 +46,10 @@ export function lineChart(series: readonly Series[], options: ChartOptions): str
 /** Line charts below each other, as an SVG file with its own titles and legends. */
 export function linePicture(charts: readonly Chart[]): string {
   const panels = charts.map(({ series, options }, place) => {
-    const legend = series.map(({ name }, index) => `<tspan dx="24" fill="${colourOf(index)}">${escape(name)}</tspan>`);
-    const title = `<text x="${LEFT}" y="-4"><tspan font-weight="bold">${escape(options.title)}</tspan>${legend.join("")}</text>`;
+    const legend = series.map(
+      ({ name }, index) => `<tspan dx="24" fill="${colourOf(index)}">${escapeHtml(name)}</tspan>`,
+    );
+    const title = `<text x="${LEFT}" y="-4"><tspan font-weight="bold">${escapeHtml(options.title)}</tspan>${legend.join("")}</text>`;
     const top = place * (HEIGHT + TITLE_HEIGHT) + TITLE_HEIGHT;
     return `<g transform="translate(0 ${top})">${title}${linesOf(series, options)}</g>`;
   });
@@ -98,7 +98,7 @@ export function barChart(values: readonly number[], options: ChartOptions): stri
   const width = Math.max(1, ((WIDTH - LEFT - RIGHT) / Math.max(1, values.length)) * 0.8);
   const bars = values.map((value, at) => {
     const [top, bottom] = [frame.y(Math.max(0, value)), frame.y(Math.min(0, value))];
-    const title = `<title>${escape(`${options.labels[at] ?? ""}: ${options.format(value)}`)}</title>`;
+    const title = `<title>${escapeHtml(`${options.labels[at] ?? ""}: ${options.format(value)}`)}</title>`;
     const place = `x="${px(frame.x(at) - width / 2)}" y="${px(top)}" width="${px(width)}" height="${px(bottom - top)}"`;
     return `<rect ${place} fill="${colourOf(0)}">${title}</rect>`;
   });
@@ -120,12 +120,12 @@ function frameOf({ labels, labelEvery, format }: ChartOptions, domain: [number, 
   const y = scaleLinear(domain[0] === domain[1] ? [0, 1] : domain, [HEIGHT - BOTTOM, TOP]).nice(5);
   const rows = y.ticks(5).map((tick) => {
     const at = px(y(tick));
-    const text = `<text x="${LEFT - 8}" y="${at}" dy="0.32em" text-anchor="end">${escape(format(tick))}</text>`;
+    const text = `<text x="${LEFT - 8}" y="${at}" dy="0.32em" text-anchor="end">${escapeHtml(format(tick))}</text>`;
     return `<line x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${at}" y2="${at}" stroke="#ddd"/>${text}`;
   });
   const every = labelEvery ?? Math.max(1, Math.ceil(labels.length / 10));
   const columns = labels.map((label, at) =>
-    at % every === 0 ? `<text x="${px(x(at))}" y="${HEIGHT - 8}" text-anchor="middle">${escape(label)}</text>` : "",
+    at % every === 0 ? `<text x="${px(x(at))}" y="${HEIGHT - 8}" text-anchor="middle">${escapeHtml(label)}</text>` : "",
   );
   return { x, y, axes: rows.join("") + columns.join("") };
 }
@@ -136,8 +136,8 @@ function px(value: number): string {
 
 function figure({ title }: ChartOptions, inside: string, series: readonly Series[]): string {
   const legend = series.map(
-    ({ name }, index) => `<span><i style="background:${colourOf(index)}"></i>${escape(name)}</span>`,
+    ({ name }, index) => `<span><i style="background:${colourOf(index)}"></i>${escapeHtml(name)}</span>`,
   );
-  const svg = `<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${escape(title)}">${inside}</svg>`;
-  return `<figure><figcaption>${escape(title)}</figcaption>${svg}<div class="legend">${legend.join("")}</div></figure>`;
+  const svg = `<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${escapeHtml(title)}">${inside}</svg>`;
+  return `<figure><figcaption>${escapeHtml(title)}</figcaption>${svg}<div class="legend">${legend.join("")}</div></figure>`;
 }

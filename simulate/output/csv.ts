@@ -1,19 +1,19 @@
 import { stringify } from "csv-stringify/sync";
 
-import { centsOf } from "../../server/model/dealFigures.ts";
 import type { SimulationResult } from "../result.ts";
-import { stepName } from "./words.ts";
+import { figureOf, stepName } from "./words.ts";
 
-/** The result as CSV for a pivot table: one row for each period and step, amounts in dollars and cents. */
+/** The result as CSV for a pivot table: one row for each period and step, amounts in the deal's currency. */
 export function csvOf(result: SimulationResult): string {
+  const plain = (units: string) => figureOf(units, result.decimals).replaceAll(",", "");
   const rows = result.periods.flatMap((period) => {
     const of = (item: string, due: string, paid: string) => ({
       period: period.index + 1,
       date: period.dueOn,
       state: period.state,
       item,
-      due: due === "" ? "" : centsOf(BigInt(due)),
-      paid: centsOf(BigInt(paid)),
+      due: due === "" ? "" : plain(due),
+      paid: plain(paid),
       dscrBps: period.dscrBps ?? "",
       ltvBps: period.ltvBps ?? "",
     });

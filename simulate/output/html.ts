@@ -1,8 +1,11 @@
 import type { Figure } from "../../server/model/dealFigures.ts";
-import { barChart, escape, lineChart, stackedChart, type ChartOptions } from "./charts.ts";
+import { definitionRows } from "../../server/model/risk/definitions.ts";
+import { percentOf, signOf } from "../../server/model/risk/figureWords.ts";
+import { escapeHtml } from "../../server/protocol/papers/booklet.ts";
+import { barChart, lineChart, stackedChart, type ChartOptions } from "./charts.ts";
 import type { Distribution, PathsResult } from "../montecarlo.ts";
 import type { PeriodResult, SimulationResult } from "../result.ts";
-import { dollarsOf, percentOf, shortDollars, stepName, timesOf } from "./words.ts";
+import { CLASS_HEADS, classAmounts, moneyWriter, shortMoney, stepName, timesOf } from "./words.ts";
 
 // Makes a page that loads nothing: no script, no font, no picture.
 
@@ -15,22 +18,33 @@ figure{margin:1rem 0}figcaption{font-weight:600}svg{width:100%;height:auto;font:
 .legend span{margin-right:1rem;font-size:13px}.legend i{display:inline-block;width:.8em;height:.8em;margin-right:.35em}
 .scroll{overflow-x:auto}small{color:#555}`;
 
-const UNITS = 1e6;
-
 /** The report of a run, of its random paths, or of both. */
 export function htmlOf(title: string, run: SimulationResult | undefined, paths: PathsResult | undefined): string {
   const parts = [...(run === undefined ? [] : runParts(run)), ...(paths === undefined ? [] : pathParts(paths))];
-  return pageOf(title, parts);
+  const definitions = definitionRows(
+    "yield",
+    "loss",
+    "writtenOff",
+    "cover",
+    "loanToValue",
+    "value",
+    "bookValue",
+    "haircut",
+    "coverage",
+  );
+  return pageOf(title, [...parts, "<h2>Definitions</h2>", table(["figure", "definition"], definitions)]);
 }
 
 /** A page of these parts, which are HTML. */
 export function pageOf(title: string, parts: readonly string[]): string {
-  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escape(title)}</title>`;
+  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escapeHtml(title)}</title>`;
   return `<!doctype html>\n<html lang="en"><head>${head}<style>${STYLE}</style></head><body>\n${parts.join("\n")}\n</body></html>\n`;
 }
 
 function runParts(run: SimulationResult): string[] {
   const { periods, classes, covenants, cash, checks } = run;
+  const [money, unit] = [moneyWriter(run), 10 ** run.decimals];
+  const short = (amount: number) => shortMoney(amount, run.currency);
   const labels = periods.map(({ dueOn }) => dueOn.slice(0, 7));
   const chart = (title: string, format: ChartOptions["format"]): ChartOptions => ({ title, labels, format });
   const senior = classes.filter(({ kind }) => kind === "Senior").map(({ name }) => name);
@@ -38,22 +52,15 @@ function runParts(run: SimulationResult): string[] {
   const steps = [...new Set(periods.flatMap((period) => period.steps.map(stepName)))];
   const limit = (name: string, bps: number) => ({ name, values: of(() => bps / 10_000), isLimit: true });
   return [
-    `<h1>${escape(run.title)}</h1><p>${escape(run.about)}</p>`,
-    `<p><b>Scenario ${escape(run.scenario)}.</b> ${escape(run.scenarioAbout)} ${periods.length} payment dates; the facility ends ${escape(run.state)}.</p>`,
-    run.levelPayment === undefined ? "" : `<p>Level payment: <b>$${escape(run.levelPayment)}</b> a month.</p>`,
+    `<h1>${escapeHtml(run.title)}</h1><p>${escapeHtml(run.about)}</p>`,
+    `<p><b>Scenario ${escapeHtml(run.scenario)}.</b> ${escapeHtml(run.scenarioAbout)} ${periods.length} payment dates; the facility ends ${escapeHtml(run.state)}.</p>`,
+    run.levelPayment === undefined
+      ? ""
+      : `<p>Level payment: <b>${signOf(run.currency)}${escapeHtml(run.levelPayment)}</b> a month.</p>`,
     `<h2>Classes</h2>`,
     table(
-      ["class", "raised", "interest", "principal", "outstanding", "loss", "yield (XIRR)", "multiple"],
-      classes.map((one) => [
-        one.name,
-        dollarsOf(one.raised),
-        dollarsOf(one.interest),
-        dollarsOf(one.principal),
-        dollarsOf(one.outstanding),
-        dollarsOf(one.loss),
-        percentOf(one.yield),
-        one.multiple.toFixed(3),
-      ]),
+      ["class", ...CLASS_HEADS, "yield (XIRR)", "multiple"],
+      classes.map((one) => [one.name, ...classAmounts(one).map(money), percentOf(one.yield), one.multiple.toFixed(3)]),
     ),
     barChart(
       classes.map((one) => one.yield ?? 0),
@@ -80,18 +87,18 @@ function runParts(run: SimulationResult): string[] {
           name,
           values: of(({ steps: own }) => {
             const paid = own.filter((step) => stepName(step) === name && !/^(reserve|trap)/.test(name));
-            return paid.reduce((sum, step) => sum + Number(step.paid), 0) / UNITS;
+            return paid.reduce((sum, step) => sum + Number(step.paid), 0) / unit;
           }),
         }))
         .filter(({ values }) => values.some((value) => (value ?? 0) > 0)),
-      chart("Priority of payments, by step", shortDollars),
+      chart("Priority of payments, by step", short),
     ),
     lineChart(
       [
-        { name: "reserve", values: of(({ reserve }) => Number(reserve) / UNITS) },
-        { name: "trapped", values: of(({ trapped }) => Number(trapped) / UNITS) },
+        { name: "reserve", values: of(({ reserve }) => Number(reserve) / unit) },
+        { name: "trapped", values: of(({ trapped }) => Number(trapped) / unit) },
       ],
-      chart("Reserve and trapped cash", shortDollars),
+      chart("Reserve and trapped cash", short),
     ),
     lineChart(
       [{ name: "LTV", values: of(({ ltvBps }) => (ltvBps === null ? null : ltvBps / 10_000)) }],
@@ -99,20 +106,34 @@ function runParts(run: SimulationResult): string[] {
     ),
     `<h2>Payment dates</h2>`,
     table(
-      ["date", "state", "rent", "collections", "DSCR", "LTV", "reserve", "trapped", "what happened"],
+      [
+        "date",
+        "state",
+        "rent",
+        "collections",
+        "DSCR",
+        "LTV",
+        "debt",
+        "exit value",
+        "book value",
+        "reserve",
+        "trapped",
+        "what happened",
+      ],
       periods.map((one) => [
         one.dueOn,
         one.state,
-        dollarsOf(one.rent),
-        dollarsOf(one.collections),
+        money(one.rent),
+        money(one.collections),
         timesOf(one.dscrBps),
         percentOf(one.ltvBps === null ? null : one.ltvBps / 10_000, 1),
-        dollarsOf(one.reserve),
-        dollarsOf(one.trapped),
+        ...[one.debt, one.value, one.book].map((units) => (units === undefined ? "–" : money(units))),
+        money(one.reserve),
+        money(one.trapped),
         one.events.join("; "),
       ]),
     ),
-    `<h2>Cash</h2><p>Received ${dollarsOf(cash.received)} = fees ${dollarsOf(cash.fees)} + claimed ${dollarsOf(cash.claimed)} + claimable ${dollarsOf(cash.claimable)} + reserve ${dollarsOf(cash.reserve)} + trapped ${dollarsOf(cash.trapped)} + collections ${dollarsOf(cash.collections)} + escrow ${dollarsOf(cash.escrow)}, to the unit; checked ${checks.conserved} times.</p>`,
+    `<h2>Cash</h2><p>Received ${money(cash.received)} = fees ${money(cash.fees)} + claimed ${money(cash.claimed)} + claimable ${money(cash.claimable)} + reserve ${money(cash.reserve)} + trapped ${money(cash.trapped)} + collections ${money(cash.collections)} + escrow ${money(cash.escrow)}, to the unit; checked ${checks.conserved} times.</p>`,
     ...figureParts(run.figures),
   ];
 }
@@ -135,8 +156,8 @@ function pathParts(paths: PathsResult): string[] {
     paths.classes.map((one) => [one.name, ...cells(pick(one), format)]);
   const heads = ["class", "mean", "1 %", "5 %", "25 %", "50 %", "75 %", "95 %", "99 %"];
   return [
-    `<h2>Random paths</h2><p>${paths.paths.toLocaleString("en")} paths, seed ${escape(paths.seed)}: cash was trapped on ${percentOf(paths.trappedShare)}, amortised early on ${percentOf(paths.amortisedShare)}, enforced on ${percentOf(paths.enforcedShare)} of them. Lowest DSCR, median: ${times(paths.lowestDscr.quantiles["p50"] ?? 0)}.</p>`,
-    `<h3>Loss of principal</h3>`,
+    `<h2>Random paths</h2><p>${paths.paths.toLocaleString("en")} paths, seed ${escapeHtml(paths.seed)}: cash was trapped on ${percentOf(paths.trappedShare)}, amortised early on ${percentOf(paths.amortisedShare)}, enforced on ${percentOf(paths.enforcedShare)} of them. Lowest DSCR, median: ${times(paths.lowestDscr.quantiles["p50"] ?? 0)}.</p>`,
+    `<h3>Loss</h3>`,
     table(
       [...heads, "paths with a loss"],
       paths.classes.map((one) => [one.name, ...cells(one.loss, percent), percentOf(one.lossShare)]),
@@ -170,9 +191,9 @@ function histogram(title: string, { histogram: bars }: Distribution, format: (va
 }
 
 export function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
-  const words = new Set(["state", "what happened", "mark", "source", "value"]);
+  const words = new Set(["state", "what happened", "mark", "source", "value", "definition"]);
   const line = (cell: "th" | "td") => (values: readonly string[]) =>
-    `<tr>${values.map((value, at) => `<${cell}${words.has(heads[at] ?? "") ? ' class="words"' : ""}>${escape(value)}</${cell}>`).join("")}</tr>`;
+    `<tr>${values.map((value, at) => `<${cell}${words.has(heads[at] ?? "") ? ' class="words"' : ""}>${escapeHtml(value)}</${cell}>`).join("")}</tr>`;
   return `<div class="scroll"><table>${line("th")(heads)}${rows.map(line("td")).join("")}</table></div>`;
 }
 

@@ -1,12 +1,14 @@
 import { stringify } from "csv-stringify/sync";
 
+import { percentOf } from "../../server/model/risk/figureWords.ts";
+import { escapeHtml } from "../../server/protocol/papers/booklet.ts";
 import { formatAssets } from "../../server/protocol/units.ts";
 import { daysOf, MAX_SWING, NEAR, SETTLING_HOUR_COUNT } from "../spot/measures.ts";
 import type { HourResult, MarketResult } from "../spot/result.ts";
 import { DAY_HOUR_COUNT } from "../spot/scenario.ts";
-import { escape, lineChart, linePicture, type Chart } from "./charts.ts";
+import { lineChart, linePicture, type Chart } from "./charts.ts";
 import { figureParts, pageOf, table } from "./html.ts";
-import { dollarsOf, percentOf } from "./words.ts";
+import { dollarsOf } from "./words.ts";
 
 // The result of the market's scenario for a terminal, a spreadsheet, a browser and the docs.
 
@@ -120,8 +122,8 @@ function chartsOf({ hours, market }: MarketResult): Chart[] {
 
 export function marketHtml(result: MarketResult): string {
   return pageOf(TITLE, [
-    `<h1>${TITLE}</h1><p><b>Scenario ${escape(result.scenario)}.</b> ${escape(result.about)}</p>`,
-    `<p><b>Demand.</b> ${escape(result.demand.about)}</p><p><b>Rents.</b> ${escape(result.rents.about)}</p>`,
+    `<h1>${TITLE}</h1><p><b>Scenario ${escapeHtml(result.scenario)}.</b> ${escapeHtml(result.about)}</p>`,
+    `<p><b>Demand.</b> ${escapeHtml(result.demand.about)}</p><p><b>Rents.</b> ${escapeHtml(result.rents.about)}</p>`,
     table(["figure", "what happened"], findingsOf(result)),
     ...chartsOf(result).map(({ series, options }) => lineChart(series, options)),
     ...figureParts(result.figures),

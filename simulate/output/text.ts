@@ -1,47 +1,53 @@
+import { definitionRows } from "../../server/model/risk/definitions.ts";
+import { percentOf, signOf } from "../../server/model/risk/figureWords.ts";
 import type { Distribution, PathsResult } from "../montecarlo.ts";
 import type { ClassResult, PeriodResult, SimulationResult } from "../result.ts";
-import { dollarsOf, percentOf, stepName, timesOf } from "./words.ts";
+import { CLASS_HEADS, classAmounts, moneyWriter, stepName, timesOf, type Money } from "./words.ts";
 
 /**
  * A payment date for a terminal: collections, what was due and paid for each step, the tests, the classes and the
  * events.
  */
-export function periodText(period: PeriodResult, title = `Payment ${period.index + 1}`): string {
-  const { dueOn, state, rent, collections } = period;
+export function periodText(period: PeriodResult, unit: Money, title = `Payment ${period.index + 1}`): string {
+  const { dueOn, state, rent, collections, debt, value } = period;
+  const money = moneyWriter(unit);
+  const behind = debt === undefined || period.ltvBps === null ? "" : ` (debt ${money(debt)} ÷ value ${money(value)})`;
   const lines = [
-    `${title} · ${dueOn} · ${state} · rent ${dollarsOf(rent)} · collections ${dollarsOf(collections)}`,
+    `${title} · ${dueOn} · ${state} · rent ${money(rent)} · collections ${money(collections)}`,
     `  ${"step".padEnd(22)}${"due".padStart(20)}${"paid".padStart(20)}`,
     ...period.steps.map(
-      (step) => `  ${stepName(step).padEnd(22)}${dollarsOf(step.due).padStart(20)}${dollarsOf(step.paid).padStart(20)}`,
+      (step) => `  ${stepName(step).padEnd(22)}${money(step.due).padStart(20)}${money(step.paid).padStart(20)}`,
     ),
-    `  DSCR ${timesOf(period.dscrBps)} · LTV ${percentOf(period.ltvBps === null ? null : period.ltvBps / 10_000)} · ` +
-      `reserve ${dollarsOf(period.reserve)} · trapped ${dollarsOf(period.trapped)}`,
+    `  DSCR ${timesOf(period.dscrBps)} · LTV ${percentOf(period.ltvBps === null ? null : period.ltvBps / 10_000)}${behind} · ` +
+      `reserve ${money(period.reserve)} · trapped ${money(period.trapped)}`,
     `  pool factors ${period.classes.map(({ name, poolFactor }) => `${name} ${poolFactor}`).join(", ")}`,
     ...period.events.map((event) => `  * ${event}`),
   ];
   return lines.join("\n");
 }
 
-function classLine(one: ClassResult): string {
-  const amounts = [one.raised, one.interest, one.principal, one.outstanding, one.loss].map((units) =>
-    dollarsOf(units).padStart(20),
-  );
+function classLine(one: ClassResult, unit: Money): string {
+  const amounts = classAmounts(one).map((units) => moneyWriter(unit)(units).padStart(20));
   return `  ${one.name.padEnd(10)}${amounts.join("")}${percentOf(one.yield).padStart(11)}${one.multiple.toFixed(3).padStart(8)}`;
 }
 
 /** The result of the whole deal, for a terminal. */
 export function summaryText(result: SimulationResult): string {
   const { cash, checks } = result;
-  const heads = ["raised", "interest", "principal", "outstanding", "loss"].map((head) => head.padStart(20));
+  const money = moneyWriter(result);
+  const heads = CLASS_HEADS.map((head) => head.padStart(20));
   return [
-    ...(result.closing === undefined ? [] : [periodText(result.closing, "Close")]),
+    ...(result.closing === undefined ? [] : [periodText(result.closing, result, "Close")]),
     `${result.title} · scenario ${result.scenario} · ${result.periods.length} payment dates · ${result.state}`,
-    ...(result.levelPayment === undefined ? [] : [`  level payment $${result.levelPayment} a month`]),
+    ...(result.levelPayment === undefined
+      ? []
+      : [`  level payment ${signOf(result.currency)}${result.levelPayment} a month`]),
     `  ${"class".padEnd(10)}${heads.join("")}${"XIRR".padStart(11)}${"x".padStart(8)}`,
-    ...result.classes.map(classLine),
-    `  received ${dollarsOf(cash.received)} = fees ${dollarsOf(cash.fees)} + claimed ${dollarsOf(cash.claimed)} + ` +
-      `claimable ${dollarsOf(cash.claimable)} + reserve ${dollarsOf(cash.reserve)} + trapped ` +
-      `${dollarsOf(cash.trapped)} + collections ${dollarsOf(cash.collections)} + escrow ${dollarsOf(cash.escrow)}`,
+    ...result.classes.map((one) => classLine(one, result)),
+    ...definitionRows("loss", "writtenOff", "loanToValue", "value").map((row) => `  ${row.join(": ")}`),
+    `  received ${money(cash.received)} = fees ${money(cash.fees)} + claimed ${money(cash.claimed)} + ` +
+      `claimable ${money(cash.claimable)} + reserve ${money(cash.reserve)} + trapped ` +
+      `${money(cash.trapped)} + collections ${money(cash.collections)} + escrow ${money(cash.escrow)}`,
     `  held in every period: cash conserved (${checks.conserved}), senior before junior (${checks.seniorFirst}), level ` +
       `payment (${checks.levelPayments})`,
     `  ${result.reports} reports, ${result.transactions} transactions, ${result.seconds} s`,
@@ -62,7 +68,7 @@ export function pathsText(result: PathsResult): string {
     `  ${"".padEnd(22)}${heads}`,
     line("lowest DSCR", result.lowestDscr, times),
     ...result.classes.flatMap((one) => [
-      `  class ${one.name}: principal is lost on ${percentOf(one.lossShare)} of the paths`,
+      `  class ${one.name}: a loss on ${percentOf(one.lossShare)} of the paths`,
       line("  loss", one.loss, percent),
       line("  coverage over life", one.coverage, times),
       line("  yield", one.yield, percent),

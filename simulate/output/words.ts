@@ -1,21 +1,38 @@
-import { centsOf } from "../../server/model/dealFigures.ts";
+import { signOf } from "../../server/model/risk/figureWords.ts";
+import { exactText } from "../../server/protocol/audit/exactAmounts.ts";
+import type { ClassResult, SimulationResult } from "../result.ts";
 
-/** An amount in base units as dollars, with commas between thousands. */
-export function dollarsOf(units: string | bigint): string {
-  const [whole = "0", cents = "00"] = centsOf(BigInt(units)).split(".");
-  return `$${whole.replace(/\B(?=(\d{3})+$)/g, ",")}.${cents}`;
+export type Money = Pick<SimulationResult, "currency" | "decimals">;
+
+/** An amount in base units with two decimals, rounded down, and commas between thousands. */
+export function figureOf(units: string | bigint, decimals: number): string {
+  return exactText(BigInt(units) / 10n ** BigInt(decimals - 2), 2);
 }
 
-/** Dollars for an axis: 1.2m, 3.4bn. */
-export function shortDollars(dollars: number): string {
+/** Writes amounts in base units with their currency's sign. */
+export function moneyWriter({ currency, decimals }: Money): (units: string | bigint) => string {
+  return (units) => `${signOf(currency)}${figureOf(units, decimals)}`;
+}
+
+export const dollarsOf = moneyWriter({ decimals: 6 });
+
+export const CLASS_HEADS = ["raised", "interest", "principal", "outstanding", "written off", "loss"];
+
+/** The amounts of a class under `CLASS_HEADS`. */
+export function classAmounts({ raised, interest, principal, outstanding, loss }: ClassResult): (string | bigint)[] {
+  return [raised, interest, principal, outstanding, BigInt(raised) - BigInt(principal) - BigInt(outstanding), loss];
+}
+
+/** Whole units for an axis: $1.2m, ¥3.4bn. */
+export function shortMoney(amount: number, currency: Money["currency"]): string {
   for (const [size, name] of [
     [1e9, "bn"],
     [1e6, "m"],
     [1e3, "k"],
   ] as const) {
-    if (Math.abs(dollars) >= size) return `$${trim(dollars / size)}${name}`;
+    if (Math.abs(amount) >= size) return `${signOf(currency)}${trim(amount / size)}${name}`;
   }
-  return `$${trim(dollars)}`;
+  return `${signOf(currency)}${trim(amount)}`;
 }
 
 function trim(value: number): string {
@@ -25,10 +42,6 @@ function trim(value: number): string {
 /** A coverage ratio, as 1.35x. */
 export function timesOf(bps: number | null): string {
   return bps === null ? "–" : `${(bps / 10_000).toFixed(2)}x`;
-}
-
-export function percentOf(ratio: number | null, digits = 2): string {
-  return ratio === null ? "–" : `${(ratio * 100).toFixed(digits)} %`;
 }
 
 /** A step as people name it: "interest A". */

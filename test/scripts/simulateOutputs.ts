@@ -6,17 +6,15 @@ import { startBar } from "../../server/base/bar.ts";
 import { checkConserved, checkLevelPayment, checkSeniorFirst } from "../../simulate/checks.ts";
 import { csvOf } from "../../simulate/output/csv.ts";
 import { readDeal } from "../../simulate/deal.ts";
-import type { Deal } from "../../server/model/dealFile.ts";
 import { centsOf } from "../../server/model/dealFigures.ts";
 import { htmlOf } from "../../simulate/output/html.ts";
 import type { PaidDate } from "../../simulate/ledger.ts";
 import { distributionOf, runPaths } from "../../simulate/montecarlo.ts";
-import { randomOf } from "../../world/random.ts";
-import { runPath, startOf } from "../../simulate/path.ts";
+import { creditReport } from "../../server/model/risk/report.ts";
 import type { Conservation, PeriodResult, SimulationResult } from "../../simulate/result.ts";
 import { facilityTermsOf } from "../../server/model/dealTerms.ts";
-import { summaryText } from "../../simulate/output/text.ts";
-import { monthlyYield, xirr } from "../../server/model/yields.ts";
+import { periodText, summaryText } from "../../simulate/output/text.ts";
+import { xirr } from "../../server/model/yields.ts";
 
 const DAY_SEC = 86_400;
 const YEAR_SEC = 365 * DAY_SEC;
@@ -150,14 +148,6 @@ describe("what a simulation gives", () => {
       expect(xirr([{ at: 0, assets: -5n }])).to.equal(null);
       expect(xirr([])).to.equal(null);
     });
-
-    it("are the same when computed from monthly flows", () => {
-      const flows = Float64Array.from({ length: 61 }, (_, month) =>
-        month === 0 ? -100 : month === 60 ? 100.75 : 0.75,
-      );
-      isNear(monthlyYield(flows), 1.0075 ** 12 - 1, 1e-9);
-      expect(monthlyYield(Float64Array.of(-1, 0))).to.equal(null);
-    });
   });
 
   describe("checks", () => {
@@ -289,6 +279,18 @@ describe("what a simulation gives", () => {
       expect(text).to.contain("<Deal> & Co · scenario base · 1 payment dates · CashTrap").and.contain("$7.00");
     });
 
+    it("are in the deal's currency, and show what is behind the loan to value and the loss", () => {
+      const yen: SimulationResult = { ...resultOf([]), currency: "JPY", decimals: 18 };
+      const units = (whole: bigint) => String(whole * 10n ** 18n);
+      const period = Object.assign(yen.periods[0]!, { debt: units(1_290n), value: units(1_000n), ltvBps: 12_900 });
+      period.rent = units(5_000n);
+      Object.assign(yen.classes[0]!, { raised: units(90n), principal: units(20n), outstanding: "0" });
+      expect(periodText(period, yen)).to.contain("LTV 129.00 % (debt ¥1,290.00 ÷ value ¥1,000.00)");
+      expect(csvOf(yen)).to.contain(",rent,,5000.00,");
+      for (const output of [summaryText(yen), htmlOf("t", yen, undefined)])
+        expect(output).to.contain("¥70.00").and.contain("Written off").and.contain("Exit value").and.not.contain("$");
+    });
+
     it("cut fractions of a cent off", () => {
       expect([centsOf(1_239_999n), centsOf(1_000_000n), centsOf(5n)]).to.deep.equal(["1.23", "1.00", "0.00"]);
     });
@@ -315,10 +317,6 @@ describe("what a simulation gives", () => {
 
   describe("random paths", () => {
     const { content: deal } = readDeal("crusoe-2023");
-    const calm: Deal = {
-      ...deal,
-      paths: { ...deal.paths, defaultBpsAYear: 0, utilizationVolatilityBps: 0, rentVolatilityBpsAYear: 0 },
-    };
 
     it("are the same for a seed on any number of threads, and others for another seed", async () => {
       const run = async (seed: string, threads: number) => {
@@ -335,23 +333,10 @@ describe("what a simulation gives", () => {
       expect((await run("8", 2)).classes[0]!.coverage).to.not.deep.equal(one.classes[0]!.coverage);
     });
 
-    it("without randomness match the agreed deal: no loss, the coupon as yield, the level payment's cover", () => {
-      const { classes, ...seen } = runPath(startOf(calm), randomOf(1));
-      expect(classes[0]!.loss).to.equal(0);
-      isNear(classes[0]!.yield, 1.01 ** 12 - 1, 1e-6);
-      expect(seen).to.deep.include({ isTrapped: false, isAmortisedEarly: false, isEnforced: false });
-      const rent = 7500 * 730 * 0.95 * 2.1;
-      const fees = 10_000 + Math.min(150_000, rent * 0.01);
-      isNear(seen.lowestDscr, (rent - fees) / 6_642_861.96, 1e-3);
-    });
-
-    it("of lessees that all default lose principal, junior first", () => {
-      const doomed: Deal = { ...deal, paths: { ...deal.paths, defaultBpsAYear: 10_000, reletMonths: 36 } };
-      const { classes, isEnforced } = runPath(startOf(doomed), randomOf(1));
-      expect(isEnforced).to.equal(true);
-      expect(classes[0]!.loss).to.be.greaterThan(0).and.lessThan(1);
-      expect(classes[1]!.loss).to.equal(1);
-      expect(classes[1]!.yield).to.equal(-1);
+    it("give the expected loss of the committee's report", async () => {
+      const { classes } = await runPaths(deal, { paths: 60, seed: "7", threads: 1 }, () => undefined);
+      const report = creditReport(deal, { paths: 60, seed: "7" });
+      classes.forEach(({ loss }, index) => isNear(loss.mean, report.classes[index]!.expectedLoss, 1e-12));
     });
 
     it("are described by quantiles and a histogram that counts each path once", () => {

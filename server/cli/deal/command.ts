@@ -10,6 +10,7 @@ import { resolveDeal } from "../../model/deal/resolve.ts";
 import { dealTemplate } from "../../model/deal/template.ts";
 import { faultText } from "../../model/dealFigures.ts";
 import { jsonText, plainLines } from "../printer.ts";
+import { reportCommand } from "./report.ts";
 import { summaryLines } from "./summary.ts";
 
 interface Flags {
@@ -27,6 +28,7 @@ export function dealCommand(): Command {
     .addOption(new Option("--schema", "write the JSON Schema, for an editor").conflicts("check"))
     .option("--check", "list all faults of the file, or show the deal as it is understood (the default)")
     .option("--json", "print the faults, the notes and the deal with all its defaults as one line of JSON")
+    .addCommand(reportCommand())
     .action((file: string | undefined, { template = false, schema = false, json = false }: Flags) => {
       const now = new Date(Date.now());
       if (template) write(file, dealTemplate(dayOf(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2) / 1000)));

@@ -1,0 +1,107 @@
+import type PDFDocument from "pdfkit";
+
+// Rows and feet of a PDF. Nothing is cut off: a long cell takes more lines, and more pages if it must.
+
+export type Pdf = InstanceType<typeof PDFDocument>;
+
+export const MARGIN = 40;
+const FOOT = 22;
+const SIZE = 7.5;
+export const LINE = 9.5;
+export const PADDING = 3;
+export const [INK, PALE, RULE, ACCENT, BAD] = ["#1b2430", "#56626f", "#d5dae0", "#17616b", "#b3261e"];
+/** The characters that the built-in fonts do not have. */
+export const FOREIGN = /[^\n\x20-\x7e\xa0-\xff‘’“”–—…€•]/gu;
+
+/** A column's place on the page. */
+export interface Column {
+  readonly x: number;
+  readonly width: number;
+  readonly isFigure: boolean;
+}
+
+export function writeRow(
+  pdf: Pdf,
+  columns: readonly Column[],
+  texts: readonly string[],
+  look: "head" | "plain" | "total",
+  onPage: () => void,
+): void {
+  const useFont = () => pdf.font(look === "plain" ? "Helvetica" : "Helvetica-Bold").fontSize(SIZE);
+  const turnPage = () => {
+    pdf.addPage();
+    onPage();
+    useFont();
+  };
+  useFont();
+  const cells = texts.map((text, at) => linesOf(pdf, printable(text), columns[at]!.width - 2 * PADDING));
+  const lineCount = Math.max(1, ...cells.map(({ length }) => length));
+  if (pdf.y + Math.min(lineCount, 8) * LINE + 2 * PADDING > bottomOf(pdf)) turnPage();
+  let y = pdf.y + PADDING + 1;
+  for (let line = 0; line < lineCount; line++, y += LINE) {
+    if (y + LINE > bottomOf(pdf)) {
+      turnPage();
+      y = pdf.y + PADDING + 1;
+    }
+    for (const [at, lines] of cells.entries()) {
+      const { x, width, isFigure: isAtEnd } = columns[at]!;
+      const text = lines[line] ?? "";
+      const left = isAtEnd ? x + width - PADDING - pdf.widthOfString(text) : x + PADDING;
+      pdf.fillColor(look === "head" ? PALE : INK).text(text, left, y, { lineBreak: false });
+    }
+  }
+  pdf.y = y + PADDING - 2;
+  const last = columns.at(-1)!;
+  pdf.moveTo(MARGIN, pdf.y).lineTo(last.x + last.width, pdf.y);
+  pdf
+    .lineWidth(look === "plain" ? 0.4 : 0.8)
+    .strokeColor(look === "plain" ? RULE : ACCENT)
+    .stroke();
+}
+
+/** A text in lines that fit a width. A word is broken only if it is wider than a line. */
+function linesOf(pdf: Pdf, text: string, width: number): string[] {
+  const lines: string[] = [];
+  for (const paragraph of text.split("\n")) {
+    let line = "";
+    for (const word of paragraph.split(" ")) {
+      if (line !== "" && pdf.widthOfString(`${line} ${word}`) > width) {
+        lines.push(line);
+        line = "";
+      }
+      if (line !== "" || pdf.widthOfString(word) <= width) line += line === "" ? word : ` ${word}`;
+      else
+        for (const letter of word) {
+          if (line !== "" && pdf.widthOfString(line + letter) > width) {
+            lines.push(line);
+            line = "";
+          }
+          line += letter;
+        }
+    }
+    lines.push(line);
+  }
+  return lines;
+}
+
+export function writeFeet(pdf: Pdf, foot: string): void {
+  const { start, count } = pdf.bufferedPageRange();
+  for (let page = 0; page < count; page++) {
+    pdf.switchToPage(start + page);
+    const y = pdf.page.height - MARGIN;
+    const number = `${page + 1} / ${count}`;
+    pdf.font("Helvetica").fontSize(7).fillColor(PALE);
+    pdf.text(printable(foot), MARGIN, y, {
+      lineBreak: false,
+    });
+    pdf.text(number, pdf.page.width - MARGIN - pdf.widthOfString(number), y, { lineBreak: false });
+  }
+}
+
+export function bottomOf(pdf: Pdf): number {
+  return pdf.page.height - MARGIN - FOOT + LINE;
+}
+
+export function printable(text: string): string {
+  return text.replace(FOREIGN, "?");
+}

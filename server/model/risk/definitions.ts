@@ -1,0 +1,130 @@
+import type { Bilingual } from "./reportData.ts";
+
+function defined(term: string, text: string, termJa: string, textJa: string): { term: Bilingual; text: Bilingual } {
+  return { term: { en: term, ja: termJa }, text: { en: text, ja: textJa } };
+}
+
+/** What each figure of a simulation or a credit report means. Every output takes its words from here. */
+export const DEFINITIONS = {
+  yield: defined(
+    "Yield",
+    "The yearly rate at which all payments to a class are worth what it paid in (XIRR, actual/365). It compounds, so it is a little above a coupon that is paid in full.",
+    "利回り",
+    "クラスへの全支払いの現在価値が払込額に等しくなる年率（XIRR、実日数/365）。複利のため、クーポンを少し上回ります。",
+  ),
+  averageLifeYears: defined(
+    "Average life",
+    "The years from funding to each repayment of principal, weighted by its amount. For the residual class every payment counts, until it has its money back.",
+    "平均残存年数",
+    "資金調達から各元本返済までの年数を金額で加重した平均。劣後持分では、払込額を回収するまでの全支払いを数えます。",
+  ),
+  loss: defined(
+    "Loss",
+    "For a senior class, the principal that is never repaid; unpaid interest lowers only its yield. For the residual class, what it paid in less all that it received, if that is above zero. In percent, it is a part of what the class paid in. It is not discounted.",
+    "損失",
+    "シニアクラスでは返済されない元本（未払利息は利回りにのみ反映）。劣後持分では払込額から全受取額を引いた不足分。率は払込額に対する割合で、割引はしません。",
+  ),
+  writtenOff: defined(
+    "Written off",
+    "The principal that the contract still showed at the close. The residual class can have some without a loss, because what it gets before the debt is repaid is booked as income.",
+    "償却額",
+    "終了時にコントラクト上に残っていた元本。完済前の受取りは収益として記帳されるため、劣後持分では損失がなくても生じます。",
+  ),
+  expectedLoss: defined(
+    "Expected loss",
+    "The mean loss over all random paths, for the deal's whole life. Its standard error says how much another seed would move it, not how good the assumptions are.",
+    "期待損失",
+    "全ランダムパスにおける全期間の損失の平均。標準誤差は乱数による振れを示し、前提の正しさは示しません。",
+  ),
+  unlinkedLoss: defined(
+    "Expected loss, unlinked",
+    "The expected loss if defaults, rents and resale prices were each as likely, but independent.",
+    "期待損失（相関なし）",
+    "債務不履行、賃料、中古価格が同じ確率のまま互いに独立だとした場合の期待損失。",
+  ),
+  lossChance: defined(
+    "Chance of a loss",
+    "The share of random paths on which the class has any loss.",
+    "損失確率",
+    "クラスに損失が生じるランダムパスの割合。",
+  ),
+  tailLoss: defined(
+    "Loss in the worst 1 %",
+    "The mean loss on the class's worst hundredth of the paths.",
+    "最悪 1 % の損失",
+    "クラスにとって最悪の 1 % のパスにおける損失の平均。",
+  ),
+  breakEvenDefault: defined(
+    "Break-even default",
+    "The lowest yearly default rate, in whole percents, at which the class has a loss. Each year this part of the remaining rent stops for good, and no deposit or purchase option pays.",
+    "損失が始まる債務不履行率",
+    "クラスに損失が生じる最小の年間債務不履行率（1 % 刻み）。毎年、残る賃料のこの割合が止まり、保証金と購入オプションは見込みません。",
+  ),
+  breakEvenRentFall: defined(
+    "Break-even fall of rents",
+    "The smallest fall, in whole percents, at which the class has a loss, if all rents and resale prices fall by it from the first month and purchase options lapse. A take-or-pay rent falls only if it is renegotiated.",
+    "損失が始まる賃料下落率",
+    "初月からすべての賃料と中古価格が下落し、購入オプションが失効する場合に、損失が生じる最小の下落率（1 % 刻み）。固定賃料は再交渉がなければ下がりません。",
+  ),
+  exposedUntilMonth: defined(
+    "Exposed until",
+    "The last month in which the class has a loss if all lessees stop paying then and no lot is let again. With few lessees it says more than a default rate.",
+    "損失リスクが続く月",
+    "全賃借人がその月に支払いを止め、再リースもない場合に、クラスに損失が生じる最後の月。",
+  ),
+  cover: defined(
+    "Debt service cover (DSCR)",
+    "Rent after capped fees ÷ interest and scheduled principal, over as many dates as the covenant averages. The balloon of a LevelPay class does not count. Balloon and Sequential classes count as repaid in equal parts, but no principal counts that was repaid ahead of time.",
+    "DSCR",
+    "上限内の手数料控除後の賃料 ÷ 利息と約定元本（コベナンツが平均する回数分）。元利均等のバルーンは含めず、一括返済とシーケンシャルは均等返済とみなします。前倒しで返済済みの元本は数えません。",
+  ),
+  coverage: defined(
+    "Coverage over life",
+    "All rent after capped fees, and all sales ÷ all interest and principal of the class and those above it.",
+    "全期間のカバー率",
+    "手数料控除後の全賃料と売却代金 ÷ そのクラスと上位クラスの全利息と元本。",
+  ),
+  loanToCost: defined(
+    "Loan to cost",
+    "What the senior classes are owed ÷ the cost of the lots.",
+    "対取得原価の負債比率",
+    "シニアクラスへの債務 ÷ ロットの取得原価。",
+  ),
+  loanToValue: defined(
+    "Loan to value (LTV)",
+    'What the senior classes are owed ÷ the exit value. It is above the loan to cost where haircuts and age take more from the value than rent and reserve add. "Without leases" counts every lot as empty.',
+    "LTV",
+    "シニアクラスへの債務 ÷ 担保評価額。ヘアカットと経年による減額が賃料と準備金を上回ると、対取得原価の比率より高くなります。",
+  ),
+  value: defined(
+    "Exit value",
+    "The reserve, prices not yet paid out, and the lots. A lot counts with its book value less the haircut. If a rated lessee has it under take-or-pay, it counts with the discounted firm rent, after the largest service credit, plus the discounted hardware after the lease less the haircut; at most with its cost.",
+    "担保評価額",
+    "準備金、未分配の売却代金、ロットの合計。ロットは簿価からヘアカットを引いた額です。格付けのある賃借人の固定賃料リースがあれば、最大の SLA 減額後の確定賃料と、ヘアカット後のリース終了時価値の現在価値（取得原価が上限）です。",
+  ),
+  bookValue: defined(
+    "Book value",
+    "A lot's cost × its model's residual curve at its age, at the exchange rate of the day.",
+    "簿価",
+    "取得原価 × 経過年数に応じた残価曲線（その日の為替レートで換算）。",
+  ),
+  haircut: defined(
+    "Haircut",
+    "The part of the hardware's value that does not count. The weaker the evidence that the GPUs exist, the larger it is.",
+    "ヘアカット",
+    "ハードウェアの価値のうち評価に含めない割合。GPU の実在の証拠が弱いほど大きくなります。",
+  ),
+  worstState: defined(
+    "Worst state",
+    "The furthest that the facility goes while it has senior debt. A cash trap holds back the residual class's money, early amortisation repays debt with it, and enforcement sells the lots.",
+    "最悪の状態",
+    "シニア債務がある間に達する最も悪い状態。キャッシュトラップは劣後持分への支払いを留保し、早期償還はそれで債務を返済し、担保実行はロットを売却します。",
+  ),
+};
+
+export type FigureName = keyof typeof DEFINITIONS;
+
+/** Term and text of these figures, in English. */
+export function definitionRows(...names: FigureName[]): string[][] {
+  return names.map((name) => [DEFINITIONS[name].term.en, DEFINITIONS[name].text.en]);
+}

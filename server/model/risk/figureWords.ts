@@ -1,0 +1,24 @@
+const SIGNS: Readonly<Record<string, string>> = { USD: "$", EUR: "€", JPY: "¥" };
+
+export function signOf(currency = "USD"): string {
+  return SIGNS[currency] ?? `${currency} `;
+}
+
+/** An amount in whole units of a currency: ¥1,500,000. */
+export function wholeText(amount: number, currency: string | undefined): string {
+  return `${signOf(currency)}${Math.round(amount).toLocaleString("en")}`;
+}
+
+export function percentOf(ratio: number | null, digits = 2): string {
+  return ratio === null ? "–" : `${(ratio * 100).toFixed(digits)} %`;
+}
+
+/** A loss in percent. Only no loss at all reads as none. */
+export function lossText(loss: number): string {
+  if (loss === 0) return "none";
+  return loss < 0.0001 ? "< 0.01 %" : percentOf(loss);
+}
+
+export function dayText(timeAt: number | bigint): string {
+  return new Date(Number(timeAt) * 1000).toISOString().slice(0, 10);
+}

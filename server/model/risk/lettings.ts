@@ -1,0 +1,96 @@
+import { DAY_SEC } from "../../protocol/seconds.ts";
+import { amountOf } from "../dealFile.ts";
+import { RUN_LAG_SEC } from "../dealTerms.ts";
+import { receive } from "../facility.ts";
+import { receiptOf, type Run, type Tenancy } from "./run.ts";
+
+// What lessees do on a path (docs/rules/leases.md). Each pays on its last day, and uses an option only if that pays.
+
+/** A payment date waits for rent that is paid within this time after its month. */
+const WAIT_SEC = 15 * DAY_SEC;
+
+/** Invoices a month of a lot. */
+export function invoice(run: Run, tenancy: Tenancy, month: number): void {
+  const { start, course, facility } = run;
+  const { lease, lotId } = tenancy.plan;
+  const lastMonth = lease.startMonth + lease.months - 1;
+  if (month < lease.startMonth || month > lastMonth || !facility.lots.has(lotId)) return;
+  if (tenancy.freeMonth !== undefined && !relet(run, tenancy, month)) return;
+  const rent = rentIn(run, tenancy, month) * course.paid(month);
+  if (month >= tenancy.stopMonth && rent > 0) {
+    stop(run, tenancy, month);
+    return;
+  }
+  const endAt = start.endsAt[month]!;
+  const paidAt = endAt + RUN_LAG_SEC + lease.dueDays * DAY_SEC;
+  const receipt = receiptOf("rent", rent, endAt);
+  if (paidAt < endAt + WAIT_SEC) receive(facility, receipt);
+  else run.coming.push({ at: paidAt, lotId, receipt });
+  if (month === lastMonth) weighOption(run, tenancy, month);
+}
+
+/** A metered lessee owes nothing for hours that it buys elsewhere, so it pays no more than the market asks. */
+function rentIn({ course }: Run, { plan, level }: Tenancy, month: number): number {
+  const agreed = plan.rents[month]!;
+  if (plan.lease.pricing === "TakeOrPay") return level === undefined ? agreed : Math.min(agreed, plan.baseRent * level);
+  return agreed * course.use() * Math.min(1, level ?? 1, course.rent(month) * course.exchange(month));
+}
+
+/** The lessee stops paying. Its deposit pays the open invoices and then damages; nothing else is recovered. */
+function stop({ start, coming }: Run, tenancy: Tenancy, month: number): void {
+  const { lease, lotId, rents } = tenancy.plan;
+  const at = start.endsAt[month]! + RUN_LAG_SEC + (lease.dueDays + lease.cureDays) * DAY_SEC;
+  const endedCount = start.endsAt.filter((endAt) => endAt < at).length;
+  tenancy.freeMonth = Math.max(endedCount + 1, month + 1 + start.deal.paths.reletMonths);
+  if (tenancy.level !== undefined) return;
+  tenancy.defaultAt = at;
+  const deposit = Number(amountOf(start.deal, lease.deposit));
+  const used = lease.pricing === "Metered" ? start.deal.operation.allocatedBps / 10_000 : 1;
+  const rent = Math.min(deposit, totalOf(rents.subarray(month, endedCount)) * used);
+  const damages = lease.pricing === "Metered" ? 0 : Math.min(deposit - rent, totalOf(rents.subarray(endedCount)));
+  coming.push(
+    { at, lotId, receipt: receiptOf("rent", rent, at) },
+    { at, lotId, receipt: receiptOf("price", damages, at) },
+  );
+}
+
+/** Lets an empty lot for the rest of its lease, if its time has come. No lot can be let in enforcement. */
+function relet({ start, course, facility, happenings }: Run, tenancy: Tenancy, month: number): boolean {
+  if (month < tenancy.freeMonth! || course.nextLesseeMonths === undefined || facility.state === "Enforcement")
+    return false;
+  tenancy.freeMonth = undefined;
+  tenancy.level = (course.rent(month) * course.exchange(month) * start.deal.paths.reletRentBps) / 10_000;
+  tenancy.stopMonth = month + course.nextLesseeMonths();
+  happenings.push({ kind: "relet", at: start.endsAt[month - 1]!, amount: 0 });
+  return true;
+}
+
+/** Only the option of a listed lease can be used: one that is take-or-pay, the deal's own, and paid in full. */
+function weighOption({ start, course, facility, happenings }: Run, { plan, level }: Tenancy, month: number): void {
+  const { lease, lotId, strike } = plan;
+  if (strike === Infinity || lease.pricing === "Metered" || level !== undefined || course.paid(month) < 1) return;
+  const [at, amount] = [start.endsAt[month]!, Number(amountOf(start.deal, lease.purchase!))];
+  const isBought = course.resale(month) * course.exchange(month) >= strike;
+  happenings.push({ kind: isBought ? "bought" : "declined", at, amount });
+  if (!isBought) return;
+  receive(facility, receiptOf("price", amount, at));
+  facility.lots.delete(lotId);
+}
+
+/** Whether a lot has a lessee for a month after this one. */
+export function isLet(tenancy: Tenancy | undefined, month: number): boolean {
+  if (tenancy === undefined || tenancy.freeMonth !== undefined) return false;
+  return month + 1 < tenancy.plan.lease.startMonth + tenancy.plan.lease.months;
+}
+
+/** The rent that a lot's listed lease will still invoice after this month. */
+export function listedRent(tenancy: Tenancy | undefined, month: number): number {
+  const isListed = tenancy?.plan.lease.pricing === "TakeOrPay" && tenancy.defaultAt === Infinity;
+  return isListed ? totalOf(tenancy.plan.rents.subarray(month + 1)) : 0;
+}
+
+export function totalOf(amounts: Iterable<number>): number {
+  let total = 0;
+  for (const amount of amounts) total += amount;
+  return total;
+}

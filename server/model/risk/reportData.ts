@@ -1,0 +1,106 @@
+// The figures of a credit committee's report, as plain JSON. Amounts are whole units of the deal's currency, ratios are
+// fractions (0.05 is 5 %), and days are ISO dates. definitions.ts says what each figure means.
+
+export interface Bilingual {
+  en: string;
+  ja: string;
+}
+
+export interface CreditReport {
+  deal: string;
+  currency: string;
+  /** What each class pays in. */
+  sources: { name: string; amount: number }[];
+  uses: { lots: number; reserve: number; returned: number };
+  /** The loan to value on the first day. */
+  collateral: Collateral;
+  /** The most senior first, the residual class last. */
+  classes: ClassRisk[];
+  /** The first is the base case. */
+  scenarios: ScenarioReport[];
+  /** The payment dates of the base case. */
+  dates: DateReport[];
+  paths: { count: number; seed: string; trappedShare: number; amortisedShare: number; enforcedShare: number };
+}
+
+export interface Collateral {
+  debt: number;
+  cost: number;
+  reserve: number;
+  /** The lots' values and the reserve. */
+  value: number;
+  loanToCost: number;
+  /** Null if nothing has a value. */
+  loanToValue: number | null;
+  /** The same if the lots had no leases. */
+  loanToHardware: number | null;
+  lots: LotReport[];
+}
+
+/** value = min(cost, rent + hardware × (1 − haircut)). Under a take-or-pay lease, `hardware` is what is left after it. */
+export interface LotReport {
+  name: string;
+  cost: number;
+  rent: number;
+  hardware: number;
+  haircut: number;
+  /** Null if no rent counts. */
+  discountRate: number | null;
+  value: number;
+}
+
+export interface ClassFigures {
+  /** −1 if nothing came back. */
+  yield: number;
+  /** Null if nothing came back. */
+  averageLifeYears: number | null;
+  loss: number;
+}
+
+/** A class: its figures in the base case, on random paths, and under growing stress. */
+export interface ClassRisk extends ClassFigures {
+  name: string;
+  amount: number;
+  expectedLoss: number;
+  /** The standard error of `expectedLoss`. */
+  expectedLossError: number;
+  /** The expected loss at a correlation of 0. */
+  unlinkedLoss: number;
+  lossChance: number;
+  tailLoss: number;
+  /** These three are null if the class never loses in that way. */
+  breakEvenDefault: number | null;
+  breakEvenRentFall: number | null;
+  /** Counted from 1. */
+  exposedUntilMonth: number | null;
+}
+
+export interface ScenarioReport {
+  name: string;
+  title: Bilingual;
+  /** What is assumed and what happened, in a few sentences. */
+  story: Bilingual;
+  /** The worst state while a senior class was owed anything. */
+  worstState: "Performing" | "CashTrap" | "EarlyAmortisation" | "Enforcement";
+  lowestCover: { ratio: number; on: string } | null;
+  highestLoanToValue: { ratio: number; on: string } | null;
+  rent: number;
+  sales: number;
+  classes: ClassFigures[];
+}
+
+export interface DateReport {
+  on: string;
+  rent: number;
+  fees: number;
+  interest: number;
+  principal: number;
+  residual: number;
+  /** These are as the date leaves them. */
+  debt: number;
+  reserve: number;
+  trapped: number;
+  value: number;
+  cover: number | null;
+  loanToValue: number | null;
+}

@@ -1,0 +1,72 @@
+import { YEAR_SEC } from "../../protocol/seconds.ts";
+import type { Surroundings } from "../collateral.ts";
+import { auctionPrice, buyLot, releaseLot, startAuction } from "../enforcement.ts";
+import { declareMaturityDefault } from "../triggers.ts";
+import { isLet, listedRent } from "./lettings.ts";
+import { units, type Run } from "./run.ts";
+import type { Moment } from "./start.ts";
+import type { LotWorth } from "./value.ts";
+
+// How lots leave a facility on a path (docs/rules/deal.md §6).
+
+/** Buyers bid this part of what a lot will be worth at the end of its year of age, and nothing for its lease. */
+export const BID_SHARE = 0.8;
+
+/** Runs the auctions of an enforcement until the next moment. A buyer buys when the price has fallen to its bid. */
+export function auctionLots(run: Run, { at, month }: Moment, untilAt: number): void {
+  const { facility, course } = run;
+  const durationSec = Number(facility.terms.auction.durationSec);
+  for (const [lotId, pledged] of facility.lots) {
+    const lot = { ...pledged, costAssets: units(costOf(run, lotId) * course.exchange(month)) };
+    facility.lots.set(lotId, lot);
+    const rents = new Map([[lotId, units(listedRent(run.tenancies[Number(lotId)], month) * course.paid(month))]]);
+    const around = { listedRents: rents, firmRents: rents };
+    const bid = bidOf(run, lotId, at, month);
+    while (lot.startedAt === 0n || bid < lot.floorAssets) {
+      const againAt = Math.max(at, Number(lot.startedAt) + durationSec);
+      if (againAt >= untilAt || !startAuction(facility, BigInt(againAt), lotId, around)) break;
+    }
+    if (lot.startedAt === 0n || bid < lot.floorAssets) continue;
+    const fall = bid >= lot.startAssets ? 0 : Number(lot.startAssets - bid) / Number(lot.startAssets - lot.floorAssets);
+    const soldAt = Math.max(at, Number(lot.startedAt) + Math.ceil(fall * durationSec));
+    if (soldAt < untilAt) sell(run, lotId, soldAt, around);
+  }
+}
+
+/**
+ * Deals with the empty lots once the senior classes are repaid. They are released if the residual class has its
+ * principal. Otherwise they are offered at their book value, and enforced once they have been idle for long enough.
+ */
+export function windUp(run: Run, { at, nowAt, month }: Moment, worths: readonly LotWorth[]): void {
+  const { facility, course, tenancies } = run;
+  const empty = [...facility.lots.keys()].filter((lotId) => !isLet(tenancies[Number(lotId)], month));
+  if (empty.length === 0) return;
+  const bookValues = new Map(worths.map(({ book }, index) => [String(index), units(book * course.exchange(month))]));
+  const around = { bookValues };
+  for (const lotId of empty) {
+    if (releaseLot(facility, nowAt, lotId) || facility.state === "Enforcement") continue;
+    const bid = bidOf(run, lotId, at, month);
+    if (bid < bookValues.get(lotId)!) continue;
+    startAuction(facility, nowAt, lotId, around);
+    const price = auctionPrice(facility, nowAt, lotId, around);
+    if (price !== undefined && price <= bid) sell(run, lotId, at, around);
+  }
+  declareMaturityDefault(facility, nowAt, facility.classes.length - 1, around);
+}
+
+function sell({ facility, happenings }: Run, lotId: string, at: number, around: Surroundings): void {
+  const assets = buyLot(facility, BigInt(at), lotId, around);
+  if (assets !== undefined) happenings.push({ kind: "sold", at, amount: Number(assets) });
+}
+
+function costOf({ start }: Run, lotId: string): number {
+  return Number(start.facility.lots.get(lotId)!.costAssets);
+}
+
+function bidOf(run: Run, lotId: string, at: number, month: number): bigint {
+  const { start, course } = run;
+  const { residualBps } = start.deal.lots[Number(lotId)]!;
+  const year = Math.min(Math.floor((at - start.fundedAt) / YEAR_SEC) + 1, residualBps.length - 1);
+  const market = course.resale(month) * course.exchange(month);
+  return units(((costOf(run, lotId) * residualBps[year]!) / 10_000) * market * BID_SHARE);
+}

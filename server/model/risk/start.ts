@@ -1,0 +1,129 @@
+import { DAY_SEC, HOUR_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
+import { drawLimit } from "../collateral.ts";
+import { amountOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
+import { calendarOf, facilityTermsOf, later, paymentAtOf, RUN_LAG_SEC } from "../dealTerms.ts";
+import * as model from "../facility.ts";
+import { strikeOf, worthsOf, type LotWorth } from "./value.ts";
+
+/** A deal when its facility starts performing, with the tables that all its paths share. */
+export interface Start {
+  readonly deal: Deal;
+  /** Each path runs on a copy. */
+  readonly facility: model.Facility;
+  readonly fundedAt: number;
+  /** The months whose rent the classes' dates use. */
+  readonly monthCount: number;
+  /** The end of each month that a path can reach. */
+  readonly endsAt: readonly number[];
+  readonly moments: readonly Moment[];
+  /** The years from funding to the first day, and to each payment date. */
+  readonly years: Float64Array;
+  readonly leases: readonly LeasePlan[];
+  readonly lessees: readonly string[];
+  /** The assumed rate of each floating index, by its id. */
+  readonly indexBps: ReadonlyMap<string, number>;
+}
+
+export interface LeasePlan {
+  readonly lease: DealLease;
+  readonly lotId: string;
+  readonly lesseeIndex: number;
+  /** The agreed rent in each month of the deal, in base units. A metered rent is that of all GPUs. */
+  readonly rents: Float64Array;
+  /** The monthly rent before its steps. It is taken for the market's rent on the first day. */
+  readonly baseRent: number;
+  readonly strike: number;
+}
+
+/** A time at which a month is invoiced, a payment date is run, or a payment that it missed can no longer be cured. */
+export type Moment = { readonly at: number; readonly nowAt: bigint; readonly month: number } & (
+  | { readonly kind: "invoice" | "cure" }
+  | { readonly kind: "date"; readonly dueAt: number; readonly worths: readonly LotWorth[] }
+);
+
+/** How long a path goes on after the last date and the last lease. What is unpaid then is lost. */
+const AFTER_MONTHS = 24;
+
+export function startOf(deal: Deal): Start {
+  const { startAt, fundedAt, monthCount } = calendarOf(deal);
+  const terms = facilityTermsOf(
+    deal,
+    deal.fees.map(({ name }) => name),
+  );
+  const facility = model.openFacility({ ...terms, advanceBps: BigInt(deal.advanceBps) });
+  const indexBps = new Map<string, number>();
+  terms.classes.forEach(({ targetAssets, floating }, index) => {
+    model.subscribe(facility, index, "holder", targetAssets);
+    if (floating !== undefined) indexBps.set(floating.indexId, deal.classes[index]!.floating!.assumedBps);
+  });
+  publishRates(facility, indexBps, fundedAt, 0);
+  model.startFunding(facility, BigInt(fundedAt));
+  deal.lots.forEach(({ cost }, index) => {
+    const [lotId, costAssets] = [String(index), amountOf(deal, cost)];
+    model.draw(facility, lotId, costAssets, drawLimit(facility, { lotId, costAssets, bookAssets: costAssets }));
+  });
+  model.startPerforming(facility, BigInt(fundedAt));
+
+  const length = Math.max(monthCount, ...deal.leases.map((one) => one.startMonth + one.months)) + AFTER_MONTHS;
+  const endsAt = Array.from({ length }, (_, month) => later(startAt, month + 1));
+  const moments = momentsOf(deal, endsAt);
+  const years = moments.flatMap((one) => (one.kind === "date" ? (one.dueAt - fundedAt) / YEAR_SEC : []));
+  const lessees = [...new Set(deal.leases.map(({ lessee }) => lessee))];
+  const leases = deal.leases.map((lease) => ({
+    lease,
+    lotId: String(lease.lot),
+    lesseeIndex: lessees.indexOf(lease.lessee),
+    rents: Float64Array.from(endsAt, (endAt, month) =>
+      agreedRent(deal, lease, month - lease.startMonth, endAt - (endsAt[month - 1] ?? startAt)),
+    ),
+    baseRent: Number(amountOf(deal, lease.rent ?? "0")),
+    strike: strikeOf(deal, lease),
+  }));
+  return {
+    deal,
+    facility,
+    fundedAt,
+    monthCount,
+    endsAt,
+    moments,
+    years: Float64Array.of(0, ...years),
+    leases,
+    lessees,
+    indexBps,
+  };
+}
+
+/** Publishes each index for the period that starts at `fromAt`. */
+export function publishRates(
+  facility: model.Facility,
+  indexBps: Start["indexBps"],
+  fromAt: number,
+  shiftBps: number,
+): void {
+  for (const [indexId, bps] of indexBps)
+    model.publishRate(facility, indexId, BigInt(fromAt - 1), BigInt(Math.round((bps + shiftBps) * 1000)));
+}
+
+function agreedRent(deal: Deal, lease: DealLease, month: number, monthSec: number): number {
+  if (month < 0 || month >= lease.months) return 0;
+  if (lease.pricing === "TakeOrPay") return Number(rentOf(deal, lease, month));
+  return (Number(amountOf(deal, lease.gpuHourRate!)) * deal.lots[lease.lot]!.gpuCount * monthSec) / HOUR_SEC;
+}
+
+function momentsOf(deal: Deal, endsAt: readonly number[]): Moment[] {
+  const timeOf = (at: number) => {
+    const month = endsAt.findLastIndex((endAt) => endAt <= at);
+    return { at, nowAt: BigInt(at), month: Math.max(0, month) };
+  };
+  const moments: Moment[] = endsAt.map((endAt) => ({ kind: "invoice", ...timeOf(endAt + RUN_LAG_SEC) }));
+  const cureSec = (deal.covenants.interestCureDays + 1) * DAY_SEC;
+  for (let index = 0; paymentAtOf(deal, index) < endsAt.at(-1)!; index++) {
+    const dueAt = paymentAtOf(deal, index);
+    const ended = endsAt.filter((endAt) => endAt <= dueAt);
+    const runAt = Math.max(dueAt, (ended.at(-1) ?? 0) + RUN_LAG_SEC);
+    moments.push({ kind: "date", ...timeOf(runAt), dueAt, worths: worthsOf(deal, runAt, ended.length) });
+    moments.push({ kind: "cure", ...timeOf(runAt + cureSec) });
+  }
+  // The sort is stable, so a month is invoiced before the date that waits for it.
+  return moments.sort((one, other) => one.at - other.at);
+}

@@ -1,0 +1,71 @@
+import type { Deal } from "../dealFile.ts";
+import { dayText, lossText, wholeText } from "./figureWords.ts";
+import { totalOf } from "./lettings.ts";
+import { lossOf } from "./measures.ts";
+import type { Bilingual, DateReport } from "./reportData.ts";
+import type { Happening, Run } from "./run.ts";
+
+const SENTENCES: Record<Happening["kind"], (month: string, amount: string) => Bilingual> = {
+  CashTrap: (month) => ({
+    en: `A covenant fails in ${month}, and cash is trapped.`,
+    ja: `${month} にコベナンツに抵触し、キャッシュトラップが始まります。`,
+  }),
+  EarlyAmortisation: (month) => ({
+    en: `Early amortisation begins in ${month}.`,
+    ja: `${month} に早期償還が始まります。`,
+  }),
+  Enforcement: (month) => ({
+    en: `Missed payments lead to enforcement in ${month}.`,
+    ja: `支払いの遅延により、${month} に担保実行が始まります。`,
+  }),
+  relet: (month) => ({
+    en: `A new lessee is found in ${month}.`,
+    ja: `${month} に新しい賃借人が見つかります。`,
+  }),
+  bought: (month, amount) => ({
+    en: `Purchase options bring ${amount} by ${month}.`,
+    ja: `${month} までに購入オプションの行使で ${amount} が入ります。`,
+  }),
+  declined: (_, amount) => ({
+    en: `Purchase options of ${amount} are not used, because the hardware is worth less.`,
+    ja: `ハードウェアの価値が下回るため、${amount} の購入オプションは行使されません。`,
+  }),
+  sold: (month, amount) => ({
+    en: `Lots are sold for ${amount} by ${month}.`,
+    ja: `${month} までにロットが ${amount} で売却されます。`,
+  }),
+};
+
+/** What happened on a path, in a few sentences after the premise. `unit` is the base units in one of the currency. */
+export function storyOf(
+  deal: Deal,
+  premise: Bilingual,
+  path: Run,
+  dates: readonly DateReport[],
+  unit: number,
+): Bilingual {
+  const turns = [...new Set(path.happenings.map(({ kind }) => kind))].map((kind) => {
+    const own = path.happenings.filter((one) => one.kind === kind);
+    const on = dayText(Math.max(...own.map(({ at }) => at)));
+    const amount = wholeText(totalOf(own.map((one) => one.amount)) / unit, deal.currency?.code);
+    return { on, ...SENTENCES[kind](on.slice(0, 7), amount) };
+  });
+  const on = dates.find(({ debt }) => debt === 0)?.on;
+  if (on !== undefined) turns.push({ on, en: `The debt is repaid on ${on}.`, ja: `債務は ${on} に完済されます。` });
+  const sentences = [premise, ...turns.sort((one, other) => one.on.localeCompare(other.on)), ...endOf(deal, path)];
+  return { en: sentences.map(({ en }) => en).join(" "), ja: sentences.map(({ ja }) => ja).join("") };
+}
+
+function endOf({ classes }: Deal, path: Run): Bilingual[] {
+  const sentences = classes.flatMap(({ name }, index) => {
+    if (lossOf(path, index) === 0) return [];
+    const loss = lossText(lossOf(path, index));
+    return { en: `Class ${name} loses ${loss}.`, ja: `クラス ${name} の損失は ${loss} です。` };
+  });
+  const multiple = (totalOf(path.flows.at(-1)!) / Number(path.facility.classes.at(-1)!.raisedAssets)).toFixed(2);
+  sentences.push({
+    en: `The residual class gets back ${multiple} times its money.`,
+    ja: `劣後持分は払込額の ${multiple} 倍を回収します。`,
+  });
+  return sentences;
+}

@@ -1,0 +1,178 @@
+import { periodCountOf, type Deal, type DealClass, type DealLease } from "../dealFile.ts";
+import { paymentAtOf } from "../dealTerms.ts";
+import { isForeign, pathParameters } from "./course.ts";
+import { dayText, percentOf, signOf, wholeText } from "./figureWords.ts";
+import { BID_SHARE } from "./sales.ts";
+
+// A deal's terms and assumptions in words, as rows of a subject and a text.
+
+const REPAYMENTS = {
+  LevelPay: "level payments",
+  Scheduled: "by a schedule",
+  Balloon: "at maturity",
+  Sequential: "sequential",
+};
+
+export function termRows(deal: Deal): string[][] {
+  const { lots, leases, currency, reserve, covenants, callableMonth, anticipatedRepaymentMonth } = deal;
+  const money = moneyOf(deal);
+  const count = periodCountOf(deal);
+  const gpuCount = lots.reduce((sum, lot) => sum + lot.gpuCount, 0);
+  const times = (bps: number) => `${(bps / 10_000).toFixed(2)}x`;
+  return [
+    row(
+      "Hardware",
+      `${gpuCount.toLocaleString("en")} GPUs (${listOf(lots.map(({ model }) => model))}) in ${listOf(lots.map(({ country }) => country))}`,
+      isForeign(deal) && `valued in dollars, at ${signOf(currency!.code)}${currency!.perDollar} to the dollar`,
+    ),
+    leases.length === 1
+      ? row("Lease", leaseText(deal, leases[0]!))
+      : row(
+          "Leases",
+          `${leases.length} leases of ${listOf(leases.map(({ months }) => String(months)))} months to ${listOf(leases.map(({ lessee }) => lessee))}`,
+          "their terms are under Lots, leases and fees",
+        ),
+    row(
+      "Dates",
+      `Funded on ${deal.startOn}`,
+      `${countOf(count, "payment date")} from ${dayText(paymentAtOf(deal, 0))} to ${dayText(paymentAtOf(deal, count - 1))}`,
+      callableMonth !== undefined && `callable after ${countOf(callableMonth, "month")}`,
+      anticipatedRepaymentMonth !== undefined && `full cash sweep after ${countOf(anticipatedRepaymentMonth, "month")}`,
+    ),
+    ...deal.classes.map((one) => classRow(deal, one)),
+    row(
+      "Reserve",
+      `${money(reserve.initial)} at the start`,
+      `target ${money(reserve.target)}`,
+      (reserve.debtBps ?? 0) > 0 &&
+        `it shrinks to ${rate(reserve.debtBps!)} of the debt, with a floor of ${money(reserve.floor ?? "0")}`,
+    ),
+    row(
+      "Covenants",
+      `Cash is trapped below a cover of ${times(covenants.trapDscrBps)} over ${countOf(covenants.dscrPeriods, "date")}`,
+      `early amortisation below ${times(covenants.amortiseDscrBps)}`,
+      covenants.maxLtvBps === 0
+        ? "the loan to value is not tested"
+        : `loan to value at most ${rate(covenants.maxLtvBps)}`,
+    ),
+  ];
+}
+
+function classRow(deal: Deal, one: DealClass): string[] {
+  const { floating, couponBps, balloon = "0" } = one;
+  const coupon =
+    floating === undefined
+      ? `${rate(couponBps)} fixed`
+      : `${floating.index} + ${rate(couponBps)} (index assumed at ${rate(floating.assumedBps)}, floor ${rate(floating.floorBps)}, cap ${rate(floating.capBps)})`;
+  return row(
+    `Class ${one.name}`,
+    `${coupon}, ${one.dayCount}`,
+    `repayment: ${REPAYMENTS[one.levelPayment === undefined ? one.principal : "LevelPay"]}`,
+    Number(balloon) > 0 && `balloon ${moneyOf(deal)(balloon)}`,
+    `matures on ${dayText(paymentAtOf(deal, one.months - 1))}`,
+  );
+}
+
+function leaseText(deal: Deal, lease: DealLease): string {
+  const money = moneyOf(deal);
+  const { steps = [], purchase = "0" } = lease;
+  return clausesOf(
+    `${lease.lessee} (credit bucket ${lease.bucket}), ${countOf(lease.months, "month")} from month ${lease.startMonth + 1}`,
+    lease.pricing === "TakeOrPay"
+      ? `take-or-pay, ${money(lease.rent!)} a month`
+      : `${signOf(deal.currency?.code)}${lease.gpuHourRate!} for each GPU-hour that is used, with no minimum`,
+    steps.length > 0 &&
+      "of that " +
+        steps
+          .map(({ fromMonth, rentBps }) => `${rate(rentBps)} from month ${lease.startMonth + fromMonth + 1}`)
+          .join(", "),
+    `${countOf(lease.dueDays, "day")} to pay`,
+    Number(lease.deposit) > 0 ? `deposit ${money(lease.deposit)}` : "no deposit",
+    Number(purchase) > 0 && `option to buy for ${money(purchase)}`,
+  );
+}
+
+/** Each lot with its curve and lease, and each fee. */
+export function detailRows(deal: Deal): string[][] {
+  const money = moneyOf(deal);
+  const lots = deal.lots.map((lot, index) => {
+    const lease = deal.leases.find((one) => one.lot === index);
+    const hardware = clausesOf(
+      `${lot.gpuCount.toLocaleString("en")} ${lot.model} in ${lot.country}`,
+      `evidence class ${lot.evidenceClass}`,
+      `residual curve by year: ${lot.residualBps.map(rate).join(", ")}`,
+    );
+    return [lot.name, `${hardware}\n${lease === undefined ? "Not let" : `Let to ${leaseText(deal, lease)}`}`];
+  });
+  const fees = deal.fees.map(({ name, fixed, collectionsBps, cap }) =>
+    row(
+      `Fee: ${name}`,
+      `${money(fixed)} a date and ${rate(collectionsBps)} of the rent`,
+      `up to ${money(cap)} a date ranks before interest`,
+    ),
+  );
+  return [...lots, ...fees];
+}
+
+export function assumptionRows(deal: Deal): string[][] {
+  const paths = pathParameters(deal);
+  const rows = [
+    [
+      "Defaults",
+      `Each lessee defaults with a chance of ${rate(paths.defaultBpsAYear)} a year, whatever its bucket, and then on all its leases. Only its deposit is recovered. After ${countOf(paths.reletMonths, "month")}, and unless enforcement has begun, the lot is let for the rest of the lease at ${rate(paths.reletRentBps)} of the market's rent, at most the agreed rent.`,
+    ],
+    [
+      "Market",
+      `Rents start at the agreed rent and change by ${rate(paths.rentDriftBpsAYear)} a year, with a volatility of ${rate(paths.rentVolatilityBpsAYear)}. Resale prices follow each model's curve, with a volatility of ${rate(paths.residualVolatilityBpsAYear)}. Rents, resale prices and each lessee's credit share ${rate(paths.correlationBps)} of their variance.`,
+    ],
+    deal.leases.some(({ pricing }) => pricing === "Metered") && [
+      "Metered rent",
+      `${rate(deal.operation.allocatedBps)} of the hours are used, with a deviation of ${rate(paths.utilizationVolatilityBps)} a month. The lessee can buy its hours elsewhere, so on a random path it pays no more than the market's rent.`,
+    ],
+    deal.classes.some(({ floating }) => floating !== undefined) && [
+      "Interest rates",
+      `The index moves by ${paths.rateVolatilityBpsAYear / 100} percentage points a year (one standard deviation), independently of the rest. There is no hedge.`,
+    ],
+    isForeign(deal) && [
+      "Exchange rate",
+      `The dollar has a volatility of ${rate(paths.exchangeVolatilityBpsAYear)} a year, independently of the rest. It moves the hardware's value and the market's rent.`,
+    ],
+    [
+      "Sales",
+      `A lessee uses its purchase option at the lease's end, and only if the hardware is worth the price. Other buyers pay ${percentOf(BID_SHARE, 0)} of what a lot will be worth at the end of its year of age, and nothing for a running lease. No lot is let after its lease's term.`,
+    ],
+    [
+      "Values",
+      "Each lessee is rated in its bucket. Haircuts and discount rates are those that a deployment starts with, and no price index moves a book value.",
+    ],
+    [
+      "Left out",
+      "Refinancing, outages and service credits, a failure of the operator or the token, taxes, and legal costs. A lessee with a purchase option can end its lease when the last month begins, and so save that month's rent: only the exit value allows for this.",
+    ],
+  ];
+  return rows.filter((one) => one !== false);
+}
+
+function moneyOf({ currency }: Deal): (amount: string) => string {
+  return (amount) => wholeText(Number(amount), currency?.code);
+}
+
+function rate(bps: number): string {
+  return `${bps / 100} %`;
+}
+
+function countOf(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function listOf(texts: readonly string[]): string {
+  return [...new Set(texts)].join(", ");
+}
+
+function clausesOf(...clauses: (string | false)[]): string {
+  return clauses.filter((clause) => clause !== false).join("; ");
+}
+
+function row(subject: string, ...clauses: (string | false)[]): string[] {
+  return [subject, clausesOf(...clauses)];
+}

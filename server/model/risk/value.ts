@@ -1,0 +1,113 @@
+import { ZeroAddress } from "ethers";
+
+import { DAY_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
+import { leaseTermsOf } from "../deal/leases.ts";
+import { amountOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
+import { later } from "../dealTerms.ts";
+import { BASE_RATE_BPS, EVIDENCE_HAIRCUT_BPS, SPREAD_BPS } from "./valueInputs.ts";
+
+// What a deal's lots are worth (docs/rules/values.md), if all GPUs work and each lessee is rated in its bucket. Amounts
+// are base units of the token as floats, because a random path values every lot on every date.
+
+type Lot = Deal["lots"][number];
+
+const BPS = 10_000;
+const ANY_PLACE = { lotId: 0n, lessee: ZeroAddress, payee: ZeroAddress, asset: ZeroAddress };
+
+/** One way in which a lease can go on. All three amounts are discounted to today. */
+export interface Way {
+  readonly rent: number;
+  readonly hardware: number;
+  /** What the lessee may pay to keep the hardware; `Infinity` without an option. */
+  readonly price: number;
+}
+
+/** A lot at one time, at the deal's own exchange rate. */
+export interface LotWorth {
+  readonly cost: number;
+  readonly book: number;
+  readonly haircut: number;
+  /** None without a take-or-pay lease that has months left. */
+  readonly ways: readonly Way[];
+}
+
+/** The book value of a lot: its cost by its model's curve. It was commissioned the day before the deal's start. */
+export function bookOf(deal: Deal, { cost, residualBps }: Lot, timeAt: number): number {
+  const age = Math.min((timeAt - startAtOf(deal) + DAY_SEC) / YEAR_SEC, residualBps.length - 1);
+  const [from, until] = [residualBps[Math.floor(age)]!, residualBps[Math.ceil(age)]!];
+  return (Number(amountOf(deal, cost)) * (from + (until - from) * (age % 1))) / BPS;
+}
+
+/** The least level of resale prices, as a part of the curve, at which a lease's purchase option pays. */
+export function strikeOf(deal: Deal, { lot, purchase = "0", startMonth, months }: DealLease): number {
+  const price = Number(amountOf(deal, purchase));
+  if (price === 0) return Infinity;
+  // A price that equals the value must not fail by a float's last digit.
+  return (price * (1 - 1e-12)) / bookOf(deal, deal.lots[lot]!, later(startAtOf(deal), startMonth + months));
+}
+
+/** Whether the lot is worth its option's price when the lease ends. `factor` moves the value that its curve gives. */
+export function isWorthBuying(deal: Deal, lease: DealLease, factor = 1): boolean {
+  return factor >= strikeOf(deal, lease);
+}
+
+/** The yearly rate at which a lease's rent is discounted. */
+export function discountRateOf({ currency }: Deal, { bucket }: DealLease): number {
+  const baseBps = currency === undefined || currency.code === "USD" ? Number(BASE_RATE_BPS) : currency.baseRateBps;
+  return (baseBps + Number(SPREAD_BPS[Math.min(bucket, SPREAD_BPS.length - 1)])) / BPS;
+}
+
+/** All lots at a time by which so many of the deal's months are invoiced. */
+export function worthsOf(deal: Deal, timeAt: number, invoicedCount: number): LotWorth[] {
+  return deal.lots.map((lot, index) => {
+    const lease = deal.leases.find((one) => one.lot === index && one.pricing === "TakeOrPay");
+    return {
+      cost: Number(amountOf(deal, lot.cost)),
+      book: bookOf(deal, lot, timeAt),
+      haircut: Number(EVIDENCE_HAIRCUT_BPS[lot.evidenceClass]) / BPS,
+      ways: lease === undefined ? [] : waysOf(deal, lease, timeAt, invoicedCount),
+    };
+  });
+}
+
+/** The lessee keeps the lease to its end, or leaves or buys as soon as it may. */
+function waysOf(deal: Deal, lease: DealLease, timeAt: number, invoicedCount: number): Way[] {
+  const first = Math.max(0, invoicedCount - lease.startMonth);
+  if (first >= lease.months) return [];
+  const { minPeriodCount, purchaseAssets } = leaseTermsOf(deal, lease, ANY_PLACE).exit;
+  const monthAt = (month: number) => later(startAtOf(deal), lease.startMonth + month);
+  const monthly = 1 / (1 + discountRateOf(deal, lease) / 12);
+  const firm = 1 - Math.max(0, ...lease.sla.map(({ creditBps }) => creditBps)) / BPS;
+  return [lease.months, Math.max(first, minPeriodCount)].map((end) => {
+    let discount = monthly ** ((12 * Math.max(0, monthAt(0) - timeAt)) / YEAR_SEC);
+    let rent = 0;
+    for (let month = first; month < end; month++) {
+      discount *= monthly;
+      rent += Number(rentOf(deal, lease, month)) * firm * discount;
+    }
+    const hardware = bookOf(deal, deal.lots[lease.lot]!, Math.max(timeAt, monthAt(end))) * discount;
+    return { rent, hardware, price: purchaseAssets === "0" ? Infinity : Number(purchaseAssets) * discount };
+  });
+}
+
+/** What a way is worth after the haircut. `exchange` moves the hardware, and `paid` the rent. */
+export function wayValue({ rent, hardware, price }: Way, haircut: number, exchange = 1, paid = 1): number {
+  return rent * paid + Math.min(hardware * exchange, price) * (1 - haircut);
+}
+
+/** The exit value of a lot whose rent does not count. */
+export function bareValue({ book, haircut }: LotWorth, exchange = 1): number {
+  return book * exchange * (1 - haircut);
+}
+
+/** The exit value of a lot under its listed lease, with the part of the lessee's open invoices that counts. */
+export function letValue(worth: LotWorth, exchange = 1, paid = 1, debts = 0): number {
+  if (worth.ways.length === 0) return bareValue(worth, exchange);
+  let least = worth.cost * exchange;
+  for (const way of worth.ways) least = Math.min(least, wayValue(way, worth.haircut, exchange, paid) + debts);
+  return least;
+}
+
+function startAtOf({ startOn }: Deal): number {
+  return Date.parse(startOn) / 1000;
+}

@@ -1,0 +1,66 @@
+/** A document of tables in plain text. It is written as HTML or as PDF, so both say the same. */
+export interface Booklet {
+  readonly kind: string;
+  readonly title: string;
+  readonly foot: string;
+  /** The day that the file is dated, so that equal booklets give equal files. */
+  readonly datedOn: string;
+  /** Each part begins on a new page. */
+  readonly parts: readonly (readonly BookletTable[])[];
+}
+
+export interface BookletTable {
+  readonly title: string;
+  readonly lead?: string;
+  /** The widths of the columns, in any unit. */
+  readonly widths: readonly number[];
+  /** The columns that are aligned to the right. */
+  readonly isFigure?: (column: number) => boolean;
+  readonly heads?: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  readonly total?: readonly string[];
+}
+
+const STYLE = `
+body{font:14px/1.45 system-ui,sans-serif;color:#1b2430;background:#fff;max-width:980px;margin:2rem auto;padding:0 1rem}
+header p{color:#17616b;font-weight:600;margin:0}h1{font-size:1.7rem;margin:0}h2{font-size:1.1rem;margin:1.6rem 0 .2rem}
+p{margin:.2rem 0;color:#56626f}h1,p,td{overflow-wrap:break-word}footer{margin-top:2rem}div{overflow-x:auto}
+table{border-collapse:collapse;width:100%;font-size:13px;font-variant-numeric:tabular-nums}
+th,td{padding:.25rem .4rem;text-align:left;vertical-align:top;border-bottom:1px solid #d5dae0;white-space:pre-line}
+th,tfoot td{font-weight:600;border-color:#17616b}.figure{text-align:right}
+@media print{section+section{break-before:page}body,table{font-size:9px;margin:0}tr{break-inside:avoid}}`;
+
+export function escapeHtml(text: string): string {
+  return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+}
+
+/** A booklet as one page that runs no script and loads nothing. */
+export function bookletHtml({ kind, title, foot, parts }: Booklet): string {
+  return [
+    '<!doctype html>\n<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
+    `<title>${escapeHtml(`${title}: ${kind}`)}</title><style>${STYLE}</style></head><body>`,
+    `<header><p>${escapeHtml(kind)}</p><h1>${escapeHtml(title)}</h1></header><main>`,
+    ...parts.map((tables) => `<section>${tables.map(tableHtml).join("\n")}</section>`),
+    `</main><footer><p>${escapeHtml(foot)}</p></footer></body></html>\n`,
+  ].join("\n");
+}
+
+function tableHtml({ title, lead, widths, isFigure, heads, rows, total }: BookletTable): string {
+  const whole = widths.reduce((sum, width) => sum + width);
+  const rowHtml = (texts: readonly string[], tag = "td") => {
+    const cells = texts.map(
+      (text, at) => `<${tag}${isFigure?.(at) === true ? ' class="figure"' : ""}>${escapeHtml(text)}</${tag}>`,
+    );
+    return `<tr>${cells.join("")}</tr>`;
+  };
+  return [
+    `<h2>${escapeHtml(title)}</h2>`,
+    lead === undefined ? "" : `<p>${escapeHtml(lead)}</p>`,
+    "<div><table>",
+    ...widths.map((width) => `<col style="width:${((100 * width) / whole).toFixed(1)}%">`),
+    heads === undefined ? "" : `<thead>${rowHtml(heads, "th")}</thead>`,
+    `<tbody>${rows.map((texts) => rowHtml(texts)).join("")}</tbody>`,
+    total === undefined ? "" : `<tfoot>${rowHtml(total)}</tfoot>`,
+    "</table></div>",
+  ].join("");
+}

@@ -1,0 +1,71 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { expect } from "chai";
+
+import { readDeal } from "../../../simulate/deal.ts";
+import { needs } from "../../needs.ts";
+import { runHere } from "../../worlds/commands.ts";
+
+describe("rackbond deal report", () => {
+  let folder: string;
+  const run = (...args: string[]) => runHere(folder, {}, ["deal", "report", "--paths", "20", ...args]);
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), "rackbond-report-"));
+    writeFileSync(
+      join(folder, "yen.json"),
+      JSON.stringify({ ...readDeal("h200-japan").content, title: "<script>石狩" }),
+    );
+  });
+  after(() => rmSync(folder, { recursive: true }));
+
+  it("writes a page in the deal's currency, in which the deal's texts stay text", async () => {
+    const { code, out } = await run("yen.json", "--html", "yen.html", "--json");
+    expect(code).to.equal(0);
+    expect(JSON.parse(out)).to.nested.include({ currency: "JPY", "collateral.loanToCost": 0.7, "paths.count": 20 });
+    const html = readFileSync(join(folder, "yen.html"), "utf8");
+    expect(html).to.contain("&#60;script&#62;石狩").and.contain("Debt ¥1,050,000,000 ÷ cost ¥1,500,000,000");
+    expect(html).to.not.match(/<script|https?:|\$|NaN|undefined/);
+  });
+
+  it("has the whole summary on the PDF's first page", async function () {
+    needs(this, spawnSync("pdftotext", ["-v"]).error === undefined, "install Debian's poppler-utils");
+    await run("yen.json", "--pdf", "yen.pdf");
+    const text = execFileSync("pdftotext", ["-raw", join(folder, "yen.pdf"), "-"]).toString();
+    const [first, second] = text.split("\f").map((page) => page.replace(/\s+/g, " "));
+    for (const words of [
+      "Sources and uses",
+      "¥750,000,000",
+      "Lowest debt service cover",
+      "haircut (20 %)",
+      "Break-even default",
+      "Class B 7.71 %",
+      "cannot print",
+    ])
+      expect(first).to.contain(words);
+    expect(second).to.match(/^Scenarios .* stops paying in month 20/);
+  });
+
+  it("says first of all that a class loses in the base case", async () => {
+    writeFileSync(join(folder, "balloon.json"), JSON.stringify(readDeal("xai-2026-balloon").content));
+    expect((await run("balloon.json")).out).to.match(
+      /Points to note\n {2}Class A loses [\d.]+ % although every lessee pays as agreed\.\n/,
+    );
+  });
+
+  it("names what is wrong, and never writes over the deal", async () => {
+    writeFileSync(join(folder, "empty.json"), "{}");
+    for (const [words, ...args] of [
+      ["cannot read none.json", "none.json"],
+      ["/lots is missing", "empty.json"],
+      ["must be different files", "yen.json", "--pdf", "./yen.json"],
+      ["cannot write none/a.html", "yen.json", "--html", "none/a.html"],
+    ]) {
+      const { code, said } = await run(...args);
+      expect(code).to.equal(2);
+      expect(said).to.contain(words);
+    }
+  });
+});
