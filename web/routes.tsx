@@ -38,6 +38,8 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/operator/financing", page: lazily(() => import("./pages/operator/FinancingPage.tsx")) },
   { path: "/operator/leases", page: lazily(() => import("./pages/operator/LeasesPage.tsx")) },
   { path: "/operator/power", page: lazily(() => import("./pages/operator/power/PowerPage.tsx")) },
+  { path: "/sponsor", page: lazily(() => import("./pages/sponsor/SponsorPage.tsx")) },
+  { path: "/sponsor/:applicationId", page: lazily(() => import("./pages/sponsor/ApplicationPage.tsx")) },
   { path: "/audit", page: lazily(() => import("./pages/audit/ProofPage.tsx")) },
   { path: "/audit/attest", page: lazily(() => import("./pages/audit/attest/AttestPage.tsx")) },
   { path: "/audit/duplicates", page: lazily(() => import("./pages/audit/duplicates/DuplicatesPage.tsx")) },
@@ -68,6 +70,7 @@ export const NAVIGATION: readonly { role?: Named; links: readonly { href: string
       { href: "/profile", name: "profile" },
     ],
   },
+  { role: "sponsor", links: [{ href: "/sponsor", name: "raise" }] },
   {
     role: "buyer",
     links: [

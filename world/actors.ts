@@ -182,18 +182,19 @@ export function actorsOf(
     let isPaid = false;
     const { leases } = as(lessee);
     const { settledCount, prepaidAssets, owedAssets } = status;
+    const inToken = { provider, addresses: { ...addresses, asset: terms.asset } };
     for (let period = 0n; owedAssets > 0n && period < settledCount; period++) {
       const { assets: leftAssets, lateFeeAssets } = await leases.receivable(leaseId, period);
       if (leftAssets === 0n) continue;
       const assets = leftAssets + lateFeeAssets;
-      await fund(context, lessee, addresses.leases, assets);
+      await fund(inToken, lessee, addresses.leases, assets);
       await send(leases.pay(leaseId, period, assets));
       isPaid = true;
     }
     const isOver = settledCount === status.endCount;
     if (terms.baseRentAssets > prepaidAssets && !isOver) {
       const missing = terms.baseRentAssets - prepaidAssets;
-      await fund(context, lessee, addresses.leases, missing);
+      await fund(inToken, lessee, addresses.leases, missing);
       await send(leases.prepay(leaseId, missing));
     }
     return isPaid;

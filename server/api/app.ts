@@ -27,6 +27,7 @@ import { sessions } from "./session.ts";
 import { accessRoutes } from "./routes/access.ts";
 import { accountRoutes } from "./routes/accounts.ts";
 import { computeRoutes } from "./routes/compute/market.ts";
+import { applicationRoutes } from "./routes/applications.ts";
 import { credentialRoutes } from "./routes/credentials.ts";
 import { demoRoutes } from "./routes/demo.ts";
 import { draftRoutes } from "./routes/drafts.ts";
@@ -183,6 +184,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     draftRoutes(app, sources);
     operatorRoutes(app, sources);
     prospectusRoutes(app, sources);
+    applicationRoutes(app, sources);
   }
   leaseRoutes(app, sources);
   powerRoutes(app, sources);

@@ -27,6 +27,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
   prove: async () => (await import("./prove/command.ts")).proveCommand(),
   provider: async () => (await import("./provider/command.ts")).providerCommand(),
+  sponsor: async () => (await import("./sponsor/command.ts")).sponsorCommand(),
 };
 
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */

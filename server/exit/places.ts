@@ -1,10 +1,10 @@
 import { getCreateAddress, ZeroAddress } from "ethers";
 
+import type { ActionContext } from "../actions/action.ts";
 import { marketsIn } from "../actions/markets.ts";
 import { Failure } from "../base/failure.ts";
 import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { MarketPlace } from "../actions/marketNow.ts";
-import type { Holder } from "./steps.ts";
 
 // Finds facilities, lots, leases and markets by calls alone. Free providers give the events of as few as five blocks at a
 // time, so a search through the chain's history could take days.
@@ -25,7 +25,10 @@ export interface FacilityPlace {
  * Every facility of the factory, also those that are newer than the deployment file. The factory creates a facility and
  * then its class tokens, so their addresses follow from its nonces.
  */
-export async function facilitiesOf({ deployment, contracts }: Holder, choice: Choice): Promise<FacilityPlace[]> {
+export async function facilitiesOf(
+  { deployment, contracts }: Pick<Holder, "deployment" | "contracts">,
+  choice: Choice,
+): Promise<FacilityPlace[]> {
   const placeOf = async (address: string, tokenAt: (classIndex: number) => Promise<string> | string) => {
     const classTokens: string[] = [];
     const classCount = await contracts.facility(address).classCount();
@@ -40,7 +43,9 @@ export async function facilitiesOf({ deployment, contracts }: Holder, choice: Ch
   }
   const createdAt = (nonce: number) => getCreateAddress({ from: deployment.addresses.facilities, nonce });
   const places: FacilityPlace[] = [];
-  for (let nonce = 1; await contracts.facilities.isFacility(createdAt(nonce));) {
+  // Only an older factory has not used its first two nonces in its constructor.
+  const firstNonce = (await contracts.facilities.isFacility(createdAt(1))) ? 1 : 3;
+  for (let nonce = firstNonce; await contracts.facilities.isFacility(createdAt(nonce));) {
     const place = await placeOf(createdAt(nonce), (classIndex) => createdAt(nonce + 1 + classIndex));
     places.push(place);
     nonce += 1 + place.classTokens.length;
@@ -49,12 +54,12 @@ export async function facilitiesOf({ deployment, contracts }: Holder, choice: Ch
 }
 
 /** The name of a facility's state. */
-export async function stateOf({ contracts }: Holder, address: string) {
+export async function stateOf({ contracts }: ActionContext, address: string) {
   return FACILITY_STATES[Number(await contracts.facility(address).state())]!;
 }
 
 /** The lots that are pledged to a facility, ascending. */
-export async function lotsOf({ contracts }: Holder, address: string): Promise<bigint[]> {
+export async function lotsOf({ contracts }: ActionContext, address: string): Promise<bigint[]> {
   const facility = contracts.facility(address);
   const [pledgedCount, lastId] = [await facility.lotCount(), await contracts.registry.lotCount()];
   const lotIds: bigint[] = [];
@@ -64,7 +69,11 @@ export async function lotsOf({ contracts }: Holder, address: string): Promise<bi
 }
 
 /** The leases of which `party` is the lessee or the payee, or the chosen one. */
-export async function leasesOf({ contracts: { leases } }: Holder, party: string, { lease }: Choice): Promise<bigint[]> {
+export async function leasesOf(
+  { contracts: { leases } }: ActionContext,
+  party: string,
+  { lease }: Choice,
+): Promise<bigint[]> {
   const leaseCount = await leases.leaseCount();
   if (lease !== undefined) {
     if (lease >= 1n && lease <= leaseCount) return [lease];
@@ -79,7 +88,7 @@ export async function leasesOf({ contracts: { leases } }: Holder, party: string,
 }
 
 /** The markets in the deployment file, or the chosen one, which need not be in it. */
-export async function marketsOf({ deployment, contracts }: Holder, { market }: Choice): Promise<MarketPlace[]> {
+export async function marketsOf({ deployment, contracts }: ActionContext, { market }: Choice): Promise<MarketPlace[]> {
   if (market === undefined) return marketsIn(deployment);
   const params = /^0x[0-9a-f]{64}$/i.test(market) ? await contracts.markets.idToMarketParams(market) : undefined;
   if (params === undefined || params.loanToken === ZeroAddress)

@@ -10,11 +10,13 @@ import { openRegistry, type Registry } from "../chain/registry.ts";
 import type { BlockRow, View } from "../chain/events.ts";
 import type { Files } from "../store/files.ts";
 import type { Follower } from "../chain/follow.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
 import type { ProofIndex } from "./telemetry/proofIndex.ts";
 import { openProofs, type Proofs } from "./telemetry/proofIndexes.ts";
 import { auditSources } from "./audit/auditSources.ts";
 import { computeSources } from "./compute/sources.ts";
+import { currencyOf, listedIn } from "./currencies.ts";
 import { cashOf } from "./facility/cash.ts";
 import { epochAt, epochsBefore, newestEpochs } from "./telemetry/epochs.ts";
 import { facilitiesAfter, facilityAt } from "./facility/facilities.ts";
@@ -27,6 +29,7 @@ import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
 import { operatorSources } from "./operator/operatorSources.ts";
 import { credentialSources } from "./papers/credentials.ts";
+import { applicationSources } from "./papers/applications.ts";
 import { prospectusSources } from "./papers/prospectuses.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { powerSources } from "./power/sources.ts";
@@ -99,8 +102,10 @@ export function readModel(options: ReadModelOptions) {
   const tokens = openTokens(contractsAfter);
   const pastPrices = openPastPrices({ db: store.db, view, contractsAfter });
   follower.afterEach(pastPrices.storeNew);
-  const vaultPrices = openVaultPrices({ db: store.db, view, contractsAfter });
-  follower.afterEach(vaultPrices.storeNew);
+  const vaultPrices = new Map(
+    vaultsOf(deployment).map((place) => [place.code, openVaultPrices({ db: store.db, view, contractsAfter }, place)]),
+  );
+  for (const { storeNew } of vaultPrices.values()) follower.afterEach(storeNew);
 
   /** A report from the events. Work on its readings comes afterwards, when no database connection is held. */
   const reportAt = async (epoch: bigint): Promise<PlacedReport | undefined> =>
@@ -128,12 +133,13 @@ export function readModel(options: ReadModelOptions) {
   const { takesSignature } = platform;
 
   return {
-    ...moneySources({ view, addresses: deployment.addresses, tokens, pastPrices, vaultPrices, contractsAfter }),
+    ...moneySources({ view, deployment, tokens, pastPrices, vaultPrices, contractsAfter }),
     ...platform,
     ...tradingSources(options),
     ...factSources({ ...options, takesSignature }),
     ...operatorSources(options),
     ...credentialSources(options),
+    ...applicationSources(options),
     ...prospectusSources({ ...options, takesSignature }),
     ...powerSources(view),
     compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter, proofs: options.proofs }),
@@ -172,6 +178,17 @@ export function readModel(options: ReadModelOptions) {
     /** A token's symbol and decimals; undefined if the address is not that of a token. */
     token: async (address: string): Promise<TokenFacts | undefined> =>
       (await view((now) => answerOrNull(tokens.factsOf(address, now.head)))) ?? undefined,
+
+    async currencies() {
+      const { head, listed } = await view(async (now) => ({
+        head: now.head,
+        listed: await listedIn(now, deployment.addresses.asset),
+      }));
+      const contracts = contractsAfter(head);
+      return await Promise.all(
+        listed.map(async (one) => await currencyOf(contracts, one, await tokens.factsOf(one.token, head))),
+      );
+    },
 
     facilities: (page: PageAfter<string>) => view((now) => facilitiesAfter(now, tokens, page)),
     facility: (address: string) => view((now) => facilityAt(now, tokens, address)),

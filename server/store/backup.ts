@@ -23,6 +23,7 @@ const TABLES: Readonly<Record<string, string>> = {
   findings: "findings_hash",
   credential_requests: "place",
   prospectuses: "facility, version",
+  applications: "application_id",
   hosts: "operator, node_id",
   ended_sessions: "session_id",
   past_prices: "block_hash",

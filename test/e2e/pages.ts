@@ -66,6 +66,7 @@ const PAGES: readonly Shown[] = [
   { name: "operator-financing", path: fixed("/operator/financing"), wallet: operator },
   { name: "operator-leases", path: fixed("/operator/leases"), wallet: operator },
   { name: "operator-power", path: fixed("/operator/power"), wallet: operator },
+  { name: "sponsor", path: fixed("/sponsor"), wallet: operator },
   { name: "audit", path: fixed("/audit") },
   { name: "audit-attest", path: fixed("/audit/attest"), wallet: auditor },
   { name: "audit-duplicates", path: fixed("/audit/duplicates") },

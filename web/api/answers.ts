@@ -61,7 +61,7 @@ import type {
   MarketSchema,
   PositionSchema,
 } from "../../server/protocol/api/markets.ts";
-import type { FlowSchema, PortfolioSchema, TaxYearSchema } from "../../server/protocol/api/money.ts";
+import type { CurrencySchema, FlowSchema, PortfolioSchema, TaxYearSchema } from "../../server/protocol/api/money.ts";
 import type {
   ComparisonSchema,
   FinancingSchema,
@@ -69,6 +69,7 @@ import type {
   MaintenanceSchema,
   WaitingRentSchema,
 } from "../../server/protocol/api/operators.ts";
+import type { LotPriceSchema } from "../../server/protocol/api/price.ts";
 import type { FindingsSchema } from "../../server/protocol/api/papers.ts";
 import type {
   AllowanceSchema,
@@ -77,6 +78,7 @@ import type {
   ProgrammeSchema,
 } from "../../server/protocol/api/power.ts";
 import type { ProfileSchema } from "../../server/protocol/api/profiles.ts";
+import type { ApplicationHeadSchema, ApplicationSchema } from "../../server/protocol/api/applications.ts";
 import type { PublishedProspectusSchema } from "../../server/protocol/api/prospectus.ts";
 import type {
   AlertSchema,
@@ -142,6 +144,7 @@ export interface Answers {
   "/v1/compute/series/:seriesId/days": Page<Static<typeof SeriesDaySchema>>;
   "/v1/compute/series/:seriesId/hours": Page<Static<typeof SeriesHourSchema>>;
   "/v1/credential-requests": Page<Static<typeof CredentialRequestSchema>>;
+  "/v1/currencies": Page<Static<typeof CurrencySchema>>;
   "/v1/demo": Static<typeof DemoSchema>;
   "/v1/deployment": Static<typeof PublicDeploymentSchema>;
   "/v1/disputes": Page<Static<typeof DisputeSchema>>;
@@ -161,6 +164,8 @@ export interface Answers {
   "/v1/facilities/:address/lot-values": Page<Static<typeof LotValueSchema>>;
   "/v1/facilities/:address/next-payment": Static<typeof NextPaymentSchema>;
   "/v1/facilities/:address/payments": Page<Static<typeof PaymentSchema>>;
+  "/v1/applications": Page<Static<typeof ApplicationHeadSchema>>;
+  "/v1/applications/:applicationId": Static<typeof ApplicationSchema>;
   "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };
   "/v1/facilities/:address/receivables": Page<Static<typeof ReceivableSchema>>;
   "/v1/facilities/:address/release-prices": Static<typeof ReleasePricesSchema>;
@@ -185,6 +190,7 @@ export interface Answers {
   "/v1/lots/:lotId": Static<typeof LotSchema>;
   "/v1/lots/:lotId/comparison": Static<typeof ComparisonSchema>;
   "/v1/lots/:lotId/financing": Static<typeof FinancingSchema>;
+  "/v1/lots/:lotId/financing/:address": Static<typeof LotPriceSchema>;
   "/v1/lots/:lotId/income": Page<Static<typeof IncomeMonthSchema>>;
   "/v1/lots/:lotId/meters": Page<Static<typeof LotMeterSchema>>;
   "/v1/markets": Page<Static<typeof MarketSchema>>;

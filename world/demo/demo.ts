@@ -21,6 +21,7 @@ import * as lots from "./lots.ts";
 import { publishProspectus, signCredentials } from "./papers.ts";
 import { offerPower } from "./power.ts";
 import type { Scene } from "./scene.ts";
+import { answerApplication, applicationsOf } from "./sponsors.ts";
 
 /** The demo: a world in which one visitor alone can do the job of each role. */
 export interface RunningDemo extends DemoContext {
@@ -79,6 +80,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     cast,
     provider,
     addresses: deployment.addresses,
+    deployment,
     facilities: { performing, raising, funding },
     api: openPartiesApi(() => program().apiUrl),
     as: (wallet) => contractsAt(deployment.addresses, wallet.connect(provider)),
@@ -98,7 +100,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     const registeredCount = (await lots.ownLotIds(scene)).length;
     for (let place = registeredCount; place < count; place++) await lots.registerOwn(scene, place);
     const lotIds = await lots.ownLotIds(scene);
-    for (const [place, lotId] of lotIds.entries()) await lots.completeOwn(scene, place, lotId);
+    for (const [place, lotId] of lotIds.entries()) await lots.completeLot(scene, [lots.ownHost(scene, place)], lotId);
     ownLotIds = lotIds;
   };
 
@@ -126,19 +128,29 @@ export function openDemo(options: DemoOptions): RunningDemo {
     return (await attestations.at(-1)!.getBlock()).timestamp;
   };
 
+  /** The simulated hosts of a lot; none if it has other boards. */
+  const hostsOf = (lot: lots.SeenLot): lots.DemoHost[] => {
+    const place = ownLotIds.indexOf(lot.lotId);
+    const hosts =
+      lot.operator === cast.operator.address && lot.siteId !== lots.OWN_SITE_ID
+        ? lots.deliveredHosts(scene, lot)
+        : [place < 0 ? lots.visitorHost(scene, lot.operator) : lots.ownHost(scene, place)];
+    return lots.rootOf(hosts) === lot.identityRoot ? hosts : [];
+  };
+
   const findReporting = async () => {
     const { registry } = program().contracts;
     const found = new Map<string, ReportingHost>();
-    for (const { lotId, operator, identityRoot, evidenceClass } of await lots.liveLots(scene)) {
-      const place = ownLotIds.indexOf(lotId);
-      const host = place < 0 ? lots.visitorHost(scene, operator) : lots.ownHost(scene, place);
-      if (evidenceClass === 0n || host.identityRoot !== identityRoot) continue;
-      const { nodeId, revoked } = await registry.nodes(operator, host.keyHash);
-      if (nodeId === 0n || revoked) continue;
-      found.set(
-        identityRoot,
-        reporting.get(identityRoot) ?? { exporter: host.exporter, nodeId, sinceAt: await attestedAt(lotId) },
-      );
+    for (const lot of await lots.liveLots(scene)) {
+      if (lot.evidenceClass === 0n) continue;
+      for (const { exporter, keyHash, identityRoot } of hostsOf(lot)) {
+        const { nodeId, revoked } = await registry.nodes(lot.operator, keyHash);
+        if (nodeId === 0n || revoked) continue;
+        found.set(
+          identityRoot,
+          reporting.get(identityRoot) ?? { exporter, nodeId, sinceAt: await attestedAt(lot.lotId) },
+        );
+      }
     }
     reporting = found;
   };
@@ -148,6 +160,8 @@ export function openDemo(options: DemoOptions): RunningDemo {
     const apart = (work: Promise<void>) => work.catch((error: unknown) => void errors.push(error));
     await apart(keepOwnLots(2));
     for (const lot of await lots.liveLots(scene)) await apart(answerLot(lot));
+    await scene.follow();
+    for (const application of await applicationsOf(scene)) await apart(answerApplication(scene, application));
     for (const act of [signDrafts, signCredentials, publishProspectus]) await apart(act(scene));
     await apart(fillRedemptions(scene.as(cast.usher).vault));
     await findReporting();
@@ -176,6 +190,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
         ...scene.facilities,
         time: clock?.describe(nowAt, openHourEndAt()) ?? driven,
         lessee: cast.lessees[0]!.address,
+        operator: cast.operator.address,
         waitingLotId: waitingLotId?.toString() ?? null,
         notes,
         bastion: { lotId: ownLotIds[0]?.toString() ?? null, isSimulated: bastion?.isSimulated ?? true },

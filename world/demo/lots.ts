@@ -1,5 +1,6 @@
 import { id } from "ethers";
 
+import type { Hex } from "../../server/protocol/bytes.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { identityAnchor, nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
@@ -10,7 +11,7 @@ import { generateHost, type Exporter } from "../exporter.ts";
 import { costOf, fund } from "../seed.ts";
 import type { Scene } from "./scene.ts";
 
-// The lots that the demo adds, each of one simulated host. A host follows from the seed and from whose it is, and its
+// The lots that the demo adds, of simulated hosts. A host follows from the seed and from whose it is, and its
 // lot is known by its identity root. So nothing has to be kept for the next start.
 
 /** A lot as the registry has it now. */
@@ -19,6 +20,7 @@ export interface SeenLot {
   readonly operator: string;
   readonly siteId: bigint;
   readonly gpuCount: bigint;
+  readonly tdpW: bigint;
   readonly costAssets: bigint;
   readonly identityRoot: string;
   readonly evidenceClass: bigint;
@@ -27,14 +29,15 @@ export interface SeenLot {
 export interface DemoHost {
   readonly exporter: Exporter;
   readonly point: { readonly x: string; readonly y: string };
-  readonly keyHash: string;
+  readonly keyHash: Hex;
   readonly identityRoot: string;
 }
 
 const GPU_COUNT = 8;
-const OWN_SITE_ID = 1;
+export const OWN_SITE_ID = 1n;
 /** Hosts are named by their index. The main job's fleet has the lowest ones. */
-const [FIRST_OWN_INDEX, FIRST_VISITOR_INDEX] = [1_000, 100_000];
+const [FIRST_OWN_INDEX, FIRST_VISITOR_INDEX, FIRST_DELIVERED_INDEX] = [1_000, 100_000, 20_000_000];
+const SITE_HOST_COUNT = 100;
 
 /** The lots that are neither frozen nor retired. */
 export async function liveLots({ cast, as }: Scene): Promise<SeenLot[]> {
@@ -43,8 +46,8 @@ export async function liveLots({ cast, as }: Scene): Promise<SeenLot[]> {
   const lots = lotIds.map(async (lotId) => {
     const [lot, evidenceClass] = await Promise.all([registry.lot(lotId), registry.evidenceClass(lotId)]);
     if (evidenceClass === 0n && ((await registry.isRetired(lotId)) || (await registry.isFrozen(lotId)))) return [];
-    const { operator, siteId, gpuCount, costAssets, identityRoot } = lot;
-    return [{ lotId, operator, siteId, gpuCount, costAssets, identityRoot, evidenceClass }];
+    const { operator, siteId, gpuCount, tdpW, costAssets, identityRoot } = lot;
+    return [{ lotId, operator, siteId, gpuCount, tdpW, costAssets, identityRoot, evidenceClass }];
   });
   return (await Promise.all(lots)).flat();
 }
@@ -59,13 +62,29 @@ export function visitorHost(scene: Scene, operator: string): DemoHost {
   return hostOf(scene, `${scene.seed}/${operator}`, FIRST_VISITOR_INDEX + parseInt(operator.slice(-6), 16));
 }
 
-function hostOf({ seed, startAt, model }: Scene, boardSeed: string, hostIndex: number): DemoHost {
+/** The hosts of a lot that was delivered for a sponsor's deal. Each such lot has a site of its own. */
+export function deliveredHosts(scene: Scene, lot: Pick<SeenLot, "siteId" | "gpuCount" | "tdpW">): DemoHost[] {
+  const [gpuCount, firstIndex] = [Number(lot.gpuCount), FIRST_DELIVERED_INDEX + Number(lot.siteId) * SITE_HOST_COUNT];
+  const model = { ...scene.model, name: "Simulated GPU", tdpW: Number(lot.tdpW) };
+  return Array.from({ length: Math.min(SITE_HOST_COUNT, Math.ceil(gpuCount / GPU_COUNT)) }, (_, place) =>
+    hostOf({ ...scene, model }, scene.seed, firstIndex + place, Math.min(GPU_COUNT, gpuCount - place * GPU_COUNT)),
+  );
+}
+
+export function rootOf(hosts: readonly Pick<DemoHost, "exporter" | "keyHash">[]): string {
+  return identityRootOf(
+    hosts.flatMap(({ exporter, keyHash }) =>
+      exporter.gpus.map(({ uuid }) => ({ anchor: identityAnchor(uuid), nodeKeyHash: keyHash })),
+    ),
+  );
+}
+
+function hostOf({ seed, startAt, model }: Scene, boardSeed: string, hostIndex: number, gpuCount = GPU_COUNT): DemoHost {
   const { name: modelName, tdpW } = model;
-  const exporter = generateHost({ seed: boardSeed, hostIndex, gpuCount: GPU_COUNT, startAt, modelName, tdpW });
+  const exporter = generateHost({ seed: boardSeed, hostIndex, gpuCount, startAt, modelName, tdpW });
   const { x, y } = nodeKeyOf(seed, exporter.hostname);
   const keyHash = nodeKeyHash(x, y);
-  const leaves = exporter.gpus.map(({ uuid }) => ({ anchor: identityAnchor(uuid), nodeKeyHash: keyHash }));
-  return { exporter, point: { x, y }, keyHash, identityRoot: identityRootOf(leaves) };
+  return { exporter, point: { x, y }, keyHash, identityRoot: rootOf([{ exporter, keyHash }]) };
 }
 
 /** The list with which an operator registers a host. */
@@ -107,15 +126,19 @@ export async function registerOwn(scene: Scene, place: number): Promise<void> {
 }
 
 /** The simulated operator posts a lot's bond and publishes its identities, unless it has done so. */
-export async function completeOwn(scene: Scene, place: number, lotId: bigint): Promise<void> {
+export async function completeLot(scene: Scene, hosts: readonly DemoHost[], lotId: bigint): Promise<void> {
   const { cast, addresses, api } = scene;
   const { registry, bonds } = scene.as(cast.operator);
-  const { exporter, keyHash, identityRoot } = ownHost(scene, place);
+  const identityRoot = rootOf(hosts);
   if (await api.hasIdentities(identityRoot)) return;
   const bondAssets = await bonds.requiredLotAssets(lotId);
   await fund(scene, cast.operator, addresses.bonds, bondAssets);
   await send(bonds.post(await bonds.lotBondId(lotId), bondAssets));
-  const { nodeId } = await registry.nodes(cast.operator.address, keyHash);
+  const devices = [];
+  for (const { exporter, keyHash } of hosts) {
+    const { nodeId } = await registry.nodes(cast.operator.address, keyHash);
+    devices.push(...exporter.gpus.map(({ uuid }) => ({ name: uuid, nodeId })));
+  }
   await scene.follow();
-  await api.putIdentities(identityRoot, identityLines(exporter.gpus.map(({ uuid }) => ({ name: uuid, nodeId }))));
+  await api.putIdentities(identityRoot, identityLines(devices));
 }

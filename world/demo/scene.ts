@@ -2,7 +2,7 @@ import type { JsonRpcProvider, Wallet } from "ethers";
 
 import type { DemoNote } from "../../server/protocol/api/demo.ts";
 import type { Contracts } from "../../server/protocol/contracts.ts";
-import type { Addresses } from "../../server/protocol/deployment.ts";
+import type { Addresses, Deployment } from "../../server/protocol/deployment.ts";
 import type { Cast } from "../cast.ts";
 import type { GpuModel } from "../catalogue.ts";
 import type { PartiesApi } from "./api.ts";
@@ -13,6 +13,8 @@ export interface Scene {
   readonly startAt: number;
   readonly cast: Cast;
   readonly addresses: Addresses;
+  /** The one that the program serves. */
+  readonly deployment: Deployment;
   readonly provider: JsonRpcProvider;
   /** The model of all GPUs that the demo adds. */
   readonly model: GpuModel;

@@ -12,7 +12,7 @@ import { fund, presentCredential, type Seeded, type SeedOptions } from "../seed.
 import { placeOrder } from "./order.ts";
 
 // What the demo adds to a world before the hand-over, because afterwards it would take days: two more facilities,
-// names, holdings for visiting investors, and the two powers with which visitors are let in at once.
+// names, holdings for visiting investors, and the powers with which visitors and their deals are let in at once.
 
 type Place = Deployment["facilities"][number];
 
@@ -83,7 +83,8 @@ export async function seedDemo(options: SeedOptions, seeded: Seeded): Promise<Pl
   }
 
   await send(admin.authority.setRoleAdmin(ROLES.AUDITOR.roleId, ROLES.AUDITOR.roleId));
-  await send(admin.authority.grantRole(ROLES.COMPLIANCE.roleId, cast.usher.address, 0));
+  for (const { roleId } of [ROLES.COMPLIANCE, ROLES.ISSUER, ROLES.RISK])
+    await send(admin.authority.grantRole(roleId, cast.usher.address, 0));
   return [raising, funding];
 }
 

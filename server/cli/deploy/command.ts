@@ -10,6 +10,7 @@ import {
   type FacilityFlags,
   type HandOverFlags,
   type SystemFlags,
+  type VaultFlags,
   type VerifyFlags,
 } from "./flags.ts";
 import { withNetwork } from "./network.ts";
@@ -29,7 +30,7 @@ export function deployCommand(): Command {
     .requiredOption("--chain-id <id>", "id of the chain; an address of another chain is refused", wholeNumber)
     .requiredOption(
       "--asset <address>",
-      `address of the stablecoin in which everything is paid, or ${TEST_ASSET} for a new token that anyone can mint`,
+      `address of the dollar stablecoin for costs, bonds and compute, or ${TEST_ASSET} for a new token that anyone can mint`,
       (text) => (text === TEST_ASSET ? TEST_ASSET : accountIn(text)),
     )
     .requiredOption(
@@ -86,6 +87,16 @@ export function deployCommand(): Command {
       const { deployVersion } = await import("./version.ts");
       await deployVersion(flags, own);
     });
+  withNetwork(withKey(command.command("vault"), "deployer", "rackbond-vault.json"))
+    .description(
+      "deploy an income vault in another listed currency, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another office",
+    )
+    .requiredOption("--currency <code>", "its currency, such as JPY, or the address of a listed token")
+    .option("--seats <file>", "JSON file with the account of each office; default: the holders that the events show")
+    .action(async (flags: VaultFlags, own: Command) => {
+      const { deployVault } = await import("./vault.ts");
+      await deployVault(flags, own);
+    });
   return command.addCommand(handOverCommand());
 }
 
@@ -95,7 +106,7 @@ export function facilityCommand(): Command {
     .description(
       "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another office",
     )
-    .requiredOption("--deal <file>", "deal file, of the form that `npm run simulate` takes (docs/guide/simulate.md)")
+    .requiredOption("--deal <file>", "deal file (docs/reference/deal-file.md)")
     .requiredOption("--sponsor <address>", "account that draws the money", accountIn)
     .option("--payees <addresses>", "accounts that get the deal's fees, comma-separated and in their order", accountsIn)
     .option(
@@ -111,6 +122,12 @@ export function facilityCommand(): Command {
     .option(
       "--vault-cap <amount>",
       "lets the income vault hold the senior classes up to this value; default: not at all",
+    )
+    .option("--asset <address>", "the deal's token, if several are listed for its currency", accountIn)
+    .addOption(
+      new Option("--created <address>", "completes this facility, which the issuer made from a sponsor's application")
+        .argParser(accountIn)
+        .conflicts(["payees", "lots", "asset"]),
     )
     .option("--seats <file>", "JSON file with the account of each office; default: the holders that the events show")
     .action(async (flags: FacilityFlags, own: Command) => {

@@ -1,20 +1,24 @@
-import { basename } from "node:path";
-
 import type { Command } from "commander";
 import { ZeroAddress, id } from "ethers";
 
 import { inTurn } from "../../chain/events.ts";
-import { Failure, messageOf } from "../../base/failure.ts";
-import { readJsonFile } from "../../base/jsonFile.ts";
-import { parseDeal, type Deal } from "../../model/dealFile.ts";
+import { Failure } from "../../base/failure.ts";
+import { facilitiesOf } from "../../exit/places.ts";
+import { creationOf } from "../../model/deal/creation.ts";
+import type { Deal } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
 import { amountOf } from "../../actions/fields.ts";
+import { demandTerms, hasOlderFactory, tokenOfDeal } from "../../actions/sponsor/platform.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment } from "../commandContext.ts";
 import { governanceOf, type Governance } from "../govern/authority.ts";
-import { printOutline } from "../govern/outline.ts";
 import { assign, turnsOf, type Candidates } from "../govern/turns.ts";
-import { chooseListings, hasOlderFactory, listingsIn, listingsText, warningsOf } from "./facilityListing.ts";
-import { candidatesOf, handOut, openSteps } from "./facilityOffices.ts";
+import { indented, plainLines } from "../printer.ts";
+import { printVerbResult } from "../verb.ts";
+import { readDealFile } from "./facilityDeal.ts";
+import { chooseListings, listingsIn, listingsText, warningsOf } from "./facilityListing.ts";
+import { callLines, candidatesOf, handOut, openLines, openSteps } from "./facilityOffices.ts";
+import { namedFacility } from "./facilityProgress.ts";
 import { demandTime, runRound, type Round, type RoundResult } from "./facilityRound.ts";
 import type { FacilityFlags } from "./flags.ts";
 import { carryOut, checkCost, stepsLeft, withRun, type Run } from "./run.ts";
@@ -26,6 +30,8 @@ interface Job {
   readonly flags: FacilityFlags;
   readonly run: Run;
   readonly deal: Deal;
+  readonly asset: string;
+  readonly named: Round["named"];
   readonly record: StepRecord;
   readonly candidates: Candidates;
   /** What the facility lists, and what it lacks. */
@@ -41,7 +47,7 @@ type Plan = Awaited<ReturnType<typeof planRound>>;
 export async function deployFacility(flags: FacilityFlags, command: Command): Promise<void> {
   const deal = readDealFile(flags.deal);
   const payees = flags.payees ?? [];
-  if (payees.length !== deal.fees.length)
+  if (flags.created === undefined && payees.length !== deal.fees.length)
     throw new Failure(
       "Config_Payees",
       `--payees names ${payees.length} accounts, but the deal has ${deal.fees.length} fees (${deal.fees.map(({ name }) => name).join(", ")}); name one for each, in this order`,
@@ -49,16 +55,35 @@ export async function deployFacility(flags: FacilityFlags, command: Command): Pr
   const deployment = readDeployment(flags.deployment);
   await withRun(flags, command, deployment.chainId, async (run) => {
     const governance = await governanceOf(deployment, run.provider);
-    const record = openRecord(run.stateFile, await stateOf(flags, run, governance, deal));
+    const named =
+      flags.created === undefined
+        ? undefined
+        : await namedFacility(governance, flags.created, flags.sponsor, deal.classes.length + 1);
+    const asset = named?.asset ?? (await tokenOf(governance, deal, flags.asset));
+    if (flags.vaultCap !== undefined && asset.toLowerCase() !== deployment.addresses.asset.toLowerCase())
+      throw new Failure(
+        "Config_VaultCap",
+        "--vault-cap is for the dollar vault; leave it out, and list the classes with rackbond govern",
+      );
+    const record = openRecord(run.stateFile, await stateOf({ flags, run, deal, asset }, governance));
     const listings = listingsIn(record.state().options["listings"]);
-    const warnings = await warningsOf(governance, deal, listings);
+    const warnings = named === undefined ? await warningsOf(governance, deal, asset, listings) : [];
     for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
     const listed = listings.map(({ lotId, leaseId }) => ({
       lotId: String(lotId),
       leaseId: leaseId === 0n ? null : String(leaseId),
     }));
-    const disclosed = flags.json === true ? { listed, warnings } : { listed };
-    const job = { flags, run, deal, record, candidates: candidatesOf(governance, flags.seats), disclosed };
+    const disclosed = { listed, warnings };
+    const job = {
+      flags,
+      run,
+      deal,
+      asset,
+      named,
+      record,
+      candidates: candidatesOf(governance, flags.seats),
+      disclosed,
+    };
     // The plan is read from the chain, so what an interrupted run sent has to be there first.
     if (flags.dryRun !== true) await carryOut(run, record, flags, 0, () => Promise.resolve());
     let plan = await planRound(job);
@@ -69,7 +94,8 @@ export async function deployFacility(flags: FacilityFlags, command: Command): Pr
       open: openSteps(plan.round.governance, plan.assignments, true),
     };
     if (flags.dryRun === true) {
-      await checkCost(run, plan.steps, flags, facts);
+      if (flags.json !== true) process.stdout.write(plainLines(await accountOf(plan)));
+      await checkCost(run, plan.steps, flags, flags.json === true ? facts : {});
       return;
     }
     while (plan.steps.length > 0) {
@@ -82,10 +108,11 @@ export async function deployFacility(flags: FacilityFlags, command: Command): Pr
 }
 
 /** What the key and the other offices can do now. Refuses what the chain would refuse. */
-async function planRound({ flags, run, deal, record, candidates }: Job) {
+async function planRound(job: Job) {
+  const { flags, run, named, record, candidates } = job;
   const governance = await governanceOf(readDeployment(flags.deployment), run.provider);
-  const options = await optionsOf(flags, governance, record.state(), deal);
-  const round: Round = { governance, options, state: () => record.state(), isPlan: true };
+  const options = await optionsOf(job, governance);
+  const round: Round = { governance, options, named, state: () => record.state(), isPlan: true };
   let result: RoundResult = { built: undefined, due: [] };
   const steps = await stepsLeft(run, record.state(), async (builder) => (result = await runRound(builder, round)));
   const assignments = await inTurn(result.due, (call) => assign(governance, call, run.signer.address, candidates));
@@ -117,7 +144,8 @@ function addFacility(file: string, built: RoundResult["built"]): void {
 }
 
 /** Ends a run in which the key has nothing more to send. */
-async function conclude({ flags, record, disclosed }: Job, { round, built, assignments, turns }: Plan): Promise<void> {
+async function conclude({ flags, record, disclosed }: Job, plan: Plan): Promise<void> {
+  const { round, built, assignments, turns } = plan;
   addFacility(flags.deployment, built);
   const isComplete = assignments.length === 0;
   if (isComplete) record.complete();
@@ -131,7 +159,15 @@ async function conclude({ flags, record, disclosed }: Job, { round, built, assig
     deployment: flags.deployment,
     ...resultOf(record.state()),
   };
-  printOutline(result, flags.json === true);
+  const lines = [
+    ...(flags.json === true ? [] : await accountOf(plan)),
+    ...result.toSign.map(
+      ({ from, safeFile }) => `${from} imports into its Safe, or runs: rackbond govern send ${safeFile}`,
+    ),
+    `facility: ${result.facility ?? "none yet"}`,
+    `isComplete: ${isComplete}`,
+  ];
+  printVerbResult({ json: result, lines }, flags.json === true);
   if (isComplete) return;
   process.stderr.write(
     `The facility is not complete. Keep ${flags.state}, and run the same command again when a holder has sent its transaction or a delay is over.\n`,
@@ -139,15 +175,29 @@ async function conclude({ flags, record, disclosed }: Job, { round, built, assig
   process.exitCode = 1;
 }
 
-function readDealFile(file: string): Deal {
+/** The facility and the open steps in words. */
+async function accountOf({ round: { governance, options, named }, assignments }: Plan): Promise<string[]> {
+  const { addresses, newModels } = options;
+  const open = await openLines(governance, assignments, newModels);
+  if (named !== undefined || assignments.some(({ name }) => name === "facility")) return open;
+  const creation = { to: addresses.facilities, data: creationOf(options) };
+  return ["The terms:", ...indented(await callLines(governance, creation, newModels)), ...open];
+}
+
+/** The deal's token. Refuses a deal that this deployment cannot take. */
+async function tokenOf(governance: Governance, deal: Deal, named: string | undefined): Promise<string> {
   try {
-    return parseDeal(basename(file), readJsonFile(file)).content;
+    await demandTerms(governance, deal);
+    return await tokenOfDeal(governance, deal, named);
   } catch (error) {
-    throw new Failure("Config_Deal", `cannot use the deal ${file}: ${messageOf(error)}`);
+    throw error instanceof Refusal && "en" in error.facts ? new Failure(error.code, String(error.facts["en"])) : error;
   }
 }
 
-async function stateOf(flags: FacilityFlags, run: Run, governance: Governance, deal: Deal): Promise<StepState> {
+async function stateOf(
+  { flags, run, deal, asset }: Pick<Job, "flags" | "run" | "deal" | "asset">,
+  governance: Governance,
+): Promise<StepState> {
   const { deployment } = governance;
   const { chainId, signer, provider, stateFile } = run;
   const place = { purpose: "facility", chainId, deployer: signer.address } as const;
@@ -160,6 +210,8 @@ async function stateOf(flags: FacilityFlags, run: Run, governance: Governance, d
     vaultCap: flags.vaultCap ?? "none",
   };
   if (flags.lots !== undefined) options["lots"] = flags.lots.join() || "none";
+  if (asset !== deployment.addresses.asset) options["asset"] = asset;
+  if (flags.created !== undefined) options["created"] = flags.created;
   const kept = stateToResume(stateFile, place);
   if (kept?.isComplete === true)
     throw new Failure(
@@ -167,11 +219,17 @@ async function stateOf(flags: FacilityFlags, run: Run, governance: Governance, d
       `the facility in ${flags.state} is complete, and its addresses are in ${flags.deployment}; to add another one, name another file with --state`,
     );
   if (kept !== undefined) {
-    const { listings: _, ...given } = kept.options;
+    const { listings: _, number: _number, ...given } = kept.options;
     demandSameOptions(flags.state, given, options);
     return kept;
   }
-  const listings = await chooseListings(governance, deal, flags.lots);
+  if (deployment.facilities.some(({ address }) => address === flags.created))
+    throw new Failure(
+      "Deploy_Complete",
+      `${flags.deployment} has this facility already; to go on with it, name the --state of the first run`,
+    );
+  options["number"] = String((await facilitiesOf(governance, {})).length + 1);
+  const listings = flags.created === undefined ? await chooseListings(governance, deal, asset, flags.lots) : [];
   if (listings.length > 0) options["listings"] = listingsText(listings);
   return {
     version: 1,
@@ -186,13 +244,10 @@ async function stateOf(flags: FacilityFlags, run: Run, governance: Governance, d
   };
 }
 
-async function optionsOf(
-  flags: FacilityFlags,
-  governance: Governance,
-  { startBlock, options }: StepState,
-  deal: Deal,
-): Promise<Round["options"]> {
-  const { provider, deployment, assetDecimalCount } = governance;
+async function optionsOf({ flags, deal, asset, record }: Job, governance: Governance): Promise<Round["options"]> {
+  const { provider, deployment, contracts } = governance;
+  const { startBlock, options } = record.state();
+  const assetDecimalCount = Number(await contracts.classToken(asset).decimals());
   const { addresses, indexFeeds } = deployment;
   const { fundedAt } = calendarOf(deal);
   // Every run dates the curves with the time of the first, because a call must be executed exactly as it was proposed.
@@ -203,7 +258,11 @@ async function optionsOf(
   return {
     addresses,
     deal,
-    terms: facilityTermsOf(deal, flags.payees ?? []),
+    asset,
+    // A run that an older version began has no number, and keeps its symbols.
+    facilityNumber: options["number"] === undefined ? undefined : Number(options["number"]),
+    // With --created there are no payees, and the creation is not sent.
+    terms: facilityTermsOf(deal, flags.payees ?? deal.fees.map(() => ZeroAddress)),
     listings: listingsIn(options["listings"]),
     isOlderFactory: await hasOlderFactory(governance),
     sponsor: flags.sponsor,

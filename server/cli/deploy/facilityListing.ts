@@ -1,11 +1,11 @@
 import { ZeroAddress, id } from "ethers";
 
+import { hasOlderFactory } from "../../actions/sponsor/platform.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
 import { amountIn } from "../../deploy/parameters.ts";
 import { assetsOf } from "../../model/dealFigures.ts";
-import { costOf, type Deal } from "../../model/dealFile.ts";
-import { isOlder } from "../../older/marks.ts";
+import { dollarCostOf, type Deal } from "../../model/dealFile.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { CAUTION_WORDS, cautionsOf } from "../../protocol/financing/cautions.ts";
 import { listableLeaseOf, type Listing } from "../../protocol/financing/listing.ts";
@@ -14,18 +14,14 @@ import type { Governance } from "../govern/authority.ts";
 
 // The part of `rackbond facility` that faces subscribers: what the facility lists, and which protections it lacks.
 
-/** Whether the factory creates facilities of the older contracts. They take no listing and no table of dates. */
-export async function hasOlderFactory({ contracts }: Governance): Promise<boolean> {
-  return await isOlder("facility", contracts.facility(await contracts.facilities.facilityImplementation()));
-}
-
 /** The named lots, or else the deal's own, each with its take-or-pay lease. */
 export async function chooseListings(
   governance: Governance,
   deal: Deal,
+  asset: string,
   namedIds: readonly bigint[] | undefined,
 ): Promise<Listing[]> {
-  const { contracts, deployment } = governance;
+  const { contracts } = governance;
   if (await hasOlderFactory(governance)) {
     if ((namedIds ?? []).length === 0 && deal.paymentDates === undefined) return [];
     throw new Failure(
@@ -43,7 +39,7 @@ export async function chooseListings(
   const lotIds = namedIds ?? (await lotsOfDeal(governance, deal, lotCount));
   return await inTurn(lotIds, async (lotId) => ({
     lotId,
-    leaseId: await listableLeaseOf(contracts, lotId, deployment.addresses.asset),
+    leaseId: await listableLeaseOf(contracts, lotId, asset),
   }));
 }
 
@@ -54,7 +50,7 @@ export async function chooseListings(
 async function lotsOfDeal({ contracts, assetDecimalCount }: Governance, deal: Deal, count: bigint): Promise<bigint[]> {
   const { registry } = contracts;
   const wanted = deal.lots.map(({ model, gpuCount, cost, country }) =>
-    [id(model), gpuCount, amountIn(assetsOf(cost), assetDecimalCount), country].join(),
+    [id(model), gpuCount, amountIn(dollarCostOf(deal, { cost }), assetDecimalCount), country].join(),
   );
   const found = new Map<bigint, string>();
   for (let lotId = 1n; lotId <= count; lotId++) {
@@ -87,7 +83,12 @@ const REMEDIES = {
 };
 
 /** What the facility would lack, and where its listing falls short of the deal. */
-export async function warningsOf(governance: Governance, deal: Deal, listings: readonly Listing[]): Promise<string[]> {
+export async function warningsOf(
+  governance: Governance,
+  deal: Deal,
+  asset: string,
+  listings: readonly Listing[],
+): Promise<string[]> {
   const isOlder = await hasOlderFactory(governance);
   const cautions = cautionsOf({
     isOlder,
@@ -97,10 +98,15 @@ export async function warningsOf(governance: Governance, deal: Deal, listings: r
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,
   });
   const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]}`);
-  return listings.length === 0 ? lacks : [...lacks, ...(await shortfallsOf(governance, deal, listings))];
+  return listings.length === 0 ? lacks : [...lacks, ...(await shortfallsOf(governance, deal, asset, listings))];
 }
 
-async function shortfallsOf(governance: Governance, deal: Deal, listings: readonly Listing[]): Promise<string[]> {
+async function shortfallsOf(
+  governance: Governance,
+  deal: Deal,
+  asset: string,
+  listings: readonly Listing[],
+): Promise<string[]> {
   const { contracts, assetDecimalCount } = governance;
   const lots = await inTurn(listings, ({ lotId }) => contracts.registry.lot(lotId));
   const leased = listings.filter(({ leaseId }) => leaseId !== 0n);
@@ -109,12 +115,13 @@ async function shortfallsOf(governance: Governance, deal: Deal, listings: readon
   const text = (assets: bigint) => formatAssets(assets, assetDecimalCount);
   const costAssets = sum(lots.map((lot) => lot.costAssets));
   const rentAssets = sum(leases.map(({ terms }) => terms.baseRentAssets));
-  const dealCostAssets = amountIn(costOf(deal), assetDecimalCount);
-  const dealRentAssets = amountIn(sum(deal.leases.map(({ rent = "0" }) => assetsOf(rent))), assetDecimalCount);
+  const dealCostAssets = amountIn(sum(deal.lots.map((lot) => dollarCostOf(deal, lot))), assetDecimalCount);
+  const decimalCount = Number(await contracts.classToken(asset).decimals());
+  const dealRentAssets = amountIn(sum(deal.leases.map(({ rent = "0" }) => assetsOf(rent))), decimalCount);
   return [
     costAssets < dealCostAssets &&
       `The listed lots cost ${text(costAssets)}, and the deal's ${text(dealCostAssets)}. No other lot can be drawn on, so name all with --lots.`,
     rentAssets < dealRentAssets &&
-      `The listed leases pay ${text(rentAssets)} a month, and the deal's take-or-pay leases ${text(dealRentAssets)}. A lease that is opened later is subordinate, so open them first.`,
+      `The listed leases pay ${formatAssets(rentAssets, decimalCount)} a month, and the deal's take-or-pay leases ${formatAssets(dealRentAssets, decimalCount)}. A lease that is opened later is subordinate, so open them first.`,
   ].filter((warning) => warning !== false);
 }

@@ -3,11 +3,14 @@ import { join } from "node:path";
 
 import { inTurn } from "../../chain/events.ts";
 import { OFFICES, ROLES } from "../../deploy/governance.ts";
-import { holdersOf, proposalId, type Governance, type Holder } from "../govern/authority.ts";
+import { holdersOf, proposalId, type Governance, type Holder, type OfficeCall } from "../govern/authority.ts";
+import { inWordsOf } from "../govern/inWords.ts";
+import { timeText } from "../govern/outline.ts";
 import { readableCall } from "../govern/readableCall.ts";
 import { describeActs, windowOf } from "../govern/review.ts";
 import { writeSafeFile } from "../govern/safeFile.ts";
 import type { Assignment, Candidates, Turn } from "../govern/turns.ts";
+import { indented } from "../printer.ts";
 import { readSeats } from "./handOver.ts";
 
 // The part of `rackbond facility` that faces other office holders: who they are, and what they are asked to sign.
@@ -35,8 +38,38 @@ export function openSteps(governance: Governance, assignments: readonly Assignme
   });
 }
 
+const NEXT = { call: "has to send", propose: "has to propose", wait: "has proposed", execute: "can now execute" };
+
+/** For people: what each holder has to do, in a line, and its calls in words. */
+export async function openLines(
+  governance: Governance,
+  assignments: readonly Assignment[],
+  models: readonly string[],
+): Promise<string[]> {
+  const lines: string[] = [];
+  const headOf = ({ role, holder, next, readyAt }: Assignment) =>
+    `${role} (${holder}) ${NEXT[next]}${readyAt > governance.nowAt ? `, to take effect from ${timeText(readyAt)}` : ""}:`;
+  for (const [head, calls] of Map.groupBy(assignments, headOf)) {
+    const said = await inTurn(calls, (call) => callLines(governance, call, models));
+    lines.push(head, ...indented([...new Set(said.flat())]));
+  }
+  return lines;
+}
+
+export async function callLines(
+  governance: Governance,
+  call: OfficeCall,
+  models: readonly string[],
+): Promise<string[]> {
+  const words = await inWordsOf(governance, call, models);
+  const readable = readableCall(governance, call);
+  return Object.entries(words ?? { [readable.function]: readable.purpose ?? readable.target }).map((entry) =>
+    entry.join(": "),
+  );
+}
+
 /** Writes a Safe file for each turn beside the state file, and removes the files of earlier turns. */
-export async function handOut(governance: Governance, stateFile: string, turns: readonly Turn[]): Promise<object[]> {
+export async function handOut(governance: Governance, stateFile: string, turns: readonly Turn[]) {
   const folder = `${stateFile.replace(/\.json$/, "")}-to-sign`;
   for (const name of existsSync(folder) ? readdirSync(folder) : [])
     if (/^0x[0-9a-fA-F]{40}\.json$/.test(name)) rmSync(join(folder, name));

@@ -15,9 +15,9 @@ export type Created = Awaited<ReturnType<FacilityOptions["created"]>>;
 const FACTORY: Interface = INTERFACES.facilities;
 const CREATED = INTERFACES.facilities.getEvent("FacilityCreated");
 /** The events that together repeat the arguments of a creation. */
-const CREATION_TOPICS = (["FacilityCreated", "LettingRuled", "LotListed", "DatesSet", "BondsRequired"] as const).map(
-  (name) => INTERFACES.facilities.getEvent(name).topicHash,
-);
+const CREATION_TOPICS = (
+  ["FacilityCreated", "LettingRuled", "LotListed", "DatesSet", "BondsRequired", "DebtTermsSet"] as const
+).map((name) => INTERFACES.facilities.getEvent(name).topicHash);
 
 /** The facility that a call to the factory has created since the first run, whoever made the call. */
 export async function createdBy(
@@ -42,6 +42,27 @@ export async function createdBy(
     logs.filter(({ blockNumber }) => blockNumber > startBlock),
     creation,
   );
+}
+
+/** The facility of `--created`, with its token. */
+export async function namedFacility(
+  { contracts }: Governance,
+  address: string,
+  sponsor: string,
+  classCount: number,
+): Promise<Created & { readonly asset: string }> {
+  const facility = contracts.facility(address);
+  if (
+    !(await contracts.facilities.isFacility(address)) ||
+    (await facility.sponsor()) !== sponsor ||
+    Number(await facility.classCount()) !== classCount
+  )
+    throw new Failure(
+      "Config_Created",
+      `${address} is no facility with this sponsor and the deal's classes; \`rackbond sponsor show --save FILE\` gives all three`,
+    );
+  const classTokens = await Promise.all(Array.from({ length: classCount }, (_, index) => facility.classToken(index)));
+  return { facility: address, classTokens, asset: await facility.asset() };
 }
 
 function createdIn(logs: readonly Log[], creation: string): Created | undefined {
@@ -69,7 +90,9 @@ function callOf(settings: unknown, logs: readonly Log[]): string {
   const listings = argumentsOf("LotListed").map(([lotId, leaseId]) => ({ lotId, leaseId }));
   const [datesAt = []] = argumentsOf("DatesSet").flat();
   const [bonds = ZeroAddress] = argumentsOf("BondsRequired").flat();
-  return FACTORY.encodeFunctionData("createWithTerms", [settings, { letting, listings, datesAt, bonds }]);
+  const debtTerms = argumentsOf("DebtTermsSet").flat();
+  const name = debtTerms.length === 0 ? "createWithTerms" : "createWithDebtTerms";
+  return FACTORY.encodeFunctionData(name, [settings, { letting, listings, datesAt, bonds }, ...debtTerms]);
 }
 
 /** Whether the chain shows the effect of a call of `buildFacility` or `facilityCalls`, other than the creation. */

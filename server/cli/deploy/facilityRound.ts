@@ -19,6 +19,8 @@ export interface Round {
   readonly governance: Governance;
   readonly options: Omit<FacilityOptions, "created">;
   readonly state: () => StepState;
+  /** The facility, if it was there before the first run. */
+  readonly named: Created | undefined;
   /** Whether the builder only lists the steps. */
   readonly isPlan: boolean;
 }
@@ -45,7 +47,7 @@ export async function runRound(builder: Builder, round: Round): Promise<RoundRes
     else if (!isImagined()) due.push(step);
   };
   const create = async (step: DueCall): Promise<Created> => {
-    const found = await createdBy(governance, state(), step.data);
+    const found = round.named ?? (await createdBy(governance, state(), step.data));
     if (found !== undefined) return found;
     demandTime(options, governance.nowAt);
     await route(step);
@@ -83,7 +85,7 @@ export function demandTime({ deal, raiseUntilAt }: Round["options"], createdAt: 
   const passed = isDelayed ? "is before the end of the issuer's delay" : "has passed by the chain's clock";
   throw new Failure(
     "Deploy_DealBegan",
-    `the deal begins on ${deal.startOn}, which ${passed}; set startOn to the first of a coming month`,
+    `the deal begins on ${deal.startOn}, which ${passed}; let the deal start on a later day`,
   );
 }
 

@@ -27,6 +27,8 @@ export interface FacilityFlags extends SendingOptions {
   readonly lots?: readonly bigint[];
   readonly sequencer?: string;
   readonly vaultCap?: string;
+  readonly asset?: string;
+  readonly created?: string;
   readonly seats?: string;
 }
 
@@ -81,4 +83,9 @@ export function accountIn(text: string): string {
       `${JSON.stringify(text)} is not the address of an account, or its checksum is wrong`,
     );
   return address;
+}
+
+export interface VaultFlags extends SendingOptions {
+  readonly currency: string;
+  readonly seats?: string;
 }

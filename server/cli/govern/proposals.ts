@@ -2,6 +2,7 @@ import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
 import { accessOf, isOpen, proposalsOf, type Governance, type Intent, type Proposal } from "./authority.ts";
+import { inWordsOf } from "./inWords.ts";
 import { roleName } from "./names.ts";
 import { timeText } from "./outline.ts";
 import { readableCall } from "./readableCall.ts";
@@ -69,6 +70,7 @@ async function describe(governance: Governance, proposal: Proposal): Promise<obj
     delay: isMember ? delayText(delaySec) : "the proposer does not hold this role any more",
     ...windowOf(governance, readyAt),
     ...readableCall(governance, proposal),
+    inWords: await inWordsOf(governance, proposal),
   };
 }
 

@@ -6,6 +6,7 @@ import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { plain } from "../deploy/run.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
+import { inWordsOf } from "./inWords.ts";
 import { contractBy, officeFunctionOf, roleName } from "./names.ts";
 import { timeText } from "./outline.ts";
 import { readableCall } from "./readableCall.ts";
@@ -20,7 +21,7 @@ const SCHEDULES_SLOT = 2;
 /** Says what a transaction of an account does, call by call. */
 export async function describeActs(governance: Governance, from: string, transaction: OfficeCall): Promise<object[]> {
   return await inTurn(actsOf(governance, transaction), async (act) => {
-    const call = readableCall(governance, act);
+    const call = { ...readableCall(governance, act), inWords: await inWordsOf(governance, act) };
     if (isRenouncing(governance, act)) return { action: "call", ...call };
     const proposer = act.proposer ?? from;
     const { roleId, delaySec } = await accessOf(governance, proposer, act);

@@ -3,7 +3,7 @@ import { Address, Amount, Count, U64, UnixTime, oneOf, orNull, strict } from "..
 
 // The demo of the main job: what it offers to visitors, and what they may ask of it. No other server has it.
 
-export const DEMO_ROLES = ["investor", "operator", "auditor", "buyer"] as const;
+export const DEMO_ROLES = ["investor", "operator", "auditor", "buyer", "sponsor"] as const;
 export const DEMO_SKIPS = ["hour", "day", "payment"] as const;
 
 /**
@@ -44,6 +44,8 @@ export const DemoSchema = Type.Object(
     funding: Address,
     /** The simulated lessee that signs drafts. */
     lessee: Address,
+    /** The simulated operator that delivers the lots of a sponsor's deal. */
+    operator: Address,
     /** The newest lot that was left to visiting auditors. */
     waitingLotId: orNull(U64),
     /** The newest first. */

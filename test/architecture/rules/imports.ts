@@ -98,7 +98,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   // It starts the PostgreSQL that the tests of a run share.
   "scripts/test.ts": ["scripts", "test"],
   // The main job composes the whole program; it enters the server by this door, and deploys as the command does.
-  world: [...BASE, "server/model", "server/local.ts", "server/deploy"],
+  world: [...BASE, "server/model", "server/actions", "server/local.ts", "server/deploy"],
   simulate: [...BASE, "server/model", "server/local.ts", "server/deploy", "world"],
   scripts: [
     ...BASE,
@@ -212,7 +212,9 @@ function fileImport(path: string, target: string): string | undefined {
       /\/TestStable(?:__factory)?\.ts$/.test(target);
     // The rehearsal is a test: its chain needs the feed that an L2 has.
     const isTest = from === "test" || (from === "scripts/rehearse" && target.endsWith("/MockSequencer__factory.ts"));
-    if (!isTest && !isTestMoney) return "only tests use mocks, and deployments the test money";
+    // A simulated deal in another currency needs a token and a feed.
+    const isSimulated = from === "simulate" && /\/Mock(?:Coin|Feed)__factory\.ts$/.test(target);
+    if (!isTest && !isTestMoney && !isSimulated) return "only tests use mocks, and deployments the test money";
   }
   const allowed = TYPESCRIPT[from]!;
   if (from === to || allowed.includes(to)) return undefined;

@@ -34,6 +34,7 @@ describe("the demo's routes", () => {
         raising: ADDRESS,
         funding: ADDRESS,
         lessee: ADDRESS,
+        operator: ADDRESS,
         waitingLotId: null,
         bastion: { lotId: null, isSimulated: true },
         notes: [],

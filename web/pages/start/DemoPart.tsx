@@ -46,7 +46,7 @@ export function DemoPart() {
             <RoleSteps key={role} demo={state} role={role} account={account} takesFocus={isChosenHere} />
           )}
           <Section title={role === undefined ? words.choose : words.chooseOther} lead={words.chooseLead} isBare>
-            <SimpleGrid cols={{ base: 1, sm: 2, lg: 4 }}>
+            <SimpleGrid cols={{ base: 1, sm: 2, lg: 3 }}>
               {DEMO_ROLES.map((one) => (
                 <RoleCard key={one} role={one}>
                   <Button

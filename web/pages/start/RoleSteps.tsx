@@ -61,6 +61,12 @@ export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
       step("prove", "/audit"),
       step("papers", "/audit/papers"),
     ],
+    sponsor: [
+      step("describe", "/sponsor"),
+      step("submit", "/sponsor"),
+      step("publish", "/sponsor"),
+      step("draw", "/sponsor"),
+    ],
     buyer: [
       step("rent", "/compute?gpus=2"),
       step("connect", "/compute/hours"),

@@ -1,0 +1,118 @@
+import { checkApplication, dealIn } from "../../model/deal/application.ts";
+import { raisedOf } from "../../model/dealFile.ts";
+import { MAX_DEAL_LENGTH, type Application, type NewApplication } from "../../protocol/api/applications.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { chainTimeAt, type ActionContext, type LateStep, type Plan } from "../action.ts";
+import type { Text } from "../figures.ts";
+import { finalEffect } from "../operator/amounts.ts";
+import { termEffects } from "../operator/drafts.ts";
+import { unitOf } from "../wallet.ts";
+import { demandOpen, differencesOf, inToken, lettingsOf, type Dossier } from "./dossier.ts";
+import { demandTerms, hasOlderFactory, tokenOfDeal } from "./platform.ts";
+
+// What the parties of an application hand to the API. None of it is a transaction.
+
+export const APPLYING = {
+  submit: { en: "Submit the deal", ja: "案件を申請" },
+  draft: { en: "Name the lots and draft the leases", ja: "ロットを指定してリースの草案を作成" },
+  close: { en: "Close the application", ja: "申請を終了" },
+  operator: { en: "Operator", ja: "運用者" },
+  reason: { en: "Reason", ja: "理由" },
+};
+
+const named = (en: string, ja: string) => (name: string) => ({ en: `${en}: ${name}`, ja: `${ja}: ${name}` });
+export const lesseeLabel = named("Lessee", "賃借人");
+export const payeeLabel = named("Payee", "受取人");
+
+function handing(label: Text, hand: () => Promise<unknown>): LateStep {
+  return { label, run: () => hand().then(() => undefined) };
+}
+
+/** `currency` names the token, if the platform lists several for the deal's currency. */
+export async function planSubmission(
+  context: ActionContext,
+  given: Omit<NewApplication, "asset">,
+  currency?: string,
+): Promise<Plan> {
+  demand(given.deal.length <= MAX_DEAL_LENGTH, "Application_TooLong", {
+    en: `A deal file may have ${MAX_DEAL_LENGTH} characters. Shorten its texts.`,
+    ja: `案件ファイルは ${MAX_DEAL_LENGTH} 文字までです。説明文を短くしてください。`,
+  });
+  demand(!(await hasOlderFactory(context)), "Deploy_OlderContracts", {
+    en: "The contracts of this deployment are of an older version, and list no lots. Ask its issuer for `rackbond facility`.",
+    ja: "このデプロイのコントラクトは旧版で、ロットを掲載できません。発行者に `rackbond facility` を依頼してください。",
+  });
+  const body = { ...given, asset: await tokenOfDeal(context, dealIn(given.deal), currency) };
+  const deal = checkApplication(body, await chainTimeAt(context));
+  await demandTerms(context, deal);
+  const unit = await unitOf(context, body.asset);
+  let kept: Application | undefined;
+  return {
+    steps: [
+      handing(
+        APPLYING.submit,
+        async () => (kept = await context.api!.request<Application>("POST", "v1/applications", body)),
+      ),
+    ],
+    effects: [
+      { label: { en: "Deal", ja: "案件" }, after: deal.title },
+      finalEffect({ en: "To raise", ja: "募集額" }, inToken({ deal, unit }, raisedOf(deal)), unit),
+      { label: { en: "Start", ja: "開始日" }, after: deal.startOn },
+      { label: APPLYING.operator, after: body.operator },
+      ...deal.leases.map(({ lot }, index) => ({
+        label: lesseeLabel(deal.lots[lot]!.name),
+        after: body.lessees[index]!,
+      })),
+      ...deal.fees.map(({ name }, index) => ({ label: payeeLabel(name), after: body.payees[index]! })),
+    ],
+    warnings: [
+      {
+        en: "The operator, the offices and auditors can read the file. Its terms become public when they go on the chain.",
+        ja: "運用者、各役職、監査人がファイルを閲覧できます。条件はチェーンに記録された時点で公開されます。",
+      },
+    ],
+    outcome: () => ({ applicationId: kept!.applicationId }),
+  };
+}
+
+/** The operator names its lots, and drafts the file's lease for each one that is not let yet. */
+export async function planDrafting(context: ActionContext, known: Dossier, lotIds: string[]): Promise<Plan> {
+  const { applicationId, operator, deal, unit } = known;
+  demandOpen(known);
+  demand(operator.toLowerCase() === context.account.toLowerCase(), "Application_NotOperator", {
+    en: `Only the operator ${operator} can name the lots.`,
+    ja: `ロットを指定できるのは運用者 ${operator} だけです。`,
+  });
+  demand(
+    lotIds.length === deal.lots.length && lotIds.every((one) => /^[1-9]\d{0,17}$/.test(one)),
+    "Application_BadLots",
+    {
+      en: `Name one id for each lot of the deal, in its order. It has ${deal.lots.length}.`,
+      ja: `案件のロット ${deal.lots.length} 件それぞれに、順に ID を指定してください。`,
+    },
+  );
+  const dossier = { ...known, lotIds };
+  const warnings = await differencesOf(context, dossier);
+  const drafts = (await lettingsOf(context, dossier)).filter(({ leaseId }) => leaseId === 0n);
+  const step = handing(APPLYING.draft, async () => {
+    await context.api!.request("POST", `v1/applications/${applicationId}/lots`, { lotIds });
+    for (const { terms } of drafts) await context.api!.request("POST", "v1/lease-drafts", { terms });
+  });
+  const effects = drafts.flatMap(({ terms }) => termEffects(terms, unit));
+  return { steps: [step], effects, warnings, preview: { applicationId, lotIds } };
+}
+
+export function planClosing({ api }: ActionContext, applicationId: string, reason: string): Promise<Plan> {
+  const warning = {
+    en: "This cannot be undone. Leases, their drafts and an office's proposals stay until their parties end them.",
+    ja: "元に戻すことはできません。リース、その草案、役職の提案は、当事者が終了させるまで残ります。",
+  };
+  return Promise.resolve({
+    steps: [
+      handing(APPLYING.close, () => api!.request("POST", `v1/applications/${applicationId}/closing`, { reason })),
+    ],
+    effects: [{ label: APPLYING.reason, after: reason }],
+    warnings: [warning],
+    preview: { applicationId },
+  });
+}

@@ -1,0 +1,247 @@
+import { id } from "ethers";
+
+import { calendarOf } from "../../model/dealTerms.ts";
+import { FACILITY_STATES } from "../../protocol/deal.ts";
+import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
+import type { Text } from "../figures.ts";
+import { formatterOf } from "../operator/amounts.ts";
+import { drawOnLot, pledgeLot, START_ACTIONS } from "../operator/financing.ts";
+import { lienOf } from "../operator/lenders.ts";
+import { APPLYING } from "./applying.ts";
+import { planApproval, proposalTexts, requestClauses, requestOf, type Request } from "./approval.ts";
+import type { Clause } from "./callWords.ts";
+import { differencesOf, lettingsOf, wantedLot, type Dossier } from "./dossier.ts";
+import { planProspectus, PUBLISH, versionCountOf } from "./prospectus.ts";
+
+// How far an application has come, and whose turn it is. It is read from the chain, for the portal and the command alike.
+
+export const STAGE_TITLES = {
+  risk: { en: "The risk office approves the GPU models", ja: "リスク担当が GPU モデルを承認" },
+  lots: { en: "The operator names the lots", ja: "運用者がロットを指定" },
+  leases: { en: "The leases are signed and opened", ja: "リースの署名と開始" },
+  issuer: { en: "The issuer creates the facility", ja: "発行者がファシリティを作成" },
+  prospectus: { en: "The sponsor publishes the prospectus", ja: "スポンサーが目論見書を公開" },
+  raise: { en: "Investors subscribe", ja: "投資家の申し込み" },
+  draw: { en: "The sponsor draws", ja: "スポンサーの引き出し" },
+};
+
+/** Something that one party can do now. */
+export interface Move {
+  readonly by: "sponsor" | "operator" | Request["office"];
+  readonly title: Text;
+  /** What follows `rackbond`. It ends with `--api` if the portal's address must follow. */
+  readonly command: string;
+  /** A move without a plan has a form or a page of its own. */
+  readonly plan?: (context: ActionContext) => Promise<Plan>;
+}
+
+export interface Stage {
+  readonly name: keyof typeof STAGE_TITLES;
+  readonly state: "done" | "open" | "waiting";
+  readonly lines?: readonly Text[];
+  /** What an office is asked to sign. */
+  readonly clauses?: readonly Clause[];
+  readonly moves?: readonly Move[];
+}
+
+export interface Progress {
+  readonly stages: readonly Stage[];
+  readonly warnings: readonly Text[];
+}
+
+const ENDS = {
+  late: {
+    en: "The deal's start has passed. Close this application, and submit the deal with a later start.",
+    ja: "案件の開始日を過ぎました。この申請を終了し、開始日を遅らせて再申請してください。",
+  },
+  failed: {
+    en: "The raise has failed or was cancelled. Subscribers get their money back.",
+    ja: "募集は不成立または中止となりました。申込金は返還されます。",
+  },
+};
+
+export async function progressOf(context: ActionContext, dossier: Dossier): Promise<Progress> {
+  const { closing, facility, deal } = dossier;
+  const ended = (why: Text) => ({ stages: [], warnings: [why] });
+  if (facility !== null) {
+    const state = FACILITY_STATES[Number(await context.contracts.facility(facility).state())]!;
+    if (state === "Refunding") return ended(ENDS.failed);
+    const stages = [
+      ...(await approvalStages(context, dossier)),
+      ...(await facilityStages(context, dossier, facility, state)),
+    ];
+    return { stages, warnings: state === "Raising" ? await differencesOf(context, dossier) : [] };
+  }
+  if (closing !== null)
+    return ended({
+      en: `Closed by ${closing.by}: ${closing.reason}`,
+      ja: `${closing.by} が終了しました: ${closing.reason}`,
+    });
+  if ((await chainTimeAt(context)) >= calendarOf(deal).fundedAt) return ended(ENDS.late);
+  const later = (["prospectus", "raise", "draw"] as const).map((name): Stage => ({ name, state: "waiting" }));
+  return {
+    stages: [...(await approvalStages(context, dossier)), ...later],
+    warnings: await differencesOf(context, dossier),
+  };
+}
+
+async function approvalStages(context: ActionContext, dossier: Dossier): Promise<Stage[]> {
+  const { applicationId, deal, lotIds, facility } = dossier;
+  const request = await requestOf(context, dossier);
+  const isCreated = facility !== null;
+  const asked = async (one: Request): Promise<Stage> => ({
+    name: one.office,
+    state: "open",
+    lines: await proposalTexts(context, one),
+    clauses: await requestClauses(context, dossier, one),
+    moves: [
+      {
+        by: one.office,
+        title: { en: "Approve", ja: "承認" },
+        command: `sponsor approve --application ${applicationId} --api`,
+        plan: (own) => planApproval(own, dossier),
+      },
+    ],
+  });
+  const mayName = request?.office !== "risk" && !isCreated;
+  const lettings = await lettingsOf(context, dossier);
+  const unlet = isCreated ? [] : lettings.filter(({ leaseId }) => leaseId === 0n);
+  return [
+    request?.office === "risk"
+      ? await asked(request)
+      : { name: "risk", state: "done", lines: await curveLines(context, dossier) },
+    {
+      name: "lots",
+      state: lotIds.length > 0 ? "done" : mayName ? "open" : "waiting",
+      lines: deal.lots.map((_, index) => {
+        const [lotId, wanted] = [lotIds[index], wantedLot(context, deal, index)];
+        return lotId === undefined
+          ? { en: `To register: ${wanted}`, ja: `登録するロット: ${wanted}` }
+          : { en: `Lot ${lotId} for ${wanted}`, ja: `ロット ${lotId}: ${wanted}` };
+      }),
+      moves:
+        mayName && request === undefined
+          ? [
+              {
+                by: "operator",
+                title: APPLYING.draft,
+                command: `sponsor draft --application ${applicationId} --lots ${lotIds.join() || "IDS"} --api`,
+              },
+            ]
+          : [],
+    },
+    {
+      name: "leases",
+      state: lotIds.length === 0 ? "waiting" : unlet.length > 0 ? "open" : "done",
+      lines: unlet.map(({ terms: { lotId, lessee } }) => ({
+        en: `Lot ${lotId}: ${lessee} signs the draft, then the operator opens it.`,
+        ja: `ロット ${lotId}: ${lessee} が草案に署名し、運用者が開始します。`,
+      })),
+      moves: unlet.map(({ terms: { lotId } }) => ({
+        by: "operator",
+        title: { en: `Open the lease of lot ${lotId}`, ja: `ロット ${lotId} のリースを開始` },
+        command: `operator lease open --lot ${lotId} --api`,
+      })),
+    },
+    request?.office === "issuer" ? await asked(request) : { name: "issuer", state: isCreated ? "done" : "waiting" },
+  ];
+}
+
+/** A model has one curve for all facilities, so a deal file cannot replace one that is set. */
+async function curveLines({ contracts }: ActionContext, { deal }: Dossier): Promise<Text[]> {
+  const lines: Text[] = [];
+  for (const [model, filed] of new Map(deal.lots.map((lot) => [lot.model, lot.residualBps]))) {
+    const points = [...(await contracts.valuation.curve(id(model))).residualBps];
+    if (points.join() === filed.join()) continue;
+    const parts = points.map((bps) => Number(bps) / 100).join(", ");
+    lines.push({
+      en: `The platform values ${model} by its own curve, not by the file's: ${parts} % of cost, year by year.`,
+      ja: `${model} は、ファイルではなくプラットフォームの曲線で評価されます: 各年に取得原価の ${parts} %。`,
+    });
+  }
+  return lines;
+}
+
+async function facilityStages(
+  context: ActionContext,
+  dossier: Dossier,
+  address: string,
+  state: string,
+): Promise<Stage[]> {
+  const { applicationId, deal, lotIds, sponsor, unit } = dossier;
+  const facility = context.contracts.facility(address);
+  const { amount, time } = formatterOf(unit);
+  const [endRaise, endDraws] = START_ACTIONS.map((action): Move => ({
+    by: "sponsor",
+    title: action.title,
+    command: `sponsor ${action.name} --facility ${address}`,
+    plan: (own) => action.plan(own, { facility: address }),
+  }));
+  const publish: Move = {
+    by: "sponsor",
+    title: PUBLISH,
+    command: `sponsor prospectus --application ${applicationId} --api`,
+    plan: (own) => planProspectus(own, dossier),
+  };
+  const isPublished = (await versionCountOf(context, address)) > 0;
+  const names = [
+    ...deal.classes.map(({ name }) => ({ en: `Class ${name}`, ja: `クラス ${name}` })),
+    { en: "Residual", ja: "劣後持分" },
+  ];
+  const classes = await Promise.all(names.map((_, index) => facility.classAt(index)));
+  const raised = classes.map(({ raisedAssets, terms: { targetAssets } }, index) => ({
+    en: `${names[index]!.en}: ${amount(raisedAssets)} of ${amount(targetAssets)}`,
+    ja: `${names[index]!.ja}: ${amount(raisedAssets)} / ${amount(targetAssets)}`,
+  }));
+  const until = time(BigInt(calendarOf(deal).fundedAt));
+  const deadline = {
+    en: `The raise is open until ${until}. Interest runs from the day on which it ends, also before the leases begin.`,
+    ja: `募集期限は ${until} です。利息は、リース開始前でも募集終了日から発生します。`,
+  };
+  const isFull = classes.every(({ raisedAssets, terms }) => raisedAssets >= terms.targetAssets);
+  const [isRaising, isFunding] = [state === "Raising", state === "Funding"];
+
+  const lines: Text[] = [];
+  const moves: Move[] = [];
+  // A draw that was interrupted before its withdrawal is offered again.
+  const hasClaim =
+    isFunding && (await facility.claimableAssets(sponsor)) > 0n && (await facility.missingLotCount()) === 0n;
+  for (const lot of lotIds.map(BigInt)) {
+    const drawnAssets = await facility.drawnAssets(lot);
+    if (drawnAssets > 0n)
+      lines.push({
+        en: `Lot ${lot}: ${amount(drawnAssets)} drawn`,
+        ja: `ロット ${lot}: ${amount(drawnAssets)} を引き出し済み`,
+      });
+    if ((isRaising || isFunding) && (await lienOf(context, lot)) !== address) {
+      lines.push({
+        en: `Lot ${lot} waits for its operator's pledge.`,
+        ja: `ロット ${lot} は運用者の担保提供を待っています。`,
+      });
+      moves.push({
+        by: "operator",
+        title: { en: `Pledge lot ${lot}`, ja: `ロット ${lot} を担保提供` },
+        command: `operator pledge --lot ${lot} --facility ${address}`,
+        plan: (own) => pledgeLot.plan(own, { lot, facility: address }),
+      });
+    } else if (isFunding && (drawnAssets === 0n || hasClaim))
+      moves.push({
+        by: "sponsor",
+        title: { en: `Draw on lot ${lot}`, ja: `ロット ${lot} で引き出す` },
+        command: `sponsor draw --lot ${lot} --pay-operator`,
+        plan: (own) => drawOnLot.plan(own, { lot, payOperator: true }),
+      });
+  }
+  return [
+    { name: "prospectus", state: isPublished ? "done" : "open", moves: isPublished ? [] : [publish] },
+    isRaising
+      ? { name: "raise", state: "open", lines: [...raised, deadline], moves: isFull ? [endRaise!] : [] }
+      : { name: "raise", state: "done", lines: raised },
+    {
+      name: "draw",
+      state: isRaising ? "waiting" : isFunding ? "open" : "done",
+      lines,
+      moves: isFunding && moves.length === 0 ? [endDraws!] : moves,
+    },
+  ];
+}

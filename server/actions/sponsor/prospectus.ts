@@ -1,0 +1,117 @@
+import { amountOf, costOf, raisedOf } from "../../model/dealFile.ts";
+import { calendarOf, paymentAtOf } from "../../model/dealTerms.ts";
+import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospectus.ts";
+import { signProspectus } from "../../protocol/papers/prospectus.ts";
+import { demand } from "../../protocol/refusal.ts";
+import type { ActionContext, LateStep, Plan } from "../action.ts";
+import { time } from "../figures.ts";
+import { exact } from "../operator/amounts.ts";
+import { differencesOf, inToken, type Dossier } from "./dossier.ts";
+
+export const PUBLISH = { en: "Publish the prospectus", ja: "目論見書を公開" };
+
+export async function versionCountOf({ api }: ActionContext, facility: string): Promise<number> {
+  const path = `v1/facilities/${facility}/prospectus`;
+  return (await api!.request<{ versions: PublishedProspectus[] }>("GET", path)).versions.length;
+}
+
+/** The sponsor signs a first prospectus, which says what the deal file says. Later versions are its own files. */
+export async function planProspectus(context: ActionContext, dossier: Dossier): Promise<Plan> {
+  const { facility, unit } = dossier;
+  demand(facility !== null && (await versionCountOf(context, facility)) === 0, "Prospectus_NotFirst", {
+    en: "This needs a facility that the issuer has created, and that has no prospectus yet. Publish a later version from a file of your own.",
+    ja: "作成済みで、目論見書がまだないファシリティが必要です。次の版は、ご自身のファイルから公開してください。",
+  });
+  const prospectus = prospectusOf(dossier);
+  const { summary, gpus, uses, risks, dates } = prospectus;
+  const sign: LateStep = {
+    label: PUBLISH,
+    async run(signer) {
+      const signed = await signProspectus(signer, { chainId: context.deployment.chainId, facility }, prospectus);
+      await context.api!.request("POST", `v1/facilities/${facility}/prospectus`, signed);
+      return undefined;
+    },
+  };
+  const asSigned = (text: string) => ({ en: text, ja: text });
+  const isKept = {
+    en: "You sign these words, and they stay public.",
+    ja: "この文面に署名します。文面は公開されたまま残ります。",
+  };
+  return {
+    steps: [sign],
+    effects: [
+      { label: { en: "Summary", ja: "概要" }, after: summary },
+      ...gpus.map(({ model, gpuCount, country }) => ({ label: asSigned(model), after: `${gpuCount}, ${country}` })),
+      ...uses.map(({ purpose, assets }) => ({ label: asSigned(purpose), after: exact(BigInt(assets), unit) })),
+      ...risks.map(({ title, text }) => ({ label: asSigned(title), after: text })),
+      ...dates.map(({ what, at }) => ({ label: asSigned(what), after: time(BigInt(at)) })),
+    ],
+    warnings: [...(await differencesOf(context, dossier)), isKept],
+    preview: { facility, prospectus },
+  };
+}
+
+function prospectusOf(dossier: Dossier): Prospectus {
+  const { deal } = dossier;
+  const { startAt, periodCount } = calendarOf(deal);
+  const reserveAssets = amountOf(deal, deal.reserve.initial);
+  const uses = Object.entries({
+    "The GPUs, at most": costOf(deal),
+    "The reserve": reserveAssets,
+    "Returned to the holders": raisedOf(deal) - costOf(deal) - reserveAssets,
+  });
+  const gpuCount = deal.lots.reduce((sum, lot) => sum + lot.gpuCount, 0);
+  return {
+    version: 1,
+    summary:
+      `${deal.title} finances ${gpuCount} leased GPUs. Their rent pays fees, and the interest and principal of class ` +
+      `${deal.classes.map(({ name }) => name).join(", then ")}, on ${periodCount} dates. The residual class gets the rest and takes the first loss.`,
+    gpus: deal.lots.map(({ model, gpuCount, country }) => ({ model, gpuCount, country })),
+    uses: uses
+      .filter(([, assets]) => assets > 0n)
+      .map(([purpose, assets]) => ({ purpose, assets: String(inToken(dossier, assets)) })),
+    risks: risksOf(dossier),
+    dates: [
+      { what: "The first lease begins", at: String(startAt) },
+      { what: "The senior classes are to be repaid", at: String(paymentAtOf(deal, periodCount - 1)) },
+    ],
+  };
+}
+
+function risksOf({ deal, lessees, sponsor, operator }: Dossier): Prospectus["risks"] {
+  const lesseeCount = new Set(lessees).size;
+  return [
+    {
+      title: "A lessee may not pay",
+      text: `All rent comes from ${lesseeCount === 1 ? "one lessee" : `${lesseeCount} lessees`}. After a default the GPUs must be let again or sold, probably for less.`,
+    },
+    lessees.some((one) => one === sponsor || one === operator) && {
+      title: "A lessee is not independent",
+      text: "The sponsor or the operator is itself a lessee, so the rent may not be a market rent.",
+    },
+    {
+      title: "GPUs lose value quickly",
+      text: "A new generation can cut rents and resale prices before the senior classes are repaid.",
+    },
+    deal.leases.some(({ pricing }) => pricing === "Metered") && {
+      title: "Rent follows use",
+      text: "A metered lease pays only for the hours that are used.",
+    },
+    deal.classes.some(({ floating }) => floating !== undefined) && {
+      title: "Interest rates may rise",
+      text: "A coupon floats, but the rent does not follow it.",
+    },
+    (deal.currency?.code ?? "USD") !== "USD" && {
+      title: "The dollar may fall",
+      text: "GPUs are valued in dollars, so the collateral falls with the dollar while the debt does not.",
+    },
+    {
+      title: "The raise may fail",
+      text: "If a class misses its target, or a listed lot is not drawn on in time, you get your money back without interest.",
+    },
+    {
+      title: "You may find no buyer",
+      text: "Shares can be sold only to accounts with a credential, and only if one wants them.",
+    },
+  ].filter((risk) => risk !== false);
+}

@@ -1,0 +1,162 @@
+import { writeFileSync } from "node:fs";
+
+import { Command } from "commander";
+
+import type { Plan } from "../../actions/action.ts";
+import { drawOnLot, START_ACTIONS } from "../../actions/operator/financing.ts";
+import { planClosing, planDrafting, planSubmission } from "../../actions/sponsor/applying.ts";
+import { planApproval } from "../../actions/sponsor/approval.ts";
+import { dossierOf } from "../../actions/sponsor/dossier.ts";
+import { progressOf, STAGE_TITLES, type Stage } from "../../actions/sponsor/progress.ts";
+import { planProspectus } from "../../actions/sponsor/prospectus.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
+import { readJsonFile } from "../../base/jsonFile.ts";
+import type { ApplicationHead } from "../../protocol/api/applications.ts";
+import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
+import { readDealFile } from "../deploy/facilityDeal.ts";
+import { accountIn, accountsIn, lotsIn } from "../deploy/flags.ts";
+import { indented, tableLines } from "../printer.ts";
+import {
+  addAction,
+  flatJson,
+  runSending,
+  runWithKey,
+  signedIn,
+  type KeyContext,
+  type VerbResult,
+  type VerbStyle,
+} from "../verb.ts";
+
+const SPONSOR: VerbStyle = {
+  whose: "sponsor",
+  titles: { applicationId: "applicationId" },
+  json: flatJson,
+  isRepeatable: true,
+};
+
+/** Each verb reads only the flags that it declares. */
+interface Flags extends SendingOptions {
+  readonly api: string;
+  readonly application: bigint;
+  readonly deal: string;
+  readonly lessees: string[];
+  readonly operator?: string;
+  readonly payees?: string[];
+  readonly asset?: string;
+  readonly lots: bigint[];
+  readonly reason: string;
+  readonly save?: string;
+}
+
+/** `rackbond sponsor`: the way from a deal file to a facility that has drawn, for all who take part in it. */
+export function sponsorCommand(): Command {
+  const command = new Command("sponsor").description(
+    "submit a deal, follow its approval and its raise, and draw; also for its operator and the offices",
+  );
+  const verb = (name: string, about: string) =>
+    withKey(command.command(name).description(about), SPONSOR.whose).requiredOption(
+      "--api <url>",
+      "address of the portal",
+    );
+  const verbOfOne = (name: string, about: string) =>
+    verb(name, about).requiredOption("--application <id>", "id of the application", wholeNumber);
+  const named = (context: KeyContext, { application }: Flags) => dossierOf(context, String(application));
+
+  verb("submit", "submit a deal file to the risk office and the issuer")
+    .requiredOption("--deal <file>", "deal file; `rackbond deal` writes and checks one")
+    .requiredOption("--lessees <addresses>", "account of each lease's lessee, comma-separated", accountsIn)
+    .option("--operator <address>", "account that registers and runs the lots; default: this key", accountIn)
+    .option("--payees <addresses>", "account of each fee's payee, comma-separated; default: this key", accountsIn)
+    .option("--asset <address>", "the deal's token, if several are listed for its currency", accountIn)
+    .action(sending(submission));
+  verb("list", "list this key's applications; an office sees all").action(reading(list));
+  verbOfOne("show", "say how far an application has come, and whose turn it is")
+    .option("--save <file>", "write its deal to this new file")
+    .action(reading(show));
+  verbOfOne("draft", "name the deal's lots, and draft their leases from its file; needs the operator's key")
+    .requiredOption("--lots <ids>", "one id for each lot of the deal, comma-separated", lotsIn)
+    .action(
+      sending(async (context, flags) => planDrafting(context, await named(context, flags), flags.lots.map(String))),
+    );
+  verbOfOne(
+    "approve",
+    "propose what an application asks of this key's office, or make the call after the delay",
+  ).action(sending(async (context, flags) => planApproval(context, await named(context, flags))));
+  verbOfOne("close", "withdraw or decline an application")
+    .requiredOption("--reason <text>", "one line for the other parties")
+    .action(sending((context, { application, reason }) => planClosing(context, String(application), reason)));
+  verbOfOne("prospectus", "sign and publish a first prospectus that is made from the deal file").action(
+    sending(async (context, flags) => planProspectus(context, await named(context, flags))),
+  );
+  for (const action of [...START_ACTIONS, drawOnLot]) addAction(command, SPONSOR, action);
+  return command;
+}
+
+function sending(planOf: (context: KeyContext, flags: Flags) => Promise<Plan>) {
+  return (flags: Flags, own: Command) =>
+    runSending(flags, own, SPONSOR, async (context) => {
+      await signedIn(context);
+      return await context.carryOut(await planOf(context, flags));
+    });
+}
+
+function reading(work: (context: KeyContext, flags: Flags) => Promise<VerbResult>) {
+  return (flags: Flags, own: Command) =>
+    runWithKey(flags, own, SPONSOR, async (context) => {
+      await signedIn(context);
+      return await work(context, flags);
+    });
+}
+
+function submission(context: KeyContext, flags: Flags): Promise<Plan> {
+  const { fees } = readDealFile(flags.deal);
+  const { lessees, operator = context.account, payees = fees.map(() => context.account) } = flags;
+  return planSubmission(
+    context,
+    { deal: JSON.stringify(readJsonFile(flags.deal), null, 2), operator, lessees, payees },
+    flags.asset,
+  );
+}
+
+async function list({ api }: KeyContext): Promise<VerbResult> {
+  const applications = await api!.list<ApplicationHead>("v1/applications", "before");
+  const rows = applications.map((one) => [
+    one.applicationId,
+    one.title,
+    one.sponsor,
+    one.facility ?? (one.closing === null ? "open" : "closed"),
+  ]);
+  const lines =
+    rows.length === 0 ? ["There is no application."] : tableLines(["id", "deal", "sponsor", "facility"], rows);
+  return { json: { applications }, lines };
+}
+
+async function show(context: KeyContext, { application, api, save }: Flags): Promise<VerbResult> {
+  const dossier = await dossierOf(context, String(application));
+  const { deal: _deal, unit: _unit, file, ...facts } = dossier;
+  const { stages, warnings } = await progressOf(context, dossier);
+  try {
+    if (save !== undefined && !context.isDryRun) writeFileSync(save, `${file.trimEnd()}\n`, { flag: "wx" });
+  } catch (error) {
+    throw new Failure("Config_Deal", `cannot write the deal (${messageOf(error)}); give --save a new file`);
+  }
+  const told = stages.map((stage) => ({ name: stage.name, state: stage.state, lines: stageLines(stage, api) }));
+  return {
+    json: { ...facts, stages: told, warnings: warnings.map(({ en }) => en) },
+    lines: [
+      `${dossier.deal.title}, sponsored by ${facts.sponsor}`,
+      `facility: ${facts.facility ?? "none"}`,
+      `lots: ${facts.lotIds.join() || "none"}`,
+      ...told.flatMap(({ name, state, lines }) => [`[${state}] ${STAGE_TITLES[name].en}`, ...indented(lines)]),
+      ...warnings.map(({ en }) => `Note: ${en}`),
+    ],
+  };
+}
+
+function stageLines({ lines = [], clauses = [], moves = [] }: Stage, api: string): string[] {
+  return [
+    ...clauses.map(({ label, text }) => `${label.en}: ${text.en}`),
+    ...lines.map(({ en }) => en),
+    ...moves.map(({ by, command }) => `Next (${by}): rackbond ${command.replace(/ --api$/, () => ` --api ${api}`)}`),
+  ];
+}

@@ -1,0 +1,116 @@
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+
+import { expect } from "chai";
+import type { Page } from "playwright-core";
+
+import { FACILITY_STATES } from "../../server/protocol/deal.ts";
+import { startStage, type Stage } from "./stage.ts";
+import { confirm, confirmAll, connect } from "./visiting.ts";
+
+// A sponsor who came without a wallet raises a facility. The story adds lots and a facility, so it has its own stage.
+
+const SHOWN_MS = 60_000;
+const FOLLOW_MS = 1_000;
+const USD = 1_000_000n;
+const SCREENS = process.env["E2E_SCREENS"];
+
+describe("a sponsor", function () {
+  this.timeout(1_200_000);
+  let stage: Stage;
+  let following: NodeJS.Timeout;
+  before(async () => {
+    stage = await startStage(false);
+    following = setInterval(() => void stage.job.program.follow(), FOLLOW_MS);
+  });
+  after(() => clearInterval(following));
+
+  const press = (page: Page, name: string | RegExp) =>
+    page.getByRole("main").getByRole("button", { name, exact: true }).click();
+  const shoot = async (page: Page, name: string) => {
+    if (SCREENS !== undefined) await page.screenshot({ path: join(SCREENS, `sponsor-${name}.png`), fullPage: true });
+  };
+
+  it("goes from Try it to a facility that investors have subscribed to, and that has drawn", async () => {
+    const { contracts } = stage.job.program;
+    const { cast, deployment } = stage.job.world;
+    const { page, account, complaints, context } = await stage.tryAs("sponsor");
+    page.setDefaultTimeout(SHOWN_MS);
+    await page.getByRole("link", { name: "Describe a deal" }).click();
+
+    const faulty = Buffer.from('\ufeff{"name": "Not A Name", "start": "soon"}', "utf16le");
+    await page
+      .locator("input[type=file]")
+      .setInputFiles({ name: "deal.json", mimeType: "application/json", buffer: faulty });
+    expect(await page.getByTestId("faults").innerText())
+      .to.contain("Not A Name")
+      .and.contain("soon");
+    expect(await page.getByRole("button", { name: "Submit the deal" }).isDisabled()).to.equal(true);
+    await press(page, /^Drop the file/);
+
+    const typed = {
+      "Name of the deal": "<b>Sixteen</b> H200",
+      "Number of GPUs": "16",
+      "Cost of all GPUs": "600,000",
+      "Senior debt": "360,000",
+      Coupon: "8.75%",
+    };
+    for (const [label, value] of Object.entries(typed)) await page.getByLabel(label, { exact: true }).fill(value);
+    await press(page, "Simulate");
+    await page.getByTestId("report").getByRole("cell", { name: "$360,000" }).waitFor();
+    await shoot(page, "deal");
+    const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save the whole report")]);
+    expect(await text(await download.createReadStream()))
+      .to.contain("Sixteen")
+      .and.not.contain("<b>Sixteen");
+
+    await press(page, "Submit the deal");
+    await confirm(page);
+    await page.getByRole("heading", { name: "<b>Sixteen</b> H200" }).waitFor();
+    await page.getByTestId("risk-open").getByText("NVIDIA H200 is added for good").waitFor();
+    await stage.answer();
+    await stage.answer();
+    await page.getByTestId("issuer-open").getByText("It pays 8.75 % a year").waitFor();
+    expect(await page.getByRole("button", { name: "Approve" }).count()).to.equal(0);
+
+    const issuer = await stage.visit("/sponsor", { wallet: cast.offices.ISSUER });
+    await connect(issuer);
+    await issuer.page.getByRole("link", { name: /Sixteen/ }).click();
+    await press(issuer.page, "Approve");
+    await issuer.page.getByRole("dialog").getByText(`Its sponsor ${account} draws`).waitFor();
+    await shoot(issuer.page, "approval");
+    await confirmAll(issuer.page);
+    await issuer.context.close();
+    await page.getByText(`${cast.offices.ISSUER.address} has proposed this`).waitFor();
+    await shoot(page, "proposed");
+
+    await stage.answer();
+    await press(page, "Publish the prospectus");
+    await confirmAll(page);
+    await page.getByTestId("raise-open").getByText("Class A: 0.00 tUSD of 360,000.00").waitFor();
+    await stage.answer();
+    const coin = contracts.classToken(deployment.addresses.asset);
+    const heldAssets = await coin.balanceOf(cast.operator.address);
+    for (const name of ["End the raise", /^Draw on lot/, "End the draws"]) {
+      await press(page, name);
+      await confirmAll(page);
+    }
+    await page.getByTestId("draw-done").waitFor();
+    await page.setViewportSize({ width: 360, height: 740 });
+    await shoot(page, "drawn");
+
+    await page.getByRole("link", { name: "Open the facility" }).click();
+    await page.getByText("finances 16 leased GPUs").waitFor();
+    const facility = contracts.facility(page.url().split("/").at(-1)!);
+    expect([await facility.sponsor(), FACILITY_STATES[Number(await facility.state())]]).to.deep.equal([
+      account,
+      "Performing",
+    ]);
+    expect(await contracts.classToken(await facility.classToken(0)).balanceOf(cast.lender.address)).to.equal(
+      360_000n * USD,
+    );
+    expect((await coin.balanceOf(cast.operator.address)) - heldAssets).to.equal(600_000n * USD);
+    await context.close();
+    expect([...complaints, ...issuer.complaints]).to.deep.equal([]);
+  });
+});

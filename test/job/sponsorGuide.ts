@@ -1,0 +1,223 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { expect } from "chai";
+import { id, Wallet } from "ethers";
+
+import { apiAt } from "../../server/base/apiClient.ts";
+import { codeOf } from "../../server/base/failure.ts";
+import { readDeployment } from "../../server/cli/commandContext.ts";
+import { ROLES } from "../../server/deploy/governance.ts";
+import type { Facility } from "../../server/protocol/api/api.ts";
+import type { Application } from "../../server/protocol/api/applications.ts";
+import type { LeaseDraft } from "../../server/protocol/api/drafts.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { DAY_SEC } from "../../server/protocol/seconds.ts";
+import { headAt } from "../../world/blockTime.ts";
+import { startJob, type Job } from "../../world/job.ts";
+import { ROOT } from "../architecture/project.ts";
+import { runHere, runShell } from "../worlds/commands.ts";
+import { optionsIn } from "../worlds/month.ts";
+
+// The sponsor's way on the command line: by the guide with the demo's parties, then with each party's own key.
+
+const GUIDE = readFileSync(join(ROOT, "docs/guide/sponsor.md"), "utf8");
+const USD = 1_000_000n;
+const SPONSOR = new Wallet(id("a sponsor"));
+
+describe("the sponsor's way", function () {
+  this.timeout(900_000);
+  const folder = mkdtempSync(join(tmpdir(), "rackbond-sponsor-"));
+  let job: Job;
+
+  before(async () => {
+    job = await startJob(optionsIn(join(folder, "data")), () => undefined);
+    writeFileSync(join(folder, "platform.json"), JSON.stringify(job.world.deployment));
+  });
+  after(async () => {
+    await job.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  const clientOf = async (wallet: Wallet) => {
+    const client = apiAt(job.program.apiUrl);
+    await job.program.follow();
+    await client.signIn(wallet);
+    return client;
+  };
+  const kept = async (applicationId: string) =>
+    (await clientOf(job.world.cast.auditor)).request<Application>("GET", `v1/applications/${applicationId}`);
+  /** Runs a command that must end with this code, and returns all that it printed. */
+  const run = async (by: Wallet, line: string, expectedCode = 0) => {
+    await job.program.follow();
+    const variables = {
+      RACKBOND_DEPLOYMENT: "platform.json",
+      RACKBOND_RPC_URL: job.chainUrl,
+      RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+    };
+    const api = /^(sponsor|operator) /.test(line) ? ["--api", job.program.apiUrl] : [];
+    const { code, out, said } = await runHere(folder, variables, [...line.split(" "), ...api]);
+    expect(code, said).to.equal(expectedCode);
+    return out + said;
+  };
+  const writeDeal = (lot: object, changes: object = {}) => {
+    const lots = [
+      {
+        model: "NVIDIA H100 80GB HBM3",
+        gpus: 4,
+        country: "US",
+        cost: "100000",
+        lease: { rent: "5000", freeMonths: 1 },
+        ...lot,
+      },
+    ];
+    const deal = {
+      name: "own",
+      start: "2026-02-01",
+      termMonths: 24,
+      lots,
+      classes: [{ principal: "50000", coupon: "8.25%" }],
+      ...changes,
+    };
+    writeFileSync(join(folder, "own.json"), JSON.stringify(deal));
+    const { operator, lessees } = job.world.cast;
+    return `sponsor submit --deal own.json --operator ${operator.address} --lessees ${lessees[0]!.address}`;
+  };
+  const submit = async (lot: object, changes?: object) =>
+    /^applicationId: (\d+)$/m.exec(await run(SPONSOR, writeDeal(lot, changes)))![1]!;
+
+  it("takes a newcomer by the guide to a facility that has drawn, and whose GPUs report", async () => {
+    const { contracts } = job.program;
+    let printed = "";
+    for (const [, before, block] of GUIDE.matchAll(/^```sh follow ?(\w*)\n([^]*?)^```/gm)) {
+      for (let turn = 0; before === "answer" && turn < 3; turn++) await job.demo!.answer();
+      const lines = block!
+        .replace("http://127.0.0.1:3000", job.program.apiUrl)
+        .replace("http://127.0.0.1:8545", job.chainUrl);
+      const script = ["set -a; [ ! -f variables ] || . ./variables", lines, "export -p > variables"].join("\n");
+      const { code, out, said } = await runShell(folder, {}, script);
+      expect(code, `${lines}\n${said}`).to.equal(0);
+      printed += out;
+    }
+    if (process.env["SHOW"]) writeFileSync("/tmp/w/sp/guide.txt", printed);
+    expect(printed)
+      .to.contain("NVIDIA H200 is added for good")
+      .and.contain("Class A: 360,000.00 tUSD of 360,000.00 tUSD");
+    expect(printed).not.to.match(/differs from the deal file|was not drafted/);
+    const { applicationId, facility, lotIds } = await kept(/^applicationId: (\d+)$/m.exec(printed)![1]!);
+    const shown = await apiAt(job.program.apiUrl).request<Facility>("GET", `v1/facilities/${facility!}`);
+    expect(shown).to.deep.include({ state: "Performing", drawnAssets: String(600_000n * USD), cautions: [] });
+    expect(shown.classes[0]!.symbol).to.equal(`RB${applicationId}-A`);
+    expect(job.world.deployment.facilities.at(-1)!.address, "the keeper's").to.equal(facility);
+    expect(await contracts.leases.rentAt(await contracts.leases.leaseOf(lotIds[0]!), 12)).to.equal(25_228_800_000n);
+    for (let hour = 0; hour < 2; hour++) await job.passHour();
+    expect(await run(job.world.cast.operator, "operator status")).to.contain("16 of 16 reporting");
+  });
+
+  it("tells a sponsor why the demo declines its deal", async () => {
+    const applicationId = await submit({ gpus: 257 });
+    await job.demo!.answer();
+    expect(await run(SPONSOR, `sponsor show --application ${applicationId}`)).to.contain("at most 256 GPUs");
+  });
+
+  it("refuses a deal that could not become a facility", async () => {
+    expect(await run(SPONSOR, writeDeal({}, { start: "2025-12-01" }), 1)).to.contain("start on a later day");
+    expect(await run(SPONSOR, `${writeDeal({})},${SPONSOR.address}`, 1)).to.contain("one lessee for each lease");
+    const classes = [{ principal: "50000", coupon: "3%", floating: "TIBOR" }];
+    expect(await run(SPONSOR, writeDeal({}, { classes }), 2)).to.contain("No rate of TIBOR");
+  });
+
+  it("keeps an application once, and lets only its parties and the offices at it", async () => {
+    const { investors, auditor, operator, offices } = job.world.cast;
+    const applicationId = await submit({});
+    expect(await submit({})).to.equal(applicationId);
+    const ask = async (by: Wallet, path = "", body?: object) =>
+      (await clientOf(by))
+        .request(body ? "POST" : "GET", `v1/applications/${applicationId}${path}`, body)
+        .then(() => "done", codeOf);
+    expect(await ask(investors[0]!)).to.equal("Viewer_NotAllowed");
+    expect(await run(investors[0]!, "sponsor list")).to.contain("There is no application.");
+    expect(await ask(SPONSOR, "/lots", { lotIds: ["1"] })).to.equal("Viewer_NotAllowed");
+    expect(await ask(operator, "/lots", { lotIds: ["99"] })).to.equal("Application_BadLots");
+    expect(await ask(auditor, "/closing", { reason: "no" })).to.equal("Viewer_NotAllowed");
+    expect(await ask(offices.RISK, "/closing", { reason: "no\u001b[2J" })).to.equal("Text_NotPlain");
+    expect(await run(operator, `sponsor draft --application ${applicationId} --lots 1`))
+      .to.contain("Lot 1 is pledged to")
+      .and.contain("Lease 1 of lot 1 was not drafted from this application");
+    await run(offices.RISK, `sponsor close --application ${applicationId} --reason no`);
+    expect(await ask(operator, "/lots", { lotIds: ["1"] })).to.equal("Application_NotOpen");
+    expect(await run(offices.ISSUER, `sponsor approve --application ${applicationId}`, 1)).to.contain("is closed");
+  });
+
+  context("with the offices' own keys and delays", () => {
+    const passDelay = async () =>
+      void (await job.provider.send("evm_mine", [(await headAt(job.provider)) + 2 * DAY_SEC]));
+
+    it("shows each office what it signs, and lets the platform complete the facility", async () => {
+      const { operator, offices, lessees, admin } = job.world.cast;
+      const applicationId = await submit({ model: "NVIDIA L4" });
+      const of = `--application ${applicationId}`;
+      expect(await run(offices.ISSUER, `sponsor approve ${of}`, 1)).to.contain("needs the role RISK");
+      expect(await run(offices.RISK, `sponsor approve ${of}`)).to.contain("design power of 72 W");
+      expect(await run(SPONSOR, `sponsor show ${of}`)).to.contain(`${offices.RISK.address} has proposed this`);
+      expect(await run(offices.RISK, `sponsor approve ${of}`)).not.to.contain("sent in");
+      await passDelay();
+      await run(offices.RISK, `sponsor approve ${of}`);
+
+      const { registry } = contractsAt(job.world.deployment.addresses, operator.connect(job.provider));
+      await send(registry.registerLot(1, id("NVIDIA L4"), 3, 100_000n * USD, await headAt(job.provider), id("L4")));
+      const lotId = await registry.lotCount();
+      await run(operator, `sponsor draft ${of} --lots ${lotId}`);
+      expect(await run(offices.ISSUER, `sponsor approve ${of}`, 1)).to.contain("nothing to approve");
+      const [draft] = await (await clientOf(operator)).list<LeaseDraft>("v1/lease-drafts", "before");
+      await run(lessees[0]!, `operator lease sign --draft ${draft!.draftId}`);
+      await run(operator, `operator lease open --lot ${lotId}`);
+      const words = [
+        "It pays 8.25 % a year (30/360) on 23 dates",
+        "pays 115,000.00 tUSD in all for 24 months",
+        "0.00 tUSD from month 1, 5,000.00 tUSD from month 2.",
+        `Lot ${lotId}: 3 × NVIDIA L4`,
+      ];
+      const proposed = await run(offices.ISSUER, `sponsor approve ${of}`);
+      if (process.env["SHOW"]) writeFileSync("/tmp/w/sp/issuer.txt", proposed);
+      expect(proposed).to.contain(`Lot ${lotId} differs from the deal file, which has 4 × NVIDIA L4`);
+      for (const said of [proposed, await run(SPONSOR, "govern list")])
+        for (const one of words) expect(said).to.contain(one);
+      expect((await kept(applicationId)).facility).to.equal(null);
+      await passDelay();
+      await run(offices.ISSUER, `sponsor approve ${of}`);
+
+      const facility = (await kept(applicationId)).facility!;
+      await run(offices.ISSUER, `sponsor show ${of} --save approved.json`);
+      const complete = `facility --deal approved.json --created ${facility} --sponsor`;
+      expect(await run(admin, `${complete} ${admin.address}`, 2)).to.contain("no facility with this sponsor");
+      expect(await run(admin, `${complete} ${SPONSOR.address}`, 1))
+        .to.contain("ADMIN (")
+        .and.not.contain("ISSUER");
+      const added = readDeployment(join(folder, "platform.json")).facilities.at(-1)!;
+      expect([added.address, added.markets.length]).to.deep.equal([facility, 1]);
+    });
+
+    it("has rackbond facility speak in words, and find a facility with debt terms that the issuer made", async () => {
+      const { admin, offices, usher } = job.world.cast;
+      const { authority } = contractsAt(job.world.deployment.addresses, usher.connect(job.provider));
+      await send(authority.renounceRole(ROLES.ISSUER.roleId, usher.address));
+      writeDeal({}, { reserve: { debtBps: 500 } });
+      const line = `facility --deal own.json --sponsor ${SPONSOR.address} --state own-state.json`;
+      const said = await run(admin, line, 1);
+      if (process.env["SHOW"]) writeFileSync("/tmp/w/sp/facility.txt", said + (await run(admin, `${line} --dry-run`)));
+      expect(said)
+        .to.contain("It shrinks to 5 % of the senior debt")
+        .and.match(/"RB\d-A"/)
+        .and.not.match(/[0-9a-f]{65}/);
+      expect(said.split("\n").length).to.be.below(25);
+      const sign = /rackbond (govern send \S+)/.exec(said)![1]!;
+      await run(offices.ISSUER, sign);
+      await passDelay();
+      expect(await run(admin, line, 1)).to.contain("can now execute");
+      await run(offices.ISSUER, sign);
+      expect(await run(admin, line, 1)).to.match(/^facility: 0x/m);
+    });
+  });
+});

@@ -1,0 +1,89 @@
+import { Button, Group, TextInput } from "@mantine/core";
+import { useState } from "react";
+import { Link, useParams } from "wouter";
+import { APPLYING, planClosing } from "../../../server/actions/sponsor/applying.ts";
+import { MAX_REASON_LENGTH, type Application } from "../../../server/protocol/api/applications.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { useAnswer } from "../../api/api.tsx";
+import { AddressText } from "../../components/AddressText.tsx";
+import { PageHead } from "../../components/PageHead.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered } from "../../components/States.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
+import { saveFile } from "../../save.ts";
+import { ProgressPart } from "./ProgressPart.tsx";
+import { SimulationPart } from "./SimulationPart.tsx";
+import { sponsorWords } from "./sponsorWords.ts";
+
+/** One application, the same for its sponsor, its operator and the offices. Each gets the buttons of its own turn. */
+export default function ApplicationPage() {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const { applicationId = "" } = useParams();
+  const answer = useAnswer("/v1/applications/:applicationId", { params: { applicationId } });
+  const known = answer.data;
+  return (
+    <>
+      <PageHead
+        above={<Link href="/sponsor">{words.applications}</Link>}
+        title={known?.title ?? words.application(applicationId)}
+        lead={
+          known && (
+            <>
+              {words.application(applicationId)} · {words.sponsor} <AddressText value={known.sponsor} /> ·{" "}
+              {APPLYING.operator[language]} <AddressText value={known.operator} />
+            </>
+          )
+        }
+        actions={
+          known && (
+            <>
+              <Button variant="default" onClick={() => saveFile(new File([known.deal], `deal-${applicationId}.json`))}>
+                {words.save}
+              </Button>
+              {known.facility !== null && (
+                <Button variant="default" component={Link} href={`/facilities/${known.facility}`}>
+                  {words.toFacility}
+                </Button>
+              )}
+            </>
+          )
+        }
+      />
+      <Answered of={answer}>
+        {(application) => (
+          <>
+            <ProgressPart application={application} />
+            <SimulationPart key={applicationId} text={application.deal} />
+            {application.facility === null && application.closing === null && <Closing application={application} />}
+          </>
+        )}
+      </Answered>
+    </>
+  );
+}
+
+function Closing({ application: { applicationId } }: { application: Application }) {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const [reason, setReason] = useState("");
+  return (
+    <Section title={words.closing}>
+      <Group align="flex-end" gap="sm">
+        <TextInput
+          label={APPLYING.reason[language]}
+          maxLength={MAX_REASON_LENGTH}
+          value={reason}
+          onChange={(event) => setReason(event.currentTarget.value)}
+          style={{ flex: "1 1 14rem" }}
+        />
+        <ActionButton
+          variant="default"
+          disabled={reason.trim() === ""}
+          action={planned(APPLYING.close, (context) => planClosing(context, applicationId, reason))}
+        />
+      </Group>
+    </Section>
+  );
+}

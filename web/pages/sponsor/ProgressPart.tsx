@@ -1,0 +1,126 @@
+import { Alert, Badge, Button, Group, Stack, Text, TextInput } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { Link } from "wouter";
+import { APPLYING, planDrafting } from "../../../server/actions/sponsor/applying.ts";
+import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
+import { progressOf, STAGE_TITLES, type Move, type Stage } from "../../../server/actions/sponsor/progress.ts";
+import type { Application } from "../../../server/protocol/api/applications.ts";
+import { Refusal } from "../../../server/protocol/refusal.ts";
+import { ActionButton, useChain } from "../../action/action.tsx";
+import { contextOf, planned } from "../../action/planned.tsx";
+import { API_KEY } from "../../api/api.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Empty, Loading } from "../../components/States.tsx";
+import { Step } from "../../components/Step.tsx";
+import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
+import { sponsorWords } from "./sponsorWords.ts";
+
+/** Some stages end without a block. */
+const ASK_MS = 15_000;
+
+/** The stages of an application, read through the visitor's wallet. */
+export function ProgressPart({ application }: { application: Application }) {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const openChain = useChain();
+  const { data, error, isPending } = useQuery({
+    queryKey: [API_KEY, "progress", application.applicationId],
+    enabled: openChain !== undefined,
+    refetchInterval: ASK_MS,
+    retry: false,
+    async queryFn() {
+      const context = await contextOf(await openChain!());
+      return await progressOf(context, await dossierOf(context, application.applicationId));
+    },
+  });
+  return (
+    <Section title={words.progress}>
+      <Stack style={{ overflowWrap: "anywhere" }}>
+        {openChain === undefined ? <Empty title={words.signInFirst} /> : isPending && <Loading />}
+        {error !== null && (
+          <WalletFailure error={error instanceof Refusal ? (error.facts[language] ?? error) : error} />
+        )}
+        {data?.warnings.map((warning) => (
+          <Alert key={warning.en} color="yellow">
+            {warning[language]}
+          </Alert>
+        ))}
+        {data?.stages.map((stage, index) => (
+          <StageStep key={stage.name} application={application} stage={stage} place={index + 1} />
+        ))}
+      </Stack>
+    </Section>
+  );
+}
+
+function StageStep({ application, stage, place }: { application: Application; stage: Stage; place: number }) {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const { viewer } = useWallet();
+  const { name, state, lines = [], clauses = [], moves = [] } = stage;
+  const isOwn = ({ by }: Move) =>
+    by === "sponsor" || by === "operator" ? application[by] === viewer?.address : viewer?.roles.includes(by);
+  const title = (
+    <>
+      {STAGE_TITLES[name][language]}{" "}
+      <Badge size="sm" variant={state === "open" ? "filled" : "default"}>
+        {words.stages[state]}
+      </Badge>
+    </>
+  );
+  return (
+    <div data-testid={`${name}-${state}`}>
+      <Step place={place} title={title} state={state === "done" ? "done" : "waiting"}>
+        {lines.map((line, index) => (
+          <Text key={index} size="sm">
+            {line[language]}
+          </Text>
+        ))}
+        {clauses.length > 0 && (
+          <Text size="sm" c="dimmed">
+            {words.asked}
+          </Text>
+        )}
+        {clauses.map(({ label, text }, index) => (
+          <Text key={index} size="sm" mt={4} maw={860}>
+            <b>{label[language]}:</b> {text[language]}
+          </Text>
+        ))}
+        {moves.filter(isOwn).map(({ title: label, plan }) => (
+          <Group key={label.en} mt={6} gap="sm" align="flex-end">
+            {plan !== undefined ? (
+              <ActionButton action={planned(label, plan)} />
+            ) : name === "lots" ? (
+              <LotsForm application={application} />
+            ) : (
+              <Button variant="default" component={Link} href="/operator/leases">
+                {label[language]}
+              </Button>
+            )}
+          </Group>
+        ))}
+      </Step>
+    </div>
+  );
+}
+
+function LotsForm({ application: { applicationId, lotIds } }: { application: Application }) {
+  const words = useWords(sponsorWords);
+  const [text, setText] = useState(lotIds.join(", "));
+  const typedIds = text.normalize("NFKC").match(/[^\s,、]+/g) ?? [];
+  const action = planned(APPLYING.draft, async (context) =>
+    planDrafting(context, await dossierOf(context, applicationId), typedIds),
+  );
+  return (
+    <>
+      <TextInput label={words.lotIds} value={text} onChange={(event) => setText(event.currentTarget.value)} />
+      <ActionButton action={action} disabled={typedIds.length === 0} />
+      <Button variant="default" component={Link} href="/operator/register">
+        {words.register}
+      </Button>
+    </>
+  );
+}

@@ -1,0 +1,111 @@
+import { Button, SimpleGrid, Stack, Text } from "@mantine/core";
+import { useEffect, useRef, useState } from "react";
+import { DEFINITIONS } from "../../../server/model/risk/definitions.ts";
+import { lossText, percentOf, wholeText } from "../../../server/model/risk/figureWords.ts";
+import type { ClassRisk, CreditReport } from "../../../server/model/risk/reportData.ts";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Figure, Figures } from "../../components/Figure.tsx";
+import { Section } from "../../components/Section.tsx";
+import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
+import { saveFile } from "../../save.ts";
+import type { ReportReply } from "./reportWorker.ts";
+import { sponsorWords } from "./sponsorWords.ts";
+
+const CLASS_FIGURES = ["yield", "averageLifeYears", "expectedLoss", "breakEvenDefault", "breakEvenRentFall"] as const;
+
+/** The credit committee's report on the text of a deal file; undefined while that has faults. */
+export function SimulationPart({ text }: { text: string | undefined }) {
+  const words = useWords(sponsorWords);
+  const worker = useRef<Worker>(undefined);
+  const [reply, setReply] = useState<ReportReply | "running">();
+  useEffect(() => () => worker.current?.terminate(), []);
+
+  const simulate = () => {
+    const fresh = new Worker(new URL("./reportWorker.ts", import.meta.url), { type: "module" });
+    worker.current?.terminate();
+    worker.current = fresh;
+    fresh.onerror = () => setReply({ failure: words.simulationFailed });
+    fresh.onmessage = ({ data }: MessageEvent<ReportReply>) => setReply(data);
+    fresh.postMessage(text);
+    setReply("running");
+  };
+
+  const done = typeof reply === "object" && "report" in reply ? reply : undefined;
+  const save = () => done && saveFile(new File([done.html], `${done.report.deal}-report.html`));
+  return (
+    <Section title={words.simulation} lead={words.simulationLead}>
+      {done !== undefined && <Report report={done.report} />}
+      <Button
+        variant="default"
+        disabled={text === undefined}
+        loading={reply === "running"}
+        onClick={done === undefined ? simulate : save}
+      >
+        {done === undefined ? words.simulate : words.saveReport}
+      </Button>
+      {typeof reply === "object" && "failure" in reply && <WalletFailure error={reply.failure} />}
+    </Section>
+  );
+}
+
+function Report({ report: { currency, sources, uses, collateral, classes, scenarios } }: { report: CreditReport }) {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const money = (amount: number) => wholeText(amount, currency);
+  const cover = scenarios[0]!.lowestCover;
+  const cellOf = (key: (typeof CLASS_FIGURES)[number], figure: number | null) => {
+    if (key === "yield") return percentOf(figure);
+    if (key === "averageLifeYears") return figure?.toFixed(1) ?? "–";
+    if (key === "expectedLoss") return figure ? lossText(figure) : words.never;
+    return figure === null ? words.never : percentOf(figure, 0);
+  };
+  const columns: Column<ClassRisk>[] = [
+    { key: "name", title: words.class, cell: ({ name }) => name },
+    { key: "amount", title: words.amount, isFigure: true, cell: ({ amount }) => money(amount) },
+    ...CLASS_FIGURES.map((key) => ({
+      key,
+      title: DEFINITIONS[key].term[language],
+      isFigure: true,
+      cell: (one: ClassRisk) => cellOf(key, one[key]),
+    })),
+  ];
+  return (
+    <Stack mb="md" data-testid="report">
+      <Figures perRow={3}>
+        <Figure label={words.toRaise} note={words.uses(money(uses.lots), money(uses.reserve))}>
+          {money(sources.reduce((sum, { amount }) => sum + amount, 0))}
+        </Figure>
+        <Figure label={words.lowestCover} note={cover?.on}>
+          {cover === null ? "–" : `${cover.ratio.toFixed(2)}×`}
+        </Figure>
+        <Figure
+          label={DEFINITIONS.loanToValue.term[language]}
+          note={words.valueBehind(money(collateral.value), percentOf(collateral.loanToCost, 0))}
+        >
+          {percentOf(collateral.loanToValue, 0)}
+        </Figure>
+      </Figures>
+      <DataTable caption={words.simulation} columns={columns} rows={classes} rowKey={({ name }) => name} />
+      <SimpleGrid cols={{ base: 1, md: 2 }}>
+        {scenarios.map(({ name, title, story }) => (
+          <Text key={name} size="sm">
+            <b>{title[language]}</b>
+            <br />
+            {story[language]}
+          </Text>
+        ))}
+      </SimpleGrid>
+      <details>
+        <Text component="summary" size="sm">
+          {words.definitions}
+        </Text>
+        {(["cover", "loanToValue", ...CLASS_FIGURES] as const).map((key) => (
+          <Text key={key} size="sm" mt="xs">
+            <b>{DEFINITIONS[key].term[language]}:</b> {DEFINITIONS[key].text[language]}
+          </Text>
+        ))}
+      </details>
+    </Stack>
+  );
+}

@@ -1,0 +1,74 @@
+import { Link } from "wouter";
+import type { ApplicationHead } from "../../../server/protocol/api/applications.ts";
+import { DAY_SEC } from "../../../server/protocol/seconds.ts";
+import { useAnswer, useList } from "../../api/api.tsx";
+import { AddressText } from "../../components/AddressText.tsx";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { PageHead } from "../../components/PageHead.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered } from "../../components/States.tsx";
+import { When } from "../../components/When.tsx";
+import { useWords } from "../../language.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
+import { NewDeal } from "./NewDeal.tsx";
+import { sponsorWords } from "./sponsorWords.ts";
+
+/** The form's first start leaves time for the offices' delays and a raise. */
+const LEAD_SEC = 14 * DAY_SEC;
+
+export default function SponsorPage() {
+  const words = useWords(sponsorWords);
+  const summary = useAnswer("/v1/summary");
+  return (
+    <>
+      <PageHead title={words.title} lead={words.lead} />
+      <Applications />
+      <Answered of={summary}>
+        {({ chainTimeAt }) => (
+          <NewDeal startOn={new Date((Number(chainTimeAt) + LEAD_SEC) * 1000).toISOString().slice(0, 10)} />
+        )}
+      </Answered>
+    </>
+  );
+}
+
+/** The visitor's applications, or all of them for an office. */
+function Applications() {
+  const words = useWords(sponsorWords);
+  const isSignedIn = Boolean(useWallet().viewer);
+  const list = useList("/v1/applications", "before", isSignedIn ? {} : null);
+  if (!isSignedIn || list.isLoading || list.data?.length === 0) return null;
+  const columns: Column<ApplicationHead>[] = [
+    {
+      key: "deal",
+      title: words.deal,
+      wraps: true,
+      cell: ({ applicationId, title }) => (
+        <Link href={`/sponsor/${applicationId}`}>{`${applicationId} · ${title}`}</Link>
+      ),
+    },
+    {
+      key: "state",
+      title: words.state,
+      cell: ({ facility, closing }) =>
+        words.states[facility !== null ? "created" : closing === null ? "open" : "closed"],
+    },
+    { key: "sponsor", title: words.sponsor, cell: ({ sponsor }) => <AddressText value={sponsor} /> },
+    { key: "submitted", title: words.submitted, cell: ({ submittedAt }) => <When at={submittedAt} /> },
+  ];
+  return (
+    <Section title={words.applications}>
+      <Answered of={list}>
+        {(rows) => (
+          <DataTable
+            caption={words.applications}
+            columns={columns}
+            rows={rows}
+            rowKey={(one) => one.applicationId}
+            more={list}
+          />
+        )}
+      </Answered>
+    </Section>
+  );
+}

@@ -1,0 +1,71 @@
+import { Group, SimpleGrid, Text, TextInput } from "@mantine/core";
+import { isAddress } from "ethers";
+import { useState } from "react";
+import { useLocation } from "wouter";
+import type { Text as Wording } from "../../../server/actions/figures.ts";
+import { APPLYING, lesseeLabel, payeeLabel, planSubmission } from "../../../server/actions/sponsor/applying.ts";
+import type { Deal } from "../../../server/model/dealFile.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { Section } from "../../components/Section.tsx";
+import { useDemo } from "../../demo/useDemo.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
+import { sponsorWords } from "./sponsorWords.ts";
+
+/** The accounts that a deal file does not name, and the submission. `deal` is undefined while the text has faults. */
+export function SubmitPart({ text, deal }: { text: string; deal: Deal | undefined }) {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const { account, viewer } = useWallet();
+  const demo = useDemo();
+  const [, navigate] = useLocation();
+  const [typed, setTyped] = useState<Record<string, string>>({});
+  const party = (key: string, label: Wording, byDefault = "") => ({ key, label, address: typed[key] ?? byDefault });
+  const operator = party("operator", APPLYING.operator, demo?.operator ?? account);
+  const lessees =
+    deal?.leases.map(({ lot }, index) => party(`lessee ${index}`, lesseeLabel(deal.lots[lot]!.name), demo?.lessee)) ??
+    [];
+  const payees = deal?.fees.map(({ name }, index) => party(`payee ${index}`, payeeLabel(name), account)) ?? [];
+  const parties = [operator, ...lessees, ...payees];
+  const given = {
+    deal: text,
+    operator: operator.address,
+    lessees: lessees.map(({ address }) => address),
+    payees: payees.map(({ address }) => address),
+  };
+  const action = planned(
+    APPLYING.submit,
+    (context) => planSubmission(context, given),
+    (outcome) => navigate(`/sponsor/${(outcome as { applicationId: string }).applicationId}`),
+  );
+  return (
+    <Section
+      title={words.submit}
+      lead={demo === undefined ? words.submitLead : `${words.submitLead} ${words.demoParties}`}
+    >
+      <SimpleGrid cols={{ base: 1, md: 2 }} verticalSpacing="xs">
+        {parties.map(({ key, label, address }) => (
+          <TextInput
+            key={key}
+            label={label[language]}
+            value={address}
+            error={address !== "" && !isAddress(address) && words.noAddress}
+            onChange={(event) => setTyped({ ...typed, [key]: event.currentTarget.value.trim() })}
+          />
+        ))}
+      </SimpleGrid>
+      <Group mt="sm" gap="sm">
+        <ActionButton
+          action={action}
+          disabled={deal === undefined || !viewer || !parties.every(({ address }) => isAddress(address))}
+        />
+        {!viewer && (
+          <Text size="sm" c="dimmed">
+            {words.signInFirst}
+          </Text>
+        )}
+      </Group>
+    </Section>
+  );
+}

@@ -1,0 +1,28 @@
+import type { CreditReport } from "../../../server/model/risk/reportData.ts";
+
+// Simulates a deal in a worker: its random paths take seconds, and the page must stay responsive.
+
+export type ReportReply = { readonly report: CreditReport; readonly html: string } | { readonly failure: string };
+
+/** The part of a worker's scope that is used. A message is the text of a deal file. */
+interface Scope {
+  onmessage: ((event: MessageEvent<string>) => void) | null;
+  postMessage(reply: ReportReply): void;
+}
+
+const scope = globalThis as unknown as Scope;
+
+scope.onmessage = ({ data }) => {
+  answer(data).catch((error: unknown) => scope.postMessage({ failure: String(error) }));
+};
+
+async function answer(text: string): Promise<void> {
+  // At the top of the file, an import that waits for WebAssembly would make the worker miss the message.
+  const { parseDeal } = await import("../../../server/model/dealFile.ts");
+  const { creditReport } = await import("../../../server/model/risk/report.ts");
+  const { reportBooklet } = await import("../../../server/model/risk/reportBooklet.ts");
+  const { bookletHtml } = await import("../../../server/protocol/papers/booklet.ts");
+  const deal = parseDeal("deal", JSON.parse(text));
+  const report = creditReport(deal.content);
+  scope.postMessage({ report, html: bookletHtml(reportBooklet(deal, report)) });
+}

@@ -1,0 +1,51 @@
+import { encodeBytes32String, id } from "ethers";
+
+import type { ActionContext } from "../../server/actions/action.ts";
+import { registeredId } from "../../server/actions/operator/events.ts";
+import { registeredCostOf, type Dossier } from "../../server/actions/sponsor/dossier.ts";
+import { send } from "../../server/protocol/contracts.ts";
+import { countryBytes } from "../../server/protocol/leaseTerms.ts";
+import { demand } from "../../server/protocol/refusal.ts";
+import { YEAR_SEC } from "../../server/protocol/seconds.ts";
+import { headAt } from "../blockTime.ts";
+import { completeLot, deliveredHosts, rootOf } from "./lots.ts";
+import type { Scene } from "./scene.ts";
+
+/** Each GPU reports every hour, so a larger deal would slow the demo down. */
+const MAX_GPU_COUNT = 256;
+
+/** The simulated operator registers and bonds the lots of a visitor's deal, and the auditor attests them. */
+export async function deliverLots(scene: Scene, context: ActionContext, { deal }: Dossier): Promise<string[]> {
+  const { cast, provider, as } = scene;
+  const { registry } = as(cast.operator);
+  demand(deal.lots.reduce((sum, { gpuCount }) => sum + gpuCount, 0) <= MAX_GPU_COUNT, "Demo_TooManyGpus", {
+    en: `The demo's operator delivers at most ${MAX_GPU_COUNT} GPUs. Submit a smaller deal.`,
+  });
+  const lotIds: string[] = [];
+  for (const [index, { model, gpuCount, country, gridZone, evidenceClass }] of deal.lots.entries()) {
+    const site = await send(registry.registerSite(countryBytes(country), encodeBytes32String(gridZone)));
+    const siteId = registeredId(context, "SiteRegistered", [site]);
+    const { tdpW } = await registry.models(id(model));
+    const hosts = deliveredHosts(scene, { siteId, tdpW, gpuCount: BigInt(gpuCount) });
+    await send(
+      registry.registerNodes(
+        siteId,
+        hosts.map(({ point }) => point),
+      ),
+    );
+    const [costAssets, nowAt] = [registeredCostOf(context, deal, index), await headAt(provider)];
+    const lot = await send(registry.registerLot(siteId, id(model), gpuCount, costAssets, nowAt, rootOf(hosts)));
+    const lotId = registeredId(context, "LotRegistered", [lot]);
+    await completeLot(scene, hosts, lotId);
+    await send(
+      as(cast.auditor).registry.attest(
+        lotId,
+        Math.max(1, evidenceClass),
+        nowAt + 10 * YEAR_SEC,
+        id("simulated inventory"),
+      ),
+    );
+    lotIds.push(String(lotId));
+  }
+  return lotIds;
+}
