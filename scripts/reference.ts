@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { settingsTable } from "../server/base/config.ts";
+import { dealFieldsPage } from "./checks/dealFieldsPage.ts";
 import { errorsPage, eventsPage, gasPage, routesPage } from "./checks/referencePages.ts";
 import { CONTRACT_ROLES, delayText, RESTRICTIONS, ROLES, type RoleName } from "../server/deploy/governance.ts";
 
@@ -53,6 +54,7 @@ export function referencePages(): Record<string, string> {
     "errors.md": errorsPage(table),
     "events.md": eventsPage(table),
     "routes.md": routesPage(table),
+    "deal-fields.md": dealFieldsPage(table),
     "gas.md": gasPage(table),
   };
 }

@@ -38,7 +38,9 @@ export function decimalOf(assets: bigint): string {
 
 /** An amount with six decimals as a text with commas between its thousands. */
 export function groupedOf(assets: bigint): string {
-  return decimalOf(assets).replace(/^\d+/, (whole) => BigInt(whole).toLocaleString("en-US"));
+  return decimalOf(assets)
+    .replace(/\.\d$/, "$&0")
+    .replace(/^\d+/, (whole) => BigInt(whole).toLocaleString("en-US"));
 }
 
 /** An amount in dollars and cents, rounded down. */

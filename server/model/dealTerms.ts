@@ -6,7 +6,7 @@ import { DAY_SEC } from "../protocol/seconds.ts";
 import { WAD } from "../protocol/units.ts";
 import { amountOf, periodCountOf, type Deal, type DealClass } from "./dealFile.ts";
 import { assetsOf } from "./dealFigures.ts";
-import { isMonthly, later, paymentAtOf } from "./deal/dates.ts";
+import { cutOffDaysOf, isMonthly, later, paymentAtOf } from "./deal/dates.ts";
 
 export { later, paymentAtOf };
 
@@ -19,7 +19,7 @@ export interface Calendar {
   /** The first payment date, P(0). All payment dates are at noon. */
   firstPaymentAt: number;
   periodCount: number;
-  /** The months whose rent the payment dates use: from the start to the month before the last date. */
+  /** The whole months from the start to the last date. */
   monthCount: number;
 }
 
@@ -41,13 +41,15 @@ export function calendarOf(deal: Deal): Calendar {
 
 /** The terms of a facility, as docs/rules/deal.md describes them. Addresses are added when it is created on-chain. */
 export function facilityTermsOf(deal: Deal, payees: readonly string[]): FacilityTerms {
-  const { firstPaymentAt, fundedAt } = calendarOf(deal);
+  const { firstPaymentAt, fundedAt, periodCount } = calendarOf(deal);
+  const cutOffDayCount = cutOffDaysOf(deal, periodCount);
   const { covenants, auction, reserve } = deal;
   const dateOf = (month: number | undefined) => (month === undefined ? 0n : BigInt(later(fundedAt, month)));
   const datesAt = deal.paymentDates?.map((_, index) => BigInt(paymentAtOf(deal, index)));
   return {
     firstPaymentAt: BigInt(firstPaymentAt),
     ...(datesAt && { datesAt }),
+    ...(cutOffDayCount > 0 && { cutOffDayCount }),
     paysSurplus: true,
     anticipatedRepaymentAt: dateOf(deal.anticipatedRepaymentMonth),
     callableAt: dateOf(deal.callableMonth),

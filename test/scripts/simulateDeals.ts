@@ -127,18 +127,14 @@ describe("deals and scenarios of the simulation", () => {
 
   describe("refuse by path and value", () => {
     const bad: [path: string, value: unknown, said: string][] = [
-      ["/classes/0/couponBps", -1, "/classes/0/couponBps is -1: must be >= 0"],
-      ["/classes/0/couponBps", "950", '/classes/0/couponBps is "950": must be integer'],
-      [
-        "/classes/0/principal",
-        "Bullet",
-        '/classes/0/principal is "Bullet": must be equal to one of the allowed values LevelPay',
-      ],
-      ["/classes/0/target", "1e9", '/classes/0/target is "1e9": must match pattern'],
+      ["/classes/0/couponBps", -1, "/classes/0/couponBps is -1: must be a rate from 0% to 100%"],
+      ["/classes/0/couponBps", "950", '/classes/0/couponBps is "950": must be a rate'],
+      ["/classes/0/principal", "Bullet", '/classes/0/principal is "Bullet": must be one of LevelPay'],
+      ["/classes/0/target", "-1", '/classes/0/target is "-1": must be an amount above zero'],
       ["/classes/0/balloon", "3400000000.01", '/classes/0/balloon is "3400000000.01": must not be above the target'],
-      ["/classes/0/schedule", ["1"], "/classes/0/schedule is 1: must have no entries"],
+      ["/classes/0/schedule", ["1"], '/classes/0/schedule is ["1"]: must have no entries'],
       ["/leases/0/lot", 1, "/leases/0/lot is 1: must be below 1"],
-      ["/leases/0/dueDays", 12, "/leases/0/dueDays is 12: must be at most 11"],
+      ["/leases/0/dueDays", 92, "/leases/0/dueDays is 92: must be a whole number from 0 to 91"],
       ["/leases/0/startMonth", 1, "/leases/0/startMonth is 1: at least one lease must start in month 0"],
       ["/leases/0/rent", undefined, "/leases/0/rent is missing: a lease with TakeOrPay pricing needs this field"],
       [
@@ -159,11 +155,11 @@ describe("deals and scenarios of the simulation", () => {
       ],
       ["/paymentDates", ["2026-02-30"], '/paymentDates/0 is "2026-02-30": must be a valid date'],
       ["/paymentDates", ["2026-01-01"], "must be 1 to 372 days after 2026-01-01"],
-      ["/paymentDates", ["2026-02-02", "2026-05-04"], '/paymentDates/1 is "2026-05-04": LevelPay and 30/360 need one'],
+      ["/paymentDates", ["2026-02-02", "2027-02-10"], '/paymentDates/1 is "2027-02-10": must be 1 to 372 days'],
       ["/lots/0/residualBps", [1, 2], "/lots/0/residualBps is [1,2]: must not rise"],
       ["/reserve/initial", "167000001", '/reserve/initial is "167000001": must not be above the target'],
       ["/covenants/amortiseDscrBps", 20_000, "/covenants/amortiseDscrBps is 20000: must not be above trapDscrBps"],
-      ["/fees", undefined, "/fees is missing: is required"],
+      ["/lots", undefined, "/lots is missing: is required"],
       ["/colour", "red", '/colour is "red": is not a known field'],
       ["/advanceBps", { value: 1, mark: "W", source: "x" }, "/advanceBps is {"],
       ["/advanceBps", { value: 1, mark: "V", source: "" }, "must have the form { value, mark, source }"],

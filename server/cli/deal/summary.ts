@@ -1,5 +1,5 @@
 import { dayOf, paymentAtOf } from "../../model/deal/dates.ts";
-import { assetsOf, groupedOf } from "../../model/dealFigures.ts";
+import { assetsOf, centsOf, groupedOf } from "../../model/dealFigures.ts";
 import { periodCountOf, type Deal, type DealClass, type DealLease } from "../../model/dealFile.ts";
 import { levelPayment } from "../../model/schedule.ts";
 
@@ -49,5 +49,5 @@ function repaymentText(one: DealClass): string {
     principal === "LevelPay"
       ? levelPayment(assetsOf(target), BigInt(couponBps), months, assetsOf(balloon))
       : assetsOf(one.levelPayment ?? "0");
-  return `${months} dates, ${assets === 0n ? principal.toLowerCase() : `level payment ${groupedOf(assets - (assets % 10_000n))}`}`;
+  return `${months} dates, ${assets === 0n ? principal.toLowerCase() : `level payment ${money(centsOf(assets))}`}`;
 }

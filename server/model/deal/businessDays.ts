@@ -1,6 +1,7 @@
 import { DAY_SEC } from "../../protocol/seconds.ts";
 
 // The days on which payment systems are closed, by the rules in force since 2022. A day is its number since 1970.
+// The package date-holidays is not used: the portal loads this file, and that package's data is under CC BY-SA.
 
 export type HolidayCalendar = "US" | "JP" | "TARGET" | "weekends";
 export type Convention = "following" | "modified following" | "preceding" | "modified preceding" | "unadjusted";

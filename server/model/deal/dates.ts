@@ -15,7 +15,7 @@ export interface Timetable {
   readonly periodMonths: number;
   /** The number of dates of a class with this term. */
   readonly countOf: (termMonths: number) => number;
-  /** The months of a term whose rent falls to a date, if lessees pay on their last day. */
+  /** The months of a term whose rent falls to a date. */
   readonly monthsOf: (index: number, termMonths: number) => number;
 }
 
@@ -37,6 +37,7 @@ const PERIOD_MONTHS = { monthly: 1, quarterly: 3, "half-yearly": 6 };
 const [MAX_GAP_DAYS, MAX_SHIFT_DAYS] = [372, 10];
 /** A date waits fifteen days for a month's rent. Four may pass until the last meter is Final and the month invoiced. */
 const [WAIT_DAYS, INVOICE_DAYS] = [15, 4];
+const HALF_MONTH_DAYS = 14;
 /** The fewest days of 0, 1, 2 and 3 months in a row. */
 const FEWEST_DAYS = [0, 28, 59, 89];
 
@@ -67,6 +68,29 @@ function countWhile(passes: (index: number) => boolean): number {
   return count;
 }
 
+/** The days after a month's end until the slowest lessee has paid; 0 if a date on that day waits long enough. */
+function lagDaysOf(leases: readonly DealLease[]): number {
+  const days = INVOICE_DAYS + Math.max(0, ...leases.map(({ dueDays }) => dueDays));
+  return days > WAIT_DAYS ? days : 0;
+}
+
+/**
+ * The days before a date from which rent is left to later dates. The cut-off falls in the middle of the month after the
+ * last one that is due, or earlier if a date would otherwise count on rent that is not due yet.
+ */
+export function cutOffDaysOf(deal: Deal, dateCount: number): number {
+  const lagDays = lagDaysOf(deal.leases);
+  if (lagDays === 0) return 0;
+  const startAt = noonOf(deal.startOn);
+  let [days, month] = [lagDays - HALF_MONTH_DAYS, 1];
+  for (let index = 0; index < dateCount; index++) {
+    const daysSinceEnd = () => (paymentAtOf(deal, index) - later(startAt, month)) / DAY_SEC;
+    while (daysSinceEnd() >= lagDays) month++;
+    days = Math.max(days, daysSinceEnd() + 1);
+  }
+  return days;
+}
+
 /** The first month of the deal in which a lease has rent. */
 function firstRentMonthOf({ startMonth, steps = [] }: DealLease): number {
   return startMonth + (steps[0]?.fromMonth === 0 ? (steps.find(({ rentBps }) => rentBps > 0)?.fromMonth ?? 0) : 0);
@@ -85,22 +109,20 @@ export function timetableOf(
   const startAt = noonOf(startOn);
   const periodMonths = PERIOD_MONTHS[file.paymentFrequency ?? "monthly"];
   const moved = (timeAt: number) => businessDayAt(timeAt, calendar ?? "weekends", businessDayConvention);
-  const slowestDays = INVOICE_DAYS + Math.max(0, ...leases.map(({ dueDays }) => dueDays));
-  const lagDays = slowestDays > WAIT_DAYS ? slowestDays : 0;
+  const lagDays = lagDaysOf(leases);
   /** The earliest date that is sure of a month's rent. */
   const rentAt = (month: number) => later(startAt, month + 1) + lagDays * DAY_SEC;
   const firstRentAt = rentAt(leases.length === 0 ? 0 : Math.min(...leases.map(firstRentMonthOf)));
 
   let plannedAt: number[];
   if (file.paymentDates !== undefined) plannedAt = file.paymentDates.map(noonOf);
-  else if (file.firstPayment !== undefined) {
-    plannedAt = countedOn(noonOf(file.firstPayment), periodMonths, later(startAt, termMonths));
-    const rule = `must not be paid before ${dayOf(firstRentAt)}, when the first rent has come`;
-    reading.demand(moved(plannedAt[0]!) >= firstRentAt, "/firstPayment", rule, DATE_FIELDS);
-  } else {
-    const restSec = (lagDays - FEWEST_DAYS.findLast((days) => days <= lagDays)!) * DAY_SEC;
+  else if (file.firstPayment !== undefined)
+    plannedAt = countedOn(noonOf(file.firstPayment), periodMonths, rentAt(termMonths - 1));
+  else {
+    // The lag is taken in months and days, so that the dates keep one day of the month.
+    const lagMonths = FEWEST_DAYS.findLastIndex((days) => days <= lagDays);
     const endsAt = countedBack(termMonths, periodMonths, file.firstPeriod).map(
-      (months) => later(startAt, months) + restSec,
+      (months) => later(startAt, months + lagMonths) + (lagDays - FEWEST_DAYS[lagMonths]!) * DAY_SEC,
     );
     // A date that its convention moved back before the rent would lose a whole month of it.
     const spareDays = countWhile((days) => endsAt.some((endAt) => moved(endAt + days * DAY_SEC) < endAt));
@@ -113,6 +135,13 @@ export function timetableOf(
   }
 
   const paymentDates = plannedAt.map((timeAt) => dayOf(moved(timeAt)));
+  // With prompt lessees, a table of the file's own may begin with a date that the reserve pays.
+  reading.demand(
+    moved(plannedAt[0]!) >= firstRentAt || (file.paymentDates !== undefined && lagDays === 0),
+    file.paymentDates === undefined ? "/firstPayment" : "/paymentDates/0",
+    `must not be paid before ${dayOf(firstRentAt)}, when the first rent has come`,
+    DATE_FIELDS,
+  );
   checkGaps(file, paymentDates, reading);
   // Without a table the contracts count from the first date, so they would keep the end of a short month.
   const isPlain =
@@ -128,7 +157,7 @@ export function timetableOf(
   return {
     dates,
     periodMonths,
-    countOf: (months) => 1 + countWhile((index) => paymentAtOf(planned, index) < later(startAt, months)),
+    countOf: (months) => 1 + countWhile((index) => paymentAtOf(planned, index) < rentAt(months - 1)),
     monthsOf: (index, months) => paidBy(index, months) - paidBy(index - 1, months),
   };
 }

@@ -1,5 +1,5 @@
 import { figureOf, isMarked, MARK_RULE } from "../dealFigures.ts";
-import type { Reading } from "./reading.ts";
+import { Reading } from "./reading.ts";
 
 // Objects and lists of a deal file. One description of them reads the file, and gives its JSON Schema and its reference.
 
@@ -109,9 +109,7 @@ function readFields(fields: Fields, json: object, path: string, reading: Reading
   const values: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(json) as [string, unknown][]) {
     if (value === undefined) continue;
-    const named = Object.entries(fields).filter(([key, field]) => namesOf(key, field).includes(name));
-    const [key, field] =
-      named.find(([, one]) => one.claims?.(isMarked(value) ? value.value : value)) ?? named.at(-1) ?? [];
+    const [key, field] = fieldNamed(fields, name, json, value) ?? [];
     if (key !== undefined && !(key in values)) {
       values[key] = readValue(field!.kind, value, `${path}/${key}`, name, reading);
       continue;
@@ -126,10 +124,20 @@ function readFields(fields: Fields, json: object, path: string, reading: Reading
     if (key in values || field.isOptional) continue;
     const [at, { kind, about }] = [`${path}/${key}`, field];
     if (isRequired(field)) reading.refuse(at, `is required (${about}), and must be ${kind.allowed}`);
-    values[key] = kind.read(field.preset, at, reading);
+    // A default says nothing about the file's decimal mark, so it is read apart.
+    values[key] = kind.read(field.preset, at, kind.fields ? reading : new Reading());
     if (kind.fields === undefined && field.preset !== "") reading.assume(at, values[key]);
   }
   return values;
+}
+
+/** The field of a name. Of two with this name, it is the one that the object lacks, or else the one that fits the value. */
+function fieldNamed(fields: Fields, name: string, json: object, value: unknown): [string, Field] | undefined {
+  const named = Object.entries(fields).filter(([key, field]) => namesOf(key, field).includes(name));
+  const lacking = named.filter(([key, field]) => !namesOf(key, field).some((other) => other !== name && other in json));
+  return (
+    lacking.find(([, { claims }]) => claims?.(isMarked(value) ? value.value : value)) ?? lacking.at(-1) ?? named[0]
+  );
 }
 
 /** Names the field that was probably meant, or else all. Two names are near if they agree once each loses a letter. */

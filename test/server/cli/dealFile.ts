@@ -1,0 +1,41 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { expect } from "chai";
+
+import { runHere } from "../../worlds/commands.ts";
+import { fileWith } from "../model/deal/files.ts";
+
+describe("rackbond deal", () => {
+  let folder: string;
+  const run = (...args: string[]) => runHere(folder, {}, ["deal", ...args]);
+  beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), "rackbond-deal-"))));
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  it("writes a template that passes the check without a note, and overwrites nothing", async () => {
+    await run("--template", "deal.json");
+    const { code, out } = await run("--check", "deal.json");
+    expect(code).to.equal(0);
+    expect(out).to.contain("36 dates, level payment 208,214.17").and.not.contain("Note");
+    expect((await run("--schema", "deal.json")).said).to.contain("it exists");
+    expect(readFileSync(join(folder, "deal.json"), "utf8")).to.equal((await run("--template")).out);
+  });
+
+  it("lists every fault on a line of its own, or as JSON", async () => {
+    writeFileSync(join(folder, "bad.json"), JSON.stringify(fileWith({ termMonths: 0, lot: { country: "Japan" } })));
+    const { code, out } = await run("--check", "bad.json");
+    expect([code, ...out.trim().split("\n")]).to.deep.equal([
+      1,
+      "/termMonths is 0: must be a whole number from 1 to 120",
+      `/lots/0/country is "Japan": must be a country's two letters, like US`,
+      "bad.json has 2 faults.",
+    ]);
+    expect(JSON.parse((await run("bad.json", "--json")).out)).to.have.nested.property("faults[1].value", "Japan");
+  });
+
+  it("prints the schema, and ends with 2 without a file to check", async () => {
+    expect(JSON.parse((await run("--schema")).out)).to.have.nested.property("properties.paymentFrequency");
+    expect([(await run()).code, (await run("--check", "none.json")).code]).to.deep.equal([2, 2]);
+  });
+});
