@@ -1,15 +1,20 @@
 import { FACILITY_STATES } from "../server/protocol/deal.ts";
-import { checkConserved, checkLevelPayment, checkSeniorFirst } from "./checks.ts";
-import { centsOf, type Figure } from "../server/model/dealFigures.ts";
-import { ledgerOf, type Chapter, type PaidDate } from "./ledger.ts";
+import { checkConserved, checkLevelPayment, checkModelled, checkSeniorFirst } from "./checks.ts";
+import type { Figure } from "../server/model/dealFigures.ts";
+import { amountOf } from "../server/model/dealFile.ts";
+import { calendarOf } from "../server/model/dealTerms.ts";
+import { replay } from "../server/model/replay.ts";
+import { days30360 } from "../server/protocol/calendar.ts";
+import { hundredthsOf, withSign } from "./prices.ts";
+import { historyOf, ledgerOf, type Chapter, type PaidDate } from "./ledger.ts";
 import type { Checks, ClassPeriod, ClassResult, Conservation, PeriodResult, SimulationResult } from "./result.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 import { xirr, type Flow } from "../server/model/yields.ts";
-import { BPS, WAD } from "../server/protocol/units.ts";
+import { BPS, formatAssets, RAY, WAD } from "../server/protocol/units.ts";
 
-const HALF_CENT = 5_000n;
-const DECIMALS = 6;
+/** In the units of the lots' costs. */
+const DOLLAR = 10n ** 6n;
 const OF_CLASSES = new Set(["Interest", "Principal", "Turbo", "Residual"]);
 
 /** The state of a facility after a payment date, for the wardens. */
@@ -20,14 +25,18 @@ export interface Standing {
   isShort: boolean;
 }
 
+interface Worth extends Omit<Standing, "isShort"> {
+  bookAssets: bigint;
+  perDollar?: string;
+}
+
 /** Runs payment dates, claims what they pay, and records and checks the results. */
 export interface Books {
   state(): Promise<string>;
   /** Whether the next payment date still waits for rent. */
   isAwaiting(): Promise<boolean>;
-  payDate(invoicedAssets: bigint, story: string[]): Promise<{ period: PeriodResult; standing: Standing }>;
+  payDate(invoicedAssets: bigint): Promise<{ period: PeriodResult; standing: Standing }>;
   result(
-    story: string[],
     figures: Figure[],
     scenario: Scenario,
   ): Promise<Omit<SimulationResult, "reports" | "transactions" | "seconds">>;
@@ -50,7 +59,7 @@ interface Account {
 }
 
 export async function openBooks(stage: Stage): Promise<Books> {
-  const { deal, chain, parties, as, terms, tokens } = stage;
+  const { deal, chain, lotIds, parties, as, story, terms, tokens } = stage;
   const keeper = as(parties.keeper);
   const facility = keeper.facility(stage.facility);
   const ledger = ledgerOf(stage);
@@ -58,6 +67,7 @@ export async function openBooks(stage: Stage): Promise<Books> {
   const accounts = await openAccounts(stage);
   const periods: PeriodResult[] = [];
   const covers: { net: bigint; service: bigint }[] = [];
+  const isFirstOdd = days30360(BigInt(calendarOf(deal).fundedAt), terms.firstPaymentAt) !== 30n;
   await ledger.read();
 
   const claim = async () => {
@@ -70,13 +80,20 @@ export async function openBooks(stage: Stage): Promise<Books> {
     }
   };
 
-  const value = async () => {
-    const flags = await Promise.all(deal.lots.map((_, index) => facility.isPledged(index + 1)));
-    const lots = deal.lots.map((_, index) => index + 1).filter((_, index) => flags[index]);
+  const value = async (): Promise<Worth> => {
+    const flags = await Promise.all(lotIds.map((lotId) => facility.isPledged(lotId)));
+    const lots = lotIds.filter((_, index) => flags[index]);
     await chain.send(() => keeper.valuation.appraise(stage.facility, lots));
     const { exitAssets: valueAssets } = await keeper.valuation.facilityValue(stage.facility);
     const owed = await Promise.all(deal.classes.map((_, index) => facility.owedAssets(index)));
-    return { valueAssets, seniorAssets: owed.reduce((sum, assets) => sum + assets, 0n) };
+    const books = await Promise.all(lots.map((lotId) => keeper.valuation.bookAssets(lotId)));
+    const { rateRay, isForeign } = await facility.exchangeRate();
+    return {
+      valueAssets,
+      seniorAssets: owed.reduce((sum, assets) => sum + assets, 0n),
+      bookAssets: books.reduce((sum, assets) => sum + (assets * rateRay) / RAY, 0n),
+      ...(isForeign && { perDollar: formatAssets((rateRay * DOLLAR * DOLLAR) / (RAY * amountOf(deal, "1")), 6) }),
+    };
   };
 
   /** Adds a run of the priority of payments to the accounts. */
@@ -104,7 +121,7 @@ export async function openBooks(stage: Stage): Promise<Books> {
           levelPaymentAssets: account.levelPayment,
           outstandingBefore: account.outstanding,
         };
-        const isOddPeriod = paid.paymentIndex === 0 && deal.paymentDates !== undefined;
+        const isOddPeriod = paid.paymentIndex === 0 && isFirstOdd;
         const standing = { ...level, outstandingAfter: outstandingAssets + loss, isOddPeriod };
         account.scheduled = checkLevelPayment(checks, where, standing, account.scheduled, paid, index);
       }
@@ -125,12 +142,7 @@ export async function openBooks(stage: Stage): Promise<Books> {
 
   const stateOf = async () => FACILITY_STATES[Number(await facility.state())]!;
 
-  const periodOf = async (
-    chapter: Chapter,
-    paid: PaidDate,
-    extra: { invoiced: bigint; story: string[] },
-    worth: Omit<Standing, "isShort">,
-  ) => {
+  const periodOf = async (chapter: Chapter, paid: PaidDate, invoiced: bigint, worth: Worth) => {
     const where = `payment date ${paid.paymentIndex + 1}`;
     covers.push({ net: paid.netAssets, service: paid.serviceAssets });
     const last = covers.slice(-deal.covenants.dscrPeriods);
@@ -145,17 +157,20 @@ export async function openBooks(stage: Stage): Promise<Books> {
       state: await stateOf(),
       collections: String(paid.collectionsAssets),
       rent: String(paid.rentAssets),
-      invoiced: String(extra.invoiced),
+      invoiced: String(invoiced),
       net: String(paid.netAssets),
       service: String(paid.serviceAssets),
       dscrBps: last.length < deal.covenants.dscrPeriods || service === 0n ? null : Number((net * BPS) / service),
       ltvBps: worth.valueAssets === 0n ? null : Number((worth.seniorAssets * BPS) / worth.valueAssets),
       value: String(worth.valueAssets),
+      debt: String(worth.seniorAssets),
+      book: String(worth.bookAssets),
+      ...(worth.perDollar !== undefined && { perDollar: worth.perDollar }),
       steps: paid.steps.map(({ kind, subject, due, paid: assets }) => ({ kind, subject, due, paid: assets })),
       classes,
       reserve: String(paid.reserveAssets),
       trapped: String(paid.trappedAssets),
-      events: [...extra.story, ...chapter.story],
+      events: [...story.splice(0), ...chapter.story, ...shortfallsOf(stage, paid)],
       cash,
     };
     return period;
@@ -164,26 +179,31 @@ export async function openBooks(stage: Stage): Promise<Books> {
   return {
     state: stateOf,
     isAwaiting: async () => (await facility.awaitedUntilAt()) > 0n,
-    async payDate(invoiced, story) {
+    async payDate(invoiced) {
+      const coupons = await Promise.all(
+        deal.classes.map(async ({ floating }, index) => floating && (await facility.couponE7(index))),
+      );
       await chain.send(() => facility.collect());
       await chain.send(() => facility.distribute());
       await claim();
       const worth = await value();
       const chapter = await ledger.read();
       const paid = chapter.payments.at(-1)!;
-      const period = await periodOf(chapter, paid, { invoiced, story }, worth);
+      const period = await periodOf(chapter, paid, invoiced, worth);
+      for (const [index, rateE7] of coupons.entries())
+        if (rateE7 !== undefined) period.classes[index]!.couponE7 = Number(rateE7);
       periods.push(period);
       const isShort = paid.steps.some((step) => /^(Interest|Principal)$/.test(step.kind) && step.due !== step.paid);
       return { period, standing: { ...worth, isShort } };
     },
-    async result(story, figures, scenario) {
+    async result(figures, scenario) {
       await claim();
       const chapter = await ledger.read();
       const closing = chapter.payments.at(-1);
-      const last =
-        closing === undefined ? undefined : await periodOf(chapter, closing, { invoiced: 0n, story }, NOTHING);
+      const last = closing === undefined ? undefined : await periodOf(chapter, closing, 0n, NOTHING);
       const cash: Conservation = await ledger.conservation();
       checkConserved(checks, "the end", cash);
+      checkModelled(checks, replay(await historyOf(stage)));
       const level = accounts.find(({ levelPayment }) => levelPayment > 0n);
       return {
         deal: deal.name,
@@ -191,8 +211,11 @@ export async function openBooks(stage: Stage): Promise<Books> {
         about: deal.about,
         scenario: scenario.name,
         scenarioAbout: scenario.about,
-        ...(level === undefined ? {} : { levelPayment: centsOf(level.levelPayment + HALF_CENT) }),
-        decimals: DECIMALS,
+        ...(level === undefined
+          ? {}
+          : { levelPayment: hundredthsOf(deal, level.levelPayment + amountOf(deal, "0.005")) }),
+        ...(deal.currency && { currency: deal.currency.code }),
+        decimals: deal.currency?.decimals ?? 6,
         figures,
         covenants: { trapDscrBps: deal.covenants.trapDscrBps, amortiseDscrBps: deal.covenants.amortiseDscrBps },
         classes: accounts.map((account, index) => classResult(stage, account, index)),
@@ -206,7 +229,19 @@ export async function openBooks(stage: Stage): Promise<Books> {
   };
 }
 
-const NOTHING = { seniorAssets: 0n, valueAssets: 0n };
+const NOTHING = { seniorAssets: 0n, valueAssets: 0n, bookAssets: 0n };
+
+/** What a performing facility failed to pay. Its state does not show that until the time to cure is over. */
+function shortfallsOf({ deal }: Stage, { state, steps, paymentIndex }: PaidDate): string[] {
+  if (state !== "Performing" && state !== "CashTrap") return [];
+  return steps.flatMap(({ kind, subjectIndex, due, paid }) => {
+    if (due === paid || (kind !== "Interest" && kind !== "Principal")) return [];
+    const { name, principal, months } = deal.classes[subjectIndex]!;
+    // Until its last date, a sequential class is owed only what there is.
+    if (kind === "Principal" && principal === "Sequential" && paymentIndex < months - 1) return [];
+    return [`class ${name} misses ${withSign(deal, BigInt(due) - BigInt(paid))} of ${kind.toLowerCase()}`];
+  });
+}
 
 async function openAccounts(stage: Stage): Promise<Account[]> {
   const { deal, chain, parties, as } = stage;

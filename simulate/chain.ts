@@ -1,5 +1,5 @@
 import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
-import type { BytesLike, ContractTransactionResponse, Log, TransactionReceipt } from "ethers";
+import type { BaseContract, BytesLike, TransactionResponse, Log, TransactionReceipt } from "ethers";
 import { hexlify, toQuantity } from "ethers";
 
 import { send } from "../server/protocol/contracts.ts";
@@ -13,12 +13,16 @@ export interface Chain {
   nowAt(): number;
   /** The next transaction is mined at this time, unless it has passed. */
   moveTo(timeAt: number): void;
+  /** Runs a task at its time, before the first transaction that is later. Tasks of one time keep their order. */
+  at(timeAt: number, task: () => Promise<unknown>): void;
   /** Mines an empty block at this time, so that views answer for it. */
   mineAt(timeAt: number): Promise<void>;
   /** Sets the clock to this time, after transactions that were sent without it. */
   catchUp(timeAt: number): void;
   /** Sends one transaction, a second after the last one. If it reverts, this throws the contract's own error. */
-  send(call: () => Promise<ContractTransactionResponse>): Promise<TransactionReceipt>;
+  send(call: () => Promise<TransactionResponse>): Promise<TransactionReceipt>;
+  /** Deploys a contract, a second after the last transaction. */
+  place<T extends BaseContract>(deploy: () => Promise<T>): Promise<T>;
   /** Sends a transaction whose calldata is already encoded. */
   sendRaw(from: string, to: string, calldata: BytesLike): Promise<void>;
   /** A contract's events from a block on, including that block. */
@@ -46,8 +50,22 @@ export async function openChain(startAt: number): Promise<Chain> {
   const { chainId } = await ethers.provider.getNetwork();
   let nowAt = startAt;
   let sent = 0;
+  let minedAt = startAt;
+  const agenda: { timeAt: number; task: () => Promise<unknown> }[] = [];
+  let isInTask = false;
+  const runTasks = async () => {
+    isInTask = true;
+    while (agenda.length > 0 && agenda[0]!.timeAt <= nowAt) {
+      const [{ timeAt, task }, wantedAt] = [agenda.shift()!, nowAt];
+      nowAt = Math.max(minedAt, timeAt - 1);
+      await task();
+      nowAt = Math.max(nowAt, wantedAt);
+    }
+    isInTask = false;
+  };
   const tick = async () => {
-    nowAt += 1;
+    if (!isInTask) await runTasks();
+    minedAt = ++nowAt;
     sent += 1;
     await provider.request({ method: "evm_setNextBlockTimestamp", params: [nowAt] });
   };
@@ -58,16 +76,23 @@ export async function openChain(startAt: number): Promise<Chain> {
     moveTo(timeAt) {
       nowAt = Math.max(nowAt, timeAt - 1);
     },
+    at(timeAt, task) {
+      agenda.splice(agenda.findLastIndex((one) => one.timeAt <= timeAt) + 1, 0, { timeAt, task });
+    },
     async mineAt(timeAt) {
-      nowAt = Math.max(nowAt + 1, timeAt);
+      minedAt = nowAt = Math.max(nowAt + 1, timeAt);
       await provider.request({ method: "evm_mine", params: [nowAt] });
     },
     catchUp(timeAt) {
-      nowAt = timeAt;
+      minedAt = nowAt = timeAt;
     },
     async send(call) {
       await tick();
       return await send(call());
+    },
+    async place(deploy) {
+      await tick();
+      return await deploy();
     },
     async sendRaw(from, to, calldata) {
       await tick();

@@ -1,3 +1,4 @@
+import type { Replay } from "../server/model/replay.ts";
 import type { ClassTerms } from "../server/model/types.ts";
 import type { PaidDate } from "./ledger.ts";
 import type { Checks, Conservation } from "./result.ts";
@@ -44,6 +45,16 @@ export function checkSeniorFirst(checks: Checks, where: string, date: PaidDate):
       );
   if (leftAssets + left !== 0n) throw new CheckFailed(`${where}: ${leftAssets + left} units were not paid out`);
   checks.seniorFirst += 1;
+}
+
+/** Checks that the independent model computes every due and every payment as the contracts did, to the unit. */
+export function checkModelled(checks: Checks, { dates, differenceCount }: Replay): void {
+  if (differenceCount > 0) {
+    const date = dates.find((one) => one.differenceCount > 0);
+    const where = date === undefined ? "the start or the end" : `payment date ${date.index + 1}`;
+    throw new CheckFailed(`${where}: the model and the contracts differ, in ${differenceCount} figures of the run`);
+  }
+  checks.modelled = dates.length;
 }
 
 type PaidStep = PaidDate["steps"][number];

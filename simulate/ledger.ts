@@ -1,8 +1,11 @@
-import type { Log, LogDescription } from "ethers";
+import type { Interface, Log, LogDescription } from "ethers";
 
 import { INTERFACES } from "../server/protocol/contracts.ts";
+import type { FacilityEvent } from "../server/model/replay.ts";
+import { jsonFields } from "../server/protocol/eventJson.ts";
 import { FACILITY_STATES, STEP_KINDS } from "../server/protocol/deal.ts";
 import { TestStable__factory } from "../types/factories/mocks/TestStable__factory.ts";
+import { withUnit } from "./prices.ts";
 import type { Conservation, StepResult } from "./result.ts";
 import type { Stage } from "./stage.ts";
 
@@ -49,7 +52,7 @@ const TOKEN = TestStable__factory.createInterface();
 const TRIGGERS = ["DSCR", "LTV", "coverage", "country", "interest", "maturity"];
 
 export function ledgerOf(stage: Stage): Ledger {
-  const { deal, chain, addresses, facility, as, parties } = stage;
+  const { deal, chain, asset, facility, as, parties } = stage;
   const classNames = [...deal.classes.map(({ name }) => name), "residual"];
   const holders = new Set(parties.holders.map(({ address }) => address));
   const book = as(parties.keeper).facility(facility);
@@ -135,7 +138,7 @@ export function ledgerOf(stage: Stage): Ledger {
   return {
     async read() {
       const untilBlock = (await chain.blockNumber()) + 1;
-      for (const log of await chain.logsSince(addresses.asset, nextBlock)) count(log);
+      for (const log of await chain.logsSince(asset, nextBlock)) count(log);
       const events = (await chain.logsSince(facility, nextBlock))
         .map((log) => INTERFACES.facility.parseLog(log))
         .filter((event) => event !== null);
@@ -174,11 +177,7 @@ export function ledgerOf(stage: Stage): Ledger {
           chapter.redeemed.push({ classIndex: Number(args["classIndex"]), incomeAssets, principalAssets });
         }
         if (event.name === "ClassWrittenOff") chapter.writtenOff.set(Number(args["classIndex"]), args["lossAssets"]!);
-        const words = wordsOf(
-          event,
-          deal.lots.map(({ name }) => name),
-          classNames,
-        );
+        const words = wordsOf(event, stage, classNames);
         if (words !== undefined) chapter.story.push(words);
       }
       return chapter;
@@ -192,11 +191,11 @@ export function ledgerOf(stage: Stage): Ledger {
         book.trappedAssets(),
         book.escrowAssets(),
         book.collectionsAssets(),
-        leases.collectableAssets(facility, addresses.asset),
+        leases.collectableAssets(facility, asset),
         book.ledgerAssets(),
         ...stage.tokens.map((token) => book.unclaimedAssets(token)),
       ]);
-      const held = await TestStable__factory.connect(addresses.asset, parties.keeper).balanceOf(facility);
+      const held = await TestStable__factory.connect(asset, parties.keeper).balanceOf(facility);
       if (held !== inAssets - outAssets || held !== ledger) {
         throw new Error(
           `the facility holds ${held}, but its books have ${ledger} and its transfers give ${inAssets - outAssets}`,
@@ -219,10 +218,40 @@ export function ledgerOf(stage: Stage): Ledger {
   };
 }
 
-function wordsOf(event: LogDescription, lots: string[], classes: string[]): string | undefined {
+/** The events from which the model replays a facility: its creation, and then the others in the order of the chain. */
+export async function historyOf({ chain, addresses, facility, parties, as }: Stage): Promise<FacilityEvent[]> {
+  const { leases } = as(parties.keeper);
+  const isOwn = ({ topics }: Log) => BigInt(topics[1] ?? 0) === BigInt(facility);
+  const sources: [string, Interface, Log[]][] = [
+    ["facilities", INTERFACES.facilities, (await chain.logsSince(addresses.facilities, 0)).filter(isOwn)],
+    ["referenceRates", INTERFACES.referenceRates, await chain.logsSince(addresses.referenceRates!, 0)],
+    ["leases", INTERFACES.leases, await leases.queryFilter(leases.filters.Purchased())],
+    ["facility", INTERFACES.facility, await chain.logsSince(facility, 0)],
+  ];
+  const logs = sources
+    .flatMap(([contract, abi, own]) => own.map((log) => ({ contract, abi, log })))
+    .sort(({ log: one }, { log: other }) => one.blockNumber - other.blockNumber || one.index - other.index);
+  const events: FacilityEvent[] = [];
+  let block = { number: -1, timestamp: 0 };
+  for (const { contract, abi, log } of logs) {
+    const parsed = abi.parseLog(log);
+    if (parsed === null) continue;
+    if (block.number !== log.blockNumber) block = await log.getBlock();
+    const { address, transactionHash } = log;
+    const args = jsonFields(parsed.fragment.inputs, parsed.args);
+    if (contract === "leases") args["lotId"] = String((await leases.lease(args["leaseId"] as string)).terms.lotId);
+    const event = { contract, name: parsed.name, address, args, blockAt: String(block.timestamp), transactionHash };
+    if (event.name === "FacilityCreated") events.unshift(event);
+    else events.push(event);
+  }
+  return events;
+}
+
+function wordsOf(event: LogDescription, { deal, lotIds }: Stage, classes: string[]): string | undefined {
   const args = event.args as unknown as Record<string, bigint>;
-  const lot = () => lots[Number(args["lotId"]) - 1] ?? "";
-  const subject = () => (args["subjectId"] === 0n ? "" : ` of ${lots[Number(args["subjectId"]) - 1] ?? ""}`);
+  const amount = (name: string) => withUnit(deal, args[name]!);
+  const lot = (name = "lotId") => deal.lots[lotIds.indexOf(args[name]!)]?.name ?? "";
+  const subject = () => (args["subjectId"] === 0n ? "" : ` of ${lot("subjectId")}`);
   const trigger = () => TRIGGERS[Number(args["trigger"])] ?? "";
   switch (event.name) {
     case "StateChanged":
@@ -237,18 +266,18 @@ function wordsOf(event: LogDescription, lots: string[], classes: string[]): stri
       if (Number(args["classIndex"]) === classes.length - 1) return "the residual class has the idle lots auctioned";
       return `default is declared: ${trigger()} of ${classes[Number(args["classIndex"])] ?? ""}`;
     case "AuctionStarted":
-      return `${lot()} is offered for sale, starting at ${args["startAssets"]! / 1_000_000n} dollars`;
+      return `${lot()} is offered for sale, starting at ${amount("startAssets")}`;
     case "LotSold":
-      return `${lot()} is sold for ${args["priceAssets"]! / 1_000_000n} dollars`;
+      return `${lot()} is sold for ${amount("priceAssets")}`;
     case "OperatorPaid":
-      return `the operator of ${lot()} gets ${args["assets"]! / 1_000_000n} dollars of its price back`;
+      return `the operator of ${lot()} gets ${amount("assets")} of its price back`;
     case "LotPurchased":
       return `${lot()} now belongs to the lessee`;
     case "Redeemed":
-      return `redeemed for ${args["priceAssets"]! / 1_000_000n} dollars`;
+      return `redeemed for ${amount("priceAssets")}`;
     case "ClassWrittenOff":
       if (Number(args["classIndex"]) === classes.length - 1) return undefined;
-      return `class ${classes[Number(args["classIndex"])] ?? ""} loses ${args["lossAssets"]! / 1_000_000n} dollars`;
+      return `class ${classes[Number(args["classIndex"])] ?? ""} loses ${amount("lossAssets")}`;
     case "FacilityClosed":
       return "closed";
     default:

@@ -5,6 +5,7 @@ import type { Hex } from "../server/protocol/bytes.ts";
 import { contractsAt, type Contracts } from "../server/protocol/contracts.ts";
 import type { Addresses } from "../server/protocol/deployment.ts";
 import type { Deal } from "../server/model/dealFile.ts";
+import type { Chain } from "./chain.ts";
 
 /** Everybody in a simulated deal, each with an account of its own. */
 export interface Parties {
@@ -24,6 +25,16 @@ export interface Parties {
   publishers: HardhatEthersSigner[];
   /** The holders of a new facility's classes. */
   newHolders: HardhatEthersSigner[];
+}
+
+/** The contracts on a chain, and those who use them. */
+export interface System {
+  chain: Chain;
+  addresses: Addresses;
+  parties: Parties;
+  as: (party: HardhatEthersSigner) => Contracts;
+  /** What the parties did since the last payment date, in words. */
+  story: string[];
 }
 
 export function partiesOf(deal: Deal, signers: readonly HardhatEthersSigner[]): Parties {

@@ -1,8 +1,7 @@
 import type { Figure } from "../server/model/dealFigures.ts";
 
-// The result of a simulation, as `--json` prints it. Amounts are base units of the settlement token (six decimals) as
-// decimal text, except `levelPayment`, which is in dollars and cents. Ratios have their unit in their names; times are
-// ISO dates.
+// The result of a simulation, as `--json` prints it. Amounts are base units of the deal's token as decimal text, except
+// `levelPayment`, which is in whole tokens. Ratios have their unit in their names; times are ISO dates.
 
 export interface StepResult {
   kind: string;
@@ -19,6 +18,8 @@ export interface ClassPeriod {
   outstanding: string;
   /** Outstanding ÷ raised. */
   poolFactor: string;
+  /** The rate of a floating class in the period that the date pays; 10,000,000 is 100 %. */
+  couponE7?: number;
 }
 
 /** All money that ever came in, by its present place: `received` is the sum of the others. */
@@ -49,6 +50,12 @@ export interface PeriodResult {
   dscrBps: number | null;
   ltvBps: number | null;
   value: string;
+  /** What the senior classes are owed after the date. `ltvBps` is this ÷ `value`. */
+  debt?: string;
+  /** The book value of the pledged lots, before haircuts. */
+  book?: string;
+  /** The price of a dollar, if the deal has another currency. */
+  perDollar?: string;
   steps: StepResult[];
   classes: ClassPeriod[];
   reserve: string;
@@ -79,6 +86,8 @@ export interface Checks {
   conserved: number;
   seniorFirst: number;
   levelPayments: number;
+  /** The dates, with the close, that the independent model computes to the same unit. */
+  modelled?: number;
 }
 
 export interface SimulationResult {
@@ -87,8 +96,10 @@ export interface SimulationResult {
   about: string;
   scenario: string;
   scenarioAbout: string;
-  /** The monthly payment of the first level-pay class, in dollars and cents. */
+  /** The monthly payment of the first level-pay class, with two decimals. */
   levelPayment?: string;
+  /** Dollars if absent. */
+  currency?: "USD" | "EUR" | "JPY";
   decimals: number;
   figures: Figure[];
   covenants: { trapDscrBps: number; amortiseDscrBps: number };

@@ -8,6 +8,7 @@ import { parseMarked, refuse, type Marked } from "../server/model/dealFigures.ts
 const strict = { additionalProperties: false };
 const Percent = Type.Integer({ minimum: 0, maximum: 100, description: "of the deal's term" });
 const Bps = Type.Integer({ minimum: 0, maximum: 10_000 });
+const Level = Type.Object({ at: Percent, bps: Type.Integer({ minimum: 100, maximum: 60_000 }) }, strict);
 const Lease = Type.Integer({ minimum: 0, maximum: 7 });
 
 /**
@@ -36,13 +37,21 @@ const ScenarioSchema = Type.Object(
      * The market's rent from a time on, as a part of today's. If there are any entries, every lease follows the market
      * (index-linked).
      */
-    rents: Type.Array(Type.Object({ at: Percent, bps: Type.Integer({ minimum: 100, maximum: 60_000 }) }, strict)),
+    rents: Type.Array(Level),
     /** Lessees that stop paying invoices at a time. */
     stops: Type.Array(Type.Object({ lease: Lease, at: Percent }, strict)),
     /** Lots that are let again after a default, at a part of the old rent, once the old lease is over. */
     relets: Type.Array(Type.Object({ lease: Lease, at: Percent, rentBps: Bps }, strict)),
     /** The price that buyers pay for a lot in enforcement, as a part of its value by its model's residual curve. */
     bidBps: Type.Integer({ minimum: 0, maximum: 20_000 }),
+    /** What is added to the assumed index of floating coupons from a time on. */
+    indexRates: Type.Optional(
+      Type.Array(Type.Object({ at: Percent, shiftBps: Type.Integer({ minimum: -5_000, maximum: 5_000 }) }, strict)),
+    ),
+    /** Times in which that index is not published. An interest period that starts then takes the last rate. */
+    missedFixings: Type.Optional(Type.Array(Type.Object({ from: Percent, until: Percent }, strict))),
+    /** The price of a dollar in a deal's other currency from a time on, as a part of the deal's `perDollar`. */
+    exchangeRates: Type.Optional(Type.Array(Level)),
     /** A new facility with another coupon redeems this one. */
     refinance: Type.Optional(Type.Object({ at: Percent, couponBps: Bps }, strict)),
   },
@@ -51,7 +60,7 @@ const ScenarioSchema = Type.Object(
 
 export type Scenario = Static<typeof ScenarioSchema>;
 
-export const SCENARIO_NAMES = ["base", "rent-crash", "default", "outage", "curtailment", "refinance"] as const;
+export const SCENARIO_NAMES = ["base", "rent-crash", "default", "outage", "curtailment", "refinance", "rates"] as const;
 
 /** Reads a scenario by its name, or from a user's file. */
 export function readScenario(name: string): Marked<Scenario> {
@@ -61,13 +70,16 @@ export function readScenario(name: string): Marked<Scenario> {
 
 export function parseScenario(file: string, json: unknown): Marked<Scenario> {
   const marked = parseMarked(ScenarioSchema, file, json);
-  for (const [index, { from, until }] of marked.content.meters.entries()) {
-    if (from >= until) throw refuse(file, `/meters/${index}/until`, until, `must be after from (${from})`);
+  for (const field of ["meters", "missedFixings"] as const) {
+    for (const [index, { from, until }] of (marked.content[field] ?? []).entries())
+      if (from >= until) throw refuse(file, `/${field}/${index}/until`, until, `must be after from (${from})`);
   }
-  const { rents } = marked.content;
-  for (const [index, { at }] of rents.entries()) {
-    if (index > 0 && at <= rents[index - 1]!.at)
-      throw refuse(file, `/rents/${index}/at`, at, "must be later than the entry before it");
+  for (const field of ["rents", "indexRates", "exchangeRates"] as const) {
+    const entries = marked.content[field] ?? [];
+    for (const [index, { at }] of entries.entries()) {
+      if (index > 0 && at <= entries[index - 1]!.at)
+        throw refuse(file, `/${field}/${index}/at`, at, "must be later than the entry before it");
+    }
   }
   return marked;
 }
@@ -88,8 +100,7 @@ export interface Conduct {
 export function conductOf(deal: Deal, scenario: Scenario, lotIndex: number, month: number): Conduct {
   const conduct: Conduct = { availableBps: 10_000, curtailedBps: 0, reportingBps: 10_000 };
   for (const { from, until, lots, ...given } of scenario.meters) {
-    const isThen = monthAt(deal, from) <= month && month < Math.max(monthAt(deal, until), monthAt(deal, from) + 1);
-    if (isThen && (lots?.includes(lotIndex) ?? true)) Object.assign(conduct, given);
+    if (isWithin(deal, { from, until }, month) && (lots?.includes(lotIndex) ?? true)) Object.assign(conduct, given);
   }
   return conduct;
 }
@@ -97,4 +108,24 @@ export function conductOf(deal: Deal, scenario: Scenario, lotIndex: number, mont
 /** The market's rent in a month, as a part of today's. */
 export function rentBps(deal: Deal, scenario: Scenario, month: number): number {
   return scenario.rents.findLast(({ at }) => monthAt(deal, at) <= month)?.bps ?? 10_000;
+}
+
+/** What is added to the assumed index of floating coupons in a month. */
+export function indexShiftBps(deal: Deal, scenario: Scenario, month: number): number {
+  return scenario.indexRates?.findLast(({ at }) => monthAt(deal, at) <= month)?.shiftBps ?? 0;
+}
+
+export function isFixingMissed(deal: Deal, { missedFixings = [] }: Scenario, month: number): boolean {
+  return missedFixings.some((time) => isWithin(deal, time, month));
+}
+
+/** The price of a dollar in the deal's currency in a month, as a part of its first price. */
+export function exchangeBps(deal: Deal, scenario: Scenario, month: number): number {
+  if ((deal.currency?.code ?? "USD") === "USD") return 10_000;
+  return scenario.exchangeRates?.findLast(({ at }) => monthAt(deal, at) <= month)?.bps ?? 10_000;
+}
+
+/** Whether a month is in a time of the scenario. Every such time has at least one month. */
+function isWithin(deal: Deal, { from, until }: { from: number; until: number }, month: number): boolean {
+  return monthAt(deal, from) <= month && month < Math.max(monthAt(deal, until), monthAt(deal, from) + 1);
 }

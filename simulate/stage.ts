@@ -1,44 +1,45 @@
 import { encodeBytes32String, id, toUtf8Bytes, hexlify } from "ethers";
 
-import type { Contracts } from "../server/protocol/contracts.ts";
-import type { Addresses } from "../server/protocol/deployment.ts";
 import type { FacilityTerms } from "../server/model/types.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import { domainOf, structOf } from "../server/protocol/typed.ts";
 import { Gate__factory } from "../types/factories/compliance/Gate__factory.ts";
-import { Leases__factory } from "../types/factories/lease/Leases__factory.ts";
 import { TestStable__factory } from "../types/factories/mocks/TestStable__factory.ts";
 import { deploy } from "../server/deploy/deploy.ts";
-import { facilitySettings } from "../server/deploy/facility.ts";
-import { listableLeaseOf, listedTerms } from "../server/protocol/financing/listing.ts";
+import { creationOf } from "../server/model/deal/creation.ts";
+import { BPS } from "../server/protocol/units.ts";
+import { listableLeaseOf } from "../server/protocol/financing/listing.ts";
 import type { Chain } from "./chain.ts";
-import type { Deal } from "../server/model/dealFile.ts";
-import { assetsOf } from "../server/model/dealFigures.ts";
-import { leaseTermsOf, type Letting } from "./leaseTerms.ts";
-import { oracleKeys, partiesOf, speaking, type Parties } from "./parties.ts";
+import { amountOf, costOf, dollarCostOf, raisedOf, type Deal } from "../server/model/dealFile.ts";
+import { openCurrency, publishIndices } from "./fixings.ts";
+import type { Scenario } from "./scenario.ts";
+import { oracleKeys, partiesOf, speaking, type Parties, type System } from "./parties.ts";
 import { calendarOf, facilityTermsOf } from "../server/model/dealTerms.ts";
 
 const YEARS_SEC = 20 * 365 * DAY_SEC;
 /** Longer than any simulation, so that the curves for the hardware's value stay valid. */
 const CURVE_AGE_SEC = YEARS_SEC;
 
-/** A deal on a chain, with its contracts and parties. */
-export interface Stage {
+/** More than any party spends, in any token. */
+export const POCKET_ASSETS = 10n ** 36n;
+
+/** A deal on a chain, before it has a facility. */
+export interface Scene extends System {
   deal: Deal;
-  chain: Chain;
-  addresses: Addresses;
-  parties: Parties;
-  as: (party: Parties["admin"]) => Contracts;
+  /** The deal's token. Bonds are in that of `addresses`. */
+  asset: string;
+  /** In the order of the deal's lots. */
+  lotIds: bigint[];
+}
+
+export interface Stage extends Scene {
   terms: FacilityTerms;
   facility: string;
   tokens: string[];
 }
 
-/** The stage before there is a facility. */
-export type Scene = Pick<Stage, "deal" | "chain" | "addresses" | "parties" | "as">;
-
 /** Deploys the contracts and registers and bonds the lots, before the deal's first day. */
-export async function setScene(deal: Deal, chain: Chain): Promise<Scene> {
+export async function setScene(deal: Deal, scenario: Scenario, chain: Chain): Promise<Scene> {
   const { startAt } = calendarOf(deal);
   const parties = partiesOf(deal, chain.signers);
   const addresses = await deploy({
@@ -48,12 +49,16 @@ export async function setScene(deal: Deal, chain: Chain): Promise<Scene> {
     startEpoch: BigInt(startAt / 3600),
   });
   chain.catchUp(startAt - DAY_SEC / 2);
-  const as = speaking(addresses);
-  const scene = { deal, chain, addresses, parties, as };
-  await registerLots(scene, startAt);
-  await postBonds(scene);
-  await admit(scene, startAt);
-  return scene;
+  const system: System = { chain, addresses, parties, as: speaking(addresses), story: [] };
+  await admit(system, startAt);
+  await addModels(system, deal);
+  await publishIndices(system, deal, scenario);
+  return {
+    ...system,
+    deal,
+    asset: await openCurrency(system, deal, scenario),
+    lotIds: await registerLots(system, deal),
+  };
 }
 
 /** Creates the deal's facility. Its leases must be open by then, so that it can list them. */
@@ -66,36 +71,37 @@ export async function setStage(scene: Scene): Promise<Stage> {
   return { ...scene, terms, ...(await createFacility(scene, terms, calendarOf(deal).fundedAt)) };
 }
 
-async function registerLots({ deal, chain, parties, as }: Scene, startAt: number): Promise<void> {
+async function addModels({ chain, parties, as }: System, deal: Deal): Promise<void> {
   const { registry, valuation } = as(parties.admin);
   for (const { model, tdpW, residualBps } of new Map(deal.lots.map((lot) => [lot.model, lot])).values()) {
     await chain.send(() => registry.addModel(model, tdpW));
     await chain.send(() => valuation.setCurve(id(model), chain.nowAt() - 1, CURVE_AGE_SEC, 0, residualBps));
   }
-  const operator = as(parties.operator);
-  for (const [index, lot] of deal.lots.entries()) {
-    const country = hexlify(toUtf8Bytes(lot.country));
-    await chain.send(() => operator.registry.registerSite(country, encodeBytes32String(lot.gridZone)));
-    const figures = [lot.gpuCount, assetsOf(lot.cost), startAt - DAY_SEC, id(`boards of ${lot.name}`)] as const;
-    await chain.send(() => operator.registry.registerLot(index + 1, id(lot.model), ...figures));
-    const auditor = as(parties.auditor);
-    const untilAt = startAt + YEARS_SEC;
-    await chain.send(() => auditor.registry.attest(index + 1, lot.evidenceClass, untilAt, id("inventory")));
-  }
 }
 
-async function postBonds(scene: Scene): Promise<void> {
-  const { deal, chain, addresses, parties, as } = scene;
-  const { bonds } = as(parties.operator);
-  for (let lotId = 1; lotId <= deal.lots.length; lotId++) {
+/** Registers, attests and bonds a deal's lots, each at a site of its own, and returns their ids. */
+export async function registerLots({ chain, addresses, parties, as }: System, deal: Deal): Promise<bigint[]> {
+  const { startAt } = calendarOf(deal);
+  const { registry, bonds } = as(parties.operator);
+  const lotIds: bigint[] = [];
+  for (const lot of deal.lots) {
+    const lotId = (await registry.lotCount()) + 1n;
+    await chain.send(() => registry.registerSite(hexlify(toUtf8Bytes(lot.country)), encodeBytes32String(lot.gridZone)));
+    const figures = [lot.gpuCount, dollarCostOf(deal, lot), startAt - DAY_SEC, id(`boards of lot ${lotId}`)] as const;
+    await chain.send(() => registry.registerLot(lotId, id(lot.model), ...figures));
+    await chain.send(() =>
+      as(parties.auditor).registry.attest(lotId, lot.evidenceClass, startAt + YEARS_SEC, id("inventory")),
+    );
     const [bondId, assets] = await Promise.all([bonds.lotBondId(lotId), bonds.requiredLotAssets(lotId)]);
-    await fund(scene, parties.operator, addresses.bonds, assets);
+    await fund({ chain, asset: addresses.asset }, parties.operator, addresses.bonds, assets);
     await chain.send(() => bonds.post(bondId, assets));
+    lotIds.push(lotId);
   }
+  return lotIds;
 }
 
 /** Presents a credential for every future holder, for the buyer of lots and for the sponsor. */
-async function admit({ chain, parties, as }: Scene, startAt: number): Promise<void> {
+async function admit({ chain, parties, as }: System, startAt: number): Promise<void> {
   const { gate } = as(parties.admin);
   await chain.send(() => gate.listProvider(parties.kycProvider.address, true));
   const domain = domainOf(await gate.eip712Domain());
@@ -117,46 +123,40 @@ async function admit({ chain, parties, as }: Scene, startAt: number): Promise<vo
 
 /** Creates a facility that lists the deal's lots and their take-or-pay leases, also that of a refinancing. */
 export async function createFacility(
-  { deal, chain, addresses, parties, as }: Scene,
+  { deal, chain, addresses, asset, lotIds, parties, as }: Scene,
   terms: FacilityTerms,
   raiseUntilAt: number,
 ): Promise<{ facility: string; tokens: string[] }> {
   const { facilities } = as(parties.admin);
-  const place = { addresses, sponsor: parties.sponsor.address, raiseUntilAt };
-  const settings = facilitySettings(deal, terms, place);
+  const created = () => facilities.queryFilter(facilities.filters.FacilityCreated());
   const listingOf = async (lotId: bigint) => ({
     lotId,
-    leaseId: await listableLeaseOf(as(parties.admin), lotId, addresses.asset),
+    leaseId: await listableLeaseOf(as(parties.admin), lotId, asset),
   });
-  const listings = await Promise.all(deal.lots.map((_, index) => listingOf(BigInt(index + 1))));
-  const receipt = await chain.send(() =>
-    facilities.createWithTerms(settings, listedTerms(addresses.bonds, listings, terms.datesAt)),
-  );
-  for (const log of receipt.logs) {
-    const event = facilities.interface.parseLog(log);
-    if (event?.name !== "FacilityCreated") continue;
-    const [facility, tokens] = event.args.toArray() as [string, string[]];
-    return { facility, tokens: [...tokens] };
-  }
-  throw new Error("the factory announced no facility");
+  const listings = await Promise.all(lotIds.map(listingOf));
+  const [sponsor, facilityNumber] = [parties.sponsor.address, (await created()).length + 1];
+  const data = creationOf({ deal, terms, addresses, asset, sponsor, raiseUntilAt, listings, facilityNumber });
+  await chain.send(() => parties.admin.sendTransaction({ to: addresses.facilities, data }));
+  const { facility, classTokens } = (await created()).at(-1)!.args;
+  return { facility, tokens: [...classTokens] };
 }
 
 /** Gives a party settlement tokens and lets a contract spend them. */
 export async function fund(
-  { chain, addresses }: Scene,
+  { chain, asset }: Pick<Scene, "chain" | "asset">,
   party: Parties["admin"],
   spender: string,
   assets: bigint,
   allowedAssets = assets,
 ): Promise<void> {
-  const coin = TestStable__factory.connect(addresses.asset, party);
+  const coin = TestStable__factory.connect(asset, party);
   await chain.send(() => coin.mint(party.address, assets));
   await chain.send(() => coin.approve(spender, allowedAssets));
 }
 
 /** The deal's first day: raises the classes, draws on the lots and starts performing. */
 export async function closeDeal(stage: Stage): Promise<void> {
-  const { deal, chain, parties, as, facility, terms } = stage;
+  const { deal, chain, lotIds, parties, as, facility, terms } = stage;
   const { fundedAt } = calendarOf(deal);
   chain.moveTo(fundedAt - 3600);
   for (const [index, holder] of parties.holders.entries()) {
@@ -166,32 +166,17 @@ export async function closeDeal(stage: Stage): Promise<void> {
   }
   chain.moveTo(fundedAt);
   await chain.send(() => as(parties.keeper).facility(facility).startFunding());
-  for (const [index, { cost }] of deal.lots.entries()) {
-    await chain.send(() => as(parties.operator).registry.offerLien(index + 1, facility));
+  for (const [index, lotId] of lotIds.entries()) {
+    const cost = amountOf(deal, deal.lots[index]!.cost);
+    const advance = (cost * BigInt(deal.advanceBps)) / BPS;
+    const share = (cost * (raisedOf(deal) - terms.initialReserveAssets)) / costOf(deal);
+    await chain.send(() => as(parties.operator).registry.offerLien(lotId, facility));
     await chain.send(() =>
       as(parties.sponsor)
         .facility(facility)
-        .draw(index + 1, assetsOf(cost)),
+        .draw(lotId, share < advance ? share : advance),
     );
   }
   await chain.send(() => as(parties.sponsor).facility(facility).withdraw(parties.sponsor.address));
   await chain.send(() => as(parties.sponsor).facility(facility).startPerforming());
-}
-
-/** Opens a lease with its lessee's signature and returns its id. */
-export async function openLease(
-  scene: Scene,
-  leaseIndex: number,
-  letting: Omit<Letting, "lotId" | "lessee" | "asset">,
-) {
-  const { deal, chain, addresses, parties, as } = scene;
-  const lease = deal.leases[leaseIndex]!;
-  const lessee = parties.lessees[leaseIndex]!;
-  const fixed = { lotId: BigInt(lease.lot + 1), lessee: lessee.address, asset: addresses.asset };
-  const terms = leaseTermsOf(deal, lease, { ...fixed, ...letting });
-  const { leases } = as(parties.operator);
-  const { types } = structOf(Leases__factory.abi, "open", "terms");
-  const signature = await lessee.signTypedData(domainOf(await leases.eip712Domain()), types, terms);
-  await chain.send(() => leases.open(terms, signature));
-  return await leases.leaseCount();
 }

@@ -3,9 +3,12 @@ import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import { SPREAD_BPS } from "../server/deploy/parameters.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import type { Scenario } from "./scenario.ts";
-import { conductOf, monthAt } from "./scenario.ts";
-import { assetsOf } from "../server/model/dealFigures.ts";
-import { fund, openLease, type Scene, type Stage } from "./stage.ts";
+import { conductOf, exchangeBps, monthAt } from "./scenario.ts";
+import { amountOf } from "../server/model/dealFile.ts";
+import { isWorthBuying } from "../server/model/risk/value.ts";
+import { openLease } from "./letting.ts";
+import { withSign } from "./prices.ts";
+import { fund, POCKET_ASSETS, type Scene, type Stage } from "./stage.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
 import type { Rates } from "./rates.ts";
 import type { Reporter } from "./reporter.ts";
@@ -17,7 +20,11 @@ interface Tenancy {
   startMonth: number;
   months: number;
   settled: number;
-  /** Periods that are invoiced but not paid. */
+  /** The deal's month from which the lessee pays no rent; `Infinity` if it always does. */
+  stopMonth: number;
+  /** Periods that are invoiced, and that the lessee will pay on their last day. */
+  deferred: Set<number>;
+  /** Periods that are invoiced, and that the lessee does not pay. */
   unpaid: Set<number>;
   isDefaulted: boolean;
   /** The early end after a default; otherwise `Infinity`. */
@@ -26,20 +33,22 @@ interface Tenancy {
 
 /** Acts for the lessees, and for the keeper that invoices them. */
 export interface Tenants {
-  /** Half an hour before a month ends: lessees with an option whose lease ends now buy their lot. */
-  buy(month: number): Promise<string[]>;
-  /** A day after a month: its periods are invoiced and paid. */
-  settle(month: number): Promise<string[]>;
+  /** A day after a month: its periods are invoiced. */
+  settle(month: number): Promise<void>;
   /** Declares defaults whose time to cure is over, and lets empty lots again. */
-  watch(month: number): Promise<string[]>;
+  watch(month: number): Promise<void>;
+  /** Lessees pay now what they would have paid on its last day. */
+  payEarly(): Promise<void>;
   /** The amount invoiced for the facility since the last call. */
   takeInvoiced(): bigint;
   /** Whether a lease is live or will still begin. */
   isAnyLive(): boolean;
-  leaseIds(): bigint[];
 }
 
-const POCKET_ASSETS = 10n ** 20n;
+/** A lessee with more days to pay uses them all. Others pay at once, since their rent counts for the same date anyway. */
+const PROMPT_DAYS = 11;
+/** How long before an invoice is due, and before its lease ends, a lessee pays and buys. */
+const [PAY_BEFORE_SEC, BUY_BEFORE_SEC] = [120, 1800];
 
 /** Of the longest month. */
 const MONTH_HOUR_COUNT = 744;
@@ -48,16 +57,17 @@ const MONTH_HOUR_COUNT = 744;
 const RATING_SEC = 400 * DAY_SEC;
 
 /** Opens the deal's leases on its first day. They pay the operator until the facility draws on their lots. */
-export async function openLeases(scene: Scene, rates: Rates | undefined): Promise<void> {
+export async function openLeases(scene: Scene, rates: Rates | undefined): Promise<bigint[]> {
   const { deal, chain, addresses, parties } = scene;
   const { startAt } = calendarOf(deal);
   chain.moveTo(startAt + 1);
   await rateLessees(scene);
-  for (const [index, { startMonth, months }] of deal.leases.entries()) {
+  const leaseIds: bigint[] = [];
+  for (const index of deal.leases.keys()) {
     await fund(scene, parties.lessees[index]!, addresses.leases, POCKET_ASSETS, MaxUint256);
-    const letting = { payee: parties.operator.address, startAt: later(startAt, startMonth), months };
-    await openLease(scene, index, { ...letting, rateIndex: rates?.address, rentBps: 10_000, count: 0 });
+    leaseIds.push(await openLease(scene, index, { payee: parties.operator.address, rateIndex: rates?.address }));
   }
+  return leaseIds;
 }
 
 /** Rates each lessee as the deal says. Without a rating its rent would count in no exit value. */
@@ -72,47 +82,78 @@ async function rateLessees({ deal, chain, parties, as }: Scene): Promise<void> {
   }
 }
 
-function tenancyOf(leaseIndex: number, leaseId: bigint, startMonth: number, months: number): Tenancy {
-  return {
-    leaseIndex,
-    leaseId,
-    startMonth,
-    months,
-    settled: 0,
-    unpaid: new Set(),
-    isDefaulted: false,
-    endAt: Infinity,
-  };
-}
-
-/** The lessees of the leases that `openLeases` opened, which are the first on their chain. */
-export function tenantsOf(stage: Stage, scenario: Scenario, reporter: Reporter, rates: Rates | undefined): Tenants {
-  const { deal, chain, addresses, parties, as } = stage;
+/** The lessees of the leases that `openLeases` opened. */
+export function tenantsOf(
+  stage: Stage,
+  leaseIds: readonly bigint[],
+  scenario: Scenario,
+  reporter: Pick<Reporter, "record">,
+  rates: Rates | undefined,
+): Tenants {
+  const { deal, chain, asset, lotIds, parties, as, story, facility: payee } = stage;
   const { startAt } = calendarOf(deal);
-  const tenancies = deal.leases.map(({ startMonth, months }, index) =>
-    tenancyOf(index, BigInt(index + 1), startMonth, months),
-  );
+  const keeper = as(parties.keeper);
+  const tenancies: Tenancy[] = [];
   let invoiced = 0n;
-  const payee = stage.facility;
-  const stopMonth = (leaseIndex: number) => {
-    const own = scenario.stops.filter(({ lease }) => lease === leaseIndex).map(({ at }) => monthAt(deal, at));
-    return Math.min(Infinity, ...own);
-  };
   const nameOf = (leaseIndex: number) => deal.leases[leaseIndex]!.lessee;
-  const let_ = async (leaseIndex: number, startMonth: number, months: number, rentBps: number) => {
-    const count = tenancies.filter((one) => one.leaseIndex === leaseIndex).length;
-    const letting = { payee, startAt: later(startAt, startMonth), months, rateIndex: rates?.address, rentBps, count };
-    tenancies.push(tenancyOf(leaseIndex, await openLease(stage, leaseIndex, letting), startMonth, months));
-  };
+  /** A lease that starts in a short month keeps its day, so its periods can end up to three days before the deal's months. */
+  const periodAt = (one: Tenancy, period: number) => later(later(startAt, one.startMonth), period);
   const isOver = (one: Tenancy) => one.settled >= one.months;
 
   const pay = async (one: Tenancy, period: number) => {
-    const lessee = as(parties.lessees[one.leaseIndex]!);
-    const { assets, lateFeeAssets } = await lessee.leases.receivable(one.leaseId, period);
-    if (assets + lateFeeAssets > 0n) {
-      await chain.send(() => lessee.leases.pay(one.leaseId, period, assets + lateFeeAssets));
+    if (!one.deferred.delete(period)) return;
+    const { leases } = as(parties.lessees[one.leaseIndex]!);
+    const { assets, lateFeeAssets } = await leases.receivable(one.leaseId, period);
+    if (assets + lateFeeAssets > 0n) await chain.send(() => leases.pay(one.leaseId, period, assets + lateFeeAssets));
+  };
+
+  const payEarly = async (one: Tenancy) => {
+    if (one.deferred.size > 0) story.push(`${nameOf(one.leaseIndex)} pays its open invoices early`);
+    for (const period of one.deferred) await pay(one, period);
+  };
+
+  /** A lessee uses its option if the lot is worth the price. */
+  const weighOption = async (one: Tenancy) => {
+    const lease = deal.leases[one.leaseIndex]!;
+    const { lessee, lot, purchase = "0" } = lease;
+    const price = amountOf(deal, purchase);
+    if (price === 0n || one.isDefaulted || one.unpaid.size > 0) return;
+    const facility = keeper.facility(payee);
+    // A sale in enforcement ends the option.
+    if (!(await facility.isPledged(lotIds[lot]!))) return;
+    const exchange = exchangeBps(deal, scenario, one.startMonth + one.months - 1) / 10_000;
+    const offer = `${deal.lots[lot]!.name} for ${withSign(deal, price)}`;
+    if (price < (await facility.releaseAssets(lotIds[lot]!, asset)))
+      story.push(`${lessee} cannot buy ${offer}: its lease is not listed`);
+    else if (!isWorthBuying(deal, lease, exchange)) story.push(`${lessee} does not buy ${offer}: it is worth less`);
+    else {
+      await payEarly(one);
+      await chain.send(() => as(parties.lessees[one.leaseIndex]!).leases.purchase(one.leaseId));
+      story.push(`${lessee} buys ${offer}`);
     }
-    one.unpaid.delete(period);
+  };
+
+  const moveIn = (leaseIndex: number, leaseId: bigint, startMonth: number) => {
+    const lease = deal.leases[leaseIndex]!;
+    // A stop before a lot is let again was that of its earlier lessee.
+    const stops = scenario.stops
+      .filter((stop) => stop.lease === leaseIndex)
+      .map(({ at }) => Math.max(monthAt(deal, at), lease.startMonth))
+      .filter((month) => month >= startMonth);
+    const one: Tenancy = {
+      leaseIndex,
+      leaseId,
+      startMonth,
+      months: lease.startMonth + lease.months - startMonth,
+      settled: 0,
+      stopMonth: Math.min(...stops),
+      deferred: new Set(),
+      unpaid: new Set(),
+      isDefaulted: false,
+      endAt: Infinity,
+    };
+    tenancies.push(one);
+    chain.at(periodAt(one, one.months) - BUY_BEFORE_SEC, () => weighOption(one));
   };
 
   /** The lessee consents to what the scenario curtails. Otherwise it would be downtime. */
@@ -124,55 +165,45 @@ export function tenantsOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
       await chain.send(() => maintenance.agreeCurtailment(leaseId, hourCount));
   };
 
+  const invoice = async (one: Tenancy, month: number) => {
+    const period = one.settled++;
+    await agreeToCurtailment(one, month);
+    await reporter.record(periodAt(one, period));
+    await rates?.fix(month, periodAt(one, period));
+    await reporter.record(Math.min(periodAt(one, period + 1), one.endAt));
+    const receipt = await chain.send(() => keeper.leases.settle(one.leaseId, period));
+    const event = receipt.logs
+      .map((log) => keeper.leases.interface.parseLog(log))
+      .find((parsed) => parsed?.name === "Invoiced");
+    const { statement } = event!.args as unknown as { statement: { dueAssets: bigint; slaCreditAssets: bigint } };
+    invoiced += statement.dueAssets;
+    const { lessee, dueDays } = deal.leases[one.leaseIndex]!;
+    if (statement.slaCreditAssets > 0n) story.push(`${lessee} gets a credit for downtime`);
+    if (statement.dueAssets === 0n) return;
+    if (month >= one.stopMonth) {
+      if (one.unpaid.size === 0) story.push(`${lessee} stops paying`);
+      one.unpaid.add(period);
+      return;
+    }
+    one.deferred.add(period);
+    if (dueDays <= PROMPT_DAYS) await pay(one, period);
+    else chain.at(chain.nowAt() + dueDays * DAY_SEC - PAY_BEFORE_SEC, () => pay(one, period));
+  };
+
+  for (const [index, { startMonth }] of deal.leases.entries()) moveIn(index, leaseIds[index]!, startMonth);
+
   return {
-    async buy(month) {
-      const story: string[] = [];
-      for (const one of tenancies) {
-        const { purchase } = deal.leases[one.leaseIndex]!;
-        const isLast = month === one.startMonth + one.months - 1;
-        if (purchase === undefined || !isLast || one.isDefaulted || one.unpaid.size > 0) continue;
-        const { lot } = deal.leases[one.leaseIndex]!;
-        const lotName = deal.lots[lot]!.name;
-        // Only a listed lease's option can be used.
-        const facility = as(parties.keeper).facility(payee);
-        const leastAssets = await facility.releaseAssets(lot + 1, addresses.asset);
-        if (assetsOf(purchase) < leastAssets) {
-          story.push(`${nameOf(one.leaseIndex)} cannot buy ${lotName} for $${purchase}: its lease is not listed`);
-          continue;
-        }
-        await chain.send(() => as(parties.lessees[one.leaseIndex]!).leases.purchase(one.leaseId));
-        story.push(`${nameOf(one.leaseIndex)} buys ${lotName} for $${purchase}`);
-      }
-      return story;
-    },
     async settle(month) {
-      const story: string[] = [];
-      const keeper = as(parties.keeper);
       if (month % 12 === 11) await rateLessees(stage);
-      for (const one of tenancies) {
-        if (isOver(one) || month < one.startMonth + one.settled) continue;
-        const period = one.settled;
-        await agreeToCurtailment(one, month);
-        await reporter.record(later(startAt, month));
-        await rates?.fix(month);
-        await reporter.record(Math.min(later(startAt, month + 1), one.endAt));
-        const receipt = await chain.send(() => keeper.leases.settle(one.leaseId, period));
-        one.settled += 1;
-        const event = receipt.logs
-          .map((log) => keeper.leases.interface.parseLog(log))
-          .find((parsed) => parsed?.name === "Invoiced");
-        const { statement } = event!.args as unknown as { statement: { dueAssets: bigint; slaCreditAssets: bigint } };
-        invoiced += statement.dueAssets;
-        if (statement.slaCreditAssets > 0n) story.push(`${nameOf(one.leaseIndex)} gets a credit for downtime`);
-        one.unpaid.add(period);
-        if (month < stopMonth(one.leaseIndex)) await pay(one, period);
-        else if (month === stopMonth(one.leaseIndex)) story.push(`${nameOf(one.leaseIndex)} stops paying`);
-      }
-      return story;
+      const due = tenancies.filter((one) => !isOver(one) && month >= one.startMonth + one.settled);
+      // The index is fixed in the order of its days.
+      due.sort((one, other) => periodAt(one, one.settled) - periodAt(other, other.settled));
+      for (const one of due) await invoice(one, month);
+    },
+    async payEarly() {
+      for (const one of tenancies) await payEarly(one);
     },
     async watch(month) {
-      const story: string[] = [];
-      const keeper = as(parties.keeper);
       for (const one of tenancies) {
         const [first] = one.unpaid;
         if (first === undefined || one.isDefaulted) continue;
@@ -193,11 +224,11 @@ export function tenantsOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
         const isDue = before?.isDefaulted === true && isOver(before) && month + 1 >= monthAt(deal, at);
         const { startMonth, months } = deal.leases[lease] ?? { startMonth: 0, months: 0 };
         const left = startMonth + months - (month + 1);
-        if (!isDue || left <= 0 || (await keeper.leases.leaseOf(deal.leases[lease]!.lot + 1)) !== 0n) continue;
-        await let_(lease, month + 1, left, rentBps);
+        if (!isDue || left <= 0 || (await keeper.leases.leaseOf(lotIds[deal.leases[lease]!.lot]!)) !== 0n) continue;
+        const again = { month: month + 1, rentBps };
+        moveIn(lease, await openLease(stage, lease, { payee, rateIndex: rates?.address, again }), again.month);
         story.push(`${deal.lots[deal.leases[lease]!.lot]!.name} is leased again at ${rentBps / 100} % of the rent`);
       }
-      return story;
     },
     takeInvoiced() {
       const taken = invoiced;
@@ -205,6 +236,5 @@ export function tenantsOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
       return taken;
     },
     isAnyLive: () => tenancies.some((one) => !isOver(one)),
-    leaseIds: () => tenancies.map(({ leaseId }) => leaseId),
   };
 }

@@ -4,10 +4,10 @@ import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import { DAY_SEC, YEAR_SEC } from "../server/protocol/seconds.ts";
 import { BPS } from "../server/protocol/units.ts";
 import type { Standing } from "./books.ts";
-import { fund, type Stage } from "./stage.ts";
-import { assetsOf } from "../server/model/dealFigures.ts";
+import { fund, POCKET_ASSETS, type Stage } from "./stage.ts";
+import { amountOf } from "../server/model/dealFile.ts";
 import type { Reporter } from "./reporter.ts";
-import { conductOf, type Scenario } from "./scenario.ts";
+import { conductOf, exchangeBps, type Scenario } from "./scenario.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
 
 /** The numbers of the triggers in the contract's enumeration. */
@@ -33,12 +33,11 @@ export interface Wardens {
 }
 
 export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter): Wardens {
-  const { deal, chain, parties, as, terms } = stage;
+  const { deal, chain, lotIds: lots, parties, as, terms } = stage;
   const { startAt } = calendarOf(deal);
   const { leases, valuation } = as(parties.keeper);
   const facility = as(parties.keeper).facility(stage.facility);
   const { covenants } = terms;
-  const lots = deal.lots.map((_, index) => BigInt(index + 1));
   const stateOf = async () => FACILITY_STATES[Number(await facility.state())]!;
   const pledged = async () => {
     const flags = await Promise.all(lots.map((lotId) => facility.isPledged(lotId)));
@@ -47,6 +46,9 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
   const durationSec = Number(terms.auction.durationSec);
   let isStrained = false;
   let isFunded = false;
+  /** The buyers' bids for the lots. They stand until the next reports. */
+  let bids: bigint[] = [];
+  const bidOf = (lotId: bigint) => bids[lots.indexOf(lotId)]!;
   const offered = new Set<bigint>();
   const auctions = new Map<bigint, { startedAt: number; startAssets: bigint; floorAssets: bigint }>();
   const openBreaches = new Set<string>();
@@ -57,7 +59,8 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
     if (covenants.minCoverageBps === 0n || dayAt - COVERAGE_DAYS * DAY_SEC < later(startAt, month)) return;
     for (const lotId of lots) {
       const key = `${COVERAGE}/${lotId}`;
-      const isLow = conductOf(deal, scenario, Number(lotId) - 1, month).reportingBps < Number(covenants.minCoverageBps);
+      const isLow =
+        conductOf(deal, scenario, lots.indexOf(lotId), month).reportingBps < Number(covenants.minCoverageBps);
       if (isLow === openBreaches.has(key) || !(await facility.isPledged(lotId))) continue;
       for (let day = 0; day < COVERAGE_DAYS; day++) await reporter.record(dayAt - day * DAY_SEC);
       if (isLow) {
@@ -111,7 +114,7 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
   };
 
   const buy = async (lotId: bigint) => {
-    if (!isFunded) await fund(stage, parties.buyer, stage.facility, 10n ** 20n, MaxUint256);
+    if (!isFunded) await fund(stage, parties.buyer, stage.facility, POCKET_ASSETS, MaxUint256);
     isFunded = true;
     await chain.send(() => as(parties.buyer).facility(stage.facility).buy(lotId, bidOf(lotId)));
   };
@@ -183,11 +186,14 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
     return owed.reduce((sum, assets) => sum + assets, await residualOwed()) > cashAssets;
   };
 
-  /** The buyers' bid for a lot: a part of its value by its model's curve at its age. */
-  const bidOf = (lotId: bigint): bigint => {
-    const { cost, residualBps } = deal.lots[Number(lotId) - 1]!;
-    const year = Math.min(Math.floor((chain.nowAt() - startAt) / YEAR_SEC) + 1, residualBps.length - 1);
-    return (assetsOf(cost) * BigInt(residualBps[year]!) * BigInt(scenario.bidBps)) / (BPS * BPS);
+  /** Buyers bid a part of a lot's value at the end of its present year. Hardware is traded in dollars. */
+  const bidsIn = (month: number): bigint[] => {
+    const year = Math.floor((chain.nowAt() - startAt) / YEAR_SEC) + 1;
+    const partE8 = BigInt(scenario.bidBps * exchangeBps(deal, scenario, month));
+    return deal.lots.map(
+      ({ cost, residualBps }) =>
+        (amountOf(deal, cost) * BigInt(residualBps[year] ?? residualBps.at(-1)!) * partE8) / BPS ** 3n,
+    );
   };
 
   return {
@@ -198,6 +204,7 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
         await ripeBreaches();
       }
       if (state === "Closed") return;
+      bids = bidsIn(month);
       const areWhole = await isWhole();
       if (state !== "Enforcement" && (isStrained || areWhole)) await defaults();
       if ((await stateOf()) === "Enforcement") {
@@ -206,7 +213,7 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
       } else if (areWhole) {
         // The proceeds of the remaining lots belong to the residual class.
         const leaseIds = await Promise.all(lots.map((lotId) => leases.leaseOf(lotId)));
-        const free = (await pledged()).filter((lotId) => leaseIds[Number(lotId) - 1] === 0n);
+        const free = (await pledged()).filter((lotId) => leaseIds[lots.indexOf(lotId)] === 0n);
         await offerLots(free);
         if (free.length > 0) await this.finish();
       }

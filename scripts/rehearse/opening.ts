@@ -9,11 +9,11 @@ import type { Deal } from "../../server/model/dealFile.ts";
 import { contractsAt, send, type Contracts } from "../../server/protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
-import { domainOf, structOf } from "../../server/protocol/typed.ts";
-import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
+import { domainOf } from "../../server/protocol/typed.ts";
 import { MockSequencer__factory } from "../../types/factories/mocks/MockSequencer.sol/MockSequencer__factory.ts";
 import { readDeal } from "../../simulate/deal.ts";
-import { leaseTermsOf } from "../../simulate/leaseTerms.ts";
+import { leaseTermsOf } from "../../server/model/deal/leases.ts";
+import { contractTerms, signTerms } from "../../server/protocol/leaseTerms.ts";
 import { COUNTRY } from "../../world/facility.ts";
 import { admit, fund } from "../../world/seed.ts";
 import type { Stage } from "./stage.ts";
@@ -123,18 +123,8 @@ async function finance({ cast, provider, network, deployment, facility, as, run 
 
 async function letLot({ cast, deployment, facility, startAt, as }: Opened, deal: Deal): Promise<void> {
   const [lease, lessee] = [deal.leases[0]!, cast.lessees[0]!];
-  const terms = leaseTermsOf(deal, lease, {
-    lotId: 1n,
-    lessee: lessee.address,
-    payee: facility.address,
-    asset: deployment.addresses.asset,
-    startAt,
-    months: lease.months,
-    rateIndex: undefined,
-    rentBps: 10_000,
-    count: 0,
-  });
+  const place = { lotId: 1n, lessee: lessee.address, payee: facility.address, asset: deployment.addresses.asset };
+  const terms = { ...leaseTermsOf(deal, lease, place), startAt: String(startAt) };
   const { leases } = as(cast.operator);
-  const { types } = structOf(Leases__factory.abi, "open", "terms");
-  await send(leases.open(terms, await lessee.signTypedData(domainOf(await leases.eip712Domain()), types, terms)));
+  await send(leases.open(contractTerms(terms), await signTerms(lessee, domainOf(await leases.eip712Domain()), terms)));
 }

@@ -1,0 +1,62 @@
+import { id, ZeroAddress, ZeroHash } from "ethers";
+
+import type { LeaseTermsJson } from "../../protocol/api/drafts.ts";
+import { DAY_SEC } from "../../protocol/seconds.ts";
+import { parseAssets } from "../../protocol/units.ts";
+import type { Deal, DealLease } from "../dealFile.ts";
+import { calendarOf, later } from "../dealTerms.ts";
+
+/** What a lease needs besides its deal. */
+export interface LeasePlace {
+  readonly lotId: bigint;
+  readonly lessee: string;
+  /** The lot's lien holder, else its operator. */
+  readonly payee: string;
+  readonly asset: string;
+  /** The token's decimals; by default those of the deal. */
+  readonly assetDecimalCount?: number;
+}
+
+/** The terms of a deal's lease, in the form of a draft. */
+export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): LeaseTermsJson {
+  const { assetDecimalCount = deal.currency?.decimals ?? 6 } = place;
+  const unitsOf = (amount = "0") => String(parseAssets(amount, assetDecimalCount));
+  const rentSteps = (lease.steps ?? []).map(({ fromMonth, rentBps }) => ({ fromPeriodIndex: fromMonth, rentBps }));
+  return {
+    lotId: String(place.lotId),
+    lessee: place.lessee,
+    payee: place.payee,
+    asset: place.asset,
+    pricing: lease.pricing,
+    startAt: String(later(calendarOf(deal).startAt, lease.startMonth)),
+    periodCount: lease.months,
+    baseRentAssets: unitsOf(lease.rent),
+    ...(rentSteps.length > 0 && { rentSteps }),
+    gpuHourRateAssets: unitsOf(lease.gpuHourRate),
+    index: { source: ZeroAddress, participationBps: 0, floorAssets: "0", capAssets: "0" },
+    efficiency: { metric: "None", targetUnits: 0, sharedBps: 0, maxBps: 0, kWhRateAssets: "0" },
+    payment: {
+      dueSec: lease.dueDays * DAY_SEC,
+      lateFeeBps: lease.lateFeeBps,
+      cureSec: lease.cureDays * DAY_SEC,
+      prepaidMonthCount: 0,
+      depositAssets: unitsOf(lease.deposit),
+    },
+    exit: {
+      // All months are firm, except the last of a lease with an option, which can be used only after the firm ones.
+      minPeriodCount: lease.months - (unitsOf(lease.purchase) === "0" ? 0 : 1),
+      noticeSec: 0,
+      renewalPeriodCount: 0,
+      renewalRentBps: 0,
+      terminationFeeAssets: "0",
+      purchaseAssets: unitsOf(lease.purchase),
+    },
+    tripleNet: lease.tripleNet,
+    relatedParty: false,
+    lesseeBucket: lease.bucket,
+    countries: [],
+    sla: lease.sla.map((step) => ({ ...step })),
+    documentHash: id(`${deal.name}, lease of ${deal.lots[lease.lot]!.name}`),
+    salt: ZeroHash,
+  };
+}

@@ -1,0 +1,59 @@
+import { expect } from "chai";
+import { encodeBytes32String, toBeHex } from "ethers";
+
+import { creationOf, type Creation } from "../../../server/model/deal/creation.ts";
+import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
+import { facilityTermsOf } from "../../../server/model/dealTerms.ts";
+import type { Replay } from "../../../server/model/replay.ts";
+import { INTERFACES } from "../../../server/protocol/contracts.ts";
+import type { Addresses } from "../../../server/protocol/deployment.ts";
+import { checkModelled } from "../../../simulate/checks.ts";
+import { readDeal } from "../../../simulate/deal.ts";
+
+const [ANY, YEN] = [toBeHex(1, 20), toBeHex(2, 20)];
+const addresses = { asset: ANY, leases: ANY, registry: ANY, gate: ANY, valuation: ANY, bonds: ANY } as Addresses;
+
+function callOf(name: string, more: Partial<Creation> = {}) {
+  const deal = readDeal(name).content;
+  const terms = facilityTermsOf(
+    deal,
+    deal.fees.map(() => ANY),
+  );
+  const data = creationOf({ deal, terms, addresses, sponsor: ANY, raiseUntilAt: 1, ...more });
+  return INTERFACES.facilities.parseTransaction({ data })!;
+}
+
+describe("The calls of a deal", () => {
+  it("need the factory's newest function only for debt terms, which they never leave out", () => {
+    expect(callOf("xai-2026").name).to.equal("createWithTerms");
+    expect(callOf("xai-2026", { isOlderFactory: true }).name).to.equal("create");
+    expect(callOf("ddtl-floating", { isOlderFactory: true }).name).to.equal("createWithDebtTerms");
+  });
+
+  it("have their amounts in the decimals of the token, whatever the deal assumed", () => {
+    const floating = [[encodeBytes32String("SOFR"), 0n, 800n]];
+    expect(callOf("ddtl-floating", { assetDecimalCount: 18 }).args.toArray(true)[2]).to.deep.equal([
+      floating,
+      320n,
+      5n * 10n ** 25n,
+    ]);
+    const place = { asset: YEN, assetDecimalCount: 6 };
+    expect(callOf("h200-japan", place).args.toArray(true).flat(4)).to.include(750_000_000_000_000n);
+    const deal = readDeal("h200-japan").content;
+    const terms = leaseTermsOf(deal, deal.leases[0]!, { ...place, lotId: 1n, lessee: ANY, payee: ANY });
+    expect([terms.baseRentAssets, terms.exit.minPeriodCount]).to.deep.equal(["71014400000000", 48]);
+  });
+
+  it("never read yen as dollars", () => {
+    expect(() => callOf("h200-japan")).to.throw("the deal is in JPY, but its token is the dollar token");
+  });
+});
+
+describe("A run's comparison with the model", () => {
+  it("fails on a difference, and names its date", () => {
+    const replayed = { dates: [{ index: 2, differenceCount: 1 }], differenceCount: 1 } as unknown as Replay;
+    expect(() => checkModelled({ conserved: 0, seniorFirst: 0, levelPayments: 0 }, replayed)).to.throw(
+      "payment date 3",
+    );
+  });
+});
