@@ -96,7 +96,7 @@ export function orAll(field: Field<bigint>): Field<bigint | "all"> {
 
 /** An amount with decimals, in base units of its token. */
 export function amountOf(text: string, decimalCount: number): bigint {
-  const [, whole, fraction = ""] = /^(\d{1,30})(?:\.(\d{1,18}))?$/.exec(text) ?? [];
+  const [, whole, fraction = ""] = /^(\d{1,30})(?:\.(\d{1,24}))?$/.exec(text) ?? [];
   demand(whole !== undefined && fraction.length <= decimalCount, "Amount_Malformed", { text, decimalCount });
   return BigInt(whole + fraction.padEnd(decimalCount, "0"));
 }

@@ -5,13 +5,14 @@ import { isOlder } from "../older/marks.ts";
 import type { OrderRecord } from "../protocol/api/exchange.ts";
 import type { Order } from "../protocol/fill.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
-import type { Unit } from "../protocol/refusals/telling.ts";
+import { assetFacts, type Unit } from "../protocol/refusals/telling.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
 import { CLASS_FIELDS, SHARES_FIELD } from "./classes.ts";
 import { amountOf } from "./fields.ts";
 import { amount, percent, price, type Text } from "./figures.ts";
 import { paidRayOf } from "./paidPerShare.ts";
-import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
+import { assetOfClass } from "./planAsset.ts";
+import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
 
 // Buying and selling shares by filling the orders of others. A price is that of one share without accrued interest.
 
@@ -60,11 +61,12 @@ export function priceField(label: Text, about: string): Field<bigint> {
 }
 
 /** The open orders of a class. The server is not trusted to send only those that were asked for. */
-export async function bookIn({ api, deployment }: ActionContext, shareToken: string): Promise<Book<SignedOffer>> {
-  const offers = (await api!.list<OrderRecord>("v1/orders", "before", { shareToken })).toReversed().map(offerOf);
-  return bookOf(
-    offers.filter(({ order }) => order.shareToken === shareToken && order.asset === deployment.addresses.asset),
-  );
+export async function bookIn(context: ActionContext, shareToken: string): Promise<Book<SignedOffer>> {
+  const asset = await assetOfClass(context, shareToken);
+  const offers = (await context.api!.list<OrderRecord>("v1/orders", "before", { shareToken }))
+    .toReversed()
+    .map(offerOf);
+  return bookOf(offers.filter(({ order }) => order.shareToken === shareToken && order.asset === asset));
 }
 
 /** Fills orders of one side of one class, one after the other, with one approval for all. */
@@ -127,10 +129,11 @@ async function quoteOf(context: ActionContext, fill: Fill, label: Text) {
   const { order, signature } = offer;
   const { status, fillableShares } = await exchange.statusOf(order, signature, account);
   if (shares > fillableShares || shares === 0n) {
-    const refusal = new Refusal("Invest_NotFillable", { status, askedShares: shares, fillableShares });
+    const unit = assetFacts(await unitOf(context, order.asset));
+    const refusal = new Refusal("Invest_NotFillable", { status, askedShares: shares, fillableShares, ...unit });
     refusal.cause =
       status === OPEN
-        ? new Refusal("ShareExchange_WrongShares", { fillShares: shares, openShares: fillableShares })
+        ? new Refusal("ShareExchange_WrongShares", { fillShares: shares, openShares: fillableShares, ...unit })
         : new Refusal("ShareExchange_NotFillable", { status });
     throw refusal;
   }

@@ -10,6 +10,7 @@ import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
 import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
 import { amount, change, figureText, percent, price, time } from "./figures.ts";
 import { EXCHANGE, FEE, priceField, quoteEffects, WITH_ACCRUED, type Quoter } from "./fills.ts";
+import { assetOfClass } from "./planAsset.ts";
 import { approvalSteps, demandHeld, holdingOf, unitOf } from "./wallet.ts";
 
 // An account's own orders on the exchange: it signs them, and cancels them.
@@ -183,10 +184,10 @@ export const order = defineAction({
     withAccrued: switchField(WITH_ACCRUED, "the buyer also pays the accrued interest, at most 2 % of the price"),
     days: { ...wholeField(WORDS.days, "days for which the order is valid", "count"), byDefault: "7" },
   },
-  plan: (context, input) =>
-    orderPlan(context, {
+  plan: async (context, input) =>
+    await orderPlan(context, {
       shareToken: input.class.token,
-      asset: context.deployment.addresses.asset,
+      asset: await assetOfClass(context, input.class.token),
       ...amountsAt(input.shares, input.pricePerShare, input.side === "sell", input.withAccrued === true),
       dayCount: input.days,
     }),

@@ -1,7 +1,8 @@
 import { isOlder } from "../older/marks.ts";
-import { answerOr } from "../protocol/contracts.ts";
+import { answerOr, explainRevert } from "../protocol/contracts.ts";
 import { CAUTION_WORDS } from "../protocol/financing/cautions.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
+import { assetFacts } from "../protocol/refusals/telling.ts";
 import { BPS } from "../protocol/units.ts";
 import { DEBT_WORDS, floatingText, indexNameOf } from "../protocol/wording/debtTerms.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Plan } from "./action.ts";
@@ -74,7 +75,7 @@ export const subscribe = defineAction({
     // The shares of a class have the decimals of its facility's token.
     amount: amountField(
       AMOUNT,
-      "amount in the settlement asset",
+      "amount in the facility's token",
       (earlier: { class: ClassPlace }) => earlier.class.token,
     ),
   },
@@ -103,7 +104,7 @@ export const subscribe = defineAction({
           before: part(shares.units, raisedAssets),
           after: part(shares.units + assets, raisedAssets + assets),
         },
-        ...(await floatingEffects(context, facility, classIndex, terms.couponBps)),
+        ...(await floatingEffects(context, facility, Number(classIndex), terms.couponBps)),
       ],
       warnings: await listingWarnings(context, facility),
       preview: {
@@ -185,7 +186,8 @@ export const transfer = defineAction({
         demandHeld(held, shares);
         await contract.transfer.staticCall(to, shares, { from: account });
       } catch (error) {
-        refusal.cause = error;
+        const cause = explainRevert(error);
+        refusal.cause = cause === undefined ? error : new Refusal(cause.code, { ...cause.facts, ...assetFacts(cash) });
       }
       throw refusal;
     }

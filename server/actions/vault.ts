@@ -1,12 +1,14 @@
 import { BATCH_STEP_SEC, neededStepCount } from "../model/batch.ts";
 import { isOlder } from "../older/marks.ts";
+import { DOLLAR, vaultIn, vaultsOf, withVault, type VaultPlace } from "../protocol/currencies.ts";
 import { demand } from "../protocol/refusal.ts";
+import { assetFacts } from "../protocol/refusals/telling.ts";
 import { BPS, HOUR_SEC } from "../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "./action.ts";
 import { AMOUNT, SHARES } from "./classes.ts";
 import { amountField, optional, wholeField } from "./fields.ts";
 import { amount, change, time } from "./figures.ts";
-import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
+import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
 
 // An account's actions in the income vault.
 
@@ -77,6 +79,35 @@ export function waitingIn(requests: readonly VaultRequest[]): bigint {
   return requests.reduce((sum, { pendingShares }) => sum + pendingShares, 0n);
 }
 
+/** A context in which the vault and the settlement token are those of another currency. */
+export async function inVault<Context extends Omit<ActionContext, "account">>(
+  context: Context,
+  place: VaultPlace | undefined,
+): Promise<Context> {
+  if (place === undefined || place.code === DOLLAR) return context;
+  const addresses = { ...context.deployment.addresses, vault: place.address, asset: place.asset };
+  return {
+    ...context,
+    deployment: { ...context.deployment, addresses },
+    contracts: withVault(context.contracts, place),
+    asset: await unitOf(context, place.asset),
+  };
+}
+
+const CURRENCY = optional<VaultPlace>({
+  kind: "code",
+  label: { en: "Currency", ja: "通貨" },
+  about: "currency of the vault, such as JPY; default: USD",
+  suggest: ({ deployment }) => Promise.resolve(vaultsOf(deployment).map(({ code }) => code)),
+  read: (text, { deployment }) => vaultIn(deployment, text),
+});
+
+/** One of the two tokens of the vault that `CURRENCY` names. */
+const tokenOf =
+  (part: "asset" | "address") =>
+  (earlier: { currency?: VaultPlace }, { deployment }: ActionContext) =>
+    (earlier.currency ?? vaultIn(deployment))[part];
+
 const vaultShares = (context: ActionContext) => holdingOf(context, context.deployment.addresses.vault);
 
 export const deposit = defineAction({
@@ -84,8 +115,9 @@ export const deposit = defineAction({
   name: "deposit",
   title: { en: "Deposit to the vault", ja: "ボールトへの預入" },
   about: "deposit money in the income vault",
-  fields: { amount: amountField(AMOUNT, "amount in the settlement asset") },
-  async plan(context, { amount: assets }) {
+  fields: { currency: CURRENCY, amount: amountField(AMOUNT, "amount in the vault's token", tokenOf("asset")) },
+  async plan(given, { currency, amount: assets }) {
+    const context = await inVault(given, currency);
     const { account } = context;
     const { vault } = context.contracts;
     const [cash, shares, mayHold, isPaused, maxAssets] = await Promise.all([
@@ -99,7 +131,7 @@ export const deposit = defineAction({
     demand(!isPaused, "Vault_Paused", {});
     const isOlderVault = await isOlder("vault", vault);
     if (maxAssets === 0n && !isOlderVault) await demandCovered(context);
-    demand(assets <= maxAssets, "Invest_OverDeposit", { askedAssets: assets, maxAssets });
+    demand(assets <= maxAssets, "Invest_OverDeposit", { askedAssets: assets, maxAssets, ...assetFacts(cash) });
     demandHeld(cash, assets);
     const gotShares = await vault.previewDeposit(assets);
     const [wasAssets, isAssets, exitAssets] = await Promise.all([
@@ -205,11 +237,10 @@ export const redeem = defineAction({
   title: { en: "Request redemption", ja: "償還の申請" },
   about: "ask the vault to buy back shares; default: all of them",
   fields: {
-    shares: optional(
-      amountField(SHARES, "number of shares, with decimals", (_, { deployment }) => deployment.addresses.vault),
-    ),
+    currency: CURRENCY,
+    shares: optional(amountField(SHARES, "number of shares, with decimals", tokenOf("address"))),
   },
-  plan: (context, { shares }) => redeemPlan(context, shares),
+  plan: async (context, { currency, shares }) => await redeemPlan(await inVault(context, currency), shares),
 });
 
 export const cancelRedemption = defineAction({
@@ -217,9 +248,10 @@ export const cancelRedemption = defineAction({
   name: "cancel-redemption",
   title: { en: "Cancel the request", ja: "申請の取消" },
   about: "take back the shares that still wait in the vault's queue",
-  fields: { request: optional(wholeField(WORDS.request, "only the request with this number")) },
+  fields: { currency: CURRENCY, request: optional(wholeField(WORDS.request, "only the request with this number")) },
   isRepeatable: true,
-  async plan(context, { request }) {
+  async plan(given, { currency, request }) {
+    const context = await inVault(given, currency);
     const { account } = context;
     const { vault } = context.contracts;
     const [held, all] = await Promise.all([vaultShares(context), requestsOf(context)]);
@@ -252,9 +284,10 @@ export const take = defineAction({
   aliases: ["claim-redemption"],
   title: { en: "Claim your redemption", ja: "償還金の受取" },
   about: "claim the money that the vault paid for your redeemed shares",
-  fields: {},
+  fields: { currency: CURRENCY },
   isRepeatable: true,
-  async plan(context) {
+  async plan(given, { currency }) {
+    const context = await inVault(given, currency);
     const { account } = context;
     const { vault } = context.contracts;
     const [cash, held, shares, gotAssets] = await Promise.all([

@@ -1,10 +1,13 @@
 import { answerOr } from "../protocol/contracts.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import { demand } from "../protocol/refusal.ts";
+import { assetFacts } from "../protocol/refusals/telling.ts";
 import { defineAction, stepOf } from "./action.ts";
-import { CLASS_FIELDS } from "./classes.ts";
+import { CLASS_FIELDS, type ClassPlace } from "./classes.ts";
 import { amountField, optional } from "./fields.ts";
 import { amount } from "./figures.ts";
 import { bidPaidRayOf } from "./paidPerShare.ts";
+import { inVault } from "./vault.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 
 // The vault offers its shares of a facility that has closed with a loss, at a falling price (docs/rules/capital.md).
@@ -28,9 +31,20 @@ export const buyClaim = defineAction({
   about: "buy all shares of a closed facility's class that the vault offers; `invest vault` shows the offers",
   fields: {
     ...CLASS_FIELDS,
-    maxPrice: optional(amountField(WORDS.limit, "the most to pay for all the shares; default: the present price")),
+    maxPrice: optional(
+      amountField(
+        WORDS.limit,
+        "the most to pay for all the shares; default: the present price",
+        (earlier: { class: ClassPlace }) => earlier.class.token,
+      ),
+    ),
   },
-  async plan(context, { class: { facility, classIndex, token }, maxPrice }) {
+  async plan(given, { class: { facility, classIndex, token }, maxPrice }) {
+    const asset = await given.contracts.facility(facility).asset();
+    const context = await inVault(
+      given,
+      vaultsOf(given.deployment).find((one) => one.asset === asset),
+    );
     const { account, contracts } = context;
     const { vault } = contracts;
     const { vault: address } = context.deployment.addresses;
@@ -49,7 +63,12 @@ export const buyClaim = defineAction({
     ]);
     const maxAssets = maxPrice ?? priceAssets;
     demand(mayHold, "Invest_NoCredential", { account });
-    demand(priceAssets <= maxAssets, "Vault_PriceAbove", { classToken: token, paidAssets: priceAssets, maxAssets });
+    demand(priceAssets <= maxAssets, "Vault_PriceAbove", {
+      classToken: token,
+      paidAssets: priceAssets,
+      maxAssets,
+      ...assetFacts(cash),
+    });
     demandHeld(cash, priceAssets);
     const claimAssets = (classClaimAssets * gotShares) / totalShares;
     return {

@@ -90,12 +90,13 @@ const KEPT_COUNT = 10_000;
 
 export function startFollower(options: FollowOptions): Follower {
   const { store, provider, deployment } = options;
-  const { addresses, chainId } = deployment;
+  const { addresses, chainId, vaults = [] } = deployment;
   const canShrink = options.canShrink ?? isLocalChain(chainId);
   let rangeCount = options.rangeCount ?? FIRST_RANGE_COUNT;
   let lateSinceMs: number | undefined;
   // The settlement token is not followed: most of its transfers have nothing to do with us.
   const fixed = deployedContracts(addresses).map(([name, address]): [string, ContractName] => [address, name]);
+  for (const { address } of vaults) fixed.push([address, "vault"]);
 
   const headerAt = async (number: bigint | "latest"): Promise<Header | undefined> => {
     const tag = number === "latest" ? number : toQuantity(number);
@@ -311,10 +312,27 @@ export function startFollower(options: FollowOptions): Follower {
     return isMany && !isLocalChain(chainId) ? BigInt(newCountOf(blockSec) + MARGIN_COUNT) : 0n;
   };
 
+  const unchecked = new Set(vaults);
+  /** Forgets the blocks that were read before a vault was in the deployment file. Its constructor emits an event. */
+  const returnToNewVaults = async (): Promise<void> => {
+    for (const vault of unchecked) {
+      await store.transaction(async (tx) => {
+        await lockBlocks(tx);
+        const { rows } = await tx.query("select 1 from events where address = $1 and name = 'VaultUpdate'", [
+          vault.address,
+        ]);
+        if (rows.length === 0) await forgetAbove(tx, BigInt(vault.startBlock - 1));
+      });
+      version += 1;
+      unchecked.delete(vault);
+    }
+  };
+
   /** `everyMs` is the time between two turns, if this is one. */
   const catchUp = async (everyMs?: number): Promise<void> => {
     const answer = Number(await provider.send("eth_chainId", []));
     demand(answer === chainId, "Chain_WrongId", { chainId: answer, expectedChainId: chainId });
+    await returnToNewVaults();
     for (let attempt = 1; ; attempt++) {
       const target = await headerAt("latest");
       const stored = (await headBlock(store.db)) ?? (await placeBase());

@@ -4,6 +4,7 @@ import type { JsonRpcProvider, TransactionReceipt } from "ethers";
 import { callsOf, type Action, type ActionContext, type Call, type Field, type Plan } from "../actions/action.ts";
 import { CATALOGUE } from "../actions/catalogue.ts";
 import { planFromTexts } from "../actions/fields.ts";
+import { assetOfPlan, throwInAsset } from "../actions/planAsset.ts";
 import { tryPlan } from "../actions/trial.ts";
 import { unitOf } from "../actions/wallet.ts";
 import { apiAt, printable, type ApiClient } from "../base/apiClient.ts";
@@ -40,7 +41,7 @@ export interface VerbStyle {
   readonly noGasCode?: string;
   /** The verb reads from the chain what is still to do, so it goes on after it was interrupted. */
   readonly isRepeatable?: boolean | undefined;
-  /** Gives the JSON of a plan that was carried out the form that the command promises. */
+  /** Gives the JSON of a plan that was carried out the form that the command promises. `asset` is the plan's. */
   json?(json: PlanJson, context: VerbContext): object | Promise<object>;
 }
 
@@ -230,8 +231,9 @@ export function printVerbResult(
 async function carryOut(context: VerbContext, style: VerbStyle, plan: Plan): Promise<VerbResult> {
   const { sender, signer } = context;
   const { preview = {} } = plan;
+  const asset = await assetOfPlan(context, plan);
   const resultOf = async (json: PlanJson, lines: string[]) => ({
-    json: (await style.json?.(json, context)) ?? json,
+    json: (await style.json?.(json, { ...context, asset })) ?? json,
     lines,
   });
   const calls = callsOf(plan);
@@ -246,13 +248,14 @@ async function carryOut(context: VerbContext, style: VerbStyle, plan: Plan): Pro
   const receipts: TransactionReceipt[] = [];
   for (const step of plan.steps) {
     const call = "data" in step ? step : await sender.during(step.label.en, () => step.run(signer, receipts));
-    if (call !== undefined) receipts.push(await sender.send(call));
+    if (call !== undefined)
+      receipts.push(await sender.send(call).catch((error: unknown) => throwInAsset(context, plan, error)));
   }
   const outcome = await plan.outcome?.(receipts);
   const transactions = receipts.map(({ hash }) => hash);
   const gasUsed = receipts.reduce((sum, receipt) => sum + receipt.gasUsed, 0n);
   return await resultOf({ dryRun: false, preview, ...outcome, transactions, gasUsed }, [
-    ...fieldLines(outcome ?? {}, context.asset, style.titles),
+    ...fieldLines(outcome ?? {}, asset, style.titles),
     ...transactions.map((hash) => `sent in ${hash}`),
   ]);
 }

@@ -18,7 +18,7 @@ import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
 import type { Builder, Creation } from "./builder.ts";
-import { linksOf, placeContracts, placeVersion } from "./deploy.ts";
+import { linksOf, placeContracts, placeVault, placeVersion } from "./deploy.ts";
 
 // Compares the code of deployed contracts with the build. The node runs the constructor of each contract once more, in a
 // call at the contract's own address, and returns the code that the constructor gives. That code has the libraries and
@@ -75,6 +75,7 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
   const contracts = contractsAt(deployment.addresses, provider);
   const system = await systemOf(contracts, deployment);
   const known = new Set<string>(Object.values(deployment.addresses));
+  for (const { address } of deployment.vaults ?? []) known.add(address);
   const standIns: StandIns = new Map(
     system.flatMap(({ address }) => (known.has(address) ? [] : [[address, undefined] as const])),
   );
@@ -173,6 +174,12 @@ async function systemOf({ bonds, telemetry, classToken }: Contracts, deployment:
     treasury: await answerOr(bonds.treasury(), ZeroAddress),
     startEpoch: await answerOr(telemetry.startEpoch(), 1n),
   });
+  for (const { code, address, asset: token } of deployment.vaults ?? [])
+    await placeVault(
+      listingBuilder(placed, addresses.authority, { [`vault ${code}`]: address }),
+      { ...addresses, asset: token },
+      code,
+    );
   return placed.flatMap((one) => [...createdBy(one), one]);
 }
 

@@ -165,19 +165,7 @@ export async function placeContracts(
     new ShareExchange__factory(NOBODY).getDeployTransaction(authority, valuation, treasury),
   );
   const leverage = await place("leverage", new Leverage__factory(NOBODY).getDeployTransaction(markets, exchange));
-  const vaultLibraries = {
-    "project/contracts/vault/Holdings.sol:Holdings": await placeCode("Holdings", Holdings__factory.bytecode),
-  };
-  const vault = await place(
-    "vault",
-    new IncomeVault__factory(vaultLibraries, NOBODY).getDeployTransaction(authority, {
-      ...parameters.VAULT,
-      asset,
-      gate,
-      valuation,
-      exchange,
-    }),
-  );
+  const vault = await placeVault(builder, { authority, asset, gate, valuation, exchange });
   const statements = await place(
     "statements",
     new AuditStatements__factory(NOBODY).getDeployTransaction(authority, ROLES.AUDITOR.roleId),
@@ -220,6 +208,26 @@ export async function placeContracts(
     currencies: getCreateAddress({ from: facilities, nonce: 1 }),
     referenceRates: getCreateAddress({ from: facilities, nonce: 2 }),
   };
+}
+
+/** Deploys an income vault with its library. `code` is the currency of one that holds no dollars. */
+export async function placeVault(
+  builder: Builder,
+  {
+    authority,
+    asset,
+    gate,
+    valuation,
+    exchange,
+  }: Pick<Addresses, "authority" | "asset" | "gate" | "valuation" | "exchange">,
+  code?: string,
+): Promise<string> {
+  const named = (name: string, joint = " ") => (code === undefined ? name : `${name}${joint}${code}`);
+  const holdings = await builder.place(named("Holdings"), Promise.resolve({ data: Holdings__factory.bytecode }));
+  const factory = new IncomeVault__factory({ "project/contracts/vault/Holdings.sol:Holdings": holdings }, NOBODY);
+  const [name, symbol] = [named(parameters.VAULT.name), named(parameters.VAULT.symbol, "-")];
+  const settings = { ...parameters.VAULT, name, symbol, asset, gate, valuation, exchange };
+  return await builder.place(named("vault"), factory.getDeployTransaction(authority, settings));
 }
 
 /** Deploys the code that facilities and class tokens are clones of, with its libraries. */

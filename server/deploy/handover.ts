@@ -8,7 +8,7 @@ import { FUNCTIONS, OFFICES, ROLES, roleCalls, type Governed, type Office } from
 export type Seats = Readonly<Record<Office, string>>;
 
 /** What the hand-over needs to know of a deployment. */
-type Place = Pick<Deployment, "addresses" | "facilities">;
+type Place = Pick<Deployment, "addresses" | "facilities" | "vaults">;
 
 interface GovernedTarget {
   readonly contract: Governed;
@@ -17,12 +17,13 @@ interface GovernedTarget {
 
 /** Every contract with restricted functions, and its kind. Each facility and each class token is one. */
 export function governedTargets(deployment: Place): GovernedTarget[] {
-  const { addresses, facilities } = deployment;
+  const { addresses, facilities, vaults = [] } = deployment;
   const single = (Object.keys(FUNCTIONS) as Governed[]).filter(
     (kind): kind is Governed & keyof Addresses => kind in addresses,
   );
   return [
     ...single.map((contract): GovernedTarget => ({ contract, target: addresses[contract]! })),
+    ...vaults.map(({ address }): GovernedTarget => ({ contract: "vault", target: address })),
     ...facilities.flatMap(({ address, classTokens }) => clonesOf(address, classTokens)),
   ];
 }

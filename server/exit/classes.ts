@@ -16,19 +16,19 @@ export async function claim(exit: Exit, choice: Choice): Promise<void> {
       const assets = await contracts.classToken(token).claimableAssets(account);
       if (assets === 0n) continue;
       const plan = classClaim.plan(exit, { class: { facility: address, classIndex: BigInt(classIndex), token } });
-      await attemptPlan(exit, `claim ${amount(assets)} from class ${classIndex} of ${address}`, plan);
+      await attemptPlan(exit, `claim ${amount(assets, address)} from class ${classIndex} of ${address}`, plan);
     }
     const facility = contracts.facility(address);
     const assets = await facility.claimableAssets(account);
     if (assets > 0n)
       await attempt(
         exit,
-        `withdraw ${amount(assets)} of fees or draws from ${address}`,
+        `withdraw ${amount(assets, address)} of fees or draws from ${address}`,
         facility.withdraw.populateTransaction(account),
       );
   }
   for (const market of await marketsOf(exit, choice)) await claimIncome(exit, market);
-  await collect(exit, exit.deployment.addresses.asset);
+  for (const asset of exit.assets) await collect(exit, asset);
 }
 
 /** Takes back what the account subscribed in raises that failed. */
@@ -39,7 +39,11 @@ export async function refund(exit: Exit, choice: Choice): Promise<void> {
     if (shares === 0n) continue;
     if (["Raising", "Funding"].includes(await stateOf(exit, address))) await catchUp(exit, address);
     if ((await stateOf(exit, address)) !== "Refunding") continue;
-    await attemptPlan(exit, `return your shares of ${address} for ${exit.amount(shares)}`, refundPlan(exit, address));
+    await attemptPlan(
+      exit,
+      `return your shares of ${address} for ${exit.amount(shares, address)}`,
+      refundPlan(exit, address),
+    );
   }
 }
 

@@ -4,7 +4,7 @@ import { marketNow } from "../actions/marketNow.ts";
 import { facilitiesOf, leasesOf, marketsOf, stateOf, type Choice } from "./places.ts";
 import { plainText } from "./reasons.ts";
 import type { Holder } from "./steps.ts";
-import { waitingShares } from "./vault.ts";
+import { inEachVault, waitingShares } from "./vault.ts";
 
 /** Something that an account has or owes. */
 export interface Holding {
@@ -15,36 +15,38 @@ export interface Holding {
 
 /** All that an account has or owes in a deployment. */
 export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holding[]> {
-  const { contracts, account, deployment } = holder;
-  const { vault, leases, markets, classToken } = contracts;
-  const { asset } = deployment.addresses;
+  const { contracts, account } = holder;
+  const { leases, markets, classToken } = contracts;
   const holdings: Holding[] = [];
   const add = (place: string, what: string, units: bigint, token?: string) => {
     if (units > 0n) holdings.push({ place, what, amount: holder.amount(units, token) });
   };
-  add("wallet", plainText(await classToken(asset).symbol()), await classToken(asset).balanceOf(account));
-  const facilities = await facilitiesOf(holder, choice);
-  for (const { address, classTokens } of facilities) {
+  for (const asset of holder.assets)
+    add("wallet", plainText(await classToken(asset).symbol()), await classToken(asset).balanceOf(account), asset);
+  for (const { address, classTokens } of await facilitiesOf(holder, choice)) {
     const place = `facility ${address} (${await stateOf(holder, address)})`;
     for (const token of classTokens.map(classToken)) {
       const [shares, assets] = [await token.balanceOf(account), await token.claimableAssets(account)];
       if (shares + assets === 0n) continue;
       const name = plainText(await token.name());
-      add(place, `shares of ${name}`, shares);
-      add(place, `to claim from ${name}`, assets);
+      add(place, `shares of ${name}`, shares, await token.getAddress());
+      add(place, `to claim from ${name}`, assets, address);
     }
-    add(place, "fees or draws to claim", await contracts.facility(address).claimableAssets(account));
+    add(place, "fees or draws to claim", await contracts.facility(address).claimableAssets(account), address);
   }
-  add("vault", "shares, at their last value", await vault.convertToAssets(await vault.balanceOf(account)));
-  add("vault", "requests, at their last value", await vault.convertToAssets(await waitingShares(holder)));
-  add("vault", "ready to take", await vault.maxWithdraw(account));
+  for (const own of await inEachVault(holder)) {
+    const { vault } = own.contracts;
+    const { asset } = own.deployment.addresses;
+    add("vault", "shares, at their last value", await vault.convertToAssets(await vault.balanceOf(account)), asset);
+    add("vault", "requests, at their last value", await vault.convertToAssets(await waitingShares(own)), asset);
+    add("vault", "ready to take", await vault.maxWithdraw(account), asset);
+  }
   for (const market of await marketsOf(holder, choice)) {
     const place = `market ${market.id}`;
     const { loanToken, collateralToken } = market.params;
     const { supplyShares, borrowShares, collateralShares } = await markets.position(market.id, account);
-    const isClass = facilities.some(({ classTokens }) => classTokens.includes(collateralToken));
-    add(place, "shares as collateral", collateralShares, isClass ? asset : collateralToken);
-    add(place, "income of the collateral", await incomeOf(holder, market));
+    add(place, "shares as collateral", collateralShares, collateralToken);
+    add(place, "income of the collateral", await incomeOf(holder, market), loanToken);
     if (supplyShares + borrowShares === 0n) continue;
     const { totals } = await marketNow(holder, market, account);
     add(place, "lent", suppliedAssets(totals, supplyShares), loanToken);
@@ -58,7 +60,7 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
     add(place, "the lessee's deposit and escrow", status.depositAssets + status.prepaidAssets, terms.asset);
     add(place, terms.lessee === account ? "you owe" : "the lessee owes", status.owedAssets, terms.asset);
   }
-  add("leases", "to collect", await leases.collectableAssets(account, asset));
+  for (const asset of holder.assets) add("leases", "to collect", await leases.collectableAssets(account, asset), asset);
   add("compute market", "refused payments to collect", (await contracts.compute?.keptAssets(account)) ?? 0n);
   return holdings;
 }

@@ -33,7 +33,7 @@ export async function close(exit: Exit, choice: Choice): Promise<void> {
 export async function claimIncome(exit: Exit, place: MarketPlace): Promise<void> {
   const assets = await incomeOf(exit, place);
   if (assets === 0n) return;
-  const text = `claim ${exit.amount(assets)} that your collateral earned in ${nameOf(place)}`;
+  const text = `claim ${exit.amount(assets, place.params.loanToken)} that your collateral earned in ${nameOf(place)}`;
   await attemptPlan(exit, text, incomeClaim.plan(exit, { market: place }));
 }
 

@@ -26,7 +26,7 @@ export interface FacilityPlace {
  * then its class tokens, so their addresses follow from its nonces.
  */
 export async function facilitiesOf(
-  { deployment, contracts }: Pick<Holder, "deployment" | "contracts">,
+  { deployment, contracts }: Pick<ActionContext, "deployment" | "contracts">,
   choice: Choice,
 ): Promise<FacilityPlace[]> {
   const placeOf = async (address: string, tokenAt: (classIndex: number) => Promise<string> | string) => {

@@ -4,8 +4,11 @@ import { callsOf, type ActionContext, type Call, type Plan } from "../actions/ac
 import { figureText } from "../actions/figures.ts";
 import { approvalSteps, isApproval, unitOf } from "../actions/wallet.ts";
 import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import type { Unit } from "../protocol/refusals/telling.ts";
+import { facilitiesOf } from "./places.ts";
 import { reasonOf } from "./reasons.ts";
 
 // What all exit verbs share. A verb reads the chain, offers one transaction, and reads again. It keeps no state, so it
@@ -28,8 +31,10 @@ export interface Front {
 
 /** An account on a chain. */
 export interface Holder extends ActionContext {
-  /** An amount for people to read; by default of the settlement token. Class shares have its decimals. */
-  readonly amount: (units: bigint, token?: string) => string;
+  /** The tokens of the vaults and facilities, the settlement token first. */
+  readonly assets: readonly string[];
+  /** An amount of a token, or of a facility's token, for people to read; by default of the settlement token. */
+  readonly amount: (units: bigint, of?: string) => string;
 }
 
 /** An account that can send. */
@@ -41,13 +46,28 @@ export async function openHolder(deployment: PublicDeployment, provider: Provide
   if ((await provider.getCode(facilities)) === "0x")
     throw new Error("this chain does not have the contracts in the deployment file; check the file and the chain");
   const contracts = contractsAt(deployment.addresses, provider);
-  const unit = await unitOf({ contracts }, asset);
-  // Anyone can open a lease in a token of its own, so other tokens are not asked anything.
-  const amount = (units: bigint, token = asset) =>
-    token.toLowerCase() === asset.toLowerCase()
-      ? formatUnits(units, unit.decimalCount)
-      : `${units} base units of ${token}`;
-  return { deployment, provider, contracts, account, asset: unit, amount };
+  const context = { deployment, provider, contracts, account, asset: await unitOf({ contracts }, asset) };
+  const assets = [asset];
+  // Dollars and shares are bare numbers. Anyone can open a lease in a token of its own, so those are not asked anything.
+  const known = new Map<string, Unit>([[asset.toLowerCase(), { ...context.asset, symbol: "" }]]);
+  const learn = async (token: string): Promise<Unit> => {
+    if (!known.has(token.toLowerCase())) {
+      known.set(token.toLowerCase(), await unitOf(context, token));
+      assets.push(token);
+    }
+    return known.get(token.toLowerCase())!;
+  };
+  for (const vault of vaultsOf(deployment)) await learn(vault.asset);
+  for (const { address, classTokens } of await facilitiesOf(context, {})) {
+    const unit = await learn(await contracts.facility(address).asset());
+    known.set(address.toLowerCase(), unit);
+    for (const token of classTokens) known.set(token.toLowerCase(), { ...unit, symbol: "" });
+  }
+  const amount = (units: bigint, of = asset) => {
+    const unit = known.get(of.toLowerCase());
+    return unit ? `${formatUnits(units, unit.decimalCount)} ${unit.symbol}`.trim() : `${units} base units of ${of}`;
+  };
+  return { ...context, assets, amount };
 }
 
 /** The chain's time. */

@@ -1,9 +1,20 @@
-import { redeemPlan, requestsOf, take, waitingIn } from "../actions/vault.ts";
+import { inVault, redeemPlan, requestsOf, take, waitingIn } from "../actions/vault.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { stateOf } from "./places.ts";
 import { attempt, attemptPlan, type Exit, type Holder } from "./steps.ts";
 import { appraise, catchUp } from "./upkeep.ts";
+
+/** An account's view of each vault, in which amounts are in that vault's token. */
+export function inEachVault<Of extends Holder>(holder: Of): Promise<Of[]> {
+  return Promise.all(
+    vaultsOf(holder.deployment).map(async (place) => ({
+      ...(await inVault(holder, place)),
+      amount: (units: bigint, of = place.asset) => holder.amount(units, of),
+    })),
+  );
+}
 
 /** Asks the vault to buy all of the account's shares back, has it pay as far as it can, and takes the money. */
 export async function leaveVault(exit: Exit): Promise<void> {

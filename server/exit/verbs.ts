@@ -4,7 +4,7 @@ import { settle } from "./leases.ts";
 import { close, repay } from "./loans.ts";
 import type { Choice } from "./places.ts";
 import type { Exit } from "./steps.ts";
-import { leaveVault } from "./vault.ts";
+import { inEachVault, leaveVault } from "./vault.ts";
 import { windUp } from "./windUp.ts";
 
 export interface Verb {
@@ -58,5 +58,5 @@ export const VERBS: readonly Verb[] = [
 
 async function redeem(exit: Exit, choice: Choice): Promise<void> {
   await refund(exit, choice);
-  if (choice.facility === undefined) await leaveVault(exit);
+  if (choice.facility === undefined) for (const own of await inEachVault(exit)) await leaveVault(own);
 }

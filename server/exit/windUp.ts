@@ -7,14 +7,16 @@ import { invoice, unpaidOf } from "./leases.ts";
 import { facilitiesOf, leasesOf, lotsOf, stateOf, type Choice, type FacilityPlace } from "./places.ts";
 import { attempt, attemptIfDue, attemptPaying, type Exit } from "./steps.ts";
 import { catchUp } from "./upkeep.ts";
-import { waitingShares } from "./vault.ts";
+import { inEachVault, waitingShares } from "./vault.ts";
 
 /** Ends the account's facilities as far as their rules allow: shows defaults, puts lots up for sale, and closes. */
 export async function windUp(exit: Exit, choice: Choice): Promise<void> {
-  const { vault } = exit.contracts;
   const indirect = await postedTokens(exit, choice);
-  if ((await vault.balanceOf(exit.account)) + (await waitingShares(exit)) > 0n)
-    indirect.push(...(await vault.classTokens()));
+  for (const own of await inEachVault(exit)) {
+    const { vault } = own.contracts;
+    if ((await vault.balanceOf(exit.account)) + (await waitingShares(own)) > 0n)
+      indirect.push(...(await vault.classTokens()));
+  }
   for (const place of await facilitiesOf(exit, choice)) {
     const { address } = place;
     if (choice.facility === undefined && !(await hasStake(exit, place, indirect))) continue;
@@ -86,5 +88,5 @@ async function letGo(exit: Exit, address: string, lotId: bigint): Promise<void> 
     facility.startAuction.populateTransaction(lotId),
   );
   const assets = await priceOf();
-  if (typeof assets === "bigint") exit.note(`Lot ${lotId} waits for a buyer, now at ${exit.amount(assets)}`);
+  if (typeof assets === "bigint") exit.note(`Lot ${lotId} waits for a buyer, now at ${exit.amount(assets, address)}`);
 }

@@ -31,7 +31,7 @@ export type WardenVerb =
 
 /** One thing the keeper did. */
 export interface KeeperAction {
-  readonly verb: Verb | LeaseVerb | MarketVerb | BondVerb | WardenVerb | "sync";
+  readonly verb: Verb | LeaseVerb | MarketVerb | BondVerb | WardenVerb | "sync" | "fix" | "convert";
   readonly subject: string;
 }
 

@@ -2,7 +2,7 @@ import type { ILeases } from "../../types/lease/Leases.ts";
 import { isSmallRest } from "../model/lease.ts";
 import { max, min } from "../model/waterfall.ts";
 import { isOlder } from "../older/marks.ts";
-import { send, type Contracts } from "../protocol/contracts.ts";
+import { answerOr, send, type Contracts } from "../protocol/contracts.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import type { Turn } from "./action.ts";
 
@@ -24,7 +24,10 @@ interface Unpaid {
 const [MONTH_DAY_COUNT, DAY_HOUR_COUNT] = [30n, 24n];
 
 /** Returns the keeper's turn for one lease. It is needed only if the lease owes something or is over. */
-export function arrearsKeeper({ leases, facilities, registry }: Contracts, dustAssets: () => Promise<bigint>) {
+export function arrearsKeeper(
+  { leases, facilities, registry }: Contracts,
+  dustAssets: (token: string) => Promise<bigint>,
+) {
   let hasOlderLeases: boolean | undefined;
 
   /** The unpaid invoices of a lease, the oldest first. */
@@ -40,18 +43,23 @@ export function arrearsKeeper({ leases, facilities, registry }: Contracts, dustA
   };
 
   /** The rent of a day on which all GPUs are used, with an index at its floor. */
-  const dayRentOf = async ({ lotId, baseRentAssets, gpuHourRateAssets, index }: Terms): Promise<bigint> => {
+  const dayRentOf = async ({
+    lotId,
+    baseRentAssets,
+    gpuHourRateAssets,
+    index,
+  }: Pick<Terms, "lotId" | "baseRentAssets" | "gpuHourRateAssets" | "index">): Promise<bigint> => {
     if (baseRentAssets > 0n) return baseRentAssets / MONTH_DAY_COUNT;
     return (gpuHourRateAssets + index.floorAssets) * DAY_HOUR_COUNT * (await registry.lot(lotId)).gpuCount;
   };
 
   const payFromEscrow = async (leaseId: bigint, { act }: Turn): Promise<void> => {
-    const { status } = await leases.lease(leaseId);
+    const { terms, status } = await leases.lease(leaseId);
     let escrowAssets = status.prepaidAssets;
     if (escrowAssets === 0n) return;
     for (const { period, assets } of await unpaidOf(leaseId, status.owedAssets)) {
       // However small, a rest that the escrow clears would keep the deposit locked.
-      if (escrowAssets < assets && escrowAssets < (await dustAssets())) return;
+      if (escrowAssets < assets && escrowAssets < (await dustAssets(terms.asset))) return;
       const subject = `lease ${leaseId}, period ${period}, from its escrow`;
       await act({ verb: "pay", subject }, () => send(leases.payFromEscrow(leaseId, period)));
       escrowAssets -= assets;
@@ -70,8 +78,15 @@ export function arrearsKeeper({ leases, facilities, registry }: Contracts, dustA
     if (shown === undefined) return;
     // A lease that is over has no rent to lose, and only a default lets its deposit pay.
     const isOver = status.settledCount === status.endCount;
-    if (!isOver && isSmallRest(status.owedAssets, status.depositAssets, terms)) return;
-    const leastAssets = max(isOver ? 0n : await dayRentOf(terms), await dustAssets());
+    const hasSteps = !isOver && (await answerOr(leases.stepBitsOf(leaseId), 0n)) !== 0n;
+    // A fee has a number after the last period, and takes that period's rent.
+    const baseRentAssets = hasSteps
+      ? await leases.rentAt(leaseId, min(shown.period, status.endCount - 1n))
+      : terms.baseRentAssets;
+    const { lotId, gpuHourRateAssets, index } = terms;
+    const rent = { lotId, baseRentAssets, gpuHourRateAssets, index };
+    if (!isOver && isSmallRest(status.owedAssets, status.depositAssets, rent)) return;
+    const leastAssets = max(isOver ? 0n : await dayRentOf(rent), await dustAssets(terms.asset));
     const overdueAssets = overdue.reduce((sum, { assets }) => sum + assets, 0n);
     // What the lessee owes an earlier payee is no reason to end the facility's lease.
     if (min(overdueAssets, await leases.owedAssets(terms.lotId, status.payee)) < leastAssets) return;
@@ -80,9 +95,9 @@ export function arrearsKeeper({ leases, facilities, registry }: Contracts, dustA
   };
 
   const refund = async (leaseId: bigint, { act }: Turn): Promise<void> => {
-    const { status } = await leases.lease(leaseId);
+    const { terms, status } = await leases.lease(leaseId);
     if (status.settledCount < status.endCount || status.owedAssets > 0n) return;
-    if (status.prepaidAssets + status.depositAssets < (await dustAssets())) return;
+    if (status.prepaidAssets + status.depositAssets < (await dustAssets(terms.asset))) return;
     await act({ verb: "refund", subject: `deposit of lease ${leaseId}` }, () => send(leases.refund(leaseId)));
   };
 

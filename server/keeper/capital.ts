@@ -4,6 +4,7 @@ import type { MarketPosition } from "../model/market.ts";
 import { olderPaidPrice } from "../older/liquidation.ts";
 import { isOlder } from "../older/marks.ts";
 import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
+import { DOLLAR, withVault, type VaultPlace } from "../protocol/currencies.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { collateralPrices, flagOf, pricesFor } from "../protocol/financing/collateralSale.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -30,12 +31,14 @@ const RARE_SEC = 600n;
 export async function keepVault(
   contracts: Contracts,
   deployment: Deployment,
+  place: VaultPlace,
   { act, isolate, defer }: Turn,
 ): Promise<void> {
-  const { vault } = contracts;
-  const { vault: address } = deployment.addresses;
+  const { vault } = withVault(contracts, place);
+  const { address, code } = place;
+  const which = code === DOLLAR ? "" : ` in ${code}`;
   for (const token of deployment.facilities.flatMap(({ classTokens }) => classTokens)) {
-    const subject = `${token} for the vault`;
+    const subject = `${token} for the vault${which}`;
     await isolate(subject, async () => {
       if ((await contracts.classToken(token).claimableAssets(address)) === 0n) return;
       const income = await answerOrRefusal(vault.claimIncome.staticCall(token));
@@ -43,7 +46,7 @@ export async function keepVault(
       else await act({ verb: "claim", subject }, () => send(vault.claimIncome(token)));
     });
   }
-  const subject = "requests of the vault";
+  const subject = `requests of the vault${which}`;
   await isolate(subject, async () => {
     // Each call pays a batch or changes its steps. If the same comes up again, the cash is used up, or this is a dry run.
     for (const done = new Set<string>(); ;) {
@@ -53,7 +56,7 @@ export async function keepVault(
         return;
       }
       const verb = filled.shares === 0n ? "step" : "fulfil";
-      const batch = `request ${filled.requestId}`;
+      const batch = `request ${filled.requestId}${which}`;
       if (done.has(`${verb} ${batch}`)) return;
       await act({ verb, subject: batch }, () => send(vault.fulfil()));
       done.add(`${verb} ${batch}`);

@@ -7,12 +7,14 @@ import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, waitText, type RentCause, type Wait } from "../protocol/waits.ts";
 import { nextPaymentOf, rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
 import { meteredPartOf, meterTimesOf } from "../chain/periodMeters.ts";
+import { convertedAssets, rateRayOf, vaultsOf } from "../protocol/currencies.ts";
 import type { Act, Isolate, KeeperAction, KeeperResult, LotWait, Turn } from "./action.ts";
 import { bondsKeeper } from "./bonds.ts";
 import { arrearsKeeper } from "./arrears.ts";
 import { keepVault, marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
+import { currencyKeeper } from "./currencies.ts";
 import { openRecorder } from "./meters.ts";
 import { moneyKeeper } from "./money.ts";
 import { pledgedLots } from "./pledgedLots.ts";
@@ -20,7 +22,7 @@ import { powerKeeper } from "./power.ts";
 import { valueKeeper } from "./values.ts";
 import { facilityWarden } from "./warden.ts";
 
-/** The keeper pays no gas to move less than 1 / `DUST_PARTS` of a token for somebody else. */
+/** The keeper pays no gas to move less than 1 / `DUST_PARTS` of a dollar for somebody else. */
 const DUST_PARTS = 10n;
 
 /**
@@ -61,11 +63,17 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const pledgedTo = pledgedLots(contracts);
   const recorder = openRecorder(contracts);
   let decimalCount: bigint | undefined;
-  const dustAssets = async () =>
-    10n ** (decimalCount ??= await contracts.classToken(deployment.addresses.asset).decimals()) / DUST_PARTS;
+  const { asset } = deployment.addresses;
+  const dustAssets = async (token = asset) => {
+    const assets = 10n ** (decimalCount ??= await contracts.classToken(asset).decimals()) / DUST_PARTS;
+    if (token === asset) return assets;
+    const rateRay = await answerOrRefusal(rateRayOf(contracts, token)); // a lease's token need not be listed
+    return rateRay instanceof Refusal ? assets : convertedAssets(assets, rateRay);
+  };
+  const keepCurrencies = currencyKeeper(contracts, deployment);
   const keepCompute = computeKeeper(contracts, deployment, { recorder, dustAssets, dayErrandCount });
   const keepArrears = arrearsKeeper(contracts, dustAssets);
-  const keepValue = valueKeeper(contracts, recorder);
+  const keepValue = valueKeeper(contracts, recorder, vaultsOf(deployment));
   const keepPower = powerKeeper(contracts, recorder, dustAssets);
   const keepBonds = bondsKeeper(contracts, deployment, dustAssets);
 
@@ -212,6 +220,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       };
       const defer = (wait: Wait) => void waiting.set(waitText(wait), wait);
       const turn: Turn = { nowAt, isDryRun, actions, act, isolate, defer };
+      await keepCurrencies(turn);
       const rents = await settleAll(turn);
       const incomes = new Set(await keepCompute(turn));
       await keepPower(turn);
@@ -230,7 +239,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       for (const { rent, cause } of [...rents.waiting.values()].flat()) defer({ rent, cause });
       for (const { subject, cause } of incomes) defer({ subject, cause });
       if (keepMarkets !== undefined) {
-        await keepVault(contracts, deployment, turn);
+        for (const place of vaultsOf(deployment)) await keepVault(contracts, deployment, place, turn);
         await keepMarkets(turn);
       }
       return { actions, waiting: [...waiting.values()] };

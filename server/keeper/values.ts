@@ -2,6 +2,7 @@ import { isOlder } from "../older/marks.ts";
 import { answerOrRefusal, sendAppraisal, type Contracts } from "../protocol/contracts.ts";
 import { FACILITY_STATES, PAYING_STATES } from "../protocol/deal.ts";
 import { lotValueOf } from "../chain/lotValue.ts";
+import { withVault, type VaultPlace } from "../protocol/currencies.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Turn } from "./action.ts";
@@ -13,8 +14,12 @@ import { pledgedLots } from "./pledgedLots.ts";
 const DRIFT_PARTS = 100n;
 
 /** Returns the keeper's turn for the value of a facility: it observes the meters of its lots, then appraises them. */
-export function valueKeeper(contracts: Contracts, recorder: Recorder): (address: string, turn: Turn) => Promise<void> {
-  const { valuation, vault } = contracts;
+export function valueKeeper(
+  contracts: Contracts,
+  recorder: Recorder,
+  vaults: readonly VaultPlace[],
+): (address: string, turn: Turn) => Promise<void> {
+  const { valuation } = contracts;
   const pledgedTo = pledgedLots(contracts);
   const observe = observer(contracts, recorder);
   let isValuationOlder: boolean | undefined;
@@ -84,6 +89,8 @@ export function valueKeeper(contracts: Contracts, recorder: Recorder): (address:
   const needsValue = async (address: string): Promise<boolean> => {
     const state = FACILITY_STATES[Number(await contracts.facility(address).state())]!;
     if (state !== "Closed") return PAYING_STATES.includes(state);
+    const asset = await contracts.facility(address).asset();
+    const { vault } = withVault(contracts, vaults.find((one) => one.asset === asset) ?? vaults[0]!);
     const holdings = await Promise.all([...(await vault.classTokens())].map((token) => vault.holdingOf(token)));
     return holdings.some(({ facility, shares }) => facility.toLowerCase() === address.toLowerCase() && shares > 0n);
   };

@@ -8,6 +8,7 @@ import type { NextPayment } from "../protocol/api/facilities.ts";
 import type { Lease } from "../protocol/api/leases.ts";
 import type { Alert, NodeRecord } from "../protocol/api/registry.ts";
 import { contractsAt } from "../protocol/contracts.ts";
+import { vaultsOf, withVault } from "../protocol/currencies.ts";
 import { parseDeployment } from "../protocol/deployment.ts";
 import { formatAssets } from "../protocol/units.ts";
 import type { Notice } from "./notice.ts";
@@ -91,10 +92,16 @@ export function startWatch(watched: Watched, patienceCount: number): () => Promi
     const provider = await connectFirst(urls, deployment);
     try {
       const contracts = contractsAt(deployment.addresses, provider);
-      const assets = await contracts.vault.maxWithdraw(controller);
-      if (assets === 0n) return [];
-      const token = contracts.classToken(deployment.addresses.asset);
-      return [redemptionNotice(assets, moneyOf(Number(await token.decimals()), await token.symbol()))];
+      const notices: Notice[] = [];
+      for (const place of vaultsOf(deployment)) {
+        const assets = await withVault(contracts, place).vault.maxWithdraw(controller);
+        if (assets === 0n) continue;
+        const token = contracts.classToken(place.asset);
+        notices.push(
+          redemptionNotice(assets, moneyOf(Number(await token.decimals()), await token.symbol()), place.code),
+        );
+      }
+      return notices;
     } finally {
       provider.destroy();
     }
@@ -151,6 +158,6 @@ export function startWatch(watched: Watched, patienceCount: number): () => Promi
   };
 }
 
-function moneyOf(decimalCount: number, symbol = "tokens"): Money {
+function moneyOf(decimalCount: number, symbol = "dollars"): Money {
   return (assets) => `${formatAssets(BigInt(assets), decimalCount)} ${printable(symbol)}`;
 }

@@ -4,6 +4,7 @@ import type { NextPayment } from "../protocol/api/facilities.ts";
 import type { Lease } from "../protocol/api/leases.ts";
 import type { Alert } from "../protocol/api/registry.ts";
 import { addMonths, utcText } from "../protocol/calendar.ts";
+import { DOLLAR } from "../protocol/currencies.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import type { Notice } from "./notice.ts";
@@ -155,9 +156,10 @@ export function leaseNotices(lease: Lease, nowAt: bigint): Notice[] {
   return endAt - nowAt > LEASE_END_SEC ? [] : notice("end", "notice", `${name} ends at ${utcText(endAt)}.`);
 }
 
-export function redemptionNotice(assets: bigint, money: Money): Notice {
-  const text = `The vault has ${money(assets)} ready for you. Take it in the portal, or with: rackbond invest take`;
-  return { id: "redemption", subject: "RedemptionReady", severity: "notice", text, page: "vault" };
+export function redemptionNotice(assets: bigint, money: Money, code: string): Notice {
+  const [flag, query] = code === DOLLAR ? ["", ""] : [` --currency ${code}`, `?currency=${code}`];
+  const text = `The vault has ${money(assets)} ready for you. Take it in the portal, or with: rackbond invest take${flag}`;
+  return { id: `redemption${query}`, subject: "RedemptionReady", severity: "notice", text, page: `vault${query}` };
 }
 
 function nameOf({ name, address }: Facility): string {

@@ -1,4 +1,4 @@
-import { getBytes, type Provider } from "ethers";
+import { ZeroAddress, getAddress, getBytes, isAddress, type Provider } from "ethers";
 
 import { contractsAt, type Contracts } from "./contracts.ts";
 import type { PublicDeployment } from "./deployment.ts";
@@ -34,13 +34,25 @@ export function codeText(code: string): string {
   return String.fromCharCode(...getBytes(code)).replace(/[^A-Za-z]/g, "?");
 }
 
-/** The listed tokens, the settlement token first. An older deployment has only that one. */
+/** How a token is listed; undefined if it is not. An older deployment has only its settlement token. */
+export async function listingOf(
+  contracts: Contracts,
+  { addresses }: Place,
+  address: string,
+): Promise<ListedToken | undefined> {
+  const token = getAddress(address);
+  if (token === getAddress(addresses.asset))
+    return { token, code: DOLLAR, decimalCount: Number(await contracts.classToken(token).decimals()) };
+  const currency = await contracts.currencies?.currencyOf(token);
+  if (currency === undefined || currency.decimalCount === 0n) return undefined;
+  return { token, code: codeText(currency.code), decimalCount: Number(currency.decimalCount) };
+}
+
+/** The listed tokens, the settlement token first. It reads the events since the deployment. */
 export async function listedTokens(provider: Provider, deployment: Place): Promise<ListedToken[]> {
-  const { asset, currencies } = deployment.addresses;
-  if (currencies === undefined) {
-    const decimals = await contractsAt(deployment.addresses, provider).classToken(asset).decimals();
-    return [{ token: asset, code: DOLLAR, decimalCount: Number(decimals) }];
-  }
+  const { addresses } = deployment;
+  if (addresses.currencies === undefined)
+    return [(await listingOf(contractsAt(addresses, provider), deployment, addresses.asset))!];
   const blocks = [deployment.startBlock, await provider.getBlockNumber()] as const;
   const listed = new Map<string, ListedToken>();
   for (const { name, args } of await eventsBetween(provider, deployment, ["currencies"], blocks, ["CurrencyListed"]))
@@ -51,13 +63,58 @@ export async function listedTokens(provider: Provider, deployment: Place): Promi
 
 /** The listed token with this address, or the only one of this currency. "USD" is the settlement token. */
 export async function tokenNamed(provider: Provider, deployment: Place, name: string): Promise<ListedToken> {
-  const listed = await listedTokens(provider, deployment);
   const wanted = name.trim().toUpperCase();
-  const found = listed.filter(({ token, code }) => code === wanted || token.toUpperCase() === wanted);
-  if (found.length === 1 || (found.length > 1 && wanted === DOLLAR)) return found[0]!;
+  const address = wanted === DOLLAR ? deployment.addresses.asset : name.trim();
+  const known =
+    isAddress(address) && (await listingOf(contractsAt(deployment.addresses, provider), deployment, address));
+  if (known) return known;
+  const listed = await listedTokens(provider, deployment);
+  const found = listed.filter(({ code }) => code === wanted);
+  if (found.length === 1) return found[0]!;
   const [shown, all] = [name.slice(0, 60), listed.map(({ token, code }) => `${code} ${token}`).join(", ")];
   throw new Refusal("Config_NoCurrency", {
     en: `"${shown}" names ${found.length} listed tokens. Give the address of one of these, or have the risk office list yours: ${all}.`,
     ja: `「${shown}」に該当する登録済みトークンは ${found.length} 件です。次のいずれかのアドレスを指定するか、リスク担当に登録を依頼してください: ${all}。`,
   });
+}
+
+/** The index that an index-linked lease in a token names; null until the keeper has converted it. */
+export async function indexSourceOf(
+  { currencies, computeIndex }: Contracts,
+  { token, code }: Pick<ListedToken, "token" | "code">,
+): Promise<string | null> {
+  const inDollars = await computeIndex.getAddress();
+  const source = code === DOLLAR ? inDollars : await currencies!.convertedIndexOf(inDollars, token);
+  return source === ZeroAddress ? null : source;
+}
+
+/** An income vault, and the token that it holds. */
+export interface VaultPlace {
+  readonly code: string;
+  readonly address: string;
+  readonly asset: string;
+}
+
+type Vaults = Pick<PublicDeployment, "addresses" | "vaults">;
+
+/** The vaults of a deployment, the dollar's first. */
+export function vaultsOf({ addresses, vaults = [] }: Vaults): VaultPlace[] {
+  return [{ code: DOLLAR, address: addresses.vault, asset: addresses.asset }, ...vaults];
+}
+
+/** The vault in a currency. Refuses a currency that has none. */
+export function vaultIn(deployment: Vaults, currency = DOLLAR): VaultPlace {
+  const vaults = vaultsOf(deployment);
+  const found = vaults.find(({ code }) => code === currency.trim().toUpperCase());
+  if (found !== undefined) return found;
+  const [shown, all] = [currency.slice(0, 60), vaults.map(({ code }) => code).join(", ")];
+  throw new Refusal("Config_NoVault", {
+    en: `There is no vault in "${shown}". Choose one of these currencies: ${all}.`,
+    ja: `「${shown}」建てのボールトはありません。次の通貨から選んでください: ${all}。`,
+  });
+}
+
+/** The system's contracts, with this vault in the place of the dollar's. */
+export function withVault(contracts: Contracts, { code, address }: Omit<VaultPlace, "asset">): Contracts {
+  return code === DOLLAR ? contracts : { ...contracts, vault: contracts.vault.attach(address) as Contracts["vault"] };
 }

@@ -56,6 +56,21 @@ export const PublicDeploymentSchema = Type.Object(
     ),
     /** The compute index of each model as a Chainlink feed. */
     indexFeeds: Type.Array(Type.Object({ model: Type.String(), address: Address }, strict)),
+    /** The vaults in other currencies than the dollar, one for each. None has an event before its `startBlock`. */
+    vaults: Type.Optional(
+      Type.Array(
+        Type.Object(
+          {
+            code: Type.String({ pattern: "^[A-Z]{3}$" }),
+            address: Address,
+            asset: Address,
+            assetDecimalCount: Type.Integer({ minimum: 6, maximum: 18 }),
+            startBlock: Type.Integer({ minimum: 1 }),
+          },
+          strict,
+        ),
+      ),
+    ),
   },
   strict,
 );

@@ -8,6 +8,7 @@ import type { CallProvider } from "../chain/contractCalls.ts";
 import { contractsAfter } from "../chain/contractsAt.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import type { BlockRow, View } from "../chain/events.ts";
+import { vaultIn, withVault } from "../protocol/currencies.ts";
 import { marketBookOf, marketIds, type MarketBook } from "./markets/books.ts";
 import { classesOf, type ClassRow } from "./facility/deals.ts";
 import {
@@ -250,22 +251,22 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
 
     indexDays: (model: string, page: PageBefore<bigint>) => view(({ db }) => indexDaysBefore(db, model, page)),
 
-    async vault() {
+    async vault(place = vaultIn(deployment)) {
       const { head, classes } = await view(async ({ db, head: at }) => ({ head: at, classes: await classesOf(db) }));
-      return await vaultNow(contractsOf(head), store.db, classes, head);
+      return await vaultNow(withVault(contractsOf(head), place), store.db, classes, head);
     },
 
-    async vaultHoldings({ limit, after }: PageAfter<string>) {
+    async vaultHoldings({ limit, after }: PageAfter<string>, place = vaultIn(deployment)) {
       const { head, classes } = await view(async ({ db, head: at }) => ({ head: at, classes: await classesOf(db) }));
-      const holdings = await holdingsNow(contractsOf(head), classes, head);
+      const holdings = await holdingsNow(withVault(contractsOf(head), place), classes, head);
       return holdings.filter((one) => after === undefined || rankOf(one.classToken) > rankOf(after)).slice(0, limit);
     },
 
     /** Redemption batches, or the requests of one account, by requestId. */
-    vaultRequests: (page: PageAfter<bigint>, controller?: string) =>
-      recent.of(keyOf("vaultRequests", page, controller), async () => {
+    vaultRequests: (page: PageAfter<bigint>, controller?: string, place = vaultIn(deployment)) =>
+      recent.of(keyOf("vaultRequests", page, controller, place.code), async () => {
         const head = await view((now) => Promise.resolve(now.head));
-        const contracts = contractsOf(head);
+        const contracts = withVault(contractsOf(head), place);
         if (controller !== undefined) return await requestsOf(contracts, controller, page);
         return await batchesAfter(contracts, store.db, page);
       }),

@@ -1,8 +1,9 @@
-import type { Addresses } from "../protocol/deployment.ts";
+import type { Deployment } from "../protocol/deployment.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { BasisMethod, Portfolio } from "../protocol/api/money.ts";
 import type { PageAfter, PageBefore } from "./pages.ts";
 import { announced, inTurn, type BlockRow, type View } from "../chain/events.ts";
+import { vaultIn, vaultsOf, withVault } from "../protocol/currencies.ts";
 import { booksOf } from "./facility/books.ts";
 import { calendarOf, standingsOf } from "./facility/payments.ts";
 import { createdAt } from "./facility/deals.ts";
@@ -30,10 +31,11 @@ import type { InView } from "./views.ts";
 
 export interface MoneyOptions {
   readonly view: InView;
-  readonly addresses: Addresses;
+  readonly deployment: Pick<Deployment, "addresses" | "vaults">;
   readonly tokens: Tokens;
   readonly pastPrices: PastPrices;
-  readonly vaultPrices: VaultPrices;
+  /** By currency. */
+  readonly vaultPrices: ReadonlyMap<string, VaultPrices>;
   readonly contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts;
 }
 
@@ -43,7 +45,9 @@ export type MoneySources = ReturnType<typeof moneySources>;
  * The queries on money: values, payment dates, holders, leases, invoices, reports, and the money of one account, for
  * the account itself. What is asked about a facility is undefined for an address that is no facility.
  */
-export function moneySources({ view, addresses, tokens, pastPrices, vaultPrices, contractsAfter }: MoneyOptions) {
+export function moneySources({ view, deployment, tokens, pastPrices, vaultPrices, contractsAfter }: MoneyOptions) {
+  const { addresses } = deployment;
+  const vaults = vaultsOf(deployment);
   let minCategory: number | undefined;
 
   const valuedAt = async (now: View, address: string): Promise<Valued | undefined> => {
@@ -55,14 +59,14 @@ export function moneySources({ view, addresses, tokens, pastPrices, vaultPrices,
 
   /** The entries of an account in a year, and their sums. */
   const taxBooks = async (account: string, year: number, method: BasisMethod) => {
-    const { entries } = await view((now) => accountBooksOf(now, tokens, { account, addresses, method }));
+    const { entries } = await view((now) => accountBooksOf(now, tokens, { account, addresses, method }, vaults));
     const created = await view(({ db }) => announced(db));
     const classTokens = created.filter(({ contract }) => contract === "classToken").map(({ address }) => address);
     const sums = taxYearOf(entries, { account, year, method });
     return {
       sums,
       entries: entries.filter(({ at }) => yearOf(at) === year),
-      shareTokens: [addresses.vault, ...classTokens],
+      shareTokens: [...vaults.map(({ address }) => address), ...classTokens],
     };
   };
 
@@ -116,7 +120,7 @@ export function moneySources({ view, addresses, tokens, pastPrices, vaultPrices,
 
     async portfolio(account: string, method: BasisMethod): Promise<Portfolio> {
       const { head, books, transfers, markets } = await view(async (now) => {
-        const own = await accountBooksOf(now, tokens, { account, addresses, method });
+        const own = await accountBooksOf(now, tokens, { account, addresses, method }, vaults);
         return {
           head: now.head,
           books: own,
@@ -133,9 +137,9 @@ export function moneySources({ view, addresses, tokens, pastPrices, vaultPrices,
       view(async (now) => flowsAfter(await ledgersOf(now, tokens, { account, addresses, method }), page, filter)),
     taxYear: async (account: string, year: number, method: BasisMethod) => (await taxBooks(account, year, method)).sums,
     taxBooks,
-    async vaultOutlook() {
-      const facts = await view((now) => outlookFactsOf(now, addresses));
-      return await vaultOutlookOf(facts, contractsAfter(facts.head), vaultPrices);
+    async vaultOutlook(place = vaultIn(deployment)) {
+      const facts = await view((now) => outlookFactsOf(now, place.address));
+      return await vaultOutlookOf(facts, withVault(contractsAfter(facts.head), place), vaultPrices.get(place.code)!);
     },
   };
 }

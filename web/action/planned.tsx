@@ -32,7 +32,11 @@ export function planned(
   return {
     title,
     async plan(chain, mined) {
-      const [context, { tryPlan }] = await Promise.all([contextOf(chain), import("../../server/actions/trial.ts")]);
+      const [context, { tryPlan }, { throwInAsset }] = await Promise.all([
+        contextOf(chain),
+        import("../../server/actions/trial.ts"),
+        import("../../server/actions/planAsset.ts"),
+      ]);
       const plan = await planOf(context, mined);
       await tryPlan(context, plan);
       const receipts: TransactionReceipt[] = [];
@@ -40,7 +44,8 @@ export function planned(
         label: step.label,
         async run({ signer }) {
           const call = "data" in step ? step : await step.run(signer, receipts);
-          return call && (await signer.sendTransaction({ to: call.to, data: call.data }));
+          const sent = call && signer.sendTransaction({ to: call.to, data: call.data });
+          return await sent?.catch((error: unknown) => throwInAsset(context, plan, error));
         },
         onMined: (receipt) => void receipts.push(receipt),
       }));

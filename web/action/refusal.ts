@@ -18,12 +18,13 @@ const SENTENCES = {
 
 /**
  * A refusal as a sentence in the visitor's language; undefined if there is none for it. Its amounts are in the token
- * that its facts `symbol` and `decimalCount` name, or else in the settlement token.
+ * that its facts `symbol` and `decimalCount` name, or else in that of its class or the settlement token.
  */
 export function useRefusalSentence(refusal: { code: string; facts: RefusalFacts }): string | undefined {
   const { language } = useLanguage();
-  const { unit, decimalCount } = useCoins().coinOf(undefined);
+  const { coinOf, facilityOf } = useCoins();
   const { facts } = refusal;
+  const { unit, decimalCount } = coinOf(facilityOf(facts["token"]?.toString())?.asset);
   if (language in facts) return String(facts[language]);
   const token: Unit | undefined =
     facts["symbol"] === undefined

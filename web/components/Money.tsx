@@ -1,4 +1,5 @@
 import { createContext, use, type ReactNode } from "react";
+import { useAnswer } from "../api/api.tsx";
 import { Amount } from "./Amount.tsx";
 
 /** The token of all amounts in one part of a page. */
@@ -35,5 +36,16 @@ export function Money({ assets, ...appearance }: MoneyProps) {
     <span>—</span>
   ) : (
     <Amount assets={assets} decimalCount={decimalCount} unit={unit} {...appearance} />
+  );
+}
+
+/** An amount that is in dollars whatever the page's token is: a lot's cost, or a bond. */
+export function Dollars(props: MoneyProps) {
+  const dollar = useAnswer("/v1/currencies").data?.items[0];
+  if (dollar === undefined) return <span>…</span>;
+  return (
+    <InMoney of={{ decimalCount: dollar.assetDecimalCount, unit: dollar.assetSymbol }}>
+      <Money {...props} />
+    </InMoney>
   );
 }

@@ -15,6 +15,8 @@ export const homeWords = inBoth({
     finalHour: "Newest final hour",
     finalNote: "an hour is final when it can no longer be challenged",
     totals: "Totals",
+    dollarTotalsLead:
+      "The amounts are those of the facilities in this token. Each other facility has its own on its page.",
     totalsLead: "All facilities together, computed from events on the chain.",
     facilities: "Facilities",
     facilitiesLead: "Each facility owns the rent of its GPU lots and pays it to the holders of its classes.",
@@ -70,6 +72,8 @@ export const homeWords = inBoth({
     finalHour: "最新の確定時刻",
     finalNote: "異議申立期間の終了後に確定",
     totals: "累計",
+    dollarTotalsLead:
+      "金額はこのトークン建てのファシリティの合計です。他の通貨の金額は、各ファシリティのページにあります。",
     totalsLead: "チェーン上のイベントから計算した全ファシリティの合計です。",
     facilities: "ファシリティ",
     facilitiesLead: "各ファシリティは担保ロットの賃料を受け取り、クラスの保有者に支払います。",

@@ -64,8 +64,6 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
   Lease_TooEarly: (f) => `実行できるのは ${f.time("earliestAt")} からです。`,
   Facility_StaleRate: (f) =>
     `ファシリティのトークンの為替レートは ${f.time("freshUntilAt")} に期限が切れました。価格フィードの更新後に引き出してください。`,
-  Facility_StepsNotListed: (f) =>
-    `ロット ${f.text("lotId")} のリース ${f.text("leaseId")} は段階賃料です。このリースを対象に含むファシリティを利用してください。`,
   Facilities_BadFloating: (f) =>
     `クラス ${f.text("classIndex")} の変動金利の条件が正しくありません。先に基準金利を公表し、上限は 0 より大きく下限以上、スプレッドとの合計で 100% 以下とし、元利均等返済は指定しないでください。`,
   Facilities_BadShrinking: () => "逓減する準備金は、債務に対する割合を 100% 以下、下限を目標額以下にしてください。",

@@ -1,4 +1,5 @@
 import { exactSpan } from "../../protocol/leasing/termLines.ts";
+import { listingOf } from "../../protocol/currencies.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Unit } from "../../protocol/refusals/telling.ts";
 import { formatAssets } from "../../protocol/units.ts";
@@ -70,11 +71,12 @@ export function assetsField(label: Text, about: string): Field<bigint> {
   return { kind: "amount", label, about, read: (text, { asset }) => typedAssets(text, asset) };
 }
 
-/** A token's unit. Anyone can repeat a symbol, so another token than the settlement token is named with its address. */
+/** A token's unit. Anyone can repeat a symbol, so a token that is not listed is named with its address. */
 export async function namedUnitOf(context: ActionContext, token: string): Promise<Unit> {
   if (token.toLowerCase() === context.deployment.addresses.asset.toLowerCase()) return context.asset;
   const { symbol, decimalCount } = await unitOf(context, token);
-  return { symbol: `${symbol} (${token})`, decimalCount };
+  const isListed = (await listingOf(context.contracts, context.deployment, token)) !== undefined;
+  return { symbol: isListed ? symbol : `${symbol} (${token})`, decimalCount };
 }
 
 /** The account's balance of a token. Refuses one that is less than it is about to pay. */

@@ -4,6 +4,7 @@ import { ceilDiv } from "../../model/schedule.ts";
 import { min, minus } from "../../model/waterfall.ts";
 import { isOlder } from "../../older/marks.ts";
 import { utcText } from "../../protocol/calendar.ts";
+import { tokenNamed } from "../../protocol/currencies.ts";
 import { momentReadings } from "../../protocol/files/readings.ts";
 import {
   earliestWindowAt,
@@ -209,11 +210,18 @@ export const collectRent = defineAction({
   about: "collect the rent and other income that wait for this key in the lease contract",
   fields: {
     asset: optional(
-      textField({ en: "Token", ja: "トークン" }, "token of the rent; default: the settlement asset", "address"),
+      textField(
+        { en: "Token", ja: "トークン" },
+        "token of the rent, or its currency such as JPY; default: the settlement asset",
+        "address",
+      ),
     ),
   },
   isRepeatable: true,
-  async plan(context, { asset: given = context.deployment.addresses.asset }) {
+  async plan(context, { asset: named = context.deployment.addresses.asset }) {
+    const given = /^[a-z]{3}$/i.test(named)
+      ? (await tokenNamed(context.provider, context.deployment, named)).token
+      : named;
     demand(isAddress(given), "Config_Asset", {
       en: "The asset must be the address of a token.",
       ja: "トークンのアドレスを入力してください。",

@@ -1,17 +1,19 @@
-import { FacilityParamsSchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
 import {
   HistoryEventSchema,
   HistoryQuerySchema,
   ReserveSchema,
   ReservesQuerySchema,
 } from "../../protocol/api/history.ts";
+import { CurrencySchema } from "../../protocol/api/money.ts";
+import { reserveKey } from "../../readmodel/facility/reserves.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { addressOf, numberOf, pageOf } from "./parameters.ts";
 
-/** The data with which anyone can check the payments: a facility's events, and the reserves of all contracts. */
+/** The data with which anyone can check the payments: a facility's events, the tokens, and the reserves of all contracts. */
 export function historyRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/facilities/:address/events",
@@ -41,6 +43,20 @@ export function historyRoutes(app: Api, sources: Sources): void {
   );
 
   app.get(
+    "/v1/currencies",
+    {
+      schema: {
+        operationId: "listCurrencies",
+        summary: "The tokens that facilities may use, with their exchange rates; the settlement token is first",
+        tags: ["facilities"],
+        querystring: NoQuerySchema,
+        response: answers({ 200: pageSchemaOf(CurrencySchema) }),
+      },
+    },
+    async () => ({ items: await sources.currencies(), next: null }),
+  );
+
+  app.get(
     "/v1/reserves",
     {
       schema: {
@@ -52,7 +68,10 @@ export function historyRoutes(app: Api, sources: Sources): void {
       },
     },
     ({ query }) => {
-      const after = query.after === undefined ? undefined : addressOf(query.after, "after");
+      const after = query.after
+        ?.split("-")
+        .map((part) => addressOf(part, "after"))
+        .join("-");
       return pageOf(
         query.limit,
         async (limit) => {
@@ -62,7 +81,7 @@ export function historyRoutes(app: Api, sources: Sources): void {
             after: String(after),
           });
         },
-        ({ address }) => address,
+        (reserve) => reserveKey(reserve, sources.deployment().addresses),
       );
     },
   );

@@ -8,14 +8,16 @@ import {
   HostsSchema,
   MaintenanceSchema,
   PayeeParamsSchema,
+  WaitingRentQuerySchema,
   WaitingRentSchema,
 } from "../../protocol/api/operators.ts";
+import { LotPriceSchema, PriceParamsSchema, PriceQuerySchema } from "../../protocol/api/price.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import { demandViewer } from "../viewer.ts";
-import { addressOf, numberOf } from "./parameters.ts";
+import { addressOf, givenAddress, numberOf } from "./parameters.ts";
 
 /** What an operator asks: financing, waiting rent, maintenance, comparisons, and the names of its hosts. */
 export function operatorRoutes(app: Api, sources: Sources): void {
@@ -36,6 +38,31 @@ export function operatorRoutes(app: Api, sources: Sources): void {
       const financing = await sources.financing(lotId);
       if (financing === undefined) throw unknown("Lot", { lotId });
       return financing;
+    },
+  );
+
+  app.get(
+    "/v1/lots/:lotId/financing/:address",
+    {
+      schema: {
+        operationId: "getFinancingPrice",
+        summary: "What pledging a lot to a facility would cost its operator, and what becomes of its rent on each date",
+        tags: ["lots"],
+        params: PriceParamsSchema,
+        querystring: PriceQuerySchema,
+        response: answers({ 200: LotPriceSchema }, 404),
+      },
+    },
+    async ({ params, query }) => {
+      const [lotId, facility] = [numberOf(params.lotId, "lotId"), addressOf(params.address, "address")];
+      const [drawAssets, rentAssets] = [query.drawAssets, query.rentAssets].map((text) =>
+        text === undefined ? undefined : BigInt(text),
+      );
+      const price = await sources.lotPrice(facility, { lotId, drawAssets, rentAssets });
+      if (price !== undefined) return price;
+      throw (await sources.lot(lotId)) === undefined
+        ? unknown("Lot", { lotId })
+        : unknown("Facility", { address: facility });
     },
   );
 
@@ -67,11 +94,12 @@ export function operatorRoutes(app: Api, sources: Sources): void {
         summary: "Rent and other income that wait in the lease contract until their payee collects them",
         tags: ["leases"],
         params: PayeeParamsSchema,
-        querystring: NoQuerySchema,
+        querystring: WaitingRentQuerySchema,
         response: answers({ 200: WaitingRentSchema }),
       },
     },
-    ({ params }) => sources.waitingRent(addressOf(params.address, "address")),
+    ({ params, query }) =>
+      sources.waitingRent(addressOf(params.address, "address"), givenAddress(query.asset, "asset")),
   );
 
   app.get(

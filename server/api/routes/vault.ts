@@ -1,19 +1,32 @@
-import { NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
 import {
   VaultHoldingSchema,
   VaultHoldingsQuerySchema,
+  VaultQuerySchema,
   VaultRequestSchema,
   VaultRequestsQuerySchema,
   VaultSchema,
 } from "../../protocol/api/exchange.ts";
 import { VaultOutlookSchema } from "../../protocol/api/vaultOutlook.ts";
+import { vaultsOf, type VaultPlace } from "../../protocol/currencies.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
+import { HttpProblem } from "../problems.ts";
 import { demandViewer } from "../viewer.ts";
 import { givenAddress, givenNumber, pageOf } from "./parameters.ts";
 
-/** The income vault. */
+/** The vault that a query names, if it names one. */
+function vaultOf(sources: Pick<Sources, "deployment">, { currency }: { currency?: string }): VaultPlace | undefined {
+  if (currency === undefined) return undefined;
+  const found = vaultsOf(sources.deployment()).find(({ code }) => code === currency);
+  if (found !== undefined) return found;
+  throw new HttpProblem(404, "Vault_Unknown", `there is no vault in ${currency}; /v1/deployment lists the vaults`, {
+    currency,
+  });
+}
+
+/** The income vaults. */
 export function vaultRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/vault",
@@ -22,11 +35,11 @@ export function vaultRoutes(app: Api, sources: Sources): void {
         operationId: "getVault",
         summary: "The income vault: its prices, cash and redemption queue",
         tags: ["vault"],
-        querystring: NoQuerySchema,
-        response: answers({ 200: VaultSchema }),
+        querystring: VaultQuerySchema,
+        response: answers({ 200: VaultSchema }, 404),
       },
     },
-    () => sources.vault(),
+    ({ query }) => sources.vault(vaultOf(sources, query)),
   );
 
   app.get(
@@ -37,13 +50,13 @@ export function vaultRoutes(app: Api, sources: Sources): void {
         summary: "Classes that the vault may hold, by token",
         tags: ["vault"],
         querystring: VaultHoldingsQuerySchema,
-        response: answers({ 200: pageSchemaOf(VaultHoldingSchema) }),
+        response: answers({ 200: pageSchemaOf(VaultHoldingSchema) }, 404),
       },
     },
     ({ query }) =>
       pageOf(
         query.limit,
-        (limit) => sources.vaultHoldings({ limit, after: givenAddress(query.after, "after") }),
+        (limit) => sources.vaultHoldings({ limit, after: givenAddress(query.after, "after") }, vaultOf(sources, query)),
         ({ classToken }) => classToken,
       ),
   );
@@ -57,7 +70,7 @@ export function vaultRoutes(app: Api, sources: Sources): void {
         summary: "Redemptions by batch; with `controller`, an account's own ones, only for itself and auditors",
         tags: ["vault"],
         querystring: VaultRequestsQuerySchema,
-        response: answers({ 200: pageSchemaOf(VaultRequestSchema) }, 401, 403),
+        response: answers({ 200: pageSchemaOf(VaultRequestSchema) }, 401, 403, 404),
       },
     },
     (request) => {
@@ -67,7 +80,7 @@ export function vaultRoutes(app: Api, sources: Sources): void {
       const after = givenNumber(query.after, "after");
       return pageOf(
         query.limit,
-        (limit) => sources.vaultRequests({ limit, after }, controller),
+        (limit) => sources.vaultRequests({ limit, after }, controller, vaultOf(sources, query)),
         ({ requestId }) => requestId,
       );
     },
@@ -75,7 +88,7 @@ export function vaultRoutes(app: Api, sources: Sources): void {
 }
 
 /** What the vault earned and expects. */
-export function vaultOutlookRoutes(app: Api, sources: Pick<Sources, "vaultOutlook">): void {
+export function vaultOutlookRoutes(app: Api, sources: Pick<Sources, "vaultOutlook" | "deployment">): void {
   app.get(
     "/v1/vault/outlook",
     {
@@ -83,10 +96,10 @@ export function vaultOutlookRoutes(app: Api, sources: Pick<Sources, "vaultOutloo
         operationId: "getVaultOutlook",
         summary: "What the vault earned in 7 and 30 days, who allocates, and the payments that it expects",
         tags: ["vault"],
-        querystring: NoQuerySchema,
-        response: answers({ 200: VaultOutlookSchema }),
+        querystring: VaultQuerySchema,
+        response: answers({ 200: VaultOutlookSchema }, 404),
       },
     },
-    () => sources.vaultOutlook(),
+    ({ query }) => sources.vaultOutlook(vaultOf(sources, query)),
   );
 }

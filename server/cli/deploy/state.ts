@@ -21,7 +21,12 @@ const StateSchema = Type.Object(
   {
     version: Type.Literal(1),
     /** What is deployed: the system, a facility of it, or new code for facilities. */
-    purpose: Type.Union([Type.Literal("system"), Type.Literal("facility"), Type.Literal("version")]),
+    purpose: Type.Union([
+      Type.Literal("system"),
+      Type.Literal("facility"),
+      Type.Literal("version"),
+      Type.Literal("vault"),
+    ]),
     /** The id of the system's deployment. */
     deploymentId: Type.String({ pattern: "^[0-9a-f-]{36}$" }),
     chainId: Type.Integer({ minimum: 1 }),

@@ -4,7 +4,6 @@ import { id } from "ethers";
 import { placeVersion } from "../../deploy/deploy.ts";
 import { planSteps } from "../../deploy/plan.ts";
 import { Failure } from "../../base/failure.ts";
-import { isOlder } from "../../older/marks.ts";
 import { answerOr, contractsAt } from "../../protocol/contracts.ts";
 import { printResult, readDeployment, type SendingOptions } from "../commandContext.ts";
 import { carryOut, checkCost, stepsLeft, withRun } from "./run.ts";
@@ -14,10 +13,9 @@ import { demandSameOptions, openRecord, stateToResume } from "./state.ts";
 export async function deployVersion(flags: SendingOptions, command: Command): Promise<void> {
   const { id: deploymentId, chainId, addresses } = readDeployment(flags.deployment);
   await withRun(flags, command, chainId, async (run) => {
-    const { facilities, facility } = contractsAt(addresses, run.provider);
-    // Today's facilities call functions that the leases and the valuation beside older ones lack.
-    const hasVersions = (await answerOr(facilities.versionIndex(), undefined)) !== undefined;
-    if (!hasVersions || (await isOlder("facility", facility(await facilities.facilityImplementation()))))
+    const { facilities } = contractsAt(addresses, run.provider);
+    // Today's facilities call functions that the leases and the valuation beside an older factory lack.
+    if ((await answerOr(facilities.currencies(), undefined)) === undefined)
       throw new Failure(
         "Deploy_NoVersions",
         "the contracts of this deployment are too old for this version's facilities; those that exist run to their end, and new code needs a new deployment",

@@ -23,6 +23,7 @@ import { namedContracts, officeFunctions } from "./names.ts";
 import { listOffices, renunciation, seating } from "./offices.ts";
 import { outlined, printOutline } from "./outline.ts";
 import { cancellation, execution, listProposals, showProposal, type SearchFlags } from "./proposals.ts";
+import { currencyCodeIn, indexNameIn, listing, percentIn, publishing, type ListingFlags } from "./rates.ts";
 import { describeActs, review } from "./review.ts";
 import { readSafeFile, writeSafeFile } from "./safeFile.ts";
 import { actsOf, proposing } from "./transactions.ts";
@@ -43,6 +44,7 @@ export function governCommand(): Command {
   addCallVerbs(govern);
   addProposalVerbs(govern);
   addOfficeVerbs(govern);
+  addRateVerbs(govern);
   addPreparedVerbs(govern);
   return govern;
 }
@@ -108,6 +110,32 @@ function addOfficeVerbs(govern: Command): void {
     (office: Office, flags: ActingFlags, own: Command) => act(flags, own, renunciation(office)),
   );
   govern.addCommand(handOverCommand());
+}
+
+function addRateVerbs(govern: Command): void {
+  acting(
+    govern,
+    "list-currency",
+    "let facilities use a token, or change its feed; proposes that if the office has a delay",
+  )
+    .argument("<code>", "its currency, such as JPY", currencyCodeIn)
+    .argument("<token>", "its address", accountIn)
+    .option("--feed <address>", "Chainlink feed of dollars for one token, such as JPY / USD", accountIn)
+    .option("--max-age-hours <count>", "age after which the feed's price is stale, at most 168", wholeNumber)
+    .option(
+      "--base-rate <percent>",
+      "yearly rate at which rent in this token is discounted, such as 1.25%",
+      percentIn(2),
+    )
+    .action((code: string, token: string, flags: ActingFlags & ListingFlags, own: Command) =>
+      act(flags, own, listing(code, token, flags)),
+    );
+  acting(govern, "publish-rate", "publish the index of floating coupons, for the periods that start later")
+    .argument("<index>", "its name, such as SOFR", indexNameIn)
+    .requiredOption("--rate <percent>", "yearly rate, such as 4.31234%", percentIn(5, true))
+    .action((index: string, flags: ActingFlags & { rate: bigint }, own: Command) =>
+      act(flags, own, publishing(index, flags.rate)),
+    );
 }
 
 /** The verbs for a transaction that somebody else prepared. */

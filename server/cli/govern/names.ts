@@ -7,7 +7,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 // The names by which a person types and reads the contracts, functions and roles of a deployment.
 
 export interface NamedContract {
-  /** As in the deployment file, or like `facility1` and `facility1.class0`. */
+  /** As in the deployment file, or like `vaultJPY`, `facility1` and `facility1.class0`. */
   readonly name: string;
   readonly address: string;
   /** Undefined for the settlement token and the rate model, which no office calls. */
@@ -37,12 +37,13 @@ const ADMINISTRATION = {
 /** Every account has this role. */
 const PUBLIC_ROLE = 2n ** 64n - 1n;
 
-export function namedContracts({ addresses, facilities }: Deployment): NamedContract[] {
+export function namedContracts({ addresses, facilities, vaults = [] }: Deployment): NamedContract[] {
   const named = Object.entries(addresses).map(([name, address]): NamedContract => ({
     name,
     address,
     kind: name in INTERFACES ? (name as ContractName) : undefined,
   }));
+  for (const { code, address } of vaults) named.push({ name: `vault${code}`, address, kind: "vault" });
   for (const [index, { address, classTokens, prices }] of facilities.entries()) {
     const name = `facility${index + 1}`;
     named.push({ name, address, kind: "facility" });

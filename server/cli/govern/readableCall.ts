@@ -2,8 +2,10 @@ import { formatUnits, id, type Interface, type ParamType } from "ethers";
 
 import { RESTRICTIONS, delayText } from "../../deploy/governance.ts";
 import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import { codeText } from "../../protocol/currencies.ts";
 import { PRINCIPAL_KINDS, STEP_KINDS } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
+import { indexNameOf } from "../../protocol/wording/debtTerms.ts";
 import type { OfficeCall } from "./authority.ts";
 import { contractBy, isTimeName, officeFunctionOf, roleName } from "./names.ts";
 import { timeText } from "./outline.ts";
@@ -13,7 +15,8 @@ import { timeText } from "./outline.ts";
 /** What gives the values of a call their meaning. */
 export interface Legend {
   readonly deployment: Deployment;
-  readonly assetDecimalCount: number;
+  /** The decimals of the call's amounts; undefined if they are not known. */
+  readonly assetDecimalCount: number | undefined;
 }
 
 export interface ReadableCall {
@@ -37,7 +40,8 @@ export function readableCall(legend: Legend, { to, data }: OfficeCall, depth = 0
   const decoded = kind !== undefined && depth < MAX_DEPTH ? decode(kind, data) : undefined;
   if (decoded === undefined) return { target, function: "unknown", warning: "this call cannot be decoded", data };
   const { fragment, values, isExact } = decoded;
-  const fields = fieldsOf(legend, fragment.inputs, values);
+  const assetDecimalCount = decimalsOf(legend, to, [...values][0]);
+  const fields = fieldsOf({ ...legend, assetDecimalCount }, fragment.inputs, values);
   const inner = (call: OfficeCall) => readableCall(legend, call, depth + 1);
   if (fragment.name === "multicall")
     fields[fragment.inputs[0]!.name] = Array.from(values[0] as string[], (one) => inner({ to, data: one }));
@@ -50,6 +54,14 @@ export function readableCall(legend: Legend, { to, data }: OfficeCall, depth = 0
     arguments: values.length === 0 ? undefined : fields,
   };
   return isExact ? readable : { ...readable, warning: "the call has bytes that these arguments do not show", data };
+}
+
+/** The decimals of a vault's token, or of the token that the first argument names, such as a facility's settings. */
+function decimalsOf({ deployment, assetDecimalCount }: Legend, to: string, first: unknown): number | undefined {
+  const { addresses, vaults = [] } = deployment;
+  const { asset = addresses.asset } = Object(first) as { asset?: string };
+  const vault = vaults.find((one) => one.address.toLowerCase() === to.toLowerCase() || one.asset === asset);
+  return vault?.assetDecimalCount ?? (asset === addresses.asset ? assetDecimalCount : undefined);
 }
 
 function decode(kind: ContractName, data: string) {
@@ -79,7 +91,7 @@ function wordsOf(name: string, siblings: readonly ParamType[]): readonly string[
   const isBeside = (other: string) => siblings.some((one) => one.name === other);
   if (name === "kind" && isBeside("subjectIndex")) return STEP_KINDS;
   if (name === "kind" && isBeside("principalKind")) return ["Senior", "Residual"];
-  if (name === "dayCount" && isBeside("principalKind")) return ["Thirty360", "Actual360"];
+  if (name === "dayCount" && isBeside("principalKind")) return ["Thirty360", "Actual360", "Actual365", "BondBasis"];
   return name === "principalKind" ? PRINCIPAL_KINDS : undefined;
 }
 
@@ -87,7 +99,7 @@ function shown(legend: Legend, type: ParamType, value: unknown): unknown {
   if (type.isArray()) return Array.from(value as unknown[], (one) => shown(legend, type.arrayChildren, one));
   if (type.isTuple()) return fieldsOf(legend, type.components, value as unknown[]);
   const text = String(value);
-  const note = typeof value === "bigint" ? numberNote(legend, type.name, value) : textNote(legend, type.type, text);
+  const note = typeof value === "bigint" ? numberNote(legend, type.name, value) : textNote(legend, type, text);
   return note === undefined ? text : `${text} (${note})`;
 }
 
@@ -98,11 +110,15 @@ function numberNote({ assetDecimalCount }: Legend, name: string, value: bigint):
   if (isTimeName(name)) return timeText(Number(value));
   if (/(Sec|Delay)_?$/.test(name)) return delayText(Number(value));
   if (/Bps_?$/.test(name)) return `${formatUnits(value, 2)} %`;
+  if (name.endsWith("E7")) return `${formatUnits(value, 5)} %`;
   if (/Wad_?$|^lltv$/.test(name)) return formatUnits(value, 18);
-  return /assets_?$/i.test(name) ? `${formatUnits(value, assetDecimalCount)} tokens` : undefined;
+  if (!/assets_?$/i.test(name)) return undefined;
+  return assetDecimalCount === undefined ? "base units" : `${formatUnits(value, assetDecimalCount)} tokens`;
 }
 
-function textNote({ deployment }: Legend, type: string, text: string): string | undefined {
+function textNote({ deployment }: Legend, { name, type }: ParamType, text: string): string | undefined {
+  if (type === "bytes3") return codeText(text);
+  if (name === "indexId") return BigInt(text) === 0n ? undefined : indexNameOf(text);
   if (type === "address") return contractBy(deployment, text)?.name;
   if (type === "bytes4") return RESTRICTIONS.find(({ selector }) => selector === text)?.name;
   if (type === "bytes2") return /^[A-Z]{2}$/.exec(Buffer.from(text.slice(2), "hex").toString("latin1"))?.[0];

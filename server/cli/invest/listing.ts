@@ -6,6 +6,7 @@ import { TERM_WORDS, termLines } from "../../protocol/leasing/termLines.ts";
 import { DEBT_WORDS, debtLines } from "../../protocol/wording/debtTerms.ts";
 import { indented } from "../printer.ts";
 import type { VerbResult } from "../verb.ts";
+import { unitAt } from "./units.ts";
 
 /** `rackbond invest listing`: what a subscriber should read first. */
 export async function listingOf(api: ApiClient, address: string): Promise<VerbResult> {
@@ -13,10 +14,11 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
   const { cautions, assetSymbol, assetDecimalCount } = facility;
   const listing = await api.request<FacilityListing>("GET", `v1/facilities/${address}/listing`);
   const format = { ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }), words: TERM_WORDS.en };
+  const dollars = formatterOf(await unitAt(api));
   const lotLines = ({ lot, lease }: FacilityListing["lots"][number]) => [
     `Lot ${lot.lotId}: ${lot.gpuCount} × ${lot.modelName} in ${format.country(lot.country)}`,
     ...indented([
-      `cost: ${format.amount(lot.costAssets)}`,
+      `cost: ${dollars.amount(lot.costAssets)}`,
       `commissioned: ${format.time(lot.commissionedAt)}`,
       `operator: ${lot.operator}`,
       `evidence class: ${lot.evidenceClass}`,

@@ -8,6 +8,7 @@ import { CLASS_FIELDS } from "../../actions/classes.ts";
 import { addressIn, amountOf, readFields, optional, planFromTexts } from "../../actions/fields.ts";
 import { bookIn, fillsPlan } from "../../actions/fills.ts";
 import { amountsAt, cancel, cancelPlan, order, orderPlan } from "../../actions/orders.ts";
+import { assetOfClass } from "../../actions/planAsset.ts";
 import { unitOf } from "../../actions/wallet.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
@@ -17,6 +18,7 @@ import { classPlanOf, quoteOfClean } from "../../model/quote.ts";
 import type { OrderRecord, SignedOrder } from "../../protocol/api/exchange.ts";
 import type { CalendarDate } from "../../protocol/api/facilities.ts";
 import type { FacilityValue } from "../../protocol/api/values.ts";
+import { vaultsOf } from "../../protocol/currencies.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import type { Order } from "../../protocol/order.ts";
 import { printable } from "../../protocol/printable.ts";
@@ -122,7 +124,8 @@ async function book(context: KeyContext, options: Options): Promise<VerbResult> 
     const { cleanWad, dirtyWad, yieldBps } = quoteOfClean(plan, priceWad(offer.order), maxAccruedWadOf(offer.order));
     return { pricePerShareWad: cleanWad, withAccruedWad: dirtyWad, yieldBps, shares: offer.fillableShares };
   };
-  const [asks, bids, decimals] = [offers.asks.map(quoted), offers.bids.map(quoted), await decimalsOf(context)];
+  const cash = await unitOf(context, await assetOfClass(context, token));
+  const [asks, bids, decimals] = [offers.asks.map(quoted), offers.bids.map(quoted), decimalsOf(cash)];
   const side = (heading: string, rows: typeof asks) =>
     section(
       heading,
@@ -139,7 +142,7 @@ async function book(context: KeyContext, options: Options): Promise<VerbResult> 
     lines: [
       asks.length + bids.length === 0
         ? `The order book of ${own.symbol} is empty.`
-        : `The order book of ${own.symbol}, with the prices of one share in ${context.asset.symbol}.`,
+        : `The order book of ${own.symbol}, with the prices of one share in ${cash.symbol}.`,
       ...side("Orders to sell", asks),
       ...side("Orders to buy", bids),
     ],
@@ -151,6 +154,8 @@ async function orders(context: KeyContext): Promise<VerbResult> {
     maker: context.account,
     status: "all",
   });
+  const tokens = [...new Set(records.map((one) => one.order.shareToken))];
+  const units = await Promise.all(tokens.map((token) => unitOf(context, token)));
   const own = records.map(({ orderHash: hash, order: terms, status, filledShares }) => ({
     hash,
     status,
@@ -159,10 +164,9 @@ async function orders(context: KeyContext): Promise<VerbResult> {
     pricePerShareWad: priceWad(orderOfTerms(terms)),
     shares: terms.shares,
     filledShares,
+    assetDecimalCount: units[tokens.indexOf(terms.shareToken)]!.decimalCount,
     expiresAt: terms.expiresAt,
   }));
-  const tokens = [...new Set(own.map(({ token }) => token))];
-  const units = await Promise.all(tokens.map((token) => unitOf(context, token)));
   const rows = own.map((one) => {
     const { symbol, decimalCount } = units[tokens.indexOf(one.token)]!;
     const shares = [one.shares, one.filledShares].map((count) => number(count, decimalCount));
@@ -170,7 +174,7 @@ async function orders(context: KeyContext): Promise<VerbResult> {
   });
   const header = ["class", "side", "price", "shares", "filled", "state", "expires", "hash"];
   return {
-    json: { orderCount: own.length, orders: own, decimals: await decimalsOf(context) },
+    json: { orderCount: own.length, orders: own, decimals: decimalsOf(context.asset) },
     lines: own.length === 0 ? ["You have no orders in the book."] : tableLines(header, rows),
   };
 }
@@ -180,7 +184,9 @@ async function place(context: VerbContext, options: Options): Promise<VerbResult
   const input = await readFields(ORDER_FIELDS, context, textsOf(options, ORDER_FIELDS));
   const { shares, pricePerShare } = input;
   const isSell = input.side === "sell";
-  const assetsIn = (text: string) => amountOf(text, context.asset.decimalCount);
+  const asset = await assetOfClass(context, input.class.token);
+  const cash = await unitOf(context, asset);
+  const assetsIn = (text: string) => amountOf(text, cash.decimalCount);
   const total = options.totalPrice ?? options.price;
   if (total === undefined && pricePerShare === undefined)
     throw new Failure("Config_NoPrice", "give --price-per-share or --total-price");
@@ -191,7 +197,6 @@ async function place(context: VerbContext, options: Options): Promise<VerbResult
   demandWritable(file);
   if (api !== undefined && (await api.request<{ id: string }>("GET", "v1/deployment")).id !== deployment.id)
     throw new Failure("Config_OtherDeployment", "the portal at --api serves another deployment than the file");
-  const { asset } = deployment.addresses;
   const plan = await orderPlan(
     context,
     { shareToken: input.class.token, asset, isSell, shares, assets, maxAccruedAssets, dayCount: input.days },
@@ -202,7 +207,7 @@ async function place(context: VerbContext, options: Options): Promise<VerbResult
   const { orderHash } = plan;
   const done = `The order ${orderHash} is in ${file}${api === undefined ? "" : " and in the book"}.`;
   return {
-    json: { ...json, orderHash, file, isForBook: api !== undefined },
+    json: { ...json, decimals: decimalsOf(cash), orderHash, file, isForBook: api !== undefined },
     lines: context.isDryRun ? lines : [...lines, done],
   };
 }
@@ -220,13 +225,13 @@ async function fillPlan(context: VerbContext, options: Options): Promise<Plan> {
   return await fillsPlan(context, [{ offer, fillShares }]);
 }
 
-/** The deployment's classes, its vault and their money, with the facility of an order's class if the file is older. */
+/** The deployment's classes, its vaults and their money, with the facility of an order's class if the file is older. */
 async function knownTokens(context: VerbContext, classToken: string): Promise<string[]> {
   const { contracts, deployment } = context;
   const places = [...deployment.facilities, ...(await placesOf(context, classToken))];
   const assets = await Promise.all(places.map(({ address }) => contracts.facility(address).asset()));
-  const { asset, vault } = deployment.addresses;
-  return [asset, vault, ...assets, ...places.flatMap(({ classTokens }) => classTokens)].map(addressIn);
+  const ofVaults = vaultsOf(deployment).flatMap(({ address, asset }) => [address, asset]);
+  return [...ofVaults, ...assets, ...places.flatMap(({ classTokens }) => classTokens)].map(addressIn);
 }
 
 /** The facility that a token names, with its real classes; none unless the deployment's factory has made it. */

@@ -8,7 +8,9 @@ const unitIn = (of: { assetSymbol: string; assetDecimalCount: number }): Unit =>
 });
 
 /** A portfolio as a statement: first the sums, then a row for each class, the vault and each loan. */
-export function portfolioLines({ account, asOfAt, positions, vault, loans, wealth }: Portfolio, usual: Unit): string[] {
+export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
+  const { account, asOfAt, positions, vault, otherVaults = [], loans, wealth } = portfolio;
+  const vaults = vault === null ? otherVaults : [vault, ...otherVaults];
   const unitOf = (token: string) => wealth.filter(({ asset }) => asset === token).map(unitIn)[0] ?? usual;
   const notes = positions.flatMap((one) => {
     const { symbol, assetDecimalCount: decimalCount, unlockAt } = one;
@@ -22,7 +24,7 @@ export function portfolioLines({ account, asOfAt, positions, vault, loans, wealt
         `The value of ${symbol} is not usable now; it is that of ${moment(one.valueComputedAt)}.`,
     ].filter((note) => note !== false);
   });
-  const isEmpty = positions.length + loans.length === 0 && vault === null;
+  const isEmpty = positions.length + loans.length + vaults.length === 0;
   return [
     `Portfolio of ${account} on ${moment(asOfAt)}${isEmpty ? ": it has nothing yet" : ""}`,
     ...section(
@@ -54,7 +56,7 @@ export function portfolioLines({ account, asOfAt, positions, vault, loans, wealt
     ...section(
       "Income vault",
       ["shares", "in the queue", "cost", "worth", "realised", "to claim"],
-      (vault === null ? [] : [vault]).map((one) => [
+      vaults.map((one) => [
         ...[one.shares, one.queuedShares].map((shares) => number(shares, one.shareDecimalCount)),
         ...[one.costAssets, one.valueAssets, one.realisedAssets, one.claimableAssets].map((assets) =>
           money(assets, unitOf(one.asset)),

@@ -3,13 +3,17 @@ import type { Command } from "commander";
 import { addressIn } from "../../actions/fields.ts";
 import { marketNow } from "../../actions/marketNow.ts";
 import { marketsIn } from "../../actions/markets.ts";
-import { requestsOf, waitingIn } from "../../actions/vault.ts";
+import { inVault, requestsOf, waitingIn } from "../../actions/vault.ts";
 import { unitOf } from "../../actions/wallet.ts";
 import { healthOf, suppliedAssets } from "../../model/market.ts";
+import { vaultsOf } from "../../protocol/currencies.ts";
+import { assetFacts } from "../../protocol/refusals/telling.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { runWithKey, type ChainContext, type VerbResult } from "../verb.ts";
 import { health, moment, money, number, section } from "./statement.ts";
 import { decimalsOf, INVEST } from "./style.ts";
+
+type InToken = ReturnType<typeof assetFacts>;
 
 /** Adds `invest positions`. */
 export function addPositions(invest: Command): void {
@@ -23,58 +27,74 @@ export function addPositions(invest: Command): void {
 
 async function positions(context: ChainContext, account: string): Promise<VerbResult> {
   const { contracts, deployment, asset } = context;
-  const [decimals, cashAssets, classes, markets, vaultShares, readyAssets, requests] = await Promise.all([
-    decimalsOf(context),
+  const [cashAssets, classes, markets, vaults] = await Promise.all([
     contracts.classToken(deployment.addresses.asset).balanceOf(account),
     classesOf(context, account),
     loansOf(context, account),
-    contracts.vault.balanceOf(account),
-    contracts.vault.maxWithdraw(account),
-    requestsOf({ contracts, account }),
+    Promise.all(vaultsOf(deployment).map(async (place) => await vaultOf(await inVault(context, place), account))),
   ]);
-  const exitAssets = await contracts.vault.convertToAssets(vaultShares);
-  const vault = { vaultShares, exitAssets, readyAssets, queuedVaultShares: waitingIn(requests) };
-  const cash = (assets: bigint) => money(assets, asset);
-  const inVault = [
-    number(vaultShares, decimals.vaultShares),
-    cash(exitAssets),
-    number(vault.queuedVaultShares, decimals.vaultShares),
-    cash(readyAssets),
+  const [vault, ...otherVaults] = vaults;
+  const cash = (assets: bigint, one: InToken) =>
+    money(assets, { symbol: one.assetSymbol, decimalCount: one.assetDecimalCount });
+  const vaultRow = (one: (typeof vaults)[number]) => [
+    number(one.vaultShares, one.shareDecimalCount),
+    cash(one.exitAssets, one),
+    number(one.queuedVaultShares, one.shareDecimalCount),
+    cash(one.readyAssets, one),
   ];
   return {
-    json: { account, cashAssets, classes, vault, markets, decimals },
+    json: {
+      account,
+      cashAssets,
+      classes,
+      vault,
+      ...(otherVaults.length > 0 && { otherVaults }),
+      markets,
+      decimals: decimalsOf(asset),
+    },
     lines: [
-      `Account ${account} has ${cash(cashAssets)} in its wallet.`,
+      `Account ${account} has ${money(cashAssets, asset)} in its wallet.`,
       ...section(
         "Classes",
         ["class", "shares", "worth", "to claim", "valued"],
         classes.map((one) => [
           one.symbol,
-          number(one.shares, decimals.shares),
-          cash(one.exitAssets),
-          cash(one.claimableAssets),
+          number(one.shares, one.assetDecimalCount),
+          cash(one.exitAssets, one),
+          cash(one.claimableAssets, one),
           moment(one.computedAt),
         ]),
       ),
       ...section(
         "Income vault",
         ["shares", "worth", "in the queue", "to claim"],
-        vaultShares + readyAssets + vault.queuedVaultShares === 0n ? [] : [inVault],
+        vaults.filter((one) => one.vaultShares + one.readyAssets + one.queuedVaultShares > 0n).map(vaultRow),
       ),
       ...section(
         "Lending markets",
         ["market", "lent", "collateral", "debt", "limit", "health"],
         markets.map((one) => [
           one.symbol,
-          cash(one.lentAssets),
-          number(one.collateralShares, decimals.shares),
-          cash(one.owedAssets),
-          one.maxDebtAssets === null ? "no price" : cash(one.maxDebtAssets),
+          cash(one.lentAssets, one),
+          number(one.collateralShares, one.assetDecimalCount),
+          cash(one.owedAssets, one),
+          one.maxDebtAssets === null ? "no price" : cash(one.maxDebtAssets, one),
           health(one.healthWad),
         ]),
       ),
     ],
   };
+}
+
+async function vaultOf({ contracts, asset }: ChainContext, account: string) {
+  const [vaultShares, readyAssets, requests] = await Promise.all([
+    contracts.vault.balanceOf(account),
+    contracts.vault.maxWithdraw(account),
+    requestsOf({ contracts, account }),
+  ]);
+  const exitAssets = await contracts.vault.convertToAssets(vaultShares);
+  const units = { ...assetFacts(asset), shareDecimalCount: decimalsOf(asset).vaultShares };
+  return { vaultShares, exitAssets, readyAssets, queuedVaultShares: waitingIn(requests), ...units };
 }
 
 async function classesOf({ contracts, deployment }: ChainContext, account: string) {
@@ -92,7 +112,8 @@ async function classesOf({ contracts, deployment }: ChainContext, account: strin
       if (shares === 0n && claimableAssets === 0n) continue;
       const exitAssets = supplyShares === 0n ? 0n : (value.exitAssets * shares) / supplyShares;
       const { computedAt } = value;
-      classes.push({ facility, classIndex, symbol, token, shares, exitAssets, computedAt, claimableAssets });
+      const unit = assetFacts(await unitOf({ contracts }, await contracts.facility(facility).asset()));
+      classes.push({ facility, classIndex, symbol, token, shares, exitAssets, computedAt, claimableAssets, ...unit });
     }
   }
   return classes;
@@ -116,6 +137,7 @@ async function loansOf(context: ChainContext, account: string) {
       healthWad,
       supplyShares,
       lentAssets,
+      ...assetFacts(await unitOf(context, market.params.loanToken)),
     });
   }
   return loans;

@@ -5,7 +5,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { addressIn } from "../../actions/fields.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
-import type { Facility, Summary } from "../../protocol/api/api.ts";
+import type { Facility } from "../../protocol/api/api.ts";
 import type { Vault, VaultHolding } from "../../protocol/api/exchange.ts";
 import { BASIS_METHODS, type BasisMethod, type Portfolio, type TaxYear } from "../../protocol/api/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../protocol/api/taxForms.ts";
@@ -15,6 +15,7 @@ import { exactSpan } from "../../protocol/leasing/termLines.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { fieldLines, indented, tableLines } from "../printer.ts";
 import { printVerbResult, runWithKey, type KeyContext, type VerbResult } from "../verb.ts";
+import { unitAt } from "./units.ts";
 import { listingOf } from "./listing.ts";
 import { demandWritable } from "./outFile.ts";
 import { portfolioLines } from "./portfolioLines.ts";
@@ -29,6 +30,7 @@ const SHOWN_INFLOW_COUNT = 3;
 interface Options extends SendingOptions {
   readonly api: string;
   readonly facility: string;
+  readonly currency?: string;
   readonly method: BasisMethod;
   readonly year: string;
   readonly form: TaxForm;
@@ -61,7 +63,13 @@ export function addReading(invest: Command): void {
     ),
     (api, { facility }) => listingOf(api, facility),
   );
-  keyless(verb("vault", "show what the vault earned and holds, who allocates, and its queue"), vault);
+  keyless(
+    verb("vault", "show what the vault earned and holds, who allocates, and its queue").option(
+      "--currency <code>",
+      "currency of the vault, such as JPY; default: USD",
+    ),
+    vault,
+  );
   keyed(
     verb("portfolio", "show your classes, vault shares and loans with cost, income and return"),
     portfolio,
@@ -149,13 +157,16 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
   };
 }
 
-async function vault(api: ApiClient): Promise<VerbResult> {
-  const { asset, assetDecimalCount } = await api.request<Summary>("GET", "v1/summary");
-  const all = await api.list<Facility>("v1/facilities", "after");
-  const assetSymbol = all.find((facility) => facility.asset === asset)?.assetSymbol ?? "";
-  const now = await api.request<Vault>("GET", "v1/vault");
-  const { earnings, allocators, curators, inflows } = await api.request<VaultOutlook>("GET", "v1/vault/outlook");
-  const holdings = await api.list<VaultHolding>("v1/vault/holdings", "after");
+async function vault(api: ApiClient, { currency }: Options): Promise<VerbResult> {
+  const query: Record<string, string> = currency === undefined ? {} : { currency: currency.toUpperCase() };
+  const search = currency === undefined ? "" : `?${String(new URLSearchParams(query))}`;
+  const now = await api.request<Vault>("GET", `v1/vault${search}`);
+  const { symbol: assetSymbol, decimalCount: assetDecimalCount } = await unitAt(api, now.asset);
+  const { earnings, allocators, curators, inflows } = await api.request<VaultOutlook>(
+    "GET",
+    `v1/vault/outlook${search}`,
+  );
+  const holdings = await api.list<VaultHolding>("v1/vault/holdings", "after", query);
   const json = {
     assetDecimalCount,
     shareDecimalCount: now.shareDecimalCount,
@@ -233,7 +244,7 @@ async function portfolio(context: KeyContext, options: Options): Promise<VerbRes
     assetDecimalCount: shown.wealth.find(({ asset }) => asset === loan.asset)?.assetDecimalCount,
   }));
   return {
-    json: { ...shown, loans, decimals: await decimalsOf(context) },
+    json: { ...shown, loans, decimals: decimalsOf(context.asset) },
     lines: portfolioLines(shown, context.asset),
   };
 }

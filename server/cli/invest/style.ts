@@ -1,13 +1,13 @@
-import { unitOf } from "../../actions/wallet.ts";
 import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";
-import type { ChainContext, VerbStyle } from "../verb.ts";
+import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { VerbStyle } from "../verb.ts";
 
 export const API = ["--api <url>", "address of the portal"] as const;
 
 /** What the verbs of `rackbond invest` have in common. */
 export const INVEST: VerbStyle = {
   whose: "investor",
-  json: async (json, context) => ({ ...json, decimals: await decimalsOf(context) }),
+  json: (json, { asset }) => ({ ...json, decimals: decimalsOf(asset) }),
   sentences: {
     Config_NoOrder: () => "Give --order with a file, or --hash with an order's hash and --api, or --all.",
     Invest_WhichFacility: (f) =>
@@ -33,13 +33,7 @@ export const INVEST: VerbStyle = {
   },
 };
 
-/** The decimals of the amounts in a result, which are in base units. */
-export async function decimalsOf(context: ChainContext) {
-  const { addresses, facilities } = context.deployment;
-  const token = facilities[0]?.classTokens[0];
-  const [shares, vaultShares] = await Promise.all([
-    token === undefined ? context.asset : unitOf(context, token),
-    unitOf(context, addresses.vault),
-  ]);
-  return { assets: context.asset.decimalCount, shares: shares.decimalCount, vaultShares: vaultShares.decimalCount };
+/** The decimals of the amounts in a result, which are in base units. A vault's shares have six more than its token. */
+export function decimalsOf({ decimalCount }: Unit) {
+  return { assets: decimalCount, shares: decimalCount, vaultShares: decimalCount + 6 };
 }

@@ -15,6 +15,7 @@ import {
 import { Failure } from "../../base/failure.ts";
 import type { LeaseDraft } from "../../protocol/api/drafts.ts";
 import { countryText, hexOf } from "../../protocol/bytes.ts";
+import { DOLLAR, indexSourceOf, tokenNamed } from "../../protocol/currencies.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
 import { openingAssets, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
 import { DRAFT_FAULT_WORDS } from "../../protocol/leasing/draftFaultWords.ts";
@@ -96,6 +97,10 @@ export function addDrafting(lease: Command): void {
       );
   const drafting = withLot(verb("draft", "operator"))
     .description("draft a lease, for its lessee to sign")
+    .option(
+      "--currency <code>",
+      "currency of the rent, such as JPY, or a listed token; default: that of the lot's facility, or USD",
+    )
     .action(draft);
   for (const [field, [flags, what]] of Object.entries(FIELD_OPTIONS))
     drafting.addOption(fieldOption(field, flags, what));
@@ -145,7 +150,7 @@ export function linesOfTerms(terms: ShownTerms, unit: Unit): string[] {
 }
 
 async function draft(
-  options: SendingOptions & Partial<DraftFields> & { lot: bigint },
+  options: SendingOptions & Partial<DraftFields> & { lot: bigint; currency?: string },
   command: Command,
 ): Promise<void> {
   await runWithKey(options, command, OPERATOR, async (context) => {
@@ -153,12 +158,15 @@ async function draft(
     const terms = await checkedTerms(context, options);
     const draftId = termsDigest(domainOf(await context.contracts.leases.eip712Domain()), terms);
     if (!context.isDryRun) await portal.request("POST", "v1/lease-drafts", { terms });
-    return { json: { draftId, terms }, lines: [`draftId: ${draftId}`, ...linesOfTerms(terms, context.asset)] };
+    return {
+      json: { draftId, terms },
+      lines: [`draftId: ${draftId}`, ...linesOfTerms(terms, await namedUnitOf(context, terms.asset))],
+    };
   });
 }
 
 /** The terms that the options say. Refuses them with all that is wrong, each fault under its option. */
-async function checkedTerms(context: KeyContext, options: Partial<DraftFields> & { lot: bigint }) {
+async function checkedTerms(context: KeyContext, options: Partial<DraftFields> & { lot: bigint; currency?: string }) {
   const { contracts, deployment, signer } = context;
   const { registry } = contracts;
   const { lot: lotId } = options;
@@ -167,14 +175,22 @@ async function checkedTerms(context: KeyContext, options: Partial<DraftFields> &
   const [holder, nowAt] = [await registry.lienHolder(lotId), await chainTimeAt(context)];
   const payee = holder === ZeroAddress ? operator : holder;
   const tomorrow = new Date((Number(nowAt) + 86_400) * 1000).toISOString().slice(0, 10);
-  const assetDecimalCount = context.asset.decimalCount;
+  const isConverting = contracts.currencies !== undefined && (await contracts.facilities.isFacility(holder));
+  const currency = options.currency ?? (isConverting ? await contracts.facility(holder).asset() : DOLLAR);
+  const listed = await tokenNamed(context.provider, deployment, currency);
+  const [assetDecimalCount, indexSource] = [listed.decimalCount, await indexSourceOf(contracts, listed)];
+  if (indexSource === null && options.pricing === "IndexLinked")
+    throw new Failure(
+      "Config_Terms",
+      `--pricing: there is no index in ${listed.code} yet; a turn of rackbond keeper creates it`,
+    );
   const terms = termsFromFields(
     { ...USUAL, startDay: tomorrow, ...options, lotId: String(lotId) },
     {
       payee,
       assetDecimalCount,
-      asset: deployment.addresses.asset,
-      indexSource: deployment.addresses.computeIndex,
+      asset: listed.token,
+      indexSource: indexSource ?? ZeroAddress,
       salt: hexOf(randomBytes(32)),
     },
   );

@@ -270,7 +270,14 @@ export const VaultHoldingSchema = Type.Object(
   },
   strict,
 );
-export const VaultHoldingsQuerySchema = Type.Object({ limit: PageLimit, after: Type.Optional(Address) }, strict);
+const currency = Type.Optional(
+  Type.String({ pattern: "^[A-Z]{3}$", description: "currency of the vault; default: USD" }),
+);
+export const VaultQuerySchema = Type.Object({ currency }, strict);
+export const VaultHoldingsQuerySchema = Type.Object(
+  { limit: PageLimit, after: Type.Optional(Address), currency },
+  strict,
+);
 
 /** Redemptions that are not finished: a whole batch, or one account's part of it. */
 export const VaultRequestSchema = Type.Object(
@@ -289,7 +296,7 @@ export const VaultRequestSchema = Type.Object(
 );
 /** A page of batches. With `controller` it has an account's own requests. */
 export const VaultRequestsQuerySchema = Type.Object(
-  { limit: PageLimit, after: Type.Optional(U64), controller: Type.Optional(Address) },
+  { limit: PageLimit, after: Type.Optional(U64), controller: Type.Optional(Address), currency },
   strict,
 );
 

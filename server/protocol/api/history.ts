@@ -64,6 +64,9 @@ export const ReserveSchema = Type.Object(
   },
   strict,
 );
-export const ReservesQuerySchema = Type.Object({ limit: PageLimit, after: Type.Optional(Address) }, strict);
+export const ReservesQuerySchema = Type.Object(
+  { limit: PageLimit, after: Type.Optional(Type.String({ pattern: "^0x[0-9a-fA-F]{40}(-0x[0-9a-fA-F]{40})?$" })) },
+  strict,
+);
 
 export type Reserve = Static<typeof ReserveSchema>;

@@ -149,6 +149,9 @@ export const PortfolioSchema = Type.Object(
     positions: Type.Array(PositionSchema),
     totals: Type.Array(TotalSchema),
     vault: orNull(VaultPositionSchema),
+    otherVaults: Type.Optional(
+      Type.Array(VaultPositionSchema, { description: "those in other currencies than the dollar" }),
+    ),
     loans: Type.Array(LoanSchema),
     wealth: Type.Array(WealthSchema),
   },
@@ -292,3 +295,20 @@ export type Wealth = Static<typeof WealthSchema>;
 export type Portfolio = Static<typeof PortfolioSchema>;
 export type Flow = Static<typeof FlowSchema>;
 export type TaxYear = Static<typeof TaxYearSchema>;
+
+/** A token that facilities may use. */
+export const CurrencySchema = Type.Object(
+  {
+    asset: Address,
+    code: Type.String({ description: "the currency by ISO 4217" }),
+    assetSymbol: Type.String(),
+    assetDecimalCount: Type.Integer({ minimum: 0, maximum: 18 }),
+    rateRay: Type.String({ ...Amount, description: "base units for one base unit of a lot's cost, times 10^27" }),
+    freshUntilAt: orNull(UnixTime),
+    baseRateBps: orNull(Type.Integer({ minimum: 0, maximum: 10_000 })),
+    indexSource: orNull(Type.String({ ...Address, description: "the compute index in this token" })),
+  },
+  strict,
+);
+
+export type Currency = Static<typeof CurrencySchema>;

@@ -43,6 +43,8 @@ export const DRAW_OBSTACLES = [
   "ListedLeaseEnded",
   "ListedLeaseOwes",
   "NotBonded",
+  "StaleRate",
+  "StepsNotListed",
 ] as const;
 
 /** What keeps a facility from releasing a lot. */
@@ -67,7 +69,7 @@ export const AdvanceSchema = Type.Object(
     sponsor: Address,
     asset: Address,
     stage: oneOf(["Open", "Offered", "Pledged"]),
-    costAssets: Amount,
+    costAssets: Type.String({ ...Amount, description: "the lot's cost in the facility's token, at the newest rate" }),
     advanceBps: Bps,
     limitAssets: Type.String({
       ...Amount,
@@ -227,3 +229,10 @@ export type Comparison = Static<typeof ComparisonSchema>;
 export type ComparedLot = Static<typeof ComparedLotSchema>;
 export type Hosts = Static<typeof HostsSchema>;
 export type Host = Static<typeof HostSchema>;
+
+export const WaitingRentQuerySchema = Type.Object(
+  {
+    asset: Type.Optional(Type.String({ ...Address, description: "token of the rent; default: the settlement token" })),
+  },
+  strict,
+);

@@ -59,8 +59,6 @@ export const OPERATOR_REFUSALS = {
   Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
   Facility_StaleRate: (f) =>
     `The exchange rate of the facility's token has been too old since ${f.time("freshUntilAt")}. Draw when its feed has a new price.`,
-  Facility_StepsNotListed: (f) =>
-    `Lease ${f.text("leaseId")} of lot ${f.text("lotId")} has rent in steps. Use a facility that lists this lease.`,
   Facilities_BadFloating: (f) =>
     `The floating coupon of class ${f.text("classIndex")} does not fit. Have a rate of its index published first, give it a cap above 0, not below its floor and at most 100 % with the spread, and no level payments.`,
   Facilities_BadShrinking: () =>

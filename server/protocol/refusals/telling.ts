@@ -36,6 +36,11 @@ export type Sentences<Code extends string = string> = Readonly<Record<Code, (fac
 
 const SHOWN_DECIMALS = 2;
 
+/** The facts by which a refusal names the token that takes the settlement token's place in it. */
+export function assetFacts({ symbol, decimalCount }: Unit): { assetSymbol: string; assetDecimalCount: number } {
+  return { assetSymbol: symbol, assetDecimalCount: decimalCount };
+}
+
 /** The sentence for a refusal; undefined if there is none for its code, or if it lacks a fact that the sentence has. */
 export function sentenceOf(
   sentences: Sentences,
@@ -53,7 +58,9 @@ export function sentenceOf(
     missing.push(name);
     return 0n;
   };
-  const unitOf = (of: keyof Units = "token") => units[of] ?? units.asset;
+  const { assetSymbol = units.asset.symbol, assetDecimalCount = units.asset.decimalCount } = facts;
+  const asset = { symbol: String(assetSymbol), decimalCount: Number(assetDecimalCount) };
+  const unitOf = (of: keyof Units = "token") => (of === "token" ? (units.token ?? asset) : asset);
   const number: FactFormatter["number"] = (name, rounding, of) =>
     numberText(whole(name), unitOf(of).decimalCount, rounding);
   const sentence = sentences[code]!({

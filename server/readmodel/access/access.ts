@@ -22,9 +22,10 @@ const RESTRICTED_BY_KIND: Readonly<Record<string, readonly string[]>> = RESTRICT
 /** The contracts of the system by address, each with its kind. */
 export async function kindsOf(
   { db }: View,
-  { addresses }: Pick<Deployment, "addresses">,
+  { addresses, vaults = [] }: Pick<Deployment, "addresses" | "vaults">,
 ): Promise<Map<string, string>> {
   const kinds = new Map(Object.entries(addresses).map(([name, address]) => [address, name]));
+  for (const { address } of vaults) kinds.set(address, "vault");
   for (const { facility, token } of (await classesOf(db)).values()) {
     kinds.set(facility, "facility");
     kinds.set(token, "classToken");

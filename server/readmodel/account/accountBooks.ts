@@ -1,5 +1,6 @@
 import type { BasisMethod, TaxYear } from "../../protocol/api/money.ts";
-import type { View } from "../../chain/events.ts";
+import { inTurn, type View } from "../../chain/events.ts";
+import type { VaultPlace } from "../../protocol/currencies.ts";
 import type { Tokens } from "../tokens.ts";
 import { classEntries, comparePlaces, yearOf, type Entry } from "./entries.ts";
 import type { Ledger, LedgerOptions } from "./flows.ts";
@@ -11,17 +12,22 @@ import { vaultLedgerOf, type VaultLedger } from "./vaultEntries.ts";
 
 export interface AccountBooks {
   readonly ledgers: readonly Ledger[];
-  readonly vault: VaultLedger;
+  readonly vaults: readonly VaultLedger[];
   /** Of all three, in the order of the chain. */
   readonly entries: readonly Entry[];
 }
 
-export async function accountBooksOf(view: View, tokens: Tokens, options: LedgerOptions): Promise<AccountBooks> {
+export async function accountBooksOf(
+  view: View,
+  tokens: Tokens,
+  options: LedgerOptions,
+  places: readonly VaultPlace[],
+): Promise<AccountBooks> {
   const ledgers = await ledgersOf(view, tokens, options);
-  const vault = await vaultLedgerOf(view, tokens, options);
+  const vaults = await inTurn(places, (place) => vaultLedgerOf(view, tokens, options, place));
   const loans = await loanEntriesOf(view, tokens, options.account, options.addresses.asset);
-  const entries = [...ledgers.flatMap(classEntries), ...vault.entries, ...loans];
-  return { ledgers, vault, entries: entries.sort((a, b) => comparePlaces(a.key, b.key)) };
+  const entries = [...ledgers.flatMap(classEntries), ...vaults.flatMap((vault) => vault.entries), ...loans];
+  return { ledgers, vaults, entries: entries.sort((a, b) => comparePlaces(a.key, b.key)) };
 }
 
 const SALES: readonly Entry["kind"][] = ["Sold", "Refunded", "Seized"];

@@ -4,6 +4,7 @@ import { acquire, costOf, dispose, openBasis } from "../../model/basis.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { eventSql, type NamedEvent } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import type { VaultPlace } from "../../protocol/currencies.ts";
 import type { Tokens } from "../tokens.ts";
 import { NO_FIGURES, type Entry } from "./entries.ts";
 import type { LedgerOptions } from "./flows.ts";
@@ -24,6 +25,7 @@ type VaultEvent = NamedEvent<"vault", (typeof NAMES)[number]> & {
 type Move = Pick<Entry, "kind" | "shares"> & Partial<Pick<Entry, "assets" | "counterparty">>;
 
 export interface VaultLedger {
+  readonly place: VaultPlace;
   readonly entries: readonly Entry[];
   /** The cost of the shares that are left. */
   readonly costAssets: bigint;
@@ -33,7 +35,8 @@ export interface VaultLedger {
 export async function vaultLedgerOf(
   { db, head }: View,
   tokens: Tokens,
-  { account, addresses, method }: LedgerOptions,
+  { account, method }: LedgerOptions,
+  place: VaultPlace,
 ): Promise<VaultLedger> {
   const parties = [
     eventSql("vault", "Transfer", "e").text("from"),
@@ -46,15 +49,15 @@ export async function vaultLedgerOf(
     `select e.block, e.log_index "logIndex", b.time at, e.tx_hash "transactionHash", e.contract, e.name, e.args
      from events e join blocks b on b.number = e.block
      where ${eventSql("vault", NAMES, "e").is} and $1 in (${parties.join(", ")}) and e.block <= $2
-     order by e.block, e.log_index`,
-    [account, head.number],
+       and e.address = $3 order by e.block, e.log_index`,
+    [account, head.number, place.address],
   );
-  if (rows.length === 0) return { entries: [], costAssets: 0n };
-  const coin = await tokens.factsOf(addresses.asset, head);
-  const token = await tokens.factsOf(addresses.vault, head);
+  if (rows.length === 0) return { place, entries: [], costAssets: 0n };
+  const coin = await tokens.factsOf(place.asset, head);
+  const token = await tokens.factsOf(place.address, head);
   const basis = openBasis(method);
   const entries = rows.flatMap((event): Entry[] => {
-    const move = moveOf(event, account, addresses.vault);
+    const move = moveOf(event, account, place.address);
     if (move === undefined || move.shares === 0n) return [];
     const { shares, assets = 0n } = move;
     if (shares > 0n) acquire(basis, shares, -assets);
@@ -67,8 +70,8 @@ export async function vaultLedgerOf(
         at: event.at,
         transactionHash: event.transactionHash,
         product: "Vault",
-        shareToken: addresses.vault,
-        asset: addresses.asset,
+        shareToken: place.address,
+        asset: place.asset,
         coin,
         token,
         quantityUnits: shares,
@@ -77,7 +80,7 @@ export async function vaultLedgerOf(
       },
     ];
   });
-  return { entries, costAssets: costOf(basis) };
+  return { place, entries, costAssets: costOf(basis) };
 }
 
 function moveOf({ name, args }: VaultEvent, account: string, vault: string): Move | undefined {

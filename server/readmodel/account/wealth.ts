@@ -2,12 +2,14 @@ import type { Portfolio, PortfolioTotal, Wealth } from "../../protocol/api/money
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
+import { withVault } from "../../protocol/currencies.ts";
 import { marketBookOf, marketIds, type MarketBook } from "../markets/books.ts";
 import { answerOrNull, marketNow, openPositions, shownPosition } from "../markets/markets.ts";
 import { ALL } from "../pages.ts";
 import type { TokenFacts, Tokens } from "../tokens.ts";
 import type { AccountBooks } from "./accountBooks.ts";
 import type { Entry } from "./entries.ts";
+import type { VaultLedger } from "./vaultEntries.ts";
 
 // What an account has besides its classes, in the vault and in lending markets, and what all of it is worth together.
 
@@ -27,30 +29,37 @@ export interface WealthOptions {
   readonly markets: readonly MarketBook[];
 }
 
-type Others = Pick<Portfolio, "vault" | "loans" | "wealth">;
+type Others = Pick<Portfolio, "vault" | "otherVaults" | "loans" | "wealth">;
 
 /** The parts of a portfolio that are not classes. `totals` are those of its classes. */
 export async function wealthOf(options: WealthOptions, totals: readonly PortfolioTotal[]): Promise<Others> {
-  const { addresses, head, tokens, books } = options;
-  const [vault, loans] = await Promise.all([vaultPositionOf(options), loansOf(options)]);
+  const { head, tokens, books } = options;
+  const [vaults, loans] = await Promise.all([
+    inTurn(books.vaults, (ledger) => vaultPositionOf(options, ledger)),
+    loansOf(options),
+  ]);
   const assets = new Set([...books.entries, ...loans].map(({ asset }) => asset));
   const wealth = await inTurn([...assets], async (asset) => {
     const parts = {
       total: totals.find((one) => one.asset === asset),
-      vault: asset === addresses.asset ? vault : null,
+      vault: vaults.find((one) => one?.asset === asset) ?? null,
       loans: loans.filter((one) => one.asset === asset),
       entries: books.entries.filter((one) => one.asset === asset),
     };
     return wealthIn(asset, await tokens.factsOf(asset, head), parts);
   });
-  return { vault, loans, wealth };
+  const otherVaults = vaults.slice(1).filter((one) => one !== null);
+  return { vault: vaults[0] ?? null, ...(otherVaults.length > 0 && { otherVaults }), loans, wealth };
 }
 
-async function vaultPositionOf({ account, addresses, contracts, books }: WealthOptions): Promise<Portfolio["vault"]> {
-  const { entries, costAssets } = books.vault;
+async function vaultPositionOf(
+  { account, contracts }: WealthOptions,
+  ledger: VaultLedger,
+): Promise<Portfolio["vault"]> {
+  const { place, entries, costAssets } = ledger;
   const [first] = entries;
   if (first === undefined) return null;
-  const { vault } = contracts;
+  const { vault } = withVault(contracts, place);
   const [shares, claimableAssets, requestIds] = await Promise.all([
     vault.balanceOf(account),
     vault.maxWithdraw(account),
@@ -64,7 +73,7 @@ async function vaultPositionOf({ account, addresses, contracts, books }: WealthO
   );
   const queuedShares = sumOf(queued);
   return {
-    asset: addresses.asset,
+    asset: place.asset,
     symbol: first.token.symbol,
     shareDecimalCount: first.token.decimalCount,
     shares: String(shares),

@@ -6,6 +6,7 @@ import { lotValueOf } from "../../chain/lotValue.ts";
 import { atMost } from "../../chain/atMost.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
 
 // What each pledged lot is worth at a block, with the inputs from which anyone can compute that again.
 
@@ -38,7 +39,11 @@ export interface Pledged {
 export async function lotValuesOf(contracts: Contracts, pledged: Pledged): Promise<LotValue[]> {
   const { registry, valuation } = contracts;
   const { address, asset, lotIds, observations } = pledged;
-  const [lotValue, rates] = await Promise.all([lotValueOf(valuation), valuation.rates()]);
+  const [lotValue, rates, rateRay] = await Promise.all([
+    lotValueOf(valuation),
+    valuation.rates(),
+    rateRayOf(contracts, asset),
+  ]);
   return await atMost(AT_ONCE, lotIds, async (lotId) => {
     const [worth, bookAssets, workingShareBps, evidenceClass, forcedAssets] = await Promise.all([
       lotValue.appraise(address, asset, [lotId]),
@@ -50,7 +55,7 @@ export async function lotValuesOf(contracts: Contracts, pledged: Pledged): Promi
     return {
       lotId: String(lotId),
       isKnown: BigInt(worth.unknownModelId) === 0n,
-      bookAssets: String(bookAssets),
+      bookAssets: String(convertedAssets(bookAssets, rateRay)),
       workingShareBps: Number(workingShareBps),
       observation: observations.get(String(lotId)) ?? null,
       valuedEvidenceClass: Number(evidenceClass),

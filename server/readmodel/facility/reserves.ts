@@ -5,7 +5,9 @@ import type { RequiredContract } from "../../protocol/systemContracts.ts";
 import type { PageAfter } from "../pages.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { BlockRow, View } from "../../chain/events.ts";
+import { vaultsOf, withVault } from "../../protocol/currencies.ts";
 import { marketFundsOf } from "../compute/funds.ts";
+import { listedIn } from "../currencies.ts";
 import type { Tokens } from "../tokens.ts";
 import { CREATED, type Created } from "./deals.ts";
 
@@ -29,18 +31,25 @@ export interface ReserveOptions {
   readonly tokens: Tokens;
 }
 
+/** A reserve's place in the list. The leases and the markets have a reserve for each listed token. */
+export function reserveKey({ kind, address, asset }: Omit<Held, "partsOf">, usual: { readonly asset: string }): string {
+  return (kind === "leases" || kind === "markets") && asset !== usual.asset ? `${address}-${asset}` : address;
+}
+
 /**
  * One page of the contracts that hold settlement tokens, sorted by address. Undefined if `after` is not one of them.
  */
 export async function reservesAfter(
   view: View,
-  { addresses }: Pick<Deployment, "addresses">,
+  deployment: Pick<Deployment, "addresses" | "vaults">,
   { limit, after }: PageAfter<string>,
 ): Promise<AskedReserve[] | undefined> {
-  const held = [...(await facilitiesOf(view)), ...systemOf(addresses)].sort((one, other) =>
-    one.address.toLowerCase() < other.address.toLowerCase() ? -1 : 1,
+  const keyOf = (one: Held) => reserveKey(one, deployment.addresses);
+  const listed = (await listedIn(view, deployment.addresses.asset)).map(({ token }) => token);
+  const held = [...(await facilitiesOf(view)), ...systemOf(deployment, listed)].sort((one, other) =>
+    keyOf(one).toLowerCase() < keyOf(other).toLowerCase() ? -1 : 1,
   );
-  const place = held.findIndex(({ address }) => address === after);
+  const place = held.findIndex((one) => keyOf(one) === after);
   if (after !== undefined && place === -1) return undefined;
   const asked: AskedReserve[] = [];
   for (const { partsOf, ...where } of held.slice(place + 1, place + 1 + limit))
@@ -111,7 +120,8 @@ async function facilityParts(contracts: Contracts, address: string, tokens: read
   ];
 }
 
-function systemOf(addresses: Deployment["addresses"]): Held[] {
+function systemOf(deployment: Pick<Deployment, "addresses" | "vaults">, listed: readonly string[]): Held[] {
+  const { addresses } = deployment;
   const { asset, compute } = addresses;
   const own = (kind: Reserve["kind"] & RequiredContract, partsOf: Held["partsOf"]): Held => ({
     kind,
@@ -121,15 +131,20 @@ function systemOf(addresses: Deployment["addresses"]): Held[] {
   });
   const simply = (ask: AskParts) => () => Promise.resolve(ask);
   return [
-    own("leases", (view) => leaseParts(view, asset)),
-    own("markets", (view) => marketParts(view, asset)),
-    own(
-      "vault",
-      simply(async ({ vault }) => {
+    ...listed.flatMap((token) => [
+      { ...own("leases", (view) => leaseParts(view, token)), asset: token },
+      { ...own("markets", (view) => marketParts(view, token)), asset: token },
+    ]),
+    ...vaultsOf(deployment).map((place) => ({
+      kind: "vault" as const,
+      address: place.address,
+      asset: place.asset,
+      partsOf: simply(async (contracts) => {
+        const { vault } = withVault(contracts, place);
         const [cash, redemptions] = await Promise.all([vault.cashAssets(), vault.setAsideAssets()]);
         return [part("cash", cash), part("redemptions", redemptions)];
       }),
-    ),
+    })),
     own(
       "bonds",
       simply(async ({ bonds }) => [part("booked", await bonds.ledgerAssets())]),

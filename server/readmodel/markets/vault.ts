@@ -213,10 +213,10 @@ export async function batchesAfter(
   const { rows } = await db.query<{ requestId: bigint; shares: bigint; assets: bigint }>(
     `select r.id "requestId", coalesce(sum(${fulfilled.text("shares")}::numeric), 0) shares,
        coalesce(sum(${fulfilled.text("assets")}::numeric), 0) assets
-     from (select distinct ${requested.text("requestId")}::int8 id from events e where ${requested.is}) r
-     left join events f on ${fulfilled.is} and ${fulfilled.text("requestId")}::int8 = r.id
+     from (select distinct ${requested.text("requestId")}::int8 id from events e where ${requested.is} and e.address = $3) r
+     left join events f on ${fulfilled.is} and f.address = $3 and ${fulfilled.text("requestId")}::int8 = r.id
      where r.id > $1 group by r.id order by r.id limit $2`,
-    [after ?? 0n, limit],
+    [after ?? 0n, limit, await vault.getAddress()],
   );
   return await Promise.all(
     rows.map(async ({ requestId, shares, assets }) => {

@@ -1,7 +1,6 @@
 import type { CalendarDate } from "../../protocol/api/facilities.ts";
 import type { VaultOutlook } from "../../protocol/api/vaultOutlook.ts";
 import { INTERFACES, type Contracts } from "../../protocol/contracts.ts";
-import type { Addresses } from "../../protocol/deployment.ts";
 import { DAY_SEC, YEAR_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
@@ -25,7 +24,7 @@ export interface OutlookFacts extends Pick<VaultOutlook, "allocators" | "curator
   readonly calendars: ReadonlyMap<string, readonly CalendarDate[]>;
 }
 
-export async function outlookFactsOf(view: View, { vault }: Pick<Addresses, "vault">): Promise<OutlookFacts> {
+export async function outlookFactsOf(view: View, vault: string): Promise<OutlookFacts> {
   const { db, head } = view;
   const access = await accessBooksOf(db);
   const callersOf = (verb: "buy" | "list") => {
@@ -36,8 +35,9 @@ export async function outlookFactsOf(view: View, { vault }: Pick<Addresses, "vau
   };
   const listed = eventSql("vault", "ClassListed", "e");
   const { rows } = await db.query<{ facility: string }>(
-    `select distinct ${listed.text("facility")} facility from events e where ${listed.is} and e.block <= $1`,
-    [head.number],
+    `select distinct ${listed.text("facility")} facility from events e
+     where ${listed.is} and e.block <= $1 and e.address = $2`,
+    [head.number, vault],
   );
   const calendars = await inTurn(rows, async ({ facility }) => {
     // A raise may fail, so nothing is expected from it.

@@ -1,6 +1,7 @@
 import type { Contracts } from "../../protocol/contracts.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import type { BlockRow } from "../../chain/events.ts";
+import { DOLLAR, withVault, type VaultPlace } from "../../protocol/currencies.ts";
 import type { PastPriceOptions } from "../facility/appraisals.ts";
 import { sharePriceWad, holdingsNow } from "./vault.ts";
 
@@ -29,11 +30,19 @@ export async function vaultPriceAt(contracts: Contracts, block: BlockRow): Promi
 
 export type VaultPrices = ReturnType<typeof openVaultPrices>;
 
-export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions) {
+/** The prices of a vault; by default of the dollar's. */
+export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions, place?: VaultPlace) {
+  const vault = place === undefined || place.code === DOLLAR ? null : place.address;
+  const contractsOf = (block: BlockRow) => (place ? withVault(contractsAfter(block), place) : contractsAfter(block));
   /** The price at a block. A node that does not answer, or no longer has the block's state, leaves it unknown. */
-  const ask = (block: BlockRow) => vaultPriceAt(contractsAfter(block), block).catch(() => undefined);
+  const ask = (block: BlockRow) => vaultPriceAt(contractsOf(block), block).catch(() => undefined);
   const store = ({ at, exitWad }: DatedPrice) =>
-    db.query(`insert into vault_prices values ($1, $2, $3) on conflict do nothing`, [at / DAY_SEC, at, exitWad]);
+    db.query(`insert into vault_prices values ($1, $2, $3, $4) on conflict do nothing`, [
+      at / DAY_SEC,
+      at,
+      exitWad,
+      vault,
+    ]);
 
   let nextAt = 0n;
   return {
@@ -50,8 +59,8 @@ export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions) 
     async before(at: bigint): Promise<DatedPrice | undefined> {
       const { rows } = await db.query<DatedPrice>(
         `select price_at at, exit_wad "exitWad" from vault_prices where price_at between $1 and $2
-         order by day_index desc limit 1`,
-        [at - NEAR_SEC, at],
+           and vault is not distinct from $3 order by day_index desc limit 1`,
+        [at - NEAR_SEC, at, vault],
       );
       if (rows[0] !== undefined) return rows[0];
       const { rows: blocks } = await db.query<BlockRow>(

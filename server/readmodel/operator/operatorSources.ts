@@ -4,6 +4,8 @@ import { contractsAfter } from "../../chain/contractsAt.ts";
 import type { BlockRow } from "../../chain/events.ts";
 import type { Registry } from "../../chain/registry.ts";
 import type { Comparison, Financing, Host, Maintenance, WaitingRent } from "../../protocol/api/operators.ts";
+import type { LotPrice } from "../../protocol/api/price.ts";
+import { lotPriceOf, type PriceQuestion } from "../../model/financing/price.ts";
 import { isOlder } from "../../older/marks.ts";
 import { advanceOf } from "../../protocol/financing/advance.ts";
 import { invoicesAfter } from "../lease/invoices.ts";
@@ -12,7 +14,7 @@ import { ALL } from "../pages.ts";
 import { lotAt } from "../registry/lots.ts";
 import { viewsOf } from "../views.ts";
 import { comparisonOf } from "./comparison.ts";
-import { financingEvents, lendersOf } from "./financing.ts";
+import { financingEvents, lendersOf, recordAt } from "./financing.ts";
 import { hostsOf, keepHosts } from "./hosts.ts";
 import { announcedOf } from "./maintenance.ts";
 
@@ -46,9 +48,21 @@ export function operatorSources(options: ChainOptions & { readonly registry: Reg
       return { lotId: String(lotId), offeredTo, advances, events };
     },
 
-    async waitingRent(payee: string): Promise<WaitingRent> {
-      const assets = await contractsAt(await headNow()).leases.collectableAssets(payee, addresses.asset);
-      return { payee, asset: addresses.asset, collectableAssets: String(assets) };
+    async lotPrice(facility: string, question: PriceQuestion): Promise<LotPrice | undefined> {
+      const { head, record } = await view(async (now) => ({
+        head: now.head,
+        record: (await lotAt(now, question.lotId)) && (await recordAt(now, facility)),
+      }));
+      if (record === undefined) return undefined;
+      const contracts = contractsAt(head);
+      const version = { isOlder: await isOlder("facility", contracts.facility(facility)) };
+      const advance = await advanceOf(contracts, { ...record.lender, ...version }, question.lotId, head.time);
+      return await lotPriceOf(contracts, { ...record, ...version, advance, nowAt: head.time }, question);
+    },
+
+    async waitingRent(payee: string, asset = addresses.asset): Promise<WaitingRent> {
+      const assets = await contractsAt(await headNow()).leases.collectableAssets(payee, asset);
+      return { payee, asset, collectableAssets: String(assets) };
     },
 
     async maintenance(leaseId: bigint): Promise<Maintenance | undefined> {

@@ -8,7 +8,7 @@ import type { Sources } from "../../../server/readmodel/readmodel.ts";
 export function sampleAudit(
   address: string,
   hash: Hex,
-): Pick<Sources, "history" | "reserves" | "papers" | "findings" | "keepFindings"> {
+): Pick<Sources, "history" | "currencies" | "reserves" | "papers" | "findings" | "keepFindings"> {
   const historyEvent: HistoryEvent = {
     eventId: "7000003",
     block: "7",
@@ -40,6 +40,11 @@ export function sampleAudit(
 
   return {
     history: (given) => Promise.resolve(given === address ? [historyEvent] : undefined),
+    currencies: () => {
+      const { asset, assetSymbol, assetDecimalCount } = reserve;
+      const rate = { rateRay: String(10n ** 27n), freshUntilAt: null, baseRateBps: null };
+      return Promise.resolve([{ asset, code: "USD", assetSymbol, assetDecimalCount, ...rate, indexSource: address }]);
+    },
     reserves: ({ after }) => Promise.resolve(after === undefined ? [reserve] : []),
     papers: (given) => Promise.resolve(given === address ? samplePapers(address, hash) : undefined),
     findings: (given) => Promise.resolve(given === hash ? "Nothing differed." : undefined),

@@ -82,7 +82,7 @@ function Contracts({ reserves }: { reserves: readonly Reserve[] }) {
     <DataTable
       caption={words.contractsTitle}
       rows={[...reserves]}
-      rowKey={({ address }) => address}
+      rowKey={({ address, asset }) => `${address} ${asset}`}
       listHref={hrefOf("/v1/reserves", LISTED)}
       columns={[
         { key: "contract", title: words.contract, wraps: true, cell: ({ kind }) => words[KINDS[kind]] },

@@ -2,7 +2,7 @@ import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { Bond } from "../../../server/protocol/api/registry.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
-import { Money } from "../../components/Money.tsx";
+import { Dollars } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
@@ -17,7 +17,7 @@ export function BondsSection({ facility: { address } }: { facility: Facility }) 
     key,
     title,
     isFigure: true,
-    cell: (bond: Bond) => <Money assets={bond[key]} isShort />,
+    cell: (bond: Bond) => <Dollars assets={bond[key]} isShort />,
   });
   const columns: Column<Bond>[] = [
     { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },

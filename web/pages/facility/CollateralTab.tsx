@@ -5,7 +5,7 @@ import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
-import { Money } from "../../components/Money.tsx";
+import { Dollars, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
@@ -61,7 +61,12 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
         </>
       ),
     },
-    { key: "cost", title: words.cost, isFigure: true, cell: ({ costAssets }) => <Money assets={costAssets} isShort /> },
+    {
+      key: "cost",
+      title: words.cost,
+      isFigure: true,
+      cell: ({ costAssets }) => <Dollars assets={costAssets} isShort />,
+    },
     {
       key: "release",
       title: words.releasePrice,

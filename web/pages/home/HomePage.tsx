@@ -21,6 +21,7 @@ import { PathOfAnHour } from "./PathOfAnHour.tsx";
 /** The home page: totals, facilities and the newest hours. */
 export default function HomePage() {
   const words = useWords(homeWords);
+  const currencies = useAnswer("/v1/currencies").data?.items;
   const summary = useAnswer("/v1/summary");
   const facilities = useList("/v1/facilities", "after");
   return (
@@ -37,10 +38,16 @@ export default function HomePage() {
           )}
         </Answered>
       </Section>
-      <Section title={words.totals} lead={words.totalsLead} isBare>
-        <Answered of={summary}>
-          {(totals) => <Totals totals={totals} symbol={facilities.data?.[0]?.assetSymbol} />}
-        </Answered>
+      <Section
+        title={words.totals}
+        lead={
+          facilities.data?.some(({ asset }) => asset !== (summary.data?.asset ?? asset)) === true
+            ? words.dollarTotalsLead
+            : words.totalsLead
+        }
+        isBare
+      >
+        <Answered of={summary}>{(totals) => <Totals totals={totals} symbol={currencies?.[0]?.assetSymbol} />}</Answered>
       </Section>
       <PathOfAnHour />
       <EpochTable />

@@ -38,7 +38,7 @@ export default function LeasesPage() {
           <Loading />
         ) : (
           <Opened>
-            <DraftForm lots={free} money={money} onDone={() => setDrafting(false)} />
+            <DraftForm lots={free} dollar={money} onDone={() => setDrafting(false)} />
           </Opened>
         )}
       </>
@@ -70,17 +70,16 @@ export default function LeasesPage() {
         <Loading />
       ) : (
         <>
-          {account !== undefined && <DraftsPart account={account} money={money} />}
+          {account !== undefined && <DraftsPart account={account} />}
           <LeasesPart
             party={operator}
             ownLotIds={own.data?.map(({ lotId }) => lotId)}
-            money={money}
             chosenLeaseId={leaseId}
             onChoose={(chosen) => setSearch({ lease: chosen })}
           />
           {leaseId !== undefined && (
             <Opened key={leaseId}>
-              <LeasePart leaseId={leaseId} money={money} />
+              <LeasePart leaseId={leaseId} />
             </Opened>
           )}
           {account !== undefined && <RentPart account={account} money={money} />}

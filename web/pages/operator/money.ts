@@ -1,19 +1,21 @@
-import { useAnswer } from "../../api/api.tsx";
-import { shortHex } from "../../format.ts";
+import { useCoins } from "../../api/coins.ts";
 
-/** The settlement token, in which rent, costs and bonds are paid. */
+/** A token with its unit. */
 export interface Money {
   readonly asset: string;
   readonly unit: string;
   readonly decimalCount: number;
 }
 
-/** The settlement token; undefined until it is known. */
+/** The settlement token, a dollar, in which costs, bonds, compute and power are paid; undefined until it is known. */
 export function useMoney(): Money | undefined {
-  const summary = useAnswer("/v1/summary").data;
-  const facility = useAnswer("/v1/facilities", { query: { limit: 1 } }).data?.items[0];
-  if (summary === undefined) return undefined;
-  const { asset, assetDecimalCount } = summary;
-  const unit = facility?.asset === asset ? facility.assetSymbol : shortHex(asset);
-  return { asset, unit, decimalCount: assetDecimalCount };
+  const { currencies, coinOf } = useCoins();
+  const asset = currencies?.[0]?.asset;
+  return asset === undefined ? undefined : { asset, ...coinOf(asset) };
+}
+
+/** Finds the token of something that names its own, such as a lease. */
+export function useMoneyOf(): (named: { readonly asset: string }) => Money {
+  const { coinOf } = useCoins();
+  return ({ asset }) => ({ asset, ...coinOf(asset) });
 }

@@ -9,6 +9,7 @@ import { Section } from "../../components/Section.tsx";
 import { amountText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { toneOf } from "../../../server/actions/markets.ts";
+import { useAnswer } from "../../api/api.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 
 /** All that the account has, less what it owes, for each token. */
@@ -49,8 +50,13 @@ export function WealthFigures({ portfolio }: { portfolio: Portfolio }) {
   ));
 }
 
-/** The account's shares of the vault, if it ever had some. */
-export function VaultSection({ portfolio: { vault, wealth } }: { portfolio: Portfolio }) {
+/** The account's shares of each vault in which it ever had some. */
+export function VaultSection({ portfolio: { vault, otherVaults = [], wealth } }: { portfolio: Portfolio }) {
+  return [vault, ...otherVaults].map((one) => <OneVault key={one?.asset ?? ""} vault={one} wealth={wealth} />);
+}
+
+function OneVault({ vault, wealth }: Pick<Portfolio, "vault" | "wealth">) {
+  const code = useAnswer("/v1/deployment").data?.vaults?.find(({ asset }) => asset === vault?.asset)?.code;
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
   const coin = wealth.find(({ asset }) => asset === vault?.asset);
@@ -59,7 +65,11 @@ export function VaultSection({ portfolio: { vault, wealth } }: { portfolio: Port
   const gainAssets = BigInt(valueAssets) + BigInt(claimableAssets) - BigInt(costAssets) + BigInt(realisedAssets);
   const queued = queuedShares === "0" ? undefined : words.queued(amountText(queuedShares, shareDecimalCount, language));
   return (
-    <Section title={words.vault} actions={<Link href="/vault">{words.toVault}</Link>} isBare>
+    <Section
+      title={code === undefined ? words.vault : `${words.vault} (${code})`}
+      actions={<Link href={code === undefined ? "/vault" : `/vault?currency=${code}`}>{words.toVault}</Link>}
+      isBare
+    >
       <InMoney of={{ decimalCount: coin.assetDecimalCount, unit: coin.assetSymbol }}>
         <Figures perRow={4}>
           <Figure label={words.shares} note={queued}>

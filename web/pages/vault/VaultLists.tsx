@@ -8,15 +8,16 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, type Language } from "../../language.tsx";
-import type { VaultFormatter } from "./vaultFormatter.tsx";
+import { useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
 import { VaultOffers } from "./VaultOffers.tsx";
 
 /** The vault's holdings, and the redemptions that wait. */
 export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
   const { words } = formatter;
   const { language } = useLanguage();
-  const holdings = useList("/v1/vault/holdings", "after");
-  const requests = useList("/v1/vault/requests", "after");
+  const asked = useVaultQuery();
+  const holdings = useList("/v1/vault/holdings", "after", asked);
+  const requests = useList("/v1/vault/requests", "after", asked);
   return (
     <>
       <VaultOffers holdings={holdings.data ?? []} formatter={formatter} />
@@ -28,7 +29,7 @@ export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
               columns={holdingColumns(formatter)}
               rows={rows}
               rowKey={({ classToken }) => classToken}
-              listHref={hrefOf("/v1/vault/holdings")}
+              listHref={hrefOf("/v1/vault/holdings", asked)}
               more={holdings}
             />
           )}
@@ -42,7 +43,7 @@ export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
               columns={requestColumns(formatter, language)}
               rows={rows}
               rowKey={({ requestId }) => requestId}
-              listHref={hrefOf("/v1/vault/requests")}
+              listHref={hrefOf("/v1/vault/requests", asked)}
               more={requests}
             />
           )}

@@ -1,7 +1,9 @@
 import { Alert, Box, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
 import { useState } from "react";
-import { cancelRedemption, deposit, redeem, redeemPlan, take } from "../../../server/actions/vault.ts";
+import { useSearchParams } from "wouter";
+import { cancelRedemption, deposit, inVault, redeem, redeemPlan, take } from "../../../server/actions/vault.ts";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
+import { DOLLAR } from "../../../server/protocol/currencies.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
@@ -20,7 +22,14 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
-import { moneyBackAt, ownVault, useVaultFormatter, type OwnVault, type VaultFormatter } from "./vaultFormatter.tsx";
+import {
+  moneyBackAt,
+  ownVault,
+  useVaultFormatter,
+  useVaultQuery,
+  type OwnVault,
+  type VaultFormatter,
+} from "./vaultFormatter.tsx";
 import { VaultLists } from "./VaultLists.tsx";
 import { VaultOffices, VaultRecord } from "./VaultRecord.tsx";
 
@@ -29,7 +38,10 @@ const WAD_DECIMALS = 18;
 /** The income vault: what it earned, its two prices, the visitor's shares, the queue and the holdings. */
 export default function VaultPage() {
   const words = useWords(vaultWords);
-  const answer = useAnswer("/v1/vault");
+  const asked = useVaultQuery();
+  const [, setSearch] = useSearchParams();
+  const others = useAnswer("/v1/deployment").data?.vaults ?? [];
+  const answer = useAnswer("/v1/vault", asked);
   return (
     <>
       <PageHead
@@ -37,8 +49,17 @@ export default function VaultPage() {
         lead={answer.data?.isSeniorOnly === true ? `${words.lead} ${words.seniorsOnly}` : words.lead}
         actions={answer.data && <AddressText value={answer.data.address} />}
       />
+      {others.length > 0 && (
+        <SegmentedControl
+          mb="md"
+          aria-label={words.currency}
+          value={asked.query.currency ?? DOLLAR}
+          onChange={(currency) => setSearch({ currency })}
+          data={[DOLLAR, ...others.map(({ code }) => code)]}
+        />
+      )}
       <Answered of={answer} loading={<Loading lineCount={6} />}>
-        {(vault) => <Whole vault={vault} />}
+        {(vault) => <Whole key={vault.address} vault={vault} />}
       </Answered>
     </>
   );
@@ -164,7 +185,7 @@ function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter 
 function AccountSection({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
   const { words } = formatter;
   const { account } = useWallet();
-  const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, vault));
+  const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, formatter.place));
   return (
     <Section title={words.own} lead={words.ownLead} isBare>
       <Grid gap="md">
@@ -190,7 +211,7 @@ function AccountSection({ vault, formatter }: { vault: Vault; formatter: VaultFo
 }
 
 function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
-  const { words, field, vault, cash, shares } = formatter;
+  const { words, field, vault, place, cash, shares } = formatter;
   return (
     <Stack>
       <dl className="pairs">
@@ -212,7 +233,7 @@ function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
         )}
       </dl>
       <ActionButton
-        action={planned(take.title, (context) => take.plan(context, {}))}
+        action={planned(take.title, (context) => take.plan(context, { currency: place }))}
         size="sm"
         style={{ alignSelf: "flex-end" }}
         disabled={own.claimableShares === 0n}
@@ -243,7 +264,7 @@ function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
               one.pendingShares + one.cancelledShares > 0n && (
                 <ActionButton
                   action={planned(cancelRedemption.title, (context) =>
-                    cancelRedemption.plan(context, { request: one.requestId }),
+                    cancelRedemption.plan(context, { currency: place, request: one.requestId }),
                   )}
                   size="xs"
                   variant="default"
@@ -259,13 +280,19 @@ function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
 }
 
 function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Vault; formatter: VaultFormatter }) {
-  const { words, coin } = formatter;
+  const { words, coin, place } = formatter;
   const [isIn, setIn] = useState(true);
   const assets = useAmountInput(coin.decimalCount);
   const shares = useAmountInput(vault.shareDecimalCount);
-  const depositing = planned(deposit.title, (context) => deposit.plan(context, { amount: assets.units ?? 0n }));
-  const redeeming = planned(redeem.title, (context) =>
-    redeemPlan(context, shares.units ?? 0n, (worthAssets) => moneyBackAt(formatter, worthAssets)),
+  const depositing = planned(deposit.title, (context) =>
+    deposit.plan(context, { currency: place, amount: assets.units ?? 0n }),
+  );
+  const redeeming = planned(
+    redeem.title,
+    async (context) =>
+      await redeemPlan(await inVault(context, place), shares.units ?? 0n, (worthAssets) =>
+        moneyBackAt(formatter, worthAssets),
+      ),
   );
   return (
     <Stack>

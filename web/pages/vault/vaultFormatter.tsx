@@ -1,9 +1,11 @@
 import { useMemo, type ReactNode } from "react";
+import { useSearchParams } from "wouter";
 import { BATCH_OPEN_SEC, requestsOf, type VaultRequest } from "../../../server/actions/vault.ts";
 import { BATCH_STEP_SEC } from "../../../server/model/batch.ts";
 import { paidInFullAt } from "../../../server/model/quote.ts";
 import type { Vault } from "../../../server/protocol/api/exchange.ts";
 import type { VaultOutlook } from "../../../server/protocol/api/vaultOutlook.ts";
+import { DOLLAR, withVault, type VaultPlace } from "../../../server/protocol/currencies.ts";
 import { useAnswer } from "../../api/api.tsx";
 import type { Chain } from "../../wallet/chain.ts";
 import { useCoins } from "../../api/coins.ts";
@@ -19,9 +21,16 @@ export interface VaultFormatter {
   field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
   vault: Vault;
+  place: VaultPlace;
   outlook: VaultOutlook | undefined;
   cash: (assets: bigint) => ReactNode;
   shares: (shares: bigint) => ReactNode;
+}
+
+/** The query that names the vault of the page's address. Without a currency it is the dollar's. */
+export function useVaultQuery() {
+  const [search] = useSearchParams();
+  return { query: { currency: search.get("currency") ?? undefined } };
 }
 
 /** The texts and formats for a vault. */
@@ -29,18 +38,21 @@ export function useVaultFormatter(vault: Vault): VaultFormatter {
   const words = useWords(vaultWords) as VaultFormatter["words"];
   const field = useWords(fieldWords) as VaultFormatter["field"];
   const coin = useCoins().coinOf(vault.asset);
-  const outlook = useAnswer("/v1/vault/outlook").data;
+  const asked = useVaultQuery();
+  const { currency: code = DOLLAR } = asked.query;
+  const outlook = useAnswer("/v1/vault/outlook", asked).data;
   return useMemo(
     () => ({
       words,
       field,
       coin,
       vault,
+      place: { code, address: vault.address, asset: vault.asset },
       outlook,
       cash: (assets) => <Amount assets={assets} decimalCount={coin.decimalCount} unit={coin.unit} />,
       shares: (shares) => <Amount assets={shares} decimalCount={vault.shareDecimalCount} unit={vault.symbol} />,
     }),
-    [words, field, coin, vault, outlook],
+    [words, field, coin, vault, code, outlook],
   );
 }
 
@@ -75,10 +87,11 @@ export interface OwnVault {
 }
 
 /** Reads the account's shares, requests and balance at the newest block. */
-export async function ownVault({ contracts, account }: Chain, { asset }: Vault): Promise<OwnVault> {
+export async function ownVault({ contracts: usual, account }: Chain, place: VaultPlace): Promise<OwnVault> {
+  const contracts = withVault(usual, place);
   const { vault } = contracts;
   const [cashAssets, shares, claimableShares, claimableAssets, requests] = await Promise.all([
-    contracts.classToken(asset).balanceOf(account),
+    contracts.classToken(place.asset).balanceOf(account),
     vault.balanceOf(account),
     vault.maxRedeem(account),
     vault.maxWithdraw(account),

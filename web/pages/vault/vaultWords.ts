@@ -3,6 +3,7 @@ import { inBoth } from "../../language.tsx";
 /** Texts of the income vault. */
 export const vaultWords = inBoth({
   en: {
+    currency: "Currency",
     title: "Income vault",
     lead: "One share gives you a part of several facilities. You get shares at once when you deposit. When you redeem, you wait in a queue until the vault has the cash.",
     earned: (days: number) => `Earned in ${days} days`,
@@ -99,6 +100,7 @@ export const vaultWords = inBoth({
     unusable: "not valid now",
   },
   ja: {
+    currency: "通貨",
     title: "インカム・ボールト",
     lead: "一つの持分で複数のファシリティに投資できます。預け入れると、すぐに持分が発行されます。償還は申請順に待機し、ボールトに現金が用意できしだい支払われます。",
     earned: (days: number) => `過去${days}日の収益率`,

@@ -6,7 +6,7 @@ import { countryName } from "../../../../server/protocol/wording/countries.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { EvidenceText } from "../../../components/Badges.tsx";
-import { Money } from "../../../components/Money.tsx";
+import { Dollars } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
@@ -54,7 +54,7 @@ function ListedLot({ facility, lot, lease }: { facility: Facility } & FacilityLi
         {words.lot(lot.lotId, countText(lot.gpuCount, language), lot.modelName)}
       </Title>
       <Text size="sm" component="div">
-        {collateral.cost} <Money assets={lot.costAssets} /> · {countryName(lot.country, language)} ·{" "}
+        {collateral.cost} <Dollars assets={lot.costAssets} /> · {countryName(lot.country, language)} ·{" "}
         {words.commissioned} <When at={lot.commissionedAt} isDateOnly /> · {collateral.operator}{" "}
         <AddressText value={lot.operator} /> · {collateral.evidenceColumn}{" "}
         <EvidenceText evidenceClass={lot.evidenceClass} />
@@ -68,7 +68,7 @@ function ListedLot({ facility, lot, lease }: { facility: Facility } & FacilityLi
 
 function ListedLease({ facility, lease }: { facility: Facility; lease: Lease }) {
   const words = useWords(listingWords);
-  const { address, asset, assetSymbol: unit, assetDecimalCount: decimalCount, state } = facility;
+  const { address, state } = facility;
   const isRaising = state === "Raising";
   return (
     <>
@@ -87,7 +87,7 @@ function ListedLease({ facility, lease }: { facility: Facility; lease: Lease }) 
         <Text component="summary" size="sm" fw={600} mb={6} style={{ cursor: "pointer", display: "list-item" }}>
           {words.lease(lease.leaseId)}
         </Text>
-        <TermsList terms={lease} money={{ asset, unit, decimalCount }} />
+        <TermsList terms={lease} />
       </details>
     </>
   );

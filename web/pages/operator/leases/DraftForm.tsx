@@ -12,6 +12,7 @@ import {
   type DraftField,
 } from "../../../../server/protocol/leasing/draftFields.ts";
 import { API_KEY, tell, useAnswer } from "../../../api/api.tsx";
+import { useCoins } from "../../../api/coins.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -26,17 +27,18 @@ import { Field, type FormHold } from "./Field.tsx";
 
 interface DraftFormProps {
   lots: readonly LotDetail[];
-  money: Money;
+  dollar: Money;
   onDone: () => void;
 }
 
 /** A form to draft a lease on one of the operator's free lots. */
-export function DraftForm({ lots, money, onDone }: DraftFormProps) {
+export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
   const words = useWords(draftWords);
   const amounts = useWords(fieldWords);
   const { language } = useLanguage();
   const client = useQueryClient();
-  const addresses = useAnswer("/v1/deployment").data?.addresses;
+  const { currencies = [], facilities, coinOf } = useCoins();
+  const [chosenAsset, chooseAsset] = useState(dollar.asset);
   const demo = useDemo();
   const summary = useAnswer("/v1/summary").data;
   const [fields, setFields] = useState<DraftFields>({ ...USUAL, lotId: lots[0]?.lotId ?? "" });
@@ -47,12 +49,17 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
 
   const lot = lots.find(({ lotId }) => lotId === fields.lotId);
   const payee = lot === undefined ? "" : (lot.lienHolder ?? lot.operator);
+  // A facility takes rent only in its own token.
+  const lentAsset = facilities?.find(({ address }) => address === payee)?.asset;
+  const asset = lentAsset ?? chosenAsset;
+  const money = { asset, ...coinOf(asset) };
+  const indexSource = currencies.find((one) => one.asset === asset)?.indexSource ?? undefined;
   const place = {
     payee,
     asset: money.asset,
     assetDecimalCount: money.decimalCount,
     salt,
-    indexSource: addresses?.computeIndex ?? "",
+    indexSource: indexSource ?? "",
   };
   const read = termsFromFields(fields, place, navigator.language);
   const terms = Array.isArray(read) ? undefined : read;
@@ -89,6 +96,10 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
   const send = async () => {
     setTried(true);
     setFailure(undefined);
+    if (fields.pricing === "IndexLinked" && indexSource === undefined) {
+      setFailure(words.noIndex);
+      return;
+    }
     if (terms === undefined || refused.length > 0) return;
     setSending(true);
     try {
@@ -143,6 +154,16 @@ export function DraftForm({ lots, money, onDone }: DraftFormProps) {
             error={fault("lessee")}
             spellCheck={false}
           />
+          {currencies.length > 1 && (
+            <Select
+              label={words.currency}
+              data={currencies.map((one) => ({ value: one.asset, label: `${one.code} · ${one.assetSymbol}` }))}
+              value={asset}
+              onChange={(chosen) => chooseAsset(chosen ?? dollar.asset)}
+              disabled={lentAsset !== undefined}
+              allowDeselect={false}
+            />
+          )}
           <TextInput
             type="date"
             label={words.start}

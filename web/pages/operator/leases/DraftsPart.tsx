@@ -20,17 +20,17 @@ import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { Mark } from "../Mark.tsx";
-import type { Money } from "../money.ts";
+import { useMoneyOf } from "../money.ts";
 import { RentText } from "./RentText.tsx";
-import { TermsList, moneyOfTerms } from "./TermsList.tsx";
+import { TermsList } from "./TermsList.tsx";
 
 interface DraftsPartProps {
   account: string;
-  money: Money;
 }
 
 /** Drafts in which the account is a party. The lessee signs them, and the operator opens the leases. */
-export function DraftsPart({ account, money }: DraftsPartProps) {
+export function DraftsPart({ account }: DraftsPartProps) {
+  const moneyOf = useMoneyOf();
   const words = useWords(leasesWords);
   const { language } = useLanguage();
   const drafts = useList("/v1/lease-drafts", "before", {});
@@ -57,13 +57,13 @@ export function DraftsPart({ account, money }: DraftsPartProps) {
                 key: "rent",
                 title: words.rent,
                 isFigure: true,
-                cell: ({ terms }) => <RentText terms={terms} money={moneyOfTerms(terms, money)} />,
+                cell: ({ terms }) => <RentText terms={terms} money={moneyOf(terms)} />,
               },
               { key: "state", title: words.state, cell: (draft) => <DraftState draft={draft} /> },
               {
                 key: "act",
                 title: "",
-                cell: (draft) => <DraftActs draft={draft} account={account} money={money} />,
+                cell: (draft) => <DraftActs draft={draft} account={account} />,
               },
             ]}
           />
@@ -90,7 +90,7 @@ interface DraftActsProps extends DraftsPartProps {
   draft: LeaseDraft;
 }
 
-function DraftActs({ draft, account, money }: DraftActsProps) {
+function DraftActs({ draft, account }: DraftActsProps) {
   const words = useWords(leasesWords);
   const { terms, state } = draft;
   const isSame = (address: string) => address.toLowerCase() === account.toLowerCase();
@@ -108,7 +108,7 @@ function DraftActs({ draft, account, money }: DraftActsProps) {
         size="xl"
         closeButtonProps={{ "aria-label": words.close }}
       >
-        <TermsList terms={terms} money={money} />
+        <TermsList terms={terms} />
       </Modal>
       {state === "Drafted" && isSame(terms.lessee) && (
         <ActionButton

@@ -16,14 +16,15 @@ import { amountText, countText, percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { leasesWords } from "./leasesWords.ts";
-import type { Money } from "../money.ts";
+import { useMoneyOf, type Money } from "../money.ts";
 import { LeaseState } from "./LeasesPart.tsx";
 import { MaintenancePart } from "./MaintenancePart.tsx";
 import { maintenanceWords } from "./maintenanceWords.ts";
 import { TermsList } from "./TermsList.tsx";
 
 /** One lease: its terms, its state and its invoices. */
-export function LeasePart({ leaseId, money }: { leaseId: string; money: Money }) {
+export function LeasePart({ leaseId }: { leaseId: string }) {
+  const moneyOf = useMoneyOf();
   const words = useWords(leasesWords);
   const lease = useAnswer("/v1/leases/:leaseId", { params: { leaseId } });
   return (
@@ -33,13 +34,13 @@ export function LeasePart({ leaseId, money }: { leaseId: string; money: Money })
           <>
             <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} />} isBare>
               <EarlyEnd lease={data} />
-              <Sums lease={data} money={money} />
+              <Sums lease={data} money={moneyOf(data)} />
               <div className="surface" style={{ padding: "14px 16px" }}>
-                <TermsList terms={data} money={money} />
+                <TermsList terms={data} />
               </div>
             </Section>
             <MaintenancePart lease={data} />
-            <Invoices lease={data} money={money} />
+            <Invoices lease={data} money={moneyOf(data)} />
           </>
         )}
       </Answered>

@@ -11,20 +11,19 @@ import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { Mark } from "../Mark.tsx";
-import type { Money } from "../money.ts";
+import { useMoneyOf } from "../money.ts";
 import { RentText } from "./RentText.tsx";
 
 interface LeasesPartProps {
   /** The account whose leases are shown: as the operator of their lots or as their lessee. Undefined shows all. */
   party: string | undefined;
   ownLotIds: readonly string[] | undefined;
-  money: Money;
   chosenLeaseId: string | undefined;
   onChoose: (leaseId: string) => void;
 }
 
 /** Leases with their state and sums. */
-export function LeasesPart({ party, ownLotIds, money, chosenLeaseId, onChoose }: LeasesPartProps) {
+export function LeasesPart({ party, ownLotIds, chosenLeaseId, onChoose }: LeasesPartProps) {
   const words = useWords(leasesWords);
   const { language } = useLanguage();
   const query = { limit: 200 };
@@ -33,7 +32,8 @@ export function LeasesPart({ party, ownLotIds, money, chosenLeaseId, onChoose }:
     party === undefined || lessee.toLowerCase() === party.toLowerCase() || ownLotIds?.includes(lotId) === true;
   const shown = { ...leases, data: leases.data?.filter(isOf) };
   const none = <Empty title={words.noLeases}>{party === undefined ? words.noLeasesAnyone : words.noLeasesHint}</Empty>;
-  const amount = (assets: string) => <Amount assets={assets} {...money} />;
+  const moneyOf = useMoneyOf();
+  const amount = (assets: string, lease: Lease) => <Amount assets={assets} {...moneyOf(lease)} />;
   return (
     <Section title={words.leasesTitle}>
       <Answered of={shown} empty={none}>
@@ -70,7 +70,7 @@ export function LeasesPart({ party, ownLotIds, money, chosenLeaseId, onChoose }:
                 key: "rent",
                 title: words.rent,
                 isFigure: true,
-                cell: (lease) => <RentText terms={lease} money={money} />,
+                cell: (lease) => <RentText terms={lease} money={moneyOf(lease)} />,
               },
               {
                 key: "settled",
@@ -79,13 +79,20 @@ export function LeasesPart({ party, ownLotIds, money, chosenLeaseId, onChoose }:
                 cell: ({ settledCount, endCount }) =>
                   words.ofPeriods(countText(settledCount, language), countText(endCount, language)),
               },
-              { key: "invoiced", title: words.invoiced, isFigure: true, cell: (row) => amount(row.invoicedAssets) },
-              { key: "paid", title: words.paid, isFigure: true, cell: (row) => amount(row.paidAssets) },
+              {
+                key: "invoiced",
+                title: words.invoiced,
+                isFigure: true,
+                cell: (row) => amount(row.invoicedAssets, row),
+              },
+              { key: "paid", title: words.paid, isFigure: true, cell: (row) => amount(row.paidAssets, row) },
               {
                 key: "owed",
                 title: words.owed,
                 isFigure: true,
-                cell: ({ owedAssets }) => <span className={owedAssets === "0" ? "" : "bad"}>{amount(owedAssets)}</span>,
+                cell: (row) => (
+                  <span className={row.owedAssets === "0" ? "" : "bad"}>{amount(row.owedAssets, row)}</span>
+                ),
               },
               { key: "state", title: words.state, cell: (lease) => <LeaseState lease={lease} /> },
             ]}

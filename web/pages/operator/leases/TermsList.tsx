@@ -1,21 +1,14 @@
 import { SimpleGrid, Stack, Text } from "@mantine/core";
 import { TERM_WORDS, termLines, type ShownTerms } from "../../../../server/protocol/leasing/termLines.ts";
 import { useLanguage } from "../../../language.tsx";
-import type { Money } from "../money.ts";
+import { useMoneyOf } from "../money.ts";
 import { useFormatter } from "../useFormatter.ts";
-import { shortHex } from "../../../format.ts";
-
-/** The token of a lease. The decimals of another token than the settlement token are not known, so it counts in base units. */
-export function moneyOfTerms({ asset }: Pick<ShownTerms, "asset">, money: Money): Money {
-  return asset.toLowerCase() === money.asset.toLowerCase()
-    ? money
-    : { asset, unit: `× ${shortHex(asset)}`, decimalCount: 0 };
-}
 
 /** Every term of a lease. */
-export function TermsList({ terms, money }: { terms: ShownTerms; money: Money }) {
+export function TermsList({ terms }: { terms: ShownTerms }) {
+  const moneyOf = useMoneyOf();
   const words = TERM_WORDS[useLanguage().language];
-  const lines = termLines(terms, { ...useFormatter(moneyOfTerms(terms, money)), words });
+  const lines = termLines(terms, { ...useFormatter(moneyOf(terms)), words });
   return (
     <SimpleGrid
       component="dl"

@@ -1,0 +1,44 @@
+import { getAddress } from "ethers";
+
+import { INTERFACES, answerOr, explainRevert } from "../protocol/contracts.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import { assetFacts, type Unit } from "../protocol/refusals/telling.ts";
+import { callsOf, type ActionContext, type Call, type Plan } from "./action.ts";
+import { isApproval, unitOf } from "./wallet.ts";
+
+// The amounts in a contract's errors and in a plan's preview carry no token. It follows from the contract that is called.
+
+/** The token of a class's facility. The shares have its decimals. */
+export async function assetOfClass({ contracts }: Pick<ActionContext, "contracts">, token: string): Promise<string> {
+  return await contracts.facility(await contracts.classToken(token).facility()).asset();
+}
+
+/** The unit of the money that a plan moves. For the settlement token it is `context.asset` itself. */
+export async function assetOfPlan(context: ActionContext, plan: Plan): Promise<Unit> {
+  const call = callsOf(plan).find((one) => !isApproval(one));
+  const token = call && (await tokenOf(context, call));
+  const isUsual = token === undefined || token === getAddress(context.deployment.addresses.asset);
+  return isUsual ? context.asset : await unitOf(context, token);
+}
+
+async function tokenOf(context: ActionContext, { to, data }: Call): Promise<string | undefined> {
+  const { addresses } = context.deployment;
+  if (to === addresses.markets || to === addresses.exchange) {
+    const code = to === addresses.markets ? INTERFACES.markets : INTERFACES.exchange;
+    // The first argument is a market's parameters or an order, if the call has amounts.
+    const [first] = (code.parseTransaction({ data })?.args ?? []) as { loanToken?: string; asset?: string }[];
+    return first?.loanToken ?? first?.asset;
+  }
+  if (Object.values(addresses).includes(to)) return undefined;
+  // What is left is a facility or a vault, which both have this function, or a class.
+  const asset = await answerOr(context.contracts.facility(to).asset(), undefined);
+  return asset ?? (await answerOr(assetOfClass(context, to), undefined));
+}
+
+/** Throws an error again. If it is the refusal of a plan in another token, it then names that token. */
+export async function throwInAsset(context: ActionContext, plan: Plan, error: unknown): Promise<never> {
+  const refusal = error instanceof Refusal ? error : explainRevert(error);
+  if (refusal === undefined) throw error;
+  const asset = await assetOfPlan(context, plan);
+  throw asset === context.asset ? error : new Refusal(refusal.code, { ...refusal.facts, ...assetFacts(asset) });
+}
