@@ -34,7 +34,12 @@ export function writeRow(
     useFont();
   };
   useFont();
-  const cells = texts.map((text, at) => linesOf(pdf, printable(text), columns[at]!.width - 2 * PADDING));
+  const cells = texts.map(printable).map((text, at) => {
+    const width = columns[at]!.width - 2 * PADDING;
+    // An amount with 18 decimals may need two lines. Its whole tokens then have one of their own.
+    const isLong = columns[at]!.isFigure && pdf.widthOfString(text) > width;
+    return linesOf(pdf, isLong ? text.replace(/(?<=\d)\.(?=\d+$)/, "\n.") : text, width);
+  });
   const lineCount = Math.max(1, ...cells.map(({ length }) => length));
   if (pdf.y + Math.min(lineCount, 8) * LINE + 2 * PADDING > bottomOf(pdf)) turnPage();
   let y = pdf.y + PADDING + 1;

@@ -159,15 +159,17 @@ function classTable(deal: Deal, { classes, paths }: CreditReport): BookletTable 
   };
   return {
     title: "Classes",
-    lead: `Yield and average life are those of the base case. Expected loss is over the whole life, from ${paths.count.toLocaleString("en")} random paths on which ${deal.paths.defaultBpsAYear / 100} % of lessees default a year. A break-even is the stress at which the class first loses.`,
-    widths: [1, ...names.map(() => 1)],
+    lead: `Yield and average life are those of the base case. Expected loss (± its standard error) is over the whole life, from ${paths.count.toLocaleString("en")} random paths on which ${deal.paths.defaultBpsAYear / 100} % of lessees default a year. A break-even is the stress at which the class first loses.`,
+    widths: [1, ...names.map((name) => (name === "expectedLoss" ? 1.2 : 1))],
     isFigure,
     heads: ["Class", ...names.map(term)],
     rows: classes.map((one) => [
       className(one.name),
       percentOf(one.yield),
       life(one),
-      lossText(one.expectedLoss),
+      one.expectedLoss < 0.0001
+        ? lossText(one.expectedLoss)
+        : `${(one.expectedLoss * 100).toFixed(2)} ± ${percentOf(one.expectedLossError)}`,
       lossText(one.lossChance),
       level(one.breakEvenDefault, " a year"),
       level(one.breakEvenRentFall),
@@ -284,8 +286,8 @@ function sourceTable(figures: readonly Figure[]): BookletTable {
     widths: [5, 4, 1, 8],
     heads: ["Figure", "Value", "Mark", "Source"],
     rows: figures.map(({ path, value, mark, source }) => {
-      const text = typeof value === "string" ? value : JSON.stringify(value);
-      return [path, text.length > 60 ? `${text.slice(0, 57)}…` : text, mark, source];
+      const text = typeof value === "string" ? value : JSON.stringify(value).replaceAll(",", ", ");
+      return [path, text.length > 60 ? `${text.slice(0, 57)}…` : text, mark, source.replaceAll("−", "–")];
     }),
   };
 }

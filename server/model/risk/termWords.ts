@@ -67,7 +67,7 @@ function classRow(deal: Deal, one: DealClass): string[] {
   return row(
     `Class ${one.name}`,
     `${coupon}, ${one.dayCount}`,
-    `repayment: ${REPAYMENTS[one.levelPayment === undefined ? one.principal : "LevelPay"]}`,
+    `repayment: ${REPAYMENTS[one.levelPayment === undefined || floating !== undefined ? one.principal : "LevelPay"]}`,
     Number(balloon) > 0 && `balloon ${moneyOf(deal)(balloon)}`,
     `matures on ${dayText(paymentAtOf(deal, one.months - 1))}`,
   );

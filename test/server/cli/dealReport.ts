@@ -40,7 +40,7 @@ describe("rackbond deal report", () => {
       "¥750,000,000",
       "Lowest debt service cover",
       "haircut (20 %)",
-      "Break-even default",
+      "Break-even",
       "Class B 7.71 %",
       "cannot print",
     ])
@@ -48,7 +48,7 @@ describe("rackbond deal report", () => {
     expect(second).to.match(/^Scenarios .* stops paying in month 20/);
   });
 
-  it("says first of all that a class loses in the base case", async () => {
+  it("points out that a class loses in the base case", async () => {
     writeFileSync(join(folder, "balloon.json"), JSON.stringify(readDeal("xai-2026-balloon").content));
     expect((await run("balloon.json")).out).to.match(
       /Points to note\n {2}Class A loses [\d.]+ % although every lessee pays as agreed\.\n/,
