@@ -393,6 +393,7 @@ contract Bonds is IBonds, IBonded, AccessManaged, ReentrancyGuardTransient {
         require(loss.assets != 0, Bonds_NoLoss(lossId));
         Pending storage pending = _pending[lossId];
         require(!pending.isDismissed, Bonds_LossDismissed(lossId));
+        require(!_hasOtherAsset(loss.injured), Bonds_OtherAsset(loss.injured));
         uint256 leftAssets = Math.min(loss.assets, _exposureAssets(loss.injured));
         (bool isPending, ) = _ask(loss.injured, abi.encodeCall(ICreditor.seniorLossAssets, ()));
         Cover[] storage covers = _covers[loss.lotId];

@@ -15,7 +15,6 @@ import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, LeaseId, LotId, RAY, WAD} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
-import {Facility} from "./Facility.sol";
 import {
     AuctionTerms,
     ClassKind,
@@ -35,6 +34,7 @@ import {
     RatchetStep,
     Settings
 } from "./IFacility.sol";
+import {ISetup} from "./ISetup.sol";
 import {StepLists} from "./StepLists.sol";
 import {Step, StepKind, StepList} from "./Waterfall.sol";
 
@@ -92,7 +92,7 @@ contract Facilities is IFacilities, AccessManaged {
     event LettingRuled(address indexed facility, LettingRules rules);
     /// The table of a new facility's payment dates.
     event DatesSet(address indexed facility, uint64[] datesAt);
-    /// The floating coupons of a new facility, and how its reserve shrinks.
+    /// The floating coupons of a new facility, how its reserve shrinks, and its cut-off for rent.
     event DebtTermsSet(address indexed facility, DebtTerms terms);
     /// A new facility draws on a lot only while it has the bond that these bonds require.
     event BondsRequired(address indexed facility, address bonds);
@@ -162,7 +162,7 @@ contract Facilities is IFacilities, AccessManaged {
     ) external restricted returns (address facility) {
         facility = _create(settings);
         emit LettingRuled(facility, rules);
-        Facility(facility).setLetting(rules);
+        ISetup(facility).setLetting(rules);
     }
 
     /// @notice Creates a facility with rules for lettings, listed lots and leases, a table of payment dates, and
@@ -175,7 +175,7 @@ contract Facilities is IFacilities, AccessManaged {
         return _createWithTerms(settings, terms);
     }
 
-    /// @notice Like `createWithTerms`, with floating coupons or a reserve that shrinks with the debt.
+    /// @notice Like `createWithTerms`, with floating coupons, a reserve that shrinks, or a cut-off for rent.
     function createWithDebtTerms(
         Settings calldata settings,
         DealTerms calldata terms,
@@ -184,7 +184,7 @@ contract Facilities is IFacilities, AccessManaged {
         facility = _createWithTerms(settings, terms);
         _checkDebt(settings, debtTerms);
         emit DebtTermsSet(facility, debtTerms);
-        Facility(facility).setDebtTerms(debtTerms, referenceRates);
+        ISetup(facility).setDebtTerms(debtTerms, referenceRates);
     }
 
     /// @notice Stops subscriptions, draws and refinancings of all facilities.
@@ -242,7 +242,7 @@ contract Facilities is IFacilities, AccessManaged {
             emit DatesSet(facility, terms.datesAt);
         }
         for (uint256 i = 0; i < terms.listings.length; ++i) _list(facility, settings, terms.listings, i);
-        Facility(facility).setTerms(terms);
+        ISetup(facility).setTerms(terms);
     }
 
     function _create(Settings calldata settings) private returns (address facility) {
@@ -259,8 +259,8 @@ contract Facilities is IFacilities, AccessManaged {
             ClassToken(tokens[i]).initialize(class.name, class.symbol, settings.asset, authority());
         }
         emit FacilityCreated(facility, tokens, settings);
-        Facility(facility).initialize(settings, tokens, authority());
-        if (isConverting) Facility(facility).setCurrencies(currencies);
+        ISetup(facility).initialize(settings, tokens, authority());
+        if (isConverting) ISetup(facility).setCurrencies(currencies);
     }
 
     /// @dev Returns whether a token has other units than the lots' costs. Reverts if its unit is not known.

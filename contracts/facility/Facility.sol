@@ -29,6 +29,7 @@ import {
     State,
     Trigger
 } from "./IFacility.sol";
+import {ISetup} from "./ISetup.sol";
 import {Payments} from "./Payments.sol";
 import {Raise} from "./Raise.sol";
 import {Sales} from "./Sales.sol";
@@ -83,7 +84,7 @@ import {Step, StepList} from "./Waterfall.sol";
 /// fees (≤ 8), steps, the covenants' short tables (≤ 32) and pledged lots (≤ 100).
 /// Roles. Sponsor: draws, refinances, starts performing before the first payment date, cancels. Access manager:
 /// cancels.
-contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializable, ReentrancyGuardTransient {
+contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, Initializable, ReentrancyGuardTransient {
     using Books for Book;
     using SafeERC20 for IERC20;
 
@@ -443,9 +444,14 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
         return _book.couponE7(_book.seniorAt(classIndex), _book.paymentCount, fromAt);
     }
 
-    /// @notice The index of each senior class, and how the reserve shrinks.
+    /// @notice The index of each senior class, how the reserve shrinks, and the cut-off for rent.
     function debtTerms() external view returns (DebtTerms memory terms) {
-        terms = DebtTerms(new Floating[](_book.classes.length - 1), _book.reserveBps, _book.reserveFloorAssets);
+        terms = DebtTerms(
+            new Floating[](_book.classes.length - 1),
+            _book.reserveBps,
+            _book.reserveFloorAssets,
+            _book.cutOffDayCount
+        );
         for (uint256 i = 0; i < terms.floating.length; ++i) terms.floating[i] = _book.classes[i].floating;
     }
 
@@ -462,8 +468,8 @@ contract Facility is IFacility, ILienholder, ICreditor, AccessManaged, Initializ
     }
 
     /// @inheritdoc IFacility
-    function listsSteps() external view returns (bool) {
-        return _book.listsSteps;
+    function hasSteps() external view returns (bool) {
+        return _book.steppedCount != 0;
     }
 
     // Views: life and ledger

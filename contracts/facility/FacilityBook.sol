@@ -117,13 +117,14 @@ struct Book {
     uint32 paymentCount; // payment dates run so far
     uint16 reserveBps;
     bool isConverting; // the token has other units than the lots' costs
-    bool listsSteps; // a listed lease has steps of rent
+    uint8 steppedCount; // lots whose lease had steps of rent when they were pledged
     address sponsor;
     uint64 raiseUntilAt;
     ILeases leases;
     uint64 firstPaymentAt;
     uint16 dateCount; // in the table of dates; 0: there is none
     uint8 listedCount; // lots that are listed
+    uint8 cutOffDayCount;
     IRegistry registry;
     uint64 periodStartAt; // of the current interest period: the last payment date run, or the start of funding
     IAppraisal appraisal;

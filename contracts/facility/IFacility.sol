@@ -136,11 +136,12 @@ struct Floating {
     uint16 capBps; // … and the most that the index counts
 }
 
-/// Floating coupons, and a reserve that shrinks with the debt. They never change after a facility's creation.
+/// Floating coupons, a reserve that shrinks, and a cut-off for rent. They never change after a facility's creation.
 struct DebtTerms {
     Floating[] floating; // one for each senior class, or none
     uint16 reserveBps; // the reserve's target falls to this part of the senior principal; 0: it does not
     uint256 reserveFloorAssets; // but not below this
+    uint8 cutOffDayCount; // a date uses the rent up to so many days before it, so that lessees have time to pay
 }
 
 /// The sum that a refinancing draws on a lot.
@@ -242,8 +243,7 @@ interface IFacility {
     error Facility_OverAdvance(LotId lotId, uint256 wantedAssets, uint256 limitAssets);
     /// The exchange rate of the facility's token is too old to draw by.
     error Facility_StaleRate(uint256 freshUntilAt, uint256 timeAt);
-    /// The lot's lease has steps of rent, and the facility has not listed it.
-    error Facility_StepsNotListed(LotId lotId, LeaseId leaseId);
+    /// A lot whose lease has steps of rent counts as three.
     error Facility_TooManyLots(uint256 lotCount);
     error Facility_OverEscrow(uint256 askedAssets, uint256 escrowAssets);
     error Facility_CannotPerform(uint256 totalDrawnAssets, uint256 escrowAssets, uint256 firstPaymentAt);
@@ -416,8 +416,8 @@ interface IFacility {
     /// @notice A number that changes with the exchange rate and its base rate; 0 if the facility converts nothing.
     function rateId() external view returns (uint32);
 
-    /// @notice Whether a listed lease has steps of rent.
-    function listsSteps() external view returns (bool);
+    /// @notice Whether a lot was pledged with a lease that has steps of rent.
+    function hasSteps() external view returns (bool);
 
     /// @notice The account that draws money, and that may redeem the facility with a new one.
     function sponsor() external view returns (address);

@@ -171,11 +171,11 @@ library Payments {
     /// due), and the latest time until which the next payment date waits for it. Both are 0 if the date waits for no
     /// lot.
     function awaited(Book storage book) public view returns (LotId lotId, uint256 untilAt) {
-        uint256 dueAt = book.paymentAt(book.paymentCount);
+        uint256 cutOffAt = book.paymentAt(book.paymentCount) - book.cutOffDayCount * DAY_SEC;
         uint256 lotCount = book.lotIds.length;
         for (uint256 i = 0; i < lotCount; ++i) {
             lotId = book.lotIds[i];
-            untilAt = book.leases.awaitedUntilAt(lotId, address(this), dueAt);
+            untilAt = book.leases.awaitedUntilAt(lotId, address(this), cutOffAt);
             if (untilAt != 0) return (lotId, untilAt);
         }
         return (LotId.wrap(0), 0);
@@ -186,8 +186,11 @@ library Payments {
     /// @dev Removes money that belongs to later dates from the book while a payment runs.
     function _setAside(Book storage book, uint256 dueAt) private returns (Later memory later) {
         uint256 usingIndex = book.usingIndex();
-        if (usingIndex == book.paymentCount) return later;
-        (later.rentAssets, later.priceAssets) = book.leases.takingsAfter(address(this), book.asset, dueAt);
+        if (usingIndex != book.paymentCount) {
+            (later.rentAssets, later.priceAssets) = book.leases.takingsAfter(address(this), book.asset, dueAt);
+        }
+        uint256 cutOffAt = dueAt - book.cutOffDayCount * DAY_SEC;
+        if (cutOffAt != dueAt) (later.rentAssets, ) = book.leases.takingsAfter(address(this), book.asset, cutOffAt);
         for (uint256 i = book.paymentCount + 1; i <= usingIndex; ++i) {
             Principal storage booked = book.laterOf[i];
             later.priceAssets += booked.priceAssets;

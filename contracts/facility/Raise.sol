@@ -8,6 +8,7 @@ import {levelPaymentAssets} from "../annuity.sol";
 import {addMonths} from "../calendar.sol";
 import {ILeases, Letting} from "../lease/ILeases.sol";
 import {lettingOf} from "../lease/letting.sol";
+import {RentSteps} from "../lease/RentSteps.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, LeaseId, LotId, RAY, mulDivDown, mulDivUp} from "../units.sol";
@@ -283,14 +284,11 @@ library Raise {
         }
         address asset = book.leases.assetOf(leaseId);
         require(asset == book.asset, IFacility.Facility_RentInOther(lotId, asset));
-        // The rules for lettings see only a base rent, so the subscribers must have seen any steps.
-        require(
-            leaseId == book.lots[lotId].listedLeaseId || book.leases.stepBitsOf(leaseId) == 0,
-            IFacility.Facility_StepsNotListed(lotId, leaseId)
-        );
         LettingRules memory rules = book.letting;
         if (rules.maxUnpaidSec | rules.maxMonthCount | rules.minPurchaseBps | rules.minRentBps == 0) return;
         (ILeases.Terms memory terms, ) = book.leases.lease(leaseId);
+        uint256 meanBps = RentSteps.meanBps(book.leases.stepBitsOf(leaseId), terms.periodCount);
+        terms.baseRentAssets = mulDivDown(terms.baseRentAssets, meanBps, BPS);
         requireLetting(book, lettingOf(terms, book.registry.lot(lotId).gpuCount));
     }
 
@@ -325,10 +323,18 @@ library Raise {
             (lot.isPledged, lot.placeIndex) = (true, uint8(book.lotIds.length));
             book.lotIds.push(lotId);
             ++book.lotChangeCount;
-            require(book.lotIds.length <= MAX_LOTS, IFacility.Facility_TooManyLots(book.lotIds.length));
+            _countLot(book, lotId);
             emit IFacility.Pledged(lotId, costAssets, evidenceClass);
         }
         emit IFacility.Drawn(lotId, assets, lotDrawnAssets, book.escrowAssets);
+    }
+
+    /// @dev Reverts if a lot that was just pledged is one too many. A lease with steps costs an appraisal as much gas as
+    /// two more lots.
+    function _countLot(Book storage book, LotId lotId) private {
+        if (book.leases.stepBitsOf(book.leases.leaseOf(lotId)) != 0) ++book.steppedCount;
+        uint256 count = book.lotIds.length + 2 * book.steppedCount;
+        require(count <= MAX_LOTS, IFacility.Facility_TooManyLots(count));
     }
 
     /// @dev The index of the first class that raised less than its target or its minimum; the number of classes if

@@ -179,13 +179,14 @@ library Sales {
         // A later renewal does not count. So the rent never rises, and the start price had all of it.
         uint256 endCount = Math.min(status.endCount, book.lots[lotId].listedPeriodCount);
         for (uint32 i = status.settledCount; i < endCount; ++i) {
-            (uint256 rentAssets, uint256 leastAssets) = _periodRent(book.leases, leaseId, terms, i);
+            (uint256 rentAssets, uint256 leftAssets) = _periodRent(book.leases, leaseId, terms, i);
             assets += rentAssets;
-            firmAssets += leastAssets;
+            // The lessee has either stayed through this period, or has left at its cheapest time before.
+            firmAssets = Math.min(assets, firmAssets + leftAssets);
         }
     }
 
-    /// @dev The base rent of a period, and what the lessee would pay of it, as rent or fee, after its earliest notice.
+    /// @dev The base rent of a period, and what the lessee would pay for it, as rent or fee, after its earliest notice.
     function _periodRent(
         ILeases leases,
         LeaseId leaseId,
@@ -198,7 +199,7 @@ library Sales {
         uint256 freeAt = block.timestamp + terms.exit.noticeSec;
         if (periodIndex < terms.exit.minPeriodCount || untilAt <= freeAt) firmAssets = assets;
         else if (fromAt < freeAt) firmAssets = mulDivDown(assets, freeAt - fromAt, untilAt - fromAt);
-        else firmAssets = Math.min(assets, terms.exit.terminationFeeAssets);
+        else firmAssets = terms.exit.terminationFeeAssets;
     }
 
     /// @dev Reverts if a lot may not be sold. Outside enforcement, either it has been vacant for `VACANT_SEC` since its

@@ -3,10 +3,10 @@ pragma solidity 0.8.37;
 
 import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
-import {BPS, LeaseId, RAY, mulDivDown} from "../units.sol";
+import {BPS, RAY, mulDivDown} from "../units.sol";
 import {DateTable} from "./DateTable.sol";
 import {Book, Books, Class, Fee, LotBook} from "./FacilityBook.sol";
-import {DealTerms, DebtTerms, IFacility, Listing, MAX_LOTS, Settings} from "./IFacility.sol";
+import {DealTerms, DebtTerms, IFacility, Listing, Settings} from "./IFacility.sol";
 import {Step, StepList} from "./Waterfall.sol";
 
 /// @title Writes the settings and terms of a new facility into its book. `Facilities` has checked them.
@@ -55,7 +55,6 @@ library Setup {
         book.bonds = terms.bonds;
         book.listedCount = book.missingLotCount = uint8(terms.listings.length);
         _list(book, terms.listings);
-        _countSteps(book, terms.listings);
         if (terms.datesAt.length == 0) return;
         book.dateCount = uint16(terms.datesAt.length);
         book.dates = new DateTable(terms.datesAt);
@@ -66,22 +65,11 @@ library Setup {
         require(msg.sender == book.factory, IFacility.Facility_Foreign(msg.sender));
         (DebtTerms memory terms, ReferenceRates rates) = abi.decode(call[4:], (DebtTerms, ReferenceRates));
         (book.reserveBps, book.reserveFloorAssets) = (terms.reserveBps, terms.reserveFloorAssets);
-        book.referenceRates = rates;
+        (book.referenceRates, book.cutOffDayCount) = (rates, terms.cutOffDayCount);
         for (uint256 i = 0; i < terms.floating.length; ++i) {
             book.classes[i].floating = terms.floating[i];
             book.classes[i].isFloating = terms.floating[i].indexId != 0;
         }
-    }
-
-    /// @dev A lease with steps costs an appraisal as much gas as another lot, so it takes a lot's place.
-    function _countSteps(Book storage book, Listing[] memory listings) private {
-        uint256 count = listings.length;
-        for (uint256 i = 0; i < listings.length; ++i) {
-            LeaseId leaseId = listings[i].leaseId;
-            if (LeaseId.unwrap(leaseId) != 0 && book.leases.stepBitsOf(leaseId) != 0) ++count;
-        }
-        require(count <= MAX_LOTS, IFacility.Facility_TooManyLots(count));
-        book.listsSteps = count != listings.length;
     }
 
     /// @dev Neighbours of one model, age and cost share a reading of their book value, because gas limits the list.

@@ -497,8 +497,8 @@ interface ILeases {
     ) external view returns (uint256 totalAssets, uint256 relatedAssets);
 
     /// @notice The rent and the prices paid for `payee` that belong to days after the day of `dayAt`. Money
-    /// belongs to the day on which it was paid. But rent that was paid on time, and within 15 days of its period's end,
-    /// belongs to the day of that end.
+    /// belongs to the day on which it was paid. But rent that was paid on time belongs to the day of its period's end,
+    /// if that is less than 15 days ago, or less than four days and the time to pay.
     function takingsAfter(
         address payee,
         address asset,

@@ -55,7 +55,7 @@ library Opening {
     ) external returns (bytes32) {
         (, ILeases.RentStep[] memory steps) = abi.decode(call[4:], (uint256, ILeases.RentStep[]));
         require(terms.pricing == ILeases.Pricing.TakeOrPay, ILeases.Lease_BadSteps(steps.length));
-        // A lien holder judges a new lease by its base rent, which steps could turn into nothing.
+        // A facility looks at steps only when it takes a lot. It judges a later lease by its base rent.
         require(registry.lienHolder(terms.lotId) == address(0), ILeases.Lease_StepsUnderLien(terms.lotId));
         RentSteps.slotOf(terms).value = RentSteps.pack(steps, terms.periodCount);
         emit ILeases.RentStepped(leaseId, steps);

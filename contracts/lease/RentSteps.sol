@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SlotDerivation} from "@openzeppelin/contracts/utils/SlotDerivation.sol";
 import {StorageSlot} from "@openzeppelin/contracts/utils/StorageSlot.sol";
 import {BPS} from "../units.sol";
@@ -47,6 +48,18 @@ library RentSteps {
             rentBps = uint16(stepBits);
         }
         nextIndex = type(uint256).max;
+    }
+
+    /// @dev The mean part of the base rent over a term, rounded down.
+    function meanBps(uint256 stepBits, uint256 periodCount) internal pure returns (uint256) {
+        if (stepBits == 0) return BPS;
+        uint256 sumBps;
+        for (uint256 i = 0; i < periodCount;) {
+            (uint256 rentBps, uint256 nextIndex) = stepAt(stepBits, i);
+            sumBps += rentBps * (Math.min(nextIndex, periodCount) - i);
+            i = nextIndex;
+        }
+        return sumBps / periodCount;
     }
 
     /// @dev The base rent of a period by its step, rounded down.

@@ -151,7 +151,7 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
         return 0;
     }
 
-    function listsSteps() external pure returns (bool) {
+    function hasSteps() external pure returns (bool) {
         return false;
     }
 

@@ -60,7 +60,7 @@ struct Holder {
     IFacility facility;
     address asset;
     bool isEnforced;
-    bool listsSteps;
+    bool hasSteps;
     uint256 rateRay; // of exchange
     Rates rates;
     uint256 debtAssets; // all that lessees owe for the lots
@@ -287,9 +287,15 @@ contract LotValue {
 
     /// @notice The value of hardware at a time: the lower of cost and market, without a haircut.
     function hardwareAssets(Hardware memory hardware, uint256 timeAt) public pure returns (uint256) {
-        uint256 ageSec = timeAt > hardware.commissionedAt ? timeAt - hardware.commissionedAt : 0;
-        uint256 partWad = (residualWad(hardware.residualBps, ageSec) * hardware.factorWad) / WAD;
-        return partWad < WAD ? (hardware.costAssets * partWad) / WAD : hardware.costAssets;
+        uint256 ageSec;
+        unchecked {
+            if (timeAt > hardware.commissionedAt) ageSec = timeAt - hardware.commissionedAt;
+        }
+        uint256 productWad = residualWad(hardware.residualBps, ageSec) * hardware.factorWad;
+        unchecked {
+            uint256 partWad = productWad / WAD;
+            return partWad < WAD ? (hardware.costAssets * partWad) / WAD : hardware.costAssets;
+        }
     }
 
     /// @notice An amount less a haircut, rounded down.
@@ -409,7 +415,7 @@ contract LotValue {
     function _holderOf(IFacility facility, address asset) private view returns (Holder memory holder, uint256 knownAt) {
         ExchangeRate memory rate = facility.exchangeRate();
         (holder.facility, holder.asset, holder.rateRay) = (facility, asset, rate.rateRay);
-        (holder.isEnforced, holder.listsSteps) = (facility.state() == State.Enforcement, facility.listsSteps());
+        (holder.isEnforced, holder.hasSteps) = (facility.state() == State.Enforcement, facility.hasSteps());
         holder.rates = inputs.rates();
         if (rate.isForeign) holder.rates.baseRateBps = rate.baseRateBps;
         knownAt = Math.min(block.timestamp, Math.saturatingSub(rate.freshUntilAt, maxAgeSec));
@@ -485,7 +491,7 @@ contract LotValue {
         ILeases.Standing memory lease = leases.standing(leaseId);
         bool isOwn = lease.payee == address(holder.facility) && lease.asset == holder.asset;
         subject.endAt = lease.endAt == 0 ? addMonths(lease.startAt, lease.endCount) : lease.endAt;
-        if (holder.listsSteps) subject.stepBits = leases.stepBitsOf(leaseId);
+        if (holder.hasSteps) subject.stepBits = leases.stepBitsOf(leaseId);
         if (isOwn) signed.accruedAssets = _accruedAssets(lease, subject);
         if (lease.purchaser != address(0)) {
             // The lessee bought the lot: its price is part of the facility's cash.
@@ -604,8 +610,8 @@ contract LotValue {
     }
 
     /// @dev Weighs leaving early: in the first month in which the lessee may, and then at the next points of the curve,
-    /// where the hardware begins to lose its value more slowly or faster. The lessee leaves as that month begins, and
-    /// pays the fee for each later one.
+    /// where the hardware begins to lose its value more slowly or faster. Each step of the rent is weighed too. The
+    /// lessee leaves as that month begins, and pays the fee for each later one.
     function _weighLeaving(
         Cheapest memory cheapest,
         Subject memory subject,
@@ -632,6 +638,10 @@ contract LotValue {
                     (hardwareAssets(subject.hardware, leftAt) * present.factorRay) / RAY
                 );
                 leftIndex = Math.ceilDiv(_nextPointAt(subject.hardware, leftAt) - startAt, MEAN_MONTH_SEC);
+                if (present.stepBits == 0) continue;
+                (, uint256 stepIndex) = RentSteps.stepAt(present.stepBits, present.monthIndex);
+                // A step uses up none of the count, and steps go on after the last point.
+                if (stepIndex < leftIndex || i + 1 == LEAVING_COUNT) (leftIndex, i) = (stepIndex, i - 1);
             }
         }
     }

@@ -106,7 +106,12 @@ export async function createDeal(system: System, sponsor: Signer, servicer: Sign
     const listings = listed.map(({ leaseId, terms }) => ({ lotId: terms.lotId, leaseId }));
     const terms = { letting, listings, datesAt: [], bonds: ethers.ZeroAddress };
     if (offer.hasDebtTerms === true) {
-      const debt = { floating: seniors.map(() => FLOATING), reserveBps: 250, reserveFloorAssets: 5_000n * UNIT };
+      const debt = {
+        floating: seniors.map(() => FLOATING),
+        reserveBps: 250,
+        reserveFloorAssets: 5_000n * UNIT,
+        cutOffDayCount: 10,
+      };
       const address = await facilities.createWithDebtTerms.staticCall(settings, terms, debt);
       await facilities.createWithDebtTerms(settings, terms, debt);
       return address;

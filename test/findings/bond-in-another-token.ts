@@ -62,6 +62,14 @@ describe("Finding: bond and cover were paid to a facility in a token that it can
     expect([await bondAsset.balanceOf(facility), await bondAsset.balanceOf(admin)]).to.deep.equal([0n, 22_500n * USD]);
   });
 
+  it("sets no cover aside for its loss", async () => {
+    const { bonds, draw, duplicate } = await bonded();
+    await draw(LOT, 400_000n * USD);
+    await duplicate();
+    const [loss] = await bonds.queryFilter(bonds.filters.LossUnmet());
+    await expect(bonds.meetLoss(loss!.args.lossId, 1)).to.be.revertedWithCustomError(bonds, "Bonds_OtherAsset");
+  });
+
   it("takes no cover for it", async () => {
     const { facility, bonds, insurer } = await bonded();
     await expect(bonds.connect(insurer).giveCoverTo(LOT, COVER, at("2028-01-01"), facility))

@@ -55,17 +55,27 @@ describe("Leases: steps of rent", () => {
     await refused(leases.open(terms, plain), "Lease_TermsUsed");
   });
 
-  it("reaches a facility only by its listing, where it counts as a second lot", async () => {
+  it("opens before its lot is pledged, and then counts as three lots", async () => {
     const w = await capitalStage();
-    const { facility } = w.deals[0]!;
     await expect(w.openLease(1n, w.erin, {}, STEPS)).to.be.revertedWithCustomError(w.leases, "Lease_StepsUnderLien");
+    const lotIds = [];
+    while (lotIds.length < 34) lotIds.push(await addLot(w));
+    for (const lotId of lotIds) await w.openLease(lotId, w.erin, {}, STEPS);
+    await expect(addFacility(w, lotIds))
+      .to.be.revertedWithCustomError(w.deals[0]!.facility, "Facility_TooManyLots")
+      .withArgs(102);
+  });
+
+  it("weighs a lessee that leaves when its free months end", async () => {
+    const w = await capitalStage();
     const lotId = await addLot(w);
-    const listings = [{ lotId, leaseId: await w.openLease(lotId, w.erin, {}, STEPS) }];
-    await expect(addFacility(w, [lotId])).to.be.revertedWithCustomError(facility, "Facility_StepsNotListed");
-    while (listings.length < 100) listings.push({ lotId: await addLot(w), leaseId: 0n });
-    await expect(addFacility(w, [], listings))
-      .to.be.revertedWithCustomError(facility, "Facility_TooManyLots")
-      .withArgs(101);
+    const leaseId = await w.openLease(lotId, w.erin, {}, stepsOf([0, 0], [6, 10_000]));
+    const facility = await addFacility(w, [lotId], [{ lotId, leaseId }]);
+    await w.rate(w.erin.address);
+    await w.valuation.appraise(facility, [lotId]);
+    // The lot is then seven months old, and comes back with a haircut of a fifth.
+    const assets = (625_000 * (1 - 0.1 * (7 / 12)) * 0.8) / (1 + 0.07 / 12) ** 6;
+    expect(Number((await w.valuation.appraisal(facility)).exitAssets / UNIT)).to.be.closeTo(assets, 300);
   });
 
   it("values the rent month by month, and accrues none in a free month", async () => {

@@ -1,7 +1,8 @@
 import { expect } from "chai";
 import { encodeBytes32String, ZeroHash } from "ethers";
-import { A, B, enforcementWorld, LOT_1, LOT_2, NO_TERMS } from "../enforcement-world.ts";
-import { at, BALLOON, LEVEL_PAY, PRINCIPAL, RESERVE, SCHEDULED, USD } from "../facility-world.ts";
+import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
+import { A, B, enforcementWorld, LOT_1, LOT_2, NO_TERMS, openLease, RENT, settle } from "../enforcement-world.ts";
+import { at, BALLOON, DAY, LEVEL_PAY, PRINCIPAL, RESERVE, SCHEDULED, USD } from "../facility-world.ts";
 
 const SOFR = encodeBytes32String("SOFR");
 const FLOATING = { indexId: SOFR, floorBps: 100, capBps: 800 };
@@ -39,7 +40,11 @@ async function stage() {
       ),
     };
     const terms = { ...NO_TERMS, datesAt: (common.principalKind as number) === LEVEL_PAY ? [] : DATES_AT };
-    return [settings, terms, { floating: [FLOATING, FIXED], reserveBps: 0, reserveFloorAssets: 0n, ...debt }] as const;
+    return [
+      settings,
+      terms,
+      { floating: [FLOATING, FIXED], reserveBps: 0, reserveFloorAssets: 0n, cutOffDayCount: 0, ...debt },
+    ] as const;
   };
   const create = (debt: object, senior?: object) => facilities.createWithDebtTerms(...argsOf(debt, senior));
   const start = async (debt: object = {}, senior?: object) => {
@@ -71,7 +76,7 @@ async function stage() {
 
 const interestOfA = (rateE7: bigint, dayCount: bigint) => (600_000n * USD * rateE7 * dayCount) / (365n * 10n ** 7n);
 
-describe("Facility: floating coupons and a shrinking reserve", () => {
+describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => {
   it("fixes the index at each period's start, between floor and cap", async () => {
     const { rates, start } = await stage();
     const { facility, run } = await start();
@@ -104,6 +109,26 @@ describe("Facility: floating coupons and a shrinking reserve", () => {
       expect((await run())[2]).to.equal(assets);
   });
 
+  for (const waitDays of [0, 29])
+    it(`gives a date the months before its cut-off, if a lessee takes ${waitDays} of its 30 days to pay`, async () => {
+      const w = await stage();
+      const { facility, run } = await w.start({ cutOffDayCount: 20 });
+      const payment = { ...NO_CLAUSES.payment, dueSec: BigInt(30 * DAY) };
+      const leaseId = await openLease(w, w.alice, {
+        payee: await facility.getAddress(),
+        startAt: at("2027-02-01"),
+        payment,
+      });
+      await settle(w, leaseId, 0n);
+      await w.networkHelpers.time.increase(waitDays * DAY + 1);
+      await w.leases.connect(w.alice).pay(leaseId, 0, RENT);
+      await settle(w, leaseId, 1n);
+      if (waitDays === 0) await w.leases.connect(w.alice).pay(leaseId, 1, RENT);
+      await run();
+      const [cover] = await facility.queryFilter(facility.filters.CoverTested());
+      expect(cover!.args.netAssets).to.equal(RENT);
+    });
+
   it("refuses terms that it could not keep", async () => {
     const { facilities, create } = await stage();
     const faults = [
@@ -135,7 +160,7 @@ describe("Facility: floating coupons and a shrinking reserve", () => {
     );
     for (const rateE7 of [1e7, -1e7])
       await expect(rates.publish(SOFR, rateE7)).to.be.revertedWithCustomError(rates, "Rates_BadRate");
-    const debt = { floating: [], reserveBps: 1, reserveFloorAssets: 0n };
+    const debt = { floating: [], reserveBps: 1, reserveFloorAssets: 0n, cutOffDayCount: 0 };
     await expect(facility.setDebtTerms(debt, rates)).to.be.revertedWithCustomError(facility, "Facility_Foreign");
     await expect(facility.setCurrencies(rates)).to.be.revertedWithCustomError(facility, "Facility_Foreign");
   });

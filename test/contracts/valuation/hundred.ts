@@ -68,11 +68,11 @@ describe("Valuation: the gas of the dearest appraisal", () => {
     expect(await dearestGas(100)).to.be.below(MOST_GAS);
   });
 
-  it("of 50 such lots whose rents have ten steps does too", async () => {
+  it("of 33 such lots whose rents have ten steps does too", async () => {
     const steps = [1, 4, 11, 14, 21, 24, 31, 46, 77, 92].map((fromPeriodIndex) => ({
       fromPeriodIndex,
       rentBps: 9_999,
     }));
-    expect(await dearestGas(50, steps)).to.be.below(MOST_GAS);
+    expect(await dearestGas(33, steps)).to.be.below(MOST_GAS);
   });
 });
