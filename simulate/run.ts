@@ -20,8 +20,8 @@ export type Listener = (period: PeriodResult, done: number, of: number) => void;
  * How many months a deal in trouble continues after its last date: enforcement, and a year for rent that never comes.
  */
 const AFTER_MONTHS = 24;
-/** Nobody bids in the last half hour before reports, which have their own second. */
-const QUIET_SEC = 1800;
+/** Nobody bids in the last minute before reports, which have their own second. */
+const QUIET_SEC = 60;
 
 /** Runs a deal on a chain of its own, month by month, and checks every payment date. */
 export async function simulate(
@@ -77,12 +77,15 @@ export async function play(
     for (let month = 0; month < lastMonth && (await books.state()) !== "Closed"; month++) {
       const [fromAt, untilAt] = [later(startAt, month), later(startAt, month + 1)];
       const days = reporter.batchesAt.filter((time) => time > fromAt + DAY_SEC && time < untilAt);
+      await wardens.bid(days[0]! - QUIET_SEC);
       for (const [index, at] of days.entries()) {
         await reporter.reportUntil(at);
         await payDates(month - 1);
         await tenants.watch(month);
         await wardens.watch(month, (days[index + 1] ?? untilAt) - QUIET_SEC);
       }
+      await reporter.reportUntil(untilAt);
+      await wardens.bid(untilAt + DAY_SEC - QUIET_SEC);
       await reporter.reportUntil(untilAt + DAY_SEC);
       chain.moveTo(untilAt + RUN_LAG_SEC);
       await tenants.settle(month);

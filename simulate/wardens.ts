@@ -24,6 +24,8 @@ const OBSERVED_SEC = 28 * DAY_SEC;
 export interface Wardens {
   /** Runs between payment dates, after reports. Lots are bought before `untilAt`, when the next reports come. */
   watch(month: number, untilAt: number): Promise<void>;
+  /** Buys the lots whose auctions fall to their bids before `untilAt`. */
+  bid(untilAt: number): Promise<void>;
   /** Runs once a month is invoiced: shows how its lots worked, and hands over those that lessees bought. */
   afterMonth(endAt: number): Promise<void>;
   /** Runs after a payment date: tests the loan to value and notes whether a payment was missed. */
@@ -129,7 +131,7 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
     }
   };
 
-  const auctionLots = async (lotIds: readonly bigint[], untilAt: number) => {
+  const auctionLots = async (lotIds: readonly bigint[]) => {
     for (const lotId of lotIds) {
       const running = auctions.get(lotId);
       // A lot that is put up again starts at its floor price. So nobody does that while a buyer waits for the price to
@@ -141,7 +143,12 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
       const [, startAssets, floorAssets] = facility.interface.parseLog(logs[0]!)!.args.toArray() as bigint[];
       auctions.set(lotId, { startedAt: chain.nowAt(), startAssets: startAssets!, floorAssets: floorAssets! });
     }
-    // Each buyer buys in the second in which the price falls to its bid. The earliest sale comes first.
+  };
+
+  /** Each buyer buys in the second in which the price falls to its bid. The earliest sale comes first. */
+  const bid = async (untilAt: number) => {
+    if (auctions.size === 0) return;
+    const lotIds = (await pledged()).filter((lotId) => auctions.has(lotId));
     const offers = lotIds.map((lotId) => ({ lotId, at: offerAt(lotId) })).sort((one, other) => one.at - other.at);
     for (const { lotId, at } of offers) {
       if (at >= untilAt || !(await isShort())) return;
@@ -153,9 +160,9 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
   /** When the price of a lot that is up falls to its bid; `Infinity` if the bid is below the floor. */
   const offerAt = (lotId: bigint): number => {
     const { startedAt, startAssets, floorAssets } = auctions.get(lotId)!;
-    const bid = bidOf(lotId);
-    if (bid < floorAssets) return Infinity;
-    const fall = startAssets > bid ? startAssets - bid : 0n;
+    const bidAssets = bidOf(lotId);
+    if (bidAssets < floorAssets) return Infinity;
+    const fall = startAssets > bidAssets ? startAssets - bidAssets : 0n;
     return startedAt + 1 + Math.ceil(Number(fall) / (Number(startAssets - floorAssets) / durationSec));
   };
 
@@ -208,7 +215,8 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
       const areWhole = await isWhole();
       if (state !== "Enforcement" && (isStrained || areWhole)) await defaults();
       if ((await stateOf()) === "Enforcement") {
-        await auctionLots(await pledged(), untilAt);
+        await auctionLots(await pledged());
+        await bid(untilAt);
         await this.finish();
       } else if (areWhole) {
         // The proceeds of the remaining lots belong to the residual class.
@@ -218,6 +226,7 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter):
         if (free.length > 0) await this.finish();
       }
     },
+    bid,
     async afterMonth(endAt) {
       await handOver();
       for (const lotId of await pledged()) {

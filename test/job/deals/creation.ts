@@ -36,6 +36,7 @@ describe("The calls of a deal", () => {
       floating,
       320n,
       5n * 10n ** 25n,
+      20n,
     ]);
     const place = { asset: YEN, assetDecimalCount: 6 };
     expect(callOf("h200-japan", place).args.toArray(true).flat(4)).to.include(750_000_000_000_000n);
