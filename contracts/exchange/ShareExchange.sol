@@ -12,6 +12,7 @@ import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/Reentrancy
 
 import {isSignedBy} from "../accounts.sol";
 import {IERC7943Fungible} from "../compliance/IERC7943Fungible.sol";
+import {IClassToken, IFacility} from "../facility/IFacility.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, mulDivDown, mulDivUp} from "../units.sol";
 import {IValuation} from "../valuation/IValuation.sol";
@@ -81,7 +82,7 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         Cancelled, // its maker cancelled it
         Filled, // all of it was filled
         BadSignature, // its maker did not sign it, or its wallet no longer accepts the signature
-        NoClass, // it is not flat, and the valuation returns no accrued interest for its token
+        NoClass, // it is not flat, and its shares accrue no interest in its token
         MakerShort, // its maker lacks the tokens, or did not approve them
         MayNotTransfer, // the class token's gate refuses the seller or the buyer
         Repaid // more was paid per share than its limit allows, or the token returns no figure
@@ -181,6 +182,8 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
     error ShareExchange_NotAPair(address sellMaker, address buyMaker);
     error ShareExchange_NotCrossing(uint256 askedAssets, uint256 offeredAssets);
     error ShareExchange_SameAccount(address account);
+    /// The class pays its interest in another token, so the order must be flat.
+    error ShareExchange_OtherAsset(address asset, address classAsset);
     /// More matches were refused than may be skipped. `reason` is the error of the last one.
     error ShareExchange_MatchRefused(uint256 matchIndex, bytes reason);
 
@@ -360,8 +363,8 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         if (status != Status.Open) return (status, 0);
         uint256 wholeAssets = order.assets;
         if (order.maxAccruedAssets != 0) {
-            try valuation.accruedAssets(order.shareToken, order.shares) returns (uint256 accrued) {
-                wholeAssets = Math.saturatingAdd(wholeAssets, Math.min(accrued, order.maxAccruedAssets));
+            try this.accruedOf(order) returns (uint256 accrued) {
+                wholeAssets = Math.saturatingAdd(wholeAssets, accrued);
             } catch {
                 return (Status.NoClass, 0);
             }
@@ -373,6 +376,14 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
             fillableShares = Math.min(fillableShares, mulDivDown(available, order.shares, wholeAssets));
         if (fillableShares == 0) return (Status.MakerShort, 0);
         if (taker != address(0) && !_mayTransfer(order, taker, fillableShares)) return (Status.MayNotTransfer, 0);
+    }
+
+    /// @notice The accrued interest that the buyer of a whole order pays now. Reverts unless its shares are of a class
+    /// that pays interest in the order's token.
+    function accruedOf(Order calldata order) public view returns (uint256 assets) {
+        assets = Math.min(valuation.accruedAssets(order.shareToken, order.shares), order.maxAccruedAssets);
+        address asset = IFacility(IClassToken(order.shareToken).facility()).asset();
+        require(asset == order.asset, ShareExchange_OtherAsset(order.asset, asset));
     }
 
     // Internal
@@ -486,10 +497,7 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
     function _tradeOf(Order calldata order, uint256 fillShares) private view returns (Trade memory trade) {
         trade.shares = fillShares;
         trade.priceAssets = _partOf(order, order.assets, fillShares);
-        if (order.maxAccruedAssets != 0) {
-            uint256 accrued = valuation.accruedAssets(order.shareToken, order.shares);
-            trade.accruedAssets = _partOf(order, Math.min(accrued, order.maxAccruedAssets), fillShares);
-        }
+        if (order.maxAccruedAssets != 0) trade.accruedAssets = _partOf(order, accruedOf(order), fillShares);
         trade.feeAssets = mulDivDown(trade.priceAssets, feeBps, BPS);
     }
 

@@ -99,6 +99,13 @@ library Dues {
         }
     }
 
+    /// @dev The part of a shrinking reserve that the next date does not need any more.
+    function freedAssets(Book storage book, uint256 dueAt) internal view returns (uint256) {
+        if (book.reserveBps == 0 || book.state > State.CashTrap) return 0;
+        Payday memory date = Payday(book.paymentCount, dueAt, book.isEmpty());
+        return _isAllDue(book, date) ? 0 : Math.saturatingSub(book.reserveAssets, _reserveAssets(book, date));
+    }
+
     /// @dev The outstanding principal of the senior classes.
     function seniorAssets(Book storage book) internal view returns (uint256 outstandingAssets) {
         for (uint256 i = 0; i + 1 < book.classes.length; ++i) outstandingAssets += book.classes[i].outstandingAssets;

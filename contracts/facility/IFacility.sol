@@ -257,6 +257,8 @@ interface IFacility {
     /// Money entered the principal account: prices, which prepay the senior classes, and found money, which waits
     /// until something is due.
     event PrincipalBooked(uint256 priceAssets, uint256 foundAssets);
+    /// A payment date moved what a shrinking reserve does not need any more into the principal account, as a price.
+    event ReserveFreed(uint256 indexed paymentIndex, uint256 assets);
     /// A payment date took money out of the principal account.
     event PrincipalUsed(uint256 indexed paymentIndex, uint256 priceAssets, uint256 foundAssets);
     /// A payment date changed the deficiency. `refilledAssets` went into the principal account, as found money, in

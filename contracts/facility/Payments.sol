@@ -98,6 +98,7 @@ library Payments {
         book.covers.push(Cover(netAssets.toUint128(), serviceAssets.toUint128()));
         emit IFacility.CoverTested(paymentIndex, netAssets, serviceAssets);
         _testCover(book);
+        _freeReserve(book, dueAt);
         pay(book, dueAt);
         book.rentAssets = later.rentAssets;
         book.priceAssets = later.priceAssets;
@@ -255,6 +256,15 @@ library Payments {
     }
 
     // Paying
+
+    /// @dev Books what a shrinking reserve frees like a price, because it secured the senior classes and is no rent.
+    function _freeReserve(Book storage book, uint256 dueAt) private {
+        uint256 assets = Dues.freedAssets(book, dueAt);
+        if (assets == 0) return;
+        book.reserveAssets -= assets;
+        book.priceAssets += assets;
+        emit IFacility.ReserveFreed(book.paymentCount, assets);
+    }
 
     /// @dev Pays the steps in order from rent, reserve and trapped cash. Every list ends with the residual, so only a
     /// reserve that early amortisation keeps remains.

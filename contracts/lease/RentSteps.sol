@@ -50,6 +50,17 @@ library RentSteps {
         nextIndex = type(uint256).max;
     }
 
+    /// @dev Like `stepAt`, with the lowest part of this period and all later ones.
+    function lowestFrom(
+        uint256 stepBits,
+        uint256 periodIndex
+    ) internal pure returns (uint256 rentBps, uint256 nextIndex) {
+        (rentBps, nextIndex) = stepAt(stepBits, periodIndex);
+        for (; stepBits != 0; stepBits >>= STEP_BITS) {
+            if (uint8(stepBits >> 16) > nextIndex && uint16(stepBits) < rentBps) rentBps = uint16(stepBits);
+        }
+    }
+
     /// @dev The mean part of the base rent over a term, rounded down.
     function meanBps(uint256 stepBits, uint256 periodCount) internal pure returns (uint256) {
         if (stepBits == 0) return BPS;

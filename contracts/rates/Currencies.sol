@@ -13,7 +13,7 @@ import {ExchangeRate, parRate} from "./exchangeRate.sol";
 
 /// @title The tokens that facilities may use, and what a dollar of a lot's cost is worth in each.
 /// @notice A foreign token's price is its feed's newest answer. While the feed gives none, the last daily fixing stands
-/// in, with the date that the feed gave it. So a broken feed makes values stale, and never blocks a sale.
+/// in as a stale price. So a broken feed makes values stale, and never blocks a sale.
 /// Roles. The access manager lists tokens and can change a feed. It and the feeds can make values wrong, but cannot move
 /// money. A token keeps its currency for good.
 contract Currencies is IFixings, AccessManaged {
@@ -40,7 +40,7 @@ contract Currencies is IFixings, AccessManaged {
     mapping(address token => Currency) public currencyOf;
     /// @notice A dollar index in a foreign token; 0 until `convertIndex` has created it.
     mapping(IRateIndex source => mapping(address token => ConvertedIndex)) public convertedIndexOf;
-    /// By midnight. Each value has the feed's date above the 128 bits of the price.
+    /// The prices by midnight.
     mapping(address token => Checkpoints.Trace208) private _fixings;
 
     event CurrencyListed(
@@ -121,18 +121,15 @@ contract Currencies is IFixings, AccessManaged {
         if (currency.code != DOLLAR) {
             uint256 pricedAt;
             (priceWad, pricedAt) = _ask(currency);
-            if (priceWad == 0) {
-                uint208 word = _fixings[token].latest();
-                (priceWad, pricedAt) = (uint128(word), word >> 128);
-            }
             rate = ExchangeRate(0, uint64(pricedAt + currency.maxAgeSec), currency.baseRateBps, true);
+            if (priceWad == 0) (priceWad, rate.freshUntilAt) = (_fixings[token].latest(), 0);
         }
         rate.rateRay = (RAY * WAD * 10 ** currency.decimalCount) / (priceWad * 10 ** costDecimalCount);
     }
 
     /// @inheritdoc IFixings
     function fixedPriceWad(address token, uint64 dayAt) external view returns (uint256) {
-        return dayAt < _todayAt() ? uint128(_fixings[token].upperLookupRecent(uint48(dayAt))) : 0;
+        return dayAt < _todayAt() ? _fixings[token].upperLookupRecent(uint48(dayAt)) : 0;
     }
 
     /// @notice Whether `fix` would succeed now.
@@ -146,7 +143,7 @@ contract Currencies is IFixings, AccessManaged {
     function _fix(address token) private {
         (uint256 priceWad, uint256 pricedAt) = _ask(currencyOf[token]);
         require(block.timestamp <= pricedAt + currencyOf[token].maxAgeSec, Currencies_NotFixable(token));
-        _fixings[token].push(_todayAt(), uint208((pricedAt << 128) | priceWad));
+        _fixings[token].push(_todayAt(), uint208(priceWad));
         emit RateFixed(token, _todayAt(), priceWad);
     }
 

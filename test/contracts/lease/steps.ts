@@ -78,7 +78,7 @@ describe("Leases: steps of rent", () => {
     expect(Number((await w.valuation.appraisal(facility)).exitAssets / UNIT)).to.be.closeTo(assets, 300);
   });
 
-  it("values the rent month by month, and accrues none in a free month", async () => {
+  it("values each month at the lowest step to come, and accrues none in a free month", async () => {
     const w = await capitalStage();
     const now = await w.networkHelpers.time.latest();
     await w.valuation.setCurve(id(MODEL), now, 400 * DAY, 0, [1_000]);
@@ -93,7 +93,7 @@ describe("Leases: steps of rent", () => {
     await w.networkHelpers.time.increase(32 * DAY);
     expect((await appraise()).entryAssets).to.be.above(62_500n * UNIT);
     await w.rate(w.erin.address);
-    const present = RENTS.reduce((sum, assets, month) => sum + Number(assets) / (1 + 0.07 / 12) ** (month + 1), 0);
+    const present = RENTS.reduce((sum, _, month) => sum + (month === 0 ? 0 : 20e9) / (1 + 0.07 / 12) ** (month + 1), 0);
     expect(Number((await appraise()).contractedAssets)).to.be.within(present - 10, present);
   });
 });

@@ -110,7 +110,7 @@ describe("Currencies", () => {
     await time.increase(DAY);
     for (const answer of [0, -625_000, 99, 1e14 + 1]) {
       await feed.set(answer);
-      expect(await currencies.rateOf(yen)).to.deep.equal(fixed);
+      expect(await currencies.rateOf(yen)).to.deep.equal([fixed.rateRay, 0n, 50n, true]);
       await expect(currencies.fix(yen)).to.be.revertedWithCustomError(currencies, "Currencies_NotFixable");
     }
     await feed.fail();
