@@ -100,7 +100,7 @@ describe("a sponsor", function () {
     await shoot(page, "drawn");
 
     await page.getByRole("link", { name: "Open the facility" }).click();
-    await page.getByText("finances 16 leased GPUs").waitFor();
+    await page.getByText("finances 16 leased GPUs").waitFor({ state: "attached" });
     const facility = contracts.facility(page.url().split("/").at(-1)!);
     expect([await facility.sponsor(), FACILITY_STATES[Number(await facility.state())]]).to.deep.equal([
       account,

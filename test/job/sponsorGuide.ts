@@ -3,8 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id, Wallet } from "ethers";
+import { encodeBytes32String, id, toUtf8Bytes, Wallet } from "ethers";
 
+import type { Call } from "../../server/actions/action.ts";
+import { planApproval, requestOf } from "../../server/actions/sponsor/approval.ts";
+import { clausesOf } from "../../server/actions/sponsor/callWords.ts";
+import { dossierOf } from "../../server/actions/sponsor/dossier.ts";
 import { apiAt } from "../../server/base/apiClient.ts";
 import { codeOf } from "../../server/base/failure.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
@@ -14,6 +18,9 @@ import type { Application } from "../../server/protocol/api/applications.ts";
 import type { LeaseDraft } from "../../server/protocol/api/drafts.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
+import { WAD } from "../../server/protocol/units.ts";
+import { MockCoin__factory } from "../../types/factories/mocks/MockCoin__factory.ts";
+import { MockFeed__factory } from "../../types/factories/mocks/MockFeed__factory.ts";
 import { headAt } from "../../world/blockTime.ts";
 import { startJob, type Job } from "../../world/job.ts";
 import { ROOT } from "../architecture/project.ts";
@@ -56,7 +63,7 @@ describe("the sponsor's way", function () {
       RACKBOND_RPC_URL: job.chainUrl,
       RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
     };
-    const api = /^(sponsor|operator) /.test(line) ? ["--api", job.program.apiUrl] : [];
+    const api = /^(sponsor|operator) (?!start|draw)/.test(line) ? ["--api", job.program.apiUrl] : [];
     const { code, out, said } = await runHere(folder, variables, [...line.split(" "), ...api]);
     expect(code, said).to.equal(expectedCode);
     return out + said;
@@ -100,7 +107,6 @@ describe("the sponsor's way", function () {
       expect(code, `${lines}\n${said}`).to.equal(0);
       printed += out;
     }
-    if (process.env["SHOW"]) writeFileSync("/tmp/w/sp/guide.txt", printed);
     expect(printed)
       .to.contain("NVIDIA H200 is added for good")
       .and.contain("Class A: 360,000.00 tUSD of 360,000.00 tUSD");
@@ -113,6 +119,40 @@ describe("the sponsor's way", function () {
     expect(await contracts.leases.rentAt(await contracts.leases.leaseOf(lotIds[0]!), 12)).to.equal(25_228_800_000n);
     for (let hour = 0; hour < 2; hour++) await job.passHour();
     expect(await run(job.world.cast.operator, "operator status")).to.contain("16 of 16 reporting");
+  });
+
+  it("raises and draws yen at a floating coupon, once the platform lists both", async () => {
+    const { usher, offices } = job.world.cast;
+    const as = (wallet: Wallet) => contractsAt(job.world.deployment.addresses, wallet.connect(job.provider));
+    const lot = { cost: "16,000,000", country: "JP", lease: { rent: "800,000", dueDays: 30, deposit: "800,000" } };
+    const changes = {
+      currency: { code: "JPY", perDollar: "160" },
+      classes: [{ principal: "8,000,000", coupon: "3%", floating: "TONA", dayCount: "actual/365" }],
+      fees: [{ name: "Trustee", fixed: "10,000" }],
+    };
+    expect(await run(SPONSOR, writeDeal(lot, changes), 2)).to.contain("have the risk office list yours");
+    const yen = await new MockCoin__factory(usher.connect(job.provider)).deploy(18);
+    const feed = await new MockFeed__factory(usher.connect(job.provider)).deploy(18, WAD / 160n);
+    await send(as(usher).currencies!.list(yen, toUtf8Bytes("JPY"), feed, DAY_SEC, 100));
+    await send(as(offices.ARBITER).referenceRates!.publish(encodeBytes32String("TONA"), 50_000));
+    await job.demo!.admit(SPONSOR.address, "sponsor");
+    const applicationId = await submit(lot, changes);
+    await job.demo!.answer();
+    const direct = `facility --deal own.json --sponsor ${SPONSOR.address} --payees ${SPONSOR.address} --dry-run`;
+    for (const line of [`sponsor show --application ${applicationId}`, direct])
+      expect(await run(SPONSOR, line))
+        .to.contain("8,000,000.00 MOCK. It pays TONA (at least 0 %, at most 20 %) plus 3 % a year (actual/365)")
+        .and.contain("at a cost of 100,000.00 tUSD")
+        .and.contain("A month costs 800,000.00 MOCK")
+        .and.contain("A date uses the rent up to")
+        .and.not.match(/^(Note|Warning)/m);
+    await job.demo!.answer();
+    await run(SPONSOR, `sponsor prospectus --application ${applicationId}`);
+    await job.demo!.answer();
+    const { facility, lotIds } = await kept(applicationId);
+    await run(SPONSOR, `sponsor start-funding --facility ${facility!}`);
+    await run(SPONSOR, `sponsor draw --lot ${lotIds[0]!}`);
+    expect(await yen.balanceOf(SPONSOR.address)).to.equal(16_000_000n * WAD);
   });
 
   it("tells a sponsor why the demo declines its deal", async () => {
@@ -180,13 +220,28 @@ describe("the sponsor's way", function () {
         `Lot ${lotId}: 3 × NVIDIA L4`,
       ];
       const proposed = await run(offices.ISSUER, `sponsor approve ${of}`);
-      if (process.env["SHOW"]) writeFileSync("/tmp/w/sp/issuer.txt", proposed);
       expect(proposed).to.contain(`Lot ${lotId} differs from the deal file, which has 4 × NVIDIA L4`);
       for (const said of [proposed, await run(SPONSOR, "govern list")])
         for (const one of words) expect(said).to.contain(one);
-      expect((await kept(applicationId)).facility).to.equal(null);
+      const { deployment } = job.world;
+      const chain = {
+        deployment,
+        provider: job.provider,
+        contracts: job.program.contracts,
+        asset: { symbol: "tUSD", decimalCount: 6 },
+      };
+      const issuer = { ...chain, account: offices.ISSUER.address, api: await clientOf(offices.ISSUER) };
+      const dossier = await dossierOf(issuer, applicationId);
+      const [{ to, data }] = (await requestOf(issuer, dossier))!.calls as [Call];
+      const forged = data.replace(deployment.addresses.gate.slice(2).toLowerCase(), admin.address.slice(2));
+      expect((await clausesOf(chain, { to, data: forged }))[0]!.text.en).to.contain(
+        `may not hold: gate ${admin.address}`,
+      );
       await passDelay();
       await run(offices.ISSUER, `sponsor approve ${of}`);
+      expect(await planApproval(issuer, dossier).catch(codeOf), "by a server that is behind").to.equal(
+        "Application_NotOpen",
+      );
 
       const facility = (await kept(applicationId)).facility!;
       await run(offices.ISSUER, `sponsor show ${of} --save approved.json`);
@@ -206,7 +261,6 @@ describe("the sponsor's way", function () {
       writeDeal({}, { reserve: { debtBps: 500 } });
       const line = `facility --deal own.json --sponsor ${SPONSOR.address} --state own-state.json`;
       const said = await run(admin, line, 1);
-      if (process.env["SHOW"]) writeFileSync("/tmp/w/sp/facility.txt", said + (await run(admin, `${line} --dry-run`)));
       expect(said)
         .to.contain("It shrinks to 5 % of the senior debt")
         .and.match(/"RB\d-A"/)

@@ -66,12 +66,11 @@ export function planned(
 function FigureText({ figure }: { figure: Figure }) {
   const { language } = useLanguage();
   if (figure === null) return "—";
-  if (typeof figure === "string" || "en" in figure)
-    return (
-      <span style={{ whiteSpace: "normal", overflowWrap: "anywhere" }}>
-        {typeof figure === "string" ? figure : figure[language]}
-      </span>
-    );
+  if (typeof figure === "string" || "en" in figure) {
+    const text = typeof figure === "string" ? figure : figure[language];
+    const prose = /[.。]$/.test(text) && ({ display: "block", textAlign: "start", fontWeight: 400 } as const);
+    return <span style={{ whiteSpace: "normal", overflowWrap: "anywhere", ...prose }}>{text}</span>;
+  }
   switch (figure.kind) {
     case "amount": {
       const { units, unit, digitCount = 2 } = figure;

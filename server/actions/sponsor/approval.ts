@@ -1,6 +1,7 @@
 import { id } from "ethers";
 
 import { creationOf, modelCallsOf } from "../../model/deal/creation.ts";
+import { symbolOf } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
 import type { Role } from "../../protocol/api/access.ts";
 import { listableLeaseOf } from "../../protocol/financing/listing.ts";
@@ -8,6 +9,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
 import { chainTimeAt, stepOf, type ActionContext, type Call, type CallStep, type Plan } from "../action.ts";
 import { figureText, time, type Text } from "../figures.ts";
+import { lendersOf } from "../operator/lenders.ts";
 import { clausesOf, type Clause } from "./callWords.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
 
@@ -85,6 +87,19 @@ export async function proposalTexts(context: ActionContext, { office, calls }: R
   return texts;
 }
 
+/** The server can be some blocks behind, and a repeated approval must not create a second facility. */
+async function facilityOnChain(
+  context: ActionContext,
+  { applicationId, deal, sponsor }: Dossier,
+): Promise<string | null> {
+  const { facility, classToken } = context.contracts;
+  for (const { address } of (await lendersOf(context)).filter((one) => one.sponsor === sponsor)) {
+    const symbol = await classToken(await facility(address).classToken(0)).symbol();
+    if (symbol === symbolOf(deal, 0, Number(applicationId))) return address;
+  }
+  return null;
+}
+
 /** An office proposes what it is asked for, or makes the calls whose delay is over. */
 export async function planApproval(context: ActionContext, dossier: Dossier): Promise<Plan> {
   const { account, contracts } = context;
@@ -100,6 +115,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     en: `The next approval needs the role ${office.toUpperCase()}, which ${account} does not have.`,
     ja: `次の承認には役割 ${office.toUpperCase()} が必要ですが、${account} にはありません。`,
   });
+  if (office === "issuer") demandOpen({ ...dossier, facility: await facilityOnChain(context, dossier) });
   const nowAt = await chainTimeAt(context);
   const steps: CallStep[] = [];
   let doneAt = nowAt;

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { ZeroAddress, id } from "ethers";
+import { ZeroAddress } from "ethers";
 
 import { inTurn } from "../../chain/events.ts";
 import { Failure } from "../../base/failure.ts";
@@ -15,7 +15,7 @@ import { governanceOf, type Governance } from "../govern/authority.ts";
 import { assign, turnsOf, type Candidates } from "../govern/turns.ts";
 import { indented, plainLines } from "../printer.ts";
 import { printVerbResult } from "../verb.ts";
-import { readDealFile } from "./facilityDeal.ts";
+import { dealHashOf, readDealFile } from "./facilityDeal.ts";
 import { chooseListings, listingsIn, listingsText, warningsOf } from "./facilityListing.ts";
 import { callLines, candidatesOf, handOut, openLines, openSteps } from "./facilityOffices.ts";
 import { namedFacility } from "./facilityProgress.ts";
@@ -203,7 +203,7 @@ async function stateOf(
   const place = { purpose: "facility", chainId, deployer: signer.address } as const;
   const options: StepState["options"] = {
     deployment: deployment.id,
-    deal: id(JSON.stringify(deal)),
+    deal: dealHashOf(flags.deal),
     sponsor: flags.sponsor,
     payees: String(flags.payees),
     sequencer: flags.sequencer ?? ZeroAddress,

@@ -1,8 +1,17 @@
 import { basename } from "node:path";
 
+import { id } from "ethers";
+import { Type } from "typebox";
+
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
+import { parseMarked } from "../../model/dealFigures.ts";
 import { parseDeal, type Deal } from "../../model/dealFile.ts";
+
+/** How a state file knows its deal: by the values as they are written, so that another version can go on with it. */
+export function dealHashOf(file: string): string {
+  return id(JSON.stringify(parseMarked(Type.Unknown(), basename(file), readJsonFile(file)).content));
+}
 
 export function readDealFile(file: string): Deal {
   try {

@@ -25,14 +25,13 @@ export function checkApplication({ deal: text, operator, lessees, payees }: NewA
       ![operator, ...lessees, ...payees].includes(ZeroAddress),
     "Application_BadParties",
     {
-      leaseCount: deal.leases.length,
-      feeCount: deal.fees.length,
-      remedy: "name one lessee for each lease and one payee for each fee, none of them the zero address",
+      en: `Name one lessee for each lease (${deal.leases.length}) and one payee for each fee (${deal.fees.length}). No party can be the zero address.`,
+      ja: `リース（${deal.leases.length} 件）ごとに賃借人を、手数料（${deal.fees.length} 件）ごとに受取人を指定してください。ゼロアドレスは使えません。`,
     },
   );
   demand(Date.parse(deal.startOn) / 1000 > nowAt, "Application_Began", {
-    start: deal.startOn,
-    remedy: "let the deal start on a later day, with time for the approvals and the raise",
+    en: `${deal.startOn} has begun by the chain's clock. Let the deal start on a later day, with time for the approvals and the raise.`,
+    ja: `チェーンの時刻では ${deal.startOn} をすでに迎えています。承認と募集の期間を見込んで、開始日を遅らせてください。`,
   });
   return deal;
 }

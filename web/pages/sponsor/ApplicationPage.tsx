@@ -31,8 +31,8 @@ export default function ApplicationPage() {
         lead={
           known && (
             <>
-              {words.application(applicationId)} · {words.sponsor} <AddressText value={known.sponsor} /> ·{" "}
-              {APPLYING.operator[language]} <AddressText value={known.operator} />
+              {words.application(applicationId)} · {words.sponsor}: <AddressText value={known.sponsor} /> ·{" "}
+              {APPLYING.operator[language]}: <AddressText value={known.operator} />
             </>
           )
         }

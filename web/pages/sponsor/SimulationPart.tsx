@@ -56,12 +56,13 @@ function Report({ report: { currency, sources, uses, collateral, classes, scenar
   const cover = scenarios[0]!.lowestCover;
   const cellOf = (key: (typeof CLASS_FIGURES)[number], figure: number | null) => {
     if (key === "yield") return percentOf(figure);
-    if (key === "averageLifeYears") return figure?.toFixed(1) ?? "–";
+    if (key === "averageLifeYears") return figure === null ? "–" : words.years(figure.toFixed(1));
     if (key === "expectedLoss") return figure ? lossText(figure) : words.never;
-    return figure === null ? words.never : percentOf(figure, 0);
+    if (figure === null) return words.never;
+    return key === "breakEvenDefault" ? words.aYear(percentOf(figure, 0)) : percentOf(figure, 0);
   };
   const columns: Column<ClassRisk>[] = [
-    { key: "name", title: words.class, cell: ({ name }) => name },
+    { key: "name", title: words.class, cell: (one) => (one === classes.at(-1) ? words.residual : one.name) },
     { key: "amount", title: words.amount, isFigure: true, cell: ({ amount }) => money(amount) },
     ...CLASS_FIGURES.map((key) => ({
       key,
