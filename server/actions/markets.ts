@@ -19,6 +19,7 @@ import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
 import { amount, change, percent, price, ratio, type Figure, type Text } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
+import { inAsset } from "./planAsset.ts";
 import { approvalSteps, demandHeld, holdingOf, walletEffect } from "./wallet.ts";
 
 // An account's actions in a lending market.
@@ -136,7 +137,12 @@ export async function marketPlan(
     isOfShares(verb) ? holdingOf(context, collateralToken) : undefined,
   ]);
   const moved = movedOf(verb, asked, before.position);
-  const after = effectOf(verb, moved, before.totals, before.position, before.price);
+  let after: ReturnType<typeof effectOf>;
+  try {
+    after = effectOf(verb, moved, before.totals, before.position, before.price);
+  } catch (error) {
+    throw inAsset(error, cash);
+  }
   const [held, units] = shares === undefined ? [cash, after.movedAssets] : [shares, after.movedShares];
   if (isPaying(verb)) demandHeld(held, units);
   const mostUnits = asked === "all" ? units + units / MARGIN_PARTS + 1n : units;

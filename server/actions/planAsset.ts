@@ -35,10 +35,15 @@ async function tokenOf(context: ActionContext, { to, data }: Call): Promise<stri
   return asset ?? (await answerOr(assetOfClass(context, to), undefined));
 }
 
+/** An error as it is, or a refusal that names the token of its amounts. */
+export function inAsset(error: unknown, asset: Unit): unknown {
+  const refusal = error instanceof Refusal ? error : explainRevert(error);
+  return refusal === undefined ? error : new Refusal(refusal.code, { ...refusal.facts, ...assetFacts(asset) });
+}
+
 /** Throws an error again. If it is the refusal of a plan in another token, it then names that token. */
 export async function throwInAsset(context: ActionContext, plan: Plan, error: unknown): Promise<never> {
-  const refusal = error instanceof Refusal ? error : explainRevert(error);
-  if (refusal === undefined) throw error;
+  if (!(error instanceof Refusal) && explainRevert(error) === undefined) throw error;
   const asset = await assetOfPlan(context, plan);
-  throw asset === context.asset ? error : new Refusal(refusal.code, { ...refusal.facts, ...assetFacts(asset) });
+  throw asset === context.asset ? error : inAsset(error, asset);
 }

@@ -1,14 +1,14 @@
 import { isOlder } from "../older/marks.ts";
-import { answerOr, explainRevert } from "../protocol/contracts.ts";
+import { answerOr } from "../protocol/contracts.ts";
 import { CAUTION_WORDS } from "../protocol/financing/cautions.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
-import { assetFacts } from "../protocol/refusals/telling.ts";
 import { BPS } from "../protocol/units.ts";
 import { DEBT_WORDS, floatingText, indexNameOf } from "../protocol/wording/debtTerms.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Plan } from "./action.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
 import { addressField, amountField } from "./fields.ts";
 import { change, percent, type Text } from "./figures.ts";
+import { inAsset } from "./planAsset.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 
 // An investor's actions on the shares of a class.
@@ -186,8 +186,7 @@ export const transfer = defineAction({
         demandHeld(held, shares);
         await contract.transfer.staticCall(to, shares, { from: account });
       } catch (error) {
-        const cause = explainRevert(error);
-        refusal.cause = cause === undefined ? error : new Refusal(cause.code, { ...cause.facts, ...assetFacts(cash) });
+        refusal.cause = inAsset(error, cash);
       }
       throw refusal;
     }

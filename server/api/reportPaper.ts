@@ -107,7 +107,9 @@ function writeSection(paper: Paper, section: ReportSection, x: number, top: numb
     .strokeColor(accent)
     .stroke();
   for (const { item, value, unit } of lines) {
-    const figure = latin(unit === "" ? grouped(value) : `${grouped(value)} ${unit}`);
+    // With 18 decimals the token's symbol would have no room. The CSV has every digit.
+    const digits = grouped(value).replace(/(?<=^-?[\d,]+\.\d\d)\d{5,}$/, "...");
+    const figure = latin(unit === "" ? digits : `${digits} ${unit}`);
     paper
       .font("Helvetica")
       .fontSize(9)

@@ -62,8 +62,8 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
     `リース ${f.text("leaseId")} の未払額は月額賃料の100分の1以下のため、期間満了までは債務不履行になりません。`,
   Lease_InDefault: (f) => `リース ${f.text("leaseId")} はすでに債務不履行です。`,
   Lease_TooEarly: (f) => `実行できるのは ${f.time("earliestAt")} からです。`,
-  Facility_StaleRate: (f) =>
-    `ファシリティのトークンの為替レートは ${f.time("freshUntilAt")} に期限が切れました。価格フィードの更新後に引き出してください。`,
+  Facility_StaleRate: () =>
+    "ファシリティのトークンに有効な為替レートがありません。価格フィードの更新後に引き出してください。",
   Facilities_BadFloating: (f) =>
     `クラス ${f.text("classIndex")} の変動金利の条件が正しくありません。先に基準金利を公表し、上限は 0 より大きく下限以上、スプレッドとの合計で 100% 以下とし、元利均等返済は指定しないでください。`,
   Facilities_BadShrinking: () => "逓減する準備金は、債務に対する割合を 100% 以下、下限を目標額以下にしてください。",

@@ -92,6 +92,8 @@ export const JAPANESE_REFUSALS = withSynonyms({
   ShareExchange_NotFillable: (f) => `この注文は約定できません(${statusText(f)})。別の注文を選んでください。`,
   Order_NotFillable: (f) => `この注文は注文板に掲載できません(${statusText(f)})。`,
   ShareExchange_WrongShares: (f) => `この注文の残りは ${f.number("openShares", "down", "asset")} 口です。`,
+  ShareExchange_OtherAsset: (f) =>
+    `経過利息付きの注文は、クラスのトークン ${f.text("classAsset")} 建てに限られます。注文の出し直しを依頼してください。`,
   ShareExchange_OverLimit: (f) =>
     `現在の代金 ${f.amount("assets", "up")} は上限の ${f.number("limitAssets", "down")} を超えています。最初からやり直してください。`,
   ShareExchange_UnderLimit: (f) =>

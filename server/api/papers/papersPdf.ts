@@ -71,7 +71,8 @@ function writeTable(pdf: Pdf, table: PaperTable, number: number, { assetDecimalC
     width === undefined ? [] : [{ title, width, place }],
   );
   const amounts = table.rows.flatMap(({ cells }) => cells.flatMap((cell) => assetsIn(cell) ?? []));
-  const digitCount = exactDigitCount(amounts, assetDecimalCount);
+  // Every digit is printed, but no amount is filled up with zeros to more than six decimals.
+  const digitCount = Math.min(exactDigitCount(amounts, assetDecimalCount), 6);
   const rows = table.rows.map(({ cells, isTotal }) => ({
     isTotal: isTotal === true,
     texts: shown.map(({ place }) => cellText(cells[place] ?? null, assetDecimalCount, digitCount)),

@@ -304,7 +304,7 @@ export const CurrencySchema = Type.Object(
     assetSymbol: Type.String(),
     assetDecimalCount: Type.Integer({ minimum: 0, maximum: 18 }),
     rateRay: Type.String({ ...Amount, description: "base units for one base unit of a lot's cost, times 10^27" }),
-    freshUntilAt: orNull(UnixTime),
+    freshUntilAt: orNull(UnixTime), // 0 while the feed fails
     baseRateBps: orNull(Type.Integer({ minimum: 0, maximum: 10_000 })),
     indexSource: orNull(Type.String({ ...Address, description: "the compute index in this token" })),
   },

@@ -57,8 +57,7 @@ export const OPERATOR_REFUSALS = {
     `Lease ${f.text("leaseId")} owes at most a hundredth of a month's rent, so there is no default before its end.`,
   Lease_InDefault: (f) => `Lease ${f.text("leaseId")} is in default already.`,
   Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
-  Facility_StaleRate: (f) =>
-    `The exchange rate of the facility's token has been too old since ${f.time("freshUntilAt")}. Draw when its feed has a new price.`,
+  Facility_StaleRate: () => "The facility's token has no fresh exchange rate. Draw when its feed has a new price.",
   Facilities_BadFloating: (f) =>
     `The floating coupon of class ${f.text("classIndex")} does not fit. Have a rate of its index published first, give it a cap above 0, not below its floor and at most 100 % with the spread, and no level payments.`,
   Facilities_BadShrinking: () =>

@@ -97,6 +97,8 @@ const OWN = {
   ShareExchange_NotFillable: (f) => `This order cannot be filled: ${statusText(f)}. Choose another one.`,
   Order_NotFillable: (f) => `The order book does not take this order: ${statusText(f)}.`,
   ShareExchange_WrongShares: (f) => `Only ${f.number("openShares", "down", "asset")} shares of this order are left.`,
+  ShareExchange_OtherAsset: (f) =>
+    `An order with accrued interest must be in the token of its class, ${f.text("classAsset")}. Ask for a new order.`,
   ShareExchange_OverLimit: (f) =>
     `The trade now costs ${f.amount("assets", "up")}, more than your limit of ${f.number("limitAssets", "down")}. Begin again for a new quote.`,
   ShareExchange_UnderLimit: (f) =>

@@ -61,6 +61,13 @@ describe("a monthly report", () => {
     }
   });
 
+  it("keeps the symbol beside an amount with 18 decimals", async () => {
+    const arrears = { totalAssets: "1140490835319377326509201", sinceAt: sampleReport.fromAt, parts: [] };
+    const report = { ...sampleReport, assetSymbol: "JPYX", assetDecimalCount: 18, arrears };
+    expect(wordsOf(await reportPdf(report))).to.include("1,140,490.83... JPYX");
+    expect(reportCsv(report)).to.include("1140490.835319377326509201,JPYX");
+  });
+
   it("prints every line of arrears that are longer than a column", async () => {
     const parts = Array.from({ length: 40 }, (_, subjectIndex) => {
       return { kind: "Fee" as const, subjectIndex, assets: "1", sinceAt: sampleReport.fromAt };

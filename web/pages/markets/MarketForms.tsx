@@ -11,6 +11,7 @@ import {
 } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/protocol/api/markets.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
+import { assetFacts } from "../../../server/protocol/refusals/telling.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
@@ -130,7 +131,7 @@ function VerbForm({ market, own, input, verb, formatter }: Omit<MarketFormsProps
           />
         </div>
       )}
-      {refusal !== undefined && <RefusalLine refusal={refusal} />}
+      {refusal !== undefined && <RefusalLine refusal={refusal} coin={coin} />}
       <ActionButton action={clearing(action, input)} disabled={ask === undefined || isPaused} fullWidth>
         {title}
       </ActionButton>
@@ -138,10 +139,11 @@ function VerbForm({ market, own, input, verb, formatter }: Omit<MarketFormsProps
   );
 }
 
-function RefusalLine({ refusal }: { refusal: Refusal }) {
+function RefusalLine({ refusal, coin }: { refusal: Refusal; coin: MarketFormatter["coin"] }) {
+  const facts = { ...refusal.facts, ...assetFacts({ symbol: coin.unit, decimalCount: coin.decimalCount }) };
   return (
     <Text size="sm" className="bad" role="alert" style={{ wordBreak: "break-word" }}>
-      {useRefusalSentence(refusal) ?? refusal.message}
+      {useRefusalSentence({ code: refusal.code, facts }) ?? refusal.message}
     </Text>
   );
 }
