@@ -156,6 +156,7 @@ export function ledgerOf(stage: Stage): Ledger {
         if (event.name === "PerformingStarted") before = { reserveAssets: args["reserveAssets"]!, trappedAssets: 0n };
         if (event.name === "StateChanged") state = FACILITY_STATES[Number(args["to"])]!;
         if (event.name === "CoverTested") cover = event;
+        if (event.name === "ReserveFreed") before.reserveAssets -= args["assets"]!;
         if (event.name === "PrincipalUsed") used.assets = args["priceAssets"]! + args["foundAssets"]!;
         if (event.name === "DeficiencyChanged") used.refilledAssets = args["refilledAssets"]!;
         if (event.name === "ClassPrepaid") used.prepaid.set(Number(args["classIndex"]), args["assets"]!);
