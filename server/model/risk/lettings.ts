@@ -8,6 +8,8 @@ import { receiptOf, type Run, type Tenancy } from "./run.ts";
 
 /** A payment date waits for rent that is paid within this time after its month. */
 const WAIT_SEC = 15 * DAY_SEC;
+/** With more days to pay than these, even late rent belongs to its month's end. */
+const PROMPT_DAYS = 11;
 
 /** Invoices a month of a lot. */
 export function invoice(run: Run, tenancy: Tenancy, month: number): void {
@@ -49,7 +51,7 @@ function stop({ start, coming }: Run, tenancy: Tenancy, month: number): void {
   const rent = Math.min(deposit, totalOf(rents.subarray(month, endedCount)) * used);
   const damages = lease.pricing === "Metered" ? 0 : Math.min(deposit - rent, totalOf(rents.subarray(endedCount)));
   coming.push(
-    { at, lotId, receipt: receiptOf("rent", rent, at) },
+    { at, lotId, receipt: receiptOf("rent", rent, lease.dueDays > PROMPT_DAYS ? start.endsAt[month]! : at) },
     { at, lotId, receipt: receiptOf("price", damages, at) },
   );
 }
