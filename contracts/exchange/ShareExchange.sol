@@ -3,6 +3,7 @@ pragma solidity 0.8.37;
 
 import {AccessManaged} from "@openzeppelin/contracts/access/manager/AccessManaged.sol";
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
+import {IERC20Metadata} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Metadata.sol";
 import {IERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Permit.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
@@ -182,7 +183,7 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
     error ShareExchange_NotAPair(address sellMaker, address buyMaker);
     error ShareExchange_NotCrossing(uint256 askedAssets, uint256 offeredAssets);
     error ShareExchange_SameAccount(address account);
-    /// The class pays its interest in another token, so the order must be flat.
+    /// The class pays its interest in other units, so the order must be flat.
     error ShareExchange_OtherAsset(address asset, address classAsset);
     /// More matches were refused than may be skipped. `reason` is the error of the last one.
     error ShareExchange_MatchRefused(uint256 matchIndex, bytes reason);
@@ -378,12 +379,16 @@ contract ShareExchange is IShareExchange, AccessManaged, EIP712, ReentrancyGuard
         if (taker != address(0) && !_mayTransfer(order, taker, fillableShares)) return (Status.MayNotTransfer, 0);
     }
 
-    /// @notice The accrued interest that the buyer of a whole order pays now. Reverts unless its shares are of a class
-    /// that pays interest in the order's token.
+    /// @notice The accrued interest that the buyer of a whole order pays now. It is not converted, so this reverts
+    /// unless the order's token is the class's, or the class is in dollars and both tokens have the same decimals.
     function accruedOf(Order calldata order) public view returns (uint256 assets) {
         assets = Math.min(valuation.accruedAssets(order.shareToken, order.shares), order.maxAccruedAssets);
-        address asset = IFacility(IClassToken(order.shareToken).facility()).asset();
-        require(asset == order.asset, ShareExchange_OtherAsset(order.asset, asset));
+        if (assets == 0) return 0;
+        IFacility facility = IFacility(IClassToken(order.shareToken).facility());
+        address asset = facility.asset();
+        if (asset == order.asset) return assets;
+        bool isLike = IERC20Metadata(asset).decimals() == IERC20Metadata(order.asset).decimals();
+        require(isLike && !facility.exchangeRate().isForeign, ShareExchange_OtherAsset(order.asset, asset));
     }
 
     // Internal

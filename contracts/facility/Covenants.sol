@@ -206,7 +206,9 @@ library Covenants {
         uint256 cashAssets = book.allCashAssets() + _stalledAssets(book);
         uint256 owedAssets = book.residual().outstandingAssets;
         require(cashAssets < owedAssets, IFacility.Facility_CashCovers(cashAssets, owedAssets));
-        (uint256 rentAssets, ) = book.leases.takingsAfter(address(this), book.asset, block.timestamp - BEHIND_SEC);
+        // Rent since the cut-off need not be paid yet.
+        uint256 fromAt = block.timestamp - BEHIND_SEC - book.cutOffDayCount * DAY_SEC;
+        (uint256 rentAssets, ) = book.leases.takingsAfter(address(this), book.asset, fromAt);
         uint256 bookAssets;
         for (uint256 i = 0; i < book.lotIds.length; ++i) {
             if (!book.isBought(book.lotIds[i])) bookAssets += book.bookAssets(book.lotIds[i]);

@@ -464,7 +464,7 @@ contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, I
     function rateId() external view returns (uint32) {
         if (!_book.isConverting) return 0;
         ExchangeRate memory rate = _book.exchangeRate();
-        return uint32(bytes4(keccak256(abi.encode(rate.rateRay, rate.baseRateBps))));
+        return uint32(bytes4(keccak256(abi.encode(rate.rateRay, rate.baseRateBps, rate.freshUntilAt == 0))));
     }
 
     /// @inheritdoc IFacility

@@ -124,14 +124,16 @@ library Raise {
     function draw(Book storage book, LotId lotId, uint256 assets) external {
         _requireDrawing(book, assets);
         require(assets != 0, IFacility.Facility_NoAmount());
-        if (!book.lots[lotId].isPledged) {
+        bool isNew = !book.lots[lotId].isPledged;
+        if (isNew) {
             // Hours that were issued before the pledge may have been sold at any price, so only a month of them may
             // come with the lot.
             requireUnissuedAfter(book.leases, lotId, block.timestamp + ISSUED_SEC);
             book.registry.takeLien(lotId);
         }
-        _secureRent(book, lotId);
+        if (_secureRent(book, lotId) && isNew) ++book.steppedCount;
         _draw(book, lotId, assets);
+        _requireRoom(book);
         book.credit(book.sponsor, assets);
     }
 
@@ -189,8 +191,9 @@ library Raise {
         for (uint256 i = 0; i < draws.length; ++i) {
             requireUnissuedAfter(book.leases, lotIds[i], block.timestamp + ISSUED_SEC);
             book.registry.takeLien(lotIds[i]);
-            _secureRent(book, lotIds[i]);
+            if (_secureRent(book, lotIds[i])) ++book.steppedCount;
         }
+        _requireRoom(book);
     }
 
     /// @notice See `Facility.startPerforming`.
@@ -271,10 +274,12 @@ library Raise {
     }
 
     /// @dev Makes sure that the rent of a lot that is let belongs to this facility. Reverts if the lease breaks the
-    /// rules for lettings, or if the lessee has bought the lot.
-    function _secureRent(Book storage book, LotId lotId) private {
+    /// rules for lettings, or if the lessee has bought the lot. Returns whether the rent has steps.
+    function _secureRent(Book storage book, LotId lotId) private returns (bool hasSteps) {
         LeaseId leaseId = book.leases.leaseOf(lotId);
-        if (LeaseId.unwrap(leaseId) == 0) return;
+        if (LeaseId.unwrap(leaseId) == 0) return false;
+        uint256 stepBits = book.leases.stepBitsOf(leaseId);
+        hasSteps = stepBits != 0;
         book.requireNotBought(lotId, leaseId);
         address payee = book.leases.payeeOf(leaseId);
         if (payee != address(this)) {
@@ -285,11 +290,17 @@ library Raise {
         address asset = book.leases.assetOf(leaseId);
         require(asset == book.asset, IFacility.Facility_RentInOther(lotId, asset));
         LettingRules memory rules = book.letting;
-        if (rules.maxUnpaidSec | rules.maxMonthCount | rules.minPurchaseBps | rules.minRentBps == 0) return;
+        if (rules.maxUnpaidSec | rules.maxMonthCount | rules.minPurchaseBps | rules.minRentBps == 0) return hasSteps;
         (ILeases.Terms memory terms, ) = book.leases.lease(leaseId);
-        uint256 meanBps = RentSteps.meanBps(book.leases.stepBitsOf(leaseId), terms.periodCount);
-        terms.baseRentAssets = mulDivDown(terms.baseRentAssets, meanBps, BPS);
-        requireLetting(book, lettingOf(terms, book.registry.lot(lotId).gpuCount));
+        if (hasSteps) {
+            terms.baseRentAssets = mulDivDown(
+                terms.baseRentAssets,
+                RentSteps.meanBps(stepBits, terms.periodCount),
+                BPS
+            );
+        }
+        uint256 gpuCount = terms.pricing == ILeases.Pricing.TakeOrPay ? 0 : book.registry.lot(lotId).gpuCount;
+        requireLetting(book, lettingOf(terms, gpuCount));
     }
 
     /// @dev Takes a draw on a lot out of escrow and pledges the lot. The caller takes care of the lien and the money.
@@ -323,17 +334,14 @@ library Raise {
             (lot.isPledged, lot.placeIndex) = (true, uint8(book.lotIds.length));
             book.lotIds.push(lotId);
             ++book.lotChangeCount;
-            _countLot(book, lotId);
             emit IFacility.Pledged(lotId, costAssets, evidenceClass);
         }
         emit IFacility.Drawn(lotId, assets, lotDrawnAssets, book.escrowAssets);
     }
 
-    /// @dev Reverts if a lot that was just pledged is one too many. A lease with steps costs an appraisal as much gas as
-    /// two more lots.
-    function _countLot(Book storage book, LotId lotId) private {
-        if (book.leases.stepBitsOf(book.leases.leaseOf(lotId)) != 0) ++book.steppedCount;
-        uint256 count = book.lotIds.length + 2 * book.steppedCount;
+    /// @dev Reverts if the lots do not fit into one appraisal. A lease with steps costs it as much gas as two lots.
+    function _requireRoom(Book storage book) private view {
+        uint256 count = book.lotIds.length + 2 * uint256(book.steppedCount);
         require(count <= MAX_LOTS, IFacility.Facility_TooManyLots(count));
     }
 

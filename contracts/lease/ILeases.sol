@@ -237,7 +237,8 @@ interface ILeases {
     error Lease_BadEfficiency(EfficiencyMetric metric, uint32 targetUnits, uint16 sharedBps, uint16 maxBps);
     error Lease_BadPayment(uint32 dueSec, uint16 lateFeeBps, uint32 cureSec, uint32 prepaidMonthCount);
     error Lease_BadExit(uint32 noticeSec, uint32 renewalPeriodCount, uint16 renewalRentBps);
-    /// Steps need a take-or-pay lease. There are 1 to 10, in rising periods of its term, and the last has a rent.
+    /// Steps need a take-or-pay lease. There are 1 to 10, in rising periods of its term. Only the first six months
+    /// can be free, and a step changes the rent by at most 2.5 % for each month since the step before.
     error Lease_BadSteps(uint256 stepCount);
     /// A lease with steps must be opened before its lot is pledged.
     error Lease_StepsUnderLien(LotId lotId);
@@ -497,8 +498,8 @@ interface ILeases {
     ) external view returns (uint256 totalAssets, uint256 relatedAssets);
 
     /// @notice The rent and the prices paid for `payee` that belong to days after the day of `dayAt`. Money
-    /// belongs to the day on which it was paid. But rent that was paid on time belongs to the day of its period's end,
-    /// if that is less than 15 days ago, or less than four days and the time to pay.
+    /// belongs to the day on which it was paid. But rent belongs to the day of its period's end if it was paid on time
+    /// and within 15 days of that end, or if its lease gives more than 11 days to pay.
     function takingsAfter(
         address payee,
         address asset,

@@ -76,7 +76,7 @@ library Invoice {
     /// @notice How long after a period's end a payment date waits for its rent: four days until the last meter is
     /// Final, then the lessee's time to pay. A longer time to pay needs a facility with a cut-off.
     uint256 public constant RENT_WAIT_SEC = 15 days;
-    uint256 private constant FINAL_SEC = 4 days;
+    uint256 private constant AWAITED_DUE_SEC = 11 days;
 
     uint256 internal constant WEEK_SEC = 7 days;
     // Due times are at most this many weeks ahead. Receivables that are more weeks late are all in the oldest age
@@ -170,9 +170,10 @@ library Invoice {
         return endOf(terms, status);
     }
 
-    /// @notice The day to which rent belongs that is paid now for a period, due at `dueAt`. If neither the
-    /// invoice nor the payment is late, this is the day of the period's end; otherwise it is today. An end within a day
-    /// counts as the next midnight.
+    /// @notice The day to which rent belongs that is paid now for a period, due at `dueAt`. While payment dates wait
+    /// for the rent and it is not late, this is the day of the period's end; otherwise it is today. With more time to
+    /// pay than dates wait, it is always that end, which a cut-off goes by. An end within a day counts as the next
+    /// midnight.
     function dayOf(
         ILeases.Terms storage terms,
         ILeases.Status storage status,
@@ -182,9 +183,9 @@ library Invoice {
         dayIndex = block.timestamp / DAY_SEC;
         uint256 endAt = periodStartAt(terms, periodIndex + 1);
         if (status.endAt != 0) endAt = Math.min(endAt, status.endAt);
-        uint256 timelySec = Math.max(RENT_WAIT_SEC, FINAL_SEC + terms.payment.dueSec);
-        bool isAwaited = endAt <= block.timestamp && block.timestamp < endAt + timelySec;
-        if (isAwaited && block.timestamp <= dueAt) return Math.min(dayIndex, (endAt + DAY_SEC - 1) / DAY_SEC);
+        bool isAwaited = block.timestamp < endAt + RENT_WAIT_SEC && block.timestamp <= dueAt;
+        bool isOfPeriod = isAwaited || terms.payment.dueSec > AWAITED_DUE_SEC;
+        if (isOfPeriod) return Math.min(dayIndex, (endAt + DAY_SEC - 1) / DAY_SEC);
     }
 
     /// @notice The latest time until which a payment date of `payee` waits for a lease's rent; 0 if it does not wait.

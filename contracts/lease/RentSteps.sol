@@ -12,6 +12,8 @@ import {ILeases} from "./ILeases.sol";
 /// lease without steps has the word 0.
 library RentSteps {
     uint256 private constant MAX_STEP_COUNT = 10;
+    uint256 private constant MAX_FREE_COUNT = 6;
+    uint256 private constant MONTH_CHANGE_BPS = 250;
     uint256 private constant STEP_BITS = 24;
 
     /// @dev The place of a lease's word. The terms have no field for it, because lessees sign them in a fixed form.
@@ -24,16 +26,28 @@ library RentSteps {
         return StorageSlot.getUint256Slot(SlotDerivation.deriveArray(termsSlot));
     }
 
-    /// @dev The word of steps; reverts unless they are valid for a lease of so many periods.
+    /// @dev The word of steps; reverts unless they are valid for a lease of so many periods. Values and covenants take
+    /// a month's rent as a sign of those to come, so rent may be free only at the start, and changes only slowly.
     function pack(ILeases.RentStep[] memory steps, uint256 periodCount) internal pure returns (uint256 stepBits) {
         uint256 count = steps.length;
-        require(count != 0 && count <= MAX_STEP_COUNT && steps[count - 1].rentBps != 0, ILeases.Lease_BadSteps(count));
-        uint256 nextIndex = periodCount;
-        for (uint256 i = count; i != 0; --i) {
-            ILeases.RentStep memory step = steps[i - 1];
-            require(step.fromPeriodIndex < nextIndex, ILeases.Lease_BadSteps(count));
-            nextIndex = step.fromPeriodIndex;
-            stepBits = (stepBits << STEP_BITS) | ((nextIndex + 1) << 16) | step.rentBps;
+        require(count != 0 && count <= MAX_STEP_COUNT, ILeases.Lease_BadSteps(count));
+        (uint256 paidBps, uint256 beforeIndex) = (BPS, 0);
+        for (uint256 i = 0; i < count; ++i) {
+            (uint256 index, uint256 rentBps) = (steps[i].fromPeriodIndex, steps[i].rentBps);
+            require((i == 0 || index > beforeIndex) && index < periodCount, ILeases.Lease_BadSteps(count));
+            if (rentBps == 0) {
+                bool isShort = count > 1 && steps[1].fromPeriodIndex <= MAX_FREE_COUNT;
+                require(index == 0 && isShort, ILeases.Lease_BadSteps(count));
+            } else {
+                uint256 changeBps = rentBps > paidBps ? rentBps - paidBps : paidBps - rentBps;
+                require(
+                    changeBps * BPS <= paidBps * MONTH_CHANGE_BPS * (index - beforeIndex),
+                    ILeases.Lease_BadSteps(count)
+                );
+                paidBps = rentBps;
+            }
+            beforeIndex = index;
+            stepBits |= (((index + 1) << 16) | rentBps) << (i * STEP_BITS);
         }
     }
 
@@ -50,20 +64,8 @@ library RentSteps {
         nextIndex = type(uint256).max;
     }
 
-    /// @dev Like `stepAt`, with the lowest part of this period and all later ones.
-    function lowestFrom(
-        uint256 stepBits,
-        uint256 periodIndex
-    ) internal pure returns (uint256 rentBps, uint256 nextIndex) {
-        (rentBps, nextIndex) = stepAt(stepBits, periodIndex);
-        for (; stepBits != 0; stepBits >>= STEP_BITS) {
-            if (uint8(stepBits >> 16) > nextIndex && uint16(stepBits) < rentBps) rentBps = uint16(stepBits);
-        }
-    }
-
     /// @dev The mean part of the base rent over a term, rounded down.
     function meanBps(uint256 stepBits, uint256 periodCount) internal pure returns (uint256) {
-        if (stepBits == 0) return BPS;
         uint256 sumBps;
         for (uint256 i = 0; i < periodCount;) {
             (uint256 rentBps, uint256 nextIndex) = stepAt(stepBits, i);

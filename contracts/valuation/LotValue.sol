@@ -159,7 +159,7 @@ interface IDraws {
 ///   i          = ⌈(base rate + spread) ÷ 12⌉, in 27 decimals                                          [1 a month]
 ///   s(n), v(n) = what 1 after each of n months, and 1 after the last, is worth today: `presentRay`    [1]
 ///   PV(n)      = Σ ⌊⌊rent × s(m)⌋ × v(k)⌋ over runs of m months of one rent after k months            [assets]
-///   rent       = a month's base rent less the largest credits, × its lowest step                      [assets]
+///   rent       = a month's base rent less the largest credits, × its step                             [assets]
 ///   leased     = the smallest of these values, since the lessee chooses between them
 ///                kept       PV(n) + cut(⌊min(hardware at the end, price) × v(n)⌋)
 ///                left       PV(m) + ⌊fees × v(m)⌋ + cut(⌊hardware then × v(m)⌋), after m months
@@ -273,13 +273,13 @@ contract LotValue {
 
     // Formulas
 
-    /// @notice The part of the cost that is left at an age, by a curve. The fall rounds up, so the result rounds down.
+    /// @notice The part of the cost that is left at an age, by a curve that never rises. It is rounded down.
     function residualWad(uint16[] memory residualBps, uint256 ageSec) public pure returns (uint256) {
-        uint256 year = ageSec / YEAR_SEC;
-        uint256 last = residualBps.length - 1;
-        uint256 fromBps = residualBps[year < last ? year : last];
-        uint256 fallBps = year < last ? fromBps - residualBps[year + 1] : 0;
         unchecked {
+            uint256 year = ageSec / YEAR_SEC;
+            uint256 last = residualBps.length - 1;
+            uint256 fromBps = residualBps[year < last ? year : last];
+            uint256 fallBps = year < last ? fromBps - residualBps[year + 1] : 0;
             uint256 fallWad = (fallBps * (WAD / BPS) * (ageSec % YEAR_SEC) + YEAR_SEC - 1) / YEAR_SEC;
             return fromBps * (WAD / BPS) - fallWad;
         }
@@ -646,14 +646,13 @@ contract LotValue {
         }
     }
 
-    /// @dev Adds the months up to `untilIndex`, unless they are added already. Each counts at the lowest step
-    /// still to come, because a date can pay a high early rent to the residual class before any covenant sees it.
+    /// @dev Adds the months up to `untilIndex`, each with its step of the same rent, unless they are added already.
     function _advance(Present memory present, uint256 monthAssets, uint256 untilIndex, uint256 rateRay) private pure {
         unchecked {
             while (present.monthIndex < untilIndex) {
                 (uint256 assets, uint256 nextIndex) = (monthAssets, untilIndex);
                 if (present.stepBits != 0) {
-                    (uint256 rentBps, uint256 stepIndex) = RentSteps.lowestFrom(present.stepBits, present.monthIndex);
+                    (uint256 rentBps, uint256 stepIndex) = RentSteps.stepAt(present.stepBits, present.monthIndex);
                     (assets, nextIndex) = ((monthAssets * rentBps) / BPS, Math.min(untilIndex, stepIndex));
                 }
                 uint256 runCount = nextIndex - present.monthIndex;

@@ -231,13 +231,13 @@ async function listedOffer(
   isForeign: boolean,
 ): Promise<Offer> {
   const steps = (...parts: number[]) =>
-    isForeign ? parts.map((rentBps, i) => ({ fromPeriodIndex: 1 + i * i, rentBps })) : [];
+    isForeign ? parts.map((rentBps, i) => ({ fromPeriodIndex: i * i, rentBps })) : [];
   const term = { startAt: FUNDED_AT, periodCount: 24 };
   const firm = { ...NO_CLAUSES.exit, minPeriodCount: 12n, terminationFeeAssets: 30_000n * UNIT };
   const loose = { ...NO_CLAUSES.exit, terminationFeeAssets: 20_000n * UNIT, purchaseAssets: 450_000n * UNIT };
   const listed = [
-    await openLease(1, tenant, { ...term, exit: firm, sla: [SLA] }, steps(0, 11_000, 9_000)),
-    await openLease(2, borrower, { ...term, exit: loose, baseRentAssets: 25_000n * UNIT }, steps(20_000, 0, 5_000)),
+    await openLease(1, tenant, { ...term, exit: firm, sla: [SLA] }, steps(0, 10_250, 11_000)),
+    await openLease(2, borrower, { ...term, exit: loose, baseRentAssets: 25_000n * UNIT }, steps(10_000, 9_750, 9_020, 7_900)),
   ];
   return { deal: 0, listed, reserveAssets: 20_000n * UNIT, hasDebtTerms: isForeign };
 }

@@ -100,12 +100,12 @@ describe("Finding: rules that took a rent with steps for a level one", () => {
     expect(await next.hasSteps()).to.equal(true);
   });
 
-  it("holds a lease of 6 a month to the least rent", async () => {
+  it("holds the mean of a falling rent to the least rent", async () => {
     const w = await enforcementWorld();
-    const id = await open(w, w.mallory, { periodCount: 240, baseRentAssets: 60_000n * USD }, [0, 1]);
+    const id = await open(w, w.mallory, { periodCount: 240, baseRentAssets: 60_000n * USD }, [24, 5_000]);
     const f = await w.createdWith({ listings: listed(id), letting: { ...NO_TERMS.letting, minRentBps: 9000 } }, dates);
     await expect(perform(w, f))
       .to.be.revertedWithCustomError(f, "Facility_RentTooLow")
-      .withArgs(LOT_1, 72n * USD, 675_000n * USD);
+      .withArgs(LOT_1, 396_000n * USD, 675_000n * USD);
   });
 });

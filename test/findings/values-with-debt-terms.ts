@@ -11,7 +11,6 @@ import { MODEL } from "../contracts/reports.ts";
 // 200,000 (Carol) and 50,000 (Dave).
 const Y = 100n * 10n ** 18n;
 const month = (n: number) => Date.UTC(2027, n, 1) / 1000;
-const may = (call: Promise<unknown>) => call.catch(() => undefined);
 const STEEP = [10_000, 6_000, 3_500, 2_000, 1_000];
 interface Deal {
   cost?: bigint;
@@ -20,12 +19,12 @@ interface Deal {
   reserveBps?: number;
   every?: number;
   curve?: number[];
-  lease?: { rent: bigint; count: number; firm?: number; prepaid?: bigint; steps: [number, number][] };
+  lease?: { rent: bigint; count: number; firm?: number; steps: [number, number][] };
 }
 
 async function deal(o: Deal) {
   const w = await capitalFixture();
-  const { ethers, facilities, registry, sponsor, leases, mallory, markets } = w;
+  const { ethers, facilities, registry, sponsor, leases, mallory } = w;
   const yen = await ethers.deployContract("MockCoin", [18]);
   const feed = await ethers.deployContract("MockFeed", [8, 1_000_000]);
   const currencies = await ethers.getContractAt("Currencies", await facilities.currencies());
@@ -44,7 +43,7 @@ async function deal(o: Deal) {
   await registry.attest(4, 3, 2n ** 40n, id("report"));
   for (const who of [...w.holders, mallory]) {
     await yen.mint(who, 10_000_000n * Y);
-    for (const to of [leases, markets]) await yen.connect(who).approve(to, MaxUint256);
+    await yen.connect(who).approve(leases, MaxUint256);
   }
   if (o.lease) {
     const terms = {
@@ -58,7 +57,7 @@ async function deal(o: Deal) {
       pricing: 0,
       baseRentAssets: o.lease.rent * Y,
       gpuHourRateAssets: 0,
-      payment: { ...NO_CLAUSES.payment, dueSec: 10 * DAY, cureSec: 5 * DAY, prepaidMonthCount: o.lease.prepaid ?? 0n },
+      payment: { ...NO_CLAUSES.payment, dueSec: 10 * DAY, cureSec: 5 * DAY },
       exit: { ...NO_CLAUSES.exit, minPeriodCount: o.lease.firm ?? o.lease.count },
       documentHash: id("d"),
       salt: id("s"),
@@ -147,7 +146,7 @@ async function deal(o: Deal) {
     await yen.connect(who).approve(facility, MaxUint256);
     await facility.connect(who).subscribe(i, parts[i]! * Y);
     tokens.push(await ethers.getContractAt("ClassToken", await facility.classToken(i)));
-    for (const to of [markets, w.exchange]) await tokens[i]!.connect(who).approve(to, MaxUint256);
+    await tokens[i]!.connect(who).approve(w.exchange, MaxUint256);
   }
   await facility.startFunding();
   await registry.connect(sponsor).offerLien(4, facility);
@@ -159,12 +158,6 @@ async function deal(o: Deal) {
     await w.valuation.appraise(facility, [4]);
     return (await w.valuation.facilityValue(facility)).exitAssets / Y;
   };
-  const oracle = await ethers.deployContract("ClassPrice", [w.valuation, facility, 1, ZeroAddress]);
-  const params = { ...w.senior.params, loanToken: yen, collateralToken: tokens[1]!, oracle };
-  await markets.createMarket(params);
-  await markets.connect(w.erin).supply(params, 200_000n * Y, 0, w.erin, "0x");
-  await markets.connect(w.carol).supplyCollateral(params, 200_000n * Y, w.carol, "0x");
-  const exitOf = async (i: number) => (await w.valuation.classValue(facility, i)).exitAssets / Y;
   const owed = async () => ((await facility.claimAssets(0)) + (await facility.claimAssets(1))) / Y;
   return {
     ...w,
@@ -173,31 +166,22 @@ async function deal(o: Deal) {
     tokens,
     leaseId,
     value,
-    params,
-    exitOf,
     owed,
     to: (t: number) => w.networkHelpers.time.increaseTo(t),
   };
 }
 
 describe("Finding: steps, a shrinking reserve and yen made values wrong", () => {
-  for (const [rent, bps] of [
-    [450_000n, 450],
-    [700_000n, 150],
-  ] as const)
-    it(`a first rent of ${rent} that goes to the residual class carries no loan`, async () => {
-      const w = await deal({ curve: STEEP, lease: { rent, count: 36, prepaid: 1n, steps: [[1, bps]] } });
-      await w.to(month(1));
-      await w.value();
-      await may(w.facility.declareLtv());
-      const loan = ((await w.exitOf(1)) * 77n) / 100n;
-      if (loan > 0n) await w.markets.connect(w.carol).borrow(w.params, loan * Y, 0, w.carol, w.carol);
-      await w.leases.settle(w.leaseId, 0);
-      await w.facility.distribute();
-      await w.value();
-      const backing = (await w.exitOf(1)) + (await w.markets.claimableIncome(w.params, w.carol)) / Y;
-      expect(backing).to.be.at.least(loan);
-    });
+  it("no high first rent carries a loan, and no distant one hides years of free use", async () => {
+    for (const steps of [
+      [[1, 150]],
+      [
+        [0, 0],
+        [35, 10_000],
+      ],
+    ] as [number, number][][])
+      await expect(deal({ lease: { rent: 700_000n, count: 36, steps } })).to.be.rejectedWith("Lease_BadSteps");
+  });
 
   it("the subscribers' reserve is no income of the residual class", async () => {
     const w = await deal({ cost: 10_000n, draw: 1n, reserve: 100_000n, reserveBps: 1_053 });
@@ -227,6 +211,7 @@ describe("Finding: steps, a shrinking reserve and yen made values wrong", () => 
 
   it("interest in yen is not charged in dollars", async () => {
     const w = await deal({ every: 6 });
+    await w.networkHelpers.time.increase(60);
     const bid = await w.order(w.bob, w.tokens[0]!, {
       isSell: false,
       shares: 500_000n * Y,

@@ -9,9 +9,11 @@ import { MODEL } from "../reports.ts";
 
 const stepsOf = (...pairs: [number, number][]) =>
   pairs.map(([fromPeriodIndex, rentBps]) => ({ fromPeriodIndex, rentBps }));
-/** A free month, two at the base rent, three a tenth above it, and the rest at half. */
-const STEPS = stepsOf([0, 0], [1, 10_000], [3, 11_000], [6, 5_000]);
-const RENTS = [0, 40, 40, 44, 44, 44, 20, 20, 20, 20, 20, 20].map((thousands) => BigInt(thousands) * 1_000n * UNIT);
+/** A free month, two at the base rent, and then the steepest rise and fall. */
+const STEPS = stepsOf([0, 0], [1, 10_000], [3, 10_500], [7, 9_450]);
+const RENTS = [0, 400, 400, 420, 420, 420, 420, 378, 378, 378, 378, 378].map(
+  (hundreds) => BigInt(hundreds) * 100n * UNIT,
+);
 const FIRM = { exit: { ...NO_CLAUSES.exit, minPeriodCount: 12n } };
 
 describe("Leases: steps of rent", () => {
@@ -19,7 +21,7 @@ describe("Leases: steps of rent", () => {
     const w = await capitalStage();
     const exit = { ...FIRM.exit, renewalPeriodCount: 2n, renewalRentBps: 9_000n };
     const leaseId = await w.openLease(await addLot(w), w.erin, { exit }, STEPS);
-    expect(await w.leases.rentAt(leaseId, 13)).to.equal(18_000n * UNIT);
+    expect(await w.leases.rentAt(leaseId, 13)).to.equal(34_020n * UNIT);
     await w.networkHelpers.time.increase(370 * DAY);
     for (const [month, assets] of RENTS.entries()) {
       await w.leases.settle(leaseId, month);
@@ -27,14 +29,16 @@ describe("Leases: steps of rent", () => {
     }
   });
 
-  it("charges a lessee in default all steps, also if it owes only a tiny one", async () => {
+  it("charges a lessee in default all steps", async () => {
     const w = await capitalStage();
-    const leaseId = await w.openLease(await addLot(w), w.erin, FIRM, stepsOf([0, 1], [1, 0], [10, 20_000]));
+    const leaseId = await w.openLease(await addLot(w), w.erin, FIRM, stepsOf([10, 12_500]));
     await w.networkHelpers.time.increase(33 * DAY);
     await w.leases.settle(leaseId, 0);
     await w.networkHelpers.time.increase(16 * DAY);
     await w.leases.declareDefault(leaseId, 0);
-    expect(await w.leases.arrearsAssets(leaseId)).to.equal(RENT / 10_000n + 4n * RENT);
+    await w.networkHelpers.time.increase(DAY);
+    await w.leases.settle(leaseId, 1);
+    expect(await w.leases.arrearsAssets(leaseId)).to.equal((RENT * 25n) / 2n);
   });
 
   it("opens only with the steps that the lessee signed, and only valid ones", async () => {
@@ -46,8 +50,10 @@ describe("Leases: steps of rent", () => {
     await refused(leases.open(terms, signature), "Lease_BadSignature");
     await refused(leases.openWithSteps(terms, STEPS, plain), "Lease_BadSignature");
     await refused(leases.openWithSteps(terms, STEPS.slice(1), signature), "Lease_BadSignature");
-    const eleven = Array.from({ length: 11 }, (_, fromPeriodIndex) => ({ fromPeriodIndex, rentBps: 1 }));
-    for (const steps of [[], eleven, stepsOf([12, 1]), stepsOf([1, 1], [1, 2]), stepsOf([1, 0])])
+    const eleven = Array.from({ length: 11 }, (_, fromPeriodIndex) => ({ fromPeriodIndex, rentBps: 10_000 }));
+    const free = [stepsOf([0, 0]), stepsOf([1, 0], [2, 10_000]), stepsOf([0, 0], [7, 10_000])];
+    const steep = [stepsOf([0, 9_999]), stepsOf([4, 11_001]), stepsOf([4, 9_000], [8, 8_099])];
+    for (const steps of [[], eleven, stepsOf([12, 10_000]), stepsOf([1, 10_000], [1, 10_000]), ...free, ...steep])
       await refused(leases.openWithSteps(terms, steps, signature), "Lease_BadSteps");
     const metered = { ...terms, pricing: 1, baseRentAssets: 0n, gpuHourRateAssets: 1n };
     await refused(leases.openWithSteps(metered, STEPS, signature), "Lease_BadSteps");
@@ -75,10 +81,10 @@ describe("Leases: steps of rent", () => {
     await w.valuation.appraise(facility, [lotId]);
     // The lot is then seven months old, and comes back with a haircut of a fifth.
     const assets = (625_000 * (1 - 0.1 * (7 / 12)) * 0.8) / (1 + 0.07 / 12) ** 6;
-    expect(Number((await w.valuation.appraisal(facility)).exitAssets / UNIT)).to.be.closeTo(assets, 300);
+    expect(Number((await w.valuation.appraisal(facility)).exitAssets / UNIT)).to.be.closeTo(Math.round(assets), 300);
   });
 
-  it("values each month at the lowest step to come, and accrues none in a free month", async () => {
+  it("values the rent month by month, and accrues none in a free month", async () => {
     const w = await capitalStage();
     const now = await w.networkHelpers.time.latest();
     await w.valuation.setCurve(id(MODEL), now, 400 * DAY, 0, [1_000]);
@@ -93,7 +99,7 @@ describe("Leases: steps of rent", () => {
     await w.networkHelpers.time.increase(32 * DAY);
     expect((await appraise()).entryAssets).to.be.above(62_500n * UNIT);
     await w.rate(w.erin.address);
-    const present = RENTS.reduce((sum, _, month) => sum + (month === 0 ? 0 : 20e9) / (1 + 0.07 / 12) ** (month + 1), 0);
+    const present = RENTS.reduce((sum, assets, month) => sum + Number(assets) / (1 + 0.07 / 12) ** (month + 1), 0);
     expect(Number((await appraise()).contractedAssets)).to.be.within(present - 10, present);
   });
 });

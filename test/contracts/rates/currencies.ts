@@ -83,7 +83,10 @@ describe("Currencies", () => {
     await time.increase(3 * DAY - 60);
     await appraise();
     expect(await valuation.classPriceWad(facility, A)).to.equal((YEN * 4n) / 10n);
-    await time.increase(60);
+    await feed.fail();
+    await isStale();
+    await feed.set(priceAt(128));
+    await time.increase(3 * DAY);
     await appraise();
     await isStale();
   });

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { encodeBytes32String, ZeroHash } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { A, B, enforcementWorld, LOT_1, LOT_2, NO_TERMS, openLease, RENT, settle } from "../enforcement-world.ts";
+import { A, B, enforcementWorld, LOT_1, LOT_2, NO_TERMS, openLease, R, RENT, settle } from "../enforcement-world.ts";
 import { at, BALLOON, DAY, LEVEL_PAY, PRINCIPAL, RESERVE, SCHEDULED, USD } from "../facility-world.ts";
 
 const SOFR = encodeBytes32String("SOFR");
@@ -109,8 +109,8 @@ describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => 
       expect((await run())[2]).to.equal(assets);
   });
 
-  for (const waitDays of [0, 29])
-    it(`gives a date the months before its cut-off, if a lessee takes ${waitDays} of its 30 days to pay`, async () => {
+  for (const waitDays of [0, 29, 33])
+    it(`gives a date the months before its cut-off, if a lessee with 30 days to pay takes ${waitDays}`, async () => {
       const w = await stage();
       const { facility, run } = await w.start({ cutOffDayCount: 20 });
       const payment = { ...NO_CLAUSES.payment, dueSec: BigInt(30 * DAY) };
@@ -128,6 +128,22 @@ describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => 
       const [cover] = await facility.queryFilter(facility.filters.CoverTested());
       expect(cover!.args.netAssets).to.equal(RENT);
     });
+
+  it("counts 180 days of rent before the cut-off in the test for idle lots", async () => {
+    const w = await stage();
+    const { facility, run } = await w.start({ cutOffDayCount: 20 }, { termMonthCount: 1 });
+    await run();
+    const payment = { ...NO_CLAUSES.payment, dueSec: BigInt(30 * DAY) };
+    const lease = { payee: await facility.getAddress(), startAt: at("2027-05-01"), periodCount: 1, payment };
+    const leaseId = await openLease(w, w.alice, lease);
+    await settle(w, leaseId, 0n);
+    await w.leases.connect(w.alice).pay(leaseId, 0, RENT);
+    for (const lotId of [LOT_1, LOT_2]) await w.appraisal.setLotAssets(lotId, RENT, RENT);
+    await w.networkHelpers.time.increaseTo(at("2027-06-01") + 199 * DAY);
+    await expect(facility.declareMaturityDefault(R)).to.be.revertedWithCustomError(facility, "Facility_RentSuffices");
+    await w.networkHelpers.time.increase(DAY);
+    await expect(facility.declareMaturityDefault(R)).to.emit(facility, "DefaultDeclared");
+  });
 
   it("refuses terms that it could not keep", async () => {
     const { facilities, create } = await stage();
