@@ -154,6 +154,7 @@ export function ledgerOf(stage: Stage): Ledger {
       for (const event of events) {
         const args = event.args as unknown as Record<string, bigint>;
         if (event.name === "PerformingStarted") before = { reserveAssets: args["reserveAssets"]!, trappedAssets: 0n };
+        if (event.name === "PerformingStarted") state = "Performing";
         if (event.name === "StateChanged") state = FACILITY_STATES[Number(args["to"])]!;
         if (event.name === "CoverTested") cover = event;
         if (event.name === "ReserveFreed") before.reserveAssets -= args["assets"]!;

@@ -27,7 +27,7 @@ interface Tenancy {
   /** Periods that are invoiced, and that the lessee does not pay. */
   unpaid: Set<number>;
   isDefaulted: boolean;
-  /** The early end after a default; otherwise `Infinity`. */
+  /** The early end; otherwise `Infinity`. */
   endAt: number;
 }
 
@@ -96,9 +96,16 @@ export function tenantsOf(
   const tenancies: Tenancy[] = [];
   let invoiced = 0n;
   const nameOf = (leaseIndex: number) => deal.leases[leaseIndex]!.lessee;
-  /** A lease that starts in a short month keeps its day, so its periods can end up to three days before the deal's months. */
+  /** A lease that starts in a short month keeps its day, so its periods can end before the deal's months. */
   const periodAt = (one: Tenancy, period: number) => later(later(startAt, one.startMonth), period);
   const isOver = (one: Tenancy) => one.settled >= one.months;
+
+  /** A default ends a lease early. So does the sale of its lot, unless the lease is listed. */
+  const readEnd = async (one: Tenancy) => {
+    const { status } = await keeper.leases.lease(one.leaseId);
+    one.months = Number(status.endCount);
+    if (status.endAt > 0n) one.endAt = Number(status.endAt);
+  };
 
   const pay = async (one: Tenancy, period: number) => {
     if (!one.deferred.delete(period)) return;
@@ -195,6 +202,7 @@ export function tenantsOf(
   return {
     async settle(month) {
       if (month % 12 === 11) await rateLessees(stage);
+      for (const one of tenancies) if (!isOver(one)) await readEnd(one);
       const due = tenancies.filter((one) => !isOver(one) && month >= one.startMonth + one.settled);
       // The index is fixed in the order of its days.
       due.sort((one, other) => periodAt(one, one.settled) - periodAt(other, other.settled));
@@ -211,10 +219,8 @@ export function tenantsOf(
         const ripeAt = Number(dueAt) + deal.leases[one.leaseIndex]!.cureDays * 86_400;
         if (chain.nowAt() < ripeAt) continue;
         await chain.send(() => keeper.leases.declareDefault(one.leaseId, first));
-        const { status } = await keeper.leases.lease(one.leaseId);
         one.isDefaulted = true;
-        one.months = Number(status.endCount);
-        if (status.endAt > 0n) one.endAt = Number(status.endAt);
+        await readEnd(one);
         story.push(`${nameOf(one.leaseIndex)} is in default, and its lease ends`);
       }
       // No lot is let in enforcement.

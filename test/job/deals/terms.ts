@@ -85,3 +85,21 @@ describe("A simulated deal whose rates move", function () {
     expect(story()).to.contain("second does not buy two for €1000000.00");
   });
 });
+
+describe("A simulated deal in yen whose rents fall to a hundredth", function () {
+  this.timeout(600_000);
+
+  it("says what its classes miss while it still performs, and sells its lots at the bids", async () => {
+    const deal = parseDeal("terms", { ...DEAL, currency: "JPY", reserve: { target: "0", initial: "0" } });
+    const content = { ...readScenario("base").content, rents: [{ at: 0, bps: 100 }] };
+    const { periods, closing } = await simulate(deal, { content, figures: [] }, () => undefined);
+    expect(periods[0]!.state).to.equal("Performing");
+    // A hundredth of the average rent, by way of the dollar index, for a month of 744 hours.
+    expect(Number(periods[0]!.rent) / 1e18).to.be.closeTo((17_280 * 744) / 730, 1);
+    expect(periods[0]!.events.join("\n"))
+      .to.match(/class A misses ¥[\d.]+ of interest/)
+      .and.match(/class B misses ¥[\d.]+ of principal/);
+    // Buyers bid 80 % of 40 % of the cost.
+    expect(closing!.events.join("\n")).to.match(/one is sold for 25599\d\d yen/);
+  });
+});
