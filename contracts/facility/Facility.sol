@@ -452,7 +452,9 @@ contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, I
             _book.reserveFloorAssets,
             _book.cutOffDayCount
         );
-        for (uint256 i = 0; i < terms.floating.length; ++i) terms.floating[i] = _book.classes[i].floating;
+        for (uint256 i = 0; i < terms.floating.length; ++i) {
+            terms.floating[i] = _book.floatingOf[_book.classes[i].token];
+        }
     }
 
     /// @inheritdoc IFacility
@@ -468,8 +470,8 @@ contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, I
     }
 
     /// @inheritdoc IFacility
-    function hasSteps() external view returns (bool) {
-        return _book.steppedCount != 0;
+    function steppedCount() external view returns (uint256) {
+        return _book.steppedCount;
     }
 
     // Views: life and ledger

@@ -33,7 +33,6 @@ import {Step} from "./Waterfall.sol";
 struct Class {
     address token;
     uint64 missedAt; // the first payment date that missed interest still due; 0: none
-    bool isFloating;
     ClassTerms terms;
     uint256 raisedAssets;
     uint256 principalAssets; // raised, less what went back undrawn
@@ -42,7 +41,6 @@ struct Class {
     uint256 levelPaymentAssets; // LevelPay: the monthly payment without the balloon, before prepayments
     uint256 balloonAssets; // LevelPay: due with the last payment, before prepayments
     uint256 interestDueAssets; // accrued up to the last payment date, unpaid
-    Floating floating;
 }
 
 /// The books of a fee.
@@ -126,6 +124,7 @@ struct Book {
     uint8 listedCount; // lots that are listed
     uint8 cutOffDayCount;
     IRegistry registry;
+    bool hasFloating;
     uint64 periodStartAt; // of the current interest period: the last payment date run, or the start of funding
     IAppraisal appraisal;
     uint64 anticipatedRepaymentAt;
@@ -186,6 +185,7 @@ struct Book {
     uint256 reserveFloorAssets;
     Currencies currencies; // if it is converting
     ReferenceRates referenceRates; // if it has debt terms
+    mapping(address token => Floating) floatingOf; // of a senior class
 }
 
 /// @title Functions on a facility's book that the facility and its libraries share.
@@ -434,8 +434,8 @@ library Books {
         uint256 fromAt
     ) internal view returns (uint256 rateE7) {
         rateE7 = (class.terms.couponBps + marginBps(book, periodIndex)) * BPS_E7;
-        if (!class.isFloating) return rateE7;
-        Floating storage floating = class.floating;
+        Floating storage floating = book.floatingOf[class.token];
+        if (!book.hasFloating || floating.capBps == 0) return rateE7;
         (int32 indexE7, ) = book.referenceRates.rateBefore(floating.indexId, uint48(fromAt));
         uint256 flooredE7 = Math.max(indexE7 < 0 ? 0 : uint32(indexE7), floating.floorBps * BPS_E7);
         rateE7 += Math.min(flooredE7, floating.capBps * BPS_E7);

@@ -418,8 +418,8 @@ interface IFacility {
     /// @notice A number that changes with the exchange rate and its base rate; 0 if the facility converts nothing.
     function rateId() external view returns (uint32);
 
-    /// @notice Whether a lot was pledged with a lease that has steps of rent.
-    function hasSteps() external view returns (bool);
+    /// @notice How many lots were pledged with a lease that has steps of rent.
+    function steppedCount() external view returns (uint256);
 
     /// @notice The account that draws money, and that may redeem the facility with a new one.
     function sponsor() external view returns (address);

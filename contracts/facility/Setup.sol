@@ -66,9 +66,9 @@ library Setup {
         (DebtTerms memory terms, ReferenceRates rates) = abi.decode(call[4:], (DebtTerms, ReferenceRates));
         (book.reserveBps, book.reserveFloorAssets) = (terms.reserveBps, terms.reserveFloorAssets);
         (book.referenceRates, book.cutOffDayCount) = (rates, terms.cutOffDayCount);
+        book.hasFloating = terms.floating.length != 0;
         for (uint256 i = 0; i < terms.floating.length; ++i) {
-            book.classes[i].floating = terms.floating[i];
-            book.classes[i].isFloating = terms.floating[i].indexId != 0;
+            book.floatingOf[book.classes[i].token] = terms.floating[i];
         }
     }
 

@@ -151,8 +151,8 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
         return 0;
     }
 
-    function hasSteps() external pure returns (bool) {
-        return false;
+    function steppedCount() external pure returns (uint256) {
+        return 0;
     }
 
     function paysSurplus() external pure returns (bool) {

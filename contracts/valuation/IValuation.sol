@@ -30,6 +30,6 @@ interface IValuation {
 
     /// @notice Interest that accrued to `shares` of a class since its last payment date, in the settlement token,
     /// rounded down. It is 0 if the class trades flat: a residual class, a class that waits for missed interest, or a
-    /// facility before Funding or past CashTrap. Reverts if the token is not a class of its facility.
+    /// facility before Funding or after its end. Reverts if the token is not a class of its facility.
     function accruedAssets(address classToken, uint256 shares) external view returns (uint256);
 }

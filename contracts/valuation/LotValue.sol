@@ -192,7 +192,7 @@ contract LotValue {
     uint256 private constant LEAVING_COUNT = 4; // the first month in which a lessee may leave, and three birthdays
     uint256 private constant SIGNED_PARTS = 12;
     uint256 private constant MOST_COST_ASSETS = type(uint112).max;
-    uint256 private constant NO_PRICE_ASSETS = type(uint256).max; // of a lot that is in no auction
+    uint256 private constant NO_PRICE_ASSETS = type(uint256).max; // of a lot without an auction, or an option
     LeaseId private constant NONE = LeaseId.wrap(0);
 
     /// @notice The valuation that created this contract, and whose inputs it reads.
@@ -415,7 +415,7 @@ contract LotValue {
     function _holderOf(IFacility facility, address asset) private view returns (Holder memory holder, uint256 knownAt) {
         ExchangeRate memory rate = facility.exchangeRate();
         (holder.facility, holder.asset, holder.rateRay) = (facility, asset, rate.rateRay);
-        (holder.isEnforced, holder.hasSteps) = (facility.state() == State.Enforcement, facility.hasSteps());
+        (holder.isEnforced, holder.hasSteps) = (facility.state() == State.Enforcement, facility.steppedCount() != 0);
         holder.rates = inputs.rates();
         if (rate.isForeign) holder.rates.baseRateBps = rate.baseRateBps;
         knownAt = Math.min(block.timestamp, Math.saturatingSub(rate.freshUntilAt, maxAgeSec));
@@ -610,8 +610,8 @@ contract LotValue {
     }
 
     /// @dev Weighs leaving early: in the first month in which the lessee may, and then at the next points of the curve,
-    /// where the hardware begins to lose its value more slowly or faster. Each step of the rent is weighed too. The
-    /// lessee leaves as that month begins, and pays the fee for each later one.
+    /// where the hardware begins to lose its value more slowly or faster. The lessee leaves as that month begins, and
+    /// pays the fee for each later one. With steps of rent, each step is weighed too, and so is a purchase at these times.
     function _weighLeaving(
         Cheapest memory cheapest,
         Subject memory subject,
@@ -639,6 +639,9 @@ contract LotValue {
                 );
                 leftIndex = Math.ceilDiv(_nextPointAt(subject.hardware, leftAt) - startAt, MEAN_MONTH_SEC);
                 if (present.stepBits == 0) continue;
+                if (rents.priceAssets != NO_PRICE_ASSETS) {
+                    _weigh(cheapest, subject, present.rentAssets, (rents.priceAssets * present.factorRay) / RAY);
+                }
                 (, uint256 stepIndex) = RentSteps.stepAt(present.stepBits, present.monthIndex);
                 // A step uses up none of the count, and steps go on after the last point.
                 if (stepIndex < leftIndex || i + 1 == LEAVING_COUNT) (leftIndex, i) = (stepIndex, i - 1);

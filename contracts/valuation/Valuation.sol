@@ -411,7 +411,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         bool isFlat =
             classIndex == classCount - 1 ||
                 state < State.Funding ||
-                state > State.CashTrap ||
+                state > State.Enforcement ||
                 facility.missedAt(classIndex) > 0;
         if (isFlat) return 0;
         return mulDivDown(facility.accruedAssets(classIndex), shares, IERC20Metadata(classToken).totalSupply());

@@ -97,7 +97,7 @@ describe("Finding: rules that took a rent with steps for a level one", () => {
       { lotId: LOT_1, assets: 600_000n * USD },
       { lotId: LOT_2, assets: 400_000n * USD },
     ]);
-    expect(await next.hasSteps()).to.equal(true);
+    expect(await next.steppedCount()).to.equal(1n);
   });
 
   it("holds the mean of a falling rent to the least rent", async () => {

@@ -3,10 +3,12 @@ import { MaxUint256, ZeroAddress } from "ethers";
 import type { Advance } from "../api/operators.ts";
 import { addMonths } from "../calendar.ts";
 import { answerOr, answerOrRefusal, type Contracts } from "../contracts.ts";
+import { convertedAssets } from "../currencies.ts";
 import { FACILITY_STATES, PAYING_STATES } from "../deal.ts";
 import { PRICINGS } from "../lease.ts";
+import { steppedRent, stepsIn, type AnyRentStep } from "../leasing/rentSteps.ts";
 import { Refusal } from "../refusal.ts";
-import { BPS, DAY_SEC } from "../units.ts";
+import { BPS, DAY_SEC, RAY } from "../units.ts";
 
 // Computes what a facility would advance on a lot. `Facility.draw` stops at the first obstacle, and answers only its
 // sponsor after an offer. This lists all obstacles, for anybody, before the lot is offered
@@ -35,6 +37,8 @@ const DELIVERED_BPS = 9900n;
 const KEPT_BPS = 9000n;
 /** A book value falls every second. This part of the cost leaves a draw about two hours to be mined. */
 const BOOK_MARGIN_BPS = 1n;
+/** A facility that knows no currencies takes its token for a dollar. */
+const PAR_RATE = { rateRay: RAY, freshUntilAt: MaxUint256 };
 
 /** The errors of `Facility.requireLetting`. Each has the lot, what its lease has, and what the facility demands. */
 const LETTING_OBSTACLES: Readonly<Record<string, Obstacle["code"]>> = {
@@ -63,27 +67,25 @@ export async function advanceOf(
     registry.lienOfferedTo(lotId),
     leases.leaseOf(lotId),
   ]);
-  const [stateIndex, escrowAssets, drawnAssets, lotCount, isPaused] = await Promise.all([
+  const [stateIndex, escrowAssets, drawnAssets, lotCount, isPaused, steppedCount, steps] = await Promise.all([
     facility.state(),
     facility.escrowAssets(),
     facility.drawnAssets(lotId),
     facility.lotCount(),
     answerOr(facilities.isPaused(), false),
+    answerOr(facility.steppedCount(), 0n),
+    answerOr(leases.stepBitsOf(leaseId), 0n).then(stepsIn),
   ]);
   const state = FACILITY_STATES[Number(stateIndex)]!;
   const isPledged = holder === address;
-  // Older facilities list nothing, and limit a draw only by the lot's cost and their escrow.
-  const isListing = !lender.isOlder && (await facility.listedCount()) > 0n;
+  const { costAssets, bookAssets, limitAssets, isListing, freshUntilAt } = await limitOf(contracts, lender, lotId);
   const keptAssets = lender.isOlder ? 0n : lender.initialReserveAssets;
-  const shareAssets = (lot.costAssets * advanceBps) / BPS;
-  const acceptedBps = isListing ? await facility.listedBookBps(lotId) : BPS;
-  const bookAssets = lender.isOlder ? undefined : await fallenAssets(contracts, lotId, lot.costAssets, acceptedBps);
-  const isByBook = bookAssets !== undefined && bookAssets < shareAssets;
-  const limitAssets = isByBook ? bookAssets : shareAssets;
   const freeAssets = escrowAssets > keptAssets ? escrowAssets - keptAssets : 0n;
   const openAssets = limitAssets > drawnAssets ? limitAssets - drawnAssets : 0n;
   // While a facility raises, its escrow still grows.
   const advanceAssets = state === "Raising" || openAssets < freeAssets ? openAssets : freeAssets;
+  // A lot with steps counts as three.
+  const placeCount = lotCount + 2n * steppedCount + (steps.length > 0 ? 3n : 1n);
   const obstacles: Obstacle[] = [
     isRetired && obstacle("Retired"),
     isFrozen && obstacle("Frozen"),
@@ -91,15 +93,16 @@ export async function advanceOf(
     state === "Raising" && obstacle("StillRaising"),
     state !== "Raising" && state !== "Funding" && obstacle("FundingOver"),
     isPaused && obstacle("Paused"),
+    nowAt > freshUntilAt && obstacle("StaleRate", freshUntilAt),
     state === "Funding" && freeAssets === 0n && obstacle("NoMoney"),
-    !isPledged && lotCount >= MAX_LOT_COUNT && obstacle("Full", lotCount, MAX_LOT_COUNT),
+    !isPledged && placeCount > MAX_LOT_COUNT && obstacle("Full", lotCount, MAX_LOT_COUNT),
     evidenceClass < minEvidenceClass && obstacle("WeakEvidence", evidenceClass, minEvidenceClass),
     openAssets === 0n && obstacle("AllDrawn", drawnAssets, limitAssets),
     !isPledged && (await isIssuedAfter(contracts, lotId, nowAt + ISSUED_SEC)) && obstacle("HoursIssued"),
   ].filter((one) => one !== false);
   if (!lender.isOlder) obstacles.push(...(await bondObstacles(contracts, address, lotId)));
   if (isListing) obstacles.push(...(await listingObstacles(contracts, address, lotId)));
-  if (leaseId !== 0n) obstacles.push(...(await leaseObstacles(contracts, lender, leaseId, lot)));
+  if (leaseId !== 0n) obstacles.push(...(await leaseObstacles(contracts, lender, leaseId, steps, lot)));
   return {
     facility: address,
     name: lender.name,
@@ -107,10 +110,10 @@ export async function advanceOf(
     sponsor: lender.sponsor,
     asset: lender.asset,
     stage: isPledged ? "Pledged" : offeredTo === address ? "Offered" : "Open",
-    costAssets: String(lot.costAssets),
+    costAssets: String(costAssets),
     advanceBps: Number(advanceBps),
     limitAssets: String(limitAssets),
-    bookAssets: isByBook ? String(bookAssets) : null,
+    bookAssets: bookAssets?.toString() ?? null,
     drawnAssets: String(drawnAssets),
     escrowAssets: String(escrowAssets),
     keptAssets: String(keptAssets),
@@ -126,16 +129,27 @@ function obstacle<const Code extends string>(code: Code, found?: bigint | string
   return { code, found: found?.toString() ?? null, needed: needed?.toString() ?? null };
 }
 
-/** The book value that limits the draws on a lot; undefined if the lot counts at its cost. */
-async function fallenAssets(
-  { valuation }: Contracts,
+/** The most that may be drawn on a lot, in the facility's token. `bookAssets` is there if it is that limit. */
+export async function limitOf(
+  contracts: Contracts,
+  { address, advanceBps, isOlder }: Pick<Lender, "address" | "advanceBps"> & { readonly isOlder: boolean },
   lotId: bigint,
-  costAssets: bigint,
-  acceptedBps: bigint,
-): Promise<bigint | undefined> {
-  const assets = (await valuation.bookAssets(lotId)) - (costAssets * BOOK_MARGIN_BPS) / BPS;
-  const bookAssets = assets > 0n ? assets : 0n;
-  return bookAssets * BPS * BPS < costAssets * acceptedBps * KEPT_BPS ? bookAssets : undefined;
+) {
+  const facility = contracts.facility(address);
+  const [lot, { rateRay, freshUntilAt }] = await Promise.all([
+    contracts.registry.lot(lotId),
+    answerOr(facility.exchangeRate(), PAR_RATE),
+  ]);
+  const costAssets = convertedAssets(lot.costAssets, rateRay);
+  const byCost = { costAssets, freshUntilAt, limitAssets: (costAssets * advanceBps) / BPS, bookAssets: undefined };
+  // Older facilities list nothing, and limit a draw only by the lot's cost and their escrow.
+  if (isOlder) return { ...byCost, isListing: false };
+  const isListing = (await facility.listedCount()) > 0n;
+  const acceptedBps = isListing ? await facility.listedBookBps(lotId) : BPS;
+  const dollarAssets = (await contracts.valuation.bookAssets(lotId)) - (lot.costAssets * BOOK_MARGIN_BPS) / BPS;
+  const bookAssets = dollarAssets > 0n ? convertedAssets(dollarAssets, rateRay) : 0n;
+  const isByBook = bookAssets * BPS * BPS < costAssets * acceptedBps * KEPT_BPS && bookAssets < byCost.limitAssets;
+  return isByBook ? { ...byCost, isListing, bookAssets, limitAssets: bookAssets } : { ...byCost, isListing };
 }
 
 async function listingObstacles(contracts: Contracts, address: string, lotId: bigint): Promise<Obstacle[]> {
@@ -167,6 +181,7 @@ async function leaseObstacles(
   contracts: Contracts,
   { address, asset }: Lender,
   leaseId: bigint,
+  steps: readonly AnyRentStep[],
   lot: { readonly operator: string; readonly gpuCount: bigint },
 ): Promise<Obstacle[]> {
   const { leases } = contracts;
@@ -175,7 +190,7 @@ async function leaseObstacles(
   if (purchaser !== ZeroAddress) obstacles.push(obstacle("Bought"));
   if (status.payee !== address && status.payee !== lot.operator) obstacles.push(obstacle("RentElsewhere"));
   if (terms.asset !== asset) obstacles.push(obstacle("RentInOther"));
-  const asked = contracts.facility(address).requireLetting(lettingOf(terms, lot.gpuCount));
+  const asked = contracts.facility(address).requireLetting(lettingOf(terms, steps, lot.gpuCount));
   const answer = await answerOrRefusal(answerOr(asked, undefined));
   if (!(answer instanceof Refusal)) return obstacles;
   const code = LETTING_OBSTACLES[answer.code];
@@ -184,12 +199,15 @@ async function leaseObstacles(
   return [...obstacles, obstacle(code, found, needed)];
 }
 
-/** The worst-case figures of a lease, as `lettingOf` in contracts/lease/letting.sol computes them. */
-function lettingOf(terms: Terms, gpuCount: bigint) {
+/** The worst-case figures of a lease, as `lettingOf` in contracts/lease/letting.sol computes them by its mean step. */
+function lettingOf(terms: Terms, steps: readonly AnyRentStep[], gpuCount: bigint) {
   const { exit, payment } = terms;
   const rateAssets =
     PRICINGS[Number(terms.pricing)] === "IndexLinked" ? terms.index.floorAssets : terms.gpuHourRateAssets;
-  let yearAssets = 12n * terms.baseRentAssets + YEAR_HOURS * gpuCount * rateAssets;
+  let sumBps = 0n;
+  for (let index = 0; index < terms.periodCount; index++) sumBps += steppedRent(BPS, steps, index);
+  const meanAssets = (terms.baseRentAssets * (sumBps / terms.periodCount)) / BPS;
+  let yearAssets = 12n * meanAssets + YEAR_HOURS * gpuCount * rateAssets;
   if (exit.renewalPeriodCount > 0n && exit.renewalRentBps < BPS) yearAssets = (yearAssets * exit.renewalRentBps) / BPS;
   const missed = [...terms.sla].findLast(({ availabilityBps }) => availabilityBps > DELIVERED_BPS);
   const creditBps = (missed?.creditBps ?? 0n) + terms.efficiency.maxBps;

@@ -112,7 +112,7 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
       const classIndex = deals[deal]!.tokens.findIndex((token) => tokenAts.get(token) === order.shareToken);
       const folded = fold.facilities[deal]!;
       const isLast = classIndex === deals[deal]!.tokens.length - 1;
-      const isFlat = isLast || folded.state > 3n || folded.classes[classIndex]!.missed;
+      const isFlat = isLast || folded.state > 5n || folded.classes[classIndex]!.missed;
       const accrued = isFlat
         ? 0n
         : (fold.accrued(folded, classIndex, nowAt) * order.shares) / PARTS[deal]![classIndex]!;

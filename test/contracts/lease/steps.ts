@@ -84,6 +84,18 @@ describe("Leases: steps of rent", () => {
     expect(Number((await w.valuation.appraisal(facility)).exitAssets / UNIT)).to.be.closeTo(Math.round(assets), 300);
   });
 
+  it("weighs a lessee that buys when its free months end", async () => {
+    const w = await capitalStage();
+    const lotId = await addLot(w);
+    const exit = { ...NO_CLAUSES.exit, purchaseAssets: 400_000n * UNIT };
+    const leaseId = await w.openLease(lotId, w.erin, { exit }, stepsOf([0, 0], [6, 10_000]));
+    const facility = await addFacility(w, [lotId], [{ lotId, leaseId }]);
+    await w.rate(w.erin.address);
+    await w.valuation.appraise(facility, [lotId]);
+    const assets = Math.round(320_000 / (1 + 0.07 / 12) ** 6);
+    expect((await w.valuation.appraisal(facility)).exitAssets / UNIT).to.be.closeTo(assets, 100);
+  });
+
   it("values the rent month by month, and accrues none in a free month", async () => {
     const w = await capitalStage();
     const now = await w.networkHelpers.time.latest();

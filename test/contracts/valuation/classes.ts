@@ -2,6 +2,7 @@ import { expect } from "chai";
 import {
   A,
   B,
+  AMORTISING,
   CASH_TRAP,
   CURE_SEC,
   R,
@@ -321,25 +322,29 @@ describe("Facility: what enforcement would give the classes", () => {
       );
     });
 
-    it("returns accrued interest from the start of funding, and in a cash trap", async () => {
-      w = await enforcementWorld({ trapDscrBps: 13_500, dscrPeriodCount: 1 });
-      const { valuation } = await valued();
-      const expectAccrued = async () => {
-        await w.networkHelpers.time.increase(DAY_SEC);
-        const assets = await valuation.accruedAssets(w.tokens[A]!, await w.tokens[A]!.totalSupply());
-        expect(assets).to.equal(await w.facility.accruedAssets(A));
-        expect(assets).to.be.above(0n);
-      };
-      await expectAccrued();
-      await w.perform();
-      await w.deposit(100_000n * w.unit); // pays the interest, but is no rent
-      await nextDate();
-      await w.facility.distribute();
-      expect(await w.facility.state()).to.equal(CASH_TRAP);
-      await expectAccrued();
-    });
+    for (const [state, amortiseDscrBps] of [
+      [CASH_TRAP, 0],
+      [AMORTISING, 12_500],
+    ] as const)
+      it(`returns accrued interest from the start of funding, in state ${state} too`, async () => {
+        w = await enforcementWorld({ trapDscrBps: 13_500, amortiseDscrBps, dscrPeriodCount: 1 });
+        const { valuation } = await valued();
+        const expectAccrued = async () => {
+          await w.networkHelpers.time.increase(DAY_SEC);
+          const assets = await valuation.accruedAssets(w.tokens[A]!, await w.tokens[A]!.totalSupply());
+          expect(assets).to.equal(await w.facility.accruedAssets(A));
+          expect(assets).to.be.above(0n);
+        };
+        await expectAccrued();
+        await w.perform();
+        await w.deposit(100_000n * w.unit); // pays the interest, but is no rent
+        await nextDate();
+        await w.facility.distribute();
+        expect(await w.facility.state()).to.equal(state);
+        await expectAccrued();
+      });
 
-    it("returns none while raising, in early amortisation and in enforcement, and refuses a stranger's token", async () => {
+    it("returns none while raising and after missed interest, and refuses a stranger's token", async () => {
       const { valuation } = await valued();
       const raising = await fundedLater();
       expect(await valuation.accruedAssets(await raising.classToken(A), w.unit)).to.equal(0n);
