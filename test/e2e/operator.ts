@@ -251,7 +251,10 @@ describe("an operator", function () {
     const before = await balance();
     await open(`/operator/financing?lot=${lotId}`);
     const advance = page.getByTestId(`advance-${stage.funding}`);
+    await advance.getByText("What becomes of the rent on each payment date").first().click();
+    await advance.getByRole("columnheader", { name: "Back to the operator" }).waitFor();
     await button("Offer the lot", advance).click();
+    await dialog().getByText("Effective yearly rate").waitFor();
     await dialog().getByText("one hundred sixty-eight thousand tUSD").waitFor();
     await confirmAll(page);
     await stage.answer();

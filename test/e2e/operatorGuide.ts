@@ -109,6 +109,8 @@ describe("the guide for operators", function () {
       ": firmware",
       "limit: 168,000.00 tUSD, which is 70% of the cost of 240,000.00 tUSD",
       "in the way: The facility is still raising money",
+      "The facility takes all rent, 302,400.00 tUSD",
+      "The lot is free again: not by this rent",
       "drawn: 168,000.00 tUSD",
       "before a release: The senior classes are still owed",
     ])

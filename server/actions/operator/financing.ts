@@ -13,6 +13,7 @@ import type { Text } from "../figures.ts";
 import { bothLanguages, exact, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
 import { advanceNow, lenderNamed, lienOf } from "./lenders.ts";
 import { lotField } from "./lots.ts";
+import { pricePreview } from "./price.ts";
 
 // Makes a lot the collateral of a facility: its operator offers it, the facility's sponsor draws on it, and the facility
 // releases it when all is repaid.
@@ -125,11 +126,17 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
   const { advanceAssets, obstacles } = await advanceNow(context, lender, lotId);
   const unit = await namedUnitOf(context, lender.asset);
   const isOffered = lien === facility;
+  const price = await pricePreview(context, lender, lotId, unit);
   return {
     steps: isOffered ? [] : [await stepOf(WORDS.offer, registry.offerLien.populateTransaction(lotId, facility))],
-    effects: [{ label: WORDS.offeredTo, after: lender.name }, finalEffect(WORDS.mayDraw, BigInt(advanceAssets), unit)],
+    effects: [
+      { label: WORDS.offeredTo, after: lender.name },
+      finalEffect(WORDS.mayDraw, BigInt(advanceAssets), unit),
+      ...price.effects,
+    ],
     warnings: [
       WORDS.lienWarning,
+      ...price.warnings,
       ...((await answerOr(context.contracts.facility(facility).paysSurplus(), false)) ? [] : [WORDS.surplusWarning]),
       {
         en: `The facility pays its sponsor ${sponsor}, and the sponsor pays you. No contract enforces that, so agree on it first.`,

@@ -7,12 +7,12 @@ import { facilityNameOf } from "../../protocol/deal.ts";
 import { advanceOf, type Lender } from "../../protocol/financing/advance.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
-import { eachRange } from "./events.ts";
+import { eachRange, type EventSource } from "./events.ts";
 
 // The facilities that can lend on a lot, and how people name them.
 
 /** All facilities, as the events of their creation have them. */
-export async function lendersOf(context: ActionContext): Promise<Lender[]> {
+export async function lendersOf(context: EventSource): Promise<Lender[]> {
   const { facilities } = context.contracts;
   const lenders: Lender[] = [];
   await eachRange(context, async (from, to) => {
@@ -38,7 +38,7 @@ export async function lendersOf(context: ActionContext): Promise<Lender[]> {
 }
 
 /** The facility with an address or a name, or the only one in the deployment file. */
-export async function lenderNamed(context: ActionContext, given: string | undefined): Promise<Lender> {
+export async function lenderNamed(context: EventSource, given: string | undefined): Promise<Lender> {
   const lenders = await lendersOf(context);
   const { facilities } = context.deployment;
   const wanted = (given ?? (facilities.length === 1 ? facilities[0]!.address : "")).toLowerCase();

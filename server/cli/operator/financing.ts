@@ -9,6 +9,7 @@ import type { Unit } from "../../protocol/refusals/telling.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { addAction, runWithKey } from "../verb.ts";
+import { addPrice } from "./price.ts";
 import { OPERATOR, withLot } from "./style.ts";
 
 interface AdvanceOptions extends SendingOptions {
@@ -16,7 +17,7 @@ interface AdvanceOptions extends SendingOptions {
   readonly facility?: string;
 }
 
-/** Adds the verb `advance`, and the verbs of a facility's sponsor. */
+/** Adds the verbs `advance` and `price`, and the verbs of a facility's sponsor. */
 export function addFinancing(command: Command): void {
   withLot(withKey(command.command("advance"), "operator"))
     .description("show what each facility would advance on a lot, what is in the way, and what is drawn; sends nothing")
@@ -25,6 +26,7 @@ export function addFinancing(command: Command): void {
       "address or name of the facility; default: all that take lots, and the one that has this lot",
     )
     .action(advance);
+  addPrice(command);
   for (const action of [drawOnLot, ...START_ACTIONS]) addAction(command, { ...OPERATOR, whose: "sponsor" }, action);
 }
 

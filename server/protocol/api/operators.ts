@@ -44,7 +44,6 @@ export const DRAW_OBSTACLES = [
   "ListedLeaseOwes",
   "NotBonded",
   "StaleRate",
-  "StepsNotListed",
 ] as const;
 
 /** What keeps a facility from releasing a lot. */

@@ -14,7 +14,8 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     FundingOver: () => "The facility no longer draws on lots.",
     Paused: () => "Draws are paused for all facilities.",
     NoMoney: () => "The facility has drawn all the money that it may draw.",
-    Full: (_found, needed) => `The facility has ${needed} lots and can take no more.`,
+    Full: (_found, needed) =>
+      `The facility is full. It takes ${needed} lots, and one with a rent in steps counts as three.`,
     WeakEvidence: (found, needed) =>
       `The lot has evidence class ${found}, and the facility needs ${needed}. Ask an auditor to attest it.`,
     AllDrawn: (_found, needed) => `All ${needed} that the facility may draw on this lot are drawn.`,
@@ -34,6 +35,7 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
       `The facility lists the lot with lease ${found}, which has ended, is in default or ends early.`,
     ListedLeaseOwes: (found) => `The lot's listed lease has unpaid invoices of ${found}. They have to be paid first.`,
     NotBonded: (found, needed) => `The lot's bond holds ${found}, and the facility needs ${needed}. Post the rest.`,
+    StaleRate: () => "The exchange rate of the facility's token is stale. Draws wait until its feed has a new price.",
     NotPaying: () => "The facility has not begun to pay its investors.",
     SeniorsOwed: (found) => `The senior classes are still owed ${found}.`,
     ResidualOwed: (found) => `The residual class is still owed ${found}.`,
@@ -48,7 +50,8 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     FundingOver: () => "ファシリティは引き出しを終了しています。",
     Paused: () => "すべてのファシリティで引き出しが一時停止されています。",
     NoMoney: () => "ファシリティの資金はすべて引き出し済みです。",
-    Full: (_found, needed) => `ファシリティのロットは上限の ${needed} 件に達しています。`,
+    Full: (_found, needed) =>
+      `ファシリティのロットは上限の ${needed} 件に達しています。段階賃料のロットは3件と数えます。`,
     WeakEvidence: (found, needed) =>
       `ロットの証拠クラスは ${found} ですが、${needed} が必要です。監査人に証明を依頼してください。`,
     AllDrawn: (_found, needed) => `このロットの限度額 ${needed} はすべて引き出し済みです。`,
@@ -68,6 +71,7 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
       `ロットとともに掲載されたリースには ${found} の未払請求があります。先に支払いが必要です。`,
     NotBonded: (found, needed) =>
       `ロットの保証金は ${found} ですが、${needed} が必要です。不足額を差し入れてください。`,
+    StaleRate: () => "ファシリティのトークンの為替レートが古くなっています。価格フィードが更新されると引き出せます。",
     NotPaying: () => "ファシリティは投資家への支払いをまだ開始していません。",
     SeniorsOwed: (found) => `シニアノートへの未返済額が ${found} あります。`,
     ResidualOwed: (found) => `劣後持分への未返済額が ${found} あります。`,
@@ -89,7 +93,7 @@ export function obstacleText({ code, found, needed }: AnyObstacle, formatter: Ob
   const shown = (figure: string | null) => {
     if (figure === null) return "";
     if (["Full", "WeakEvidence", "Leased", "ListedLeaseEnded"].includes(code)) return figure;
-    if (code === "LeaseTooLong") return formatter.time(figure);
+    if (code === "LeaseTooLong" || code === "StaleRate") return formatter.time(figure);
     return code === "UnpaidTooLong" ? formatter.span(Number(figure)) : formatter.amount(figure);
   };
   return formatter.words[code](shown(found), shown(needed));

@@ -14,3 +14,11 @@ export function steppedRent(
   const step = steps?.findLast(({ fromPeriodIndex }) => fromPeriodIndex <= periodIndex);
   return step === undefined ? baseRentAssets : (baseRentAssets * BigInt(step.rentBps)) / BPS;
 }
+
+/** Unpacks the word that contracts/lease/RentSteps.sol describes. */
+export function stepsIn(stepBits: bigint) {
+  const steps: { fromPeriodIndex: number; rentBps: bigint }[] = [];
+  for (let bits = stepBits; bits !== 0n; bits >>= 24n)
+    steps.push({ fromPeriodIndex: Number((bits >> 16n) & 0xffn) - 1, rentBps: bits & 0xffffn });
+  return steps;
+}

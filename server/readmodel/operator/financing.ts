@@ -2,11 +2,14 @@ import { ZeroAddress } from "ethers";
 
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import type { FacilityRecord } from "../../model/financing/price.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Financing } from "../../protocol/api/operators.ts";
 import { countryText, type Hex } from "../../protocol/bytes.ts";
 import type { Lender } from "../../protocol/financing/advance.ts";
-import { CREATED, facilityCreated, type Created } from "../facility/deals.ts";
+import { booksOf } from "../facility/books.ts";
+import { CREATED, createdAt, facilityCreated, type Created } from "../facility/deals.ts";
+import { listedOf } from "../facility/listing.ts";
 
 // The facilities that could finance a lot, and what happened to its lien, from events.
 
@@ -27,8 +30,12 @@ export async function lendersOf({ db }: View, addresses: readonly string[]): Pro
      order by ${address} = any ($1::text[]) desc, e.block desc, e.log_index desc limit $2`,
     [addresses, addresses.length + MAX_LENDER_COUNT],
   );
-  return rows.map(({ address: at, settings }) => ({
-    address: at,
+  return rows.map(lenderOf);
+}
+
+function lenderOf({ address, settings }: Created): Lender {
+  return {
+    address,
     name: facilityNameOf(settings.classes.map(({ name }) => name)),
     sponsor: settings.sponsor,
     asset: settings.asset,
@@ -36,7 +43,23 @@ export async function lendersOf({ db }: View, addresses: readonly string[]): Pro
     minEvidenceClass: BigInt(settings.minEvidenceClass),
     initialReserveAssets: BigInt(settings.initialReserveAssets),
     countries: settings.covenants.countries.map(countryText),
-  }));
+  };
+}
+
+/** What the price of a pledge needs of a facility's events; undefined for an address that is no facility. */
+export async function recordAt(
+  view: View,
+  address: string,
+): Promise<(FacilityRecord & { lender: Lender }) | undefined> {
+  const created = await createdAt(view, address);
+  if (created === undefined) return undefined;
+  const listedIds = (await listedOf(view, created)).map(({ lotId }) => lotId);
+  return {
+    lender: lenderOf(created),
+    settings: created.settings,
+    datesAt: created.datesAt?.map(BigInt) ?? [],
+    lotIds: [...listedIds, ...(await booksOf(view, address)).lotIds].map(BigInt),
+  };
 }
 
 interface EventRow {

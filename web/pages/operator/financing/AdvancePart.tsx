@@ -20,6 +20,7 @@ import { useFormatter } from "../useFormatter.ts";
 import { useIsOwn } from "../whose.ts";
 import { financingActions } from "./financingActions.ts";
 import { financingWords } from "./financingWords.ts";
+import { PricePart } from "./PricePart.tsx";
 
 interface AdvancePartProps {
   lot: LotDetail;
@@ -57,7 +58,7 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
         }
         isBare
       >
-        <Figures perRow={4}>
+        <Figures perRow={2}>
           <Figure
             label={words.limit}
             note={
@@ -83,6 +84,7 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
             {amount(isDrawnOut ? "0" : advance.advanceAssets)}
           </Figure>
         </Figures>
+        {stage !== "Pledged" && <PricePart lotId={lot.lotId} advance={advance} money={money} />}
         <Stack gap="md" className="surface" p="md">
           <Step place={1} title={words.offerStep} state={stage === "Open" ? "waiting" : "done"}>
             <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />

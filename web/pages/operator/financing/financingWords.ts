@@ -4,7 +4,7 @@ import { inBoth } from "../../../language.tsx";
 export const financingWords = inBoth({
   en: {
     title: "Financing",
-    lead: "Offer a lot to a facility, see what it would advance, and follow the lot from the pledge to its release.",
+    lead: "Offer a lot to a facility, see what it would advance and at what price, and follow the lot from the pledge to its release.",
     noLots: "You have no lots to finance",
     register: "Register hardware",
     lot: "Lot",
@@ -23,6 +23,11 @@ export const financingWords = inBoth({
     advanceNow: "Can be drawn now",
     advanceLater: "Could be drawn",
     advanceNote: "the rest of the limit, as far as the facility has the money",
+    // price
+    priceTitle: "The price of this financing",
+    priceDraw: "Assume a smaller draw",
+    priceRent: "Assume a monthly rent where no lease fixes one",
+    priceDates: (unit: string) => `What becomes of the rent on each payment date, in ${unit}`,
     // offer
     offerStep: "The operator offers the lot",
     offerHint: (evidenceClass: string) =>
@@ -75,7 +80,7 @@ export const financingWords = inBoth({
   },
   ja: {
     title: "資金調達",
-    lead: "ロットをファシリティに申し出て、調達できる額を確認し、担保提供から解除までを追跡します。",
+    lead: "ロットをファシリティに申し出て、調達できる額とコストを確認し、担保提供から解除までを追跡します。",
     noLots: "資金調達できるロットがありません",
     register: "ハードウェアを登録",
     lot: "ロット",
@@ -94,6 +99,10 @@ export const financingWords = inBoth({
     advanceNow: "現在引き出せる額",
     advanceLater: "条件を満たせば引き出せる額",
     advanceNote: "限度額の残りのうち、ファシリティの資金で足りる分",
+    priceTitle: "この資金調達のコスト",
+    priceDraw: "より少ない引き出し額で試算",
+    priceRent: "固定賃料がない月の想定月額賃料",
+    priceDates: (unit: string) => `支払日ごとの賃料の使途（${unit}）`,
     offerStep: "運用者がロットを申し出る",
     offerHint: (evidenceClass: string) =>
       `ファシリティには証拠クラス ${evidenceClass} が必要です。最初の引き出しまでは申し出を取り下げられます。`,
