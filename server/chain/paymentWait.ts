@@ -66,7 +66,8 @@ export async function rentWaitOf(
   eventFacts: EventFacts,
 ): Promise<Pick<Wait, "rent" | "subject"> & { readonly cause: RentCause }> {
   const { leases } = contracts;
-  const dayAt = dueAt - (dueAt % DAY_SEC);
+  const debtTerms = await answerOr(contracts.facility(facility).debtTerms(), undefined);
+  const dayAt = dueAt - (dueAt % DAY_SEC) - (debtTerms?.cutOffDayCount ?? 0n) * DAY_SEC;
   const hasEnded = async (leaseId: bigint, period: bigint) => (await leases.periodAt(leaseId, period)).untilAt <= dayAt;
   for (const leaseId of await eventFacts.leaseIdsOf(lotId)) {
     const { settledCount, endCount, payee } = (await leases.lease(leaseId)).status;

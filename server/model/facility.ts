@@ -258,6 +258,11 @@ export function paymentAt(facility: Facility, index: number): bigint {
   return (facility.datesAt[index] ??= dateAt(facility.terms, index));
 }
 
+/** The time up to whose day the next payment date uses rent. */
+export function cutOffAt(facility: Facility): bigint {
+  return paymentAt(facility, facility.nextIndex) - BigInt(facility.terms.cutOffDayCount ?? 0) * DAY_SEC;
+}
+
 /** Interest period k: from F or P(k−1) to P(k). */
 export function periodOf(facility: Facility, index: number): Period {
   return {
@@ -340,11 +345,7 @@ export function cashAssets({ collectionsAssets, reserveAssets, trappedAssets }: 
 /**
  * Books rent from the leases. It belongs to the day of `belongsAt`, or to the next payment date if no time is given.
  */
-export function collect(
-  facility: Facility,
-  rentAssets: bigint,
-  belongsAt = paymentAt(facility, facility.nextIndex),
-): void {
+export function collect(facility: Facility, rentAssets: bigint, belongsAt = cutOffAt(facility)): void {
   receive(facility, { dayIndex: dayOf(belongsAt), kind: "rent", assets: rentAssets });
 }
 

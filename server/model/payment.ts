@@ -1,10 +1,20 @@
 import { BPS, DAY_SEC } from "../protocol/units.ts";
 import { areAllCovered, voidAuctions } from "./collateral.ts";
 import { periodInterest, periodRateE7 } from "./dates.ts";
-import { areSeniorsWhole, dayOf, marginBps, moneyOf, paymentAt, periodOf, type Facility } from "./facility.ts";
+import {
+  areSeniorsWhole,
+  cutOffAt,
+  dayOf,
+  marginBps,
+  moneyOf,
+  paymentAt,
+  periodOf,
+  type Facility,
+  type Receipt,
+} from "./facility.ts";
 import { runAccount } from "./principalAccount.ts";
 import { ceilDiv, leftAfter, scaled, type Schedule } from "./schedule.ts";
-import { basisOf, duesOf, paySteps, runList, wasTrapped, type PaidSteps } from "./steps.ts";
+import { basisOf, duesOf, freeReserve, paySteps, runList, wasTrapped, type PaidSteps } from "./steps.ts";
 import type { ClassTerms } from "./types.ts";
 import { max, min, minus, sum } from "./waterfall.ts";
 
@@ -31,8 +41,10 @@ export interface PaymentDate extends OpenDate, PaidSteps {}
 /** Runs the next payment date on the money of its day, however late `nowAt` is. */
 export function distribute(facility: Facility, nowAt = 0n): PaymentDate {
   const dueDay = dayOf(paymentAt(facility, facility.nextIndex));
-  const later = facility.receipts.filter(({ dayIndex }) => dayIndex > dueDay);
-  facility.receipts = facility.receipts.filter(({ dayIndex }) => dayIndex <= dueDay);
+  const rentDay = dayOf(cutOffAt(facility));
+  const isLater = ({ kind, dayIndex }: Receipt) => dayIndex > (kind === "rent" ? rentDay : dueDay);
+  const later = facility.receipts.filter(isLater);
+  facility.receipts = facility.receipts.filter((receipt) => !isLater(receipt));
   const date = openDate(facility, moneyOf(facility.receipts, "rent"));
   const run = payReceipts(facility, date.index, date.dueAt);
   facility.receipts.push(...later);
@@ -47,8 +59,9 @@ export function distribute(facility: Facility, nowAt = 0n): PaymentDate {
  * principal account before the Residual step. Then the account pays. Found money that nothing is due for stays.
  */
 export function payReceipts(facility: Facility, index: number, dueAt: bigint): PaidSteps {
-  const { receipts, reserveAssets, trappedAssets } = facility;
   const basis = basisOf(facility, index, dueAt);
+  freeReserve(facility, basis);
+  const { receipts, reserveAssets, trappedAssets } = facility;
   const dues = duesOf(facility, basis);
   const list = runList(facility, dues, moneyOf(receipts, "rent") + reserveAssets + trappedAssets, basis);
   const refilledAssets = min(facility.deficiencyAssets, list.paidAssets.at(-1)!);

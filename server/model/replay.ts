@@ -322,7 +322,7 @@ function moneyRules(): MoneyRules {
     ] as const;
     const dueDay = model.dayOf(model.paymentAt(facility, facility.nextIndex));
     facility.receipts = parts.flatMap(([kind, movedAssets, laterAssets]) => [
-      { dayIndex: dueDay, kind, assets: model.moneyOf(facility.receipts, kind) + movedAssets - laterAssets },
+      { dayIndex: 0n, kind, assets: model.moneyOf(facility.receipts, kind) + movedAssets - laterAssets },
       { dayIndex: dueDay + 1n, kind, assets: laterAssets },
     ]);
     [setAside, foundAssets] = [undefined, 0n];

@@ -56,9 +56,10 @@ export interface DebtTermsJson {
   readonly floating: readonly Readonly<Record<"indexId" | "floorBps" | "capBps", string>>[];
   readonly reserveBps: string;
   readonly reserveFloorAssets: string;
+  readonly cutOffDayCount: string;
 }
 
-/** A facility's terms with its floating coupons and the rule of its reserve. */
+/** A facility's terms with its floating coupons, the rule of its reserve and its cut-off for rent. */
 export function withDebtTerms(terms: FacilityTerms, debt: DebtTermsJson): FacilityTerms {
   const classes = terms.classes.map((one, classIndex) => {
     const { indexId = "0x0", floorBps = "0", capBps = "0" } = debt.floating[classIndex] ?? {};
@@ -68,6 +69,7 @@ export function withDebtTerms(terms: FacilityTerms, debt: DebtTermsJson): Facili
   return {
     ...terms,
     classes,
+    cutOffDayCount: Number(debt.cutOffDayCount),
     reserveBps: BigInt(debt.reserveBps),
     reserveFloorAssets: BigInt(debt.reserveFloorAssets),
   };

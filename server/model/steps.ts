@@ -1,5 +1,6 @@
 import { BPS } from "../protocol/units.ts";
 import {
+  bookSale,
   cashAssets,
   credit,
   dayOf,
@@ -112,6 +113,14 @@ export function reserveDue(
   const { reserveTargetAssets, reserveBps = 0n, reserveFloorAssets = 0n } = terms;
   const most = min(reserveTargetAssets, seniorAssets);
   return reserveBps === 0n ? most : min(most, max(reserveFloorAssets, ceilDiv(seniorAssets * reserveBps, BPS)));
+}
+
+/** Makes a price of what a shrinking reserve holds above its due. */
+export function freeReserve(facility: Facility, { isAllDue }: DueBasis): void {
+  if ((facility.terms.reserveBps ?? 0n) === 0n || isAllDue || isAccelerated(facility)) return;
+  const freedAssets = minus(facility.reserveAssets, reserveDue(facility.terms, seniorOutstanding(facility)));
+  facility.reserveAssets -= freedAssets;
+  bookSale(facility, freedAssets);
 }
 
 /**

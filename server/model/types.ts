@@ -72,6 +72,8 @@ export interface FacilityTerms {
   readonly firstPaymentAt: bigint;
   /** The table of payment dates, from `firstPaymentAt` on. Without one, and after it, they are monthly. */
   readonly datesAt?: readonly bigint[];
+  /** A payment date uses only the rent that belongs to so many days before it, or earlier. */
+  readonly cutOffDayCount?: number;
   /** The lots that may be drawn on; none: any. */
   readonly listedLotIds?: readonly string[];
   /** A sale gives the lot's operator a recourse: it was created with terms. */

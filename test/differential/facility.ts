@@ -72,6 +72,7 @@ const SEEDS = [...Array.from({ length: 26 }, (_, place) => place + 1), 29, 37, 4
 const DEBT_EVENTS = [
   "Actual365",
   "BondBasis",
+  "date with a cut-off",
   "date of a table",
   "index below its floor",
   "index within its limits",

@@ -17,8 +17,8 @@ const DAY = 86_400n;
 /** Creates a facility and watches it; costs no time in the history. */
 export async function create(player: FacilityPlayer, deal: FacilityTerms, raiseUntilAt: bigint): Promise<Both> {
   const { world } = player;
-  const hasDebtTerms = player.rateSources !== undefined;
-  const terms = hasDebtTerms ? withRandomDebtTerms(player.random, deal) : deal;
+  const terms = player.rateSources === undefined ? deal : withRandomDebtTerms(player.random, deal);
+  const hasDebtTerms = terms.cutOffDayCount !== undefined || terms.reserveBps !== undefined;
   const { actors } = player.stage;
   const payeeOf = (payee: string) => actors[player.payeeActor(PAYEES.findIndex((name) => name === payee))]!;
   const settings = settingsOf(terms, { ...world.settings, sponsor: actors[SPONSOR]! }, raiseUntilAt, payeeOf);

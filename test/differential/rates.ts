@@ -9,8 +9,8 @@ import type { FacilityPlayer } from "./facilityPlayer.ts";
 import type { Random } from "./random.ts";
 import type { Stage } from "./stage.ts";
 
-// What a history with debt terms adds: all four day counts, floating coupons, a shrinking reserve, and a token whose
-// exchange rate moves (docs/rules/rates.md).
+// What a history with debt terms adds: all four day counts, floating coupons, a shrinking reserve, a cut-off for
+// rent, and a token whose exchange rate moves (docs/rules/rates.md).
 
 const INDEX_IDS = ["SOFR", "TONA"].map(encodeBytes32String);
 const PUBLISHER = 0;
@@ -26,7 +26,8 @@ export async function openRateSources({ ethers, facilities, asset, manager }: Wo
   return { feed, referenceRates: await ethers.getContractAt("ReferenceRates", await facilities.referenceRates()) };
 }
 
-export function withRandomDebtTerms(random: Random, terms: FacilityTerms): FacilityTerms {
+export function withRandomDebtTerms(random: Random, deal: FacilityTerms): FacilityTerms {
+  const terms = { ...deal, cutOffDayCount: random.chance(0.5) ? 0 : random.whole(1, 45) };
   const classes = terms.classes.map((one): ClassTerms => {
     if (one.kind === "Residual") return one;
     const counted = { ...one, dayCount: random.pick([one.dayCount, "Actual365", "BondBasis"] as const) };
@@ -39,15 +40,15 @@ export function withRandomDebtTerms(random: Random, terms: FacilityTerms): Facil
   });
   // The part is near to where it meets the target, so that target, part and floor each decide some dates.
   const seniorAssets = classes.slice(0, -1).reduce((sum, one) => sum + one.targetAssets, 0n);
-  const reserveBps = (terms.reserveTargetAssets * random.big(8_000, 16_000)) / seniorAssets;
+  const reserveBps = (terms.reserveTargetAssets * random.big(3_000, 12_000)) / seniorAssets;
   if (reserveBps === 0n || reserveBps > 10_000n) return { ...terms, classes };
-  return { ...terms, classes, reserveBps, reserveFloorAssets: random.part(terms.reserveTargetAssets) };
+  return { ...terms, classes, reserveBps, reserveFloorAssets: random.part(terms.reserveTargetAssets / 2n) };
 }
 
 /** The debt terms as the factory takes them. */
-export function debtTermsOf({ classes, reserveBps = 0n, reserveFloorAssets = 0n }: FacilityTerms) {
+export function debtTermsOf({ classes, reserveBps = 0n, reserveFloorAssets = 0n, cutOffDayCount = 0 }: FacilityTerms) {
   const floating = classes.slice(0, -1).map((one) => one.floating ?? { indexId: ZeroHash, floorBps: 0n, capBps: 0n });
-  return { floating, reserveBps, reserveFloorAssets };
+  return { floating, reserveBps, reserveFloorAssets, cutOffDayCount };
 }
 
 /** Moves the exchange rate, and some indices. So fixings are missed, corrected, or too late by a second. */
@@ -83,6 +84,7 @@ export function countDebtTerms(player: FacilityPlayer, facility: Facility): void
   }
   const seniorAssets = seniors.reduce((sum, one) => sum + one.outstandingAssets, 0n);
   const { terms, state } = facility;
+  if (terms.cutOffDayCount !== 0) player.count("date with a cut-off");
   const dueAssets = reserveDue(terms, seniorAssets);
   if (state === "Performing" && dueAssets < seniorAssets && dueAssets < terms.reserveTargetAssets)
     player.count(dueAssets === terms.reserveFloorAssets ? "reserve at its floor" : "reserve shrunk");

@@ -9,6 +9,7 @@ import { createWorld } from "../contracts/facility-world.ts";
 import { ACTOR_COUNT, FacilityPlayer } from "./facilityPlayer.ts";
 import { playHistory } from "./history.ts";
 import { Random } from "./random.ts";
+import { openRateSources } from "./rates.ts";
 import { Stage } from "./stage.ts";
 
 // Random lives of facilities, played by the contracts, are replayed from their events alone.
@@ -16,9 +17,11 @@ import { Stage } from "./stage.ts";
 /** Histories are played until each kind of event was seen. */
 const MOST_SEEDS = 40;
 const MONTH_COUNT = 30;
+const UNSEEN = { dates: 0, closes: 0, traps: 0, losses: 0, prepayments: 0, tables: 0, recoveries: 0, freed: 0 };
 
 describe("Differential: replay", () => {
-  it("computes every payment date of random histories from events alone, and the ledger to the unit", async function () {
+  /** Replays histories until each of the wanted kinds of event was seen. */
+  async function replayHistories(wanted: readonly (keyof typeof UNSEEN)[], hasDebtTerms: boolean) {
     const world = await createWorld();
     const { asset, rent, facility, senior, ethers } = world;
     const stage = await Stage.create(world, ACTOR_COUNT, [facility.interface, senior.interface]);
@@ -29,15 +32,16 @@ describe("Differential: replay", () => {
       const act = { actorIndex, target: await asset.getAddress(), data, isRefused: false, text: "approve" };
       await stage.play((await stage.latestAt()) + 1n, [act], true);
     }
+    const rateSources = hasDebtTerms ? await openRateSources(world, stage) : undefined;
     await stage.keep();
 
     const logsOf = async (filter: object): Promise<ChainLog[]> => {
       const logs: unknown = await ethers.provider.send("eth_getLogs", [{ fromBlock: "0x0", ...filter }]);
       return logs as ChainLog[];
     };
-    const seen = { dates: 0, closes: 0, traps: 0, losses: 0, prepayments: 0, tables: 0, recoveries: 0 };
-    for (let seed = 1; seed <= MOST_SEEDS && Object.values(seen).includes(0); seed++) {
-      const player = new FacilityPlayer(stage, new Random(seed), world);
+    const seen = { ...UNSEEN };
+    for (let seed = 1; seed <= MOST_SEEDS && wanted.some((name) => seen[name] === 0); seed++) {
+      const player = new FacilityPlayer(stage, new Random(seed), world, rateSources);
       player.hasPurchases = false;
       await playHistory(player, MONTH_COUNT);
       const made = await logsOf({ topics: [INTERFACES.facilities.getEvent("FacilityCreated").topicHash] });
@@ -51,7 +55,12 @@ describe("Differential: replay", () => {
           return eventOf(isOwn ? INTERFACES.facility : INTERFACES.classToken, isOwn ? "facility" : "classToken", log);
         });
         const tables = await logsOf({ topics: INTERFACES.facilities.encodeFilterTopics("DatesSet", [address]) });
-        own.unshift(...tables.map((log) => eventOf(INTERFACES.facilities, "facilities", log)));
+        const debts = await logsOf({ topics: INTERFACES.facilities.encodeFilterTopics("DebtTermsSet", [address]) });
+        const rates = await logsOf({ topics: INTERFACES.referenceRates.encodeFilterTopics("RatePublished", []) });
+        own.unshift(
+          ...[...tables, ...debts].map((log) => eventOf(INTERFACES.facilities, "facilities", log)),
+          ...rates.map((log) => eventOf(INTERFACES.referenceRates, "referenceRates", log)),
+        );
         // After each payment, the read model has the same collections and principal account.
         const played = replay([created, ...own], (event, now) => {
           if (event.name !== "PaymentMade") return;
@@ -68,6 +77,7 @@ describe("Differential: replay", () => {
         seen.tables += tables.length;
         seen.prepayments += own.filter(({ name }) => name === "ClassPrepaid").length;
         seen.recoveries += own.filter(({ name }) => name === "RecoveryPaid").length;
+        seen.freed += own.filter(({ name }) => name === "ReserveFreed").length;
         seen.dates += played.dates.length;
         seen.closes += played.dates.filter(({ kind }) => kind === "close").length;
         seen.traps += played.dates.filter(({ state }) => state.onChain === "CashTrap").length;
@@ -82,8 +92,13 @@ describe("Differential: replay", () => {
       }
       await stage.restart();
     }
-    for (const [name, count] of Object.entries(seen)) expect(count, name).to.be.greaterThan(0);
-  });
+    for (const name of wanted) expect(seen[name], name).to.be.greaterThan(0);
+  }
+
+  it("computes every payment date of random histories from events alone, and the ledger to the unit", () =>
+    replayHistories(["dates", "closes", "traps", "losses", "prepayments", "tables", "recoveries"], false));
+
+  it("does so with debt terms", () => replayHistories(["dates", "closes", "freed"], true));
 
   it("must begin with the facility's creation", () => {
     expect(() => replay([])).to.throw("Replay_NoCreation");

@@ -180,7 +180,7 @@ describe("Finding: steps, a shrinking reserve and yen made values wrong", () => 
         [35, 10_000],
       ],
     ] as [number, number][][])
-      await expect(deal({ lease: { rent: 700_000n, count: 36, steps } })).to.be.rejectedWith("Lease_BadSteps");
+      expect(await deal({ lease: { rent: 700_000n, count: 36, steps } }).catch(String)).to.include("Lease_BadSteps");
   });
 
   it("the subscribers' reserve is no income of the residual class", async () => {

@@ -1,3 +1,5 @@
+import { encodeBytes32String } from "ethers";
+
 import { createWorld } from "../contracts/facility-world.ts";
 import { ACTOR_COUNT, ANYONE, FacilityPlayer, SPONSOR, type Both } from "../differential/facilityPlayer.ts";
 import { collect } from "../differential/money.ts";
@@ -5,8 +7,8 @@ import { create, perform, subscribe } from "../differential/raise.ts";
 import { Random } from "../differential/random.ts";
 import { Stage } from "../differential/stage.ts";
 import { PAYEES } from "../differential/deal.ts";
-import { costOf, periodCountOf, type Deal, type DealLease } from "../../server/model/dealFile.ts";
-import { assetsOf } from "../../server/model/dealFigures.ts";
+import { amountOf, costOf, periodCountOf, rentOf, type Deal, type DealLease } from "../../server/model/dealFile.ts";
+import { isWorthBuying } from "../../server/model/risk/value.ts";
 import { calendarOf, facilityTermsOf, later } from "../../server/model/dealTerms.ts";
 import * as model from "../../server/model/facility.ts";
 import { distribute, type PaymentDate } from "../../server/model/payment.ts";
@@ -44,17 +46,30 @@ export async function openCalmChain(): Promise<(deal: Deal) => Promise<{ dates: 
   await stage.keep();
 
   return async (shipped) => {
-    const startYear = Number(shipped.startOn.slice(0, 4)) + LATER_YEARS;
-    const deal = { ...shipped, startOn: `${startYear}${shipped.startOn.slice(4)}` };
+    const shifted = (day: string) => `${Number(day.slice(0, 4)) + LATER_YEARS}${day.slice(4)}`;
+    const paymentDates = shipped.paymentDates?.map(shifted);
+    const deal = { ...shipped, startOn: shifted(shipped.startOn), ...(paymentDates && { paymentDates }) };
+    await publishIndices(player, deal);
     player.nowAt = (await stage.latestAt()) + 1n;
     const both = await start(player, deal);
     const dates: CalmDate[] = [];
     const owedAssets = () => model.seniorOwedAssets(both.facility, player.nowAt);
-    for (let month = 0; month < periodCountOf(deal) && owedAssets() > 0n; month++)
-      dates.push(await payDate(player, both, deal, month));
+    for (let index = 0; index < periodCountOf(deal) && owedAssets() > 0n; index++)
+      dates.push(await payDate(player, both, deal, index));
     await stage.restart();
     return { dates, owedAssets: owedAssets() };
   };
+}
+
+/** Each index stays at the deal's assumption. */
+async function publishIndices(player: FacilityPlayer, { classes }: Deal): Promise<void> {
+  const { ethers, facilities } = player.world;
+  const rates = await ethers.getContractAt("ReferenceRates", await facilities.referenceRates());
+  for (const { index, assumedBps } of classes.flatMap(({ floating }) => floating ?? [])) {
+    const [indexId, rateE7] = [encodeBytes32String(index), BigInt(assumedBps * 1_000)];
+    await rates.publish(indexId, rateE7);
+    model.publishRate(player, indexId, await player.stage.latestAt(), rateE7);
+  }
 }
 
 /** Raised in full and drawn on the first day, on one lot that stands for all. */
@@ -74,11 +89,14 @@ async function start(player: FacilityPlayer, deal: Deal): Promise<Both> {
   return both;
 }
 
-/** A month's rent, and what lessees pay for lots at the end of their leases; then the payment date. */
-async function payDate(player: FacilityPlayer, both: Both, deal: Deal, month: number): Promise<CalmDate> {
+/** The rent of a date's months, and what lessees pay for lots at the end of their leases; then the payment date. */
+async function payDate(player: FacilityPlayer, both: Both, deal: Deal, index: number): Promise<CalmDate> {
   const { rent, settings } = player.world;
   const { facility } = both;
-  player.nowAt = model.paymentAt(facility, month);
+  const { startAt } = calendarOf(deal);
+  const untilAt = model.cutOffAt(facility);
+  const fromAt = index === 0 ? 0n : untilAt - model.paymentAt(facility, index) + model.paymentAt(facility, index - 1);
+  player.nowAt = untilAt;
   const pay = (verb: "pay" | "payPrice", assets: bigint) => {
     if (assets === 0n) return;
     player.queue(ANYONE, rent, verb, [settings.asset, both.address, assets]);
@@ -86,9 +104,15 @@ async function payDate(player: FacilityPlayer, both: Both, deal: Deal, month: nu
   };
   for (const lease of deal.leases) {
     const lastMonth = lease.startMonth + lease.months - 1;
-    if (month >= lease.startMonth && month <= lastMonth) pay("pay", rentOf(deal, lease, month));
-    if (month === lastMonth) pay("payPrice", assetsOf(lease.purchase ?? "0"));
+    for (let month = lease.startMonth; month <= lastMonth; month++) {
+      const endAt = later(startAt, month + 1);
+      if (endAt <= fromAt || endAt > untilAt) continue;
+      pay("pay", invoiceOf(deal, lease, month));
+      if (month === lastMonth && isWorthBuying(deal, lease)) pay("payPrice", amountOf(deal, lease.purchase!));
+    }
   }
+  if (untilAt < model.paymentAt(facility, index)) await player.step();
+  player.nowAt = model.paymentAt(facility, index);
   collect(player, both);
   player.act(ANYONE, both, "distribute");
   const date = distribute(facility, player.nowAt);
@@ -97,10 +121,11 @@ async function payDate(player: FacilityPlayer, both: Both, deal: Deal, month: nu
 }
 
 /** As agreed, or by the hours of the month. */
-function rentOf(deal: Deal, { lot, rent, gpuHourRate }: DealLease, month: number): bigint {
-  if (rent !== undefined) return assetsOf(rent);
+function invoiceOf(deal: Deal, lease: DealLease, month: number): bigint {
+  const { lot, gpuHourRate, startMonth } = lease;
+  if (gpuHourRate === undefined) return rentOf(deal, lease, month - startMonth);
   const { startAt } = calendarOf(deal);
   const hours = BigInt((later(startAt, month + 1) - later(startAt, month)) / HOUR_SEC);
   const gpuHours = BigInt(deal.lots[lot]!.gpuCount) * hours * BigInt(deal.operation.allocatedBps);
-  return (assetsOf(gpuHourRate ?? "0") * gpuHours) / BPS;
+  return (amountOf(deal, gpuHourRate) * gpuHours) / BPS;
 }

@@ -15,6 +15,9 @@ import { recompute, SMALL_DEAL, type Recomputed } from "./smallDeal.ts";
 // Runs the command in its own process, on a small deal in every scenario. An independent reader then recomputes every
 // step of every date from the deal's terms and docs/rules/deal.md, without any of the program's code.
 
+/** `rates` changes nothing in a dollar deal with fixed coupons. The tests of ./deals run it. */
+const SCENARIOS = SCENARIO_NAMES.filter((name) => name !== "rates");
+
 const sum = (amounts: readonly string[]) => amounts.reduce((total, units) => total + BigInt(units), 0n);
 
 describe("npm run simulate", function () {
@@ -24,7 +27,7 @@ describe("npm run simulate", function () {
   before(() => writeFileSync(file, JSON.stringify(SMALL_DEAL)));
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  for (const scenario of SCENARIO_NAMES) {
+  for (const scenario of SCENARIOS) {
     context(`scenario ${scenario}`, () => {
       const [csv, html] = [join(folder, `${scenario}.csv`), join(folder, `${scenario}.html`)];
       let outcome: Outcome;
@@ -107,12 +110,13 @@ describe("npm run simulate", function () {
         schedule: ["1", "1"],
         target: "6000000",
       };
-      // Only the first lease is listed, so its option must repay the residual class.
+      // Only the first lease is listed, so its option must repay the residual class. The lot must be worth the price.
       const [listed, metered] = SMALL_DEAL.leases.map((lease) => ({ ...lease, months: 6 }));
-      const leases = [{ ...listed, purchase: "18000000" }, metered];
+      const leases = [{ ...listed, purchase: "14000000" }, metered];
       const deal = {
         ...SMALL_DEAL,
         paymentDates,
+        lots: SMALL_DEAL.lots.map((lot) => ({ ...lot, residualBps: [10_000, 10_000] })),
         leases,
         classes: [senior],
         residual: { target: "16000000" },
@@ -164,7 +168,17 @@ describe("A deal that is shipped, while its lessees pay on time", function () {
     play = await openCalmChain();
   });
 
-  for (const name of DEAL_NAMES) {
+  it("xai-2026-balloon misses only its balloon, since the option that would repay it does not pay", async () => {
+    const { dates, owedAssets } = await play(readDeal("xai-2026-balloon").content);
+    const short = dates.filter(({ steps, dueAssets, paidAssets }) =>
+      steps.some(({ kind }, at) => /^(Fee|Interest|Reserve|Principal)$/.test(kind) && paidAssets[at] !== dueAssets[at]),
+    );
+    expect(short.map(({ index }) => index)).to.deep.equal([59]);
+    // The reserve and the last month's surplus pay a fifth of the $1,060m.
+    expect(Number(owedAssets) / 1e12).to.be.within(800, 900);
+  });
+
+  for (const name of DEAL_NAMES.filter((one) => one !== "xai-2026-balloon")) {
     it(`${name} pays every class on every date, traps nothing and never amortises early`, async () => {
       const deal = readDeal(name).content;
       const { dates, owedAssets } = await play(deal);
@@ -189,4 +203,4 @@ const STORIES = {
   outage: ["first gets a credit for downtime", "breach: coverage of one", "cured: coverage of one"],
   curtailment: [],
   refinance: ["and redeems this one", "redeemed for"],
-} as const satisfies Record<(typeof SCENARIO_NAMES)[number], readonly string[]>;
+} as const satisfies Record<(typeof SCENARIOS)[number], readonly string[]>;

@@ -11,6 +11,7 @@ import type {
   ReadySchema,
   SummarySchema,
 } from "../../server/protocol/api/api.ts";
+import type { ApplicationHeadSchema, ApplicationSchema } from "../../server/protocol/api/applications.ts";
 import type {
   AllocationDetailSchema,
   AllocationHourSchema,
@@ -69,7 +70,6 @@ import type {
   MaintenanceSchema,
   WaitingRentSchema,
 } from "../../server/protocol/api/operators.ts";
-import type { LotPriceSchema } from "../../server/protocol/api/price.ts";
 import type { FindingsSchema } from "../../server/protocol/api/papers.ts";
 import type {
   AllowanceSchema,
@@ -77,8 +77,8 @@ import type {
   PowerEventSchema,
   ProgrammeSchema,
 } from "../../server/protocol/api/power.ts";
+import type { LotPriceSchema } from "../../server/protocol/api/price.ts";
 import type { ProfileSchema } from "../../server/protocol/api/profiles.ts";
-import type { ApplicationHeadSchema, ApplicationSchema } from "../../server/protocol/api/applications.ts";
 import type { PublishedProspectusSchema } from "../../server/protocol/api/prospectus.ts";
 import type {
   AlertSchema,
@@ -123,6 +123,8 @@ export interface Answers {
   "/v1/accounts/:address/positions": Page<Static<typeof PositionSchema>>;
   "/v1/accounts/:address/tax/:year": Static<typeof TaxYearSchema>;
   "/v1/alerts": Page<Static<typeof AlertSchema>>;
+  "/v1/applications": Page<Static<typeof ApplicationHeadSchema>>;
+  "/v1/applications/:applicationId": Static<typeof ApplicationSchema>;
   "/v1/bonds": Page<Static<typeof BondSchema>>;
   "/v1/chain": Static<typeof WalletChainSchema>;
   "/v1/compute/accounts/:address/allocations": Page<Static<typeof AllocationSchema>>;
@@ -164,8 +166,6 @@ export interface Answers {
   "/v1/facilities/:address/lot-values": Page<Static<typeof LotValueSchema>>;
   "/v1/facilities/:address/next-payment": Static<typeof NextPaymentSchema>;
   "/v1/facilities/:address/payments": Page<Static<typeof PaymentSchema>>;
-  "/v1/applications": Page<Static<typeof ApplicationHeadSchema>>;
-  "/v1/applications/:applicationId": Static<typeof ApplicationSchema>;
   "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };
   "/v1/facilities/:address/receivables": Page<Static<typeof ReceivableSchema>>;
   "/v1/facilities/:address/release-prices": Static<typeof ReleasePricesSchema>;

@@ -142,6 +142,12 @@ export const FacilitySchema = Type.Object(
     raiseUntilAt: UnixTime,
     firstPaymentAt: UnixTime,
     datesAt: Type.Array(UnixTime, { description: "the table of payment dates, if any; monthly dates follow its last" }),
+    cutOffDayCount: Type.Optional(
+      Type.Integer({
+        ...Count,
+        description: "rent of so many days before a payment date waits for a later one; left out if 0",
+      }),
+    ),
     anticipatedRepaymentAt: orNull(UnixTime),
     callableAt: orNull(UnixTime),
     escrowAssets: Amount,

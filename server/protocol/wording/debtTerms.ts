@@ -23,9 +23,12 @@ const ENGLISH = {
   fixing: (index: string, rate: string, dayCount: number) =>
     `${index} at ${rate}, published ${dayCount === 0 ? "less than a day" : dayCount === 1 ? "a day" : `${dayCount} days`} ago`,
   latest: (fixing: string) => `The newest fixing is ${fixing}. Yields and later payments assume that it stays.`,
+  cutOff: "Cut-off for rent",
+  cutOffRule: (dayCount: number) =>
+    `A payment date uses the rent of months that ended ${dayCount} or more days before it. Newer rent, and rent that was paid late since, waits for a later date.`,
   reserve: "Reserve",
   shrinking: (part: string, floor: string, target: string, due: string) =>
-    `It shrinks with the debt: ${part} of the senior principal, at least ${floor} and at most ${target}, but never more than that principal. That is now ${due}.`,
+    `It shrinks with the debt: ${part} of the senior principal, at least ${floor} and at most ${target}, but never more than that principal. That is now ${due}. What it frees pays what is due, or prepays principal.`,
 };
 
 export const DEBT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
@@ -46,9 +49,12 @@ export const DEBT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     ifNow: (rate) => `今から期間が始まる場合は ${rate} です。`,
     fixing: (index, rate, dayCount) => `${index} ${rate}(${dayCount === 0 ? "1日以内" : `${dayCount} 日前`}に公表)`,
     latest: (fixing) => `最新の値は ${fixing}です。利回りとその後の支払いは、この値が続くと仮定しています。`,
+    cutOff: "賃料の締め日",
+    cutOffRule: (dayCount) =>
+      `各支払日には、その ${dayCount} 日前までに終了した月の賃料を充てます。それ以降の月の賃料と、締め日後に支払われた延滞賃料は、後の支払日に回ります。`,
     reserve: "準備金",
     shrinking: (part, floor, target, due) =>
-      `債務とともに減少します。シニア元本の ${part}(下限 ${floor}、上限 ${target}、ただし元本まで)で、現在の必要額は ${due} です。`,
+      `債務とともに減少します。シニア元本の ${part}(下限 ${floor}、上限 ${target}、ただし元本まで)で、現在の必要額は ${due} です。超過分は未払額の支払い、または元本の期限前返済に充てられます。`,
   },
 };
 
@@ -77,9 +83,9 @@ export function floatingText(
   return words.floating(index, percent(spreadBps), percent(floorBps), percent(capBps));
 }
 
-/** How each senior class earns interest, and how the reserve shrinks if it does. */
+/** How each senior class earns interest; and the cut-off for rent and the rule of the reserve, if there are any. */
 export function debtLines(
-  { classes, reserveRule, reserveTargetAssets }: Pick<Facility, "classes" | "reserveRule" | "reserveTargetAssets">,
+  { classes, cutOffDayCount, reserveRule, reserveTargetAssets }: Facility,
   words: Words,
   money: (assets: string) => string,
 ): { label: string; text: string }[] {
@@ -90,6 +96,7 @@ export function debtLines(
       ...(floating ? [{ label: words.rate(symbol), text: rateText(floating, words) }] : []),
     ];
   });
+  if (cutOffDayCount !== undefined) lines.push({ label: words.cutOff, text: words.cutOffRule(cutOffDayCount) });
   if (reserveRule === undefined) return lines;
   const { debtBps, floorAssets, dueAssets } = reserveRule;
   const text = words.shrinking(percent(debtBps), money(floorAssets), money(reserveTargetAssets), money(dueAssets));

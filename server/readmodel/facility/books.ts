@@ -148,6 +148,10 @@ const BOOKINGS: Bookings = {
   PrincipalBooked(books, { priceAssets, foundAssets }) {
     books.principal += BigInt(priceAssets) + BigInt(foundAssets);
   },
+  ReserveFreed(books, { assets }) {
+    books.collections += BigInt(assets);
+    books.principal += BigInt(assets);
+  },
   PrincipalUsed(books, { priceAssets, foundAssets }) {
     books.principal -= BigInt(priceAssets) + BigInt(foundAssets);
   },

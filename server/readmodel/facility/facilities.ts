@@ -70,6 +70,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
   });
   const classes = await classesOf(view, created, books, { hasHolders, isByDays });
   const reserveRule = reserveRuleOf(created, books, classes);
+  const cutOffDayCount = Number(created.debtTerms?.cutOffDayCount ?? 0);
   const isOver = books.state === "Closed" || books.state === "Refunding";
   return {
     address,
@@ -85,6 +86,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     raiseUntilAt: settings.raiseUntilAt,
     firstPaymentAt: settings.firstPaymentAt,
     datesAt: created.datesAt ?? [],
+    ...(cutOffDayCount > 0 && { cutOffDayCount }),
     anticipatedRepaymentAt: timeOrNull(settings.anticipatedRepaymentAt),
     callableAt: timeOrNull(settings.callableAt),
     escrowAssets: String(books.escrow),

@@ -24,6 +24,7 @@ async function stage() {
       { dayCount: ACTUAL_365, couponBps: 200, ...common },
       { dayCount: BOND_BASIS, ...common },
     ];
+    const floating = [FLOATING, FIXED];
     const steps = dealSettings.performingSteps;
     const settings = {
       ...dealSettings,
@@ -40,16 +41,12 @@ async function stage() {
       ),
     };
     const terms = { ...NO_TERMS, datesAt: (common.principalKind as number) === LEVEL_PAY ? [] : DATES_AT };
-    return [
-      settings,
-      terms,
-      { floating: [FLOATING, FIXED], reserveBps: 0, reserveFloorAssets: 0n, cutOffDayCount: 0, ...debt },
-    ] as const;
+    return [settings, terms, { floating, reserveBps: 0, reserveFloorAssets: 0n, cutOffDayCount: 0, ...debt }] as const;
   };
-  const create = (debt: object, senior?: object) => facilities.createWithDebtTerms(...argsOf(debt, senior));
+  const offer = (debt: object, senior?: object) => facilities.createWithDebtTerms(...argsOf(debt, senior));
   const start = async (debt: object = {}, senior?: object) => {
     const address = await facilities.createWithDebtTerms.staticCall(...argsOf(debt, senior));
-    await create(debt, senior);
+    await offer(debt, senior);
     const facility = await w.subscribed(await w.ethers.getContractAt("Facility", address));
     await w.networkHelpers.time.setNextBlockTimestamp(at("2027-01-05"));
     await facility.startFunding();
@@ -71,7 +68,7 @@ async function stage() {
     await facility.sync();
     return { facility, run };
   };
-  return { ...w, rates, create, start };
+  return { ...w, rates, offer, start };
 }
 
 const interestOfA = (rateE7: bigint, dayCount: bigint) => (600_000n * USD * rateE7 * dayCount) / (365n * 10n ** 7n);
@@ -146,7 +143,7 @@ describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => 
   });
 
   it("refuses terms that it could not keep", async () => {
-    const { facilities, create } = await stage();
+    const { facilities, offer } = await stage();
     const faults = [
       { indexId: encodeBytes32String("TONA") },
       { indexId: ZeroHash },
@@ -155,7 +152,7 @@ describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => 
       { capBps: 9_801 },
     ];
     const refused = (debt: object, senior?: object, error = "Facilities_BadFloating") =>
-      expect(create(debt, senior)).to.be.revertedWithCustomError(facilities, error);
+      expect(offer(debt, senior)).to.be.revertedWithCustomError(facilities, error);
     for (const fault of faults) await refused({ floating: [{ ...FLOATING, ...fault }, FIXED] });
     await refused({ floating: [FLOATING] });
     await refused({}, { principalKind: LEVEL_PAY });
@@ -165,7 +162,7 @@ describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => 
       { reserveBps: 1, reserveFloorAssets: 70_000n * USD + 1n },
     ])
       await refused(debt, {}, "Facilities_BadShrinking");
-    await expect(create({ floating: [{ ...FLOATING, capBps: 9_800 }, FIXED] })).to.emit(facilities, "DebtTermsSet");
+    await expect(offer({ floating: [{ ...FLOATING, capBps: 9_800 }, FIXED] })).to.emit(facilities, "DebtTermsSet");
   });
 
   it("takes rates only from the publisher, and terms only from the factory", async () => {

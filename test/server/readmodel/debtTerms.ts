@@ -84,7 +84,8 @@ describe("a deal with debt terms and a rent in steps", () => {
       as(cast.operator).registry.registerLot(1, id(fleet[0]!.model.name), 2, 10n ** 11n, START_AT, id("third")),
     );
     await send(as(cast.auditor).registry.attest(LOT_ID, 3, DATES_AT[3]!, id("inventory")));
-    program = await startRunning(world, join(folder, "program"));
+    // No oracle runs, so rent is invoiced without meters.
+    program = await startRunning({ ...world, cast: { ...cast, oracles: [] } }, join(folder, "program"));
   });
 
   after(async () => {
@@ -95,7 +96,7 @@ describe("a deal with debt terms and a rent in steps", () => {
   it("is drafted, shown, signed, withdrawn and opened with its steps, but not on a pledged lot", async () => {
     const [{ operator }, lessee] = [world.cast, world.cast.lessees[0]!];
     const terms = `--lessee ${lessee.address} --currency JPY --months 12 --rent 2000000 --prepaid-months 6 --rent-steps 1:0,2:100,5:90`;
-    expect(await lease(operator, `draft --lot 1 ${terms}`, 1)).to.contain("--rent-steps: A pledged lot");
+    expect(await lease(operator, `draft --lot 1 ${terms}`, 2)).to.contain("--rent-steps: A pledged lot");
     const signed = async () => {
       const [draftId] = /0x[0-9a-f]{64}/.exec(await lease(operator, `draft --lot ${LOT_ID} ${terms}`))!;
       expect(await lease(lessee, `sign --draft ${draftId}`)).to.match(/from month 5: 1,?800,?000\b.*\(90%\)/);
@@ -128,14 +129,23 @@ describe("a deal with debt terms and a rent in steps", () => {
     const creation = as(cast.admin).facilities.createWithDebtTerms(
       { ...usual, asset: yen, reserveTargetAssets: 400_000n * WAD, classes: [{ ...senior, terms }, usual.classes[1]!] },
       { letting, listings: [{ lotId: LOT_ID, leaseId }], datesAt: DATES_AT, bonds: ZeroAddress },
-      { floating: [{ indexId: TONA, floorBps: 10, capBps: 200 }], reserveBps: 500, reserveFloorAssets: 100_000n * WAD },
+      {
+        floating: [{ indexId: TONA, floorBps: 10, capBps: 200 }],
+        reserveBps: 500,
+        reserveFloorAssets: 100_000n * WAD,
+        cutOffDayCount: 15,
+      },
     );
-    address = createdIn(await send(creation)).facility;
+    const { facility, classTokens } = createdIn(await send(creation));
+    address = facility;
+    const facilities = [...deployment.facilities, { address, classTokens, prices: [], markets: [] }];
+    writeFileSync(join(world.folder, "public.json"), JSON.stringify({ ...deployment, facilities }));
     const rule = "TONA plus 3% a year. TONA counts as at least 0.1% and at most 2%.";
     expect(await listing())
       .to.contain(rule)
       .and.to.contain("3.47725% if a period started now")
       .and.to.match(/5% of the senior principal.* now 365,?000\b/)
+      .and.to.contain("ended 15 or more days before")
       .and.to.contain("from month 5");
     const { runningYieldBps, scheduledYieldBps } = (await get<FacilityValue>("/value")).classes[0]!;
     // 3.47725 % is 3.52 % when it is compounded quarterly.
@@ -216,6 +226,8 @@ describe("a deal with debt terms and a rent in steps", () => {
     }
     const { dates, differenceCount } = replay(events);
     expect(differenceCount).to.equal(0);
+    // The sixth month ended after the cut-off.
+    expect(await get()).to.include({ collectionsAssets: String(1_800_000n * WAD), principalAssets: "0" });
     expect(
       dates[1]!.steps.slice(2, 4).map(({ formula }) => formulaText(formula, (assets) => formatAssets(assets, 18))),
     ).to.deep.equal(["5475000 × (2 % + 3.00 %) × 91 / 365", "min(400000; max(100000; ceil(5475000 × 5.00 %)))"]);

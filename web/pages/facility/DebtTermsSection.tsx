@@ -5,12 +5,12 @@ import { Section } from "../../components/Section.tsx";
 import { useLanguage } from "../../language.tsx";
 import { useFormatter } from "../operator/useFormatter.ts";
 
-/** The rules of floating coupons and of a shrinking reserve, for a facility that has any. */
+/** The rules of floating coupons, a cut-off for rent and a shrinking reserve, for a facility that has any. */
 export function DebtTermsSection({ facility }: { facility: Facility }) {
   const words = DEBT_WORDS[useLanguage().language];
   const { amount } = useFormatter({ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol });
-  if (facility.reserveRule === undefined && facility.classes.every(({ floating }) => floating === undefined))
-    return null;
+  const rules = [facility.reserveRule, facility.cutOffDayCount, ...facility.classes.map(({ floating }) => floating)];
+  if (rules.every((rule) => rule === undefined)) return null;
   return (
     <Section title={words.title}>
       <Stack component="dl" gap="xs" m={0} data-testid="debt-terms">
