@@ -206,7 +206,8 @@ function areLotsIdle(facility: Facility, nowAt: bigint, around: Surroundings): b
   const { waiting = [], stalledAssets = 0n } = around;
   if (facility.repaidAt === 0n || nowAt < facility.repaidAt + PATIENCE_SEC) return false;
   if (residualOf(facility).outstandingAssets <= allCashAssets(facility, around) + stalledAssets) return false;
-  const recent = [...facility.rents, ...waiting].filter(({ dayIndex }) => dayIndex > dayOf(nowAt - PATIENCE_SEC));
+  const fromAt = nowAt - PATIENCE_SEC - BigInt(facility.terms.cutOffDayCount ?? 0) * DAY_SEC;
+  const recent = [...facility.rents, ...waiting].filter(({ dayIndex }) => dayIndex > dayOf(fromAt));
   const books = [...facility.lots].map(([lotId, { isBought }]) =>
     isBought ? 0n : bookValueOf(facility, lotId, around),
   );

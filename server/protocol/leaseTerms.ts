@@ -4,6 +4,7 @@ import { hexOf, type Hex } from "./bytes.ts";
 import { INTERFACES } from "./contracts.ts";
 import { asContractsTake } from "./telemetry/signature.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "./lease.ts";
+import { areStepsGentle } from "./leasing/rentSteps.ts";
 import type { TypedSigner } from "./order.ts";
 import { structDigest, structOf, typedStruct, type Domain } from "./typed.ts";
 import { BPS, DAY_SEC } from "./units.ts";
@@ -167,8 +168,8 @@ function isRentSound(terms: LeaseTermsJson): boolean {
 function areRentStepsSound({ rentSteps: steps, pricing, periodCount }: LeaseTermsJson): boolean {
   if (steps === undefined) return true;
   const isRising = steps.every((step, at) => step.fromPeriodIndex < (steps[at + 1]?.fromPeriodIndex ?? periodCount));
-  const isLastPaid = (steps.at(-1)?.rentBps ?? 0) > 0;
-  return pricing === "TakeOrPay" && steps.length <= MAX_RENT_STEP_COUNT && isRising && isLastPaid;
+  const isCounted = steps.length > 0 && steps.length <= MAX_RENT_STEP_COUNT;
+  return pricing === "TakeOrPay" && isCounted && isRising && areStepsGentle(steps);
 }
 
 function isIndexSound({ pricing, index }: LeaseTermsJson, assetDecimalCount: number): boolean {

@@ -65,11 +65,20 @@ export function withRandomSteps(random: Random, terms: LeaseTerms): LeaseTerms {
     baseRentAssets: random.amount(1, 14),
     gpuHourRateAssets: 0n,
     index: { participationBps: 0n, floorAssets: 0n, capAssets: 0n },
-    steps: months.map((fromPeriodIndex, at) => ({
-      fromPeriodIndex,
-      rentBps: at < months.length - 1 && random.chance(0.25) ? 0 : random.whole(1, random.pick([12_000, 65_535])),
-    })),
+    steps: stepsAt(random, months),
   };
+}
+
+/** Steps in these months, as steep as the rules allow. An early first step may end free months. */
+function stepsAt(random: Random, months: readonly number[]) {
+  let rentBps = 10_000;
+  const steps = months.map((fromPeriodIndex, at) => {
+    const mostBps = Math.floor((rentBps * (fromPeriodIndex - (months[at - 1] ?? 0))) / 40);
+    rentBps = random.whole(Math.max(1, rentBps - mostBps), Math.min(65_535, rentBps + mostBps));
+    return { fromPeriodIndex, rentBps };
+  });
+  const isFree = months[0]! > 0 && months[0]! <= 6 && months.length < 10 && random.chance(0.7);
+  return isFree ? [{ fromPeriodIndex: 0, rentBps: 0 }, ...steps] : steps;
 }
 
 /** A random SLA table, with strictly falling availability and strictly rising credit. */

@@ -53,9 +53,9 @@ describe("portal: the form of a lease", () => {
     const codes = (fields: Partial<DraftFields>) => termsFaults(made(fields), contract).map(({ code }) => code);
     const ten = Array.from({ length: 10 }, (_, place) => `${27 + place}:90`).join(" ");
     expect(codes({ rentSteps: ten })).to.deep.equal([]);
-    for (const rentSteps of [`1:0 ${ten}`, "37:90", "2:90 2:80", "2:0"])
+    for (const rentSteps of [`1:0 ${ten}`, "37:90", "2:100 2:100", "2:0", "1:0 8:100", "5:89.99"])
       expect(codes({ rentSteps }), rentSteps).to.deep.equal(["Lease_BadSteps"]);
-    expect(codes({ rentSteps: "2:90", pricing: "Metered", gpuHourRate: "2" })).to.deep.equal(["Lease_BadSteps"]);
+    expect(codes({ rentSteps: "13:90", pricing: "Metered", gpuHourRate: "2" })).to.deep.equal(["Lease_BadSteps"]);
   });
 
   it("is the terms that the contract takes: percent as basis points, days as seconds, amounts exact", () => {

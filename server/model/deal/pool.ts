@@ -1,4 +1,5 @@
 import { GPU_MODELS, MONTH_HOURS, RESIDUAL_BPS } from "../../protocol/hardware/gpuModels.ts";
+import { areStepsGentle, MAX_FREE_COUNT, MONTH_CHANGE_BPS } from "../../protocol/leasing/rentSteps.ts";
 import { assetsOf, decimalOf } from "../dealFigures.ts";
 import type { Written } from "./fields.ts";
 import type { Reading } from "./reading.ts";
@@ -152,7 +153,10 @@ function stepsOf(lease: WrittenLease, months: number, path: string, reading: Rea
     steps.every(({ fromMonth }, index) => fromMonth < (steps[index + 1]?.fromMonth ?? months)),
     `must have rising months below the lease's ${months}`,
   );
-  demand(steps.at(-1)?.rentBps !== 0, "must leave the last month a rent");
+  demand(
+    areStepsGentle(steps.map(({ fromMonth, rentBps }) => ({ fromPeriodIndex: fromMonth, rentBps }))),
+    `can make only the first ${MAX_FREE_COUNT} months free, and change the rent by at most ${MONTH_CHANGE_BPS / 100}% for each month since the step before`,
+  );
   demand(steps.length <= MAX_STEP_COUNT, `gives ${steps.length} steps of rent, and a lease can have ${MAX_STEP_COUNT}`);
   demand(
     steps.every(({ rentBps }) => rentBps <= MAX_STEP_BPS),

@@ -8,7 +8,8 @@ import { max, min } from "../waterfall.ts";
 
 /** A payment date waits so long for the rent of a month. */
 export const WAIT_SEC = 15n * DAY_SEC;
-const INVOICING_SEC = 4n * DAY_SEC;
+/** With more time to pay than this, rent always belongs to the end of its month. */
+const AWAITED_DUE_SEC = 11n * DAY_SEC;
 /** An assumed rent goes on for so many months after the lease. */
 const RELET_MONTH_COUNT = 120;
 
@@ -39,7 +40,7 @@ export function leaseRents(lease: Letting, nowAt: bigint, assumedAssets = 0n): R
     escrowAssets -= prepaidAssets;
     const invoicedAt = max(endAt, nowAt);
     const paid = (paidAt: bigint) => {
-      const isInTime = paidAt < endAt + max(WAIT_SEC, lease.dueSec + INVOICING_SEC);
+      const isInTime = paidAt < endAt + WAIT_SEC || lease.dueSec > AWAITED_DUE_SEC;
       return { paidAt, belongsAt: isInTime ? min(ceilDiv(endAt, DAY_SEC) * DAY_SEC, paidAt) : paidAt };
     };
     rents.push(

@@ -78,16 +78,12 @@ function waysOf(deal: Deal, lease: DealLease, timeAt: number, invoicedCount: num
   const monthAt = (month: number) => later(startAtOf(deal), lease.startMonth + month);
   const monthly = 1 / (1 + discountRateOf(deal, lease) / 12);
   const firm = 1 - Math.max(0, ...lease.sla.map(({ creditBps }) => creditBps)) / BPS;
-  // A month counts at the lowest rent from that month on.
-  const rents = new Float64Array(lease.months);
-  for (let month = lease.months - 1; month >= first; month--)
-    rents[month] = Math.min(Number(rentOf(deal, lease, month)), rents[month + 1] ?? Infinity);
   return [lease.months, Math.max(first, minPeriodCount)].map((end) => {
     let discount = monthly ** ((12 * Math.max(0, monthAt(0) - timeAt)) / YEAR_SEC);
     let rent = 0;
     for (let month = first; month < end; month++) {
       discount *= monthly;
-      rent += rents[month]! * firm * discount;
+      rent += Number(rentOf(deal, lease, month)) * firm * discount;
     }
     const hardware = bookOf(deal, deal.lots[lease.lot]!, Math.max(timeAt, monthAt(end))) * discount;
     return { rent, hardware, price: purchaseAssets === "0" ? Infinity : Number(purchaseAssets) * discount };

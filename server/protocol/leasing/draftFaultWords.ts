@@ -9,7 +9,8 @@ export const DRAFT_FAULT_WORDS = {
   country: "Enter countries by name or code, separated by commas",
   hash: "Enter 0x and 64 hexadecimal digits",
   steps: "Enter pairs of month and percent, such as 1:0, 2:100, 13:90. The first month is 1",
-  Lease_BadSteps: "Steps need a fixed rent. Enter at most 10, in rising months of the lease, the last one above 0 %",
+  Lease_BadSteps:
+    "Steps need a fixed rent. Enter at most 10, in rising months of the lease. Only the first six months can be free, and a step can change the rent by 2.5 % for each month since the one before",
   Lease_StepsUnderLien: "A pledged lot cannot be let in steps. Leave them out, or choose a lot without a lien",
   Lease_WrongPayee: "The rent must go to the holder of the lot's lien, or without a lien to the operator",
   Lease_LotRetired: "The lot is retired",

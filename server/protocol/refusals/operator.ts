@@ -63,7 +63,7 @@ export const OPERATOR_REFUSALS = {
   Facilities_BadShrinking: () =>
     "A shrinking reserve needs a part of the debt of at most 100 %, and a floor of at most its target.",
   Lease_BadSteps: () =>
-    "Rent in steps needs a take-or-pay lease and 1 to 10 steps in rising months of its term. The last step must have a rent.",
+    "Rent in steps needs a take-or-pay lease and 1 to 10 steps in rising months of its term. Only the first six months can be free, and a step can change the rent by 2.5 % for each month since the one before.",
   Lease_StepsUnderLien: (f) =>
     `Lot ${f.text("lotId")} is pledged. Open a lease with rent in steps before the pledge, or draft one without steps.`,
   Currencies_NotListed: (f) =>

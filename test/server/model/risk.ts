@@ -224,12 +224,6 @@ describe("the risk of a deal", () => {
       expect([classes[1]!.loss, pathOf(deal).facility.classes[1]!.outstandingAssets > 0n]).to.deep.equal([0, true]);
     });
 
-    it("values a falling rent at its lowest step", () => {
-      const { rent, discountRate } = creditReport(japan, { paths: 1 }).collateral.lots[0]!;
-      const discounts = Array.from({ length: 47 }, (_, month) => (1 + discountRate! / 12) ** -(month + 2));
-      isNear(rent, 0.729 * 380 * 256 * 730 * totalOf(discounts), 1);
-    });
-
     it("is plain JSON, also for lots without a value or a lease, and money that is not drawn", () => {
       const lots = pool.lots.map((lot) => ({ ...lot, evidenceClass: 0, residualBps: [0] }));
       const auction = { ...pool.auction, floorBps: 10_000 };

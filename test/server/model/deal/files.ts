@@ -60,7 +60,7 @@ export function randomFiles(count: number, seed: number): object[] {
     }),
     lease: some({
       freeMonths: [1, 6],
-      stepDownPerYear: ["10%", "99%"],
+      stepDownPerYear: ["10%", "30%"],
       dueDays: [0, 12, 30, 91],
       sla: [0, 1, 10_000].map((creditBps) => [{ availability: "100%", creditBps }]),
     }),
