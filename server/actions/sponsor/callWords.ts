@@ -307,8 +307,8 @@ async function lotClause(
     ),
     exit.minPeriodCount < periodCount &&
       both(
-        `It may leave after ${exit.minPeriodCount} months, for ${money(exit.terminationFeeAssets)}.`,
-        `${exit.minPeriodCount} か月後に ${money(exit.terminationFeeAssets)} で解約できます。`,
+        `It may leave after ${exit.minPeriodCount} months, for ${money(exit.terminationFeeAssets)} a month that is left.`,
+        `${exit.minPeriodCount} か月後から、残存1か月につき ${money(exit.terminationFeeAssets)} で解約できます。`,
       ),
     exit.purchaseAssets > 0n &&
       both(
