@@ -348,6 +348,7 @@ describe("the price of financing", () => {
 
     it("is exact for rent that misses its date and ends before the debt, so that the lot stays pledged", async () => {
       await expectPaid(inDollars, short, [1n, 1n, 1n, 1n]);
+      expect(short.dates.map(({ rentAssets }) => BigInt(rentAssets) / USD)).to.deep.equal([4_000n, 0n, 4_000n, 4_000n]);
       const facility = sponsored(inDollars);
       const owedAssets = (await facility.outstandingAssets(0)) + (await facility.outstandingAssets(1));
       const unpaidAssets = owedAssets - (await facility.cashAssets());
