@@ -11,6 +11,7 @@ import {
   type MarketPosition,
   type MarketVerb,
 } from "../model/market.ts";
+import { answerOr } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { demand } from "../protocol/refusal.ts";
 import { BPS, WAD } from "../protocol/units.ts";
@@ -19,7 +20,7 @@ import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
 import { amount, change, percent, price, ratio, type Figure, type Text } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
-import { inAsset } from "./planAsset.ts";
+import { assetOfClass, inAsset } from "./planAsset.ts";
 import { approvalSteps, demandHeld, holdingOf, walletEffect } from "./wallet.ts";
 
 // An account's actions in a lending market.
@@ -136,6 +137,14 @@ export async function marketPlan(
     holdingOf(context, loanToken),
     isOfShares(verb) ? holdingOf(context, collateralToken) : undefined,
   ]);
+  if (verb === "supply") {
+    // Anyone can open a market that takes a price in yen for one in dollars.
+    const pricedIn = await answerOr(assetOfClass(context, collateralToken), loanToken);
+    demand(pricedIn.toLowerCase() === loanToken.toLowerCase(), "Invest_OtherCurrency", {
+      en: "This market lends another token than its collateral is priced in, so you could lose all. Lend in the facility's own market.",
+      ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。ファシリティ本来の市場で貸し出してください。",
+    });
+  }
   const moved = movedOf(verb, asked, before.position);
   let after: ReturnType<typeof effectOf>;
   try {

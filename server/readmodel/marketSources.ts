@@ -147,11 +147,16 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
     async markets(page: PageAfter<Hex>, collateralToken?: string) {
       const { head, books, facts } = await view(async (now) => {
         const found: MarketBook[] = [];
-        for (const id of await marketIds(now.db, page, collateralToken)) {
+        const known = await marketFacts(now);
+        // A market that lends another token than its class is priced in would ruin its lenders, so it is not listed.
+        const isSound = ({ params }: MarketBook) =>
+          (known.classes.get(params.collateralToken)?.asset ?? params.loanToken) === params.loanToken;
+        for (const id of await marketIds(now.db, { ...page, limit: ALL }, collateralToken)) {
+          if (found.length >= page.limit) break;
           const book = await marketBookOf(now.db, id);
-          if (book !== undefined) found.push(book);
+          if (book !== undefined && isSound(book)) found.push(book);
         }
-        return { head: now.head, books: found, facts: await marketFacts(now) };
+        return { head: now.head, books: found, facts: known };
       });
       return await shownBooks(head, books, facts);
     },

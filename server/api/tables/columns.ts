@@ -53,6 +53,7 @@ const MEASURES: readonly (readonly [ending: string, measure: Measure])[] = [
   ["epoch", { kind: "hour" }],
   ["bps", { kind: "percent" }],
   ["wad", number(undefined, 18)],
+  ["ray", number(undefined, 27)],
   ["scaled", number(undefined, 36)],
   ["e4", number(undefined, 4)],
   ["sec", number("seconds")],

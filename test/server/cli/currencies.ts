@@ -239,6 +239,22 @@ describe("yen beside dollars", () => {
       .and.include("tUSD");
   });
 
+  it("a market that lends dollars against a class in yen is not listed, and gets no loan", async () => {
+    const deployment = readDeployment(file());
+    const { id: _, ...sound } = deployment.facilities[1]!.markets[0]!;
+    const params = { ...sound, loanToken: deployment.addresses.asset };
+    const { logs } = await send(as(bob).markets.createMarket(params));
+    expect(await listed("/v1/markets")).to.have.length(2);
+    const created = logs.find(
+      ({ topics }) => topics[0] === as(bob).markets.interface.getEvent("CreateMarket").topicHash,
+    )!;
+    deployment.facilities[1]!.markets = [{ id: created.topics[1]!, ...params }];
+    writeFileSync(join(world.folder, "mixed.json"), JSON.stringify(deployment));
+    expect(await refused(bob, "invest lend --class TKA --amount 1 --deployment mixed.json")).to.include(
+      "lends another token",
+    );
+  });
+
   it("the reserves of every contract in yen are listed, across pages, and add up", async () => {
     await program.follow();
     const reserves: Reserve[] = [];
