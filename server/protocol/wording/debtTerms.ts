@@ -25,7 +25,7 @@ const ENGLISH = {
   latest: (fixing: string) => `The newest fixing is ${fixing}. Yields and later payments assume that it stays.`,
   cutOff: "Cut-off for rent",
   cutOffRule: (dayCount: number) =>
-    `A payment date uses the rent of months that ended ${dayCount} or more days before it. Newer rent, and rent that was paid late since, waits for a later date.`,
+    `A payment date uses the rent of months that ended ${dayCount} or more days before it. Newer rent waits for a later date.`,
   reserve: "Reserve",
   shrinking: (part: string, floor: string, target: string, due: string) =>
     `It shrinks with the debt: ${part} of the senior principal, at least ${floor} and at most ${target}, but never more than that principal. That is now ${due}. What it frees pays what is due, or prepays principal.`,
@@ -51,7 +51,7 @@ export const DEBT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     latest: (fixing) => `最新の値は ${fixing}です。利回りとその後の支払いは、この値が続くと仮定しています。`,
     cutOff: "賃料の締め日",
     cutOffRule: (dayCount) =>
-      `各支払日には、その ${dayCount} 日前までに終了した月の賃料を充てます。それ以降の月の賃料と、締め日後に支払われた延滞賃料は、後の支払日に回ります。`,
+      `各支払日には、その ${dayCount} 日前までに終了した月の賃料を充てます。それ以降の賃料は、後の支払日に回ります。`,
     reserve: "準備金",
     shrinking: (part, floor, target, due) =>
       `債務とともに減少します。シニア元本の ${part}(下限 ${floor}、上限 ${target}、ただし元本まで)で、現在の必要額は ${due} です。超過分は未払額の支払い、または元本の期限前返済に充てられます。`,

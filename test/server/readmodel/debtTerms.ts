@@ -95,11 +95,11 @@ describe("a deal with debt terms and a rent in steps", () => {
 
   it("is drafted, shown, signed, withdrawn and opened with its steps, but not on a pledged lot", async () => {
     const [{ operator }, lessee] = [world.cast, world.cast.lessees[0]!];
-    const terms = `--lessee ${lessee.address} --currency JPY --months 12 --rent 2000000 --prepaid-months 6 --rent-steps 1:0,2:100,5:95`;
+    const terms = `--lessee ${lessee.address} --currency JPY --months 12 --rent 3000000 --prepaid-months 6 --rent-steps 1:0,2:100,5:95`;
     expect(await lease(operator, `draft --lot 1 ${terms}`, 2)).to.contain("--rent-steps: A pledged lot");
     const signed = async () => {
       const [draftId] = /0x[0-9a-f]{64}/.exec(await lease(operator, `draft --lot ${LOT_ID} ${terms}`))!;
-      expect(await lease(lessee, `sign --draft ${draftId}`)).to.match(/from month 5: 1,?900,?000\b.*\(95%\)/);
+      expect(await lease(lessee, `sign --draft ${draftId}`)).to.match(/from month 5: 2,?850,?000\b.*\(95%\)/);
       return draftId;
     };
     await lease(lessee, `withdraw --draft ${await signed()}`);
@@ -109,7 +109,7 @@ describe("a deal with debt terms and a rent in steps", () => {
       .to.contain(`${draftId} of lot 3: opened`)
       .and.to.contain("withdrawn");
     leaseId = await program.contracts.leases.leaseOf(LOT_ID);
-    expect(await program.contracts.leases.rentAt(leaseId, 4)).to.equal(1_900_000n * WAD);
+    expect(await program.contracts.leases.rentAt(leaseId, 4)).to.equal(2_850_000n * WAD);
   });
 
   it("shows a subscriber the index, its limits, today's rate, the reserve's rule and the steps", async () => {
@@ -227,7 +227,7 @@ describe("a deal with debt terms and a rent in steps", () => {
     const { dates, differenceCount } = replay(events);
     expect(differenceCount).to.equal(0);
     // The sixth month ended after the cut-off.
-    expect(await get()).to.include({ collectionsAssets: String(1_900_000n * WAD), principalAssets: "0" });
+    expect(await get()).to.include({ collectionsAssets: String(2_850_000n * WAD), principalAssets: "0" });
     expect(
       dates[1]!.steps.slice(2, 4).map(({ formula }) => formulaText(formula, (assets) => formatAssets(assets, 18))),
     ).to.deep.equal(["5475000 × (2 % + 3.00 %) × 91 / 365", "min(400000; max(100000; ceil(5475000 × 5.00 %)))"]);
@@ -238,7 +238,7 @@ describe("a deal with debt terms and a rent in steps", () => {
 
   it("has invoices that the audit makes again, in their own token", async () => {
     expect(await run(world.cast.auditor, `audit --income-only --deployment public.json --rpc ${world.rpcUrl}`))
-      .to.contain(`rent in the token ${yen}: 9600000 JPY`)
+      .to.contain(`rent in the token ${yen}: 14700000 JPY`)
       .and.to.contain("6 invoices");
   });
 });
