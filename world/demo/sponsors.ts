@@ -40,7 +40,10 @@ export async function answerApplication(
     if (FACILITY_STATES[Number(await scene.as(scene.cast.keeper).facility(facility).state())] !== "Raising") return;
   } else if (closing !== null) return;
   const issuer = await contextOf(scene, scene.cast.offices.ISSUER);
-  if (facility !== null) return await raise(scene, issuer, await dossierOf(issuer, applicationId), facility);
+  if (facility !== null) {
+    await raise(scene, issuer, await dossierOf(issuer, applicationId), facility);
+    return;
+  }
   try {
     await approve(scene, issuer, await dossierOf(issuer, applicationId));
   } catch (error) {
