@@ -50,6 +50,6 @@ describe("Differential: leases", () => {
   it("do so with rents in steps", async function () {
     this.timeout(3_600_000);
     const events = ["settle", "cut period", "renewed period", "SLA credit", "damages with rent", "terminate"];
-    await runHistories(() => createLane(true), events, [1, 2, 3, 4, 5, 6, 7, 8]);
+    await runHistories(() => createLane(true), events, [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
   });
 });
