@@ -61,6 +61,7 @@ export function withRandomSteps(random: Random, terms: LeaseTerms): LeaseTerms {
     ...terms,
     periodCount,
     payment: { ...terms.payment, dueSec: random.big(0, 10 * DAY), cureSec: random.big(0, 10 * DAY) },
+    exit: { ...terms.exit, minPeriodCount: random.whole(0, periodCount - 2), noticeSec: random.big(0, 45 * DAY) },
     pricing: "TakeOrPay",
     baseRentAssets: random.amount(1, 14),
     gpuHourRateAssets: 0n,
