@@ -246,8 +246,9 @@ contract Facilities is IFacilities, AccessManaged {
     }
 
     function _create(Settings calldata settings) private returns (address facility) {
+        _checkFrame(settings);
         bool isConverting = _takeUnit(settings.asset);
-        _check(settings);
+        _checkParts(settings);
         facility = Clones.clone(facilityImplementation);
         isFacility[facility] = true;
         versionOf[facility] = versionIndex;
@@ -366,7 +367,7 @@ contract Facilities is IFacilities, AccessManaged {
         return false;
     }
 
-    function _check(Settings calldata settings) private view {
+    function _checkFrame(Settings calldata settings) private view {
         uint256 classCount = settings.classes.length;
         uint256 feeCount = settings.fees.length;
         require(
@@ -378,6 +379,10 @@ contract Facilities is IFacilities, AccessManaged {
             Facilities_BadDates(settings.raiseUntilAt, settings.firstPaymentAt, block.timestamp)
         );
         require(settings.advanceBps <= BPS, Facilities_BadAdvance(settings.advanceBps));
+    }
+
+    function _checkParts(Settings calldata settings) private view {
+        (uint256 classCount, uint256 feeCount) = (settings.classes.length, settings.fees.length);
         uint256 decimals = IERC20Metadata(settings.asset).decimals();
         for (uint256 i = 0; i < classCount; ++i) {
             ClassTerms calldata class = settings.classes[i].terms;

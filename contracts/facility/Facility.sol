@@ -156,7 +156,7 @@ contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, I
         Raise.cancel(_book);
     }
 
-    /// @notice Declares the raise failed: a class is below its minimum after the deadline, or by the first payment date
+    /// @notice Declares the raise failed: a class is below its minimum after the deadline, or at the end of funding
     /// nothing was drawn or a listed lot is missing. Anyone may call.
     function declareFailed() external nonReentrant {
         Raise.declareFailed(_book);
@@ -183,8 +183,8 @@ contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, I
     }
 
     /// @notice Ends funding, if at least one draw was made and no listed lot is missing: when no more can be drawn,
-    /// when the sponsor calls, or from the first payment date on. Undrawn escrow fills the reserve as far as agreed;
-    /// the rest goes back to the classes as principal, in proportion to theirs.
+    /// when the sponsor calls, from the first payment date on, or with terms after 31 days. Undrawn escrow fills the
+    /// reserve as far as agreed; the rest goes back to the classes as principal, in proportion to theirs.
     function startPerforming() external nonReentrant {
         Raise.startPerforming(_book);
     }
@@ -437,8 +437,8 @@ contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, I
         return _book.marginBps(periodIndex);
     }
 
-    /// @notice The yearly rate of a senior class in the period that the next date pays: coupon, margin and index. Before
-    /// funding it is the rate of a period that would start now. 10,000,000 is 100 %.
+    /// @notice The yearly rate of a senior class in the period that the next date pays: coupon, margin and index.
+    /// Before funding it is the rate of a period that would start now. 10,000,000 is 100 %.
     function couponE7(uint256 classIndex) external view returns (uint256) {
         uint256 fromAt = _book.periodStartAt == 0 ? block.timestamp : _book.periodStartAt;
         return _book.couponE7(_book.seniorAt(classIndex), _book.paymentCount, fromAt);

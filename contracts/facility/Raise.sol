@@ -36,6 +36,7 @@ library Raise {
     using Settlement for IERC20;
 
     uint256 private constant ISSUED_SEC = 31 days;
+    uint256 private constant FUNDING_SEC = 31 days;
     /// A lot counts at its cost while it keeps this part of the book value that the subscribers accepted.
     uint256 private constant KEPT_BPS = 9000;
 
@@ -89,7 +90,7 @@ library Raise {
             failed = failed || (block.timestamp > book.raiseUntilAt && _firstShort(book, false) != book.classes.length);
         } else {
             book.requireState(State.Funding);
-            failed = failed && book.isRefundable();
+            failed = block.timestamp >= _fundingEndAt(book) && book.isRefundable();
         }
         require(
             failed,
@@ -200,10 +201,11 @@ library Raise {
     function startPerforming(Book storage book) external {
         book.requireState(State.Funding);
         uint256 escrowAssets = book.escrowAssets;
-        bool may = _drawableAssets(book) == 0 || msg.sender == book.sponsor || block.timestamp >= book.firstPaymentAt;
+        uint256 endAt = _fundingEndAt(book);
+        bool may = _drawableAssets(book) == 0 || msg.sender == book.sponsor || block.timestamp >= endAt;
         require(
             may && book.totalDrawnAssets != 0,
-            IFacility.Facility_CannotPerform(book.totalDrawnAssets, escrowAssets, book.firstPaymentAt)
+            IFacility.Facility_CannotPerform(book.totalDrawnAssets, escrowAssets, endAt)
         );
         book.requirePool();
         uint256 sharingAssets = escrowAssets + book.totalDrawnAssets; // raised by the classes that have no part yet
@@ -224,6 +226,12 @@ library Raise {
             emit IFacility.ClassScheduled(i, returnedAssets, class.levelPaymentAssets, class.interestDueAssets);
             book.accrue(class.token, 0, returnedAssets);
         }
+    }
+
+    /// @dev From when anyone can end the funding. No covenant is tested until then, so with terms it is short, however
+    /// long the first period is.
+    function _fundingEndAt(Book storage book) private view returns (uint256) {
+        return book.paysSurplus ? Math.min(book.firstPaymentAt, book.fundedAt + FUNDING_SEC) : book.firstPaymentAt;
     }
 
     /// @dev Reverts while the factory is paused. Only new money and new pledges are blocked then.

@@ -14,8 +14,8 @@ import {ExchangeRate, parRate} from "./exchangeRate.sol";
 /// @title The tokens that facilities may use, and what a dollar of a lot's cost is worth in each.
 /// @notice A foreign token's price is its feed's newest answer. While the feed gives none, the last daily fixing stands
 /// in as a stale price. So a broken feed makes values stale, and never blocks a sale.
-/// Roles. The access manager lists tokens and can change a feed. It and the feeds can make values wrong, but cannot move
-/// money. A token keeps its currency for good.
+/// Roles. The access manager lists tokens and can change a feed. It and the feeds can make values wrong, but cannot
+/// move money. A token keeps its currency for good.
 contract Currencies is IFixings, AccessManaged {
     using Checkpoints for Checkpoints.Trace208;
 

@@ -611,7 +611,7 @@ contract LotValue {
 
     /// @dev Weighs leaving early: in the first month in which the lessee may, and then at the next points of the curve,
     /// where the hardware begins to lose its value more slowly or faster. The lessee leaves as that month begins, and
-    /// pays the fee for each later one. With steps of rent, each step is weighed too, and so is a purchase at these times.
+    /// pays the fee for each later one. With steps of rent, each step is weighed too, and so is buying then.
     function _weighLeaving(
         Cheapest memory cheapest,
         Subject memory subject,

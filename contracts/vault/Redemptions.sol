@@ -160,8 +160,9 @@ library Redemptions {
             filledRay = Math.min(filledRay, mulDivDown(shares, RAY, requestedShares));
             burntShares = mulDivDown(requestedShares, filledRay, RAY);
             assets = mulDivDown(burntShares, priceAssets, priceShares);
-            require(assets > 0 || maySkip, Vault_NotEnoughCash(requestId, cashAssets));
-            if (assets == 0) return (0, 0);
+            bool isDust = mulDivDown(assets, RAY, requestedShares) == 0;
+            require(!isDust || maySkip, Vault_NotEnoughCash(requestId, cashAssets));
+            if (isDust) return (0, 0);
         }
         uint256 perShareRay = mulDivDown(assets, RAY, requestedShares);
         assets = mulDivUp(requestedShares, perShareRay, RAY);

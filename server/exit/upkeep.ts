@@ -1,3 +1,4 @@
+import { isFundingOver } from "../chain/fundingEnd.ts";
 import { isOlder } from "../older/marks.ts";
 import { answerOr } from "../protocol/contracts.ts";
 import { PAYING_STATES } from "../protocol/deal.ts";
@@ -19,7 +20,7 @@ export async function catchUp(exit: Exit, address: string): Promise<void> {
   const nowAt = await timeOf(exit);
   if (["Raising", "Funding"].includes(await stateOf(exit, address))) {
     await attemptIfDue(exit, `declare the raise of ${address} failed`, facility.declareFailed.populateTransaction());
-    if (nowAt >= (await facility.nextPaymentAt()))
+    if (await isFundingOver(facility, nowAt))
       await attemptIfDue(exit, `end the funding of ${address}`, facility.startPerforming.populateTransaction());
   }
   await bookMoney(exit, address);

@@ -1,5 +1,6 @@
 import type { BaseContractMethod, ContractTransactionResponse } from "ethers";
 
+import { isFundingOver } from "../chain/fundingEnd.ts";
 import { absenceCause } from "../chain/paymentWait.ts";
 import { answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
 import { FACILITY_STATES, PAYING_STATES, TRIGGERS } from "../protocol/deal.ts";
@@ -73,7 +74,7 @@ class Review {
   /** The sponsor ends a raise or a funding in good time. The keeper does so only once their time is over. */
   private async endRaise(): Promise<void> {
     if ((await this.attempt("declareFailed", "", [])) === undefined) return;
-    if (this.turn.nowAt >= (await this.facility.nextPaymentAt())) await this.attempt("startPerforming", "", []);
+    if (await isFundingOver(this.facility, this.turn.nowAt)) await this.attempt("startPerforming", "", []);
   }
 
   private async testCovenants(lotIds: readonly bigint[]): Promise<void> {

@@ -166,6 +166,12 @@ export function samplesOf({ deployment, cast }: Pick<World, "deployment" | "cast
       args: nothing("facilities", "createWithTerms"),
       refusal: "Facilities_BadCounts",
     },
+    "facilities.createWithDebtTerms": {
+      args: nothing("facilities", "createWithDebtTerms"),
+      refusal: "Facilities_BadCounts",
+    },
+    "currencies.list": { args: [addresses.asset, "0x555344", ZeroAddress, 0, 0] },
+    "referenceRates.publish": { args: [id("SOFR"), 430_000] },
     "facilities.createWithLetting": {
       args: nothing("facilities", "createWithLetting"),
       refusal: "Facilities_BadCounts",

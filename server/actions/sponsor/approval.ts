@@ -24,7 +24,7 @@ export interface Request {
 const PROPOSE = { en: "Propose the call", ja: "呼び出しを提案" };
 const EXECUTE = { en: "Make the call", ja: "呼び出しを実行" };
 
-/** What an office is asked for now: new GPU models first, and the facility once its lots are let. */
+/** What an office is asked to approve: new GPU models first, and the facility once its lots are let. */
 export async function requestOf(context: ActionContext, dossier: Dossier): Promise<Request | undefined> {
   if (dossier.facility !== null) return undefined;
   const { contracts, deployment } = context;

@@ -37,12 +37,12 @@ describe("Leases: rounding", () => {
       });
     }
 
-    it("rent that is paid on time belongs to the day of its payment from 15 days after its period's end on", async () => {
-      for (const [timeAt, assets] of [
-        [END_AT + 15 * DAY - 1, 0n],
-        [END_AT + 15 * DAY, BASE],
+    it("late rent belongs to the day of its payment, unless its lease gives more than 11 days to pay", async () => {
+      for (const [dueSec, assets] of [
+        [11 * DAY + 1, 0n],
+        [11 * DAY, BASE],
       ] as const) {
-        const takingsAfter = await paidAt(timeAt, 20 * DAY);
+        const takingsAfter = await paidAt(END_AT + 40 * DAY, dueSec);
         expect(await takingsAfter(END_AT)).to.equal(assets);
       }
     });

@@ -124,7 +124,7 @@ describe("a deal file", () => {
         residual: { target: "1" },
         colour: 1,
       };
-      const paths = ["/start", "/lots/0/gpus", "/colour", "/lots/0/lease/freeMonths", "/residual/target"];
+      const paths = ["/start", "/lots/0/gpus", "/lots/0/lease/freeMonths", "/colour", "/residual/target"];
       expect(checkDeal(fileWith(changes)).map(({ path }) => path)).to.deep.equal(paths);
     });
 
