@@ -56,7 +56,10 @@ async function classNamed(context: ActionContext, name: string, facility?: strin
     return found;
   }
   const symbols = await symbolsOf(context, all);
-  const found = all.filter((_, index) => symbols[index]!.toLowerCase() === name.toLowerCase());
+  const named = (names: readonly string[]) => all.filter((_, at) => names[at]!.toLowerCase() === name.toLowerCase());
+  // A class also answers to its name in the deal file, where that leaves no doubt.
+  const inDeals = symbols.map((symbol) => symbol.replace(/^RB\d+-/, "").replace(/^RES$/, "RESIDUAL"));
+  const found = named(symbols).length > 0 ? named(symbols) : named(inDeals);
   demand(found.length === 1, "Invest_WhichClass", { symbol: name.slice(0, 40), classCount: found.length });
   return found[0]!;
 }

@@ -60,7 +60,7 @@ export interface DebtTermsJson {
 }
 
 /** A facility's terms with its floating coupons, the rule of its reserve and its cut-off for rent. */
-export function withDebtTerms(terms: FacilityTerms, debt: DebtTermsJson): FacilityTerms {
+export function withDebtTerms<T extends Pick<FacilityTerms, "classes">>(terms: T, debt: DebtTermsJson): T {
   const classes = terms.classes.map((one, classIndex) => {
     const { indexId = "0x0", floorBps = "0", capBps = "0" } = debt.floating[classIndex] ?? {};
     if (capBps === "0") return one;

@@ -1,7 +1,7 @@
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { Dates } from "../../model/dates.ts";
-import { termsOf, withDebtTerms, type DebtTermsJson } from "../../model/settings.ts";
+import { classTermsOf, termsOf, withDebtTerms, type DebtTermsJson } from "../../model/settings.ts";
 import type { FacilityTerms } from "../../model/types.ts";
 import type { Db } from "../../store/db.ts";
 
@@ -58,6 +58,12 @@ export async function createdAt({ db, head }: View, address: string): Promise<Cr
 /** What a facility's payment dates follow from. */
 export function datesOf({ settings, datesAt }: Created): Dates {
   return { firstPaymentAt: BigInt(settings.firstPaymentAt), datesAt: datesAt?.map(BigInt) ?? [] };
+}
+
+/** The terms of a facility's classes, with their indices. */
+export function modelClassesOf({ settings, debtTerms }: Created): FacilityTerms["classes"] {
+  const classes = settings.classes.map(({ terms }) => classTermsOf(terms));
+  return debtTerms === null ? classes : withDebtTerms({ classes }, debtTerms).classes;
 }
 
 /** A facility's terms as the model takes them. */

@@ -9,7 +9,16 @@ import { CAUTION_WORDS, cautionsOf } from "../../protocol/financing/cautions.ts"
 import { BPS, WAD } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";
 import { inTurn, type View } from "../../chain/events.ts";
-import { CREATED, createdAt, datesOf, facilityCreated, modelTermsOf, type Created, type Settings } from "./deals.ts";
+import {
+  CREATED,
+  createdAt,
+  datesOf,
+  facilityCreated,
+  modelClassesOf,
+  modelTermsOf,
+  type Created,
+  type Settings,
+} from "./deals.ts";
 import { arrearsHistory, arrearsOf } from "./arrears.ts";
 import { booksOf, marginOf, type Books } from "./books.ts";
 import { floatingOf, ratesSince } from "./floating.ts";
@@ -147,7 +156,7 @@ async function classesOf(
     nowAt: view.head.time,
   };
   const rates = await ratesSince(view, created, period.fromAt ?? period.nowAt);
-  const { classes } = modelTermsOf(created);
+  const classes = modelClassesOf(created);
   return settings.classes.map(({ name, symbol, terms }, classIndex) => {
     const token = tokens[classIndex] ?? "";
     const isResidual = classIndex + 1 === tokens.length;

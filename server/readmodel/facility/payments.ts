@@ -9,7 +9,7 @@ import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { arrearsHistory, arrearsOfStep, type ArrearsChange } from "./arrears.ts";
 import { booksOf, marginOf, scaleOf, type Books } from "./books.ts";
-import { createdAt, datesOf, modelTermsOf, type Created } from "./deals.ts";
+import { createdAt, datesOf, modelClassesOf, type Created } from "./deals.ts";
 import { ratesSince } from "./floating.ts";
 import { principalOf, repaidOf } from "./income.ts";
 
@@ -107,7 +107,7 @@ export async function standingsOf(view: View, created: Created, books: Books): P
   const repaid = await repaidOf(view, tokens);
   const periodStartAt = books.state === "Raising" ? BigInt(settings.raiseUntilAt) : books.periodStartAt;
   const rates = await ratesSince(view, created, periodStartAt);
-  return modelTermsOf(created).classes.map((terms, classIndex) => {
+  return modelClassesOf(created).map((terms, classIndex) => {
     const issued = books.state === "Raising" ? terms.targetAssets : (raised.get(classIndex) ?? 0n);
     return {
       ...datesOf(created),
