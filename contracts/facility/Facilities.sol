@@ -9,12 +9,11 @@ import {isContract} from "../accounts.sol";
 import {DayCount} from "../annuity.sol";
 import {DAY_SEC, addMonths} from "../calendar.sol";
 import {ILeases} from "../lease/ILeases.sol";
-import {Currencies} from "../rates/Currencies.sol";
-import {ExchangeRate} from "../rates/exchangeRate.sol";
-import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, LeaseId, LotId, RAY, WAD} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
+import {Currencies} from "./Currencies.sol";
+import {ExchangeRate} from "./exchangeRate.sol";
 import {
     AuctionTerms,
     ClassKind,
@@ -35,6 +34,7 @@ import {
     Settings
 } from "./IFacility.sol";
 import {ISetup} from "./ISetup.sol";
+import {ReferenceRates} from "./ReferenceRates.sol";
 import {StepLists} from "./StepLists.sol";
 import {Step, StepKind, StepList} from "./Waterfall.sol";
 

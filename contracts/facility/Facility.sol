@@ -7,15 +7,14 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {ILeases, ILienholder, Letting} from "../lease/ILeases.sol";
-import {Currencies} from "../rates/Currencies.sol";
-import {ExchangeRate} from "../rates/exchangeRate.sol";
-import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {ICreditor} from "../registry/ICreditor.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId, WAD, mulDivDown} from "../units.sol";
 import {Covenants} from "./Covenants.sol";
+import {Currencies} from "./Currencies.sol";
 import {Enforcement} from "./Enforcement.sol";
+import {ExchangeRate} from "./exchangeRate.sol";
 import {Book, Books, Class, Cover, Fee} from "./FacilityBook.sol";
 import {
     Covenants as CovenantTerms,
@@ -32,6 +31,7 @@ import {
 import {ISetup} from "./ISetup.sol";
 import {Payments} from "./Payments.sol";
 import {Raise} from "./Raise.sol";
+import {ReferenceRates} from "./ReferenceRates.sol";
 import {Sales} from "./Sales.sol";
 import {Setup} from "./Setup.sol";
 import {Step, StepList} from "./Waterfall.sol";

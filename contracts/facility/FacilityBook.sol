@@ -6,14 +6,13 @@ import {BPS_E7, DayCount, earnedAssets} from "../annuity.sol";
 import {DAY_SEC, addMonths} from "../calendar.sol";
 import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
-import {Currencies} from "../rates/Currencies.sol";
-import {ExchangeRate, convertedAssets, parRate} from "../rates/exchangeRate.sol";
-import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId} from "../units.sol";
 import {ClassToken} from "./ClassToken.sol";
+import {Currencies} from "./Currencies.sol";
 import {DateTable, tabledAt} from "./DateTable.sol";
+import {ExchangeRate, convertedAssets, parRate} from "./exchangeRate.sol";
 import {IAppraisal} from "./IAppraisal.sol";
 import {
     AuctionTerms,
@@ -27,6 +26,7 @@ import {
     State,
     Trigger
 } from "./IFacility.sol";
+import {ReferenceRates} from "./ReferenceRates.sol";
 import {Step} from "./Waterfall.sol";
 
 /// The books of a class.

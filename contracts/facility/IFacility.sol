@@ -4,10 +4,10 @@ pragma solidity 0.8.37;
 import {DayCount} from "../annuity.sol";
 import {IGate} from "../compliance/IGate.sol";
 import {ILeases} from "../lease/ILeases.sol";
-import {ExchangeRate} from "../rates/exchangeRate.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {LeaseId, LotId} from "../units.sol";
+import {ExchangeRate} from "./exchangeRate.sol";
 import {IAppraisal} from "./IAppraisal.sol";
 import {Step} from "./Waterfall.sol";
 

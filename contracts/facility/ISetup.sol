@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Currencies} from "../rates/Currencies.sol";
-import {ReferenceRates} from "../rates/ReferenceRates.sol";
+import {Currencies} from "./Currencies.sol";
 import {DealTerms, DebtTerms, LettingRules, Settings} from "./IFacility.sol";
+import {ReferenceRates} from "./ReferenceRates.sol";
 
 /// @title What the factory calls on a facility of any version, in the transaction that creates it.
 interface ISetup {

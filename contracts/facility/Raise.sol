@@ -8,7 +8,7 @@ import {levelPaymentAssets} from "../annuity.sol";
 import {addMonths} from "../calendar.sol";
 import {ILeases, Letting} from "../lease/ILeases.sol";
 import {lettingOf} from "../lease/letting.sol";
-import {RentSteps} from "../lease/RentSteps.sol";
+import {meanStepBps} from "../lease/stepBits.sol";
 import {IBonded} from "../registry/IBonded.sol";
 import {Settlement} from "../settlement.sol";
 import {BPS, LeaseId, LotId, RAY, mulDivDown, mulDivUp} from "../units.sol";
@@ -301,11 +301,7 @@ library Raise {
         if (rules.maxUnpaidSec | rules.maxMonthCount | rules.minPurchaseBps | rules.minRentBps == 0) return hasSteps;
         (ILeases.Terms memory terms, ) = book.leases.lease(leaseId);
         if (hasSteps) {
-            terms.baseRentAssets = mulDivDown(
-                terms.baseRentAssets,
-                RentSteps.meanBps(stepBits, terms.periodCount),
-                BPS
-            );
+            terms.baseRentAssets = mulDivDown(terms.baseRentAssets, meanStepBps(stepBits, terms.periodCount), BPS);
         }
         uint256 gpuCount = terms.pricing == ILeases.Pricing.TakeOrPay ? 0 : book.registry.lot(lotId).gpuCount;
         requireLetting(book, lettingOf(terms, gpuCount));

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {ReferenceRates} from "../rates/ReferenceRates.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, RAY, mulDivDown} from "../units.sol";
 import {DateTable} from "./DateTable.sol";
 import {Book, Books, Class, Fee, LotBook} from "./FacilityBook.sol";
 import {DealTerms, DebtTerms, IFacility, Listing, Settings} from "./IFacility.sol";
+import {ReferenceRates} from "./ReferenceRates.sol";
 import {Step, StepList} from "./Waterfall.sol";
 
 /// @title Writes the settings and terms of a new facility into its book. `Facilities` has checked them.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SlotDerivation} from "@openzeppelin/contracts/utils/SlotDerivation.sol";
 import {StorageSlot} from "@openzeppelin/contracts/utils/StorageSlot.sol";
 import {BPS} from "../units.sol";
 import {ILeases} from "./ILeases.sol";
+import {STEP_BITS, stepAt} from "./stepBits.sol";
 
 /// @title The steps of a lease's rent as one word, so that an appraisal reads them at the price of one slot.
 /// @notice Each step has 24 bits, the first step the lowest: its first period plus one, above 16 bits of its rent. A
@@ -14,7 +14,6 @@ library RentSteps {
     uint256 private constant MAX_STEP_COUNT = 10;
     uint256 private constant MAX_FREE_COUNT = 6;
     uint256 private constant MONTH_CHANGE_BPS = 250;
-    uint256 private constant STEP_BITS = 24;
 
     /// @dev The place of a lease's word. The terms have no field for it, because lessees sign them in a fixed form.
     function slotOf(ILeases.Terms storage terms) internal pure returns (StorageSlot.Uint256Slot storage) {
@@ -49,30 +48,6 @@ library RentSteps {
             beforeIndex = index;
             stepBits |= (((index + 1) << 16) | rentBps) << (i * STEP_BITS);
         }
-    }
-
-    /// @dev A period's part of the base rent, and the period in which the next step begins: the greatest number if
-    /// none does.
-    function stepAt(uint256 stepBits, uint256 periodIndex) internal pure returns (uint256 rentBps, uint256 nextIndex) {
-        for (rentBps = BPS; stepBits != 0; stepBits >>= STEP_BITS) {
-            unchecked {
-                nextIndex = uint8(stepBits >> 16) - 1;
-            }
-            if (nextIndex > periodIndex) return (rentBps, nextIndex);
-            rentBps = uint16(stepBits);
-        }
-        nextIndex = type(uint256).max;
-    }
-
-    /// @dev The mean part of the base rent over a term, rounded down.
-    function meanBps(uint256 stepBits, uint256 periodCount) internal pure returns (uint256) {
-        uint256 sumBps;
-        for (uint256 i = 0; i < periodCount;) {
-            (uint256 rentBps, uint256 nextIndex) = stepAt(stepBits, i);
-            sumBps += rentBps * (Math.min(nextIndex, periodCount) - i);
-            i = nextIndex;
-        }
-        return sumBps / periodCount;
     }
 
     /// @dev The base rent of a period by its step, rounded down.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {ExchangeRate, parRate} from "../facility/exchangeRate.sol";
 import {IFacility, State} from "../facility/IFacility.sol";
-import {ExchangeRate, parRate} from "../rates/exchangeRate.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {LeaseId, LotId, NodeId} from "../units.sol";

@@ -5,10 +5,10 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
 import {presentRay} from "../annuity.sol";
 import {addMonths, DAY_SEC} from "../calendar.sol";
+import {ExchangeRate, convertedAssets} from "../facility/exchangeRate.sol";
 import {IFacility, State} from "../facility/IFacility.sol";
 import {ILeases} from "../lease/ILeases.sol";
-import {RentSteps} from "../lease/RentSteps.sol";
-import {ExchangeRate, convertedAssets} from "../rates/exchangeRate.sol";
+import {stepAt} from "../lease/stepBits.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {BPS, EPOCH_SEC, LeaseId, LotId, mulDivDown, mulDivUp, RAY, WAD} from "../units.sol";
 import {ComputeIndex} from "./ComputeIndex.sol";
@@ -642,7 +642,7 @@ contract LotValue {
                 if (rents.priceAssets != NO_PRICE_ASSETS) {
                     _weigh(cheapest, subject, present.rentAssets, (rents.priceAssets * present.factorRay) / RAY);
                 }
-                (, uint256 stepIndex) = RentSteps.stepAt(present.stepBits, present.monthIndex);
+                (, uint256 stepIndex) = stepAt(present.stepBits, present.monthIndex);
                 // A step uses up none of the count, and steps go on after the last point.
                 if (stepIndex < leftIndex || i + 1 == LEAVING_COUNT) (leftIndex, i) = (stepIndex, i - 1);
             }
@@ -655,7 +655,7 @@ contract LotValue {
             while (present.monthIndex < untilIndex) {
                 (uint256 assets, uint256 nextIndex) = (monthAssets, untilIndex);
                 if (present.stepBits != 0) {
-                    (uint256 rentBps, uint256 stepIndex) = RentSteps.stepAt(present.stepBits, present.monthIndex);
+                    (uint256 rentBps, uint256 stepIndex) = stepAt(present.stepBits, present.monthIndex);
                     (assets, nextIndex) = ((monthAssets * rentBps) / BPS, Math.min(untilIndex, stepIndex));
                 }
                 uint256 runCount = nextIndex - present.monthIndex;
@@ -778,7 +778,7 @@ contract LotValue {
     ) private pure returns (uint256 topBps) {
         for (uint256 i = lease.settledCount; i < lease.endCount && addMonths(lease.startAt, i) < untilAt;) {
             uint256 rentBps;
-            (rentBps, i) = RentSteps.stepAt(stepBits, i);
+            (rentBps, i) = stepAt(stepBits, i);
             topBps = Math.max(topBps, rentBps);
         }
     }

@@ -12,8 +12,8 @@ import { Authority__factory } from "../../types/factories/governance/Authority__
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { Maintenance__factory } from "../../types/factories/lease/Maintenance__factory.ts";
 import { Power__factory } from "../../types/factories/power/Power.sol/Power__factory.ts";
-import { Currencies__factory } from "../../types/factories/rates/Currencies__factory.ts";
-import { ReferenceRates__factory } from "../../types/factories/rates/ReferenceRates__factory.ts";
+import { Currencies__factory } from "../../types/factories/facility/Currencies.sol/Currencies__factory.ts";
+import { ReferenceRates__factory } from "../../types/factories/facility/ReferenceRates__factory.ts";
 import { Profiles__factory } from "../../types/factories/registry/Profiles__factory.ts";
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";

@@ -142,12 +142,6 @@ export const FacilitySchema = Type.Object(
     raiseUntilAt: UnixTime,
     firstPaymentAt: UnixTime,
     datesAt: Type.Array(UnixTime, { description: "the table of payment dates, if any; monthly dates follow its last" }),
-    cutOffDayCount: Type.Optional(
-      Type.Integer({
-        ...Count,
-        description: "rent of so many days before a payment date waits for a later one; left out if 0",
-      }),
-    ),
     anticipatedRepaymentAt: orNull(UnixTime),
     callableAt: orNull(UnixTime),
     escrowAssets: Amount,
@@ -159,16 +153,6 @@ export const FacilitySchema = Type.Object(
     }),
     reserveAssets: Amount,
     reserveTargetAssets: Amount,
-    reserveRule: Type.Optional(
-      Type.Object(
-        { debtBps: Bps, floorAssets: Amount, dueAssets: Amount },
-        {
-          ...strict,
-          description:
-            "only of a reserve that shrinks: its part of the senior principal, its floor, and what they give now",
-        },
-      ),
-    ),
     trappedAssets: Amount,
     feesPaidAssets: Amount,
     dscrBps: orNull(Bps),
@@ -192,6 +176,22 @@ export const FacilitySchema = Type.Object(
       description:
         "what the principal account paid in place of rent; rent refills it before the residual class is paid",
     }),
+    cutOffDayCount: Type.Optional(
+      Type.Integer({
+        ...Count,
+        description: "rent of so many days before a payment date waits for a later one; left out if 0",
+      }),
+    ),
+    reserveRule: Type.Optional(
+      Type.Object(
+        { debtBps: Bps, floorAssets: Amount, dueAssets: Amount },
+        {
+          ...strict,
+          description:
+            "only of a reserve that shrinks: its part of the senior principal, its floor, and what they give now",
+        },
+      ),
+    ),
   },
   strict,
 );

@@ -20,7 +20,7 @@ const CONTRACTS: Record<string, string[]> = {
   valuation: ["compute", "lease", "telemetry", "facility", "registry"],
   credit: ["valuation", "compliance", "exchange"],
   vault: ["valuation", "compliance", "exchange", "facility"],
-  exchange: ["valuation", "compliance"],
+  exchange: ["valuation", "compliance", "facility"],
   bond: ["registry", "telemetry"],
   audit: [],
 };

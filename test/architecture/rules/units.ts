@@ -7,6 +7,8 @@ const SUFFIXES = [
   "Scaled",
   "Bps",
   "E4", // ratios: 1e18, 1e27, 1e36, 1e4, 1e4 around 1
+  "E7", // interest rates that follow an index
+  "Bits", // a word of packed fields
   "Wh",
   "Mwh",
   "MJ",

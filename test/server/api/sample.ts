@@ -91,6 +91,8 @@ const facility: api.Facility = {
   escrowAssets: "0",
   drawnAssets: "1",
   reserveTargetAssets: "1",
+  reserveRule: { debtBps: 250, floorAssets: "0", dueAssets: "1" },
+  cutOffDayCount: 20,
   coverageBps: null,
   relatedPartyBps: 0,
   evidenceClass: 3,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { encodeBytes32String, hexlify, id, toUtf8Bytes, ZeroAddress, type Wallet } from "ethers";
 
-import { ConvertedIndex__factory } from "../../../types/factories/rates/ConvertedIndex.sol/ConvertedIndex__factory.ts";
+import { ConvertedIndex__factory } from "../../../types/factories/facility/ConvertedIndex.sol/ConvertedIndex__factory.ts";
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
 import { MockFeed__factory } from "../../../types/factories/mocks/MockFeed__factory.ts";
 import { chainReader } from "../../../server/chain/chainReader.ts";

@@ -7,9 +7,20 @@ import {Checkpoints} from "@openzeppelin/contracts/utils/structs/Checkpoints.sol
 import {DAY_SEC} from "../calendar.sol";
 import {IRateIndex} from "../lease/IRateIndex.sol";
 import {BPS, RAY, WAD} from "../units.sol";
-import {IAggregatorV3} from "../valuation/IPrice.sol";
 import {ConvertedIndex, IFixings} from "./ConvertedIndex.sol";
 import {ExchangeRate, parRate} from "./exchangeRate.sol";
+
+/// @title The part of Chainlink's AggregatorV3 that a currency needs.
+interface IFeed {
+    /// @notice Decimals of the answers.
+    function decimals() external view returns (uint8);
+
+    /// @notice The newest answer.
+    function latestRoundData()
+        external
+        view
+        returns (uint80 roundId, int256 answerUnits, uint256 startedAt, uint256 updatedAt, uint80 answerRoundId);
+}
 
 /// @title The tokens that facilities may use, and what a dollar of a lot's cost is worth in each.
 /// @notice A foreign token's price is its feed's newest answer. While the feed gives none, the last daily fixing stands
@@ -22,7 +33,7 @@ contract Currencies is IFixings, AccessManaged {
     struct Currency {
         bytes3 code; // ISO 4217; 0: the token is not listed
         uint8 decimalCount;
-        IAggregatorV3 feed; // dollars for one whole token; this and the next fields are 0 for a dollar token
+        IFeed feed; // dollars for one whole token; this and the next fields are 0 for a dollar token
         uint32 maxAgeSec; // of the feed's answer
         uint16 baseRateBps; // a year
         uint8 feedDecimalCount;
@@ -47,7 +58,7 @@ contract Currencies is IFixings, AccessManaged {
         address indexed token,
         bytes3 code,
         uint8 decimalCount,
-        IAggregatorV3 feed,
+        IFeed feed,
         uint32 maxAgeSec,
         uint16 baseRateBps
     );
@@ -59,24 +70,18 @@ contract Currencies is IFixings, AccessManaged {
     error Currencies_BadToken(address token, bytes3 code);
     /// A dollar token has no feed, age or base rate. Any other needs a feed of at most 18 decimals, an age of at most
     /// a week, and a base rate of at most 100 %.
-    error Currencies_BadFeed(IAggregatorV3 feed, uint32 maxAgeSec, uint16 baseRateBps);
+    error Currencies_BadFeed(IFeed feed, uint32 maxAgeSec, uint16 baseRateBps);
     error Currencies_NotListed(address token);
     /// The token has no feed with a fresh answer, or today's price is fixed already.
     error Currencies_NotFixable(address token);
     /// The feed failed, and with more gas it might have answered.
-    error Currencies_NoAnswer(IAggregatorV3 feed);
+    error Currencies_NoAnswer(IFeed feed);
 
     constructor(address authority_) AccessManaged(authority_) {}
 
     /// @notice Lists a token, or changes its feed, age and base rate. A feed must have a fresh answer, which becomes
     /// today's fixing.
-    function list(
-        address token,
-        bytes3 code,
-        IAggregatorV3 feed,
-        uint32 maxAgeSec,
-        uint16 baseRateBps
-    ) external restricted {
+    function list(address token, bytes3 code, IFeed feed, uint32 maxAgeSec, uint16 baseRateBps) external restricted {
         uint8 decimalCount = IERC20Metadata(token).decimals();
         if (costDecimalCount == 0 && code == DOLLAR) costDecimalCount = decimalCount;
         bytes3 listedCode = currencyOf[token].code;
@@ -151,7 +156,7 @@ contract Currencies is IFixings, AccessManaged {
     function _ask(Currency memory currency) private view returns (uint256 priceWad, uint256 pricedAt) {
         bool hasGas = gasleft() >= 2 * FEED_GAS_UNITS;
         (bool isDone, bytes memory answer) = address(currency.feed).staticcall{gas: FEED_GAS_UNITS}(
-            abi.encodeCall(IAggregatorV3.latestRoundData, ())
+            abi.encodeCall(IFeed.latestRoundData, ())
         );
         // Otherwise a caller could choose the fixing over the feed by the gas that it gives.
         require(isDone || hasGas, Currencies_NoAnswer(currency.feed));
