@@ -12,6 +12,7 @@ import {
   type MarketVerb,
 } from "../model/market.ts";
 import { answerOr } from "../protocol/contracts.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { demand } from "../protocol/refusal.ts";
 import { BPS, WAD } from "../protocol/units.ts";
@@ -137,9 +138,12 @@ export async function marketPlan(
     holdingOf(context, loanToken),
     isOfShares(verb) ? holdingOf(context, collateralToken) : undefined,
   ]);
-  if (verb === "supply") {
+  if (verb === "supply" && context.contracts.currencies !== undefined) {
     // Anyone can open a market that takes a price in yen for one in dollars.
-    const pricedIn = await answerOr(assetOfClass(context, collateralToken), loanToken);
+    const vault = vaultsOf(context.deployment).find(
+      ({ address }) => address.toLowerCase() === collateralToken.toLowerCase(),
+    );
+    const pricedIn = vault?.asset ?? (await answerOr(assetOfClass(context, collateralToken), loanToken));
     demand(pricedIn.toLowerCase() === loanToken.toLowerCase(), "Invest_OtherCurrency", {
       en: "This market lends another token than its collateral is priced in, so you could lose all. Lend in the facility's own market.",
       ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。ファシリティ本来の市場で貸し出してください。",

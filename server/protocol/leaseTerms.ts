@@ -24,7 +24,7 @@ const STEPPED_TERMS = typedStruct("SteppedTerms", {
 });
 
 const MAX_PERIOD_COUNT = 240;
-const MAX_AHEAD_SEC = 366 * 86_400;
+export const MAX_AHEAD_SEC = 366 * 86_400;
 const MAX_DUE_SEC = 91 * 86_400;
 const MAX_SLA_COUNT = 8;
 const MAX_RENT_STEP_COUNT = 10;

@@ -8,7 +8,7 @@ import type { CallProvider } from "../chain/contractCalls.ts";
 import { contractsAfter } from "../chain/contractsAt.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import type { BlockRow, View } from "../chain/events.ts";
-import { vaultIn, withVault } from "../protocol/currencies.ts";
+import { vaultIn, vaultsOf, withVault } from "../protocol/currencies.ts";
 import { marketBookOf, marketIds, type MarketBook } from "./markets/books.ts";
 import { classesOf, type ClassRow } from "./facility/deals.ts";
 import {
@@ -148,13 +148,14 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
       const { head, books, facts } = await view(async (now) => {
         const found: MarketBook[] = [];
         const known = await marketFacts(now);
-        // A market that lends another token than its class is priced in would ruin its lenders, so it is not listed.
-        const isSound = ({ params }: MarketBook) =>
-          (known.classes.get(params.collateralToken)?.asset ?? params.loanToken) === params.loanToken;
-        for (const id of await marketIds(now.db, { ...page, limit: ALL }, collateralToken)) {
-          if (found.length >= page.limit) break;
+        // A market that lends another token than its collateral is priced in would ruin its lenders, so it is not
+        // listed. On an older deployment every token is a dollar.
+        const priced = [...known.classes, ...vaultsOf(deployment).map((vault) => [vault.address, vault] as const)];
+        const assets = Object.fromEntries(priced.map(([token, { asset }]) => [token, asset]));
+        const loanTokens = deployment.addresses.currencies === undefined ? {} : assets;
+        for (const id of await marketIds(now.db, page, collateralToken, loanTokens)) {
           const book = await marketBookOf(now.db, id);
-          if (book !== undefined && isSound(book)) found.push(book);
+          if (book !== undefined) found.push(book);
         }
         return { head: now.head, books: found, facts: known };
       });

@@ -8,7 +8,7 @@ import { encodeBytes32String, id, toUtf8Bytes, Wallet } from "ethers";
 import type { Call } from "../../server/actions/action.ts";
 import { planApproval, requestOf } from "../../server/actions/sponsor/approval.ts";
 import { clausesOf } from "../../server/actions/sponsor/callWords.ts";
-import { dossierOf } from "../../server/actions/sponsor/dossier.ts";
+import { dossierOf, lettingsOf } from "../../server/actions/sponsor/dossier.ts";
 import { apiAt } from "../../server/base/apiClient.ts";
 import { codeOf } from "../../server/base/failure.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
@@ -163,6 +163,7 @@ describe("the sponsor's way", function () {
 
   it("refuses a deal that could not become a facility", async () => {
     expect(await run(SPONSOR, writeDeal({}, { start: "2025-12-01" }), 1)).to.contain("start on a later day");
+    expect(await run(SPONSOR, writeDeal({}, { start: "2027-06-01" }), 1)).to.contain("at most 366 days");
     expect(await run(SPONSOR, `${writeDeal({})},${SPONSOR.address}`, 1)).to.contain("one lessee for each lease");
     const classes = [{ principal: "50000", coupon: "3%", floating: "TIBOR" }];
     expect(await run(SPONSOR, writeDeal({}, { classes }), 2)).to.contain("No rate of TIBOR");
@@ -232,6 +233,9 @@ describe("the sponsor's way", function () {
       };
       const issuer = { ...chain, account: offices.ISSUER.address, api: await clientOf(offices.ISSUER) };
       const dossier = await dossierOf(issuer, applicationId);
+      const isRelated = async (lessee: string) =>
+        (await lettingsOf(issuer, { ...dossier, lessees: [lessee] }))[0]!.terms.relatedParty;
+      expect([await isRelated(SPONSOR.address), await isRelated(admin.address)]).to.deep.equal([true, false]);
       const [{ to, data }] = (await requestOf(issuer, dossier))!.calls as [Call];
       const forged = data.replace(deployment.addresses.gate.slice(2).toLowerCase(), admin.address.slice(2));
       expect((await clausesOf(chain, { to, data: forged }))[0]!.text.en).to.contain(

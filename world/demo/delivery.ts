@@ -13,6 +13,8 @@ import type { Scene } from "./scene.ts";
 
 /** Each GPU reports every hour, so a larger deal would slow the demo down. */
 const MAX_GPU_COUNT = 256;
+/** No lot is ever retired, so the demo stops delivering once the registry has this many. */
+const MAX_LOT_COUNT = 50;
 
 /** The simulated operator registers and bonds the lots of a visitor's deal, and the auditor attests them. */
 export async function deliverLots(scene: Scene, context: ActionContext, { deal }: Dossier): Promise<string[]> {
@@ -20,6 +22,9 @@ export async function deliverLots(scene: Scene, context: ActionContext, { deal }
   const { registry } = as(cast.operator);
   demand(deal.lots.reduce((sum, { gpuCount }) => sum + gpuCount, 0) <= MAX_GPU_COUNT, "Demo_TooManyGpus", {
     en: `The demo's operator delivers at most ${MAX_GPU_COUNT} GPUs. Submit a smaller deal.`,
+  });
+  demand((await registry.lotCount()) < MAX_LOT_COUNT, "Demo_TooManyGpus", {
+    en: `The demo has ${MAX_LOT_COUNT} lots, and its operator delivers no more. Start a new demo.`,
   });
   const lotIds: string[] = [];
   for (const [index, { model, gpuCount, country, gridZone, evidenceClass }] of deal.lots.entries()) {

@@ -77,7 +77,8 @@ export function lettingsOf(
   const lettings = (lotIds.length === 0 ? [] : deal.leases).map(async (lease, index) => {
     const lotId = BigInt(lotIds[lease.lot]!);
     const place = { lotId, lessee: lessees[index]!, payee, asset, assetDecimalCount: unit.decimalCount };
-    const terms = { ...leaseTermsOf(deal, lease, place), salt: id(`application ${applicationId}`) };
+    const relatedParty = [dossier.sponsor, payee].includes(place.lessee);
+    const terms = { ...leaseTermsOf(deal, lease, place), relatedParty, salt: id(`application ${applicationId}`) };
     return { terms, leaseId: await contracts.leases.leaseOf(lotId) };
   });
   return Promise.all(lettings);

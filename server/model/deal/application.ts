@@ -1,9 +1,11 @@
 import { ZeroAddress } from "ethers";
 
 import type { NewApplication } from "../../protocol/api/applications.ts";
+import { MAX_AHEAD_SEC } from "../../protocol/leaseTerms.ts";
 import { demandPlainText } from "../../protocol/papers/plainText.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { parseDeal, type Deal } from "../dealFile.ts";
+import { calendarOf, later } from "../dealTerms.ts";
 
 /** The deal in the text of an application. */
 export function dealIn(text: string): Deal {
@@ -32,6 +34,11 @@ export function checkApplication({ deal: text, operator, lessees, payees }: NewA
   demand(Date.parse(deal.startOn) / 1000 > nowAt, "Application_Began", {
     en: `${deal.startOn} has begun by the chain's clock. Let the deal start on a later day, with time for the approvals and the raise.`,
     ja: `チェーンの時刻では ${deal.startOn} をすでに迎えています。承認と募集の期間を見込んで、開始日を遅らせてください。`,
+  });
+  const lastAt = later(calendarOf(deal).startAt, Math.max(...deal.leases.map(({ startMonth }) => startMonth)));
+  demand(lastAt <= Number(nowAt) + MAX_AHEAD_SEC, "Application_TooFar", {
+    en: "A lease can be opened at most 366 days before its start. Let every lease start within that time from today.",
+    ja: "リースは開始日の366日前からしか締結できません。すべてのリースの開始日を本日から366日以内にしてください。",
   });
   return deal;
 }

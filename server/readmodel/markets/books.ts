@@ -76,14 +76,17 @@ export async function marketIds(
   db: Db,
   page: { readonly limit: number; readonly after?: Hex | undefined },
   collateralToken?: string,
+  /** The only token that may be lent against each of these collaterals. */
+  loanTokens: Readonly<Record<string, string>> = {},
 ): Promise<Hex[]> {
   const created = eventSql("markets", "CreateMarket", "e");
   const id = created.text("id");
   const { rows } = await db.query<{ id: Hex }>(
     `select ${id} id from events e where ${created.is}
        and ($1::text is null or ${id} > $1) and ($2::text is null or ${created.text("params.collateralToken")} = $2)
+       and ($4::jsonb ->> (${created.text("params.collateralToken")}) = ${created.text("params.loanToken")}) is not false
      order by ${id} limit $3`,
-    [page.after ?? null, collateralToken ?? null, page.limit],
+    [page.after ?? null, collateralToken ?? null, page.limit, JSON.stringify(loanTokens)],
   );
   return rows.map(({ id }) => id);
 }

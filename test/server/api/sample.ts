@@ -19,6 +19,8 @@ import { sampleCapital } from "./sampleCapital.ts";
 import { samplePower } from "./samplePower.ts";
 import { sampleCompute } from "./sampleCompute.ts";
 
+const FIXING = { rateE7: 0, publishedAt: "1763000000", ageSec: 60 };
+
 // One small world for the API's tests: a facility, three lots, three epochs.
 
 export const ADDRESS = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
@@ -137,6 +139,7 @@ const facility: api.Facility = {
       largestHolderBps: 6_000,
       topTenHoldersBps: 10_000,
       couponBps: 950,
+      floating: { index: "SOFR", floorBps: 0, capBps: 800, rateE7: 950_000, fixing: FIXING, latest: FIXING },
       totalShares: "1",
       outstandingAssets: "1",
       owedAssets: "1",
