@@ -43,6 +43,22 @@ describe("Bonds: cover", () => {
     expect(await w.bonds.ledgerAssets()).to.equal(await w.coin.balanceOf(w.bonds));
   });
 
+  it("pays the seniors' final loss only once from several covers", async () => {
+    /** From now on the injured party returns this number whatever it is asked. */
+    const answer = (word: bigint) =>
+      networkHelpers.setCode(w.injured.address, ethers.concat(["0x7f", ethers.toBeHex(word, 32), "0x5f5260205ff3"]));
+    await give(50n);
+    await give(80n, expiresAt, w.stranger);
+    await w.slash(300n);
+    await answer(BigInt(await w.coin.getAddress())); // its token, and an exposure that limits nothing
+    await w.bonds.meetLoss(lossId, 9);
+    await answer(90n + 60n); // the bond has paid 90
+    await networkHelpers.time.increase(30 * 86_400); // the hearing
+    await w.bonds.settleLoss(lossId, 9);
+    const claims = [w.injured, w.insurer, w.stranger].map((who) => w.bonds.claimableAssets(who));
+    expect(await Promise.all(claims)).to.deep.equal([150n, 0n, 70n]);
+  });
+
   it("is walked in steps that the caller bounds", async () => {
     for (let i = 0; i < 5; i++) await give(10n);
     await w.slash(300n);

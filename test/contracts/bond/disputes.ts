@@ -220,7 +220,10 @@ describe("Disputes", () => {
   it("an operator loses only once for a lot and epoch, however many dispute it and even if it never answers", async () => {
     for (let disputeId = 1; disputeId <= 6; disputeId++) await dispute();
     await networkHelpers.time.increase(ANSWER_SEC);
-    for (let disputeId = 1; disputeId <= 6; disputeId++) await world.disputes.close(disputeId);
+    for (let disputeId = 1; disputeId <= 5; disputeId++) await world.disputes.close(disputeId);
+    await expect(world.disputes.close(6))
+      .to.emit(world.disputes, "Decided")
+      .withArgs(6, DISPUTER_WON, 0, world.stranger, world.injured, 0);
     expect(await stateOf()).to.equal(DISPUTER_WON);
     expect(await bondLeft()).to.equal(LOT_BOND - STAKE);
     expect(await world.disputes.claimableAssets(world.stranger)).to.equal(6n * STAKE);

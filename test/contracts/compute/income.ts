@@ -34,6 +34,20 @@ describe("ComputeMarket: income", () => {
     return seriesId;
   };
 
+  it("is rent up to twice the index, rounded down", async () => {
+    await s.fix(-1, PRICE);
+    expect(await s.market.rentLimitAssets(LOT_1, 1, hour(0))).to.equal(1_111n); // a second at 4 an hour
+  });
+
+  it("is settled from midnight to midnight, also for a series that was issued during its first day", async () => {
+    await s.reach(hour(4));
+    const seriesId = await s.issue();
+    await s.reach(hour(24));
+    await expect(s.market.settle(seriesId, 1))
+      .to.emit(s.market, "DaySettled")
+      .withArgs(seriesId, hour(0), [0, 0, 0, 0], () => true);
+  });
+
   describe("the way to the payee", () => {
     it("is linked once by the deployer, and closed to everybody else", async () => {
       const fresh = await deployLeases(s.registry, s.meters, s.ethers);

@@ -241,6 +241,21 @@ describe("Power", () => {
       expect(await offeredWh(DEMAND_RESPONSE)).to.equal(3 * 2 * 2_100);
     });
 
+    it("count from a series' first hour to its last, and in whole hours", async () => {
+      const seriesId = await s.auction(s.bob, 2);
+      await s.buy(s.bob, seriesId, 1, 2, 3);
+      const sold = (from: number, until: number) => s.market.mostSoldGpuCount(LOT_1, hour(from), hour(until), false);
+      expect(await Promise.all([-1, 0, 1, 47, 48].map((from) => sold(from, from + 1)))).to.deep.equal([0, 2, 5, 2, 0]);
+      expect([await sold(0, 1.5), await sold(0.5, 1.5)]).to.deep.equal([2, 2]);
+    });
+
+    it("count beyond the first 256 hours of a series", async () => {
+      const seriesId = await s.issue({ untilAt: hour(12 * 24) });
+      await s.reach(hour(250));
+      await s.buy(s.bob, seriesId, 260, 262, 3);
+      expect(await s.market.mostSoldGpuCount(LOT_1, hour(261), hour(262), false)).to.equal(3);
+    });
+
     it("count an open auction as sold", async () => {
       await s.issue({ ...DAY_OF_EVENT, forward: { gpuCount: 6, closesAt: hour(15 * 24) } });
       expect(await offeredWh(DEMAND_RESPONSE)).to.equal(2 * 2 * 2_100);
@@ -256,6 +271,17 @@ describe("Power", () => {
         await s.buy(s.bob, seriesId, FROM, FROM + 2, 7);
         expect(await offeredWh(kind)).to.equal(wh);
       });
+
+    it("are told up to the latest event, with each time rounded down to its hour", async () => {
+      await s.reach(hour(0));
+      await operator().commit(await announced(await joined(), 744), LOT_1, 1);
+      expect(await s.power.committedHours(LOT_1, hour(743.5), false)).to.equal(0b110);
+      await s.power.requireUncommitted(LOT_1, hour(0), hour(744.5), false);
+      await refuses(s.power.requireUncommitted(LOT_1, hour(745.5), MaxUint256, false), "HourTaken").withArgs(
+        LOT_1,
+        hour(745),
+      );
+    });
 
     it("are not let while they are committed", async () => {
       const commitmentId = await committed();
@@ -396,10 +422,10 @@ describe("Power", () => {
 
     describe("on the day after another", () => {
       const load = during({ wh: 0 }, (index) => ([-24, -23].includes(index - FROM) ? { wh: 0 } : {}));
-      /** Commitment 1 is the earlier one. It offers 10,000 of the 16,000 Wh that the lot gives up. */
+      /** Commitment 1 is the earlier one. It offers 10,009 of the 16,000 Wh that the lot gives up: 5,004 an hour. */
       const both = async (by: typeof s.alice, kind = DEMAND_RESPONSE) => {
         await s.reach(hour(FROM - 30));
-        await operator().commit(await announced(await joined({ kind }, by), FROM - 24, by), LOT_1, 10_000);
+        await operator().commit(await announced(await joined({ kind }, by), FROM - 24, by), LOT_1, 10_009);
         await committed();
         for (const id of [1n, 2n]) await meter(id, load);
       };
@@ -451,7 +477,7 @@ describe("Power", () => {
     });
 
     it("pays for no allocated GPU, however little it draws", async () => {
-      const load = during({ wh: 1_400, allocated: 6 * 3600 + 1 });
+      const load = during({ wh: 1_400, allocated: 6 * 3600 + 1 }, () => ({ allocated: 3600 }));
       expect(await measured(await mining(), load)).to.include({ delivered: 4_199 }); // of 4,199.4
     });
 

@@ -47,6 +47,7 @@ describe("ComputeMarket: proofs", () => {
     await alice.prove(2, ...s.proof(0, only(16, 23, 24)));
     const provenAt = (index: number) => s.market.provenGpuSec(2, hour(index));
     expect(await Promise.all([-1, 0, 1, 48].map(provenAt))).to.deep.equal([0n, 16n + 23n, 0n, 0n]);
+    expect(await provenAt(0.5), "any time of the hour").to.equal(16n + 23n);
   });
 
   it("take no device as absent between leaves that are no neighbours, or beyond one that is not the end", async () => {

@@ -325,6 +325,8 @@ describe("ComputeMarket: series", () => {
       expect(await s.market.mostSoldGpuCount(LOT_1, hour(47), hour(49), false)).to.equal(8);
       await s.market.requireUnissued(LOT_1, 0, hour(48));
       await s.issue({ fromAt: hour(48), untilAt: hour(72) });
+      await s.reach(hour(48));
+      await s.market.requireLettable(LOT_1, hour(24), hour(48));
     });
 
     it("gives a week to attest a swapped board, and forgets an old doubt", async () => {

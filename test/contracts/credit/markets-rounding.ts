@@ -76,6 +76,11 @@ describe("Markets: every amount is rounded against the caller", () => {
       13n,
       down(13n * BORROW_SHARES, BORROWED),
     ],
+    "a repayment of a single unit does so too": [
+      ({ markets, params, borrower: own }) => markets.connect(own).repay.staticCall(params, 1, 0, own, "0x"),
+      1n,
+      down(BORROW_SHARES, BORROWED),
+    ],
     "shares of debt cost assets to repay, rounded up": [
       ({ markets, params, borrower: own }) => markets.connect(own).repay.staticCall(params, 0, shares, own, "0x"),
       up(shares * BORROWED, BORROW_SHARES),

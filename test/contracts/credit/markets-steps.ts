@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { MaxUint256 } from "ethers";
 import { saleOf, steppedPrice, type Flag } from "../../../server/model/liquidation.ts";
 import { createPosted } from "../posted-world.ts";
+import { up } from "../remainder.ts";
 import { deployWorld, ethers, FLAG_SEC, idOf, LLTV, networkHelpers, PAR, pass, usd } from "../markets-world.ts";
 
 const HOUR = 3600n;
@@ -207,6 +208,21 @@ describe("Markets: the asked price", () => {
       await flag();
       await steps(1);
       expect(await stored()).to.be.closeTo((PAR * 7n * 23n) / 240n, PAR / 10_000n);
+    });
+
+    it("starts at a debt and a debt per share that are both rounded up", async () => {
+      const { markets, params, id, borrower, source, flag, steps, stored } =
+        await networkHelpers.loadFixture(deployDipped);
+      await markets.connect(borrower).supplyCollateral(params, 9, borrower, "0x");
+      await source.set(0, 0);
+      await flag();
+      await steps(1);
+      const { totalBorrowAssets, totalBorrowShares } = await markets.market(id);
+      const { borrowShares, collateralShares } = await markets.position(id, borrower);
+      const owedAssets = up(borrowShares * (totalBorrowAssets + 1n), totalBorrowShares + 10n ** 6n);
+      const startPrice = up(owedAssets * PAR, collateralShares);
+      expect(startPrice % 24n, "the step would hide a unit less").not.to.equal(1n);
+      expect(await stored()).to.equal((startPrice * 23n) / 24n);
     });
 
     it("needs no step if entry equals exit and covers the debt", async () => {

@@ -64,6 +64,7 @@ describe("Facility: a table of payment dates", () => {
     await refuses([FIRST_AT, FIRST_AT + DAY - 1]);
     await refuses([FIRST_AT, FIRST_AT + 372 * DAY + 1]);
     await create([FIRST_AT, FIRST_AT + DAY, FIRST_AT + 373 * DAY]);
+    await create([FIRST_AT, FIRST_AT + 2 * DAY - 1, FIRST_AT + 2 * DAY]); // days of the calendar count
   });
 
   it("has at most 600 dates", async () => {

@@ -74,6 +74,18 @@ describe("Facility: listed lots and leases", () => {
       expect([await facility.listedCount(), await w.unlisting.listedCount()]).to.deep.equal([2n, 0n]);
     });
 
+    it("keeps a lot's book value as a part of its cost, rounded down", async () => {
+      await w.appraisal.setLotAssets(LOT_1, 0n, 675_000n * USD - 1n); // of 750,000
+      const facility = await w.createdWith({ listings: w.listings }, LATER);
+      expect(await facility.listedBookBps(LOT_1)).to.equal(8_999n);
+    });
+
+    it("publishes the address of the bonds that it requires", async () => {
+      const facility = await w.createdWith({ bonds: w.carol.address }, LATER);
+      const events = await w.facilities.queryFilter(w.facilities.filters.BondsRequired());
+      expect(events.map(({ args }) => [...args])).to.deep.equal([[facility.target, w.carol.address]]);
+    });
+
     it("refuses lots that do not rise or do not exist", async () => {
       await refuses(w.listings.toReversed());
       await refuses([w.listings[1]!, w.listings[1]!]);

@@ -169,6 +169,18 @@ describe("Facility: paying", () => {
   });
 
   describe("a late date", () => {
+    it("sets aside no more rent than it has booked, whatever the leases report", async () => {
+      w = await createWorld();
+      await w.perform();
+      await w.networkHelpers.time.increaseTo(FIRST_PAYMENT_AT + 10 * DAY);
+      // The leases count 70 that leave them without reaching the facility's book.
+      await w.rent.connect(w.mallory).pay(w.asset, w.target, 70n);
+      await w.networkHelpers.setBalance(w.target, 10n ** 20n);
+      await w.rent.connect(await w.ethers.getImpersonatedSigner(w.target)).collect(w.asset);
+      await w.payRent(30n);
+      await expect(w.facility.distribute()).to.emit(w.facility, "SetAside").withArgs(0, 30n, 0, 30n, 0, 0);
+    });
+
     it("uses only the money of its own days, even if it falls short", async () => {
       w = await createWorld({ reserveTargetAssets: 0n });
       await w.perform();

@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { LotValue__factory } from "../../../types/factories/valuation/LotValue.sol/LotValue__factory.ts";
+import { down, up } from "../remainder.ts";
 import {
   DAY_SEC,
   deployValuation,
@@ -8,6 +9,7 @@ import {
   MODEL,
   networkHelpers,
   pledge,
+  RECEIVABLES,
   type LeaseChanges,
   type Spreads,
   type ValuationWorld,
@@ -37,11 +39,11 @@ describe("Valuation: rounding", () => {
   };
 
   /** Lets lot 1 to a rated lessee for one month, without a discount: a month's rent is in the value as it is. */
-  const letMonth = async (changes: LeaseChanges, clauses: object) => {
+  const letMonth = async (changes: LeaseChanges, clauses: object, costAssets?: bigint) => {
     const { valuation, letting, lessee, startAt } = world;
     await valuation.setDiscount(0, NO_DISCOUNT);
     await valuation.rate(lessee, { asOfAt: startAt, maxAgeSec: 100n * DAY_SEC, lesseeBucket: 0 });
-    await pledge(world, 1, 4);
+    await pledge(world, 1, 4, 0n, costAssets);
     const { terms, status } = await leaseOf(world, { periodCount: 1, ...changes });
     await letting.setLease(1, { ...terms, ...clauses }, status);
     await world.seams.setListed(1, 1);
@@ -97,6 +99,52 @@ describe("Valuation: rounding", () => {
     // 1,001 less 15 % is 850.85.
     await letMonth({ baseRentAssets: 1001n }, { sla: [{ availabilityBps: 9900n, creditBps: 1500n }] });
     expect((await appraise()).contractedAssets).to.equal(850n);
+  });
+
+  it("rounds hardware down after the haircut of the best evidence, also at the end of a lease", async () => {
+    const { valuation, seams, startAt } = world;
+    expect(await (await lotValue()).cut(1001, 1000)).to.equal(900n); // of 900.9
+    await valuation.setHaircuts([10_000, 5000, 2500, 1000, 1000], RECEIVABLES);
+    await valuation.setCurve(MODEL, startAt, 90n * DAY_SEC, 0, [5000]);
+    await letMonth({ baseRentAssets: 100n }, {}, 2002n);
+    await appraise();
+    const [, evidencedAssets] = (await valuation.getFunction("valueOf")(seams)) as bigint[];
+    expect(evidencedAssets).to.equal(100n + 900n);
+  });
+
+  it("rounds the interest until a lease starts up, and what it leaves of the value down", async () => {
+    const [startAt, costAssets] = [todayAt + 3n * DAY_SEC, 10n * RAY];
+    await world.valuation.setCurve(MODEL, world.startAt, 90n * DAY_SEC, 0, [10_000]);
+    await letMonth({ startAt, baseRentAssets: 0n }, {}, costAssets);
+    await world.valuation.setDiscount(1200, NO_DISCOUNT); // 1 % a month
+    await networkHelpers.time.setNextBlockTimestamp(startAt - DAY_SEC);
+    const leadRay = down(RAY * RAY, RAY + up((RAY / 100n) * 12n, 365n));
+    const backAssets = (costAssets / RAY) * down(RAY * 100n, 101n);
+    expect((await appraise()).exitAssets).to.equal(down(backAssets * leadRay, RAY));
+  });
+
+  it("counts the rent of the whole term if an early purchase is worth the same to the unit", async () => {
+    await world.valuation.setCurve(MODEL, world.startAt, 90n * DAY_SEC, 0, [5000]);
+    // Three rents and hardware of 1,000 are as much as one rent and the price. Leaving and renewing bring more.
+    const dearer = { terminationFeeAssets: 900n, renewalPeriodCount: 1n, renewalRentBps: 10_000n };
+    const exit = { ...dearer, minPeriodCount: 1n, purchaseAssets: 1200n };
+    await letMonth({ periodCount: 3, baseRentAssets: 100n, exit }, {}, 2000n);
+    const { exitAssets, contractedAssets } = await appraise();
+    expect([exitAssets, contractedAssets]).to.deep.equal([1300n, 300n]);
+  });
+
+  it("counts no rent from the very second in which a rating is removed", async () => {
+    await letMonth({}, {});
+    const asOfAt = world.startAt + 100n;
+    await ethers.provider.send("evm_setAutomine", [false]);
+    try {
+      await networkHelpers.time.setNextBlockTimestamp(asOfAt);
+      await world.valuation.rate(world.lessee, { asOfAt, maxAgeSec: 0, lesseeBucket: 0 });
+    } finally {
+      await ethers.provider.send("evm_setAutomine", [true]);
+    }
+    expect((await appraise()).contractedAssets).to.equal(0n);
+    expect(await networkHelpers.time.latest()).to.equal(asOfAt);
   });
 
   it("rounds the entry price of a class down", async () => {

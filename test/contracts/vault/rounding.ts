@@ -52,6 +52,16 @@ describe("IncomeVault: rounding", () => {
     expect(await vault.leastTotalAssets(), "has no premium").to.equal(up(entryAssets * 9_800n, 10_000n));
   });
 
+  it("senior classes may lack 2 % of the entry value, rounded down", async () => {
+    const { vault, alice, funds } = await networkHelpers.loadFixture(deployOdd);
+    // The facility returns this number as the class's claim, as its premium and as the count of classes.
+    const code = ethers.concat(["0x7f", ethers.toBeHex(ENTRY, 32), "0x5f5260205ff3"]);
+    await networkHelpers.setCode(await funds[0].getAddress(), code);
+    await expect(vault.connect(alice).deposit(13n, alice))
+      .to.be.revertedWithCustomError(vault, "Vault_SeniorsShort")
+      .withArgs(entryAssets - exitAssets, down((await vault.entryAssets()) * 200n, 10_000n));
+  });
+
   it("the room for deposits is rounded down, in assets after a loss and in shares after a gain", async () => {
     const { vault, alice, buy, valuation, funds } = await networkHelpers.loadFixture(deployOdd);
     await buy(0, 299n, 280n);

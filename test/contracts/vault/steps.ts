@@ -34,6 +34,16 @@ describe("IncomeVault's steps", () => {
     expect(await vault.maxWithdraw(carol)).to.equal(95n * USD);
   });
 
+  it("go on while exit lacks less than a basis point", async () => {
+    const { vault, pass, setPrice } = await networkHelpers.loadFixture(dipped);
+    await setPrice(0, 8_999n, 10_000n); // exit is 5.005 % below entry
+    for (const stepCount of [1n, 2n, 3n, 4n]) {
+      await pass(DAY);
+      await expect(vault.fulfil()).to.emit(vault, "BatchStepped").withArgs(1n, stepCount);
+    }
+    await expect(vault.fulfil()).to.emit(vault, "Fulfilled");
+  });
+
   it("round the least value up", async () => {
     const { vault, deposit, alice } = await networkHelpers.loadFixture(dipped);
     await deposit(alice, 1n);

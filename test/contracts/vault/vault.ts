@@ -255,6 +255,7 @@ describe("IncomeVault", () => {
         () => vault.totalAssets(),
         () => vault.freeAssets(),
         () => vault.entryAssets(),
+        () => vault.shortAssets(),
         () => vault.convertToShares(USD),
         () => vault.convertToAssets(SHARES),
         () => vault.previewDeposit(USD),
