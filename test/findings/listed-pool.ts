@@ -66,9 +66,9 @@ describe("Finding: a sponsor was paid for less than the subscribers had read", (
   it("refunds everybody in full if a lot is missing on the first date, and gives lots and rent back", async () => {
     const { facility, leases, sponsor, leaseId } = w;
     await w.draw(LOT_1, 600_000n * USD);
+    await expect(facility.declareFailed()).to.be.revertedWithCustomError(facility, "Facility_RaiseNotFailed");
     await settle(w, leaseId, 0n);
     await leases.connect(w.bob).pay(leaseId, 0, RENT);
-    await expect(facility.declareFailed()).to.be.revertedWithCustomError(facility, "Facility_RaiseNotFailed");
     await w.networkHelpers.time.increaseTo(at("2027-02-28"));
     await expect(facility.declareFailed())
       .to.emit(facility, "DrawsUndone")
