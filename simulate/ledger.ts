@@ -223,11 +223,13 @@ export function ledgerOf(stage: Stage): Ledger {
 /** The events from which the model replays a facility: its creation, and then the others in the order of the chain. */
 export async function historyOf({ chain, addresses, facility, parties, as }: Stage): Promise<FacilityEvent[]> {
   const { leases } = as(parties.keeper);
+  const { topicHash } = INTERFACES.leases.getEvent("Purchased");
+  const isPurchase = ({ topics }: Log) => topics[0] === topicHash;
   const isOwn = ({ topics }: Log) => BigInt(topics[1] ?? 0) === BigInt(facility);
   const sources: [string, Interface, Log[]][] = [
     ["facilities", INTERFACES.facilities, (await chain.logsSince(addresses.facilities, 0)).filter(isOwn)],
     ["referenceRates", INTERFACES.referenceRates, await chain.logsSince(addresses.referenceRates!, 0)],
-    ["leases", INTERFACES.leases, await leases.queryFilter(leases.filters.Purchased())],
+    ["leases", INTERFACES.leases, (await chain.logsSince(addresses.leases, 0)).filter(isPurchase)],
     ["facility", INTERFACES.facility, await chain.logsSince(facility, 0)],
   ];
   const logs = sources

@@ -14,7 +14,7 @@ import { BPS, DAY_SEC } from "./units.ts";
 
 /** The EIP-712 types of the terms, read from the ABI. */
 export const TERMS = structOf(Leases__factory.abi, "open", "terms");
-const STEPPED_TERMS = typedStruct("SteppedTerms", {
+export const STEPPED_TERMS = typedStruct("SteppedTerms", {
   SteppedTerms: [
     { name: "terms", type: "Terms" },
     { name: "steps", type: "RentStep[]" },

@@ -237,7 +237,12 @@ async function listedOffer(
   const loose = { ...NO_CLAUSES.exit, terminationFeeAssets: 20_000n * UNIT, purchaseAssets: 450_000n * UNIT };
   const listed = [
     await openLease(1, tenant, { ...term, exit: firm, sla: [SLA] }, steps(0, 10_250, 11_000)),
-    await openLease(2, borrower, { ...term, exit: loose, baseRentAssets: 25_000n * UNIT }, steps(10_000, 9_750, 9_020, 7_900)),
+    await openLease(
+      2,
+      borrower,
+      { ...term, exit: loose, baseRentAssets: 25_000n * UNIT },
+      steps(10_000, 9_750, 9_020, 7_900),
+    ),
   ];
   return { deal: 0, listed, reserveAssets: 20_000n * UNIT, hasDebtTerms: isForeign };
 }

@@ -210,6 +210,8 @@ describe("the guide for operators", function () {
       const { facility } = await done(`pledge --lot ${financed} --facility "Rackbond Three"`, own);
       const offered = await api.list<LotDetail>("v1/lots", "after", { offeredTo: facility! });
       expect(offered.map((lot) => lot.lotId)).to.deep.equal([financed]);
+      await refused(`draw --lot ${financed} --dry-run`, sponsor, "The lot's bond holds");
+      await done(`bond --lot ${financed}`, own);
       await refused(`draw --lot ${financed} --amount 7001 --dry-run`, sponsor, "Facility_OverAdvance");
       const before = await balanceOf(own.address);
       for (const paidAssets of [String(7000n * UNITS), "0"])

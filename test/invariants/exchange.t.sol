@@ -11,6 +11,7 @@ import {MockTether} from "../../contracts/mocks/MockTether.sol";
 import {MockToken} from "../../contracts/mocks/MockToken.sol";
 import {MockValuation} from "../../contracts/mocks/MockValuation.sol";
 import {MockWallet} from "../../contracts/mocks/MockWallet.sol";
+import {ClassPaper} from "./ClassPaper.sol";
 import {vm} from "./Vm.sol";
 
 /// @title Plays three keys and a contract wallet on two pairs of tokens that may misbehave. Computes the amounts of
@@ -67,9 +68,10 @@ contract ExchangePlayer {
         valuation = new MockValuation();
         exchange = new ShareExchange(address(new AccessManager(address(this))), valuation, treasury);
         coin = new MockToken(6);
-        paper = new MockToken(6);
+        address tether = address(new MockTether());
+        paper = new ClassPaper(tether);
         (shareTokens[0], assets[0]) = (new MockShare(coin, 6), coin);
-        (shareTokens[1], assets[1]) = (paper, IERC20(address(new MockTether())));
+        (shareTokens[1], assets[1]) = (paper, IERC20(tether));
         for (uint256 i; i < WALLET; ++i) accounts[i] = vm.addr(i + 1);
         accounts[WALLET] = address(new MockWallet());
         accounts[ACCOUNTS] = treasury;

@@ -7,6 +7,7 @@ import {Order} from "../../contracts/exchange/IShareExchange.sol";
 import {ShareExchange} from "../../contracts/exchange/ShareExchange.sol";
 import {MockToken} from "../../contracts/mocks/MockToken.sol";
 import {MockValuation} from "../../contracts/mocks/MockValuation.sol";
+import {ClassPaper} from "./ClassPaper.sol";
 import {vm} from "./Vm.sol";
 
 /// @title Many matches and many pieces in one call.
@@ -24,7 +25,8 @@ contract ExchangeMatches {
     function setUp() external {
         _valuation = new MockValuation();
         _exchange = new ShareExchange(address(new AccessManager(address(this))), _valuation, address(0xFEE5));
-        (_share, _coin) = (new MockToken(6), new MockToken(6));
+        _coin = new MockToken(6);
+        _share = new ClassPaper(address(_coin));
         (_seller, _buyer) = (vm.addr(SELLER_KEY), vm.addr(BUYER_KEY));
         address[2] memory accounts = [_seller, _buyer];
         for (uint256 i; i < 2; ++i) {

@@ -21,7 +21,7 @@ import { databaseOf } from "../worlds/database.ts";
 const SEED = "7";
 const KILL_COUNT = 10;
 const STEP_COUNT = 61;
-const LLTV_STEP = 56;
+const LLTV_STEP = 58;
 const WAIT_MS = 240_000;
 
 describe("a deployment to a network", function () {

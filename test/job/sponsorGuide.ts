@@ -192,8 +192,9 @@ describe("the sponsor's way", function () {
   });
 
   context("with the offices' own keys and delays", () => {
-    const passDelay = async () =>
-      void (await job.provider.send("evm_mine", [(await headAt(job.provider)) + 2 * DAY_SEC]));
+    const passDelay = async () => {
+      await job.provider.send("evm_mine", [(await headAt(job.provider)) + 2 * DAY_SEC]);
+    };
 
     it("shows each office what it signs, and lets the platform complete the facility", async () => {
       const { operator, offices, lessees, admin } = job.world.cast;

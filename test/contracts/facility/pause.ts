@@ -125,7 +125,7 @@ describe("Facility: while the factory is paused", () => {
     const verbs = Facility__factory.createInterface().fragments.flatMap((fragment) =>
       FunctionFragment.isFragment(fragment) && !fragment.constant ? [fragment.name] : [],
     );
-    const setUp = ["initialize", "setLetting", "setTerms", "setAuthority"];
+    const setUp = ["initialize", "setLetting", "setTerms", "setDebtTerms", "setCurrencies", "setAuthority"];
     expect(verbs.filter((name) => !setUp.includes(name))).to.have.members(Object.keys(await callsOf(w)));
   });
 

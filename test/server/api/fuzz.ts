@@ -35,10 +35,11 @@ const BUSY = "Server_Busy";
 const wallet = new Wallet(HASH);
 const KNOWN = [ADDRESS, ADDRESS.toLowerCase(), HASH, "1", "2", "490001", "490000", "H100", "2026-01"];
 
-/** Contracts of which every one, asked for anything, answers six; a token's symbol is a text. */
+/** Contracts of which every one, asked for anything, answers six; a symbol and an address are texts. */
 const sixes: unknown = new Proxy(() => undefined, {
   get(_, name) {
     if (name === "symbol") return () => Promise.resolve("6");
+    if (name === "getAddress") return () => Promise.resolve(ADDRESS);
     return name === "then" ? (done: (value: bigint) => void) => done(6n) : sixes;
   },
   apply: () => sixes,

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { AbstractProvider, id, Transaction, Wallet, type JsonRpcProvider } from "ethers";
 
+import { INVEST } from "../../../server/cli/invest/style.ts";
 import { isApproval } from "../../../server/actions/wallet.ts";
 import type { Program } from "../../../server/local.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
@@ -211,14 +212,12 @@ describe("an interrupted command", function () {
     });
 
   it("is stopped after its last transaction is settled, and before its result is printed", async () => {
-    const { prototype } = AbstractProvider;
-    const call = Reflect.get(prototype, "call");
-    const nonce = await world.provider.getTransactionCount(investor.address);
-    prototype.call = async function (request) {
-      if ((await world.provider.getTransactionCount(investor.address)) > nonce) throw new Error("killed");
-      return await call.call(this, request);
+    const whole = { ...INVEST };
+    const json = () => {
+      throw new Error("killed");
     };
-    const first = await runIn(world, investor, `${transfer} --json`).finally(() => (prototype.call = call));
+    Object.assign(INVEST, { json });
+    const first = await runIn(world, investor, `${transfer} --json`).finally(() => Object.assign(INVEST, whole));
     expect(first.said).to.match(/failed after this:\n {2}transaction 0x\w+ took effect/);
     expectStopped(await runIn(world, investor, transfer));
     expect(await receivedShares()).to.equal(10n);

@@ -17,6 +17,7 @@ import { Leases__factory } from "../../../types/factories/lease/Leases__factory.
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
 import { MockFeed__factory } from "../../../types/factories/mocks/MockFeed__factory.ts";
 import type { MockFeed } from "../../../types/mocks/MockFeed.ts";
+import { STEPPED_TERMS } from "../../../server/protocol/leaseTerms.ts";
 import { createdIn, facilitySettings } from "../../../world/facility.ts";
 import { fund, presentCredential } from "../../../world/seed.ts";
 import { runHere } from "../../worlds/commands.ts";
@@ -93,22 +94,11 @@ describe("the price of financing", () => {
     };
     const domain = domainOf(await leases.eip712Domain());
     const { types } = structOf(Leases__factory.abi, "open", "terms");
-    const stepped = {
-      ...types,
-      SteppedTerms: [
-        { name: "terms", type: "Terms" },
-        { name: "steps", type: "RentStep[]" },
-      ],
-      RentStep: [
-        { name: "fromPeriodIndex", type: "uint8" },
-        { name: "rentBps", type: "uint16" },
-      ],
-    };
     await give(rent.asset, lessee, await leases.getAddress(), 100n * rent.baseRentAssets);
     await send(
       steps.length === 0
         ? leases.open(terms, await lessee.signTypedData(domain, types, terms))
-        : leases.openWithSteps(terms, steps, await lessee.signTypedData(domain, stepped, { terms, steps })),
+        : leases.openWithSteps(terms, steps, await lessee.signTypedData(domain, STEPPED_TERMS.types, { terms, steps })),
     );
     const leaseId = await leases.leaseCount();
     for (let index = 0; index < rent.periodCount; index++) {
