@@ -488,7 +488,7 @@ contract Facility is IFacility, ISetup, ILienholder, ICreditor, AccessManaged, I
         return _book.escrowAssets + _book.cashAssets() + _book.leases.heldAssets(address(this), _book.asset);
     }
 
-    /// @notice Escrow: money raised and not drawn.
+    /// @inheritdoc IFacility
     function escrowAssets() external view returns (uint256) {
         return _book.escrowAssets;
     }

@@ -436,6 +436,9 @@ interface IFacility {
     /// this much before the residual class is paid.
     function deficiencyAssets() external view returns (uint256);
 
+    /// @notice Escrow: money raised and not drawn.
+    function escrowAssets() external view returns (uint256);
+
     /// @notice The cash that counts in an exit value: undrawn escrow, reserve, principal account, and prices that wait
     /// in the leases. Rent and trapped cash do not count, because they can return to whoever paid them.
     function capitalAssets() external view returns (uint256);

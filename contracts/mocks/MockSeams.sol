@@ -259,6 +259,10 @@ contract MockSeams is IFacility, IRegistry, ITelemetry, IPrice {
         return 0;
     }
 
+    function escrowAssets() external pure returns (uint256) {
+        return 0;
+    }
+
     function capitalAssets() external view returns (uint256) {
         return cashAssets - _rentAssets;
     }

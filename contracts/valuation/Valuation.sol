@@ -485,9 +485,9 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
     }
 
     /// @dev The exit value of a class, out of its facility's exit value. The cash that counts, the debts and the firm
-    /// rent repay principal first.
+    /// rent repay principal first. Escrow counts like lots, because a draw turns it into lots.
     function _exitAssets(address facility, uint256 classIndex, uint256 valueAssets) private view returns (uint256) {
-        uint256 lotsAssets = _appraisals[facility].exitAssets;
+        uint256 lotsAssets = _appraisals[facility].exitAssets + IFacility(facility).escrowAssets();
         uint256 repayingAssets = Math.saturatingSub(valueAssets + _bases[facility].firmAssets, lotsAssets);
         return _classAssets(facility, classIndex, valueAssets, repayingAssets, 0);
     }

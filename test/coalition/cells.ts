@@ -42,6 +42,7 @@ export function cellsOf(stage: CoalitionStage, sheet: Sheet) {
       address: BigInt(address),
       state: cell(facility, "state"),
       cash: cell(facility, "cashAssets", [], eventsOf(facility, leases)),
+      escrow: cell(facility, "escrowAssets"),
       paidOut: own.map((_, i) => paidOut(FIRST_CLASS_WORD + i)),
       waiting: cell(leases, "collectableAssets", [address, coin]),
       owed: own.slice(0, -1).map((_, i) => cell(facility, "owedAssets", [i], accruing)),

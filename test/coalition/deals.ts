@@ -12,6 +12,8 @@ export const FIRST_PAYMENT_AT = at("2027-01-31");
 export const ADVANCE_BPS = 8_000n;
 /** An auction starts at a lot's cost, and falls to half of that in a week. */
 export const AUCTION = { startBps: 10_000, floorBps: 5_000, durationSec: 7 * DAY };
+/** The most that a payment date pays the servicer before the senior classes. */
+export const FEE_CAP = 5_000n * UNIT;
 const COUPONS_BPS = [[1_000, 1_400], [1_200]];
 const NO_RULES = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
 export const LETTING_RULES = { minRentBps: 5_000, minPurchaseBps: 8_500, maxMonthCount: 24, maxUnpaidSec: 30 * DAY };
@@ -80,7 +82,7 @@ export async function createDeal(system: System, sponsor: Signer, servicer: Sign
     reserveTargetAssets: reserveAssets,
     initialReserveAssets: reserveAssets,
     classes,
-    fees: [{ payee: servicer.address, collectionsBps: 100, fixedAssets: 500n * UNIT, capAssets: 5_000n * UNIT }],
+    fees: [{ payee: servicer.address, collectionsBps: 100, fixedAssets: 500n * UNIT, capAssets: FEE_CAP }],
     covenants: {
       trapDscrBps: 0,
       amortiseDscrBps: 0,

@@ -3,7 +3,7 @@ import { cellsOf, leaseCellsOf, PLENTY } from "./cells.ts";
 import type { Cell, Sheet } from "./chain/sheet.ts";
 import { Ledger } from "./compute/ledger.ts";
 import { checkBooks } from "./compute/rules.ts";
-import { AUCTION } from "./deals.ts";
+import { AUCTION, FEE_CAP } from "./deals.ts";
 import { Hardware } from "./hardware.ts";
 import { HARDWARE } from "./lots.ts";
 import { HistoryRecord } from "./record.ts";
@@ -198,7 +198,7 @@ export class Books {
   /**
    * Computes a facility's payout, and returns the value of one share of each class. The seniors are paid first, then
    * the residual class's principal. Hardware value beyond that goes back to the operator, as do the prices of sold
-   * lots; other cash and rent go to the classes.
+   * lots and the escrow, which the sponsor may draw; other cash and rent go to the classes.
    */
   private countFacility(worth: Worth, deal: number, reading: Reading): readonly bigint[] {
     const cells = this.cells.deals[deal]!;
@@ -211,18 +211,19 @@ export class Books {
     const money = most(cells.cash() + cells.waiting() - (ownRent * NET_PERCENT) / 100n, 0n);
     const hoped = reading === "hopeful" ? this.leftDebtAssets(deal) + this.lastRentAssets(deal) : 0n;
     const came = reading === "halved" ? 0n : money + earned + hoped + sum(owed.map(({ cells: of }) => of.owed()));
-    // The servicer is paid first, also for late dates. If the cash is short, the fees come out of the lots' value.
+    // The servicer is paid first up to its cap, and the rest after the seniors. If the cash is short, the lots pay.
     // A raise that can still be refunded owes no fees, and pays the classes only what they paid in.
     const paidOut = sum(cells.paidOut.map((cell) => cell()));
     const fees = paidOut < PLENTY / 2n ? 0n : PLENTY - paidOut - cells.recourse();
     const lots = this.lotsOf(deal).map((lotId) => this.lotAssets(lotId, reading));
-    const cash = most(came - fees, 0n) + sum(lots.map(({ rentAssets }) => rentAssets));
-    let left = most(came - fees + sum(lots.map(({ assets }) => assets)), 0n);
+    const cash = most(came - fees - cells.escrow(), 0n) + sum(lots.map(({ rentAssets }) => rentAssets));
+    let left = most(came - least(fees, FEE_CAP) + sum(lots.map(({ assets }) => assets)), 0n);
     const seniors = cells.owed.map((cell) => {
       const paid = least(cell(), left);
       left -= paid;
       return paid;
     });
+    left = most(left - most(fees - FEE_CAP, 0n), 0n);
     const residual =
       reading === "hopeful" ? left : least(left, most(cells.outstanding(), cash - sum(seniors) - cells.recourse()));
     worth.operator += left - residual;

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { raised } from "../contracts/capital-raise.ts";
-import { B, UNIT } from "../contracts/capital-stage.ts";
+import { B, R, UNIT } from "../contracts/capital-stage.ts";
 
 async function fallen() {
   const w = await capitalFixture();
@@ -60,6 +60,25 @@ describe("Findings: escrow counted at par, although the sponsor could turn it in
       facility,
       "Facility_OverAdvance",
     );
+  });
+
+  it("counts no surplus for the residual class that a draw can take back", async () => {
+    const w = await capitalFixture();
+    const { facility, draw } = await raised(w, [1_250_000n]);
+    const exitAssets = async () => {
+      await w.valuation.appraise(facility, [4]);
+      return (await w.valuation.classValue(facility, R)).exitAssets;
+    };
+    await facility.startFunding();
+    await draw(4, 1n);
+    await w.asset.mint(facility, 500_000n * UNIT);
+    await facility.sync();
+    expect(await exitAssets()).to.equal(200_000n * UNIT);
+    await facility.connect(w.sponsor).draw(4, 400_000n * UNIT);
+    expect(await exitAssets()).to.equal(200_000n * UNIT);
+    await w.asset.mint(facility, 600_000n * UNIT);
+    await facility.sync();
+    expect(await exitAssets()).to.be.closeTo(300_000n * UNIT, UNIT);
   });
 
   it("appraises a failed raise of which one lot with a debt was released", async () => {
