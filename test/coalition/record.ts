@@ -19,6 +19,8 @@ export class HistoryRecord {
   readonly offered = new Map<number, number>();
   /** The listed rent in the start price of each lot's auction. */
   readonly offeredRents = new Map<number, bigint>();
+  /** What each offered lot was worth when it was put up, or when the honest buyer last found it too dear. */
+  readonly inspected = new Map<number, bigint>();
   /** The leases whose lots were sold at an auction. */
   readonly sold = new Set<bigint>();
   /** When a loan was last flagged, stepped or liquidated. */

@@ -59,9 +59,13 @@ export function allowListedOption(game: Game, { lotId, terms }: Letting): void {
   holdersMayLose(game, game.books.hardware.presentAssets(lotId) - terms.exit.purchaseAssets);
 }
 
-/** The least price of a lot at an auction. The one bidder that must exist wants a margin, and looks once a day. */
-export function leastLotPrice(game: Game, lotId: number): bigint {
-  return (game.books.hardware.presentAssets(lotId) * LOT_BID_PERCENT) / 100n - daysFallAssets(game.books, lotId);
+/**
+ * The least price of a lot at an auction. The one bidder that must exist wants a margin, and looks once a day. The price
+ * never rises, so the buyer gains from a jump of the index or the exchange rate since that look.
+ */
+export function leastLotPrice({ books }: Game, lotId: number): bigint {
+  const worthAssets = least(books.hardware.presentAssets(lotId), books.record.inspected.get(lotId)!);
+  return (worthAssets * LOT_BID_PERCENT) / 100n - daysFallAssets(books, lotId);
 }
 
 /**

@@ -14,6 +14,7 @@ export async function putUp(game: Game, deal: number, lotId: number): Promise<vo
   await game.compare(async () => {
     await game.stage.deals[deal]!.facility.startAuction(lotId);
     game.books.record.offered.set(lotId, deal);
+    game.books.record.inspected.set(lotId, game.books.hardware.presentAssets(lotId));
     game.books.record.offeredRents.set(lotId, game.books.listedRentAssets(lotId));
   });
 }
@@ -53,8 +54,10 @@ export async function bidForLots(game: Game): Promise<boolean> {
     const { facility } = game.stage.deals[deal]!;
     if (!(await facility.isPledged(lotId))) record.offered.delete(lotId);
     const priceAssets = await facility.auctionPriceAssets(lotId).catch(refused);
-    if (priceAssets === undefined || priceAssets * 100n > hardware.presentAssets(lotId) * LOT_BID_PERCENT) continue;
-    await buyLot(game, deal, lotId, "buyer").catch(refused);
+    if (priceAssets === undefined) continue;
+    const worthAssets = hardware.presentAssets(lotId);
+    if (priceAssets * 100n > worthAssets * LOT_BID_PERCENT) record.inspected.set(lotId, worthAssets);
+    else await buyLot(game, deal, lotId, "buyer").catch(refused);
   }
   return record.offered.size > 0;
 }
