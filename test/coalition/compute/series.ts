@@ -58,7 +58,7 @@ export class Series {
     id: bigint,
     terms: SeriesTermsStructOutput,
     seller: Person,
-    { compute, clock }: CoalitionStage,
+    { compute, registry, clock }: CoalitionStage,
     sheet: Sheet,
   ) {
     [this.id, this.terms, this.lotId] = [id, terms, Number(terms.lotId)];
@@ -66,7 +66,7 @@ export class Series {
     this.startAt = this.settledUntilAt = Math.max(this.fromAt, nextHourAt(clock.now()));
     this.isAuctionOpen = terms.forward.gpuCount > 0n;
     this.seller = this.operator = seller;
-    const cellOf = sheet.add(compute, "statusOf", [id], [keyOf(placeOf(compute)), TIME]);
+    const cellOf = sheet.add(compute, "statusOf", [id], [keyOf(placeOf(compute)), keyOf(placeOf(registry)), TIME]);
     const cells = STATUS.map((name, word) => [name, cellOf(word)]);
     this.status = Object.fromEntries(cells) as typeof this.status;
   }

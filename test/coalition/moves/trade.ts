@@ -157,6 +157,7 @@ export const TRADE_MOVES = {
     const assets = BigInt(thousands) * 1_000n * UNIT;
     return game.compare((before) => {
       allowEntry(game, before, assets);
+      allowUnsettled(game);
       return game.stage.vault.connect(person).deposit(assets, person);
     });
   }),
