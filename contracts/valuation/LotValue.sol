@@ -271,6 +271,43 @@ contract LotValue {
         return _bookOf(_hardwareOf(lot, model), model);
     }
 
+    /// @notice A class's part of its facility's value. The residual class has a claim on the hardware only up to its
+    /// principal: once that is repaid, the lots go back to their operator. So it gets at most that principal, or what
+    /// the senior classes leave of `repayingAssets`, and `incomeAssets` on top.
+    function classAssets(
+        IFacility facility,
+        uint256 classIndex,
+        uint256 valueAssets,
+        uint256 repayingAssets,
+        uint256 incomeAssets
+    ) external view returns (uint256 assets) {
+        uint256[] memory classesAssets = facility.enforcementAssets(valueAssets);
+        assets = classesAssets[classIndex];
+        if (classIndex + 1 < classesAssets.length) return assets;
+        uint256 leftAssets = Math.saturatingSub(repayingAssets, valueAssets - assets);
+        return Math.min(assets, Math.max(facility.outstandingAssets(classIndex), leftAssets) + incomeAssets);
+    }
+
+    /// @notice Whether a class's value is known. If a part of its facility's value is unknown, the class must be fully
+    /// covered without that part. From the first draw on the escrow is such a part: the sponsor may draw it or not,
+    /// and it is never paid by seniority.
+    /// @param valueAssets the facility's exit value, with the escrow and without unknown lots
+    function isKnown(
+        IFacility facility,
+        uint256 classIndex,
+        uint256 valueAssets,
+        bool hasUnknownLot
+    ) external view returns (bool) {
+        bool isDrawing = facility.state() == State.Funding && facility.lotCount() != 0;
+        uint256 escrowAssets = isDrawing ? facility.escrowAssets() : 0;
+        if (escrowAssets == 0 && !hasUnknownLot) return true;
+        uint256[] memory mostAssets = facility.enforcementAssets(type(uint256).max);
+        // Escrow counts for the residual class only up to its principal.
+        bool isBounded = !hasUnknownLot && classIndex + 1 == mostAssets.length;
+        uint256 fullAssets = isBounded ? facility.outstandingAssets(classIndex) : mostAssets[classIndex];
+        return facility.enforcementAssets(Math.saturatingSub(valueAssets, escrowAssets))[classIndex] >= fullAssets;
+    }
+
     // Formulas
 
     /// @notice The part of the cost that is left at an age, by a curve that never rises. It is rounded down.

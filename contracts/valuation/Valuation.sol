@@ -27,7 +27,7 @@ import {Meters, Observation} from "./Meters.sol";
 ///
 /// The value of a facility
 /// - A facility's value is its cash, read live, with its lots and what lessees owe it, as last appraised.
-///   `LotValue` values the lots.
+///   `LotValue` values the lots, and gives each class its part.
 /// - On exit, only the cash that must stay with the facility counts. Collections and trapped cash do not: they can go
 ///   back to whoever paid them.
 /// - Payments after an appraisal are taken off the rent and debts in it, so that nothing counts twice. No payment
@@ -129,6 +129,8 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
     /// The curve would expire before a value does.
     error Valuation_ShortLived(bytes32 modelId, uint32 curveMaxAgeSec, uint32 maxAgeSec);
     error Valuation_NoCurve(bytes32 modelId);
+    /// The class is not covered without the escrow, which the sponsor may still draw.
+    error Valuation_DrawsOpen(address facility);
     /// The index is below the range in which it may scale a curve.
     error Valuation_IndexOutOfRange(bytes32 modelId, uint256 rateWad, uint256 referenceWad);
     error Valuation_WrongLotCount(address facility, uint256 suppliedCount, uint256 pledgedCount);
@@ -352,12 +354,18 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         // Rent and debts can reach the residual class as income, which leaves its principal as it is.
         uint256 capitalAssets = IFacility(facility).capitalAssets();
         uint256 incomeAssets = Math.saturatingSub(value.entryAssets, capitalAssets + _bases[facility].returningAssets);
-        uint256 entryAssets = _classAssets(facility, classIndex, value.entryAssets, capitalAssets, incomeAssets);
+        uint256 entryAssets = lotValue.classAssets(
+            IFacility(facility),
+            classIndex,
+            value.entryAssets,
+            capitalAssets,
+            incomeAssets
+        );
         value.entryAssets = Math.max(value.exitAssets, entryAssets);
     }
 
     /// @inheritdoc IValuation
-    /// @dev Errors: Valuation_UnknownClass, _Stale, _NoCurve, _IndexOutOfRange, _TooFewShares, _BadPrice.
+    /// @dev Errors: Valuation_UnknownClass, _Stale, _NoCurve, _IndexOutOfRange, _DrawsOpen, _TooFewShares, _BadPrice.
     function classPriceWad(address facility, uint256 classIndex) external view returns (uint256 priceWad) {
         priceWad = exitPriceWad(facility, classIndex);
         require(priceWad > 0, Valuation_BadPrice(facility, classIndex, 0));
@@ -365,7 +373,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
 
     /// @notice Like `classPriceWad`, but returns 0 for a class that is known to be worth nothing, so that loans on it
     /// can be liquidated.
-    /// @dev Errors: Valuation_UnknownClass, _Stale, _NoCurve, _IndexOutOfRange, _TooFewShares, _BadPrice.
+    /// @dev Errors: Valuation_UnknownClass, _Stale, _NoCurve, _IndexOutOfRange, _DrawsOpen, _TooFewShares, _BadPrice.
     function exitPriceWad(address facility, uint256 classIndex) public view returns (uint256 priceWad) {
         uint64 computedAt;
         (priceWad, computedAt) = _priceWad(facility, classIndex);
@@ -489,24 +497,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
     function _exitAssets(address facility, uint256 classIndex, uint256 valueAssets) private view returns (uint256) {
         uint256 lotsAssets = _appraisals[facility].exitAssets + IFacility(facility).escrowAssets();
         uint256 repayingAssets = Math.saturatingSub(valueAssets + _bases[facility].firmAssets, lotsAssets);
-        return _classAssets(facility, classIndex, valueAssets, repayingAssets, 0);
-    }
-
-    /// @dev A class's part of its facility's value. The residual class has a claim on the hardware only up to its
-    /// principal: once that is repaid, the lots go back to their operator. So it gets at most that principal, or what
-    /// the senior classes leave of `repayingAssets`, and `incomeAssets` on top.
-    function _classAssets(
-        address facility,
-        uint256 classIndex,
-        uint256 valueAssets,
-        uint256 repayingAssets,
-        uint256 incomeAssets
-    ) private view returns (uint256 assets) {
-        uint256[] memory classesAssets = IFacility(facility).enforcementAssets(valueAssets);
-        assets = classesAssets[classIndex];
-        if (classIndex + 1 < classesAssets.length) return assets;
-        uint256 leftAssets = Math.saturatingSub(repayingAssets, valueAssets - assets);
-        return Math.min(assets, Math.max(IFacility(facility).outstandingAssets(classIndex), leftAssets) + incomeAssets);
+        return lotValue.classAssets(IFacility(facility), classIndex, valueAssets, repayingAssets, 0);
     }
 
     /// @dev The exit price of a class, which may be 0, and the time of its oldest input.
@@ -518,7 +509,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         ClassValue memory value = facilityValue(facility);
         computedAt = value.computedAt;
         require(computedAt > 0, Valuation_Stale(facility, 0, maxAgeSec, block.timestamp));
-        if (!_isKnown(facility, classIndex, value.exitAssets)) _refuseUnknown(_bases[facility].unknownModelId);
+        if (!_isKnown(facility, classIndex, value.exitAssets)) _refuseUnknown(facility);
         uint256 exitAssets = _exitAssets(facility, classIndex, value.exitAssets);
         if (exitAssets == 0) return (0, computedAt);
         IERC20Metadata token = IERC20Metadata(IFacility(facility).classToken(classIndex));
@@ -530,16 +521,14 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         require(priceWad <= MAX_PRICE_WAD, Valuation_BadPrice(facility, classIndex, priceWad));
     }
 
-    /// @dev Whether a class's value is known: that of every lot is, or no greater value of the facility would give the
-    /// class more.
     function _isKnown(address facility, uint256 classIndex, uint256 valueAssets) private view returns (bool) {
-        if (_bases[facility].unknownModelId == 0) return true;
-        uint256 claimAssets = IFacility(facility).enforcementAssets(type(uint256).max)[classIndex];
-        return IFacility(facility).enforcementAssets(valueAssets)[classIndex] == claimAssets;
+        return lotValue.isKnown(IFacility(facility), classIndex, valueAssets, _bases[facility].unknownModelId != 0);
     }
 
-    /// @dev Reverts with the reason why the price of a model is not known.
-    function _refuseUnknown(bytes32 modelId) private view {
+    /// @dev Reverts with the reason why a class's value is not known.
+    function _refuseUnknown(address facility) private view {
+        bytes32 modelId = _bases[facility].unknownModelId;
+        require(modelId != 0, Valuation_DrawsOpen(facility));
         require(_inputs.curves[modelId].residualBps.length > 0, Valuation_NoCurve(modelId));
         (, uint256 rateWad) = index.newest(modelId);
         revert Valuation_IndexOutOfRange(modelId, rateWad, _inputs.curves[modelId].referenceWad);

@@ -160,15 +160,9 @@ export async function coalitionStage(isListed: boolean, isForeign = false) {
   await system.fixYesterday(REFERENCE_CENTS);
   await system.report();
   for (const who of RATED) await system.rate(people[who].address);
-  for (const [deal, { facility, tokens: classes, listed }] of deals.entries()) {
-    // A raise can fail until every listed lot is pledged, and the histories begin after that.
-    const lotIds = listed.length === 0 ? [PLANNED_LOTS[deal]![0]!] : listed.map(({ terms }) => Number(terms.lotId));
+  for (const { facility, tokens: classes } of deals) {
     await facility.startFunding();
-    for (const lotId of lotIds) {
-      await registry.connect(operator).offerLien(lotId, facility);
-      await facility.connect(operator).draw(lotId, advanceOf(lotId) / 10n);
-    }
-    await system.valuation.appraise(facility, lotIds);
+    await system.valuation.appraise(facility, []);
     await classes[A]!.connect(people.seniorHolder).transfer(people.trader, GROUPS_SENIOR);
   }
 
@@ -186,6 +180,16 @@ export async function coalitionStage(isListed: boolean, isForeign = false) {
   await tokens[A]!.connect(people.otherSenior).transfer(debtor, 100_000n * UNIT);
   await markets.connect(debtor).supplyCollateral(params, 100_000n * UNIT, debtor, "0x");
   if (!isListed) await markets.connect(debtor).borrow(params, DEBTORS_LOAN, 0, debtor, debtor);
+
+  for (const [deal, { facility, listed }] of deals.entries()) {
+    // A raise can fail until every listed lot is pledged, and the histories begin after that.
+    const lotIds = listed.length === 0 ? [PLANNED_LOTS[deal]![0]!] : listed.map(({ terms }) => Number(terms.lotId));
+    for (const lotId of lotIds) {
+      await registry.connect(operator).offerLien(lotId, facility);
+      await facility.connect(operator).draw(lotId, advanceOf(lotId) / 10n);
+    }
+    await system.valuation.appraise(facility, lotIds);
+  }
   return stage;
 }
 

@@ -60,11 +60,12 @@ export function allowListedOption(game: Game, { lotId, terms }: Letting): void {
 }
 
 /**
- * The least price of a lot at an auction. The one bidder that must exist wants a margin, and looks once a day. The price
- * never rises, so the buyer gains from a jump of the index or the exchange rate since that look.
+ * The least price of a lot at an auction. The one bidder that must exist wants a margin, and looks once a day. In
+ * Enforcement the price never rises, so the buyer gains from a jump of the index or the exchange rate since that look.
  */
-export function leastLotPrice({ books }: Game, lotId: number): bigint {
-  const worthAssets = least(books.hardware.presentAssets(lotId), books.record.inspected.get(lotId)!);
+export function leastLotPrice({ books }: Game, lotId: number, isForced: boolean): bigint {
+  const presentAssets = books.hardware.presentAssets(lotId);
+  const worthAssets = isForced ? least(presentAssets, books.record.inspected.get(lotId)!) : presentAssets;
   return (worthAssets * LOT_BID_PERCENT) / 100n - daysFallAssets(books, lotId);
 }
 

@@ -78,6 +78,7 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Facility_NothingToRefund: () => "このアカウントには返金対象の申込がありません。",
   // Values
   Valuation_Stale: () => "現在、有効な評価額がありません。次回の評価の後にお試しください。",
+  Valuation_DrawsOpen: () => "資金の引出し期間中は、このクラスに価格がありません。引出しの終了後にお試しください。",
   Valuation_NoCurve: () => "担保ロットの価格が不明です。リスク担当がカーブを設定した後にお試しください。",
   Valuation_IndexOutOfRange: () =>
     "指数が範囲を下回っているため、担保ロットの価格が不明です。後でもう一度お試しください。",

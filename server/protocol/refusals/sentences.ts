@@ -83,6 +83,7 @@ const OWN = {
   Facility_NothingToRefund: () => "This account has no subscription to take back.",
   // Values
   Valuation_Stale: () => "The facility has no valid value now. Try again after its next appraisal.",
+  Valuation_DrawsOpen: () => "This class has no price while its sponsor draws. Try again when the facility performs.",
   Valuation_NoCurve: () => "The price of a pledged lot is unknown. Try again when the risk role has set its curve.",
   Valuation_IndexOutOfRange: () =>
     "The price of a pledged lot is unknown, because its index is below its range. Try again later.",

@@ -1,3 +1,4 @@
+import { ENFORCEMENT } from "../../contracts/facility-world.ts";
 import { hold } from "../compute/rules.ts";
 import type { Game } from "../game.ts";
 import { bring, watchSale } from "../promises.ts";
@@ -28,6 +29,7 @@ export async function buyLot(game: Game, deal: number, lotId: number, who: Perso
   const { hardware, ledger, record } = game.books;
   const priceAssets = await facility.auctionPriceAssets(lotId);
   await game.read();
+  const isForced = game.books.cells.deals[deal]!.state() === ENFORCEMENT;
   const rentAssets = game.books.listedRentAssets(lotId);
   const check = watchSale(game, lotId, isKept);
   await game.compare(async () => {
@@ -41,7 +43,7 @@ export async function buyLot(game: Game, deal: number, lotId: number, who: Perso
   });
   const worth = money(hardware.presentAssets(lotId));
   hold(
-    priceAssets >= leastLotPrice(game, lotId),
+    priceAssets >= leastLotPrice(game, lotId, isForced),
     `a lot that is worth ${worth} went for ${money(priceAssets)}, and nobody could have bid more`,
   );
   await check();
