@@ -150,8 +150,8 @@ interface IDraws {
 
 /// @title Values lots by their model's curve and index, their meters, their evidence, their lease and its lessee's
 /// rating, their auction, and by nothing else.
-/// @notice Part of one valuation, which stores the sums. Values round down, against those who gain from a higher value.
-/// Accrued rent, which counts only on entry, rounds up.
+/// @notice Part of one valuation, which stores the sums, and asks here for each class's part of them. Values round
+/// down, against those who gain from a higher value. Accrued rent, which counts only on entry, rounds up.
 ///
 ///   residual   = the curve at an age: parts of cost at the end of year 0, 1, …, linear between, flat after the last
 ///   hardware   = ⌊cost × min(1, ⌊residual × index factor⌋)⌋; today's is the book value               [assets]
@@ -298,9 +298,9 @@ contract LotValue {
         uint256 valueAssets,
         bool hasUnknownLot
     ) external view returns (bool) {
-        bool isDrawing = facility.state() == State.Funding && facility.lotCount() != 0;
+        bool isDrawing = facility.state() == State.Funding && IDraws(address(facility)).totalDrawnAssets() != 0;
+        if (!isDrawing && !hasUnknownLot) return true;
         uint256 escrowAssets = isDrawing ? facility.escrowAssets() : 0;
-        if (escrowAssets == 0 && !hasUnknownLot) return true;
         uint256[] memory mostAssets = facility.enforcementAssets(type(uint256).max);
         // Escrow counts for the residual class only up to its principal.
         bool isBounded = !hasUnknownLot && classIndex + 1 == mostAssets.length;

@@ -1,10 +1,11 @@
 import { expect } from "chai";
+import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { raised } from "../contracts/capital-raise.ts";
 import { A, B, R, UNIT } from "../contracts/capital-stage.ts";
 
 /** A vault for senior classes with 100,000 in cash and 100,000 of class B. Bob and Carol own half each. */
-async function funding(costs: bigint[]) {
+async function funding(costs: bigint[], option?: bigint) {
   const w = await capitalFixture();
   for (const { tokens } of w.deals) {
     const shares = 50_000n * UNIT;
@@ -13,7 +14,8 @@ async function funding(costs: bigint[]) {
     await w.vault.closeClass(tokens.at(-1)!);
   }
   await w.vault.keepToSeniors();
-  const deal = await raised(w, costs);
+  const open = () => w.openLease(4n, w.mallory, { exit: { ...NO_CLAUSES.exit, purchaseAssets: option! * UNIT } });
+  const deal = await raised(w, costs, option === undefined ? undefined : open);
   await deal.facility.startFunding();
   const lotIds = costs.map((_, i) => 4 + i);
   const appraise = () => w.valuation.appraise(deal.facility, lotIds);
@@ -60,6 +62,35 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     const w = await revoked();
     await w.appraise();
     expect(await w.vault.maxDeposit(w.erin)).to.equal(0n);
+  });
+
+  it("stays closed once the last lot has left in Funding", async () => {
+    const w = await funding([625_000n], 301_000n);
+    await w.draw(4, 500_000n);
+    await w.refresh(25);
+    const leaseId = await w.leases.leaseOf(4);
+    await w.leases.connect(w.mallory).purchase(leaseId);
+    await w.vault.connect(w.carol).requestRedeem(await w.vault.balanceOf(w.carol), w.carol, w.carol);
+    await w.refresh(2);
+    await w.leases.settle(leaseId, 0);
+    await w.valuation.appraise(w.facility, [4]);
+    await expect(w.vault.fulfil()).to.be.revertedWithCustomError(w.vault, "Vault_StaleValue");
+    await w.facility.connect(w.carol).completePurchase(4);
+    await w.valuation.appraise(w.facility, []);
+    await expect(w.vault.fulfil()).to.be.revertedWithCustomError(w.vault, "Vault_StaleValue");
+    expect(await w.vault.maxDeposit(w.erin)).to.equal(0n);
+  });
+
+  it("gives no low value to a class whose refund at par is certain", async () => {
+    const w = await funding([1_250_000n, 100_000n]);
+    await w.draw(4, 1_000_000n);
+    await expect(w.draw(5, 1n)).to.be.revertedWithCustomError(w.facility, "Facility_OverEscrow");
+    for (const cents of [172, 148, 128]) await w.reprice(cents);
+    await w.valuation.appraise(w.facility, [4]);
+    const before = await w.valuation.classValue(w.facility, B);
+    await w.facility.connect(w.sponsor).cancel();
+    expect((await w.valuation.classValue(w.facility, B)).exitAssets).to.equal(200_000n * UNIT);
+    expect(before.computedAt).to.equal(0n);
   });
 
   it("prices the classes that the lots cover, and all of them before the first draw and after a failed raise", async () => {
