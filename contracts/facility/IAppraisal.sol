@@ -19,6 +19,9 @@ interface IAppraisal {
     /// it is the cost. It is in dollars. No party to a deal can move it. Never reverts for a known lot.
     function bookAssets(LotId lotId) external view returns (uint256);
 
+    /// @notice The part of a lot's hardware that works, by its last observation; 100 % before the first.
+    function workingShareBps(LotId lotId) external view returns (uint16);
+
     /// @notice The part of a lot's registered GPUs that reported at the seven midnights up to `dayAt`, from recorded
     /// Final meters, rounded down. A midnight before the lot's first report counts as if all GPUs had reported. For a
     /// lot that never reported, this holds only within a week of its commissioning.

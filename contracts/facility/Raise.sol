@@ -260,12 +260,14 @@ library Raise {
     }
 
     /// @dev The most that may be drawn on a lot. The subscribers accepted a listed lot at its book value of that day,
-    /// and any other only as new. A lot that has fallen well below that is limited to its book value.
+    /// and any other only as new. A lot that has fallen well below that is limited to its book value. Only GPUs
+    /// that work count in it.
     function _limitAssets(Book storage book, LotId lotId, uint256 costAssets) private view returns (uint256 assets) {
         assets = mulDivDown(costAssets, book.advanceBps, BPS);
         LotBook storage lot = book.lots[lotId];
         uint256 acceptedBps = lot.isListed ? lot.listedBookBps : BPS;
-        uint256 bookAssets = book.bookAssets(lotId);
+        uint256 workingBps = address(book.appraisal).code.length == 0 ? BPS : book.appraisal.workingShareBps(lotId);
+        uint256 bookAssets = mulDivDown(book.bookAssets(lotId), workingBps, BPS);
         if (bookAssets * BPS * BPS < costAssets * acceptedBps * KEPT_BPS) assets = Math.min(assets, bookAssets);
     }
 

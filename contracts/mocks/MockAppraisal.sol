@@ -55,6 +55,10 @@ contract MockAppraisal is IAppraisal {
         return IRegistered(msg.sender).registry().lot(lotId).costAssets;
     }
 
+    function workingShareBps(LotId) external pure returns (uint16) {
+        return 10_000;
+    }
+
     function pueE4(LotId[] calldata, uint64 fromAt, uint64 untilAt) external view returns (uint256 pueE4_) {
         pueE4_ = _pueE4[fromAt][untilAt];
         require(pueE4_ != 0, MockAppraisal_NoEnergy(fromAt, untilAt));

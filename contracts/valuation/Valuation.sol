@@ -304,7 +304,7 @@ contract Valuation is IAppraisal, IValuation, AccessManaged {
         return _inputs.ratings[lessee];
     }
 
-    /// @notice The part of a lot's hardware that counts on exit, by its last observation; 100 % before the first.
+    /// @inheritdoc IAppraisal
     function workingShareBps(LotId lotId) external view returns (uint16) {
         return _observations[lotId].shareBps();
     }

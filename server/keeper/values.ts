@@ -8,7 +8,7 @@ import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Turn } from "./action.ts";
 import type { Recorder } from "./meters.ts";
 import { observer } from "./observe.ts";
-import { pledgedLots } from "./pledgedLots.ts";
+import { listedLots, pledgedLots } from "./pledgedLots.ts";
 
 /** An appraisal is outdated once the exit value of its lots has moved by more than 1 / `DRIFT_PARTS` of itself. */
 const DRIFT_PARTS = 100n;
@@ -21,6 +21,7 @@ export function valueKeeper(
 ): (address: string, turn: Turn) => Promise<void> {
   const { valuation } = contracts;
   const pledgedTo = pledgedLots(contracts);
+  const listedBy = listedLots(contracts);
   const observe = observer(contracts, recorder);
   let isValuationOlder: boolean | undefined;
 
@@ -95,12 +96,28 @@ export function valueKeeper(
     return holdings.some(({ facility, shares }) => facility.toLowerCase() === address.toLowerCase() && shares > 0n);
   };
 
+  /** The facilities that will pledge no further listed lot. */
+  const complete = new Set<string>();
+
+  /** Observes the listed lots that report and are not pledged yet, because their working shares limit the draws. */
+  const observeListed = async (address: string, pledgedIds: bigint[], turn: Turn): Promise<void> => {
+    if (complete.has(address)) return;
+    const state = FACILITY_STATES[Number(await contracts.facility(address).state())];
+    const listedIds = state === "Raising" || state === "Funding" ? await listedBy(address) : [];
+    const lotIds = listedIds.filter((lotId) => !pledgedIds.includes(lotId));
+    if (lotIds.length === 0) complete.add(address);
+    const firstEpochs = await Promise.all(lotIds.map((lotId) => contracts.telemetry.firstEpoch(lotId)));
+    const reportingIds = lotIds.filter((_, place) => firstEpochs[place] !== 0n);
+    if (reportingIds.length > 0) await observe(address, reportingIds, turn);
+  };
+
   return async (address, turn) => {
     const subject = `value of ${address}`;
     await turn.isolate(subject, async () => {
       const lotIds = await pledgedTo(address);
       // An older valuation reads no meters, and holds a value that has moved.
       isValuationOlder ??= await isOlder("valuation", valuation);
+      if (!isValuationOlder) await observeListed(address, lotIds, turn);
       if (lotIds.length === 0 && (isValuationOlder || !(await needsValue(address)))) return;
       const isOutdated =
         !isValuationOlder && ((await observe(address, lotIds, turn)) || (await hasDrifted(address, lotIds)));

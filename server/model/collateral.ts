@@ -67,6 +67,7 @@ export function bookValueOf({ lots }: Facility, lotId: string, around: Surroundi
 export interface OfferedLot {
   readonly lotId: string;
   readonly costAssets: bigint;
+  /** The book value of its working GPUs. */
   readonly bookAssets: bigint;
   /** Its book value at the listing, as a part of its cost. */
   readonly listedBookBps?: bigint | undefined;

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { raised } from "../contracts/capital-raise.ts";
-import { A, B, R, UNIT } from "../contracts/capital-stage.ts";
+import { A, B, DAY, HOUR, R, UNIT } from "../contracts/capital-stage.ts";
 
 /** A vault for senior classes with 100,000 in cash and 100,000 of class B. Bob and Carol own half each. */
 async function funding(costs: bigint[], option?: bigint) {
@@ -55,7 +55,12 @@ describe("Finding: escrow covered a senior class's known loss, although it never
 
   it("pays no redeemer par despite a revoked lot if the escrow is drawn on the sound lot", async () => {
     const w = await revoked();
-    await w.leaveBefore(() => w.facility.connect(w.sponsor).draw(5, 400_000n * UNIT));
+    await w.leaveBefore(() =>
+      w.facility
+        .connect(w.sponsor)
+        .draw(5, 400_000n * UNIT)
+        .then(w.start),
+    );
   });
 
   it("takes no deposit at par", async () => {
@@ -91,6 +96,29 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     await w.facility.connect(w.sponsor).cancel();
     expect((await w.valuation.classValue(w.facility, B)).exitAssets).to.equal(200_000n * UNIT);
     expect(before.computedAt).to.equal(0n);
+  });
+
+  it("limits the draw on a lot that was dead for ten days, so that who stays has as much as who left", async () => {
+    const w = await funding([1_250_000n]);
+    const { vault, valuation, facility, carol, bob } = w;
+    const nowAt = await w.networkHelpers.time.latest();
+    const dayAt = nowAt - (nowAt % DAY);
+    await w.meters.setFirstEpoch(4, dayAt / HOUR);
+    await w.refresh(10 * 24);
+    await w.reprice(200);
+    await valuation.observe(4, dayAt + 10 * DAY);
+    await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
+    await w.refresh();
+    await valuation.appraise(facility, []);
+    await vault.fulfil();
+    await expect(w.draw(4, 842_000n)).to.be.revertedWithCustomError(facility, "Facility_OverAdvance");
+    await w.draw(4, 840_000n);
+    await w.start();
+    await w.appraise();
+    expect(await vault.convertToAssets(await vault.balanceOf(bob))).to.be.closeTo(
+      await vault.maxWithdraw(carol),
+      2_000n * UNIT,
+    );
   });
 
   it("prices the classes that the lots cover, and all of them before the first draw and after a failed raise", async () => {

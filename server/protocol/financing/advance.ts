@@ -147,7 +147,8 @@ export async function limitOf(
   const isListing = (await facility.listedCount()) > 0n;
   const acceptedBps = isListing ? await facility.listedBookBps(lotId) : BPS;
   const dollarAssets = (await contracts.valuation.bookAssets(lotId)) - (lot.costAssets * BOOK_MARGIN_BPS) / BPS;
-  const bookAssets = dollarAssets > 0n ? convertedAssets(dollarAssets, rateRay) : 0n;
+  const workingBps = await contracts.valuation.workingShareBps(lotId);
+  const bookAssets = dollarAssets > 0n ? (convertedAssets(dollarAssets, rateRay) * workingBps) / BPS : 0n;
   const isByBook = bookAssets * BPS * BPS < costAssets * acceptedBps * KEPT_BPS && bookAssets < byCost.limitAssets;
   return isByBook ? { ...byCost, isListing, bookAssets, limitAssets: bookAssets } : { ...byCost, isListing };
 }

@@ -1,9 +1,20 @@
 import { expect } from "chai";
-import { id } from "ethers";
+import { id, ZeroAddress } from "ethers";
 
 import { startKeeper, type KeeperOptions } from "../../../server/keeper/keeper.ts";
 import { send, type Contracts } from "../../../server/protocol/contracts.ts";
-import { hour, LEASED, MODEL, PLEDGED, startMarket, type Doing, type MarketStage } from "../../worlds/market.ts";
+import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import {
+  FREE,
+  hour,
+  LEASED,
+  USD,
+  MODEL,
+  PLEDGED,
+  startMarket,
+  type Doing,
+  type MarketStage,
+} from "../../worlds/market.ts";
 import { isValuing } from "../../worlds/valuing.ts";
 
 const DAY_SEC = 86_400;
@@ -52,6 +63,22 @@ describe("the keeper of values", function () {
     expect(await s.contracts.valuation.workingShareBps(PLEDGED)).to.equal(9_774n); // 26 ÷ 28 ÷ 0.95
     expect(await exitAssets()).to.equal((whole * 19_774n) / 20_000n);
     expect(await turn()).to.deep.equal([]);
+  });
+
+  it("observes a listed lot before it is pledged", async () => {
+    const offering = { name: "Two", symbol: "RB2", seniorAssets: 1_000n * USD, costAssets: 2_000n * USD };
+    const dates = { raiseUntilAt: hour(24 * 10), firstPaymentAt: hour(24 * 40) };
+    const settings = facilitySettings(s.deployment.addresses, s.cast, { ...offering, ...dates });
+    const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
+    const terms = { letting, listings: [{ lotId: FREE, leaseId: 0 }], datesAt: [], bonds: ZeroAddress };
+    const { facility, classTokens } = createdIn(
+      await send(s.as(s.cast.admin).facilities.createWithTerms(settings, terms)),
+    );
+    const facilities = [{ address: facility, classTokens, prices: [], markets: [] }];
+    await startKeeper(s.contracts, { ...s.deployment, facilities }).run(
+      BigInt((await s.provider.getBlock("latest"))!.timestamp),
+    );
+    expect((await s.contracts.valuation.observationOf(FREE)).dayAt).to.equal(BigInt(hour(24)));
   });
 
   it("appraises a fresh value again once it has moved by more than a hundredth", async () => {
