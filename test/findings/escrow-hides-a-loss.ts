@@ -111,8 +111,9 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     await w.refresh();
     await valuation.appraise(facility, []);
     await vault.fulfil();
-    await expect(w.draw(4, 842_000n)).to.be.revertedWithCustomError(facility, "Facility_OverAdvance");
-    await w.draw(4, 840_000n);
+    const limit = ((await valuation.bookAssets(4)) * 6_766n) / 10_000n / UNIT; // 18 ÷ 28 ÷ 0.95
+    await expect(w.draw(4, limit + 1n)).to.be.revertedWithCustomError(facility, "Facility_OverAdvance");
+    await w.draw(4, limit - 1n);
     await w.start();
     await w.appraise();
     expect(await vault.convertToAssets(await vault.balanceOf(bob))).to.be.closeTo(
