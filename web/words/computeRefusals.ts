@@ -13,11 +13,11 @@ export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
     "オークションのGPU数はシリーズ以下、締切は現在より後かつ提供期間の2時間以上前である必要があります。",
   Compute_BadFloor: (f) => `最低価格は 0 より大きく、上限価格 ${f.amount("capAssets", "down")} 以下にしてください。`,
   Compute_NotBacked: (f) =>
-    `ロット ${f.text("lotId")} は証拠クラス ${f.text("minEvidenceClass")} を満たさないか、別の国にあります。監査人の証明が必要です。`,
+    `ロット ${f.text("lotId")} は証拠レベル ${f.text("minEvidenceClass")} を満たさないか、別の国にあります。監査人の証明が必要です。`,
   Compute_EvidenceExpires: (f) =>
     `ロットの証拠は ${f.time("expiresAt")} に失効します。更新するか、提供期間をそれより前に終えてください。`,
   Compute_LotPassed: (f) =>
-    `ロット ${f.text("lotId")} は売却されました。新しい運営者が下限価格(と踏み台サーバー)を設定するまで、このシリーズは販売されません。`,
+    `ロット ${f.text("lotId")} は売却されました。新しいGPU事業者が下限価格(と踏み台サーバー)を設定するまで、このシリーズは販売されません。`,
   Compute_LotLeased: (f) =>
     `ロット ${f.text("lotId")} は更新分を含め ${f.time("fromAt")} から ${f.time("untilAt")} までリースされています。別の日を選んでください。`,
   Compute_HoursIssued: (f) =>
@@ -57,8 +57,8 @@ export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
   Compute_NotHosted: () => "このシリーズは踏み台サーバーなしで発行されたため、後から設定できません。",
   Compute_NoBuyerList: () => "このシリーズは買い手リストなしで発行されたため、後から設定できません。",
   Compute_BuyerNotListed: (f) =>
-    `${f.text("buyer")} はこのシリーズの買い手リストにありません。ロットの運営者に依頼してください。`,
-  Compute_Paused: () => "このシリーズの販売は、ロットの運営者が再開するまで停止しています。",
+    `${f.text("buyer")} はこのシリーズの買い手リストにありません。ロットのGPU事業者に依頼してください。`,
+  Compute_Paused: () => "このシリーズの販売は、ロットのGPU事業者が再開するまで停止しています。",
   Compute_NotAssigned: (f) =>
     `割り当て ${f.text("allocationId")} は存在しないか、デバイスが未定です。デバイスは開始前の1時間に決まります。`,
   Compute_NotFollowing: (f) => `延長には、同じシリーズで ${f.time("fromAt")} に始まるGPU時間が必要です。`,

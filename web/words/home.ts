@@ -87,7 +87,7 @@ export const homeWords = inBoth({
     firstPayment: "最初の支払日",
     noLots: "担保ロットはまだありません",
     dscr: "DSCR",
-    evidence: "証拠クラス",
+    evidence: "証拠レベル",
     related: "関連当事者賃料",
     nextPayment: "次回支払日",
     poolFactor: "プールファクター",

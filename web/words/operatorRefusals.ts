@@ -5,14 +5,14 @@ import type { Sentences } from "../../server/protocol/refusals/telling.ts";
 export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSALS> = {
   Registry_UnknownLot: (f) => `ロット ${f.text("lotId")} は存在しません。`,
   Registry_NotOperator: (f) =>
-    `${f.text("caller")} はこの拠点またはロットの運用者ではありません。運用者のアカウントを使ってください。`,
+    `${f.text("caller")} はこの拠点またはロットのGPU事業者ではありません。GPU事業者のアカウントを使ってください。`,
   Registry_Retired: (f) => `ロット ${f.text("lotId")} は除却済みです。`,
   Registry_LienHeld: (f) =>
     `ロット ${f.text("lotId")} は ${f.text("holder")} に担保提供中です。先に担保の解除が必要です。`,
   Registry_LienOffered: (f) =>
     `ロット ${f.text("lotId")} は ${f.text("offeredTo")} に申し出中です。先に申し出を取り下げてください。`,
   Registry_LienNotOffered: (f) =>
-    `ロット ${f.text("lotId")} はこのファシリティに申し出られていません。運用者の申し出が必要です。`,
+    `ロット ${f.text("lotId")} はこのファシリティに申し出られていません。GPU事業者の申し出が必要です。`,
   Facility_NotSponsor: (f) =>
     `${f.text("caller")} はファシリティのスポンサーではありません。スポンサーのアカウントを使ってください。`,
   Facility_OverAdvance: (f) =>
@@ -29,7 +29,7 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
   Facility_NotBonded: (f) =>
     `ロット ${f.text("lotId")} には、ファシリティが求める保証金がありません。証明済みの重複があれば没収を済ませてから、差し入れてください。`,
   Facility_NoConsent: (f) =>
-    `ロット ${f.text("lotId")} のオペレーターは、この後継ファシリティに同意していません。先に同意を得てください。`,
+    `ロット ${f.text("lotId")} のGPU事業者は、この後継ファシリティに同意していません。先に同意を得てください。`,
   Facility_LeaseNotListed: (f) =>
     `旧ファシリティはロット ${f.text("lotId")} のリース ${f.text("leaseId")} を指定しています。同じリースを指定したファシリティで借り換えてください。`,
   Facility_RentSuffices: (f) =>
@@ -43,7 +43,7 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
   Facility_CannotPerform: (f) =>
     `引き出しを終了できるのは最初の引き出しの後です。${f.time("firstPaymentAt")} より前はスポンサーだけが終了できます。`,
   Lease_Unknown: (f) => `リース ${f.text("leaseId")} は存在しません。`,
-  Lease_NotOperator: (f) => `リースを開始できるのは、ロット ${f.text("lotId")} の運用者だけです。`,
+  Lease_NotOperator: (f) => `リースを開始できるのは、ロット ${f.text("lotId")} のGPU事業者だけです。`,
   Lease_NotLessee: (f) => `${f.text("caller")} は賃借人ではありません。賃借人のアカウントを使ってください。`,
   Lease_LotLeased: (f) =>
     `ロット ${f.text("lotId")} にはリース ${f.text("leaseId")} があります。先にその終了が必要です。`,
@@ -84,7 +84,7 @@ export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSAL
   Maintenance_NotLessee: (f) =>
     `メンテナンスや出力抑制に同意できるのは、リース ${f.text("leaseId")} の賃借人だけです。`,
   Maintenance_NotOperator: (f) =>
-    `メンテナンスを予告できるのは、リース ${f.text("leaseId")} のロットの運用者だけです。`,
+    `メンテナンスを予告できるのは、リース ${f.text("leaseId")} のロットのGPU事業者だけです。`,
   Maintenance_BadHours: (f) =>
     `時間数は ${f.text("agreedCount")} より大きく、${f.text("maxCount")} 以下にしてください。`,
   Maintenance_BadWindow: (f) => `${f.time("earliestAt")} から ${f.time("latestAt")} の間で指定してください。`,

@@ -4,12 +4,13 @@ import type { Sentences } from "../../server/protocol/refusals/telling.ts";
 /** The refusals of the power programmes in Japanese. */
 export const JAPANESE_POWER_REFUSALS: Sentences<keyof typeof POWER_REFUSALS> = {
   Power_NotAllowed: (f) => `実行できるのは ${f.text("allowed")} だけです。そのアカウントを使ってください。`,
-  Power_UnknownSite: (f) => `拠点 ${f.text("siteId")} は存在しません。拠点の番号を運用者に確認してください。`,
+  Power_UnknownSite: (f) => `拠点 ${f.text("siteId")} は存在しません。拠点の番号をGPU事業者に確認してください。`,
   Power_BadTerms: (f) =>
     `上限単価は 0 より大きく、MWh あたり ${f.amount("maxAssetsPerMWh", "down")} 以下にしてください。`,
   Power_NameTooLong: (f) =>
     `名称が ${f.text("byteCount")} バイトあります。${f.text("maxCount")} バイト以内にしてください。`,
-  Power_NotJoined: (f) => `拠点はプログラム ${f.text("programmeId")} に参加していません。先に運用者の参加が必要です。`,
+  Power_NotJoined: (f) =>
+    `拠点はプログラム ${f.text("programmeId")} に参加していません。先にGPU事業者の参加が必要です。`,
   Power_Joined: (f) => `拠点はすでにプログラム ${f.text("programmeId")} に参加しています。`,
   Power_BadHours: (f) =>
     `イベントは正時から始まる 1〜24 時間とし、開始を現在から ${f.time("latestAt")} までの間にしてください。`,
@@ -21,7 +22,7 @@ export const JAPANESE_POWER_REFUSALS: Sentences<keyof typeof POWER_REFUSALS> = {
   Power_OtherSite: (f) =>
     `ロット ${f.text("lotId")} は拠点 ${f.text("siteId")} にありません。対象はその拠点のロットだけです。`,
   Power_EvidenceLow: (f) =>
-    `ロット ${f.text("lotId")} の証拠クラスは ${f.text("evidenceClass")} ですが、${f.text("minEvidenceClass")} が必要です。監査人に証明を依頼してください。`,
+    `ロット ${f.text("lotId")} の証拠レベルは ${f.text("evidenceClass")} ですが、${f.text("minEvidenceClass")} が必要です。監査人に証明を依頼してください。`,
   Power_HoursNotAllowed: (f) =>
     `イベントは ${f.text("hourCount")} 時間ですが、リース ${f.text("leaseId")} の賃借人の許可は ${f.text("allowedCount")} 時間です。賃借人に追加の許可を依頼してください。`,
   Power_HourTaken: (f) =>

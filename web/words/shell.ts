@@ -70,7 +70,7 @@ export const shellWords = inBoth({
     start: "はじめる",
     allActions: "すべての操作",
     investor: "投資家",
-    operator: "運用者",
+    operator: "GPU事業者",
     auditor: "監査人",
     portfolio: "ポートフォリオ",
     trade: "取引",

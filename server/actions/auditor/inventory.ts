@@ -34,7 +34,7 @@ const WORDS = {
     en: "You gave no invoices, so this attestation says nothing about the lot's cost. Lenders advance money on that cost.",
     ja: "請求書がないため、この証明は取得原価を確認していません。融資額は取得原価に基づいて決まります。",
   },
-  correct: { en: "ask the operator to correct the cost", ja: "運用者に取得原価の修正を依頼してください" },
+  correct: { en: "ask the operator to correct the cost", ja: "GPU事業者に取得原価の修正を依頼してください" },
   changed: {
     en: "The lot has changed since it was compared. Nothing was sent. Compare it again.",
     ja: "比較した後にロットが変更されました。何も送信されていません。もう一度比較してください。",

@@ -135,7 +135,7 @@ export const USE = defineAction({
       warnings: [
         {
           en: "Used hours cannot be resold or transferred. The operator lets the holder of this key onto the devices.",
-          ja: "使用を申し込んだGPU時間は転売も譲渡もできません。運用者はこの鍵の保有者にデバイスへのアクセスを許可します。",
+          ja: "使用を申し込んだGPU時間は転売も譲渡もできません。GPU事業者はこの鍵の保有者にデバイスへのアクセスを許可します。",
         },
         ...(part.fromAt > fromAt ? [late] : []),
         ...keyWarnings(accessKey),

@@ -103,7 +103,7 @@ const FIELDS = {
   },
   evidence: optional(
     countField(
-      { en: "Evidence class", ja: "証拠クラス" },
+      { en: "Evidence class", ja: "証拠レベル" },
       "lowest evidence class that you promise; default: the lot's",
       1,
       4,

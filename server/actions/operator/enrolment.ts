@@ -117,7 +117,7 @@ async function checkedSite(context: ActionContext, terms: LotTerms, lotId: bigin
   ]);
   demand(operator.toLowerCase() === caller.toLowerCase(), "Registry_NotOperator", {
     en: `${caller} is not the operator of site ${siteId}. Name a site of this account, or register one (rackbond operator site).`,
-    ja: `${caller} は拠点 ${siteId} の運用者ではありません。このアカウントの拠点を選ぶか、拠点を登録してください。`,
+    ja: `${caller} は拠点 ${siteId} のGPU事業者ではありません。このアカウントの拠点を選ぶか、拠点を登録してください。`,
   });
   if (model.tdpW === 0n) {
     const names = (await modelNames(context)).map((name) => JSON.stringify(name)).join(", ");

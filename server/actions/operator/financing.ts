@@ -44,11 +44,11 @@ const WORDS = {
   claim: { en: "Waits for you in the facility", ja: "ファシリティで受け取りを待つ額" },
   unpaidWarning: {
     en: "Nothing is drawn now, so the operator is paid nothing. If an earlier attempt ended before it paid the operator, transfer that amount yourself.",
-    ja: "今回は引き出しがないため、運用者には支払われません。前回が支払いの前に中断された場合は、その額をご自身で送金してください。",
+    ja: "今回は引き出しがないため、GPU事業者には支払われません。前回が支払いの前に中断された場合は、その額をご自身で送金してください。",
   },
   poolWarning: {
     en: "The facility pays nothing until all its listed lots are drawn on. The draw on the last one withdraws the whole sum; pay this lot's operator yourself then.",
-    ja: "掲載されたすべてのロットで引き出すまで、ファシリティは支払いません。最後のロットでの引き出し時に全額を受け取ります。このロットの運用者には、その際にご自身で送金してください。",
+    ja: "掲載されたすべてのロットで引き出すまで、ファシリティは支払いません。最後のロットでの引き出し時に全額を受け取ります。このロットのGPU事業者には、その際にご自身で送金してください。",
   },
   release: { en: "Release the lot", ja: "担保を解除" },
   lien: { en: "Lien", ja: "担保権" },
@@ -62,7 +62,7 @@ const WORDS = {
 export const DRAW_STEPS = {
   draw: { en: "Draw", ja: "引き出す" },
   withdraw: { en: "Withdraw what was drawn", ja: "引き出した資金を受け取る" },
-  pay: { en: "Pay the amount to the lot's operator", ja: "ロットの運用者に支払う" },
+  pay: { en: "Pay the amount to the lot's operator", ja: "ロットのGPU事業者に支払う" },
 };
 
 const ONLY_ONE = "needed if the deployment file does not have exactly one";

@@ -71,7 +71,7 @@ const WORDS = {
   agreeCurtailment: { en: "Agree to curtailment", ja: "出力抑制に同意" },
   curtailmentWarning: {
     en: "You get no credit for these hours if the operator reports them as curtailed. They can never be lowered.",
-    ja: "運用者が出力抑制として報告した場合、この時間分の減額はありません。時間数を後から減らすことはできません。",
+    ja: "GPU事業者が出力抑制として報告した場合、この時間分の減額はありません。時間数を後から減らすことはできません。",
   },
   agreeWarning: {
     en: "You can raise the hours later, but never lower them.",

@@ -54,7 +54,7 @@ const WORDS = {
     en: "The lot is offered to a facility. Take the offer back first (rackbond operator pledge --withdraw).",
     ja: "ロットはファシリティに申し出されています。先に申し出を取り下げてください。",
   },
-  evidence: { en: "Evidence class", ja: "証拠クラス" },
+  evidence: { en: "Evidence class", ja: "証拠レベル" },
   swap: { en: "Register the new board", ja: "新しいボードを登録" },
   keptWarning: {
     en: "The other boards keep reporting for 14 days. Have the lot attested again by then. Only after that, give the new identities to the agent of this host.",

@@ -54,7 +54,7 @@ export const allowMove = defineAction({
     const old = await lenderNamed(context, from);
     demand(await paysSurplus(old), "Operator_ConsentNotAsked", {
       en: `${old.name} can be refinanced without its operators' consent, so there is none to give or withdraw.`,
-      ja: `${old.name} は運用者の同意なしに借り換えできるため、同意も取り下げもできません。`,
+      ja: `${old.name} はGPU事業者の同意なしに借り換えできるため、同意も取り下げもできません。`,
     });
     const consentTo = (address: string) => facility(old.address).allowSuccessor.populateTransaction(address);
     const present = { label: WORDS.from, after: named(old) };

@@ -24,7 +24,7 @@ const WORDS = {
   release: { en: "Release price", ja: "担保解除価格" },
   held: {
     en: "The lease ends with this hour. The lot is not yours until its operator or the holder of its lien hands it over.",
-    ja: "リースはこの1時間で終了します。ロットは、運用者または担保権者が引き渡すまであなたのものになりません。",
+    ja: "リースはこの1時間で終了します。ロットは、GPU事業者または担保権者が引き渡すまであなたのものになりません。",
   },
 };
 
@@ -131,7 +131,7 @@ export const purchaseLeasedLot = defineAction({
     });
     demand(releaseAssets !== MaxUint256, "Lease_BelowRelease", {
       en: `The facility that holds lot ${lotId} accepts only an option that it has listed. Ask the operator to sell you the lot after its release.`,
-      ja: `ロット ${lotId} を担保に持つファシリティは、事前に指定した購入権しか認めません。担保の解除後に売却するようオペレーターに依頼してください。`,
+      ja: `ロット ${lotId} を担保に持つファシリティは、事前に指定した購入権しか認めません。担保の解除後に売却するようGPU事業者に依頼してください。`,
     });
     const [price, least] = [priceAssets, releaseAssets ?? 0n].map(formatterOf(unit).amount);
     demand(priceAssets >= (releaseAssets ?? 0n), "Lease_BelowRelease", {

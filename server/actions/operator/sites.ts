@@ -13,7 +13,7 @@ const MAX_ZONE_BYTES = 31;
 const WORDS = {
   register: { en: "Register site", ja: "拠点を登録" },
   site: { en: "Site", ja: "拠点" },
-  operator: { en: "Operator", ja: "運用者" },
+  operator: { en: "Operator", ja: "GPU事業者" },
 };
 
 const countryField: Field<string> = {

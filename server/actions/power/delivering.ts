@@ -69,7 +69,7 @@ export const ALLOW = defineAction({
     const formerHourCount = await power.allowedHourCount(leaseId);
     const warning = {
       en: "The operator chooses the hours. Your work may be stopped in them, and the lease's fixed rent is still due.",
-      ja: "時間帯は運用者が選びます。その間は処理が止まることがあり、固定賃料は通常どおり発生します。",
+      ja: "時間帯はGPU事業者が選びます。その間は処理が止まることがあり、固定賃料は通常どおり発生します。",
     };
     return {
       steps: [await stepOf(ALLOW.title, power.allow.populateTransaction(leaseId, hourCount))],

@@ -16,7 +16,7 @@ export const APPLYING = {
   submit: { en: "Submit the deal", ja: "案件を申請" },
   draft: { en: "Name the lots and draft the leases", ja: "ロットを指定してリースの草案を作成" },
   close: { en: "Close the application", ja: "申請を終了" },
-  operator: { en: "Operator", ja: "運用者" },
+  operator: { en: "Operator", ja: "GPU事業者" },
   reason: { en: "Reason", ja: "理由" },
 };
 
@@ -68,7 +68,7 @@ export async function planSubmission(
     warnings: [
       {
         en: "The operator, the offices and auditors can read the file. Its terms become public when they go on the chain.",
-        ja: "運用者、各役職、監査人がファイルを閲覧できます。条件はチェーンに記録された時点で公開されます。",
+        ja: "GPU事業者、各役職、監査人がファイルを閲覧できます。条件はチェーンに記録された時点で公開されます。",
       },
     ],
     outcome: () => ({ applicationId: kept!.applicationId }),
@@ -81,7 +81,7 @@ export async function planDrafting(context: ActionContext, known: Dossier, lotId
   demandOpen(known);
   demand(operator.toLowerCase() === context.account.toLowerCase(), "Application_NotOperator", {
     en: `Only the operator ${operator} can name the lots.`,
-    ja: `ロットを指定できるのは運用者 ${operator} だけです。`,
+    ja: `ロットを指定できるのはGPU事業者 ${operator} だけです。`,
   });
   demand(
     lotIds.length === deal.lots.length && lotIds.every((one) => /^[1-9]\d{0,17}$/.test(one)),

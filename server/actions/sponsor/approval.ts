@@ -107,7 +107,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
   const request = await requestOf(context, dossier);
   demand(request !== undefined, "Application_NotReady", {
     en: "There is nothing to approve until the operator has named the lots and opened their leases.",
-    ja: "運用者がロットを指定してリースを開始するまで、承認するものはありません。",
+    ja: "GPU事業者がロットを指定してリースを開始するまで、承認するものはありません。",
   });
   const { office, calls } = request;
   const { isMember, executionDelay } = await contracts.authority.hasRole(AUTHORITY_ROLES.indexOf(office), account);

@@ -17,7 +17,7 @@ import { planProspectus, PUBLISH, versionCountOf } from "./prospectus.ts";
 
 export const STAGE_TITLES = {
   risk: { en: "The risk office approves the GPU models", ja: "リスク担当が GPU モデルを承認" },
-  lots: { en: "The operator names the lots", ja: "運用者がロットを指定" },
+  lots: { en: "The operator names the lots", ja: "GPU事業者がロットを指定" },
   leases: { en: "The leases are signed and opened", ja: "リースの署名と開始" },
   issuer: { en: "The issuer creates the facility", ja: "発行者がファシリティを作成" },
   prospectus: { en: "The sponsor publishes the prospectus", ja: "スポンサーが目論見書を公開" },
@@ -135,7 +135,7 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
       state: lotIds.length === 0 ? "waiting" : unlet.length > 0 ? "open" : "done",
       lines: unlet.map(({ terms: { lotId, lessee } }) => ({
         en: `Lot ${lotId}: ${lessee} signs the draft, then the operator opens it.`,
-        ja: `ロット ${lotId}: ${lessee} が草案に署名し、運用者が開始します。`,
+        ja: `ロット ${lotId}: ${lessee} が草案に署名し、GPU事業者が開始します。`,
       })),
       moves: unlet.map(({ terms: { lotId } }) => ({
         by: "operator",
@@ -216,7 +216,7 @@ async function facilityStages(
     if ((isRaising || isFunding) && (await lienOf(context, lot)) !== address) {
       lines.push({
         en: `Lot ${lot} waits for its operator's pledge.`,
-        ja: `ロット ${lot} は運用者の担保提供を待っています。`,
+        ja: `ロット ${lot} はGPU事業者の担保提供を待っています。`,
       });
       moves.push({
         by: "operator",

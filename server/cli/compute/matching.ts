@@ -51,7 +51,7 @@ export const CONDITIONS = {
     ),
   ),
   evidence: optional(
-    countField({ en: "Evidence class", ja: "証拠クラス" }, "lowest evidence class, 1 to 4", 1, 4, "class"),
+    countField({ en: "Evidence class", ja: "証拠レベル" }, "lowest evidence class, 1 to 4", 1, 4, "class"),
   ),
   efficiency: optional(countField({ en: "Efficiency", ja: "効率" }, "fewest GPU-hours for a MWh at the wall", 1, 1e6)),
   oneSite: switchField({ en: "One site", ja: "同じ拠点" }, "all GPUs are at one site"),

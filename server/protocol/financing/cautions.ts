@@ -37,7 +37,7 @@ export function cautionsOf({
 export const CAUTION_WORDS: Record<Caution, Readonly<Record<"en" | "ja", string>>> = {
   OlderContracts: {
     en: "This facility runs on older contracts, which have known errors and cannot be changed. Its sponsor, an operator or a lessee can use them to take collateral or cash that should repay the holders, for example by letting a pledged lot to a friend for nothing. Loans against its shares can be liquidated far below their value. A holder has to trust these parties.",
-    ja: "このファシリティは旧版のコントラクトで動作しており、既知の不具合があり、変更もできません。スポンサー、運用者、賃借人は、担保ロットを知人に無償で貸すなどして、保有者への返済に充てるべき担保や現金を奪うことができます。持分を担保とする借入は、価値を大きく下回る価格で清算されるおそれがあります。保有者はこれらの当事者を信頼するほかありません。",
+    ja: "このファシリティは旧版のコントラクトで動作しており、既知の不具合があり、変更もできません。スポンサー、GPU事業者、賃借人は、担保ロットを知人に無償で貸すなどして、保有者への返済に充てるべき担保や現金を奪うことができます。持分を担保とする借入は、価値を大きく下回る価格で清算されるおそれがあります。保有者はこれらの当事者を信頼するほかありません。",
   },
   NothingListed: {
     en: "This facility lists no lots and no leases. Its sponsor can choose the hardware after the subscribers have paid, and the lots can be let to anyone at any rent. Such a lease can be ended only by a sale in enforcement.",

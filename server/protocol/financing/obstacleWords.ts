@@ -53,11 +53,11 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     Full: (_found, needed) =>
       `ファシリティのロットは上限の ${needed} 件に達しています。段階賃料のロットは3件と数えます。`,
     WeakEvidence: (found, needed) =>
-      `ロットの証拠クラスは ${found} ですが、${needed} が必要です。監査人に証明を依頼してください。`,
+      `ロットの証拠レベルは ${found} ですが、${needed} が必要です。監査人に証明を依頼してください。`,
     AllDrawn: (_found, needed) => `このロットの限度額 ${needed} はすべて引き出し済みです。`,
     HoursIssued: () => "ロットの時間が31日より先まで計算市場に出ています。期日が近づくまでお待ちください。",
     Bought: () => "賃借人がロットを購入済みです。",
-    RentElsewhere: () => "ロットの賃料は第三者に支払われています。その第三者から運用者への譲渡が必要です。",
+    RentElsewhere: () => "ロットの賃料は第三者に支払われています。その第三者からGPU事業者への譲渡が必要です。",
     RentInOther: () => "ロットの賃料は、ファシリティとは別のトークンで支払われています。",
     RentTooLow: (found, needed) => `リースの年間賃料は最低で ${found} ですが、${needed} が必要です。`,
     OptionTooLow: (found, needed) => `賃借人は ${found} でロットを購入できますが、${needed} 以上が必要です。`,
@@ -71,7 +71,7 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
       `ロットとともに掲載されたリースには ${found} の未払請求があります。先に支払いが必要です。`,
     NotBonded: (found, needed) =>
       `ロットの保証金は ${found} ですが、${needed} が必要です。不足額を差し入れてください。`,
-    StaleRate: () => "ファシリティのトークンの為替レートが古くなっています。価格フィードが更新されると引き出せます。",
+    StaleRate: () => "ファシリティのトークンの為替レートは更新待ちです。価格フィードが更新されると引き出せます。",
     NotPaying: () => "ファシリティは投資家への支払いをまだ開始していません。",
     SeniorsOwed: (found) => `シニアノートへの未返済額が ${found} あります。`,
     ResidualOwed: (found) => `劣後持分への未返済額が ${found} あります。`,

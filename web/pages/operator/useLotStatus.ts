@@ -12,7 +12,7 @@ const statusWords = inBoth({
     retired: "除却",
     frozen: "凍結",
     notAttested: "未証明",
-    attested: (evidenceClass: string) => `証明済み(クラス ${evidenceClass})`,
+    attested: (evidenceClass: string) => `証明済み(証拠レベル ${evidenceClass})`,
     reporting: (some: string, all: string) => `${all} 基中 ${some} 基が報告中`,
     leased: "リース中",
     pledged: "担保提供中",

@@ -141,7 +141,7 @@ export const portfolioWords = inBoth({
     cost: "取得原価",
     atPrice: (price: string) => `単価 ${price}`,
     valueColumn: "評価額",
-    stale: "期限切れ",
+    stale: "更新待ち",
     xirrColumn: "XIRR",
     claimableColumn: "受取可能額",
     actions: "操作",

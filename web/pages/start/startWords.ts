@@ -128,7 +128,7 @@ export const startWords = inBoth({
   ja: {
     title: "はじめる",
     lead: "公開されている数値は、ウォレットなしで誰でも閲覧できます。それ以上の操作を誰がどのように許可するかを説明します。",
-    operators: "運用者の方へ",
+    operators: "GPU事業者の方へ",
     operatorsHow:
       "拠点とGPUの登録に許可は不要で、ガス代とロットの保証金があるウォレットだけが必要です。ファシリティから資金を調達するには、監査人によるロットの証明が必要です。",
     auditors: "監査人の方へ",
@@ -148,7 +148,7 @@ export const startWords = inBoth({
     },
     tryAs: {
       investor: "投資家として試す",
-      operator: "運用者として試す",
+      operator: "GPU事業者として試す",
       auditor: "監査人として試す",
       sponsor: "スポンサーとして試す",
       buyer: "買い手として試す",
@@ -164,7 +164,7 @@ export const startWords = inBoth({
       "ご自身のウォレットを使う場合は、ページ上部で接続してください。ローカルチェーンの追加を求められ、同じものが与えられます。",
     stepsOf: {
       investor: "投資家の手順",
-      operator: "運用者の手順",
+      operator: "GPU事業者の手順",
       auditor: "監査人の手順",
       sponsor: "スポンサーの手順",
       buyer: "買い手の手順",
@@ -173,9 +173,9 @@ export const startWords = inBoth({
       investor: "テスト用の資金と保有許可があります。最初の12人には Rackbond One のシニア持分も与えられます。",
       operator: "テスト用の資金があります。シミュレーションの監査人、賃借人、スポンサーが数秒で応答します。",
       auditor: "監査人の役割があり、ロットの証明と、全員の非公開データの閲覧ができます。",
-      sponsor: "シミュレーションの各役職、運用者、賃借人、投資家が数秒で応答します。",
+      sponsor: "シミュレーションの各役職、GPU事業者、賃借人、投資家が数秒で応答します。",
       buyer:
-        "テスト用の資金があります。シミュレーションの運用者が、シミュレーションGPUを2基ずつ持つホストを4台販売しています。",
+        "テスト用の資金があります。シミュレーションのGPU事業者が、シミュレーションGPUを2基ずつ持つホストを4台販売しています。",
     },
     steps: {
       read: "支払い中のファシリティを見る",
@@ -209,13 +209,13 @@ export const startWords = inBoth({
       lease: "月額賃料（例：8,400）でリースの草案を作り、署名されたら開始します。賃借人：",
       finance: "ロットを Rackbond Three に申し出ます。スポンサーが取得原価の70%を引き出して、あなたに支払います。",
       inventory: "拠点で実査したボードの一覧です。",
-      attest: "ポータルが棚卸表を運用者の登録内容と照合します。",
+      attest: "ポータルが棚卸表をGPU事業者の登録内容と照合します。",
       prove: "1基のGPUの1時間を、ブラウザがチェーン上のルートと照合します。",
       papers: "残高、抽出した時間、再計算した支払日が含まれます。",
       describe: "例を書き換えるかファイルを読み込み、試算します。",
       submit: "各役職の承認と、GPU の登録・リースの進み具合が申請のページに表示されます。",
       publish: "目論見書は案件から作成されます。公開すると投資家が申し込みます。",
-      draw: "募集を終了し、GPU の代金を運用者に支払います。",
+      draw: "募集を終了し、GPU の代金をGPU事業者に支払います。",
       rent: "時間帯を選び、SSH公開鍵を入力して支払います。各シリーズにはロットの提供実績が表示されます。",
       connect: "割り当てを開きます。そのページにログイン用のコマンドがあります。",
       measure: "このページで時間を進めてください。報告ごとに、借りたGPUの稼働時間が表示されます。",
@@ -228,7 +228,7 @@ export const startWords = inBoth({
     noteRentTooHigh: (lotId, amount) =>
       `賃借人はロット ${lotId} の草案に署名しません。支払える賃料は月額 ${amount} tUSD までです。賃料を下げてください。`,
     noteOtherToken: (lotId) => `賃借人はロット ${lotId} の草案に署名しません。支払いは tUSD に限られます。`,
-    noteDrawn: (lotId, amount) => `スポンサーがロット ${lotId} で ${amount} tUSD を引き出し、運用者に支払いました。`,
+    noteDrawn: (lotId, amount) => `スポンサーがロット ${lotId} で ${amount} tUSD を引き出し、GPU事業者に支払いました。`,
     noteNotDrawn: (lotId, code) => `ファシリティがロット ${lotId} での引き出しを拒否しました：${code}`,
     notAttested: (lotId) => `スポンサーはロット ${lotId} の証明を待っています。証明にはデバイス一覧の公開が必要です。`,
     time: "時間",

@@ -104,7 +104,7 @@ export const tradeWords = inBoth({
     none: "なし",
     asOf: "評価",
     priceStates: (state: "Usable" | "Stale" | "Held" | "None"): string =>
-      ({ Usable: "利用可", Stale: "期限切れ", Held: "急変により保留", None: "評価なし" })[state],
+      ({ Usable: "利用可", Stale: "更新待ち", Held: "急変により保留", None: "評価なし" })[state],
     book: "注文板",
     bookLead: "1口あたりの価格(経過利息を除く・含む)と、予定どおり支払われた場合の買い手の利回りです。",
     asks: "売り",

@@ -147,7 +147,7 @@ export const vaultWords = inBoth({
     stepsOf: (taken: number, needed: number) => `${needed}回中 ${taken}回`,
     nextStep: "次の引き下げ",
     older:
-      "このボールトは旧版のコントラクトです。申請はその時点のエグジット価格がどれほど低くても支払われ、運用者はその価格を下げることができます。",
+      "このボールトは旧版のコントラクトです。申請はその時点のエグジット価格がどれほど低くても支払われ、GPU事業者はその価格を下げることができます。",
     deposit: "預け入れる",
     in: "預入",
     redeem: "償還を申請",

@@ -64,8 +64,8 @@ export const duplicatesWords = inBoth({
     shared: (count: string) => `二重に登録された GPU: ${count} 台。最初の1台:`,
     lot: "ロット",
     place: "位置",
-    operator: "運用者",
-    evidence: "証拠クラス",
+    operator: "GPU事業者",
+    evidence: "証拠レベル",
     lien: "担保権",
     noLien: "なし",
     state: "状態",
@@ -78,7 +78,7 @@ export const duplicatesWords = inBoth({
     finish: "没収をプレビュー",
     proveTitle: "二重登録の証明",
     atFault: (lot: string) => `ロット ${lot}(複製)`,
-    itsOperator: "その運用者",
+    itsOperator: "そのGPU事業者",
     taken: "保証金からの没収額",
     toInjured: "担保権者へ",
     toTreasury: "トレジャリーへ",
@@ -94,7 +94,7 @@ export const duplicatesWords = inBoth({
         "どちらのロットも未証明のため、チェーンは複製を判定できません。GPU を保有するロットの棚卸を証明してから、二重登録を証明してください。",
       Registry_Frozen: "問題のあるロットは、すでに凍結されています。",
       Registry_InDoubt:
-        "一方のロットで最近 GPU が交換され、交換前の一覧が公開されていません。運用者は3日以内に提示できます。",
+        "一方のロットで最近 GPU が交換され、交換前の一覧が公開されていません。GPU事業者は3日以内に提示できます。",
       Registry_Undecided:
         "一方のロットで GPU が交換され、交換前の一覧がここに公開されていないため、どちらが先に GPU を保有していたかをチェーンは判定できません。一覧が提示されない場合、リスク担当がそのルートを無効にできます。",
       Registry_ProvenBefore: "このロットのルートは、すでに違反が証明されています。",

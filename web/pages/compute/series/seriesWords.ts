@@ -113,7 +113,7 @@ export const seriesWords = inBoth({
     terms: "条件",
     seller: "売り手",
     devices: "ロット内のデバイス",
-    evidence: "証拠クラス",
+    evidence: "証拠レベル",
     energy: "GPU時間あたりの電力量",
     flexibility: "出力抑制の上限",
     refundCap: "返金上限",

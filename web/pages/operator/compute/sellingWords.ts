@@ -70,7 +70,7 @@ export const sellingWords = inBoth({
   ja: {
     title: "GPU時間の販売",
     lead: "リースされていないGPUを販売します。収入はロットの賃料の受取人に支払われます。",
-    connect: "GPU時間を販売するには運用者のウォレットを接続してください",
+    connect: "GPU時間を販売するにはGPU事業者のウォレットを接続してください",
     yours: "自分のシリーズ",
     none: "販売中のGPU時間はありません",
     manage: "管理",

@@ -79,7 +79,7 @@ export const draftWords = inBoth({
   },
   ja: {
     title: "リースの草案を作成",
-    lead: "草案に拘束力はありません。賃借人が条件に署名し、運用者がリースを開始した時点で成立します。",
+    lead: "草案に拘束力はありません。賃借人が条件に署名し、GPU事業者がリースを開始した時点で成立します。",
     partiesTitle: "ロットと当事者",
     currency: "通貨",
     noIndex: "この通貨の計算指数はまだありません。キーパーが作成しますので、30分後に再度お試しください。",
@@ -91,7 +91,7 @@ export const draftWords = inBoth({
     demoLessee: "シミュレーションの賃借人を使う",
     payee: "賃料の受取人",
     payeeHolder: "ロットの担保権者",
-    payeeOperator: "運用者",
+    payeeOperator: "GPU事業者",
     start: "開始日",
     startHint: "UTC の0時に始まります。翌月以降も同じ日に始まります。",
     months: "期間(月)",
@@ -160,7 +160,7 @@ export const draftWords = inBoth({
       "段階は固定賃料に限られます。期間内の月の昇順で10段階まで入力してください。無料にできるのは最初の6か月までで、変動幅は前の段階からの経過1か月につき 2.5 % までです",
     Lease_StepsUnderLien:
       "担保に入っているロットには段階を設定できません。段階を削除するか、担保権のないロットを選んでください",
-    Lease_WrongPayee: "賃料の受取人は、ロットの担保権者、担保権がない場合は運用者でなければなりません",
+    Lease_WrongPayee: "賃料の受取人は、ロットの担保権者、担保権がない場合はGPU事業者でなければなりません",
     Lease_LotRetired: "ロットは除却済みです",
     Lease_NoAsset: "支払いに使うトークンを選択してください",
     Lease_BadPeriods: "1〜240か月で入力してください",
