@@ -1,19 +1,26 @@
-import { timeText } from "../format.ts";
+import { localTimeText, timeText } from "../format.ts";
 import { useLanguage } from "../language.tsx";
 
 interface WhenProps {
   /** Unix seconds; null is shown as a dash. */
   at: bigint | number | string | null;
   isDateOnly?: boolean;
+  /** For a time that a person acts on, such as a deadline: shows it in the visitor's zone, with UTC beside it. */
+  isLocal?: boolean;
 }
 
-/** A time, in UTC. */
-export function When({ at, isDateOnly = false }: WhenProps) {
+/** A time. Records and the rules' hours and days are in UTC. */
+export function When({ at, isDateOnly = false, isLocal = false }: WhenProps) {
   const { language } = useLanguage();
   if (at === null) return <span>—</span>;
+  const text = isLocal ? localTimeText(at, language) : timeText(at, language, isDateOnly);
+  // A line may break only before the brackets.
+  const [first, inUtc] = text.split(/ (?=\()/);
   return (
-    <time dateTime={new Date(Number(at) * 1000).toISOString()} className="figures" style={{ whiteSpace: "nowrap" }}>
-      {timeText(at, language, isDateOnly)}
+    <time dateTime={new Date(Number(at) * 1000).toISOString()} className="figures">
+      <span style={{ whiteSpace: "nowrap" }}>{first}</span>
+      {inUtc !== undefined && " "}
+      {inUtc !== undefined && <span style={{ whiteSpace: "nowrap" }}>{inUtc}</span>}
     </time>
   );
 }
