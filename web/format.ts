@@ -1,3 +1,5 @@
+import { signOf } from "../server/model/risk/figureWords.ts";
+import type { Currency } from "../server/protocol/api/money.ts";
 import { BPS, WAD, formatAssets } from "../server/protocol/units.ts";
 
 // Numbers and times in the form that people read. Amounts stay exact: they are cut, never rounded up, and never become
@@ -33,7 +35,8 @@ export function amountText(assets: bigint | string, decimalCount: number, spoken
 }
 
 /**
- * A large amount in short form, such as 1.2M. It is for headings; the exact figure is shown beside it or in the title.
+ * A large amount in short form, such as 1.2M. It is for headings and never for tables; the exact figure is shown beside
+ * it or in the title.
  */
 export function amountShort(assets: bigint | string, decimalCount: number, spoken: Spoken): string {
   const value = BigInt(assets);
@@ -45,6 +48,39 @@ export function amountShort(assets: bigint | string, decimalCount: number, spoke
     minimumFractionDigits: 2,
     maximumFractionDigits: 2,
   }).format(whole);
+}
+
+/** The currency signs of tokens, by the token's symbol. Tokens that share a sign need their symbol beside it. */
+export type Signs = ReadonlyMap<string, { readonly sign: string; readonly isShared: boolean }>;
+
+/** The signs of listed tokens. Dollars keep their symbol, and so do tokens whose symbol does not tell the currency. */
+export function signsOf(currencies: readonly Pick<Currency, "code" | "assetSymbol">[]): Signs {
+  return new Map(
+    currencies.flatMap(({ code, assetSymbol }) => {
+      const isClear = currencies.every((other) => other.assetSymbol !== assetSymbol || other.code === code);
+      if (code === "USD" || assetSymbol === "" || !isClear) return [];
+      const sign = signOf(code).trim();
+      const isShared = currencies.filter((other) => other.code === code).length > 1;
+      return sign === code ? [] : [[assetSymbol, { sign, isShared }] as const];
+    }),
+  );
+}
+
+/** A figure with a currency's sign, which follows a minus: −€12.50. */
+export function signedText(figure: string, sign: string): string {
+  return figure.replace(/\d/, (digit) => sign + digit);
+}
+
+/** A text in which each "12.50 EURC" has become "€12.50". */
+export function withSigns(text: string, signs: Signs): string {
+  return text.replace(
+    /\b(\d(?:[\d,.]*\d)?[KMBT万億兆]?) ([A-Za-z]\w*(?:[.-]\w+)*)/g,
+    (whole, figure: string, symbol: string, at: number) => {
+      const found = signs.get(symbol);
+      if (found === undefined || text.endsWith(found.sign, at)) return whole;
+      return signedText(found.isShared ? whole : figure, found.sign);
+    },
+  );
 }
 
 /** A count or another whole number with separators between thousands. */
@@ -84,16 +120,48 @@ export function timeText(at: bigint | number | string, spoken: Spoken, isDateOnl
  * Unix seconds in a time zone, by default the visitor's, with UTC beside it. A date of UTC is named only if it is another
  * one.
  */
-export function localTimeText(at: bigint | number | string, spoken: Spoken, timeZone?: string): string {
+export function localTimeText(
+  at: bigint | number | string,
+  spoken: Spoken,
+  timeZone?: string,
+  year?: "numeric",
+): string {
   const date = new Date(Number(at) * 1000);
   const day = { month: "short", day: "numeric" } as const;
   const clock = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
   const [local, utc] = [timeZone, "UTC"].map((zone) => {
     const text = (parts: Intl.DateTimeFormatOptions) => dateFormat(spoken, { ...parts, timeZone: zone }).format(date);
-    return { day: text(day), clock: text(clock), zoned: text({ ...day, ...clock, timeZoneName: "short" }) };
+    return { day: text(day), clock: text(clock), zoned: text({ ...day, ...clock, year, timeZoneName: "short" }) };
   });
   if (local!.clock === utc!.clock) return timeText(at, spoken);
   return `${local!.zoned} (${local!.day === utc!.day ? "" : `${utc!.day} `}${utc!.clock} UTC)`;
+}
+
+/** A local time with its year, because a deadline can be far ahead. */
+export function deadlineText(at: bigint | number | string, spoken: Spoken, timeZone?: string): string {
+  return localTimeText(at, spoken, timeZone, "numeric");
+}
+
+/** A text in which each "2026-11-01 05:00 UTC" has become a local time. It stays as it is where the zone is UTC. */
+export function withLocalTimes(text: string, spoken: Spoken, timeZone?: string): string {
+  return text.replace(/(\d{4}-\d\d-\d\d) (\d\d:\d\d) UTC/g, (whole, day: string, clock: string) => {
+    const at = Date.parse(`${day}T${clock}Z`) / 1000;
+    if (Number.isNaN(at)) return whole;
+    const local = deadlineText(at, spoken, timeZone);
+    return local === timeText(at, spoken) ? whole : local;
+  });
+}
+
+/** The hours from one time until another in a time zone, by default the visitor's, which it names. */
+export function periodText(
+  fromAt: bigint | number | string,
+  untilAt: typeof fromAt,
+  spoken: Spoken,
+  timeZone?: string,
+): string {
+  const [from = "", until = ""] = [fromAt, untilAt].map((at) => deadlineText(at, spoken, timeZone).split(" (")[0]);
+  const zone = until.slice(until.lastIndexOf(" "));
+  return `${from.endsWith(zone) ? from.slice(0, -zone.length) : from} – ${until}`;
 }
 
 /** The start of an epoch, which is an hour of UTC. */

@@ -7,6 +7,7 @@ import { createRoot } from "react-dom/client";
 import { FreshnessProvider } from "./api/freshness.tsx";
 import { LanguageProvider } from "./language.tsx";
 import { Shell } from "./shell.tsx";
+import { SignsProvider } from "./signs.tsx";
 import { theme, variables } from "./theme.ts";
 import { WalletProvider } from "./wallet/wallet.tsx";
 
@@ -21,7 +22,9 @@ createRoot(place).render(
         <QueryClientProvider client={client}>
           <FreshnessProvider>
             <WalletProvider>
-              <Shell />
+              <SignsProvider>
+                <Shell />
+              </SignsProvider>
             </WalletProvider>
           </FreshnessProvider>
         </QueryClientProvider>

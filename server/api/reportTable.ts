@@ -26,7 +26,7 @@ export interface ReportSection {
 
 /** All figures of a report, section by section. */
 export function sectionsOf(report: MonthlyReport): ReportSection[] {
-  const { assetSymbol, assetDecimalCount, arrears, cover, cash, invoices, telemetry, value } = report;
+  const { assetSymbol, assetDecimalCount, arrears, cover, cash, invoices, telemetry, value, marginBps = 0 } = report;
   const money = (item: string, assets: string | null): ReportLine => ({
     item,
     unit: assets === null ? "" : assetSymbol,
@@ -86,7 +86,7 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
     ...report.classes.map((each) => ({
       title: `Class ${each.symbol}: ${each.name}`,
       lines: [
-        ...(each.couponBps === 0 ? [] : [percent(each.floating ? "Spread" : "Coupon", each.couponBps)]),
+        ...(each.couponBps === 0 ? [] : [percent(each.floating ? "Spread" : "Coupon", each.couponBps + marginBps)]),
         ...(each.floating
           ? [
               plain("Index", each.floating.index),

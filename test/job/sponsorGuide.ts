@@ -14,6 +14,7 @@ import { codeOf } from "../../server/base/failure.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
 import { ROLES } from "../../server/deploy/governance.ts";
 import type { Facility } from "../../server/protocol/api/api.ts";
+import type { Operation } from "../../server/protocol/api/access.ts";
 import type { Application } from "../../server/protocol/api/applications.ts";
 import type { LeaseDraft } from "../../server/protocol/api/drafts.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
@@ -225,6 +226,18 @@ describe("the sponsor's way", function () {
       expect(proposed).to.contain(`Lot ${lotId} differs from the deal file, which has 4 × NVIDIA L4`);
       for (const said of [proposed, await run(SPONSOR, "govern list")])
         for (const one of words) expect(said).to.contain(one);
+      const rename = `sponsor draft ${of} --lots 1`;
+      expect(await run(operator, rename, 1)).to.contain("ask it to cancel proposal");
+      await run(operator, `sponsor draft ${of} --lots ${lotId}`);
+      await run(operator, `sponsor draft --application ${await submit({})} --lots 1`);
+      const [{ target, callData }] = (await apiAt(job.program.apiUrl).list("v1/access/operations", "before")) as [
+        Operation,
+      ];
+      const { authority } = contractsAt(job.world.deployment.addresses, offices.ISSUER.connect(job.provider));
+      await send(authority.cancel(offices.ISSUER, target, callData));
+      await run(operator, rename);
+      await run(operator, `sponsor draft ${of} --lots ${lotId}`);
+      await run(offices.ISSUER, `sponsor approve ${of}`);
       const { deployment } = job.world;
       const chain = {
         deployment,

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import type { Market, MarketPoint } from "../../server/protocol/api/markets.ts";
 import {
   amountShort,
   amountText,
@@ -7,12 +8,17 @@ import {
   epochText,
   localTimeText,
   percentText,
+  periodText,
   priceText,
   shortHex,
+  signsOf,
   spanText,
-  timeText,
   timesText,
+  timeText,
+  withLocalTimes,
+  withSigns,
 } from "../../web/format.ts";
+import { rateSteps } from "../../web/pages/markets/rateSteps.ts";
 
 describe("what the portal shows", () => {
   describe("of an hour to choose", () => {
@@ -30,6 +36,56 @@ describe("what the portal shows", () => {
         "Nov 1, 01:00 EDT (05:00 UTC)",
         "Nov 1, 01:00 EST (06:00 UTC)",
       ]);
+    });
+  });
+
+  describe("of a time to act on", () => {
+    it("is local in a sentence, unless the zone is UTC", () => {
+      const text = "Locked until 2026-12-31 20:00 UTC.";
+      expect(withLocalTimes(text, "ja", "Asia/Tokyo")).to.equal(
+        "Locked until 2027年1月1日 05:00 JST (12月31日 20:00 UTC).",
+      );
+      expect(withLocalTimes(text, "en", "UTC")).to.equal(text);
+      expect(withLocalTimes("2026-99-99 20:00 UTC", "en", "Asia/Tokyo")).to.equal("2026-99-99 20:00 UTC");
+    });
+
+    it("names a period's zone once, or twice if the clocks change in it", () => {
+      const at = Date.UTC(2026, 10, 1, 5) / 1000;
+      expect(["UTC", "America/New_York"].map((zone) => periodText(at, at + 3600, "en", zone))).to.deep.equal([
+        "Nov 1, 2026, 05:00 – Nov 1, 2026, 06:00 UTC",
+        "Nov 1, 2026, 01:00 EDT – Nov 1, 2026, 01:00 EST",
+      ]);
+    });
+  });
+
+  describe("of a currency", () => {
+    const listed = (...tokens: [string, string][]) =>
+      signsOf(tokens.map(([code, assetSymbol]) => ({ code, assetSymbol })));
+
+    it("is its sign, except for dollars and shares", () => {
+      const signs = listed(["USD", "tUSD"], ["EUR", "tEUR"], ["JPY", "JPYC"]);
+      expect(withSigns("−1,200.50 tEUR. 2.50万 JPYCは 3 tUSD, 4 tEURO, 5 RB1A", signs)).to.equal(
+        "−€1,200.50. ¥2.50万は 3 tUSD, 4 tEURO, 5 RB1A",
+      );
+    });
+
+    it("keeps the symbol where the sign would not tell the token", () => {
+      const shared = listed(["EUR", "EURC"], ["EUR", "EURe"]);
+      expect(withSigns(withSigns("1,000.00 EURe", shared), shared)).to.equal("€1,000.00 EURe");
+      expect(listed(["USD", "X"], ["EUR", "X"], ["E??", "Y"], ["CHF", "Z"]).size).to.equal(0);
+    });
+  });
+
+  describe("of a market's rate", () => {
+    it("draws an accrual's rate over the time before it, and ends with the rate of the list", () => {
+      const point = (at: number, borrowRateBps: number, totalSupplyAssets = "1") =>
+        ({ accruedAt: String(at), borrowRateBps, totalSupplyAssets }) as MarketPoint;
+      const market = { borrowRateBps: 38, totalSupplyAssets: "1" } as Market;
+      const points = [point(30, 55), point(20, 400, "0"), point(10, 408, "0")];
+      const drawn = (nowAt: number) =>
+        rateSteps(market, points, nowAt).map(({ at, borrowRateBps }) => `${at}: ${borrowRateBps}`);
+      expect(drawn(40)).to.deep.equal(["20: 55", "30: 38", "40: 38"]);
+      expect(drawn(30)).to.deep.equal(["20: 55", "30: 38"]);
     });
   });
 

@@ -5,6 +5,7 @@ import { useEffect, useEffectEvent, useRef, useState, type ReactNode, type RefOb
 import { Link } from "wouter";
 import type { Text as Wording } from "../../server/actions/figures.ts";
 import { API_KEY, useAnswer } from "../api/api.tsx";
+import { useSentence } from "../signs.tsx";
 import type { Chain, FailedAction } from "../wallet/chain.ts";
 import { AddressText } from "../components/AddressText.tsx";
 import { useShowDialog } from "../components/DialogPlace.tsx";
@@ -64,7 +65,8 @@ export interface Action {
 
 function useLabels(): (label: Label) => string {
   const { language } = useLanguage();
-  return (label) => (typeof label === "string" ? label : label[language]);
+  const sentence = useSentence();
+  return (label) => sentence(typeof label === "string" ? label : label[language]);
 }
 
 type Stage =

@@ -6,6 +6,7 @@ import { Amount } from "../components/Amount.tsx";
 import { When } from "../components/When.tsx";
 import { amountText, percentText } from "../format.ts";
 import { useLanguage } from "../language.tsx";
+import { useSentence } from "../signs.tsx";
 import type { Chain } from "../wallet/chain.ts";
 import type { Action, ActionStep } from "./action.tsx";
 import { portalApi } from "./portalApi.ts";
@@ -65,9 +66,10 @@ export function planned(
 
 function FigureText({ figure }: { figure: Figure }) {
   const { language } = useLanguage();
+  const sentence = useSentence();
   if (figure === null) return "—";
   if (typeof figure === "string" || "en" in figure) {
-    const text = typeof figure === "string" ? figure : figure[language];
+    const text = sentence(typeof figure === "string" ? figure : figure[language]);
     const prose = /[.。]$/.test(text) && ({ display: "block", textAlign: "start", fontWeight: 400 } as const);
     return <span style={{ whiteSpace: "normal", overflowWrap: "anywhere", ...prose }}>{text}</span>;
   }
@@ -80,6 +82,6 @@ function FigureText({ figure }: { figure: Figure }) {
     case "percent":
       return percentText(figure.bps, language, figure.digitCount);
     case "time":
-      return <When at={figure.at} />;
+      return <When at={figure.at} isLocal />;
   }
 }

@@ -6,6 +6,7 @@ import { ENGLISH_REFUSALS } from "../../server/protocol/refusals/sentences.ts";
 import { sentenceOf, type Unit } from "../../server/protocol/refusals/telling.ts";
 import { useCoins } from "../api/coins.ts";
 import { useLanguage } from "../language.tsx";
+import { useSentence } from "../signs.tsx";
 import { JAPANESE_COMPUTE_REFUSALS } from "../words/computeRefusals.ts";
 import { JAPANESE_OPERATOR_REFUSALS } from "../words/operatorRefusals.ts";
 import { JAPANESE_POWER_REFUSALS } from "../words/powerRefusals.ts";
@@ -22,14 +23,16 @@ const SENTENCES = {
  */
 export function useRefusalSentence(refusal: { code: string; facts: RefusalFacts }): string | undefined {
   const { language } = useLanguage();
+  const sentence = useSentence();
   const { coinOf, facilityOf } = useCoins();
   const { facts } = refusal;
   const { unit, decimalCount } = coinOf(facilityOf(facts["token"]?.toString())?.asset);
-  if (language in facts) return String(facts[language]);
+  if (language in facts) return sentence(String(facts[language]));
   const token: Unit | undefined =
     facts["symbol"] === undefined
       ? undefined
       : { symbol: String(facts["symbol"]), decimalCount: Number(facts["decimalCount"] ?? decimalCount) };
   const asset = { symbol: unit, decimalCount };
-  return sentenceOf(SENTENCES[language], refusal, { asset, token });
+  const text = sentenceOf(SENTENCES[language], refusal, { asset, token });
+  return text && sentence(text);
 }

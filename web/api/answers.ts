@@ -162,6 +162,7 @@ export interface Answers {
   "/v1/facilities/:address/events": Page<Static<typeof HistoryEventSchema>>;
   "/v1/facilities/:address/holders": Page<Static<typeof HolderSchema>>;
   "/v1/facilities/:address/income": Page<Static<typeof IncomeMonthSchema>>;
+  "/v1/facilities/:address/invoices": Page<Static<typeof ReceivableSchema>>;
   "/v1/facilities/:address/listing": Static<typeof FacilityListingSchema>;
   "/v1/facilities/:address/lot-values": Page<Static<typeof LotValueSchema>>;
   "/v1/facilities/:address/next-payment": Static<typeof NextPaymentSchema>;

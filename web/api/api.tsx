@@ -1,4 +1,5 @@
 import { useInfiniteQuery, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { useEffect } from "react";
 import type { Problem } from "../../server/protocol/api/api.ts";
 import type { Answers, Page } from "./answers.ts";
 
@@ -174,6 +175,20 @@ export function useList<P extends ListPath>(
     isLoadingMore: query.isFetchingNextPage,
     more: () => void query.fetchNextPage(),
   };
+}
+
+/** A list with all its pages, for what adds it up, chooses from it, or has no button for more. */
+export function useWholeList<P extends ListPath>(
+  path: P,
+  pages: "after" | "before",
+  ...asked: AskedArgs<P> | [null]
+): ListAnswer<ItemOf<P>> {
+  const list = useList<P>(path, pages, ...asked);
+  const { hasMore, isLoadingMore, problem, more } = list;
+  useEffect(() => {
+    if (hasMore && !isLoadingMore && problem === undefined) more();
+  }, [hasMore, isLoadingMore, problem, more]);
+  return list;
 }
 
 type Standing = Pick<UseQueryResult, "error" | "isPending" | "fetchStatus" | "refetch">;

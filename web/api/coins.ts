@@ -1,7 +1,7 @@
 import { useMemo } from "react";
 import type { Facility } from "../../server/protocol/api/api.ts";
 import type { Currency } from "../../server/protocol/api/money.ts";
-import { useAnswer, useList } from "./api.tsx";
+import { useAnswer, useWholeList } from "./api.tsx";
 import type { MoneyUnit } from "../components/Money.tsx";
 import { shortHex } from "../format.ts";
 
@@ -19,7 +19,7 @@ export interface Coins {
 
 /** Reads the facilities and the listed tokens. The shares of a facility have the decimals of its token. */
 export function useCoins(): Coins {
-  const { data: facilities } = useList("/v1/facilities", "after", { query: { limit: 200 } });
+  const { data: facilities } = useWholeList("/v1/facilities", "after", { query: { limit: 200 } });
   const currencies = useAnswer("/v1/currencies").data?.items;
   return useMemo(() => {
     const coins = new Map<string, MoneyUnit>();

@@ -1,4 +1,4 @@
-import { useQueryClient } from "@tanstack/react-query";
+import { useQueryClient, type Query } from "@tanstack/react-query";
 import { createContext, use, useEffect, useState, type ReactNode } from "react";
 import { API_KEY } from "./api.tsx";
 
@@ -22,6 +22,13 @@ const ASK_MS = 5000;
 const SETTLE_MS = 1500;
 const KINDS = ["head", "epoch", "payment", "facility", "lease", "dispute", "order"];
 
+/** The API limits the prices of financing more tightly, and a page has one for each facility. */
+const PRICE_MS = 10_000;
+
+function isDue({ queryKey, state }: Query): boolean {
+  return !String(queryKey[1]).includes("/financing/") || Date.now() - state.dataUpdatedAt > PRICE_MS;
+}
+
 /** Follows the API's stream, and requests the answers on the page again when a block arrives. */
 export function FreshnessProvider({ children }: { children: ReactNode }) {
   const client = useQueryClient();
@@ -33,7 +40,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
     const askAgain = () => {
       settling ??= setTimeout(() => {
         settling = undefined;
-        void client.invalidateQueries({ queryKey: [API_KEY] }, { cancelRefetch: false });
+        void client.invalidateQueries({ queryKey: [API_KEY], predicate: isDue }, { cancelRefetch: false });
       }, SETTLE_MS);
     };
     const stand = (contact: Contact, headBlock?: string) =>

@@ -2,8 +2,9 @@ import { Button, Group, Text, TextInput } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { amountWords } from "../../server/protocol/wording/amountWords.ts";
 import { textOfAmount, typedAmount } from "../amount.ts";
-import { amountText } from "../format.ts";
+import { amountText, withSigns } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
+import { useSigns, useUnitText } from "../signs.tsx";
 import { fieldWords } from "../words/field.ts";
 
 /** The state of a field in which an amount is typed. */
@@ -54,14 +55,13 @@ interface AmountFieldProps {
 
 /** A field for an amount, with its unit and the maximum. It says in words how it has read the amount. */
 export function AmountField({ label, input, unit, most, mostLabel, hint }: AmountFieldProps) {
+  const signs = useSigns();
+  const unitText = useUnitText();
   const words = useWords(fieldWords);
   const { language } = useLanguage();
   const { decimalCount } = input;
   const isOver = most !== undefined && input.units !== undefined && input.units > most;
-  const mostText =
-    most === undefined
-      ? ""
-      : `${amountText(most, decimalCount, language, decimalCount > 2 ? 2 : decimalCount)} ${unit}`;
+  const mostText = most === undefined ? "" : withSigns(`${amountText(most, decimalCount, language)} ${unit}`, signs);
   const inWords = input.units === undefined ? undefined : `${amountWords(input.units, decimalCount, language)} ${unit}`;
   const error =
     input.meanings !== undefined
@@ -83,7 +83,7 @@ export function AmountField({ label, input, unit, most, mostLabel, hint }: Amoun
       classNames={{ input: "figures" }}
       rightSection={
         <Text size="sm" c="dimmed" pe="sm" style={{ whiteSpace: "nowrap" }}>
-          {unit}
+          {unitText(unit)}
         </Text>
       }
       rightSectionWidth={`${Math.max(unit.length, 3) + 3}ch`}

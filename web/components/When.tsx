@@ -1,4 +1,4 @@
-import { localTimeText, timeText } from "../format.ts";
+import { deadlineText, timeText } from "../format.ts";
 import { useLanguage } from "../language.tsx";
 
 interface WhenProps {
@@ -13,7 +13,7 @@ interface WhenProps {
 export function When({ at, isDateOnly = false, isLocal = false }: WhenProps) {
   const { language } = useLanguage();
   if (at === null) return <span>—</span>;
-  const text = isLocal ? localTimeText(at, language) : timeText(at, language, isDateOnly);
+  const text = isLocal ? deadlineText(at, language) : timeText(at, language, isDateOnly);
   // A line may break only before the brackets.
   const [first, inUtc] = text.split(/ (?=\()/);
   return (

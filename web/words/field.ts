@@ -1,9 +1,10 @@
+import { counted } from "../../server/protocol/wording/plural.ts";
 import { inBoth } from "../language.tsx";
 
 /** Texts of amount fields, and of what every transaction does to a wallet. */
 export const fieldWords = inBoth({
   en: {
-    malformed: (decimals: number) => `Enter a number with at most ${String(decimals)} decimals`,
+    malformed: (decimals: number) => `Enter a number with at most ${counted(decimals, "decimal")}`,
     twoMeanings: (one: string, other: string) =>
       `This can mean ${one} or ${other}. Leave out the marks between thousands, or add a zero after the decimals.`,
     over: (most: string) => `The amount is too high. Available: ${most}`,

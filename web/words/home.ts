@@ -1,3 +1,4 @@
+import { counted } from "../../server/protocol/wording/plural.ts";
 import { inBoth } from "../language.tsx";
 
 export const homeWords = inBoth({
@@ -6,8 +7,8 @@ export const homeWords = inBoth({
     lead: "Invest in the rent of leased GPUs. Usage is metered every hour, payments follow a fixed order, and anyone can check every figure from public data.",
     gpus: "GPUs metered",
     gpusNote: "in active registered lots",
-    received: "Rent received",
-    receivedNote: (months: string) => `from ${months} payment dates`,
+    received: "Money received",
+    receivedNote: (months: string) => `rent, sales and money raised for reserves; ${counted(months, "payment date")}`,
     paidOut: "Paid to holders",
     paidOutNote: "claimed and ready to claim",
     reserve: "In reserves",
@@ -35,7 +36,7 @@ export const homeWords = inBoth({
     nextPayment: "Next payment",
     poolFactor: "Pool factor",
     noneDue: "none scheduled",
-    lotsAndGpus: (lots: number, gpus: string) => `${gpus} GPUs in ${lots} ${lots === 1 ? "lot" : "lots"}`,
+    lotsAndGpus: (lots: number, gpus: string) => `${counted(gpus, "GPU")} in ${counted(lots, "lot")}`,
     epochs: "Latest hours",
     epochsLead:
       "Every hour, the GPU hosts sign their meter readings, and the oracles sign one report over all of them.",
@@ -63,8 +64,8 @@ export const homeWords = inBoth({
     lead: "GPUリースの賃料に投資できます。稼働状況は毎時計測され、支払いは定められた順位に従い、すべての数値を公開データから誰でも検証できます。",
     gpus: "計測中のGPU",
     gpusNote: "登録済みの稼働中ロット",
-    received: "受取賃料",
-    receivedNote: (months: string) => `支払日 ${months} 回分`,
+    received: "受取総額",
+    receivedNote: (months: string) => `賃料、売却代金、準備金向けの調達額。支払日 ${months} 回分`,
     paidOut: "保有者への支払い",
     paidOutNote: "受取済みと受取可能額の合計",
     reserve: "準備金",

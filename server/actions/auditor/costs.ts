@@ -12,6 +12,7 @@ import {
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { FileFault } from "../../protocol/files/text.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import type { ActionContext, Effect } from "../action.ts";
 import { figureText } from "../figures.ts";
 import { exact } from "../operator/amounts.ts";
@@ -82,7 +83,7 @@ export async function findingsWithCosts(
   if (opinion === "unqualified") for (const check of checks) demandSupported(context, check, remedy);
   const text = `${findings.trimEnd()}\n\n${costsText(invoices, checks, context.asset)}`;
   demand(text.length <= MAX_FINDINGS_LENGTH, "Findings_BadLength", {
-    en: `With the lines of ${checks.length} lots, the findings have more than ${MAX_FINDINGS_LENGTH} characters. Shorten them, or list fewer lots.`,
+    en: `With the lines of ${counted(checks.length, "lot")}, the findings have more than ${MAX_FINDINGS_LENGTH} characters. Shorten them, or list fewer lots.`,
     ja: `${checks.length} 件のロットの行を加えると、所見が ${MAX_FINDINGS_LENGTH} 文字を超えます。所見を短くするか、ロットを減らしてください。`,
   });
   return text;

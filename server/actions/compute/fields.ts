@@ -3,6 +3,7 @@ import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import type { Unit } from "../../protocol/refusals/telling.ts";
 import { HOUR_SEC, formatAssets, parseScaled } from "../../protocol/units.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import { chainTimeAt, type ActionContext, type Field, type Input } from "../action.ts";
 import { optional } from "../fields.ts";
 import type { Text } from "../figures.ts";
@@ -21,7 +22,7 @@ export function assetsIn(text: string, { decimalCount, symbol }: Unit, most = MA
   const isAmount = /^\d{1,30}(\.\d+)?$/.test(text) && (text.split(".")[1] ?? "").length <= decimalCount;
   const assets = isAmount ? parseScaled(text, decimalCount) : null;
   if (assets === null) {
-    const en = `Write ${symbol} like 2.50, with at most ${decimalCount} decimals.`;
+    const en = `Write ${symbol} like 2.50, with at most ${counted(decimalCount, "decimal")}.`;
     throw badValue(text, en, `2.50 の形で、小数点以下 ${decimalCount} 桁までです。`, "Config_NoAmount");
   }
   if (assets > most) throw badValue(text, "It is too large.", "大きすぎます。", "Config_NoAmount");

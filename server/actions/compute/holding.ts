@@ -6,6 +6,7 @@ import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Call, type Input, type Plan } from "../action.ts";
 import { optional } from "../fields.ts";
 import { amount, figureText } from "../figures.ts";
@@ -23,7 +24,7 @@ const HELD = { right: RIGHT, gpus: optional(gpusField("number of its GPUs; defau
 function partOf({ right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) {
   const { rightId, fromAt, untilAt } = right;
   demand(gpuCount <= right.gpuCount, "Compute_NotEnough", {
-    en: `The account has ${right.gpuCount} GPUs of this right, not ${gpuCount}.`,
+    en: `The account has ${counted(right.gpuCount, "GPU")} of this right, not ${gpuCount}.`,
     ja: `保有しているGPUは ${right.gpuCount} 基です。`,
   });
   return { right: rightName(rightId), rightId, fromAt, untilAt, gpuCount };

@@ -4,6 +4,7 @@ import { HourProofSchema, type AllocationHour } from "../../protocol/api/compute
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import { defineAction, type ActionContext, type Call, type Plan } from "../action.ts";
 import { period } from "../quantities.ts";
 import { handOverOf } from "./book.ts";
@@ -61,7 +62,7 @@ export async function provePlan(context: ActionContext, allocationId: bigint, gi
     calls,
     effects: hours.map(({ hourAt, missingGpuSec }) => ({
       label: period({ fromAt: hourAt, untilAt: hourAt + HOUR_SEC }),
-      after: { en: `${missingGpuSec} GPU-seconds missing`, ja: `${missingGpuSec} GPU秒が未提供` },
+      after: { en: `${counted(missingGpuSec, "GPU-second")} missing`, ja: `${missingGpuSec} GPU秒が未提供` },
     })),
     warnings: [
       {

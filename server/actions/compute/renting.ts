@@ -13,6 +13,7 @@ import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Input, type LateStep, type Plan } from "../action.ts";
 import { optional, switchField } from "../fields.ts";
 import { amount, time } from "../figures.ts";
@@ -202,7 +203,7 @@ function demandFollowing({ series, allocation }: Placed, right: RightFacts): voi
   const { fromAt } = hoursOf(series, right.rightId);
   demand(fromAt === allocation.untilAt, "Compute_NotFollowing", { rightId: right.rightId, fromAt: allocation.untilAt });
   demand(right.gpuCount >= allocation.gpuCount, "Compute_NotEnough", {
-    en: `The account has ${right.gpuCount} GPUs of this right, and the allocation has ${allocation.gpuCount}.`,
+    en: `The account has ${counted(right.gpuCount, "GPU")} of this right, and the allocation has ${allocation.gpuCount}.`,
     ja: `保有しているGPUは ${right.gpuCount} 基で、割り当ては ${allocation.gpuCount} 基です。`,
   });
 }

@@ -5,6 +5,7 @@ import type { Unit } from "../../protocol/refusals/telling.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { amountWords } from "../../protocol/wording/amountWords.ts";
 import { countryName } from "../../protocol/wording/countries.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import { amountIn } from "../../protocol/wording/typedAmount.ts";
 import type { ActionContext, Effect, Field } from "../action.ts";
 import { amount, figureText, time, type Figure, type Language, type Text } from "../figures.ts";
@@ -60,7 +61,7 @@ export function typedAssets(text: string, { symbol, decimalCount }: Unit): bigin
           ja: `${shown} は ${typed.meanings.join(" とも ")} とも読めます。桁区切りを省くか、小数の後に 0 を加えてください。`,
         }
       : {
-          en: `${shown} is not an amount of ${symbol} with at most ${decimalCount} decimals, such as 240000 or 240000.50.`,
+          en: `${shown} is not an amount of ${symbol} with at most ${counted(decimalCount, "decimal")}, such as 240000 or 240000.50.`,
           ja: `${shown} は金額ではありません。240000.50 のように、小数 ${decimalCount} 桁以内で入力してください。`,
         },
   );

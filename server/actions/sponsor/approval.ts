@@ -14,7 +14,7 @@ import { clausesOf, type Clause } from "./callWords.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
 
 // An approval is an ordinary call of an office, with its delay. Each party derives the call from the application, so
-// the server stores none, and a changed list of lots is another call that must be proposed anew.
+// the server stores none, and refuses another list of lots while the issuer's proposal is open.
 
 export interface Request {
   readonly office: "risk" | "issuer";

@@ -16,6 +16,7 @@ import { facilityNameOf } from "../../protocol/deal.ts";
 import { GPU_MODELS } from "../../protocol/hardware/gpuModels.ts";
 import { exactSpan } from "../../protocol/leasing/termLines.ts";
 import { BPS, WAD } from "../../protocol/units.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import type { ActionContext, Call } from "../action.ts";
 import { figureText, time, type Text } from "../figures.ts";
 import { bothLanguages, formatterOf } from "../operator/amounts.ts";
@@ -227,7 +228,7 @@ function classClause(
     label,
     ...size,
     both(
-      `It pays ${rate.en} a year (${dayCount}) on ${count} dates, and is repaid ${repayment.en}.`,
+      `It pays ${rate.en} a year (${dayCount}) on ${counted(count, "date")}, and is repaid ${repayment.en}.`,
       `年率 ${rate.ja}（${dayCount}）を ${count} 回支払い、${repayment.ja}返済します。`,
     ),
     table !== "" && both(`Left after each date: ${table} %.`, `各支払日後の残高: ${table} %。`),
@@ -257,7 +258,7 @@ function datesClause(
     both(`${days}, then monthly.`, `${days}、以後は毎月。`),
     cutOffDayCount > 0n &&
       both(
-        `A date uses the rent up to ${cutOffDayCount} days before it.`,
+        `A date uses the rent up to ${counted(cutOffDayCount, "day")} before it.`,
         `各支払日には、その ${cutOffDayCount} 日前までの賃料を充てます。`,
       ),
     callableAt > 0n &&
@@ -298,7 +299,7 @@ async function lotClause(
     label,
     hardware,
     both(
-      `Under lease ${leaseId}, ${lessee} pays ${rent} in all for ${periodCount} months from ${day(startAt)}.`,
+      `Under lease ${leaseId}, ${lessee} pays ${rent} in all for ${counted(periodCount, "month")} from ${day(startAt)}.`,
       `リース ${leaseId} により、${lessee} が ${day(startAt)} から ${periodCount} か月で合計 ${rent} を支払います。`,
     ),
     both(
@@ -307,7 +308,7 @@ async function lotClause(
     ),
     exit.minPeriodCount < periodCount &&
       both(
-        `It may leave after ${exit.minPeriodCount} months, for ${money(exit.terminationFeeAssets)} a month that is left.`,
+        `It may leave after ${counted(exit.minPeriodCount, "month")}, for ${money(exit.terminationFeeAssets)} a month that is left.`,
         `${exit.minPeriodCount} か月後から、残存1か月につき ${money(exit.terminationFeeAssets)} で解約できます。`,
       ),
     exit.purchaseAssets > 0n &&
@@ -337,7 +338,7 @@ function lettingSentences({ minRentBps, minPurchaseBps, maxMonthCount, maxUnpaid
         `購入価格は取得原価の ${part(minPurchaseBps)} 以上。`,
       ),
     maxMonthCount > 0n &&
-      both(`A lease must end within ${maxMonthCount} months.`, `リース期間は ${maxMonthCount} か月以内。`),
+      both(`A lease must end within ${counted(maxMonthCount, "month")}.`, `リース期間は ${maxMonthCount} か月以内。`),
     maxUnpaidSec > 0n && both(`Rent may stay unpaid for ${unpaid.en}.`, `賃料の未払いは ${unpaid.ja}まで。`),
   ];
 }

@@ -3,6 +3,7 @@ import { calendarOf, paymentAtOf } from "../../model/dealTerms.ts";
 import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospectus.ts";
 import { signProspectus } from "../../protocol/papers/prospectus.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import type { ActionContext, LateStep, Plan } from "../action.ts";
 import { time } from "../figures.ts";
 import { exact } from "../operator/amounts.ts";
@@ -64,8 +65,8 @@ function prospectusOf(dossier: Dossier): Prospectus {
   return {
     version: 1,
     summary:
-      `${deal.title} finances ${gpuCount} leased GPUs. Their rent pays fees, and the interest and principal of class ` +
-      `${deal.classes.map(({ name }) => name).join(", then ")}, on ${periodCount} dates. The residual class gets the rest and takes the first loss.`,
+      `${deal.title} finances ${counted(gpuCount, "leased GPU")}. Their rent pays fees, and the interest and principal of class ` +
+      `${deal.classes.map(({ name }) => name).join(", then ")}, on ${counted(periodCount, "date")}. The residual class gets the rest and takes the first loss.`,
     gpus: deal.lots.map(({ model, gpuCount, country }) => ({ model, gpuCount, country })),
     uses: uses
       .filter(([, assets]) => assets > 0n)
@@ -83,7 +84,7 @@ function risksOf({ deal, lessees, sponsor, operator }: Dossier): Prospectus["ris
   return [
     {
       title: "A lessee may not pay",
-      text: `All rent comes from ${lesseeCount === 1 ? "one lessee" : `${lesseeCount} lessees`}. After a default the GPUs must be let again or sold, probably for less.`,
+      text: `All rent comes from ${counted(lesseeCount, "lessee")}. After a default the GPUs must be let again or sold, probably for less.`,
     },
     lessees.some((one) => one === sponsor || one === operator) && {
       title: "A lessee is not independent",

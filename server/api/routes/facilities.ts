@@ -28,6 +28,21 @@ import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { addressOf, numberOf, pageOf, rangeOf } from "./parameters.ts";
 
+const INVOICE_LISTS = [
+  {
+    list: "invoices",
+    hasPrepaid: true,
+    operationId: "listFacilityInvoices",
+    summary: "All invoices that are payable to the facility, paid or not, by lease and period",
+  },
+  {
+    list: "receivables",
+    hasPrepaid: false,
+    operationId: "listFacilityReceivables",
+    summary: "The facility's invoices that escrow did not pay at once, by lease and period",
+  },
+];
+
 /** Facilities, their classes and payment dates. */
 export function facilityRoutes(app: Api, sources: Sources): void {
   app.get(
@@ -255,29 +270,29 @@ export function facilityRoutes(app: Api, sources: Sources): void {
     },
   );
 
-  app.get(
-    "/v1/facilities/:address/receivables",
-    {
-      schema: {
-        operationId: "listFacilityReceivables",
-        summary: "Amounts due on invoices of the facility's leases, paid or not, by lease and period",
-        tags: ["facilities"],
-        params: FacilityParamsSchema,
-        querystring: FacilityReceivablesQuerySchema,
-        response: answers({ 200: pageSchemaOf(ReceivableSchema) }, 404),
+  for (const { list, hasPrepaid, ...named } of INVOICE_LISTS)
+    app.get(
+      `/v1/facilities/:address/${list}`,
+      {
+        schema: {
+          ...named,
+          tags: ["facilities"],
+          params: FacilityParamsSchema,
+          querystring: FacilityReceivablesQuerySchema,
+          response: answers({ 200: pageSchemaOf(ReceivableSchema) }, 404),
+        },
       },
-    },
-    async ({ params, query }) => {
-      const payee = addressOf(params.address, "address");
-      const { after, state } = query;
-      known(await sources.facility(payee), payee);
-      return await pageOf(
-        query.limit,
-        (limit) => sources.receivables({ limit, after }, { payee, state }),
-        ({ key }) => key,
-      );
-    },
-  );
+      async ({ params, query }) => {
+        const payee = addressOf(params.address, "address");
+        const { after, state } = query;
+        known(await sources.facility(payee), payee);
+        return await pageOf(
+          query.limit,
+          (limit) => sources.receivables({ limit, after }, { payee, state, hasPrepaid }),
+          ({ key }) => key,
+        );
+      },
+    );
 }
 
 /** Returns the value that was found. If it is undefined, the address is no facility, and this throws a 404. */

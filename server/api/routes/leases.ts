@@ -94,7 +94,7 @@ export function leaseRoutes(app: Api, sources: Sources): void {
     {
       schema: {
         operationId: "listReceivables",
-        summary: "Amounts due on invoices, paid or not, by lease and period",
+        summary: "Invoices that escrow did not pay at once, paid since or not, by lease and period",
         tags: ["leases"],
         querystring: ReceivablesQuerySchema,
         response: answers({ 200: pageSchemaOf(ReceivableSchema) }),

@@ -19,6 +19,9 @@ import { unknown } from "../problems.ts";
 import { demandViewer } from "../viewer.ts";
 import { addressOf, givenAddress, numberOf } from "./parameters.ts";
 
+/** A price is a forecast of the whole facility. */
+const PRICE_LIMITS = { rateLimit: { max: 120, timeWindow: 60_000 } };
+
 /** What an operator asks: financing, waiting rent, maintenance, comparisons, and the names of its hosts. */
 export function operatorRoutes(app: Api, sources: Sources): void {
   app.get(
@@ -44,6 +47,7 @@ export function operatorRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/lots/:lotId/financing/:address",
     {
+      config: PRICE_LIMITS,
       schema: {
         operationId: "getFinancingPrice",
         summary: "What pledging a lot to a facility would cost its operator, and what becomes of its rent on each date",

@@ -7,6 +7,19 @@ const unitIn = (of: { assetSymbol: string; assetDecimalCount: number }): Unit =>
   decimalCount: of.assetDecimalCount,
 });
 
+function valueNote({
+  symbol,
+  valueAssets,
+  valueState,
+  isValueUsable,
+  valueComputedAt,
+}: Portfolio["positions"][number]) {
+  if (valueAssets === null || isValueUsable) return false;
+  if (valueState === "Escrow") return `The money for ${symbol} is in escrow.`;
+  if (valueState === "None") return `${symbol} has no appraisal now.`;
+  return `The value of ${symbol} is not usable now; it is that of ${moment(valueComputedAt)}.`;
+}
+
 /** A portfolio as a statement: first the sums, then a row for each class, the vault and each loan. */
 export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
   const { account, asOfAt, positions, vault, otherVaults = [], loans, wealth } = portfolio;
@@ -19,9 +32,7 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
       one.frozenShares !== "0" && `${number(one.frozenShares, decimalCount)} ${symbol} are frozen.`,
       unlockAt !== null && BigInt(unlockAt) > BigInt(asOfAt) && `${symbol} is locked until ${moment(unlockAt)}.`,
       one.lossAssets !== "0" && `${money(one.lossAssets, unitIn(one))} of ${symbol} were written off.`,
-      one.valueAssets !== null &&
-        !one.isValueUsable &&
-        `The value of ${symbol} is not usable now; it is that of ${moment(one.valueComputedAt)}.`,
+      valueNote(one),
     ].filter((note) => note !== false);
   });
   const isEmpty = positions.length + loans.length + vaults.length === 0;

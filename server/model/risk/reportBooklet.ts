@@ -1,4 +1,5 @@
 import type { Booklet, BookletTable } from "../../protocol/papers/booklet.ts";
+import { counted } from "../../protocol/wording/plural.ts";
 import type { Figure, Marked } from "../dealFigures.ts";
 import type { Deal } from "../dealFile.ts";
 import { definitionRows, DEFINITIONS, type FigureName } from "./definitions.ts";
@@ -20,7 +21,7 @@ const UNUSED: readonly FigureName[] = ["writtenOff", "coverage"];
 const isFigure = (column: number) => column > 0;
 const term = (name: FigureName) => DEFINITIONS[name].term.en;
 const times = (ratio: number | null) => (ratio === null ? "–" : `${ratio.toFixed(2)}x`);
-const life = ({ averageLifeYears: years }: ClassFigures) => (years === null ? "–" : `${years.toFixed(2)} years`);
+const life = ({ averageLifeYears: years }: ClassFigures) => (years === null ? "–" : counted(years.toFixed(2), "year"));
 const className = (name: string) => (name === "residual" ? "Residual" : `Class ${name}`);
 
 /** The report for a credit committee. Its first part is the summary. */

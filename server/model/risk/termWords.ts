@@ -1,3 +1,4 @@
+import { counted } from "../../protocol/wording/plural.ts";
 import { periodCountOf, type Deal, type DealClass, type DealLease } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
 import { isForeign, pathParameters } from "./course.ts";
@@ -22,22 +23,22 @@ export function termRows(deal: Deal): string[][] {
   return [
     row(
       "Hardware",
-      `${gpuCount.toLocaleString("en")} GPUs (${listOf(lots.map(({ model }) => model))}) in ${listOf(lots.map(({ country }) => country))}`,
+      `${counted(gpuCount.toLocaleString("en"), "GPU")} (${listOf(lots.map(({ model }) => model))}) in ${listOf(lots.map(({ country }) => country))}`,
       isForeign(deal) && `valued in dollars, at ${signOf(currency!.code)}${currency!.perDollar} to the dollar`,
     ),
     leases.length === 1
       ? row("Lease", leaseText(deal, leases[0]!))
       : row(
           "Leases",
-          `${leases.length} leases of ${listOf(leases.map(({ months }) => String(months)))} months to ${listOf(leases.map(({ lessee }) => lessee))}`,
+          `${counted(leases.length, "lease")} of ${listOf(leases.map(({ months }) => String(months)))} months to ${listOf(leases.map(({ lessee }) => lessee))}`,
           "their terms are under Lots, leases and fees",
         ),
     row(
       "Dates",
       `Funded on ${deal.startOn}`,
-      `${countOf(count, "payment date")} from ${dayText(paymentAtOf(deal, 0))} to ${dayText(paymentAtOf(deal, count - 1))}`,
-      callableMonth !== undefined && `callable after ${countOf(callableMonth, "month")}`,
-      anticipatedRepaymentMonth !== undefined && `full cash sweep after ${countOf(anticipatedRepaymentMonth, "month")}`,
+      `${counted(count, "payment date")} from ${dayText(paymentAtOf(deal, 0))} to ${dayText(paymentAtOf(deal, count - 1))}`,
+      callableMonth !== undefined && `callable after ${counted(callableMonth, "month")}`,
+      anticipatedRepaymentMonth !== undefined && `full cash sweep after ${counted(anticipatedRepaymentMonth, "month")}`,
     ),
     ...deal.classes.map((one) => classRow(deal, one)),
     row(
@@ -49,7 +50,7 @@ export function termRows(deal: Deal): string[][] {
     ),
     row(
       "Covenants",
-      `Cash is trapped below a cover of ${times(covenants.trapDscrBps)} over ${countOf(covenants.dscrPeriods, "date")}`,
+      `Cash is trapped below a cover of ${times(covenants.trapDscrBps)} over ${counted(covenants.dscrPeriods, "date")}`,
       `early amortisation below ${times(covenants.amortiseDscrBps)}`,
       covenants.maxLtvBps === 0
         ? "the loan to value is not tested"
@@ -77,7 +78,7 @@ function leaseText(deal: Deal, lease: DealLease): string {
   const money = moneyOf(deal);
   const { steps = [], purchase = "0" } = lease;
   return clausesOf(
-    `${lease.lessee} (credit bucket ${lease.bucket}), ${countOf(lease.months, "month")} from month ${lease.startMonth + 1}`,
+    `${lease.lessee} (credit bucket ${lease.bucket}), ${counted(lease.months, "month")} from month ${lease.startMonth + 1}`,
     lease.pricing === "TakeOrPay"
       ? `take-or-pay, ${money(lease.rent!)} a month`
       : `${signOf(deal.currency?.code)}${lease.gpuHourRate!} for each GPU-hour that is used, with no minimum`,
@@ -86,7 +87,7 @@ function leaseText(deal: Deal, lease: DealLease): string {
         steps
           .map(({ fromMonth, rentBps }) => `${rate(rentBps)} from month ${lease.startMonth + fromMonth + 1}`)
           .join(", "),
-    `${countOf(lease.dueDays, "day")} to pay`,
+    `${counted(lease.dueDays, "day")} to pay`,
     Number(lease.deposit) > 0 ? `deposit ${money(lease.deposit)}` : "no deposit",
     Number(purchase) > 0 && `option to buy for ${money(purchase)}`,
   );
@@ -119,7 +120,7 @@ export function assumptionRows(deal: Deal): string[][] {
   const rows = [
     [
       "Defaults",
-      `Each lessee defaults with a chance of ${rate(paths.defaultBpsAYear)} a year, whatever its bucket, and then on all its leases. Only its deposit is recovered. After ${countOf(paths.reletMonths, "month")}, and unless enforcement has begun, the lot is let for the rest of the lease at ${rate(paths.reletRentBps)} of the market's rent, at most the agreed rent.`,
+      `Each lessee defaults with a chance of ${rate(paths.defaultBpsAYear)} a year, whatever its bucket, and then on all its leases. Only its deposit is recovered. After ${counted(paths.reletMonths, "month")}, and unless enforcement has begun, the lot is let for the rest of the lease at ${rate(paths.reletRentBps)} of the market's rent, at most the agreed rent.`,
     ],
     [
       "Market",
@@ -159,10 +160,6 @@ function moneyOf({ currency }: Deal): (amount: string) => string {
 
 function rate(bps: number): string {
   return `${bps / 100} %`;
-}
-
-function countOf(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 function listOf(texts: readonly string[]): string {

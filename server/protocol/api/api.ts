@@ -84,7 +84,7 @@ export const ReadySchema = Type.Object(
   strict,
 );
 
-/** Where the rent that was received is now: `received` is the sum of the other fields. */
+/** Where the money that was received is now: `received` is the sum of the other fields. */
 const CashSchema = Type.Object(
   {
     received: Amount,

@@ -129,7 +129,7 @@ export const MarketPointSchema = Type.Object(
   {
     eventId: U64,
     accruedAt: UnixTime,
-    borrowRateBps: Type.Integer({ minimum: 0, description: "interest that borrowers paid, per year, compounded" }),
+    borrowRateBps: Type.Integer({ minimum: 0, description: "interest since the accrual before, per year, compounded" }),
     interestAssets: Amount,
     totalSupplyAssets: Amount,
     totalBorrowAssets: Amount,

@@ -1,4 +1,5 @@
 import { Type, type Static } from "typebox";
+import { PRICE_STATES } from "./exchange.ts";
 import type { TaxForm } from "./taxForms.ts";
 import {
   Address,
@@ -65,6 +66,8 @@ export const PositionSchema = Type.Object(
     valueAssets: orNull(Amount),
     valueComputedAt: orNull(UnixTime),
     isValueUsable: Type.Boolean(),
+    /** The state of the class's price, or `Escrow` while the subscribed money waits for the raise's end or a refund. */
+    valueState: Type.Optional(oneOf([...PRICE_STATES, "Escrow"] as const)),
     xirrBps: Type.Union([SignedBps, Type.Null()], {
       description: "yearly return (XIRR) of all payments and the present value; transfers count with their value then",
     }),

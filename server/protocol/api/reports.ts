@@ -96,6 +96,8 @@ export const MonthlyReportSchema = Type.Object(
     dscrBps: orNull(Bps),
     cover: orNull(CoverSchema),
     ltvBps: orNull(Bps),
+    /** What the PUE ratchet adds to each senior coupon at the end, if anything. */
+    marginBps: Type.Optional(Bps),
     relatedPartyBps: Bps,
     breaches: Type.Array(BreachSchema),
     invoices: Type.Object(

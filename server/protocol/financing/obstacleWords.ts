@@ -1,4 +1,5 @@
 import type { Advance } from "../api/operators.ts";
+import { counted } from "../wording/plural.ts";
 
 // Why a facility cannot draw on a lot or release it, and what to do about it.
 
@@ -15,7 +16,7 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     Paused: () => "Draws are paused for all facilities.",
     NoMoney: () => "The facility has drawn all the money that it may draw.",
     Full: (_found, needed) =>
-      `The facility is full. It takes ${needed} lots, and one with a rent in steps counts as three.`,
+      `The facility is full. It takes ${counted(needed, "lot")}, and one with a rent in steps counts as three.`,
     WeakEvidence: (found, needed) =>
       `The lot has evidence class ${found}, and the facility needs ${needed}. Ask an auditor to attest it.`,
     AllDrawn: (_found, needed) => `All ${needed} that the facility may draw on this lot are drawn.`,

@@ -1,4 +1,5 @@
 import type { Price, PriceGap, RentUse } from "../api/price.ts";
+import { counted } from "../wording/plural.ts";
 
 // The price of financing in words, for the portal, the command line and the preview of a pledge.
 
@@ -46,7 +47,7 @@ const en = {
   raising: "The raise reaches its targets now.",
   alone: "No other lot joins, and the draws end now. This lot bears all fees and the whole reserve.",
   pool: (count: number, draws: string) =>
-    `The draws end now, with ${draws} on the ${count} lots that are known. Payments are shared by the draws, but each lot secures the whole debt.`,
+    `The draws end now, with ${draws} on the ${counted(count, "lot that is", "lots that are")} known. Payments are shared by the draws, but each lot secures the whole debt.`,
   rentless: (count: number) => `Other lots without a fixed rent bring nothing. Their number is ${count}.`,
   paid: "Each month is invoiced at its end and paid in full when due. No lessee leaves, renews or buys, and no lot has credits or other income.",
   notRelet: "The lot earns nothing after its lease.",

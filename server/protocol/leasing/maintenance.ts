@@ -1,5 +1,6 @@
 import { addMonths } from "../calendar.ts";
 import { DAY_SEC, EPOCH_SEC } from "../units.ts";
+import { counted } from "../wording/plural.ts";
 
 // Announced maintenance of a leased lot (contracts/lease/Maintenance.sol).
 
@@ -107,7 +108,7 @@ export const WINDOW_FAULT_WORDS: Record<"en" | "ja", WindowFaultWords> = {
     AfterLease: (at) => `The lease ends ${at}. The window has to end by then.`,
     OverPeriod: (at) => `A new month of the lease begins ${at}. Announce one window up to then, and one from then.`,
     NotAgreed: (hours) =>
-      `Only ${hours} agreed hours are left in that year of the lease. Ask the lessee to agree to more.`,
+      `Only ${counted(hours, "agreed hour is", "agreed hours are")} left in that year of the lease. Ask the lessee to agree to more.`,
   },
   ja: {
     NotWhole: () => "開始は正時、長さは1時間単位で指定してください。",

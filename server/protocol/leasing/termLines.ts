@@ -1,5 +1,6 @@
 import type { LeaseTermsJson } from "../api/drafts.ts";
 import { formatAssets } from "../units.ts";
+import { counted } from "../wording/plural.ts";
 import { steppedRent } from "./rentSteps.ts";
 
 // Every term of a lease as a line for people. The portal and the command line show these lines before a lessee signs.
@@ -20,7 +21,7 @@ const ENGLISH = {
   inSteps: "in steps",
   rentSteps: "Steps of the rent",
   rentStep: (month: string, rent: string, share: string) => `from month ${month}: ${rent} (${share})`,
-  steppedRenewal: (months: string, share: string) => `${months} months at ${share} of the last step's rent`,
+  steppedRenewal: (months: string, share: string) => `${counted(months, "month")} at ${share} of the last step's rent`,
   gpuHourRate: "Rate per GPU-hour",
   index: "Index",
   indexClause: (share: string, floor: string, cap: string, source: string) =>
@@ -39,7 +40,7 @@ const ENGLISH = {
   notice: "Notice",
   terminationFee: "Fee per remaining month",
   renewal: "Possible renewal",
-  renewalClause: (months: string, share: string) => `${months} months at ${share} of the rent`,
+  renewalClause: (months: string, share: string) => `${counted(months, "month")} at ${share} of the rent`,
   purchase: "Purchase price",
   tripleNet: "The lessee pays the operating costs (triple net)",
   relatedParty: "Related party",

@@ -1,3 +1,4 @@
+import { counted } from "../wording/plural.ts";
 import type { Sentences } from "./telling.ts";
 
 /** The refusals of the compute market, in English. */
@@ -7,7 +8,7 @@ export const COMPUTE_REFUSALS: Sentences = {
   Compute_BadWindow: () =>
     "A series lasts from midnight UTC to midnight UTC, at most 31 days. It starts within 366 days, and has an hour that has not begun.",
   Compute_BadDevices: (f) =>
-    `The lot has ${f.text("lotGpuCount")} GPUs, counted from 0, and a series has 1 to ${f.text("maxGpuCount")} of them.`,
+    `The lot has ${counted(f.text("lotGpuCount"), "GPU")}, counted from 0, and a series has 1 to ${f.text("maxGpuCount")} of them.`,
   Compute_BadService: () => "The notice must be one hour to 30 days, and all maintenance together at most 72 hours.",
   Compute_BadPricing: () => "The start price must not be above the cap.",
   Compute_BadForward: () =>
@@ -23,7 +24,8 @@ export const COMPUTE_REFUSALS: Sentences = {
     `Lot ${f.text("lotId")} is leased from ${f.time("fromAt")} until ${f.time("untilAt")}, renewals included. Choose other days.`,
   Compute_HoursIssued: (f) =>
     `Another series has some of these GPUs from ${f.time("fromAt")} until ${f.time("untilAt")}. Choose other days or devices.`,
-  Compute_TooManySeries: (f) => `The lot has ${f.text("maxCount")} series that are not settled. Settle one first.`,
+  Compute_TooManySeries: (f) =>
+    `The lot has ${counted(f.text("maxCount"), "series that is", "series that are")} not settled. Settle one first.`,
   Compute_BondShort: (f) =>
     `This needs a seller's bond of ${f.amount("neededAssets", "up")}, and the series has ${f.amount("bondAssets", "down")}. ` +
     (f.has("freeAssets")
@@ -35,7 +37,7 @@ export const COMPUTE_REFUSALS: Sentences = {
       : `${f.time("timeAt")} is not possible. Choose a full hour from ${f.time("earliestAt")} to ${f.time("latestAt")}.`,
   Compute_BadGpuCount: (f) => `The number of GPUs must be from ${f.text("minCount")} to ${f.text("maxCount")}.`,
   Compute_SoldOut: (f) =>
-    `Only ${f.text("freeGpuCount")} GPUs are free in all of these hours, not ${f.text("gpuCount")}. Ask for fewer, or for other hours.`,
+    `Only ${counted(f.text("freeGpuCount"), "GPU is", "GPUs are")} free in all of these hours, not ${f.text("gpuCount")}. Ask for fewer, or for other hours.`,
   Compute_PriceAbove: (f) =>
     `A GPU-hour at ${f.amount("priceAssets", "up")} is above the limit of ${f.amount("maxAssets", "down")}.`,
   Compute_PriceBelow: (f) => `The price of a GPU-hour must be at least ${f.amount("minAssets", "up")}.`,
@@ -48,9 +50,9 @@ export const COMPUTE_REFUSALS: Sentences = {
   Compute_NoticeTooShort: (f) =>
     `That is too soon for the notice that buyers get. Choose an hour after ${f.time("earliestAt")}.`,
   Compute_NoMaintenanceLeft: (f) =>
-    `The series allows ${f.text("maintenanceCount")} windows of maintenance, and none is left.`,
+    `The series allows ${counted(f.text("maintenanceCount"), "window")} of maintenance, and none is left.`,
   Compute_BadOrder: (f) =>
-    `An order has 1 to ${f.text("maxHourCount")} hours, and expires in the future, by the end of its series.`,
+    `An order has 1 to ${counted(f.text("maxHourCount"), "hour")}, and expires in the future, by the end of its series.`,
   Compute_OrderNotOpen: (f) => `Order ${f.text("orderId")} is filled, closed or unknown.`,
   Compute_AllocationNotOpen: (f) =>
     `Allocation ${f.text("allocationId")} is unknown or stopped, or this was done already.`,
@@ -58,7 +60,7 @@ export const COMPUTE_REFUSALS: Sentences = {
   Compute_PartOfHost: (f) =>
     f.text("hostGpuCount") === "0"
       ? "A host has at least one GPU."
-      : `This series moves in whole hosts. Choose a multiple of ${f.text("hostGpuCount")} GPUs, not ${f.text("gpuCount")}.`,
+      : `This series moves in whole hosts. Choose a multiple of ${counted(f.text("hostGpuCount"), "GPU")}, not ${f.text("gpuCount")}.`,
   Compute_BadBastion: () => "A bastion needs an address of at most 255 bytes and a host key of at most 1,024.",
   Compute_NotHosted: () => "This series was issued without a bastion, and cannot get one. Issue a hosted series.",
   Compute_NoBuyerList: () => "This series was issued without a list of buyers, and cannot get one.",
@@ -70,7 +72,7 @@ export const COMPUTE_REFUSALS: Sentences = {
   Compute_DevicesTaken: (f) =>
     `The devices of allocation ${f.text("allocationId")} are taken after its end. Extend its last extension, or allocate the right to other devices.`,
   Compute_TooFewInService: (f) =>
-    `The auction has ${f.text("auctionedGpuCount")} GPUs, but only ${f.text("gpuCount")} are in service. Bid again once the seller has put the others back.`,
+    `The auction has ${counted(f.text("auctionedGpuCount"), "GPU")}, but only ${counted(f.text("gpuCount"), "is", "are")} in service. Bid again once the seller has put the others back.`,
   Compute_OutOfService: (f) =>
     `The devices of allocation ${f.text("allocationId")} are marked as out of service, so it cannot be extended. Rent other devices, or allocate your right to them.`,
   Compute_OtherDevices: (f) =>

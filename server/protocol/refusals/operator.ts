@@ -1,3 +1,4 @@
+import { counted } from "../wording/plural.ts";
 import type { Sentences } from "./telling.ts";
 
 /** The refusals that operators, sponsors and lessees meet, in English, for the portal and the command line. */
@@ -83,6 +84,6 @@ export const OPERATOR_REFUSALS = {
   Maintenance_BadHours: (f) => `The hours must be above ${f.text("agreedCount")}, and at most ${f.text("maxCount")}.`,
   Maintenance_BadWindow: (f) => `The window must lie between ${f.time("earliestAt")} and ${f.time("latestAt")}.`,
   Maintenance_Overlap: (f) => `The window overlaps the one from ${f.time("fromAt")} to ${f.time("untilAt")}.`,
-  Maintenance_TooManyWindows: (f) => `A month can have at most ${f.text("maxCount")} windows.`,
+  Maintenance_TooManyWindows: (f) => `A month can have at most ${counted(f.text("maxCount"), "window")}.`,
   Bonds_UnderRequired: (f) => `The bond has to hold ${f.amount("requiredAssets", "up")} while it is relied on.`,
 } satisfies Sentences;

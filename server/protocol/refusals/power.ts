@@ -1,3 +1,4 @@
+import { counted } from "../wording/plural.ts";
 import type { Sentences } from "./telling.ts";
 
 /** The refusals of the power programmes in English, for the portal and the command line. */
@@ -5,7 +6,8 @@ export const POWER_REFUSALS = {
   Power_NotAllowed: (f) => `Only ${f.text("allowed")} may do this. Use that account.`,
   Power_UnknownSite: (f) => `There is no site ${f.text("siteId")}. Ask its operator for the site's id.`,
   Power_BadTerms: (f) => `The price cap must be above 0, and at most ${f.amount("maxAssetsPerMWh", "down")} a MWh.`,
-  Power_NameTooLong: (f) => `The name has ${f.text("byteCount")} bytes. Shorten it to ${f.text("maxCount")}.`,
+  Power_NameTooLong: (f) =>
+    `The name has ${counted(f.text("byteCount"), "byte")}. Shorten it to ${f.text("maxCount")}.`,
   Power_NotJoined: (f) => `The site is not in programme ${f.text("programmeId")}. Its operator has to join first.`,
   Power_Joined: (f) => `The site is in programme ${f.text("programmeId")} already.`,
   Power_BadHours: (f) => `An event has 1 to 24 whole hours that have not begun, and starts by ${f.time("latestAt")}.`,
@@ -19,7 +21,7 @@ export const POWER_REFUSALS = {
   Power_EvidenceLow: (f) =>
     `Lot ${f.text("lotId")} has evidence class ${f.text("evidenceClass")}, and the programme needs ${f.text("minEvidenceClass")}. Ask an auditor to attest it.`,
   Power_HoursNotAllowed: (f) =>
-    `The event has ${f.text("hourCount")} hours, and the lessee of lease ${f.text("leaseId")} allows ${f.text("allowedCount")}. Ask the lessee to allow more.`,
+    `The event has ${counted(f.text("hourCount"), "hour")}, and the lessee of lease ${f.text("leaseId")} allows ${f.text("allowedCount")}. Ask the lessee to allow more.`,
   Power_HourTaken: (f) =>
     `Lot ${f.text("lotId")} is committed to a power event for ${f.time("hourAt")}. Choose other hours or another lot.`,
   Power_NothingIdle: (f) =>

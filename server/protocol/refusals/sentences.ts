@@ -1,4 +1,5 @@
 import type { ORDER_STATUSES } from "../api/exchange.ts";
+import { counted } from "../wording/plural.ts";
 import type { Sentences, FactFormatter } from "./telling.ts";
 
 // The refusals that an investor can meet, in English, for the portal and the command line.
@@ -37,9 +38,10 @@ const OWN = {
   Config_NoNumber: (f) => `"${f.text("text")}" is not a whole number.`,
   Config_NoChoice: (f) => `"${f.text("text")}" is none of these: ${f.text("choices")}.`,
   Config_NoValue: (f) => `Give a value for "${f.text("name")}".`,
-  Invest_WhichFacility: (f) => `There are ${f.text("facilityCount")} facilities. Name the class by its symbol.`,
+  Invest_WhichFacility: (f) =>
+    `There are ${counted(f.text("facilityCount"), "facility", "facilities")}. Name the class by its symbol.`,
   Invest_UnknownFacility: () => "The deployment has no such facility. Check the address.",
-  Invest_UnknownClass: (f) => `The facility has ${f.text("classCount")} classes, counted from 0.`,
+  Invest_UnknownClass: (f) => `The facility has ${counted(f.text("classCount"), "class", "classes")}, counted from 0.`,
   Invest_WhichClass: (f) =>
     f.text("classCount") === "0"
       ? `No class has the symbol ${f.text("symbol")}.`
@@ -65,12 +67,13 @@ const OWN = {
   Profile_BadName: () =>
     "This name would not be shown. Use letters of one alphabet, digits and plain punctuation, and nothing that looks like an address.",
   Profile_BadWebsite: () => "The website must be an address that begins with https://, without a user name.",
-  Profile_TooLong: (f) => `The text has ${f.text("byteCount")} bytes; at most ${f.text("maxCount")} fit. Shorten it.`,
+  Profile_TooLong: (f) =>
+    `The text has ${counted(f.text("byteCount"), "byte")}; at most ${f.text("maxCount")} fit. Shorten it.`,
   // Classes
   ClassToken_NothingToClaim: () => "There is nothing to claim. Interest and principal come on the next payment date.",
   ClassToken_LockedUp: (f) => `These shares are locked until ${f.time("unlockAt")}.`,
   ClassToken_TooManyHolders: (f) =>
-    `The class has its ${f.text("maxHolderCount")} holders. A new one can join only when another leaves.`,
+    `The class has its ${counted(f.text("maxHolderCount"), "holder")}. A new one can join only when another leaves.`,
   ClassToken_NoSeatKept: () => "The class keeps no seat for this account, so there is none to free.",
   Facility_WrongState: () =>
     "The facility does not allow this in its present state. It takes subscriptions only while it raises money, and refunds only after a raise failed.",
@@ -107,7 +110,8 @@ const OWN = {
   ShareExchange_NotMaker: (f) => `Only ${f.text("maker")}, who signed this order, can cancel it.`,
   ShareExchange_NonceNotAbove: () => "These orders are cancelled already.",
   Order_NoPrice: () => "At this price the whole order is worth nothing. Raise the price or the number of shares.",
-  Order_TooMany: (f) => `The order book takes ${f.text("maxCount")} open orders of one account. Cancel some first.`,
+  Order_TooMany: (f) =>
+    `The order book takes ${counted(f.text("maxCount"), "open order")} of one account. Cancel some first.`,
   Order_TooShort: () => "An order in the book must be valid for at least five minutes.",
   Order_TooLong: () => "An order in the book can be valid for at most ninety days.",
   Config_NoOrder: () => "Give the hash of one order, or choose all orders.",

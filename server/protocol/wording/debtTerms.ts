@@ -3,6 +3,7 @@ import type { FacilityClass, FloatingCoupon } from "../api/facilities.ts";
 import { bytesOf } from "../bytes.ts";
 import { DAY_SEC } from "../seconds.ts";
 import { formatSigned } from "../units.ts";
+import { counted } from "./plural.ts";
 
 // Day counts, floating coupons and a shrinking reserve in words, for the portal and the command line.
 
@@ -21,7 +22,7 @@ const ENGLISH = {
   current: (rate: string, fixing: string) => `${rate} for the next payment date, from ${fixing}.`,
   ifNow: (rate: string) => `${rate} if a period started now.`,
   fixing: (index: string, rate: string, dayCount: number) =>
-    `${index} at ${rate}, published ${dayCount === 0 ? "less than a day" : dayCount === 1 ? "a day" : `${dayCount} days`} ago`,
+    `${index} at ${rate}, published ${dayCount === 0 ? "less than a day" : counted(dayCount, "day")} ago`,
   latest: (fixing: string) => `The newest fixing is ${fixing}. Yields and later payments assume that it stays.`,
   cutOff: "Cut-off for rent",
   cutOffRule: (dayCount: number) =>

@@ -1,6 +1,6 @@
 import { costIn, interestOf, lossOf, outstandingOf, principalOf, rateOfReturn, sharesIn } from "../../model/holding.ts";
 import type { Flow as Payment } from "../../model/yields.ts";
-import { facilityNameOf } from "../../protocol/deal.ts";
+import { FACILITY_STATES, facilityNameOf } from "../../protocol/deal.ts";
 import type { BasisMethod, Flow, Portfolio, PortfolioTotal, Position } from "../../protocol/api/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { BPS } from "../../protocol/units.ts";
@@ -11,7 +11,7 @@ import { paymentsOf, type Transfer } from "./transfers.ts";
 import { ledgerOf, type Ledger, type LedgerOptions } from "./flows.ts";
 import { heldClasses } from "./shareEvents.ts";
 import type { PastPrices } from "../facility/appraisals.ts";
-import { isUsable, priceWad } from "../facility/values.ts";
+import { priceWad, stateOf } from "../facility/values.ts";
 import type { Tokens } from "../tokens.ts";
 
 // All classes of an account together: their value and their income.
@@ -60,15 +60,18 @@ async function positionOf(
   const { deal, classIndex, token } = held;
   const settings = deal.settings.classes[classIndex]!;
   const live = contracts.classToken(token);
-  const [prices, frozenShares, unlockAt, claimableAssets] = await Promise.all([
+  const [prices, frozenShares, unlockAt, claimableAssets, stateIndex] = await Promise.all([
     pastPrices.at(deal.address, deal.tokens, head),
     live.getFrozenTokens(account),
     live.unlockAt(account),
     live.claimableAssets(account), // the successor of a lost wallet can claim income that it did not earn
+    contracts.facility(deal.address).state(),
   ]);
   const worth = prices?.classes[classIndex];
   const shares = sharesIn(holding);
   const valueAssets = valueOf(shares, worth);
+  const priceState = prices === undefined || worth?.isUnknown === true ? "None" : stateOf(prices, head.time);
+  const state = FACILITY_STATES[Number(stateIndex)];
   return {
     facility: deal.address,
     facilityName: facilityNameOf(deal.settings.classes.map(({ name }) => name)),
@@ -97,7 +100,8 @@ async function positionOf(
     exitPriceWad: worth === undefined ? null : priceWad(worth.exitAssets, worth.shares),
     valueAssets: valueAssets === null ? null : String(valueAssets),
     valueComputedAt: prices === undefined || prices.computedAt === 0n ? null : String(prices.computedAt),
-    isValueUsable: prices !== undefined && isUsable(prices, head.time) && worth?.isUnknown !== true,
+    isValueUsable: priceState === "Usable",
+    valueState: state === "Raising" || state === "Refunding" ? "Escrow" : priceState,
     xirrBps: bpsOf(rateOfReturn(payments, valueAssets, head.time)),
   };
 }

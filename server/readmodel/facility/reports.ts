@@ -176,6 +176,7 @@ export async function reportOf(facts: MonthFacts, pastPrices: PastPrices): Promi
     dscrBps: after.dscrBps,
     cover: after.cover,
     relatedPartyBps: after.relatedPartyBps,
+    ...(after.marginBps > 0 && { marginBps: after.marginBps }),
     ltvBps: prices === undefined ? null : partBps(seniorOwed, prices.exitAssets),
     breaches: after.breaches,
     invoices: {

@@ -1,5 +1,6 @@
 import { scheduledYield, isScheduled, type Standing } from "../../model/outlook.ts";
 import { olderExitParts } from "../../older/valueParts.ts";
+import type { Price } from "../../protocol/api/exchange.ts";
 import type { FacilityClass } from "../../protocol/api/facilities.ts";
 import type { ClassValue, FacilityValue } from "../../protocol/api/values.ts";
 import type { Facility } from "../../protocol/api/api.ts";
@@ -131,10 +132,18 @@ async function readExitParts(contracts: Contracts, facility: Facility) {
   });
 }
 
+type Timed = Omit<Prices, "classes" | keyof Worth>;
+
+/** Whether a value may be acted on, and if not why. */
+export function stateOf({ computedAt, maxAgeSec, heldUntilAt }: Timed, nowAt: bigint): Price["state"] {
+  if (computedAt === 0n) return "None";
+  if (nowAt > computedAt + maxAgeSec) return "Stale";
+  return nowAt < heldUntilAt ? "Held" : "Usable";
+}
+
 /** Whether a value may be acted on: it is known, not stale, and on older contracts not held. */
-export function isUsable(value: Omit<Prices, "classes" | keyof Worth>, nowAt: bigint): boolean {
-  const { computedAt, maxAgeSec, heldUntilAt } = value;
-  return computedAt > 0n && nowAt <= computedAt + maxAgeSec && nowAt >= heldUntilAt;
+export function isUsable(value: Timed, nowAt: bigint): boolean {
+  return stateOf(value, nowAt) === "Usable";
 }
 
 function classValueOf(

@@ -153,6 +153,8 @@ export interface ReceivableFilter {
   readonly lessee?: string | undefined;
   readonly leaseId?: bigint | undefined;
   readonly state?: ReceivableState | undefined;
+  /** Adds the invoices that the escrow paid at once. */
+  readonly hasPrepaid?: boolean;
 }
 
 /**
@@ -162,7 +164,7 @@ export interface ReceivableFilter {
 export async function receivablesAfter(
   view: View,
   { limit, after }: PageAfter<string>,
-  { payee, lessee, leaseId, state }: ReceivableFilter = {},
+  { payee, lessee, leaseId, state, hasPrepaid = false }: ReceivableFilter = {},
 ): Promise<Receivable[]> {
   const { db, head } = view;
   const [afterLease = "-1", afterPeriod = "-1"] = after?.split("-") ?? [];
@@ -173,7 +175,7 @@ export async function receivablesAfter(
          case when q.left = 0 then 'Paid' when q."dueAt" < $2 then 'Overdue' else 'Open' end state
        from (select r.*, ${dueAt}::int8 "dueAt",
            coalesce(r.payments -> -1 -> 'reduction' ->> 'leftAssets', ${firstLeftAssets})::numeric "left"
-         from (${INVOICES} and ${anyInvoiced.text("payment.leftAssets")}::numeric > 0
+         from (${INVOICES} and ($10 or ${anyInvoiced.text("payment.leftAssets")}::numeric > 0)
            and (${LEASE_ID}::int8, ${PERIOD_INDEX}::int8) > ($3, $4)
            and ($5::text is null or ${anyInvoiced.text("payee")} = $5)
            and ($6::text is null or ${opened.text("lessee")} = $6)
@@ -189,6 +191,7 @@ export async function receivablesAfter(
       leaseId === undefined ? null : String(leaseId),
       state ?? null,
       limit,
+      hasPrepaid,
     ],
   );
   return rows.map((row) => {

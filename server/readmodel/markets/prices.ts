@@ -5,6 +5,7 @@ import type { Hex } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { DAY_SEC, WAD } from "../../protocol/units.ts";
+import { stateOf } from "../facility/values.ts";
 import type { PageBefore } from "../pages.ts";
 import type { Db } from "../../store/db.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
@@ -24,13 +25,6 @@ export interface ClassWorth {
   readonly computedAt: bigint;
   readonly maxAgeSec: bigint;
   readonly heldUntilAt: bigint;
-}
-
-/** Whether a value may be acted on, and if not why. */
-export function stateOf({ computedAt, maxAgeSec, heldUntilAt }: ClassWorth, nowAt: bigint): Price["state"] {
-  if (computedAt === 0n) return "None";
-  if (nowAt > computedAt + maxAgeSec) return "Stale";
-  return nowAt < heldUntilAt ? "Held" : "Usable";
 }
 
 /** A class's exit price and entry price at a block. */

@@ -8,7 +8,7 @@ import type { Db } from "../../store/db.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { BlockRow } from "../../chain/events.ts";
 import type { ClassRow } from "../facility/deals.ts";
-import { stateOf } from "./prices.ts";
+import { isUsable } from "../facility/values.ts";
 
 // The income vault. Events tell which redemption batches there are; the contract is asked for everything else.
 
@@ -180,7 +180,7 @@ export async function holdingsNow(
         computedAt: String(computedAt),
         maxAgeSec: Number(maxAgeSec),
         heldUntilAt: String(heldUntilAt),
-        isUsable: stateOf(worth, head.time) === "Usable",
+        isUsable: isUsable(worth, head.time),
         offeredAssets: typeof offer === "bigint" ? String(offer) : null,
       };
     }),

@@ -1,10 +1,13 @@
+import { AbiCoder } from "ethers";
+
 import { eventSql } from "../../chain/eventFields.ts";
 import { checkApplication, dealIn } from "../../model/deal/application.ts";
 import { symbolOf } from "../../model/dealFile.ts";
 import type { Application, ApplicationHead, NewApplication } from "../../protocol/api/applications.ts";
 import { demandPlainText } from "../../protocol/papers/plainText.ts";
 import { demand } from "../../protocol/refusal.ts";
-import type { PageBefore } from "../pages.ts";
+import { operationsBefore } from "../access/access.ts";
+import { ALL, type PageBefore } from "../pages.ts";
 import { lotAt } from "../registry/lots.ts";
 import type { FactsOptions } from "../registrySources.ts";
 import { viewsOf } from "../views.ts";
@@ -23,7 +26,7 @@ const HEAD = `a.application_id::text "applicationId", a.title, a.sponsor, a.oper
 const IS_OPEN = `a.closing is null and ${FACILITY} is null`;
 
 /** Sponsors' applications. The deal and its parties never change: another deal is another application. */
-export function applicationSources({ store }: Pick<FactsOptions, "store">) {
+export function applicationSources({ store, deployment }: Pick<FactsOptions, "store" | "deployment">) {
   const view = viewsOf(store);
 
   const application = async (applicationId: bigint): Promise<Application | undefined> => {
@@ -41,6 +44,21 @@ export function applicationSources({ store }: Pick<FactsOptions, "store">) {
     );
     demand(rowCount === 1, "Application_NotOpen", { applicationId, remedy: "submit the deal again" });
     return (await application(BigInt(applicationId)))!;
+  };
+
+  /** An issuer's open proposal to create the application's facility. Its call has the first class's symbol. */
+  const proposalOf = async ({ applicationId, deal }: Application) => {
+    const symbol = symbolOf(dealIn(deal), 0, Number(applicationId));
+    const lengthAndText = AbiCoder.defaultAbiCoder()
+      .encode(["string"], [symbol])
+      .slice(2 + 64);
+    const operations = await view((now) => operationsBefore(now, deployment, { limit: ALL }));
+    return operations.find(
+      ({ state, target, callData }) =>
+        (state === "Waiting" || state === "Ready") &&
+        target === deployment.addresses.facilities &&
+        callData.includes(lengthAndText),
+    );
   };
 
   return {
@@ -101,6 +119,11 @@ export function applicationSources({ store }: Pick<FactsOptions, "store">) {
         const lot = await view((now) => lotAt(now, lotId));
         demand(lot?.operator === known.operator && !lot.isRetired, "Application_BadLots", { lotId, ...facts });
       }
+      const proposal = lotIds.join() === known.lotIds.join() ? undefined : await proposalOf(known);
+      demand(proposal === undefined, "Application_Proposed", {
+        en: `The issuer has proposed the facility with the lots named so far. To name others, ask it to cancel proposal ${proposal?.operationId}.`,
+        ja: `発行者は、指定済みのロットでファシリティを提案しています。変更するには、提案 ${proposal?.operationId} の取り消しを依頼してください。`,
+      });
       return await change(known, "lot_ids", lotIds.map(String));
     },
 

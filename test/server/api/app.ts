@@ -63,6 +63,7 @@ describe("api", () => {
       `/v1/facilities/${ADDRESS}/release-prices`,
       `/v1/facilities/${ADDRESS}/listing`,
       `/v1/facilities/${ADDRESS}/calendar`,
+      `/v1/facilities/${ADDRESS}/invoices`,
       `/v1/facilities/${ADDRESS}/receivables?state=Overdue`,
       `/v1/facilities/${ADDRESS}/telemetry?from=490000&to=490002&step=day`,
       "/v1/leases?state=Running&lot=1",

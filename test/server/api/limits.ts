@@ -8,7 +8,7 @@ import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { Problem } from "../../../server/protocol/api/api.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
-import { HASH, refusalOf, sampleSources } from "./sample.ts";
+import { ADDRESS, HASH, refusalOf, sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";
 
 describe("api limits", () => {
@@ -31,6 +31,14 @@ describe("api limits", () => {
     expect(await refusalOf(few, "/v1/nothing")).to.equal("429 Request_TooMany");
     expect((await few.inject({ url: "/v1/lots", remoteAddress: "10.0.0.2" })).statusCode).to.equal(200);
     expect((await few.inject("/health")).statusCode).to.equal(200);
+  });
+
+  it("gives an address 120 prices of financing a minute, over all lots, and still answers other routes", async () => {
+    const app = await build();
+    const price = (lotId: number) => `/v1/lots/${lotId}/financing/${ADDRESS}`;
+    for (let lotId = 1; lotId <= 120; lotId++) expect((await app.inject(price(lotId))).statusCode).not.to.equal(429);
+    expect(await refusalOf(app, price(1))).to.equal("429 Request_TooMany");
+    expect((await app.inject("/v1/lots")).statusCode).to.equal(200);
   });
 
   it("refuses work while the event loop is behind; /health is still answered", async () => {

@@ -39,6 +39,11 @@ describe("a monthly report", () => {
     ]);
   });
 
+  it("counts the ratchet's margin in the coupon, as the portal does", () => {
+    const classes = [{ ...sampleReport.classes[0]!, couponBps: 950 }];
+    expect(reportCsv({ ...sampleReport, classes, marginBps: 25 })).to.contain(",Coupon,9.75,%");
+  });
+
   it("is a line for each figure as CSV, with nothing that a spreadsheet would run", () => {
     const csv = reportCsv({ ...sampleReport, classes: [{ ...sampleReport.classes[0]!, symbol: "A", name: "=1+1" }] });
     const [head, ...lines] = csv.trimEnd().split("\r\n");

@@ -26,6 +26,7 @@ const LISTS = [
   `${FACILITY}/calendar`,
   `${FACILITY}/values`,
   `${FACILITY}/telemetry?from=489000&to=490002`,
+  `${FACILITY}/invoices`,
   `${FACILITY}/receivables`,
   `${FACILITY}/holders`,
   `${FACILITY}/reports`,

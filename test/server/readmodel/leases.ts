@@ -109,6 +109,8 @@ describe("read model of leases", () => {
       expect(BigInt(dueAssets) - BigInt(paidAssets)).to.equal(BigInt(leftAssets));
       expect(total(receipts, (receipt) => receipt.paidAssets)).to.equal(paidAssets);
     }
+    const all = await model.receivables({ limit: 100 }, { leaseId: 1n, hasPrepaid: true });
+    expect(total(all, ({ dueAssets }) => dueAssets)).to.equal(lease.invoicedAssets);
     const receivables = await model.receivables({ limit: 100 }, { lessee: lease.lessee });
     expect(total(receivables, ({ leftAssets }) => leftAssets)).to.equal(lease.owedAssets);
     for (const { key, state, leftAssets, overdueSec } of receivables) {

@@ -3,7 +3,7 @@ import { Autocomplete, Button, Group, Select, Stack, Tabs, Text, Textarea, TextI
 import { useRef, useState, type DragEvent, type SyntheticEvent } from "react";
 import type { DeviceProof } from "../../../server/protocol/audit/proof.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
-import { ApiProblem, ask, useAnswer } from "../../api/api.tsx";
+import { ApiProblem, ask, useAnswer, useWholeList } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -82,7 +82,7 @@ interface PickHourProps {
 function PickHour({ onProof, origin }: PickHourProps) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
-  const lots = useAnswer("/v1/lots", { query: { limit: 200 } }).data?.items ?? [];
+  const lots = useWholeList("/v1/lots", "after", { query: { limit: 200 } }).data ?? [];
   const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
   const [chosenLot, setLot] = useState<string | null>(null);
   const [typed, setTyped] = useState<string>();

@@ -9,8 +9,9 @@ import { DataTable } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { amountText, countText } from "../../format.ts";
+import { amountText, countText, withSigns } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useSigns } from "../../signs.tsx";
 import { booksWords } from "./auditBooksWords.ts";
 import { Notice } from "./Notice.tsx";
 import { useReplay } from "./replayed.ts";
@@ -136,6 +137,7 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
   const replayed = useReplay(facility);
   // Every digit is shown, because parts that are cut off would not add up to their sum.
   const { assetDecimalCount: decimalCount, assetSymbol: unit } = facility;
+  const signs = useSigns();
   const money = { decimalCount, digitCount: decimalCount, unit };
   return (
     <Section title={facility.name} actions={<AddressText value={facility.address} />} isBare>
@@ -208,7 +210,8 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
                   ]}
                 />
                 <p style={{ margin: "8px 0 0", fontSize: "0.85rem", color: "var(--mantine-color-dimmed)" }}>
-                  {words.owedNote}; {words.ledgerNote}; {words.tokensNote}: {words.surplus(`${surplus} ${money.unit}`)}
+                  {words.owedNote}; {words.ledgerNote}; {words.tokensNote}:{" "}
+                  {words.surplus(withSigns(`${surplus} ${money.unit}`, signs))}
                 </p>
               </div>
             </>

@@ -6,7 +6,7 @@ import { OPINIONS, type Opinion } from "../../../server/protocol/audit/auditStat
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { ask, useAnswer } from "../../api/api.tsx";
+import { ask, useAnswer, useWholeList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -20,7 +20,7 @@ export function StatementForm() {
   const words = useWords(recordsWords);
   const { language } = useLanguage();
   const deployment = useAnswer("/v1/deployment").data;
-  const facilities = useAnswer("/v1/facilities", { query: { limit: 200 } }).data?.items ?? [];
+  const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } }).data ?? [];
   const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
   const [chosen, setSubject] = useState<string | null>(null);
   const [from, setFrom] = useState("");

@@ -1,4 +1,5 @@
 import { FORMULA_WORDS } from "../../../server/model/formulas.ts";
+import { counted, plural } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the pages that compute a facility's payments and reserves again. */
@@ -16,11 +17,12 @@ export const booksWords = inBoth({
     noDates: "There have been no payments yet",
     noDatesHint: "The first payment is checked here as soon as it is on the chain.",
     reading: "Loading the facility's events …",
-    equal: (count: string) => `All ${count} payment dates are correct`,
+    equal: (count: string) =>
+      plural(count, "The payment date is correct", `All ${counted(count, "payment date")} are correct`),
     equalOne: "The payment date is correct",
     equalHint: (lines: string) =>
-      `${lines} amounts, the coverage tests, reserves and states are all equal, to the smallest unit.`,
-    differs: (count: string) => `${count} figures differ from the recomputed ones`,
+      `${counted(lines, "amount")}, the coverage tests, reserves and states are all equal, to the smallest unit.`,
+    differs: (count: string) => `${counted(count, "figure differs", "figures differ")} from the recomputed ones`,
     differsHint: "Look at the payment dates marked below.",
     cash: "Cash available",
     cashNote: "rent of the date, reserve, cash held back, and what the principal account paid",
@@ -86,7 +88,7 @@ export const booksWords = inBoth({
     booked: "Owed",
     held: "Tokens held",
     over: "More than owed",
-    replayed: (count: string) => `Computed from ${count} events`,
+    replayed: (count: string) => `Computed from ${counted(count, "event")}`,
     kindFacility: "Facility",
     kindLeases: "Leases: deposits, rent paid in advance, and money to collect",
     kindMarkets: "Lending: money that is not borrowed, and income of collateral",

@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the page that proves one device's hour. */
@@ -99,7 +100,7 @@ export const proofWords = inBoth({
     level: "Level",
     sibling: "Sibling",
     hash: "Hash",
-    showPath: (count: string) => `Show the ${count} hashes`,
+    showPath: (count: string) => `Show the ${counted(count, "hash", "hashes")}`,
     showReading: "Show the signed reading",
     report: "Report",
     transaction: "Transaction",

@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the pages that search identities, list who may do what, and record statements. */
@@ -17,10 +18,10 @@ export const recordsWords = inBoth({
     unique: "Registered once",
     uniqueHint: "This GPU is in one active lot only.",
     uniqueSoFar: "No other active lot has this GPU under a name that is published here.",
-    claimed: (count: string) => `${count} active lots claim this GPU`,
+    claimed: (count: string) => `${counted(count, "active lot claims", "active lots claim")} this GPU`,
     claimedHint:
       "They registered it under different names, so the chain cannot prove it. Only names that operators published link the lots, and these names may be false: neither lot is at fault yet. An auditor should ask both operators for new attestation tokens of this GPU or look at it on site. For the lot that does not have it, the auditor can refuse the attestation, or revoke level 1 or 2.",
-    twice: (count: string) => `Registered in ${count} active lots at once`,
+    twice: (count: string) => `Registered in ${counted(count, "active lot")} at once`,
     twiceHint:
       "Anyone can prove this on the chain. The copy is then frozen, and its operator loses money from the bond.",
     toProof: "See what a proof would do",
@@ -31,9 +32,10 @@ export const recordsWords = inBoth({
       "The GPU may be registered under another of its names, or in a lot that could not be searched. Search for its other names too.",
     gone: "No longer registered",
     goneHint: "This GPU was registered in the past. See below.",
-    unsearched: (count: string) => `${count} lots could not be searched, because their lists are not published here.`,
+    unsearched: (count: string) =>
+      `${counted(count, "lot")} could not be searched, because ${plural(count, "its list is", "their lists are")} not published here.`,
     unnamed: (count: string) =>
-      `In ${count} lots, GPUs can be found only by the name that they are registered under. Their other names are not published here.`,
+      `In ${counted(count, "lot")}, GPUs can be found only by the name that they are registered under. Their other names are not published here.`,
     places: "Registrations",
     registeredAs: "Registered as",
     otherNames: "Other names",
@@ -110,7 +112,7 @@ export const recordsWords = inBoth({
     findings: "Findings",
     findingsHint:
       "This text becomes public. The chain records its hash (keccak256), and this server keeps and shows the text.",
-    tooLong: (count: string) => `The text may have ${count} characters. Name a longer report by its hash.`,
+    tooLong: (count: string) => `The text may have ${counted(count, "character")}. Name a longer report by its hash.`,
     handIn: "Hand in the text",
     otherText: "This file has another text than the one that was signed.",
     wholeText: "Show all",

@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the compute market's first page, and those that all its pages use. */
@@ -35,7 +36,7 @@ export const computeWords = inBoth({
     access: "Access",
     byBastion: "SSH bastion",
     noBastion: "No bastion",
-    hostsOf: (count: string) => `hosts of ${count} GPUs`,
+    hostsOf: (count: string) => `hosts of ${counted(count, "GPU")}`,
 
     find: "Find hours",
     findLead: "The cheapest purchases that meet your request, over all series. They are bought together or not at all.",
@@ -54,10 +55,11 @@ export const computeWords = inBoth({
     unbroken: "The same GPUs for all hours",
     noMatch: "Nothing meets this request",
     noSeriesHint: "No series of this kind sells these hours. Try other hours or fewer conditions.",
-    tooFewHint: (count: string) => `In the tightest hour, ${count} GPUs are free. Ask for fewer GPUs or other hours.`,
+    tooFewHint: (count: string) =>
+      `In the tightest hour, ${counted(count, "GPU is", "GPUs are")} free. Ask for fewer GPUs or other hours.`,
     limitedHint: "Enough GPUs are free, but your conditions or the sellers' terms rule them out.",
-    hostsHint: (count: string) => `Some series sell only whole hosts of ${count} GPUs.`,
-    askFor: (count: string) => `Ask for ${count} GPUs`,
+    hostsHint: (count: string) => `Some series sell only whole hosts of ${counted(count, "GPU")}.`,
+    askFor: (count: string) => `Ask for ${counted(count, "GPU")}`,
     silentHint: (count: string) => `Series left out because their lots send no readings: ${count}.`,
     noBastionHint: "Without a bastion, you have to arrange with the seller how you get onto the GPUs.",
     notProven: "The search was cut short, so a cheaper set may exist.",

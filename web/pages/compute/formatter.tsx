@@ -3,7 +3,7 @@ import { nextHourAt } from "../../../server/protocol/compute/sale.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
-import { amountText, localTimeText, timeText } from "../../format.ts";
+import { amountText, deadlineText, localTimeText, periodText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useMoney, type Money } from "../operator/money.ts";
 import { computeWords } from "./computeWords.ts";
@@ -50,7 +50,7 @@ export function InMarket({ children }: { children: ReactNode }) {
       {({ chainTimeAt }) => {
         if (money === undefined) return <Loading />;
         const { decimalCount, unit } = money;
-        const time = (at: bigint | number | string) => timeText(at, language);
+        const time = (at: bigint | number | string) => deadlineText(at, language);
         const formatter: Formatter = {
           words,
           money,
@@ -60,7 +60,7 @@ export function InMarket({ children }: { children: ReactNode }) {
           price: (assets) => `${amountText(assets, decimalCount, language, PRICE_DIGIT_COUNT)} ${unit}`,
           time,
           localTime: (at) => localTimeText(at, language),
-          period: ({ fromAt, untilAt }) => `${time(fromAt).replace(" UTC", "")} – ${time(untilAt)}`,
+          period: ({ fromAt, untilAt }) => periodText(fromAt, untilAt, language),
           plotted: (assets) => (assets === null ? null : Number(assets) / 10 ** decimalCount),
         };
         return (

@@ -17,7 +17,7 @@ export function BondsSection({ facility: { address } }: { facility: Facility }) 
     key,
     title,
     isFigure: true,
-    cell: (bond: Bond) => <Dollars assets={bond[key]} isShort />,
+    cell: (bond: Bond) => <Dollars assets={bond[key]} />,
   });
   const columns: Column<Bond>[] = [
     { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },

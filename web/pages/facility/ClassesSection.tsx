@@ -50,10 +50,10 @@ export function ClassesSection({ facility }: { facility: Facility }) {
       cell: ({ of }) =>
         of.kind === "Senior" ? (
           <>
-            {percent(rateBpsOf(of))}
+            {percent(rateBpsOf(of, facility.marginBps))}
             {of.floating && (
               <span className="unit">
-                {of.floating.index} + {percent(of.couponBps)}
+                {of.floating.index} + {percent(of.couponBps + facility.marginBps)}
               </span>
             )}
           </>

@@ -30,7 +30,7 @@ export function CollateralTab({ facility }: { facility: Facility }) {
       {facility.state !== "Raising" && <ListingSection facility={facility} />}
       {!facility.isOlder && <LotValuesSection facility={facility} />}
       <LeasesSection facility={facility} />
-      <ReceivablesSection facility={facility} />
+      <InvoicesSection facility={facility} />
     </>
   );
 }
@@ -65,13 +65,13 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
       key: "cost",
       title: words.cost,
       isFigure: true,
-      cell: ({ costAssets }) => <Dollars assets={costAssets} isShort />,
+      cell: ({ costAssets }) => <Dollars assets={costAssets} />,
     },
     {
       key: "release",
       title: words.releasePrice,
       isFigure: true,
-      cell: ({ lotId }) => <Money assets={prices?.find((one) => one.lotId === lotId)?.priceAssets ?? null} isShort />,
+      cell: ({ lotId }) => <Money assets={prices?.find((one) => one.lotId === lotId)?.priceAssets ?? null} />,
     },
     { key: "flags", title: words.flags, cell: flags },
     { key: "operator", title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
@@ -178,13 +178,13 @@ function LeasesSection({ facility: { address } }: { facility: Facility }) {
   );
 }
 
-function ReceivablesSection({ facility: { address } }: { facility: Facility }) {
+function InvoicesSection({ facility: { address } }: { facility: Facility }) {
   const words = useWords(collateralWords);
   const dates = useWords(facilityWords);
   const deal = useWords(dealWords);
   const { language } = useLanguage();
   const asked = { params: { address } };
-  const receivables = useList("/v1/facilities/:address/receivables", "after", asked);
+  const invoices = useList("/v1/facilities/:address/invoices", "after", asked);
   const columns: Column<Receivable>[] = [
     { key: "lease", title: words.lease, cell: ({ leaseId }) => leaseId },
     { key: "period", title: words.period, cell: ({ periodIndex }) => periodIndex + 1 },
@@ -203,16 +203,16 @@ function ReceivablesSection({ facility: { address } }: { facility: Facility }) {
     { key: "left", title: words.owedRent, isFigure: true, cell: (one) => <Money assets={one.leftAssets} /> },
   ];
   return (
-    <Section title={words.openReceivables}>
-      <Answered of={receivables} empty={<Empty title={words.noReceivables}>{words.noReceivablesHint}</Empty>}>
+    <Section title={words.invoices}>
+      <Answered of={invoices} empty={<Empty title={words.noInvoices}>{words.noInvoicesHint}</Empty>}>
         {(items) => (
           <DataTable
-            caption={words.openReceivables}
+            caption={words.invoices}
             columns={columns}
             rows={items}
             rowKey={({ key }) => key}
-            listHref={hrefOf("/v1/facilities/:address/receivables", asked)}
-            more={receivables}
+            listHref={hrefOf("/v1/facilities/:address/invoices", asked)}
+            more={invoices}
           />
         )}
       </Answered>

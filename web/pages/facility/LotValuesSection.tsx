@@ -52,7 +52,7 @@ export function LotValuesSection({ facility: { address } }: { facility: Facility
   const lots = useList("/v1/facilities/:address/lot-values", "after", asked);
   const columns: Column<LotValue>[] = [
     { key: "lot", title: lot, cell: ({ lotId }) => lotId },
-    { key: "book", title: words.book, isFigure: true, cell: (one) => <Money assets={one.bookAssets} isShort /> },
+    { key: "book", title: words.book, isFigure: true, cell: (one) => <Money assets={one.bookAssets} /> },
     {
       key: "share",
       title: words.share,
@@ -78,14 +78,14 @@ export function LotValuesSection({ facility: { address } }: { facility: Facility
       isFigure: true,
       cell: ({ exitAssets, isKnown, auctionPriceAssets }) => (
         <>
-          <Money assets={exitAssets} isShort />
+          <Money assets={exitAssets} />
           {!isKnown && <span className="unit warn">{words.unknown}</span>}
           {auctionPriceAssets === exitAssets && <span className="unit warn">{words.auction}</span>}
         </>
       ),
     },
-    { key: "rent", title: words.rent, isFigure: true, cell: (one) => <Money assets={one.contractedAssets} isShort /> },
-    { key: "entry", title: words.entry, isFigure: true, cell: (one) => <Money assets={one.entryAssets} isShort /> },
+    { key: "rent", title: words.rent, isFigure: true, cell: (one) => <Money assets={one.contractedAssets} /> },
+    { key: "entry", title: words.entry, isFigure: true, cell: (one) => <Money assets={one.entryAssets} /> },
   ];
   return (
     <Section title={words.title} lead={words.lead}>

@@ -121,11 +121,11 @@ function ValueTable({ value }: { value: FacilityValue }) {
           <When at={value.computedAt} />
         </Aside>
         <Aside label={words.expires}>
-          <When at={value.expiresAt} />
+          <When at={value.expiresAt} isLocal />
         </Aside>
         {value.heldUntilAt !== null && (
           <Aside label={words.held}>
-            <When at={value.heldUntilAt} />
+            <When at={value.heldUntilAt} isLocal />
           </Aside>
         )}
       </Group>

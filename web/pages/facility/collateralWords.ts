@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts about a facility's lots, leases and receivables. */
@@ -49,18 +50,18 @@ export const collateralWords = inBoth({
     pricing: "Pricing",
     rent: "Base rent per month",
     term: "Term",
-    periods: (settled: string, count: string) => `${settled} of ${count} periods`,
+    periods: (settled: string, count: string) => `${settled} of ${counted(count, "period")}`,
     invoiced: "Invoiced",
     paid: "Paid",
     owedRent: "Owed",
     relatedParty: "related party",
     inDefault: "In default",
     noLeases: "There are no leases yet",
-    openReceivables: "Invoices",
+    invoices: "Invoices",
     period: "Period",
     overdue: (span: string) => `${span} overdue`,
-    noReceivables: "There are no invoices yet",
-    noReceivablesHint: "The rent of a month is invoiced after the month has ended.",
+    noInvoices: "There are no invoices yet",
+    noInvoicesHint: "The rent of a month is invoiced after the month has ended.",
   },
   ja: {
     telemetry: "稼働率と電力",
@@ -116,10 +117,10 @@ export const collateralWords = inBoth({
     relatedParty: "関連当事者",
     inDefault: "債務不履行",
     noLeases: "リースはまだありません",
-    openReceivables: "請求書",
+    invoices: "請求書",
     period: "期",
     overdue: (span: string) => `${span} 延滞`,
-    noReceivables: "請求書はまだありません",
-    noReceivablesHint: "月が終わると、その月の賃料が請求されます。",
+    noInvoices: "請求書はまだありません",
+    noInvoicesHint: "月が終わると、その月の賃料が請求されます。",
   },
 });

@@ -1,8 +1,9 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 export const facilityWords = inBoth({
   en: {
-    lots: (lots: number, gpus: string) => `${gpus} GPUs in ${lots} ${lots === 1 ? "lot" : "lots"}`,
+    lots: (lots: number, gpus: string) => `${counted(gpus, "GPU")} in ${counted(lots, "lot")}`,
     sponsor: "Sponsor",
     address: "Facility",
     tabs: "Parts of this facility",

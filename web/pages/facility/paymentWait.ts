@@ -1,6 +1,6 @@
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import { useAnswer } from "../../api/api.tsx";
-import { epochText, timeText } from "../../format.ts";
+import { deadlineText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { paymentWaitWords } from "./paymentWaitWords.ts";
 
@@ -14,7 +14,7 @@ export function usePaymentWait({ address }: Facility): string | undefined {
   if (wait.kind === "DateToCome" || wait.kind === "NotPaying") return undefined;
   const { epoch, untilAt, leaseId, periodIndex } = wait;
   const hour = epoch === null ? "" : epochText(epoch, language);
-  const cause = words[wait.kind](hour, untilAt === null ? "" : timeText(untilAt, language));
+  const cause = words[wait.kind](hour, untilAt === null ? "" : deadlineText(untilAt, language));
   const isOfRent = leaseId !== null && periodIndex !== null;
   return words.waits(isOfRent ? words.ofRent(leaseId, periodIndex + 1, cause) : cause);
 }

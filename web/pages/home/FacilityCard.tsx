@@ -43,10 +43,10 @@ export function FacilityCard({ facility }: { facility: Facility }) {
           )}
           <SimpleGrid cols={{ base: 2, xs: 3 }} spacing="md" verticalSpacing="sm" component="dl" m={0}>
             <Fact label={words.coupon}>
-              {senior === undefined ? "—" : percentText(rateBpsOf(senior), language)}
+              {senior === undefined ? "—" : percentText(rateBpsOf(senior, facility.marginBps), language)}
               {senior?.floating && (
                 <span className="unit">
-                  {senior.floating.index} + {percentText(senior.couponBps, language)}
+                  {senior.floating.index} + {percentText(senior.couponBps + facility.marginBps, language)}
                 </span>
               )}
             </Fact>

@@ -1,7 +1,7 @@
 import { Button, SimpleGrid } from "@mantine/core";
 import { Link } from "wouter";
 import type { Summary } from "../../../server/protocol/api/api.ts";
-import { useAnswer, useList } from "../../api/api.tsx";
+import { useAnswer, useWholeList } from "../../api/api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -23,7 +23,7 @@ export default function HomePage() {
   const words = useWords(homeWords);
   const currencies = useAnswer("/v1/currencies").data?.items;
   const summary = useAnswer("/v1/summary");
-  const facilities = useList("/v1/facilities", "after");
+  const facilities = useWholeList("/v1/facilities", "after");
   return (
     <>
       <PageHead title={words.title} lead={words.lead} actions={<WayIn />} />

@@ -1,23 +1,27 @@
 import { SimpleGrid } from "@mantine/core";
-import type { MarketPoint } from "../../../server/protocol/api/markets.ts";
-import { useList } from "../../api/api.tsx";
+import type { Market } from "../../../server/protocol/api/markets.ts";
+import { useAnswer, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { marketsWords } from "./marketsWords.ts";
+import { rateSteps, type RateStep } from "./rateSteps.ts";
 
-/** A market's rate and utilization over its newest accruals. */
-export function MarketHistory({ id }: { id: string }) {
+/** A market's rate and utilization over its newest accruals, up to now. */
+export function MarketHistory({ market }: { market: Market }) {
+  const { id, lastUpdateAt } = market;
   const words = useWords(marketsWords);
   const points = useList("/v1/markets/:id/history", "before", { params: { id }, query: { limit: 200 } });
+  const headAt = useAnswer("/v1/summary").data?.chainTimeAt;
+  const nowAt = Math.max(Number(headAt ?? 0), Number(lastUpdateAt));
   return (
     <Section title={words.history} lead={words.historyLead}>
       <Answered of={points}>
         {(newestFirst) => {
-          const rising = newestFirst.toReversed();
-          const times = rising.map(({ accruedAt }) => Number(accruedAt));
-          const line = (label: string, bpsOf: (point: MarketPoint) => number) => [
+          const rising = rateSteps(market, newestFirst, nowAt);
+          const times = rising.map(({ at }) => at);
+          const line = (label: string, bpsOf: (point: RateStep) => number) => [
             { label, unit: "%", values: rising.map((point) => bpsOf(point) / 100), isStepped: true },
           ];
           return (

@@ -56,7 +56,7 @@ export default function MarketPage() {
             <Totals market={market} formatter={formatter} />
             <AccountSection market={market} formatter={formatter} />
             {market.takesBids && <MarketSales market={market} formatter={formatter} />}
-            <MarketHistory id={market.id} />
+            <MarketHistory market={market} />
             <MarketLists market={market} formatter={formatter} />
             <Terms market={market} />
           </>
@@ -261,7 +261,7 @@ function OwnFlag({ market, own: { sale }, formatter }: Omit<OwnProps, "after">) 
             <dd>{sale.leftStepCount}</dd>
             <dt>{words.nextStep}</dt>
             <dd>
-              <When at={sale.nextStepAt} />
+              <When at={sale.nextStepAt} isLocal />
             </dd>
           </dl>
         </>

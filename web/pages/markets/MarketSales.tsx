@@ -87,7 +87,7 @@ function offerColumns({ words, shares, cash, price }: MarketFormatter): Column<O
     { key: "asked", title: words.asked, isFigure: true, cell: ({ sale }) => price(BigInt(sale.askedScaled)) },
     { key: "paid", title: words.paidPrice, isFigure: true, cell: ({ sale }) => price(BigInt(sale.paidScaled)) },
     { key: "left", title: words.leftSteps, isFigure: true, cell: ({ sale }) => sale.leftStepCount },
-    { key: "next", title: words.nextStep, cell: ({ sale }) => <When at={sale.nextStepAt} /> },
+    { key: "next", title: words.nextStep, cell: ({ sale }) => <When at={sale.nextStepAt} isLocal /> },
   ];
 }
 

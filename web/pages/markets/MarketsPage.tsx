@@ -45,7 +45,7 @@ function useColumns(): Column<Market>[] {
   const { coinOf, facilityOf } = useCoins();
   const cash = ({ params }: Market, assets: string) => {
     const { decimalCount, unit } = coinOf(params.loanToken);
-    return <Amount assets={assets} decimalCount={decimalCount} unit={unit} isShort />;
+    return <Amount assets={assets} decimalCount={decimalCount} unit={unit} />;
   };
   return [
     {

@@ -4,7 +4,7 @@ import { Link, useSearchParams } from "wouter";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
-import { useAnswer, useList } from "../../api/api.tsx";
+import { useAnswer, useList, useWholeList } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -30,7 +30,7 @@ curl -s http://127.0.0.1:9464/healthz
 export default function AgentPage() {
   const words = useWords(agentWords);
   const { operator } = useWhose();
-  const lots = useList("/v1/lots", "after", { query: { operator, isRetired: "false", limit: 200 } });
+  const lots = useWholeList("/v1/lots", "after", { query: { operator, isRetired: "false", limit: 200 } });
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />

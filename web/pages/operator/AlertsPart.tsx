@@ -94,7 +94,7 @@ function AlertLine({ alert, hostname }: { alert: Alert; hostname: string | undef
           {deadlineAt !== null && (
             <>
               {sinceAt !== null && " · "}
-              {words.until} <When at={deadlineAt} />
+              {words.until} <When at={deadlineAt} isLocal />
             </>
           )}
         </Text>

@@ -2,7 +2,7 @@ import { Button, Select, Text } from "@mantine/core";
 import { useQueries } from "@tanstack/react-query";
 import { Link, useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
-import { API_KEY, ask, useList } from "../../api/api.tsx";
+import { API_KEY, ask, useWholeList } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
@@ -23,8 +23,8 @@ export default function FinancingPage() {
   const { account } = useWallet();
   const isOwn = useIsOwn();
   const money = useMoney();
-  const own = useList("/v1/lots", "after", { query: { operator: account, isRetired: "false", limit: 200 } });
-  const facilities = useList("/v1/facilities", "after", { query: { limit: 200 } });
+  const own = useWholeList("/v1/lots", "after", { query: { operator: account, isRetired: "false", limit: 200 } });
+  const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } });
   const sponsored = facilities.data?.filter(({ sponsor }) => isOwn(sponsor)) ?? [];
   const taken = useQueries({
     queries: sponsored

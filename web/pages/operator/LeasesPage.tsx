@@ -1,7 +1,7 @@
 import { Button, SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import { useList } from "../../api/api.tsx";
+import { useWholeList } from "../../api/api.tsx";
 import { Opened } from "../../components/Opened.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Loading } from "../../components/States.tsx";
@@ -26,7 +26,11 @@ export default function LeasesPage() {
   const [search, setSearch] = useSearchParams();
   const [isDrafting, setDrafting] = useState(false);
   const money = useMoney();
-  const own = useList("/v1/lots", "after", account === undefined ? null : { query: { operator: account, limit: 200 } });
+  const own = useWholeList(
+    "/v1/lots",
+    "after",
+    account === undefined ? null : { query: { operator: account, limit: 200 } },
+  );
   const free = own.data?.filter(({ leaseId, isRetired }) => leaseId === null && !isRetired) ?? [];
   const leaseId = search.get("lease") ?? undefined;
 

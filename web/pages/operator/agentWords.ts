@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts about setting up an agent. */
@@ -12,9 +13,9 @@ export const agentWords = inBoth({
     hostLead:
       "Choose the host. Its name is shown if you are signed in and registered it here, or ran rackbond operator hosts.",
     lot: "Lot",
-    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${gpus} GPUs`,
+    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${counted(gpus, "GPU")}`,
     node: "Node",
-    nodeOption: (host: string, id: string, boards: string) => `${host} · node ${id} · ${boards} boards`,
+    nodeOption: (host: string, id: string, boards: string) => `${host} · node ${id} · ${counted(boards, "board")}`,
     ofKey: (key: string) => `key ${key}`,
     moreNodes: "More hosts",
     noNodes: "The nodes of this lot are not known here",

@@ -1,8 +1,9 @@
 import { exactSpan } from "../../../server/protocol/leasing/termLines.ts";
 import { formatAssets } from "../../../server/protocol/units.ts";
 import { countryName } from "../../../server/protocol/wording/countries.ts";
-import { amountText, timeText } from "../../format.ts";
+import { amountText, deadlineText, withSigns } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
+import { useSigns } from "../../signs.tsx";
 import type { Money } from "./money.ts";
 
 const LEAST_DIGIT_COUNT = 2;
@@ -10,13 +11,15 @@ const LEAST_DIGIT_COUNT = 2;
 /** Writes the figures of a sentence exactly, in the visitor's language. */
 export function useFormatter({ decimalCount, unit }: Pick<Money, "decimalCount" | "unit">) {
   const { language } = useLanguage();
+  const signs = useSigns();
   const amount = (assets: bigint | string) => {
     const [, fraction = ""] = formatAssets(BigInt(assets), decimalCount).split(".");
-    return `${amountText(assets, decimalCount, language, Math.max(fraction.length, LEAST_DIGIT_COUNT))} ${unit}`;
+    const figure = amountText(assets, decimalCount, language, Math.max(fraction.length, LEAST_DIGIT_COUNT));
+    return withSigns(`${figure} ${unit}`, signs);
   };
   return {
     amount,
-    time: (at: bigint | string) => timeText(at, language),
+    time: (at: bigint | string) => deadlineText(at, language),
     span: (sec: number) => exactSpan(sec, language),
     country: (code: string) => countryName(code, language),
   };

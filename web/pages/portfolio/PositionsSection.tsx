@@ -45,7 +45,7 @@ export function PositionsSection({ portfolio }: { portfolio: Portfolio }) {
           {frozenShares !== "0" && <span className="unit bad">{words.frozen}</span>}
           {unlockAt !== null && (
             <span className="unit">
-              {words.locked} <When at={unlockAt} isDateOnly />
+              {words.locked} <When at={unlockAt} isLocal />
             </span>
           )}
         </>
@@ -60,11 +60,7 @@ export function PositionsSection({ portfolio }: { portfolio: Portfolio }) {
       cell: (one) => (
         <>
           {money(one, one.valueAssets)}
-          {one.exitPriceWad !== null && (
-            <span className={`unit ${one.isValueUsable ? "" : "warn"}`}>
-              {one.isValueUsable ? words.atPrice(priceText(one.exitPriceWad, language)) : words.stale}
-            </span>
-          )}
+          {one.exitPriceWad !== null && <ValueNote state={one.valueState ?? "None"} priceWad={one.exitPriceWad} />}
         </>
       ),
     },
@@ -106,4 +102,12 @@ export function PositionsSection({ portfolio }: { portfolio: Portfolio }) {
       />
     </Section>
   );
+}
+
+/** The price behind a value, or why there is none to act on. */
+function ValueNote({ state, priceWad }: { state: NonNullable<Position["valueState"]>; priceWad: string }) {
+  const words = useWords(portfolioWords);
+  const { language } = useLanguage();
+  if (state === "Usable") return <span className="unit">{words.atPrice(priceText(priceWad, language))}</span>;
+  return <span className={state === "Escrow" ? "unit" : "unit warn"}>{words.valueStates[state]}</span>;
 }

@@ -15,6 +15,7 @@ import { Empty, Loading } from "../../components/States.tsx";
 import { Step } from "../../components/Step.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useSentence } from "../../signs.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 
@@ -57,6 +58,7 @@ export function ProgressPart({ application }: { application: Application }) {
 }
 
 function StageStep({ application, stage, place }: { application: Application; stage: Stage; place: number }) {
+  const sentence = useSentence();
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const { viewer } = useWallet();
@@ -76,7 +78,7 @@ function StageStep({ application, stage, place }: { application: Application; st
       <Step place={place} title={title} state={state === "done" ? "done" : "waiting"}>
         {lines.map((line, index) => (
           <Text key={index} size="sm">
-            {line[language]}
+            {sentence(line[language])}
           </Text>
         ))}
         {clauses.length > 0 && (
@@ -86,7 +88,7 @@ function StageStep({ application, stage, place }: { application: Application; st
         )}
         {clauses.map(({ label, text }, index) => (
           <Text key={index} size="sm" mt={4} maw={860}>
-            <b>{label[language]}:</b> {text[language]}
+            <b>{label[language]}:</b> {sentence(text[language])}
           </Text>
         ))}
         {moves.filter(isOwn).map(({ title: label, plan }) => (

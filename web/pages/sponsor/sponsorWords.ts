@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 export const sponsorWords = inBoth({
@@ -38,7 +39,7 @@ export const sponsorWords = inBoth({
     asFile: "Edit as a file",
     asForm: "Drop the file, and use the form",
     save: "Save the deal file",
-    tooLong: (length: number) => `A deal file may have ${length} characters. Choose another file.`,
+    tooLong: (length: number) => `A deal file may have ${counted(length, "character")}. Choose another file.`,
     faults: "This deal cannot be used yet",
     simulation: "Simulation",
     simulationLead:
@@ -55,7 +56,7 @@ export const sponsorWords = inBoth({
     amount: "Amount",
     never: "no loss",
     residual: "Residual",
-    years: (count: string) => `${count} years`,
+    years: (count: string) => counted(count, "year"),
     aYear: (part: string) => `${part} a year`,
     definitions: "What the figures mean",
     submit: "Submit it",

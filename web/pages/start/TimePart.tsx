@@ -4,7 +4,7 @@ import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { tell } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
-import { spanText, timeText } from "../../format.ts";
+import { deadlineText, spanText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { startWords } from "./startWords.ts";
 import { useAttempt } from "./useAttempt.ts";
@@ -18,7 +18,7 @@ export function TimePart({ time: { pace, nowAt, aheadSec } }: { time: DemoTime }
     <Section title={words.time} lead={words.paces[pace]}>
       <Stack gap="xs">
         <Text size="sm">
-          {words.now(timeText(nowAt, language))}{" "}
+          {words.now(deadlineText(nowAt, language))}{" "}
           {aheadSec >= HOUR_SEC / 12 && words.ahead(spanText(aheadSec, language))}
         </Text>
         {pace !== "Driven" && (

@@ -77,7 +77,7 @@ function columnsOf(formatter: TradeFormatter): Column<OrderRecord>[] {
       title: words.status,
       cell: ({ status }) => <span className={status === "Open" ? "good" : ""}>{words.statuses(status)}</span>,
     },
-    { key: "expires", title: words.expiresAt, cell: ({ order }) => <When at={order.expiresAt} /> },
+    { key: "expires", title: words.expiresAt, cell: ({ order }) => <When at={order.expiresAt} isLocal /> },
     {
       key: "cancel",
       title: "",

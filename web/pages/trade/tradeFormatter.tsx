@@ -53,7 +53,7 @@ export function useTradeFormatter(of: TradedClass): TradeFormatter {
       shares: (shares) => <Amount assets={shares} decimalCount={decimalCount} unit={of.symbol} />,
       price: (wad) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={unit} digitCount={4} />,
       percent: (bps) => percentText(bps, language),
-      when: (at) => <When at={at} />,
+      when: (at) => <When at={at} isLocal />,
       quote: (cleanWad, maxAccruedWad) => plan && quoteOfClean(plan, cleanWad, maxAccruedWad),
       yieldOf: (quote) =>
         quote === undefined || quote.yieldBps === null ? "—" : percentText(quote.yieldBps, language),

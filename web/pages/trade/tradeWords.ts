@@ -1,4 +1,5 @@
 import type { ORDER_STATUSES } from "../../../server/protocol/api/exchange.ts";
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 import { JAPANESE_STATUSES } from "../../words/refusals.ts";
 
@@ -60,10 +61,10 @@ export const tradeWords = inBoth({
     orderPrice: "Price per share",
     orderPriceHint: "without accrued interest",
     expires: "Valid for",
-    days: (count: number) => (count === 1 ? "1 day" : `${String(count)} days`),
+    days: (count: number) => counted(count, "day"),
     accrued: "With accrued interest",
     accruedHint: "The buyer also pays the interest earned since the last payment date, at most 2 % of the price.",
-    plan: (count: number) => (count === 1 ? "1 order" : `${String(count)} orders`),
+    plan: (count: number) => counted(count, "order"),
     missing: (amount: string) => `${amount} are not available at this price now`,
     averagePrice: "Average price",
     priceAssets: "For the shares",

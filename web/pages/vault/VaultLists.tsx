@@ -99,7 +99,7 @@ function requestColumns({ words, shares, cash }: VaultFormatter, language: Langu
   return [
     { key: "id", title: words.request, cell: ({ requestId }) => `#${requestId}` },
     { key: "opened", title: words.opened, cell: ({ openedAt }) => <When at={openedAt} /> },
-    { key: "fillable", title: words.fillableFrom, cell: ({ fillableAt }) => <When at={fillableAt} /> },
+    { key: "fillable", title: words.fillableFrom, cell: ({ fillableAt }) => <When at={fillableAt} isLocal /> },
     { key: "pending", title: words.pending, isFigure: true, cell: (one) => shares(BigInt(one.pendingShares)) },
     { key: "filled", title: words.filled, isFigure: true, cell: (one) => percentText(one.filledBps, language) },
     { key: "paid", title: words.paidAmount, isFigure: true, cell: (one) => cash(BigInt(one.claimableAssets)) },

@@ -17,9 +17,10 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { amountText, percentText } from "../../format.ts";
+import { amountText, percentText, withSigns } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
+import { useSigns } from "../../signs.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
 import {
@@ -137,7 +138,7 @@ function LowExit({ steps, formatter }: { steps: NonNullable<Vault["steps"]>; for
         <dd>{words.stepsOf(Math.min(steps.stepCount, steps.neededStepCount), steps.neededStepCount)}</dd>
         <dt>{words.nextStep}</dt>
         <dd>
-          <When at={steps.nextStepAt} />
+          <When at={steps.nextStepAt} isLocal />
         </dd>
       </dl>
     </Alert>
@@ -150,7 +151,8 @@ function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter 
   const price = (wad: string) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />;
   const [exitWad, entryWad] = [BigInt(vault.exitWad), BigInt(vault.entryWad)];
   const gapBps = entryWad === 0n ? 0n : ((entryWad - exitWad) * 10_000n) / entryWad;
-  const text = (assets: bigint) => `${amountText(assets, coin.decimalCount, language)} ${coin.unit}`;
+  const signs = useSigns();
+  const text = (assets: bigint) => withSigns(`${amountText(assets, coin.decimalCount, language)} ${coin.unit}`, signs);
   const waitingAssets =
     vault.totalShares === "0"
       ? 0n
@@ -227,7 +229,7 @@ function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
           <>
             <dt>{words.expected}</dt>
             <dd>
-              <When at={moneyBackAt(formatter, 0n)} />
+              <When at={moneyBackAt(formatter, 0n)} isLocal />
             </dd>
           </>
         )}

@@ -40,7 +40,7 @@ export function VaultRecord({ outlook, formatter }: { outlook: VaultOutlook; for
         {percentText(investedBps, language, 1)}
       </Figure>
       <Figure label={words.back} note={backAt === null ? words.backNever : words.backNote} isText>
-        <When at={backAt} />
+        <When at={backAt} isLocal />
       </Figure>
     </Figures>
   );

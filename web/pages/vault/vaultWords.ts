@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the income vault. */
@@ -6,7 +7,7 @@ export const vaultWords = inBoth({
     currency: "Currency",
     title: "Income vault",
     lead: "One share gives you a part of several facilities. You get shares at once when you deposit. When you redeem, you wait in a queue until the vault has the cash.",
-    earned: (days: number) => `Earned in ${days} days`,
+    earned: (days: number) => `Earned in ${counted(days, "day")}`,
     earnedNote: (yearly: string, price: string, date: string) =>
       `${yearly} a year, net of losses; there is no fee. The exit price was ${price} on ${date}.`,
     earnedUnknown: "not known: the vault has no valid price for that day, or for today",

@@ -4,6 +4,7 @@ import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import { MAX_INVENTORY_BYTES, readInventory, type SeenBoard } from "../../../../server/protocol/audit/inventory.ts";
 import { someOf } from "../../../../server/protocol/files/records.ts";
 import { FileFault } from "../../../../server/protocol/files/text.ts";
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -122,7 +123,7 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
 async function boardsIn(file: File): Promise<Read> {
   try {
     if (file.size > MAX_INVENTORY_BYTES)
-      throw new FileFault(`the file has ${file.size} bytes; a list may have ${MAX_INVENTORY_BYTES}`);
+      throw new FileFault(`the file has ${counted(file.size, "byte")}; a list may have ${MAX_INVENTORY_BYTES}`);
     const unusedColumns: string[] = [];
     const boards = readInventory(new Uint8Array(await file.arrayBuffer()), (titles) => unusedColumns.push(...titles));
     return { boards, unusedColumns };

@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the page that attests an inventory. */
@@ -23,11 +24,12 @@ export const attestWords = inBoth({
     unreadable: "The file cannot be read",
     unpublished: "The GPUs of this lot are not published here",
     unpublishedHint: "Ask its operator to publish them: rackbond operator publish.",
-    equal: (count: string) => `All ${count} GPUs of the lot are in your list`,
+    equal: (count: string) =>
+      plural(count, "The lot's GPU is in your list", `All ${counted(count, "GPU")} of the lot are in your list`),
     equalHint: "Your list has no others, and no other attested lot has one of them.",
     differs: (count: string) => `Differences: ${count}`,
     differsHint: (found: string, count: string) =>
-      `${found} of ${count} registered GPUs are in your list. Correct your list, or ask the operator to correct the lot.`,
+      `${found} of ${counted(count, "registered GPU")} ${plural(found, "is", "are")} in your list. Correct your list, or ask the operator to correct the lot.`,
     lacksUuids: "This lot registered its GPUs by UUID. Add the column uuid to your list; nvidia-smi -L shows them.",
     uncompared: (lots: string) => `Not compared with lots ${lots}, whose GPUs could not be read.`,
     differences: "Differences",
@@ -40,7 +42,8 @@ export const attestWords = inBoth({
     repeated: (line: string) => `already in line ${line} of your list`,
     registeredTwice: "registered twice in this lot",
     elsewhere: (lot: string) => `lot ${lot} was attested with it`,
-    more: (count: string) => `${count} more are not shown. The command rackbond auditor inventory lists them all.`,
+    more: (count: string) =>
+      `${counted(count, "more is", "more are")} not shown. The command rackbond auditor inventory lists them all.`,
     days: "Valid for (days)",
     daysBad: (most: string) => `Enter a whole number from 1 to ${most}`,
     attest: "Preview and attest",

@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the page that finds and proves double registrations. */
@@ -6,7 +7,8 @@ export const duplicatesWords = inBoth({
     title: "Double registrations",
     lead: "Your browser compares the published GPUs of all active lots. Anyone can prove a double registration on the chain. The contracts decide which lot is the copy, and you see that before you send anything.",
     none: "No GPU is registered twice",
-    noneHint: (gpus: string, lots: string) => `${gpus} GPUs of ${lots} lots were compared by their registered names.`,
+    noneHint: (gpus: string, lots: string) =>
+      `${counted(gpus, "GPU")} of ${counted(lots, "lot")} ${plural(gpus, "was", "were")} compared by their registered names.`,
     found: (count: string) => `Double registrations: ${count}`,
     uncompared: (lots: string) => `Not compared: lots ${lots}, whose GPUs could not be read.`,
     beyond:

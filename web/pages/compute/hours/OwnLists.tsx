@@ -115,7 +115,7 @@ export function OrdersPart({ address }: { address: string }) {
     { key: "gpus", title: words.filled, isFigure: true, cell: (row) => `${row.filledGpuCount} / ${row.gpuCount}` },
     { key: "hours", title: market.hourCount, isFigure: true, cell: (row) => row.hourCount },
     { key: "price", title: market.maxPrice, isFigure: true, cell: (row) => price(row.maxPriceAssets) },
-    { key: "expires", title: expires, cell: (row) => <When at={row.expiresAt} /> },
+    { key: "expires", title: expires, cell: (row) => <When at={row.expiresAt} isLocal /> },
   ];
   return <OwnList title={words.orders} of={orders} columns={columns} />;
 }

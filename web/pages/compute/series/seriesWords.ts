@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the page of one series. The operator's form uses the same names for the terms. */
@@ -31,7 +32,8 @@ export const seriesWords = inBoth({
     between: (least: string, most: string) => `From ${least} to ${most}`,
 
     auction: "Auction",
-    auctionLead: (won: string, all: string) => `${won} of ${all} GPUs go to these bids.`,
+    auctionLead: (won: string, all: string) =>
+      `${won} of ${counted(all, "GPU")} ${plural(won, "goes", "go")} to these bids.`,
     noBids: "There are no bids",
     placedAt: "Placed",
     wins: "Wins",

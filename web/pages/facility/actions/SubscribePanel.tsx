@@ -43,7 +43,7 @@ function Subscribe({ facility }: { facility: Facility }) {
     <Section title={words.subscribe} lead={words.subscribeLead}>
       <Stack gap="md" maw={460}>
         <Text size="sm" c="dimmed">
-          {words.openUntil} <When at={facility.raiseUntilAt} />
+          {words.openUntil} <When at={facility.raiseUntilAt} isLocal />
         </Text>
         <Select
           label={words.class}

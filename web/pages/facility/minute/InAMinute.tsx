@@ -1,11 +1,12 @@
 import { Grid, List, Stack, Text, Title } from "@mantine/core";
 import type { ReactNode } from "react";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { useSigns } from "../../../signs.tsx";
 import { explainedOf, risksOf, type Facts } from "./explained.ts";
 import { minuteWords } from "./minuteWords.ts";
 
@@ -16,6 +17,7 @@ import { minuteWords } from "./minuteWords.ts";
 export function InAMinute({ facility, children }: { facility: Facility; children: ReactNode }) {
   const words = useWords(minuteWords);
   const { language } = useLanguage();
+  const signs = useSigns();
   const asked = { params: { address: facility.address } };
   const value = useAnswer("/v1/facilities/:address/value", asked);
   const calendar = useAnswer("/v1/facilities/:address/calendar", asked);
@@ -26,7 +28,7 @@ export function InAMinute({ facility, children }: { facility: Facility; children
         {(worth) => (
           <Answered of={calendar}>
             {({ items }) => (
-              <Explanation facts={{ facility, value: worth, calendar: items, language }}>{children}</Explanation>
+              <Explanation facts={{ facility, value: worth, calendar: items, language, signs }}>{children}</Explanation>
             )}
           </Answered>
         )}
@@ -38,7 +40,8 @@ export function InAMinute({ facility, children }: { facility: Facility; children
 function Explanation({ facts, children }: { facts: Facts; children: ReactNode }) {
   const words = useWords(minuteWords);
   const isLocal = useDemo() !== undefined;
-  const bonds = useAnswer("/v1/bonds", { query: { facility: facts.facility.address, limit: 200 } }).data?.items ?? [];
+  const bonds =
+    useWholeList("/v1/bonds", "after", { query: { facility: facts.facility.address, limit: 200 } }).data ?? [];
   return (
     <>
       <Figures perRow={4}>

@@ -3,7 +3,16 @@ import type { CalendarDate } from "../../../../server/protocol/api/facilities.ts
 import type { FacilityValue } from "../../../../server/protocol/api/values.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { rateBpsOf } from "../../../../server/protocol/wording/debtTerms.ts";
-import { amountShort, amountText, percentText, priceText, timeText, timesText } from "../../../format.ts";
+import {
+  amountShort,
+  amountText,
+  percentText,
+  priceText,
+  timesText,
+  timeText,
+  withSigns,
+  type Signs,
+} from "../../../format.ts";
 import type { Language } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { minuteWords } from "./minuteWords.ts";
@@ -16,6 +25,7 @@ export interface Facts {
   readonly value: FacilityValue;
   readonly calendar: readonly CalendarDate[];
   readonly language: Language;
+  readonly signs: Signs;
 }
 
 export interface Explained {
@@ -30,8 +40,9 @@ export function explainedOf(facts: Facts): Explained[] {
   return [yieldOf(facts), navOf(facts), reserveOf(facts), coverageOf(facts)];
 }
 
-function moneyOf({ facility, language }: Facts): (assets: bigint | string) => string {
-  return (assets) => `${amountShort(assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`;
+function moneyOf({ facility, language, signs }: Facts): (assets: bigint | string) => string {
+  return (assets) =>
+    withSigns(`${amountShort(assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`, signs);
 }
 
 function sumOf(amounts: readonly (string | null)[]): bigint {

@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** The sentences that explain a facility to a newcomer. */
@@ -21,17 +22,18 @@ export const minuteWords = inBoth({
     navStale: "This value is not usable now, so no loan or deposit is based on it.",
     reserve: "Reserve",
     reserveCovers: (target: string, count: string, service: string) =>
-      `Cash that pays the senior class when rent is short. It covers ${count} payments of ${service}; its target is ${target}.`,
+      `Cash that pays the senior class when rent is short. It covers ${counted(count, "payment")} of ${service}; its target is ${target}.`,
     reserveTarget: (target: string) =>
       `Cash that pays the senior class when rent is short. It is filled up to ${target} before the residual class gets anything.`,
     reserveNone: "This facility keeps no reserve: when rent is short, the senior class gets less at once.",
     dscr: "Debt service coverage",
     dscrParts: (net: string, service: string, count: number) =>
-      `Rent after fees (${net}) divided by the senior interest and principal due (${service}), over ${count === 1 ? "the last payment date" : `the last ${count} payment dates`}.`,
+      `Rent after fees (${net}) divided by the senior interest and principal due (${service}), over the last ${plural(count, "payment date", counted(count, "payment date"))}.`,
     dscrNone:
       "Rent after fees divided by the senior interest and principal due. It is known after the first payment date.",
     dscrTrap: (trap: string) => `Below ${trap}, the residual class gets nothing.`,
-    dscrLater: (count: number) => `The covenant is tested once there are ${count} dates.`,
+    dscrLater: (count: number) =>
+      `The covenant is tested once there ${plural(count, "is", "are")} ${counted(count, "date")}.`,
     risks: "What can go wrong",
     rentRisk:
       "A lessee stops paying. The reserve pays for a while. Then payments are missed, and the GPUs can be sold.",

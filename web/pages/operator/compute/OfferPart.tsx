@@ -7,7 +7,7 @@ import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
 import { WAD } from "../../../../server/protocol/units.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { useAnswer, useList } from "../../../api/api.tsx";
+import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { AmountField } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
@@ -28,7 +28,7 @@ const FAR_FACTOR = 5n;
 export function OfferPart({ seller }: { seller: string }) {
   const { money } = useFormatter();
   const words = useWords(sellingWords);
-  const lots = useList("/v1/lots", "after", { query: { operator: seller, evidenceClass: 1, limit: 200 } });
+  const lots = useWholeList("/v1/lots", "after", { query: { operator: seller, evidenceClass: 1, limit: 200 } });
   const models = useAnswer("/v1/models", { query: { limit: 200 } });
   const [lotId, setLotId] = useState<string>();
   const nameOf = (lot: LotDetail) =>

@@ -1,6 +1,6 @@
 import type { LotDetail } from "../../../../server/protocol/api/api.ts";
 import type { Financing } from "../../../../server/protocol/api/operators.ts";
-import { useAnswer, useList } from "../../../api/api.tsx";
+import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -17,7 +17,7 @@ type FinancingEvent = Financing["events"][number] & { readonly place: number };
 export function LotFinancing({ lot }: { lot: LotDetail }) {
   const words = useWords(financingWords);
   const financing = useAnswer("/v1/lots/:lotId/financing", { params: { lotId: lot.lotId } });
-  const facilities = useList("/v1/facilities", "after", { query: { limit: 200 } }).data;
+  const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } }).data;
   const facilityAt = (address: string | null) => facilities?.find((one) => one.address === address);
   const moneyOf = (address: string | null) => {
     const facility = facilityAt(address);

@@ -14,8 +14,9 @@ import { AmountField, useAmountInput } from "../../../components/AmountField.tsx
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Answered } from "../../../components/States.tsx";
-import { amountText, percentText, timeText } from "../../../format.ts";
+import { amountText, percentText, timeText, withSigns } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { useSigns, useUnitText } from "../../../signs.tsx";
 import type { Money } from "../money.ts";
 import { financingWords } from "./financingWords.ts";
 
@@ -59,12 +60,14 @@ type Row = Price["totals"] & { readonly title: string; readonly owedAssets?: str
 
 function Forecast({ name, price, money }: { name: string; price: Price; money: Money }) {
   const { language } = useLanguage();
-  const caption = useWords(financingWords).priceDates(money.unit);
+  const signs = useSigns();
+  const unitText = useUnitText();
+  const caption = useWords(financingWords).priceDates(unitText(money.unit));
   const words = PRICE_WORDS[language];
   const digits = (assets: string) => amountText(assets, money.decimalCount, language);
   const format: PriceFormatter = {
     words,
-    amount: (assets) => `${digits(assets)} ${money.unit}`,
+    amount: (assets) => withSigns(`${digits(assets)} ${money.unit}`, signs),
     day: (at) => timeText(at, language, true),
     percent: (bps) => (bps === null ? "—" : percentText(bps, language)),
   };

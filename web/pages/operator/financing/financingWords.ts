@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about financing a lot, and about rent that waits. */
@@ -9,7 +10,7 @@ export const financingWords = inBoth({
     register: "Register hardware",
     lot: "Lot",
     ofLot: (id: string) => `Lot ${id}`,
-    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${gpus} GPUs`,
+    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${counted(gpus, "GPU")}`,
     noFacilities: "No facility takes lots now",
     noFacilitiesHint: "A facility takes lots from the end of its raise until it begins to pay its investors.",
     sponsor: "Sponsor",

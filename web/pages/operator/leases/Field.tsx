@@ -3,6 +3,7 @@ import type { DraftFields, DraftField } from "../../../../server/protocol/leasin
 import { amountWords } from "../../../../server/protocol/wording/amountWords.ts";
 import { typedAmount } from "../../../amount.ts";
 import { useLanguage } from "../../../language.tsx";
+import { useUnitText } from "../../../signs.tsx";
 import type { Money } from "../money.ts";
 
 /** The form's state and functions for its fields. */
@@ -27,13 +28,14 @@ interface FieldProps {
 /** A field for a number or an amount. It says in words how it has read an amount. */
 export function Field({ hold, name, label, isMoney = false, description: hint }: FieldProps) {
   const { language } = useLanguage();
+  const unitText = useUnitText();
   const { decimalCount, unit } = hold.money;
   const typed = isMoney ? typedAmount(hold.fields[name], decimalCount) : undefined;
   const isAmount = typed?.kind === "amount" && typed.units > 0n;
   const description = isAmount ? `${amountWords(typed.units, decimalCount, language)} ${unit}` : hint;
   return (
     <TextInput
-      label={isMoney ? `${label} (${unit})` : label}
+      label={isMoney ? `${label} (${unitText(unit)})` : label}
       inputMode={name === "rentSteps" ? "text" : "decimal"}
       value={hold.fields[name]}
       onChange={(event) => hold.change({ [name]: event.currentTarget.value })}

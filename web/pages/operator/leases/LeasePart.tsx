@@ -96,7 +96,7 @@ function EarlyEnd({ lease: { endAt, endCause } }: { lease: Lease }) {
   if (endCause === undefined) return null;
   return (
     <p data-testid="early-end">
-      {words.endsEarly} <When at={endAt} /> · {words.endCauses[endCause]}
+      {words.endsEarly} <When at={endAt} isLocal /> · {words.endCauses[endCause]}
     </p>
   );
 }
@@ -206,7 +206,7 @@ function Invoices({ lease, money }: LeaseProps) {
                 isFigure: true,
                 cell: ({ leftAssets }) => <span className={leftAssets === "0" ? "" : "bad"}>{amount(leftAssets)}</span>,
               },
-              { key: "until", title: words.dueAt, cell: (row) => <When at={row.dueAt} isDateOnly /> },
+              { key: "until", title: words.dueAt, cell: (row) => <When at={row.dueAt} isLocal /> },
               {
                 key: "act",
                 title: "",

@@ -22,7 +22,7 @@ import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
-import { timeText } from "../../../format.ts";
+import { deadlineText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useIsOwn } from "../whose.ts";
 import { maintenanceWords } from "./maintenanceWords.ts";
@@ -64,8 +64,8 @@ export function MaintenancePart({ lease }: { lease: Lease }) {
                 rowKey={({ fromAt }) => fromAt}
                 empty={agreedHourCount > 0 ? <Empty title={words.noWindows} /> : <></>}
                 columns={[
-                  { key: "from", title: words.from, cell: ({ fromAt }) => <When at={fromAt} /> },
-                  { key: "until", title: words.until, cell: ({ untilAt }) => <When at={untilAt} /> },
+                  { key: "from", title: words.from, cell: ({ fromAt }) => <When at={fromAt} isLocal /> },
+                  { key: "until", title: words.until, cell: ({ untilAt }) => <When at={untilAt} isLocal /> },
                   {
                     key: "reason",
                     title: words.reason,
@@ -117,12 +117,12 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
   const [from, setFrom] = useState("");
   const [hours, setHours] = useState("");
   const [reason, setReason] = useState<MaintenanceReason>("Firmware");
-  const fromMs = Date.parse(`${from}Z`);
+  const fromMs = Date.parse(from);
   const hourCount = wholeOf(hours);
   const found =
     hours === "" || !(fromMs > 0) ? undefined : windowFrom(lease, BigInt(Math.floor(fromMs / 1000)), hourCount, nowAt);
   const window = found === undefined || "code" in found ? undefined : found;
-  const time = (at: bigint) => timeText(at, language);
+  const time = (at: bigint) => deadlineText(at, language);
   const action = planned(words.announceTitle(leaseId), (context) =>
     announceMaintenance.plan(context, {
       lease: BigInt(leaseId),
@@ -136,7 +136,7 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
       <Group align="flex-end" gap="sm">
         <TextInput
           type="datetime-local"
-          label={words.fromField}
+          label={words.fromField(new Intl.DateTimeFormat().resolvedOptions().timeZone)}
           value={from}
           onChange={(event) => setFrom(event.currentTarget.value)}
         />

@@ -1,4 +1,5 @@
 import { DRAFT_FAULT_WORDS } from "../../../../server/protocol/leasing/draftFaultWords.ts";
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the form that drafts a lease. */
@@ -10,7 +11,7 @@ export const draftWords = inBoth({
     currency: "Currency",
     noIndex: "There is no compute index in this currency yet. The keeper creates it; try again in half an hour.",
     lot: "Lot",
-    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${gpus} GPUs`,
+    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${counted(gpus, "GPU")}`,
     noLots: "You have no lots that are free to lease",
     lessee: "Lessee",
     lesseeHint: "Account or wallet contract of the lessee",

@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about announced maintenance. */
@@ -6,14 +7,14 @@ export const maintenanceWords = inBoth({
     title: "Announced maintenance",
     lead: "Time that the lot is down inside an announced window is not downtime, so it causes no service credit.",
     agreed: (hours: string, left: string) =>
-      `The lessee has agreed to ${hours} hours a year; ${left} are left in this year of the lease.`,
+      `The lessee has agreed to ${counted(hours, "hour")} a year; ${counted(left, "is", "are")} left in this year of the lease.`,
     notAgreed: "The lessee has not agreed to any hours of maintenance. Only the lessee can do that, on this page.",
     hoursAYear: "Hours a year",
     badHours: (agreed: string, most: string) => `Enter a whole number above ${agreed}, at most ${most}`,
     agree: "Agree",
     agreeTitle: (id: string) => `Agree to maintenance in lease ${id}`,
     from: "From",
-    fromField: "From (UTC)",
+    fromField: (zone: string) => `From (${zone})`,
     until: "Until",
     hours: "Hours",
     reason: "Reason",
@@ -35,7 +36,7 @@ export const maintenanceWords = inBoth({
     agree: "同意する",
     agreeTitle: (id: string) => `リース ${id} のメンテナンスに同意`,
     from: "開始",
-    fromField: "開始 (UTC)",
+    fromField: (zone: string) => `開始 (${zone})`,
     until: "終了",
     hours: "時間数",
     reason: "理由",

@@ -5,7 +5,7 @@ import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
 import { KWH_DECIMAL_COUNT, mostOfferedWh } from "../../../../server/protocol/power/amounts.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { useList } from "../../../api/api.tsx";
+import { useWholeList } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
@@ -19,7 +19,11 @@ import { powerWords } from "./powerWords.ts";
 export function CommitForm({ event, onClose }: { event: PowerEvent; onClose: () => void }) {
   const words = useWords(powerWords);
   const { account } = useWallet();
-  const own = useList("/v1/lots", "after", account === undefined ? null : { query: { operator: account, limit: 200 } });
+  const own = useWholeList(
+    "/v1/lots",
+    "after",
+    account === undefined ? null : { query: { operator: account, limit: 200 } },
+  );
   const lots = own.data?.filter(({ siteId, isRetired }) => siteId === event.siteId && !isRetired) ?? [];
   const [chosenId, choose] = useState<string>();
   const lot = lots.find(({ lotId }) => lotId === chosenId) ?? lots[0];

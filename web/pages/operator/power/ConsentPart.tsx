@@ -4,7 +4,7 @@ import { ALLOW } from "../../../../server/actions/power/delivering.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import type { Answers } from "../../../api/answers.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -19,8 +19,9 @@ interface LeasedLot {
 /** The hours that lessees allow, for the leases of an account: as the lessee, who sets them, and as the operator. */
 export function ConsentPart({ account }: { account: string }) {
   const words = useWords(powerWords);
-  const taken = useAnswer("/v1/leases", { query: { lessee: account, state: "Running", limit: 200 } }).data?.items ?? [];
-  const lots = useAnswer("/v1/lots", { query: { operator: account, limit: 200 } }).data?.items ?? [];
+  const taken =
+    useWholeList("/v1/leases", "after", { query: { lessee: account, state: "Running", limit: 200 } }).data ?? [];
+  const lots = useWholeList("/v1/lots", "after", { query: { operator: account, limit: 200 } }).data ?? [];
   const isTaken = (id: string) => taken.some(({ leaseId }) => leaseId === id);
   const given = lots.flatMap(({ lotId, leaseId }) => (leaseId === null || isTaken(leaseId) ? [] : { lotId, leaseId }));
   const allowances = useAnswer("/v1/power/allowances", { query: { limit: 200 } }).data;

@@ -16,7 +16,7 @@ export function Hours({ fromAt, untilAt }: { fromAt: string; untilAt: string }) 
   const words = useWords(powerWords);
   return (
     <>
-      <When at={fromAt} /> · {words.hourCount((Number(untilAt) - Number(fromAt)) / HOUR_SEC)}
+      <When at={fromAt} isLocal /> · {words.hourCount((Number(untilAt) - Number(fromAt)) / HOUR_SEC)}
     </>
   );
 }

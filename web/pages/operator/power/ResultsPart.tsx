@@ -3,7 +3,7 @@ import { UNCOMMIT } from "../../../../server/actions/power/delivering.ts";
 import type { Commitment } from "../../../../server/protocol/api/power.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { hrefOf, useList } from "../../../api/api.tsx";
+import { hrefOf, useList, useWholeList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -23,7 +23,11 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
   const words = useWords(powerWords);
   const commitments = useList("/v1/power/commitments", "before", { query: { operator, limit: 20 } });
   const { account } = useWallet();
-  const own = useList("/v1/lots", "after", account === undefined ? null : { query: { operator: account, limit: 200 } });
+  const own = useWholeList(
+    "/v1/lots",
+    "after",
+    account === undefined ? null : { query: { operator: account, limit: 200 } },
+  );
   const events = useList("/v1/power/events", "before", { query: { operator, limit: 200 } });
   const canWithdraw = ({ state, lotId, eventId }: Commitment) =>
     state === "Committed" &&

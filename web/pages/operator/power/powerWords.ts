@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 export const powerWords = inBoth({
@@ -59,7 +60,7 @@ export const powerWords = inBoth({
     offeredEnergy: "Offered",
     sameDay: "Same-day baseline",
     likeDays: "Like-day baseline",
-    likeDayCount: (count: number) => (count === 1 ? "1 day" : `${count} days`),
+    likeDayCount: (count: number) => counted(count, "day"),
     used: "Used",
     paidEnergy: "Paid for",
     income: "Income",

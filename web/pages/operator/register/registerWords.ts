@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about registering hardware. */
@@ -39,22 +40,22 @@ export const registerWords = inBoth({
     choose: "Choose files",
     template: "Template",
     templateHint: "CSV file with the header and two example boards",
-    reading: (count: string) => `${count} boards checked …`,
+    reading: (count: string) => `${counted(count, "board")} checked …`,
     notOneList: "Choose one CSV file. All other files must be .pem files.",
     unreadable: "The file could not be read. Choose it again.",
     listFile: "List",
-    keyFiles: (count: string) => `${count} key files`,
+    keyFiles: (count: string) => counted(count, "key file"),
     remove: "Remove",
-    faultsTitle: (count: string) => `${count} errors`,
+    faultsTitle: (count: string) => counted(count, "error"),
     faultsLead:
       "Nothing can be registered yet. Choose other columns above, or correct the file and drop it here again.",
-    faultsMore: (count: string) => `${count} more errors are not shown`,
+    faultsMore: (count: string) => `${counted(count, "more error is", "more errors are")} not shown`,
     line: "Line",
     fault: "Error",
     detail: "Detail",
     sound: "The list has no errors",
     withoutUuid: (count: string) =>
-      `${count} boards have no UUID. NVIDIA's exporter names boards by UUID, so readings of NVIDIA boards will not arrive. Add the column uuid (nvidia-smi --query-gpu=uuid,serial --format=csv prints both).`,
+      `${counted(count, "board has", "boards have")} no UUID. NVIDIA's exporter names boards by UUID, so readings of NVIDIA boards will not arrive. Add the column uuid (nvidia-smi --query-gpu=uuid,serial --format=csv prints both).`,
     unusedColumns: (titles: string) => `These columns are not used: ${titles}`,
     boards: "Boards",
     hosts: "Hosts",
@@ -63,7 +64,7 @@ export const registerWords = inBoth({
     hostTable: "Hosts in the list",
     host: "Host",
     nodeKey: "Key hash",
-    hostsMore: (count: string) => `${count} more hosts`,
+    hostsMore: (count: string) => counted(count, "more host"),
     // enrolment
     sendTitle: "4 · Register",
     sendLead:
@@ -76,7 +77,7 @@ export const registerWords = inBoth({
     missingList: "a list of devices without errors",
     missingWallet: "the operator's wallet",
     register: "Register lot",
-    registerTitle: (boards: string) => `Register a lot of ${boards} boards`,
+    registerTitle: (boards: string) => `Register a lot of ${counted(boards, "board")}`,
     done: (id: string) => `Lot ${id} is registered`,
     doneLead:
       "This oracle has stored the lot's identities. Keep the identities file: every agent needs it, and it can prove that a GPU was pledged twice. The lot reports after an auditor has attested its devices (level 1).",

@@ -6,7 +6,7 @@ import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
-import { timeText } from "../../../format.ts";
+import { deadlineText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useProfile } from "../../../api/profiles.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
@@ -74,7 +74,7 @@ function Standing({ gate, permission }: { gate: GateFacts; permission: Permissio
   const statusText = () => {
     if (isFrozen) return words.frozen;
     if (presented === null) return mayReceive ? words.listed : words.none;
-    return mayReceive ? words.valid(timeText(presented.expiresAt, language, true)) : words.lapsed;
+    return mayReceive ? words.valid(deadlineText(presented.expiresAt, language)) : words.lapsed;
   };
   const form = <RequestForm gate={gate} />;
   return (

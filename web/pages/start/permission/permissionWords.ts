@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 export const permissionWords = inBoth({
@@ -26,7 +27,7 @@ export const permissionWords = inBoth({
     category: "Category",
     validUntil: "Valid until",
     validFor: "Valid for",
-    months: (count: number) => `${count} months`,
+    months: (count: number) => counted(count, "month"),
     ask: "Ask for a credential",
     refusals: {
       Credential_CountryBlocked: "Residents of this country may not hold shares here.",

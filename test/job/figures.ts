@@ -1,0 +1,181 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+
+import { expect } from "chai";
+import { parseUnits } from "ethers";
+import type { Locator, Page } from "playwright-core";
+import readWorkbook from "read-excel-file/node";
+
+import type { Facility } from "../../server/protocol/api/api.ts";
+import type { Answers } from "../../web/api/answers.ts";
+import { percentText } from "../../web/format.ts";
+import { CHROMIUM, startStage, type Stage } from "../e2e/stage.ts";
+import { confirmAll, settled } from "../e2e/visiting.ts";
+import { needs } from "../needs.ts";
+
+// A figure is read from each place that shows it: pages, API, PDF and workbook. The world has had one payment date, so
+// its newest report covers all the rent.
+
+const DECIMAL_COUNT = 6;
+const SHOWN_MS = 60_000;
+
+const unitsIn = (text: unknown) => parseUnits(/[\d,.]+/.exec(String(text))![0].replaceAll(",", ""), DECIMAL_COUNT);
+const sumOf = (amounts: (bigint | string)[]) => amounts.reduce<bigint>((sum, one) => sum + BigInt(one), 0n);
+
+function agree(places: Record<string, bigint | string>): void {
+  const [first] = Object.values(places).map(String);
+  expect(first).to.match(/[1-9]/);
+  for (const [place, figure] of Object.entries(places)) expect(String(figure), place).to.equal(first);
+}
+
+/** The exact amounts, which are in the titles. */
+async function amountsIn(part: Locator): Promise<bigint[]> {
+  const amounts = await part.locator(".figures[title]").all();
+  return await Promise.all(amounts.map(async (one) => unitsIn(await one.getAttribute("title"))));
+}
+
+describe("a figure that is shown in several places", function () {
+  this.timeout(600_000);
+  let stage: Stage;
+  let page: Page;
+  let facility: Facility;
+  let route: string;
+  let inReport: (item: string) => { PDF: bigint; workbook: bigint };
+
+  const file = async (path: string) => Buffer.from(await (await fetch(stage.url + path)).arrayBuffer());
+  const get = async <P extends keyof Answers>(path: P) =>
+    JSON.parse(String(await file(path.replace(":address", stage.performing)))) as Answers[P];
+  const rowsOf = async (path: string) => (await readWorkbook(await file(path)))[0]!.data;
+  const open = async (path: string) => {
+    await page.goto(path);
+    await settled(page);
+  };
+  const openTab = (tab: string) => open(`/facilities/${stage.performing}#/${tab}`);
+  const table = (name: string) => page.locator(`[role=region][aria-label="${name}"] table`).first();
+  const column = async (name: string, title: string) => {
+    await table(name).waitFor();
+    const place = (await table(name).locator("thead th").allTextContents()).findIndex((one) => one.endsWith(title));
+    expect(place, `${title} in ${name}`).to.be.at.least(0);
+    return table(name).locator(`tbody tr > :nth-child(${place + 1})`);
+  };
+  const amounts = async (name: string, title: string) => await amountsIn(await column(name, title));
+  const figure = async (label: string) => {
+    const found = page.locator(`dt:text-is("${label}") + dd`).first();
+    await found.waitFor();
+    return found;
+  };
+
+  before(async function () {
+    const hasPoppler = spawnSync("pdftotext", ["-v"]).error === undefined;
+    needs(this, existsSync(CHROMIUM) && hasPoppler, "install Debian's chromium and poppler-utils");
+    stage = await startStage(true);
+    ({ page } = await stage.tryAs("investor", { timeZone: "Asia/Tokyo" }));
+    page.setDefaultTimeout(SHOWN_MS);
+    await stage.job.program.follow();
+    facility = await get("/v1/facilities/:address");
+    route = `/v1/facilities/${stage.performing}`;
+    const month = (await get("/v1/facilities/:address/reports")).items.find(({ isOver }) => !isOver)!.month;
+    const input = await file(`${route}/reports/${month}.pdf`);
+    const pdf = String(execFileSync("pdftotext", ["-raw", "-", "-"], { input })).split("\n");
+    const rows = await rowsOf(`${route}/reports/${month}.xlsx`);
+    inReport = (item) => ({
+      PDF: unitsIn(pdf.find((line) => line.startsWith(`${item} `))),
+      workbook: unitsIn(rows.find((row) => row[2] === item)![3]),
+    });
+  });
+
+  it("is the same rent, with the invoices that escrow paid at once", async () => {
+    const invoices = (await get("/v1/facilities/:address/invoices")).items;
+    expect(invoices.length).to.be.above((await get("/v1/facilities/:address/receivables")).items.length);
+    const [titles, ...rows] = await rowsOf(`${route}/invoices?format=xlsx`);
+    const due = titles!.findIndex((title, place) => /^Due/.test(String(title)) && typeof rows[0]![place] === "number");
+    await openTab("collateral");
+    agree({
+      API: sumOf(invoices.map(({ dueAssets }) => dueAssets)),
+      ...inReport("Invoiced"),
+      download: sumOf(rows.map((row) => unitsIn(row[due]))),
+      invoices: sumOf(await amounts("Invoices", "Invoiced")),
+      leases: sumOf(await amounts("Leases", "Invoiced")),
+    });
+    const paid = sumOf(await amounts("Invoices", "Paid"));
+    await openTab("overview");
+    agree({ paid, ...inReport("Rent collected"), income: sumOf(await amounts("Income by category", "Total")) });
+    await open("/");
+    const received = sumOf(await amountsIn(await figure("Money received")));
+    agree({ API: (await get("/v1/summary")).cash.received, received, parts: paid + inReport("At the start").PDF });
+  });
+
+  it("is the same debt, coupon, interest, principal, reserve and value", async () => {
+    const senior = facility.classes[0]!;
+    await openTab("overview");
+    const [outstanding] = await amounts("Classes of shares", "Outstanding");
+    const coupon = unitsIn(await (await column("Classes of shares", "Coupon")).first().innerText());
+    agree({ coupon, ...inReport("Coupon") });
+    const [exit] = await amountsIn(table("Net asset value").locator("tfoot"));
+    const parts = sumOf(await amounts("Net asset value", "Exit"));
+    agree({ API: (await get("/v1/facilities/:address/value")).exitAssets, page: exit!, parts });
+
+    await openTab("payments");
+    const first = async (title: string) => (await amounts("Payment calendar", title))[0]!;
+    agree({
+      API: senior.outstandingAssets,
+      ...inReport("Outstanding at the end"),
+      classes: outstanding!,
+      calendar: await first("Outstanding afterwards"),
+    });
+    agree({ API: senior.interestPaidAssets, ...inReport("Interest paid"), calendar: await first("Interest") });
+    agree({ API: senior.principalPaidAssets, ...inReport("Principal paid"), calendar: await first("Principal") });
+    agree({
+      API: facility.reserveAssets,
+      ...inReport("Reserve"),
+      page: sumOf(await amountsIn(await figure("Reserve"))),
+    });
+  });
+
+  it("is the same borrow rate in the list, on the market's page and at the end of its chart", async () => {
+    const [market] = (await get("/v1/markets")).items;
+    await open("/markets");
+    const list = unitsIn(await (await column("Lending markets", "Borrow rate")).first().innerText());
+    await open(`/markets/${market!.id}`);
+    await page.getByText("Show the figures as a table").first().click();
+    await table("Borrow rate").waitFor();
+    const drawn = (await table("Borrow rate").locator("tbody tr").allInnerTexts()).map((row) => row.split("UTC"));
+    const newest = drawn.sort(([a], [b]) => Date.parse(a!) - Date.parse(b!)).at(-1)!;
+    agree({
+      API: unitsIn(percentText(market!.borrowRateBps, "en")),
+      list,
+      page: unitsIn(await (await figure("Borrow rate")).innerText()),
+      chart: unitsIn(newest[1]),
+    });
+  });
+
+  it("is what was paid for a fresh subscription, whose deadline is in the visitor's zone", async () => {
+    await open(`/facilities/${stage.raising}`);
+    await page
+      .locator("time", { hasText: /09:00 GMT\+9 \(00:00 UTC\)/ })
+      .first()
+      .waitFor();
+    await page.getByRole("textbox", { name: "Amount" }).fill("10000");
+    await page.getByRole("main").getByRole("button", { name: "Subscribe", exact: true }).click();
+    await confirmAll(page);
+    await stage.job.program.follow();
+    await open("/portfolio");
+    const value = page.locator("td", { hasText: /in escrow|out of date|not appraised/ });
+    expect(await value.innerText()).to.match(/10,000\.00\s*tUSD\s*in escrow$/);
+  });
+
+  it("has its currency's sign, and is written in full in every table", async () => {
+    const items = (await get("/v1/currencies")).items.map((one) => ({ ...one, code: "EUR" }));
+    await page.route("**/v1/currencies", (asked) => asked.fulfill({ json: { items, next: null } }));
+    const tabs = ["overview", "payments", "collateral"].map((tab) => `/facilities/${stage.performing}#/${tab}`);
+    const faults = [];
+    for (const path of ["/", ...tabs, "/portfolio", "/vault", "/markets", "/audit/reserves"]) {
+      await open(path);
+      await page.getByText(/€\d/).first().waitFor({ state: "attached" });
+      const symbols = (await page.innerText("main")).match(/.{0,30}(\d[KM]?\s?|\()tUSD/g) ?? [];
+      const shortened = (await page.locator("table").allInnerTexts()).join().match(/€[\d.]+[KM]/g) ?? [];
+      faults.push(...[...symbols, ...shortened].map((text) => `${path}: ${text}`));
+    }
+    expect(faults).to.deep.equal([]);
+  });
+});
