@@ -3,8 +3,9 @@ import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
-import { numberFormat, timeText } from "../format.ts";
+import { numberFormat, timeText, withSigns } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
+import { useSigns } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
 
 export interface Series {
@@ -37,13 +38,14 @@ export default function Plot({ label, times, series, height = 220, range }: Char
   const words = useWords(partsWords);
   const { language } = useLanguage();
   const scheme = useComputedColorScheme("light");
+  const signs = useSigns();
   const place = useRef<HTMLDivElement>(null);
 
   useEffect(() => {
     const element = place.current;
     if (element === null) return;
     const plot = new uPlot(
-      optionsOf(series, { width: element.clientWidth, height, range, isDark: scheme === "dark", language }),
+      optionsOf(series, { width: element.clientWidth, height, range, isDark: scheme === "dark", language, signs }),
       [times, ...series.map(({ values }) => values)],
       element,
     );
@@ -53,7 +55,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
       observer.disconnect();
       plot.destroy();
     };
-  }, [series, times, height, range, scheme, language]);
+  }, [series, times, height, range, scheme, language, signs]);
 
   return (
     <figure style={{ margin: 0 }} className="chart">
@@ -117,9 +119,10 @@ interface Appearance {
   range: [number, number] | undefined;
   isDark: boolean;
   language: Language;
+  signs: ReturnType<typeof useSigns>;
 }
 
-function optionsOf(series: Series[], { width, height, range, isDark, language }: Appearance): uPlot.Options {
+function optionsOf(series: Series[], { width, height, range, isDark, language, signs }: Appearance): uPlot.Options {
   const colors = isDark ? DARK : LIGHT;
   const ink = isDark ? "#9ba6ad" : "#56636b";
   const grid = { stroke: isDark ? "#242d32" : "#e8edee", width: 1 };
@@ -136,6 +139,8 @@ function optionsOf(series: Series[], { width, height, range, isDark, language }:
   const tickText = (at: number, incrementSec: number) =>
     (incrementSec >= MONTH_SEC ? month : incrementSec >= DAY_SEC || at % DAY_SEC === 0 ? day : clock).format(at * 1000);
   const stepped = uPlot.paths.stepped?.({ align: 1 });
+  // Without a cursor, the legend shows the newest row that has a value.
+  const newest = Math.max(...series.map(({ values }) => values.findLastIndex((value) => value !== null)));
   return {
     width,
     height,
@@ -152,7 +157,13 @@ function optionsOf(series: Series[], { width, height, range, isDark, language }:
       { ...axis, size: 56, values: (_plot, ticks) => ticks.map((tick) => compact.format(tick)) },
     ],
     series: [
-      { label: "UTC", value: (_plot, at) => (Number.isFinite(at) ? timeText(Math.round(at), language) : "—") },
+      {
+        label: "UTC",
+        value: (plot, _at, _series, row) => {
+          const at = plot.data[0][row ?? newest];
+          return at === undefined ? "—" : timeText(Math.round(at), language);
+        },
+      },
       ...series.map((one, place): uPlot.Series => {
         const stroke = colors[place % colors.length]!;
         return {
@@ -162,7 +173,8 @@ function optionsOf(series: Series[], { width, height, range, isDark, language }:
           points: { show: one.values.length === 1 },
           ...(one.isFilled === true && { fill: `${stroke}22` }),
           ...(one.isStepped === true && stepped !== undefined && { paths: stepped }),
-          value: (_plot, value: number | null) => `${figureText(value, language)} ${one.unit}`,
+          value: (_plot, _value, _series, row) =>
+            withSigns(`${figureText(one.values[row ?? newest] ?? null, language)} ${one.unit}`, signs),
         };
       }),
     ],
