@@ -1,5 +1,6 @@
 import { SegmentedControl, Select, Stack, Switch, Text } from "@mantine/core";
 import { useState } from "react";
+import { useSearchParams } from "wouter";
 import { fillsPlan } from "../../../server/actions/fills.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
 import { planOf, priceWad, type Book } from "../../../server/model/book.ts";
@@ -25,7 +26,8 @@ interface FormProps {
 /** The form to buy and sell: from the book now, or by an order that waits. */
 export function TradeForm({ book, formatter }: FormProps) {
   const { words, of } = formatter;
-  const [isBuying, setBuying] = useState(true);
+  const [search] = useSearchParams();
+  const [isBuying, setBuying] = useState(search.get("side") !== "sell");
   const [isNow, setNow] = useState(true);
   const amount = useAmountInput(of.coin.decimalCount);
   const price = useAmountInput(WAD_DECIMALS);

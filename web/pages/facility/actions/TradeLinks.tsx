@@ -1,0 +1,24 @@
+import { Button, Group } from "@mantine/core";
+import { Link } from "wouter";
+import type { Facility } from "../../../../server/protocol/api/api.ts";
+import { useWords } from "../../../language.tsx";
+import { tradeWords } from "../../trade/tradeWords.ts";
+
+/** "Buy" and "Sell" for each class. They open the trading page with the class and the side chosen. */
+export function TradeLinks({ facility }: { facility: Facility }) {
+  const words = useWords(tradeWords);
+  return (
+    <Group gap="lg" mb="md">
+      {facility.classes.map(({ token, symbol }) => (
+        <Group key={token} gap="xs" role="group" aria-label={symbol}>
+          <strong>{symbol}</strong>
+          {(["buy", "sell"] as const).map((side) => (
+            <Button key={side} component={Link} href={`/trade?class=${token}&side=${side}`} variant="default" size="xs">
+              {words[side]}
+            </Button>
+          ))}
+        </Group>
+      ))}
+    </Group>
+  );
+}
