@@ -60,7 +60,7 @@ describe("a figure that is shown in several places", function () {
   };
   const amounts = async (name: string, title: string) => await amountsIn(await column(name, title));
   const figure = async (label: string) => {
-    const found = page.locator(`dt:text-is("${label}") + dd`).first();
+    const found = page.locator(`dt:text-is("${label}") + dd`).last();
     await found.waitFor();
     return found;
   };
@@ -172,7 +172,7 @@ describe("a figure that is shown in several places", function () {
     for (const path of ["/", ...tabs, "/portfolio", "/vault", "/markets", "/audit/reserves"]) {
       await open(path);
       await page.getByText(/€\d/).first().waitFor({ state: "attached" });
-      const symbols = (await page.innerText("main")).match(/.{0,30}(\d[KM]?\s?|\()tUSD/g) ?? [];
+      const symbols = (await page.innerText("main")).match(/.{0,30}(\d[KM]? ?|\()tUSD/g) ?? [];
       const shortened = (await page.locator("table").allInnerTexts()).join().match(/€[\d.]+[KM]/g) ?? [];
       faults.push(...[...symbols, ...shortened].map((text) => `${path}: ${text}`));
     }
