@@ -117,6 +117,12 @@ export function monthlyRentOf({ model, gpuCount }: Pick<FleetLot, "model" | "gpu
   return BigInt(gpuCount) * BigInt(model.rateCents) * MONTH_HOURS * UNITS_PER_CENT;
 }
 
+/** Adds a model with its curve. Without a reference day, its value follows the curve alone and needs no index. */
+export async function addModel(admin: Contracts, model: FleetLot["model"], asOfAt: number, referenceDayAt = 0) {
+  await send(admin.registry.addModel(model.name, model.tdpW));
+  await send(admin.valuation.setCurve(id(model.name), asOfAt, INPUT_SEC, referenceDayAt, RESIDUAL_BPS));
+}
+
 async function registerFleet(
   { seed: name, fleet, genesisAt, cast }: SeedOptions,
   operator: Contracts,
@@ -126,10 +132,7 @@ async function registerFleet(
   for (const { address } of cast.publishers) await send(admin.computeIndex.listPublisher(address, true));
   const dayAt = genesisAt - DAY_SEC;
   await fixDay(admin.computeIndex, cast.publishers, fleet, dayAt);
-  for (const model of modelsOf(fleet)) {
-    await send(admin.registry.addModel(model.name, model.tdpW));
-    await send(admin.valuation.setCurve(id(model.name), genesisAt, INPUT_SEC, dayAt, RESIDUAL_BPS));
-  }
+  for (const model of modelsOf(fleet)) await addModel(admin, model, genesisAt, dayAt);
   await send(operator.registry.registerSite(COUNTRY, encodeBytes32String("US-ERCOT")));
   const identities: Deployment["identities"] = [];
   let nodeId = 0n;

@@ -8,7 +8,7 @@ import { YEAR_SEC } from "../../server/protocol/seconds.ts";
 import { domainOf } from "../../server/protocol/typed.ts";
 import { BPS } from "../../server/protocol/units.ts";
 import { headAt } from "../blockTime.ts";
-import { MONTH_HOURS } from "../catalogue.ts";
+import { GPU_MODELS, MONTH_HOURS } from "../catalogue.ts";
 import { fund, monthlyRentOf } from "../seed.ts";
 import type { SeenLot } from "./lots.ts";
 import type { Scene } from "./scene.ts";
@@ -78,8 +78,9 @@ export async function signDrafts(scene: Scene): Promise<void> {
     await readyOpenings(scene, lessee, openingsAssets);
     for (const { draftId, terms } of items.filter(({ state }) => state === "Drafted")) {
       const lotId = BigInt(terms.lotId);
-      const { gpuCount } = await registry.lot(lotId);
-      const maxAssets = MAX_RENT_FACTOR * monthlyRentOf({ model: scene.model, gpuCount: Number(gpuCount) });
+      const { gpuCount, modelId } = await registry.lot(lotId);
+      const model = [scene.model, ...GPU_MODELS].find(({ name }) => id(name) === modelId) ?? scene.model;
+      const maxAssets = MAX_RENT_FACTOR * monthlyRentOf({ model, gpuCount: Number(gpuCount) });
       const rentAssets = BigInt(terms.baseRentAssets) + BigInt(terms.gpuHourRateAssets) * gpuCount * MONTH_HOURS;
       if (terms.asset !== addresses.asset) await scene.note({ kind: "OtherToken", lotId });
       else if (rentAssets > maxAssets) await scene.note({ kind: "RentTooHigh", lotId, assets: maxAssets });

@@ -5,6 +5,7 @@ import type { DemoContext, DemoNote, DemoSkip, RelayAnswer } from "../../server/
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
+import { messageOf } from "../../server/base/failure.ts";
 import type { Queue } from "../../server/base/queue.ts";
 import { fillRedemptions } from "../actors.ts";
 import { headAt } from "../blockTime.ts";
@@ -14,8 +15,10 @@ import type { Exporter } from "../exporter.ts";
 import type { World } from "../world.ts";
 import { openPartiesApi } from "./api.ts";
 import { openBastion, type Bastion } from "./bastion.ts";
+import { borrowAndLend } from "./borrowers.ts";
 import { canHost, moveBastion, offerHours, watchBuyers } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
+import { deal } from "./dealer.ts";
 import { equip } from "./faucet.ts";
 import * as lots from "./lots.ts";
 import { publishProspectus, signCredentials } from "./papers.ts";
@@ -134,7 +137,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     const hosts =
       lot.operator === cast.operator.address && lot.siteId !== lots.OWN_SITE_ID
         ? lots.deliveredHosts(scene, lot)
-        : [place < 0 ? lots.visitorHost(scene, lot.operator) : lots.ownHost(scene, place)];
+        : [place < 0 ? lots.visitorHost(scene, lot.operator, Number(lot.tdpW)) : lots.ownHost(scene, place)];
     return lots.rootOf(hosts) === lot.identityRoot ? hosts : [];
   };
 
@@ -155,6 +158,14 @@ export function openDemo(options: DemoOptions): RunningDemo {
     reporting = found;
   };
 
+  const complaints = new Set<string>();
+  /** Visitors can bring about what stops a trader. That is said once, and does not keep the demo from starting. */
+  const leftOut = (subject: string) => (error: unknown) => {
+    const text = `${subject} is left out: ${messageOf(error)}`;
+    if (!complaints.has(text)) options.say(text);
+    complaints.add(text);
+  };
+
   const answer = async () => {
     const errors: unknown[] = [];
     const apart = (work: Promise<void>) => work.catch((error: unknown) => void errors.push(error));
@@ -164,6 +175,9 @@ export function openDemo(options: DemoOptions): RunningDemo {
     for (const application of await applicationsOf(scene)) await apart(answerApplication(scene, application));
     for (const act of [signDrafts, signCredentials, publishProspectus]) await apart(act(scene));
     await apart(fillRedemptions(scene.as(cast.usher).vault));
+    await borrowAndLend(scene).catch(leftOut("a turn of the borrowers"));
+    // While days race by, a quote would end before anybody could take it.
+    if (clock?.isDue(openHourEndAt() + DAY_SEC) !== true) await deal(scene).catch(leftOut("a turn of the dealer"));
     await findReporting();
     await scene.follow();
     if (errors.length > 0) throw errors[0];

@@ -57,9 +57,10 @@ export function ownHost(scene: Scene, place: number): DemoHost {
   return hostOf(scene, scene.seed, FIRST_OWN_INDEX + place);
 }
 
-/** The host in a visiting operator's list of devices. */
-export function visitorHost(scene: Scene, operator: string): DemoHost {
-  return hostOf(scene, `${scene.seed}/${operator}`, FIRST_VISITOR_INDEX + parseInt(operator.slice(-6), 16));
+/** The host in a visiting operator's list of devices. It draws the power of the model that it is registered as. */
+export function visitorHost(scene: Scene, operator: string, tdpW = scene.model.tdpW): DemoHost {
+  const hostIndex = FIRST_VISITOR_INDEX + parseInt(operator.slice(-6), 16);
+  return hostOf({ ...scene, model: { ...scene.model, tdpW } }, `${scene.seed}/${operator}`, hostIndex);
 }
 
 /** The hosts of a lot that was delivered for a sponsor's deal. Each such lot has a site of its own. */

@@ -6,9 +6,10 @@ import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import type { Cast } from "../cast.ts";
+import { GPU_MODELS } from "../catalogue.ts";
 import { createdIn, facilitySettings, reserveTargetOf, type Offering } from "../facility.ts";
 import { openPrice } from "../feeds.ts";
-import { fund, presentCredential, type Seeded, type SeedOptions } from "../seed.ts";
+import { addModel, fund, presentCredential, type Seeded, type SeedOptions } from "../seed.ts";
 import { placeOrder } from "./order.ts";
 
 // What the demo adds to a world before the hand-over, because afterwards it would take days: two more facilities,
@@ -68,6 +69,10 @@ export async function seedDemo(options: SeedOptions, seeded: Seeded): Promise<Pl
   await subscribe(funding, cast.lender, 0, FUNDING.seniorAssets);
   await subscribe(funding, cast.equity, 1, FUNDING.costAssets - FUNDING.seniorAssets);
   await send(as(cast.keeper).facility(funding.address).startFunding());
+
+  // A visitor's hardware may be of any model of the catalogue.
+  for (const model of GPU_MODELS)
+    if (!options.fleet.some((lot) => lot.model.name === model.name)) await addModel(admin, model, genesisAt);
 
   // A recorded fleet can be small: all holdings together are an eighth of the class at most.
   const partAssets = seeded.seniorAssets / BigInt(8 * cast.nominees.length);
