@@ -23,9 +23,16 @@ export default defineConfig(({ command }) => {
       target: "es2022",
       manifest: true,
       reportCompressedSize: false,
-      // The libraries that every page needs are one file. Split by the pages that share them, they are dozens.
+      // What every page needs is in two files, libraries and our code. Split by the pages that share it, it is dozens.
       rolldownOptions: {
-        output: { codeSplitting: { groups: [{ name: "frame", tags: ["$initial"], test: /node_modules/ }] } },
+        output: {
+          codeSplitting: {
+            groups: [
+              { name: "frame", tags: ["$initial"], test: /node_modules/ },
+              { name: "shell", tags: ["$initial"], test: /(?<!portal)\.tsx?$/ },
+            ],
+          },
+        },
       },
     },
     server: {

@@ -21,6 +21,7 @@ import { cashOf } from "./facility/cash.ts";
 import { epochAt, epochsBefore, newestEpochs } from "./telemetry/epochs.ts";
 import { facilitiesAfter, facilityAt } from "./facility/facilities.ts";
 import { historyAfter } from "./facility/history.ts";
+import { paymentFlowAt } from "./facility/paymentFlow.ts";
 import { paymentsBefore } from "./facility/payments.ts";
 import { reservesAfter, reservesOf } from "./facility/reserves.ts";
 import { tradingSources, type ChainOptions } from "./marketSources.ts";
@@ -192,6 +193,7 @@ export function readModel(options: ReadModelOptions) {
 
     facilities: (page: PageAfter<string>) => view((now) => facilitiesAfter(now, tokens, page)),
     facility: (address: string) => view((now) => facilityAt(now, tokens, address)),
+    paymentFlow: (address: string, index: bigint) => view((now) => paymentFlowAt(now, address, index)),
     payments: (address: string, page: PageBefore<bigint>) => view((now) => paymentsBefore(now, address, page)),
     history: (address: string, page: PageAfter<bigint>) => view((now) => historyAfter(now, address, page)),
 

@@ -105,6 +105,27 @@ describe("a figure that is shown in several places", function () {
     agree({ API: (await get("/v1/summary")).cash.received, received, parts: paid + inReport("At the start").PDF });
   });
 
+  it("is the same rent in each column of the first page's picture, which leads to its checks by one click", async () => {
+    await open("/");
+    const picture = page.getByRole("group", { name: "From rent to payout" });
+    await picture.waitFor();
+    const inPicture = async (bands: Locator) => sumOf(await amountsIn(bands));
+    agree({
+      ...inReport("Rent collected"),
+      lots: await inPicture(picture.getByRole("button", { name: /^Rent of lot/ })),
+      steps: await inPicture(picture.locator(".use")),
+      payees: await inPicture(picture.locator(".payee")),
+      trend: await inPicture(page.locator(".trends table")),
+    });
+    await page.getByRole("link", { name: "Recompute this date" }).click();
+    await page.getByText("The payment date is correct").waitFor();
+    await page.goBack();
+    await picture.getByRole("button", { name: /^Rent of lot 2/ }).press("Enter");
+    await page.getByRole("link", { name: "Verify a signed GPU-hour" }).click();
+    await page.getByText("Proven", { exact: true }).waitFor();
+    expect(await page.locator("textarea").inputValue()).to.include('"lotId": "2"');
+  });
+
   it("is the same debt, coupon, interest, principal, reserve and value", async () => {
     const senior = facility.classes[0]!;
     await openTab("overview");

@@ -71,6 +71,7 @@ import type {
   WaitingRentSchema,
 } from "../../server/protocol/api/operators.ts";
 import type { FindingsSchema } from "../../server/protocol/api/papers.ts";
+import type { PaymentFlowSchema } from "../../server/protocol/api/paymentFlow.ts";
 import type {
   AllowanceSchema,
   CommitmentSchema,
@@ -167,6 +168,7 @@ export interface Answers {
   "/v1/facilities/:address/lot-values": Page<Static<typeof LotValueSchema>>;
   "/v1/facilities/:address/next-payment": Static<typeof NextPaymentSchema>;
   "/v1/facilities/:address/payments": Page<Static<typeof PaymentSchema>>;
+  "/v1/facilities/:address/payments/:paymentIndex/flow": Static<typeof PaymentFlowSchema>;
   "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };
   "/v1/facilities/:address/receivables": Page<Static<typeof ReceivableSchema>>;
   "/v1/facilities/:address/release-prices": Static<typeof ReleasePricesSchema>;

@@ -5,8 +5,9 @@ import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
 import { numberFormat, timeText, withSigns } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
-import { useSigns } from "../signs.tsx";
+import { useSigns, useUnitText } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
+import { TableFrame } from "./TableFrame.tsx";
 
 export interface Series {
   label: string;
@@ -39,6 +40,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
   const { language } = useLanguage();
   const scheme = useComputedColorScheme("light");
   const signs = useSigns();
+  const unitText = useUnitText();
   const place = useRef<HTMLDivElement>(null);
 
   useEffect(() => {
@@ -64,14 +66,14 @@ export default function Plot({ label, times, series, height = 220, range }: Char
         <Text component="summary" size="xs" c="dimmed" style={{ cursor: "pointer" }}>
           {words.chartTable}
         </Text>
-        <div className="scrolls" style={{ maxHeight: 260 }} role="region" aria-label={label} tabIndex={0}>
+        <TableFrame label={label} maxHeight={260}>
           <Table className="table figures" verticalSpacing={4}>
             <Table.Thead>
               <Table.Tr>
                 <Table.Th scope="col">{words.time}</Table.Th>
                 {series.map((one) => (
                   <Table.Th key={one.label} scope="col" className="end">
-                    {one.label} ({one.unit})
+                    {one.label} ({unitText(one.unit)})
                   </Table.Th>
                 ))}
               </Table.Tr>
@@ -89,7 +91,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
               ))}
             </Table.Tbody>
           </Table>
-        </div>
+        </TableFrame>
       </details>
     </figure>
   );

@@ -15,6 +15,7 @@ import {
 } from "../../protocol/api/facilities.ts";
 import { FacilityReceivablesQuerySchema, ReceivableSchema } from "../../protocol/api/leases.ts";
 import { FacilityListingSchema } from "../../protocol/api/listing.ts";
+import { PaymentFlowSchema, PaymentParamsSchema } from "../../protocol/api/paymentFlow.ts";
 import {
   AppraisalSchema,
   FacilityTelemetryQuerySchema,
@@ -122,6 +123,27 @@ export function facilityRoutes(app: Api, sources: Sources): void {
         async (limit) => known(await sources.payments(address, { limit, before }), address),
         (payment) => payment.paymentIndex,
       );
+    },
+  );
+
+  app.get(
+    "/v1/facilities/:address/payments/:paymentIndex/flow",
+    {
+      schema: {
+        operationId: "getPaymentFlow",
+        summary: "The sources of a payment date, lot by lot, and its uses",
+        description: "Both lists have the same sum. The reserve and the trapped cash appear with their change alone.",
+        tags: ["facilities"],
+        params: PaymentParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: PaymentFlowSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const address = addressOf(params.address, "address");
+      const flow = await sources.paymentFlow(address, numberOf(params.paymentIndex, "paymentIndex"));
+      if (flow === undefined) throw unknown("Payment", params);
+      return flow;
     },
   );
 

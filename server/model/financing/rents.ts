@@ -9,7 +9,7 @@ import { max, min } from "../waterfall.ts";
 /** A payment date waits so long for the rent of a month. */
 export const WAIT_SEC = 15n * DAY_SEC;
 /** With more time to pay than this, rent always belongs to the end of its month. */
-const AWAITED_DUE_SEC = 11n * DAY_SEC;
+export const AWAITED_DUE_SEC = 11n * DAY_SEC;
 /** An assumed rent goes on for so many months after the lease. */
 const RELET_MONTH_COUNT = 120;
 

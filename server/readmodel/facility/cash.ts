@@ -70,7 +70,7 @@ const CAPPED = `select coalesce(sum(${capped.text("assets")}::numeric), 0) from 
   where ${capped.is} and ${remitted.text("payee")} = $1 and ${remitted.text("asset")} = $2`;
 const lien = eventSql("registry", ["LienTaken", "LienReleased"], "n");
 const lienTaken = eventSql("registry", "LienTaken", "n");
-const IS_OF_PLEDGED_LOT = `(select ${lienTaken.is} and ${lienTaken.text("holder")} = $1 from events n
+export const IS_OF_PLEDGED_LOT = `(select ${lienTaken.is} and ${lienTaken.text("holder")} = $1 from events n
   where ${lien.is} and ${lien.text("lotId")} = ${remitted.text("lotId")} and (n.block, n.log_index) < (r.block, r.log_index)
   order by n.block desc, n.log_index desc limit 1)`;
 

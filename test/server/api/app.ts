@@ -58,6 +58,7 @@ describe("api", () => {
       `/v1/facilities/${ADDRESS}/reports/2026-03.json`,
       `/v1/facilities/${ADDRESS}/value`,
       `/v1/facilities/${ADDRESS}/lot-values`,
+      `/v1/facilities/${ADDRESS}/payments/0/flow`,
       `/v1/facilities/${ADDRESS}/values?before=100`,
       `/v1/facilities/${ADDRESS}/next-payment`,
       `/v1/facilities/${ADDRESS}/release-prices`,

@@ -306,6 +306,10 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     token: (address) => give(known(address) ? { symbol: "USDX", decimalCount: 6 } : undefined),
     facilities: ({ after }) => give(after === undefined ? [facility] : []),
     facility: (address) => give(known(address) ? facility : undefined),
+    paymentFlow: (address) => {
+      const { paymentIndex, dueAt, transactionHash } = payment;
+      return give(known(address) ? { paymentIndex, dueAt, transactionHash, sources: [], uses: [] } : undefined);
+    },
     payments: (address) => give(known(address) ? [payment] : undefined),
     lots: ({ after = 0n, limit }) =>
       give(

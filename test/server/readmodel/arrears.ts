@@ -10,6 +10,7 @@ import { readSheet } from "read-excel-file/node";
 import type { Program } from "../../../server/local.ts";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import type { Arrears, CalendarDate } from "../../../server/protocol/api/facilities.ts";
+import type { PaymentFlow } from "../../../server/protocol/api/paymentFlow.ts";
 import type { MonthlyReport, ReportListItem } from "../../../server/protocol/api/reports.ts";
 import { exactText } from "../../../server/protocol/audit/exactAmounts.ts";
 import { addMonths } from "../../../server/protocol/calendar.ts";
@@ -97,6 +98,17 @@ describe("a facility in arrears", () => {
   after(async () => {
     await program.stop();
     await world.stop();
+  });
+
+  it("names the gifts as the sources of its dates, and what each step lacked", async () => {
+    const flows = await Promise.all([0, 1, 2, 3].map((index) => get<PaymentFlow>(`/payments/${index}/flow`)));
+    const sumOf = (parts: { assets: string }[]) => parts.reduce((sum, { assets }) => sum + BigInt(assets), 0n);
+    for (const { sources, uses } of flows) expect(sumOf(sources)).to.equal(sumOf(uses));
+    const kinds = new Set(flows.flatMap(({ sources }) => sources.map(({ kind }) => kind)));
+    expect([...kinds]).to.deep.equal(["PrincipalAccount"]);
+    expect(flows[1]!.uses.find(({ kind }) => kind === "Principal")!.unpaidAssets).to.equal(principalOf(1));
+    for (const index of [4n, 2n ** 63n - 1n])
+      expect((await fetch(`${program.apiUrl}${path}/payments/${index}/flow`)).status).to.equal(404);
   });
 
   it("shows what its contract has left unpaid, since the first date that missed it, although it is performing", () => {

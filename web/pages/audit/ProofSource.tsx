@@ -1,6 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Autocomplete, Button, Group, Select, Stack, Tabs, Text, Textarea, TextInput } from "@mantine/core";
-import { useRef, useState, type DragEvent, type SyntheticEvent } from "react";
+import { useEffect, useRef, useState, type DragEvent, type SyntheticEvent } from "react";
+import { useSearchParams } from "wouter";
 import type { DeviceProof } from "../../../server/protocol/audit/proof.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
 import { ApiProblem, ask, useAnswer, useWholeList } from "../../api/api.tsx";
@@ -84,9 +85,11 @@ function PickHour({ onProof, origin }: PickHourProps) {
   const { language } = useLanguage();
   const lots = useWholeList("/v1/lots", "after", { query: { limit: 200 } }).data ?? [];
   const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
-  const [chosenLot, setLot] = useState<string | null>(null);
+  const [asked] = useSearchParams();
+  const askedEpoch = /^\d{1,7}$/.exec(asked.get("epoch") ?? "")?.[0];
+  const [chosenLot, setLot] = useState(asked.get("lot"));
   const [typed, setTyped] = useState<string>();
-  const [chosenHour, setHour] = useState("");
+  const [chosenHour, setHour] = useState(askedEpoch === undefined ? "" : hourText(BigInt(askedEpoch)));
   const [failure, setFailure] = useState("");
   const [isGetting, setGetting] = useState(false);
   const lot = lots.find(({ lotId }) => lotId === chosenLot) ?? lots[0];
@@ -99,6 +102,13 @@ function PickHour({ onProof, origin }: PickHourProps) {
   }).data;
 
   const device = typed ?? names?.[0] ?? "";
+  // A link that names a lot and an hour proves that hour of the lot's first GPU without a further click.
+  const form = useRef<HTMLFormElement>(null);
+  const isAsked =
+    askedEpoch !== undefined && lot?.lotId === asked.get("lot") && names?.[0] !== undefined && origin !== undefined;
+  useEffect(() => {
+    if (isAsked) form.current?.requestSubmit();
+  }, [isAsked]);
   const prove = async (event: SyntheticEvent) => {
     event.preventDefault();
     setFailure("");
@@ -121,7 +131,7 @@ function PickHour({ onProof, origin }: PickHourProps) {
   };
 
   return (
-    <form onSubmit={(event) => void prove(event)}>
+    <form ref={form} onSubmit={(event) => void prove(event)}>
       <Stack gap="sm">
         <Select
           label={words.lot}

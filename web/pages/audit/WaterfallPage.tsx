@@ -1,5 +1,6 @@
 import { Group, Select, Stack } from "@mantine/core";
 import { useState } from "react";
+import { useSearchParams } from "wouter";
 import type { ComparedFigure, ReplayedDate } from "../../../server/model/replay.ts";
 import type { Facility } from "../../../server/protocol/api/api.ts";
 import { BPS } from "../../../server/protocol/units.ts";
@@ -22,7 +23,8 @@ import { Mark, StepsTable, toneOf } from "./StepsTable.tsx";
 export default function WaterfallPage() {
   const words = useWords(booksWords);
   const facilities = useAnswer("/v1/facilities", { query: { limit: 200 } });
-  const [chosen, setChosen] = useState<string | null>(null);
+  const [asked] = useSearchParams();
+  const [chosen, setChosen] = useState(asked.get("facility"));
   return (
     <>
       <PageHead title={words.waterfall} lead={words.waterfallLead} />
@@ -58,7 +60,8 @@ function FacilityReplay({ facility, facilities, onFacility }: FacilityReplayProp
   const words = useWords(booksWords);
   const { language } = useLanguage();
   const replayed = useReplay(facility);
-  const [chosen, setChosen] = useState<string | null>(null);
+  const [asked] = useSearchParams();
+  const [chosen, setChosen] = useState(asked.get("facility") === facility.address ? asked.get("date") : null);
   const dates = replayed.data?.dates ?? [];
   const date = dates.find(({ index }) => String(index) === chosen) ?? dates.at(-1);
   const labelOf = ({ index, dueAt, kind }: ReplayedDate) =>

@@ -18,8 +18,10 @@ import { facilityWords } from "./facilityWords.ts";
 import { homeWords } from "../../words/home.ts";
 import { OwnShares } from "./actions/OwnShares.tsx";
 import { SubscribePanel } from "./actions/SubscribePanel.tsx";
+import { TradeLinks } from "./actions/TradeLinks.tsx";
 import { CollateralTab } from "./CollateralTab.tsx";
 import { DebtTermsSection } from "./DebtTermsSection.tsx";
+import { FlowSection } from "./flow/FlowSection.tsx";
 import { HoldersTab } from "./HoldersTab.tsx";
 import { KeyFigures } from "./KeyFigures.tsx";
 import { Cautions } from "./listing/Cautions.tsx";
@@ -61,6 +63,7 @@ function Shown({ facility }: { facility: Facility }) {
       <PageHead
         title={facility.name}
         above={<StateBadge state={facility.state} isInArrears={facility.arrears !== null} />}
+        actions={<TradeLinks facility={facility} />}
         lead={
           <Group gap="xs" style={{ rowGap: 0 }}>
             <span>{words.lots(facility.lotIds.length, countText(facility.gpuCount, language))}</span>
@@ -76,6 +79,7 @@ function Shown({ facility }: { facility: Facility }) {
       {facility.arrears !== null && <ArrearsAlert arrears={facility.arrears} classes={facility.classes} />}
       <Breaches facility={facility} />
       <Cautions facility={facility} />
+      <FlowSection key={facility.address} facility={facility} />
       <InAMinute facility={facility}>
         <KeyFigures facility={facility} />
       </InAMinute>
@@ -85,15 +89,14 @@ function Shown({ facility }: { facility: Facility }) {
       <SubscribePanel facility={facility} />
       <OwnShares facility={facility} />
       <Tabs value={tab} onChange={(chosen) => navigate(`/${chosen ?? "overview"}`)} keepMounted={false}>
-        <div className="scrolls">
-          <Tabs.List mb="lg" aria-label={words.tabs} style={{ flexWrap: "nowrap" }}>
-            {TABS.map(([name]) => (
-              <Tabs.Tab key={name} value={name}>
-                {words[name]}
-              </Tabs.Tab>
-            ))}
-          </Tabs.List>
-        </div>
+        <Tabs.List mb="lg" aria-label={words.tabs}>
+          {TABS.map(([name]) => (
+            <Tabs.Tab key={name} value={name}>
+              {words[name]}
+            </Tabs.Tab>
+          ))}
+        </Tabs.List>
+
         {TABS.map(([name, Tab]) => (
           <Tabs.Panel key={name} value={name}>
             <Tab facility={facility} />

@@ -12,6 +12,7 @@ import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { TableLink } from "../../components/TableLink.tsx";
 import { When } from "../../components/When.tsx";
+import { TableFrame } from "../../components/TableFrame.tsx";
 import { useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { facilityWords } from "./facilityWords.ts";
@@ -118,7 +119,7 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
         </Group>
       </Accordion.Control>
       <Accordion.Panel>
-        <div className="scrolls" role="region" aria-label={words.steps(payment.paymentIndex)} tabIndex={0}>
+        <TableFrame label={words.steps(payment.paymentIndex)}>
           <Table className="table figures" verticalSpacing={5}>
             <Table.Thead>
               <Table.Tr>
@@ -147,7 +148,7 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
               ))}
             </Table.Tbody>
           </Table>
-        </div>
+        </TableFrame>
         {payment.principalAssets !== "0" && (
           <Text size="sm" mt="xs">
             {words.fromPrincipal} <Money assets={payment.principalAssets} />
@@ -161,7 +162,9 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
           </Text>
         )}
         <Text size="sm" mt="xs">
-          <Link href="/audit/waterfall">{words.replay}</Link>
+          <Link href={`/audit/waterfall?facility=${facility.address}&date=${payment.paymentIndex}`}>
+            {words.replay}
+          </Link>
         </Text>
       </Accordion.Panel>
     </Accordion.Item>

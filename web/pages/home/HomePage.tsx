@@ -14,24 +14,34 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { homeWords } from "../../words/home.ts";
 import { shellWords } from "../../words/shell.ts";
+import { FlowSection } from "../facility/flow/FlowSection.tsx";
 import { EpochTable } from "./EpochTable.tsx";
 import { FacilityCard } from "./FacilityCard.tsx";
 import { PathOfAnHour } from "./PathOfAnHour.tsx";
 
-/** The home page: totals, facilities and the newest hours. */
+/** The home page: the last payment of the largest facility, totals, facilities and the newest hours. */
 export default function HomePage() {
   const words = useWords(homeWords);
   const currencies = useAnswer("/v1/currencies").data?.items;
   const summary = useAnswer("/v1/summary");
   const facilities = useWholeList("/v1/facilities", "after");
+  const largestFirst = (facilities.data ?? []).toSorted((one, other) => Number(other.gpuCount) - Number(one.gpuCount));
+  const shown = largestFirst.find(({ paymentCount }) => paymentCount > 0);
   return (
     <>
       <PageHead title={words.title} lead={words.lead} actions={<WayIn />} />
+      {shown !== undefined && (
+        <FlowSection
+          key={shown.address}
+          facility={shown}
+          actions={<Link href={`/facilities/${shown.address}`}>{shown.name} →</Link>}
+        />
+      )}
       <Section title={words.facilities} lead={words.facilitiesLead} isBare>
         <Answered of={facilities} empty={<Empty title={words.noFacility}>{words.noFacilityHint}</Empty>}>
-          {(items) => (
+          {() => (
             <SimpleGrid cols={{ base: 1, md: 2 }}>
-              {items.map((facility) => (
+              {largestFirst.map((facility) => (
                 <FacilityCard key={facility.address} facility={facility} />
               ))}
             </SimpleGrid>
