@@ -1,9 +1,11 @@
 import { Alert, Group } from "@mantine/core";
 import { useState, type ReactNode } from "react";
+import { Redirect } from "wouter";
 import { BUY, spotPlan, type Purchase } from "../../../server/actions/compute/buying.ts";
 import { RENT, rentPlan } from "../../../server/actions/compute/renting.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { KeyField, useKey } from "./fields.tsx";
 import { useFormatter } from "./formatter.tsx";
 import { AllocationLink } from "./hours/delivery.tsx";
@@ -27,6 +29,10 @@ export function Buying({ purchases, isHosted, children }: BuyingProps) {
     (context) => rentPlan(context, purchases, key.key!),
     (outcome) => setAllocationIds((outcome as { allocationIds: bigint[] }).allocationIds),
   );
+  // A single allocation's page opens as soon as the API knows it.
+  const only = allocationIds.length === 1 ? { params: { allocationId: String(allocationIds[0]) } } : null;
+  const rented = useAnswer("/v1/compute/allocations/:allocationId", only).data;
+  if (rented !== undefined) return <Redirect to={`/compute/allocations/${rented.allocationId}`} />;
   return (
     <>
       {isHosted && <KeyField input={key} />}

@@ -78,6 +78,13 @@ export function FindPart({ model, allowsSilent }: { model: string; allowsSilent:
   const [asked] = useDebouncedValue(typed, TYPING_MS);
   const answer = useAnswer("/v1/compute/match", asked === "" ? null : { query: JSON.parse(asked) as Query });
   const match = asked === typed ? answer.data : undefined;
+  // If single GPUs are not on offer, the form starts with the smallest host. A count that was given is never changed.
+  const [mayPropose, setMayPropose] = useState(!search.has("gpus"));
+  if (mayPropose && (match !== undefined || gpus.count !== 1)) {
+    setMayPropose(false);
+    if (gpus.count === 1 && match?.isMatched === false && match.hostGpuCounts.length > 0)
+      gpus.set(String(Math.min(...match.hostGpuCounts)));
+  }
 
   return (
     <Section title={words.find} lead={words.findLead}>

@@ -68,7 +68,7 @@ export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
       step("draw", "/sponsor"),
     ],
     buyer: [
-      step("rent", "/compute?gpus=2"),
+      step("rent", "/compute"),
       step("connect", "/compute/hours"),
       step("measure", "/compute/hours"),
       step("stop", "/compute/hours"),
