@@ -51,57 +51,66 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/audit/statements", page: lazily(() => import("./pages/audit/StatementsPage.tsx")) },
 ];
 
-/** The links of the navigation, by role. */
-export const NAVIGATION: readonly { role?: Named; links: readonly { href: string; name: Named }[] }[] = [
-  {
-    links: [
-      { href: "/", name: "overview" },
-      { href: "/start", name: "start" },
-      { href: "/actions", name: "allActions" },
-    ],
-  },
-  {
-    role: "investor",
-    links: [
-      { href: "/portfolio", name: "portfolio" },
-      { href: "/trade", name: "trade" },
-      { href: "/vault", name: "vault" },
-      { href: "/markets", name: "markets" },
-      { href: "/profile", name: "profile" },
-    ],
-  },
-  { role: "sponsor", links: [{ href: "/sponsor", name: "raise" }] },
-  {
-    role: "buyer",
-    links: [
-      { href: "/compute", name: "buyHours" },
-      { href: "/compute/hours", name: "yourHours" },
-    ],
-  },
-  {
-    role: "operator",
-    links: [
-      { href: "/operator", name: "fleet" },
-      { href: "/operator/register", name: "register" },
-      { href: "/operator/agent", name: "agent" },
-      { href: "/operator/compute", name: "sellHours" },
-      { href: "/operator/financing", name: "financing" },
-      { href: "/operator/leases", name: "leases" },
-      { href: "/operator/power", name: "power" },
-    ],
-  },
-  {
-    role: "auditor",
-    links: [
-      { href: "/audit/attest", name: "attest" },
-      { href: "/audit", name: "prove" },
-      { href: "/audit/search", name: "search" },
-      { href: "/audit/duplicates", name: "duplicates" },
-      { href: "/audit/reserves", name: "reserves" },
-      { href: "/audit/waterfall", name: "waterfall" },
-      { href: "/audit/access", name: "access" },
-      { href: "/audit/statements", name: "statements" },
-      { href: "/audit/papers", name: "papers" },
-    ],
-  },
-];
+export const PORTAL_ROLES = ["investor", "buyer", "operator", "sponsor", "auditor"] as const;
+export type PortalRole = (typeof PORTAL_ROLES)[number];
+
+export interface MenuLink {
+  href: string;
+  name: Named;
+}
+
+/** The links of the menu: those of each role, those of a visitor without one, and everybody's first and last. */
+export const MENU: Record<PortalRole | "visitor" | "first" | "last", readonly MenuLink[]> = {
+  first: [
+    { href: "/", name: "overview" },
+    { href: "/start", name: "start" },
+  ],
+  visitor: [
+    { href: "/trade", name: "trade" },
+    { href: "/vault", name: "vault" },
+    { href: "/compute", name: "buyHours" },
+    { href: "/audit", name: "prove" },
+  ],
+  investor: [
+    { href: "/portfolio", name: "portfolio" },
+    { href: "/trade", name: "trade" },
+    { href: "/vault", name: "vault" },
+    { href: "/markets", name: "markets" },
+    { href: "/profile", name: "profile" },
+  ],
+  sponsor: [{ href: "/sponsor", name: "raise" }],
+  buyer: [
+    { href: "/compute", name: "buyHours" },
+    { href: "/compute/hours", name: "yourHours" },
+  ],
+  operator: [
+    { href: "/operator", name: "fleet" },
+    { href: "/operator/register", name: "register" },
+    { href: "/operator/agent", name: "agent" },
+    { href: "/operator/compute", name: "sellHours" },
+    { href: "/operator/financing", name: "financing" },
+    { href: "/operator/leases", name: "leases" },
+    { href: "/operator/power", name: "power" },
+  ],
+  auditor: [
+    { href: "/audit/attest", name: "attest" },
+    { href: "/audit", name: "prove" },
+    { href: "/audit/search", name: "search" },
+    { href: "/audit/duplicates", name: "duplicates" },
+    { href: "/audit/reserves", name: "reserves" },
+    { href: "/audit/waterfall", name: "waterfall" },
+    { href: "/audit/access", name: "access" },
+    { href: "/audit/statements", name: "statements" },
+    { href: "/audit/papers", name: "papers" },
+  ],
+  last: [{ href: "/actions", name: "allActions" }],
+};
+
+/** The link of the menu that a page belongs to: its own, or the nearest one above it. */
+export function menuHrefOf(location: string): string | undefined {
+  const hrefs = Object.values(MENU).flatMap((links) => links.map(({ href }) => href));
+  return hrefs
+    .filter((href) => `${location}/`.startsWith(`${href}/`))
+    .sort()
+    .at(-1);
+}

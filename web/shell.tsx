@@ -4,7 +4,6 @@ import {
   Box,
   Burger,
   Group,
-  NavLink,
   ScrollArea,
   SegmentedControl,
   Stack,
@@ -26,7 +25,8 @@ import { useDemo } from "./demo/useDemo.ts";
 import { countText } from "./format.ts";
 import { useFreshness } from "./api/freshness.tsx";
 import { useLanguage, useWords } from "./language.tsx";
-import { NAVIGATION, ROUTES } from "./routes.tsx";
+import { Menu } from "./menu/Menu.tsx";
+import { ROUTES } from "./routes.tsx";
 import { useWallet } from "./wallet/wallet.tsx";
 import { shellWords } from "./words/shell.ts";
 
@@ -53,7 +53,8 @@ export function Shell() {
   useEffect(() => {
     if (!isOpen) return;
     const links = navigation.current;
-    (links?.querySelector<HTMLElement>("[aria-current=page]") ?? links?.querySelector("a"))?.focus();
+    const current = links?.querySelector<HTMLElement>("[aria-current=page]:not(details:not([open]) *)");
+    (current ?? links?.querySelector("a"))?.focus();
   }, [isOpen]);
   const closeByKey = ({ key }: { key: string }) => {
     if (key !== "Escape" || !isOpen) return;
@@ -103,7 +104,7 @@ export function Shell() {
         aria-label={words.navigation}
       >
         <AppShell.Section grow component={ScrollArea} type="auto">
-          <Navigation location={location} onChosen={close} />
+          <Menu onChosen={close} />
         </AppShell.Section>
         <AppShell.Section pt="sm">
           <Stack gap="xs">
@@ -138,36 +139,6 @@ export function Shell() {
         </Box>
       </AppShell.Main>
     </AppShell>
-  );
-}
-
-function Navigation({ location, onChosen }: { location: string; onChosen: () => void }) {
-  const words = useWords(shellWords);
-  return (
-    <Stack gap="md">
-      {NAVIGATION.map(({ role, links }) => (
-        <Stack key={role ?? "all"} gap={2}>
-          {role !== undefined && (
-            <Text size="xs" fw={600} c="dimmed" px="sm">
-              {words[role]}
-            </Text>
-          )}
-          {links.map(({ href, name }) => (
-            <NavLink
-              key={href}
-              component={Link}
-              href={href}
-              label={words[name]}
-              active={location === href || (href === "/markets" && location.startsWith("/markets/"))}
-              aria-current={location === href ? "page" : undefined}
-              onClick={onChosen}
-              py={4}
-              style={{ borderRadius: "var(--mantine-radius-sm)" }}
-            />
-          ))}
-        </Stack>
-      ))}
-    </Stack>
   );
 }
 

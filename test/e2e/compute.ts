@@ -8,7 +8,7 @@ import { fund } from "../../world/seed.ts";
 import type { Series } from "../../server/protocol/api/compute/series.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { startStage, type Stage, type Visitor, type VisitOptions } from "./stage.ts";
-import { confirmAll, connect, settled } from "./visiting.ts";
+import { clipped, confirm, confirmAll, connect, settled } from "./visiting.ts";
 
 // GPU-hours from the offer to the refund: an operator offers a lot, one buyer buys and resells, another uses the hours.
 // The lot has no agent, so it is silent, and its reports show nothing delivered.
@@ -250,12 +250,14 @@ describe("the compute market", function () {
 
   it("rents the demo's host, and turns the bastion's ticket into a line to log in with", async () => {
     const { page } = first;
-    await page.goto("/compute");
+    await page.goto("/compute?gpus=1");
     await press(page, "Ask for 2 GPUs");
     await field(page, "Hours").fill("12");
     await field(page, "Public SSH key").fill(KEY);
-    await act(page, "Rent these hosts");
-    await page.getByRole("link", { name: "Allocation 2" }).click();
+    await press(page, "Rent these hosts");
+    await confirm(page);
+    await page.waitForURL("/compute/allocations/2");
+    await page.getByRole("group", { name: "Buyer" }).getByText("Open your rental").waitFor();
     await page.getByText("With ssh alone").click();
     const ticket = { allocationId: "2", firstDevice: 0, address: "10.0.0.11:2222", user: "rb-2", hostKey: KEY };
     const paste = (one: object) => field(page, "2. Paste what it printed").fill(JSON.stringify({ tickets: [one] }));
@@ -288,7 +290,7 @@ describe("the compute market", function () {
       allocation: "/compute/allocations/1",
       host: "/compute/allocations/2",
     };
-    for (const look of [{ width: 360, locale: "ja-JP", timeZone: "Asia/Tokyo" } as const, { width: 1440 }]) {
+    for (const look of [{ width: 360, locale: "ja-JP", timeZone: "Asia/Tokyo" } as const, { width: 1360 }]) {
       for (const [name, path] of Object.entries(pages)) {
         const visitor = await stage.visit(path, {
           ...look,
@@ -298,7 +300,7 @@ describe("the compute market", function () {
         await settled(visitor.page);
         if (SCREENS !== undefined)
           await visitor.page.screenshot({ path: join(SCREENS, `market-${name}-${look.width}.png`), fullPage: true });
-        expect(await visitor.page.evaluate("document.documentElement.scrollWidth"), name).to.be.at.most(look.width);
+        expect(await clipped(visitor.page), name).to.deep.equal([]);
         expect(await visitor.page.innerText("main"), name).not.to.match(/undefined|NaN|Invalid Date/);
         expect(visitor.complaints).to.deep.equal([]);
         await visitor.context.close();

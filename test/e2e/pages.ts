@@ -6,21 +6,18 @@ import type { AxeResults } from "axe-core";
 import { expect } from "chai";
 import type { Wallet } from "ethers";
 
-import { theStage, type Stage, type Visitor, type VisitOptions } from "./stage.ts";
-import { connect, settled } from "./visiting.ts";
+import { theStage, type Stage, type Visitor } from "./stage.ts";
+import { clipped, connect, settled } from "./visiting.ts";
 
-// Every page as people see it: at desktop and phone width, light and dark, in both languages.
+// Every page and tab as people see it: at desktop and phone width, light and dark, in both languages.
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const DESKTOP = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
-const LOOKS = [
-  [DESKTOP, "light"],
-  [DESKTOP, "dark"],
-  [PHONE, "light"],
-  [PHONE, "dark"],
-] as const;
-const NARROWEST = 360;
+const SIZES = [PHONE, { ...PHONE, width: 360 }, { ...DESKTOP, width: 1360 }, DESKTOP];
+/** The dark scheme changes only colours, so only these rules of axe can find something new in it. */
+const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
+const LANGUAGES = { en: "English", ja: "日本語" };
 const USABLE_MS = 1_500;
 /** The time limit assumes a machine that runs this loop in this time. A slower or busier one gets longer. */
 const LOOP = { turnCount: 2_000_000, ms: 400 };
@@ -34,6 +31,8 @@ interface Shown {
   readonly path: (stage: Stage) => string;
   /** Whose wallet is connected. */
   readonly wallet?: (stage: Stage) => Wallet;
+  /** What must be there, so that an empty page does not pass as one that fits. */
+  readonly main?: string;
 }
 
 const investor = (stage: Stage) => stage.job.world.cast.investors[0] as Wallet;
@@ -47,7 +46,7 @@ const PAGES: readonly Shown[] = [
   { name: "start", path: fixed("/start"), wallet: operator },
   { name: "facility", path: ({ performing }) => `/facilities/${performing}`, wallet: investor },
   { name: "facility-raising", path: ({ raising }) => `/facilities/${raising}`, wallet: investor },
-  { name: "portfolio", path: fixed("/portfolio"), wallet: investor },
+  { name: "portfolio", path: fixed("/portfolio"), wallet: investor, main: "tr:has-text('RB1') button" },
   { name: "profile", path: fixed("/profile"), wallet: investor },
   { name: "trade", path: fixed("/trade"), wallet: investor },
   { name: "vault", path: fixed("/vault"), wallet: ({ job }) => job.world.cast.saver },
@@ -57,7 +56,7 @@ const PAGES: readonly Shown[] = [
     path: ({ job }) => `/markets/${job.world.deployment.facilities[0]!.markets[0]!.id}`,
     wallet: investor,
   },
-  { name: "compute", path: fixed("/compute") },
+  { name: "compute", path: fixed("/compute"), wallet: investor, main: "td:has-text('tUSD')" },
   { name: "compute-hours", path: fixed("/compute/hours"), wallet: investor },
   { name: "operator-compute", path: fixed("/operator/compute"), wallet: operator },
   { name: "operator", path: fixed("/operator"), wallet: operator },
@@ -90,46 +89,79 @@ describe("every page", function () {
     expect(best!.ms).to.be.below(USABLE_MS * best!.slowness);
   });
 
+  it("speaks Japanese to a Japanese browser", async () => {
+    const { page, context } = await stage.visit("/profile", { locale: "ja-JP" });
+    await page
+      .locator("html[lang=ja]")
+      .waitFor({ timeout: SHOWN_MS })
+      .finally(() => context.close());
+  });
+
+  // An account keeps its browser from page to page, and with it its session and the compiled code.
+  const visitors = new Map<string | undefined, Visitor>();
+  after(() => Promise.all([...visitors.values()].map(({ context }) => context.close())));
+
+  async function open(shown: Shown): Promise<Visitor> {
+    const [path, wallet] = [shown.path(stage), shown.wallet?.(stage)];
+    const known = visitors.get(wallet?.address);
+    const visitor = known ?? (await stage.visit(path, wallet && { wallet }));
+    visitors.set(wallet?.address, visitor);
+    if (known !== undefined) await known.page.goto(path);
+    if (wallet !== undefined) await (known ? known.page.getByTestId("wallet").waitFor() : connect(visitor));
+    return visitor;
+  }
+
   for (const shown of PAGES) {
     describe(shown.name, () => {
-      describe("in English", () => {
-        let visitor: Visitor;
-        before(async () => (visitor = await open(stage, shown, DESKTOP)));
-        after(() => visitor.context.close());
+      let visitor: Visitor;
+      before(async () => (visitor = await open(shown)));
+      after(() => visitor.page.goto("/health"));
 
-        for (const [size, scheme] of LOOKS) {
-          const name = `${shown.name}-${size === PHONE ? "phone" : "desktop"}-${scheme}`;
-          it(`${name}: shows figures, no serious finding of axe, no complaint`, async () => {
-            const { page, complaints } = visitor;
-            await page.setViewportSize(size);
-            await page.emulateMedia({ colorScheme: scheme });
-            await page.locator(`html[data-mantine-color-scheme=${scheme}]`).waitFor({ timeout: SHOWN_MS });
+      for (const [language, label] of Object.entries(LANGUAGES))
+        it(`${shown.name}, ${language}: every tab fits, with no serious finding and no complaint`, async () => {
+          const { page, complaints } = visitor;
+          await page.setViewportSize(DESKTOP);
+          await page.getByRole("banner").getByText(label).click();
+          await settled(page);
+          expect(await page.getAttribute("html", "lang")).to.equal(language);
+          if (language === "ja") expect(await page.innerText("main")).to.match(/[\u3040-\u30ff\u4e00-\u9fff]/);
+          if (shown.main !== undefined) await page.locator(shown.main).first().waitFor({ timeout: SHOWN_MS });
+          const name = language === "en" ? shown.name : `${shown.name}-${language}`;
+          const faults = await faultsOf(page, name, language === "en");
+          const tabs = await page.getByRole("tab").all();
+          for (const [place, tab] of tabs.slice(1).entries()) {
+            await tab.click();
             await settled(page);
-            if (SCREENS !== undefined) await keep(page, name);
-            expect(await seriousFindings(page)).to.deep.equal([]);
-            const text = await page.innerText("body");
-            for (const word of WORDS) expect(text).not.to.include(word);
-            expect(complaints).to.deep.equal([]);
-          });
-        }
-      });
-
-      it("fits 360 px and speaks Japanese", async () => {
-        const visitor = await open(stage, shown, { ...PHONE, width: NARROWEST, locale: "ja-JP" });
-        try {
-          await settled(visitor.page);
-          expect(await visitor.page.getAttribute("html", "lang")).to.equal("ja");
-          expect(await visitor.page.innerText("main")).to.match(/[\u3040-\u30ff\u4e00-\u9fff]/);
-          const width = await visitor.page.evaluate("document.documentElement.scrollWidth");
-          expect(width).to.be.at.most(NARROWEST);
-          expect(visitor.complaints).to.deep.equal([]);
-        } finally {
-          await visitor.context.close();
-        }
-      });
+            faults.push(...(await faultsOf(page, `${name}-tab${place + 2}`, false)));
+          }
+          await tabs[0]?.click();
+          expect([...faults, ...complaints.splice(0)]).to.deep.equal([]);
+        });
     });
   }
 });
+
+/** What is wrong with the page as it stands, at every size. */
+async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<string[]> {
+  const faults: string[] = [];
+  for (const size of SIZES) {
+    await page.setViewportSize(size);
+    const found = await clipped(page);
+    const text = await page.innerText("body");
+    found.push(...WORDS.filter((word) => text.includes(word)));
+    if (size === PHONE || size === DESKTOP)
+      for (const scheme of asksAxe ? (["dark", "light"] as const) : (["light"] as const)) {
+        await page.emulateMedia({ colorScheme: scheme });
+        await page.locator(`html[data-mantine-color-scheme=${scheme}]`).waitFor({ timeout: SHOWN_MS });
+        if (SCREENS !== undefined) await keep(page, `${name}-${size === PHONE ? "phone" : "desktop"}-${scheme}`);
+        if (!asksAxe) continue;
+        await settled(page);
+        found.push(...(await seriousFindings(page, scheme === "dark" ? COLOUR_RULES : undefined)));
+      }
+    faults.push(...found.map((fault) => `${name} at ${size.width} px: ${fault}`));
+  }
+  return faults;
+}
 
 /** How long a new browser waits for the facilities, and how many times slower the machine is than the limit assumes. */
 async function firstVisit(stage: Stage): Promise<{ ms: number; slowness: number }> {
@@ -150,16 +182,13 @@ async function firstVisit(stage: Stage): Promise<{ ms: number; slowness: number 
   }
 }
 
-async function open(stage: Stage, { path, wallet }: Shown, look: VisitOptions): Promise<Visitor> {
-  const visitor = await stage.visit(path(stage), wallet === undefined ? look : { ...look, wallet: wallet(stage) });
-  if (wallet !== undefined) await connect(visitor);
-  return visitor;
-}
-
-async function seriousFindings(page: Page): Promise<string[]> {
+async function seriousFindings(page: Page, runOnly?: string[]): Promise<string[]> {
   if (await page.evaluate<boolean>("window.axe === undefined")) await page.evaluate(AXE);
-  const found = await page.evaluate<AxeResults>("axe.run(document, { resultTypes: ['violations'] })");
-  return found.violations
+  const options = JSON.stringify({ resultTypes: ["violations"], runOnly });
+  const violations = await page.evaluate<AxeResults["violations"]>(
+    `axe.run(document, ${options}).then((found) => found.violations)`,
+  );
+  return violations
     .filter(({ impact }) => impact === "serious" || impact === "critical")
     .map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(" ")).join(", ")}`);
 }
@@ -167,5 +196,6 @@ async function seriousFindings(page: Page): Promise<string[]> {
 async function keep(page: Page, name: string): Promise<void> {
   mkdirSync(SCREENS as string, { recursive: true });
   const path = join(SCREENS as string, `${name}.png`);
-  await page.screenshot({ path, animations: "disabled" });
+  await page.evaluate("scrollTo(0, 0)");
+  await page.screenshot({ path, fullPage: true, animations: "disabled" });
 }

@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 
 import { FACILITY_STATES } from "../../server/protocol/deal.ts";
 import { startStage, type Stage } from "./stage.ts";
-import { confirm, confirmAll, connect } from "./visiting.ts";
+import { clipped, confirm, confirmAll, connect } from "./visiting.ts";
 
 // A sponsor who came without a wallet raises a facility. The story adds lots and a facility, so it has its own stage.
 
@@ -28,6 +28,7 @@ describe("a sponsor", function () {
   const press = (page: Page, name: string | RegExp) =>
     page.getByRole("main").getByRole("button", { name, exact: true }).click();
   const shoot = async (page: Page, name: string) => {
+    expect(await clipped(page), name).to.deep.equal([]);
     if (SCREENS !== undefined) await page.screenshot({ path: join(SCREENS, `sponsor-${name}.png`), fullPage: true });
   };
 
@@ -67,8 +68,8 @@ describe("a sponsor", function () {
     await press(page, "Submit the deal");
     await confirm(page);
     await page.getByRole("heading", { name: "<b>Sixteen</b> H200" }).waitFor();
-    await page.getByTestId("risk-open").getByText("NVIDIA H200 is added for good").waitFor();
-    await stage.answer();
+    await page.getByTestId("next-step").getByText("Follow your deal").waitFor();
+    await page.getByTestId("risk-done").waitFor();
     await stage.answer();
     await page.getByTestId("issuer-open").getByText("It pays 8.75 % a year").waitFor();
     expect(await page.getByRole("button", { name: "Approve" }).count()).to.equal(0);

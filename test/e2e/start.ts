@@ -28,6 +28,11 @@ describe("the way in", function () {
   };
   const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
   const focused = (page: Page, selector: string) => page.locator(`${selector}:focus`).waitFor({ state: "attached" });
+  const nextStep = (page: Page, text: string) => page.getByTestId("next-step").getByText(text).waitFor();
+  const groupsOf = async (page: Page) => {
+    await settled(page);
+    return await page.getByTestId("menu").locator("[role=group] > p").allInnerTexts();
+  };
   const coin = () => stage.job.program.contracts.classToken(stage.job.world.deployment.addresses.asset);
 
   it("gives an investor a claim that waits, and keeps the demo wallet over a reload", async () => {
@@ -35,12 +40,35 @@ describe("the way in", function () {
     await page.getByRole("link", { name: "Claim your income" }).click();
     await page.reload();
     await page.getByRole("complementary").getByText("Demo wallet: Investor").waitFor();
+    await nextStep(page, "Claim what is paid");
     const before = await coin().balanceOf(account);
     await button(page, /^Claim.* RB1A/).click();
     await page.getByRole("dialog").getByText("The demo wallet signs as soon as").waitFor();
     await confirmAll(page);
     // The first date pays 9.5 % on 10,000 for 33 days of 360.
     expect((await coin().balanceOf(account)) - before).to.be.at.least(87_083_333n);
+    await nextStep(page, "Follow your holdings");
+  });
+
+  it("shows a visitor what to look at, and opens the pages of any role", async () => {
+    const { page } = kept(await stage.visit("/"));
+    const menu = page.getByTestId("menu");
+    expect(await groupsOf(page)).to.deep.equal(["Look around", "Other pages"]);
+    expect(await menu.getByRole("link").count()).to.equal(7);
+    await menu.getByText("Auditor").click();
+    await menu.getByRole("link", { name: "Reserves" }).click();
+    await page.reload();
+    await menu.locator("[aria-current=page]").getByText("Reserves").waitFor();
+  });
+
+  it("gives an account the menu of the role that it has, and not of the others", async () => {
+    const { saver, operator, auditor } = stage.job.world.cast;
+    for (const [role, wallet] of Object.entries({ Investor: saver, Operator: operator, Auditor: auditor })) {
+      const visitor = kept(await stage.visit("/profile", { wallet }));
+      await connect(visitor);
+      await visitor.page.getByRole("group", { name: role }).getByTestId("next-step").waitFor();
+      expect(await groupsOf(visitor.page)).to.deep.equal([role, "Other pages"]);
+    }
   });
 
   it("loads the demo wallet's code only when it is tried", async () => {
@@ -67,6 +95,8 @@ describe("the way in", function () {
     expect(await page.getByTestId("wrong-chain").count()).to.equal(0);
     expect(visitor.wallet!.offered).to.deep.equal([stage.job.chainUrl]);
     expect(await coin().balanceOf(wallet.address)).to.equal(1_000_000_000_000n);
+    await page.reload();
+    await nextStep(page, "Bring in your GPUs");
   });
 
   it("takes a holder's request, which the provider declines, then signs, and the holder presents", async () => {

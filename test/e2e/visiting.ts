@@ -27,6 +27,34 @@ export async function settled(page: Page): Promise<void> {
   await page.waitForTimeout(300);
 }
 
+/** Runs in the page. Code may scroll sideways, and what is one pixel wide is there for screen readers. */
+const CLIPPED = `(async () => {
+  for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+  const { clientWidth, scrollWidth } = document.documentElement;
+  const isClipped = (element) => {
+    if (!element.checkVisibility({ visibilityProperty: true, opacityProperty: true })) return false;
+    const { left, right, width } = element.getBoundingClientRect();
+    if (width <= 1 || element.closest("pre")) return false;
+    const isCut = element.scrollWidth > element.clientWidth + 1;
+    if (isCut && element.matches("td, dd, .mantine-Button-label, .mantine-Badge-label")) return true;
+    const frames = [{ left: 0, right: clientWidth }];
+    for (let outer = element.parentElement; outer; outer = outer.parentElement)
+      if (getComputedStyle(outer).overflowX !== "visible") frames.push(outer.getBoundingClientRect());
+    if (frames.some((frame) => frame.width <= 1)) return false;
+    return frames.some((frame) => left < frame.left - 1 || right > frame.right + 1);
+  };
+  const parts = "td, dd, h1, h2, p, a, button, input, select, textarea, canvas, svg, .figures, [class*=-label]";
+  const found = [...document.querySelectorAll(":is(header, main, [role=dialog]) :is(" + parts + ")")]
+    .filter(isClipped)
+    .map((element) => element.localName + ": " + element.textContent.slice(0, 40));
+  return [...new Set(found), ...(scrollWidth > clientWidth ? ["the page scrolls sideways"] : [])];
+})()`;
+
+/** The figures, texts and controls that reach beyond a side of the window, or that their frame cuts off. */
+export function clipped(page: Page): Promise<string[]> {
+  return page.evaluate<string[]>(CLIPPED);
+}
+
 /** Confirms the open dialog once its preview is there: the wallet signs what the page asks. */
 export async function confirm(page: Page): Promise<void> {
   await page.getByRole("dialog").getByRole("button", { name: CONFIRM, disabled: false }).click({ timeout: SHOWN_MS });

@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { amountText } from "../../web/format.ts";
 import { headAt } from "../../world/blockTime.ts";
 import { CHROMIUM, startStage, type Newcomer, type Stage } from "../e2e/stage.ts";
-import { confirmAll } from "../e2e/visiting.ts";
+import { confirm, confirmAll } from "../e2e/visiting.ts";
 import { needs } from "../needs.ts";
 
 // One short story for each role, in a browser that has no wallet, on a world without a history. Each follows the links
@@ -124,8 +124,9 @@ describe('a newcomer who presses "Try it"', function () {
     await find.getByRole("row").filter({ hasText: "SSH bastion" }).getByText("100.00% / 100.00%").waitFor();
     expect(await find.getByLabel("Start").locator("option").first().innerText()).to.match(/:00 GMT\+9 \(.*:00 UTC\)$/);
     await press("Use a sample key, without a login");
-    await act("Rent these hosts");
-    await page.getByRole("link", { name: "Allocation 1" }).click();
+    await press("Rent these hosts");
+    await confirm(page);
+    await page.getByTestId("next-step").getByText("Open your rental").waitFor();
     const { isSimulated } = (await stage.job.demo!.state()).bastion;
     await page.getByText(isSimulated ? "The connection is simulated" : "The demo runs a real bastion").waitFor();
     await page.getByText("rackbond compute ssh --allocation 1").waitFor();

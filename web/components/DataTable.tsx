@@ -5,6 +5,7 @@ import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
 import { Empty } from "./States.tsx";
 import { TableLink } from "./TableLink.tsx";
+import { TableFrame } from "./TableFrame.tsx";
 
 export interface Column<Row> {
   key: string;
@@ -31,7 +32,7 @@ interface DataTableProps<Row> {
   more?: { hasMore: boolean; isLoadingMore: boolean; more: () => void };
 }
 
-/** A list as a table. On narrow screens it scrolls sideways. */
+/** A list as a table, or as cards where that does not fit. */
 export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref, more }: DataTableProps<Row>) {
   const words = useWords(partsWords);
   const [sort, setSort] = useState<{ key: string; isDown: boolean }>();
@@ -40,17 +41,18 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
   if (rows.length === 0) return empty ?? <Empty />;
   return (
     <>
-      <div className="scrolls" role="region" aria-label={caption} tabIndex={0}>
+      <TableFrame label={caption}>
         <Table className="table figures" verticalSpacing={8} horizontalSpacing="sm" highlightOnHover>
           <caption style={{ display: "contents" }}>
             <VisuallyHidden>{caption}</VisuallyHidden>
           </caption>
           <Table.Thead>
-            <Table.Tr>
+            <Table.Tr data-title={words.sorted}>
               {columns.map(({ key, title, isFigure, sortBy }) => (
                 <Table.Th
                   key={key}
                   scope="col"
+                  data-title={title}
                   className={isFigure ? "end" : ""}
                   aria-sort={sort?.key !== key ? undefined : sort.isDown ? "descending" : "ascending"}
                 >
@@ -86,7 +88,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
             ))}
           </Table.Tbody>
         </Table>
-      </div>
+      </TableFrame>
       {(listHref !== undefined || more?.hasMore === true) && (
         <Group justify="space-between" mt="xs" className="no-print">
           {more?.hasMore === true ? (

@@ -1,3 +1,4 @@
+import { useLocalStorage } from "@mantine/hooks";
 import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useCallback, useEffect, useMemo, useState, type ReactNode } from "react";
 import type { DemoRole } from "../../server/protocol/api/demo.ts";
@@ -29,6 +30,10 @@ export interface Wallet {
   demoRole: DemoRole | undefined;
   /** Has the faucet equip the demo wallet of a role, and connects it. */
   tryDemo: (role: DemoRole) => Promise<void>;
+  /** The role that was chosen in the demo for this account, whichever wallet has it. */
+  chosenRole: DemoRole | undefined;
+  /** Has the faucet equip the visitor's own account for a role. */
+  tryOwn: (role: DemoRole) => Promise<void>;
   disconnect: () => void;
   /** Switches the wallet to the contracts' chain. Offers it to a wallet that does not know it. */
   switchChain: () => Promise<void>;
@@ -49,6 +54,9 @@ export function WalletProvider({ children }: { children: ReactNode }) {
   const deployment = useAnswer("/v1/deployment").data;
   const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
   const viewer = useAnswer("/v1/session").data?.viewer;
+  const [ownChoice, setOwnChoice] = useLocalStorage<{ owner: string; role: DemoRole } | undefined>({
+    key: "rackbond.role",
+  });
 
   const take = useCallback(async (found: AnnouncedWallet, method: "eth_accounts" | "eth_requestAccounts") => {
     const [first] = (await found.provider.request({ method })) as string[];
@@ -110,6 +118,8 @@ export function WalletProvider({ children }: { children: ReactNode }) {
         if (walletFaultOf(error) !== "Wallet_Declined") throw error;
       });
     };
+    const demoRole = wallet !== undefined && "role" in wallet ? wallet.role : undefined;
+    const owner = `${deployment?.id} ${account?.toLowerCase()}`;
     return {
       wallets,
       wallet,
@@ -117,7 +127,12 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       viewer,
       isOnChain: deployment === undefined || chainId === undefined ? undefined : chainId === deployment.chainId,
       connect,
-      demoRole: wallet !== undefined && "role" in wallet ? wallet.role : undefined,
+      demoRole,
+      chosenRole: demoRole ?? (ownChoice?.owner === owner ? ownChoice.role : undefined),
+      tryOwn: async (role) => {
+        await tell("POST", "/v1/demo/faucet", { address: account, role });
+        setOwnChoice({ owner, role });
+      },
       tryDemo: async (role) => {
         const { openDemoWallet } = await import("../demo/demoWallet.ts");
         const found = openDemoWallet(deployment ?? (await ask("/v1/deployment")), role);
@@ -144,7 +159,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
         await askAgain();
       },
     };
-  }, [wallets, wallet, account, viewer, deployment, chainId, client, take]);
+  }, [wallets, wallet, account, viewer, deployment, chainId, client, take, ownChoice, setOwnChoice]);
 
   return <WalletContext value={value}>{children}</WalletContext>;
 }

@@ -7,6 +7,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Step, type StepState } from "../../components/Step.tsx";
+import { TableFrame } from "../../components/TableFrame.tsx";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { proofWords } from "./auditProofWords.ts";
@@ -248,7 +249,7 @@ function Path({ hashes, siblings, leafIndex, leafCount }: PathProps) {
       </Text>
       <Line label={words.rootHash} value={root} />
       <Folded summary={words.showPath(String(hashes.length))}>
-        <div className="scrolls" role="region" aria-label={words.stepPath} tabIndex={0}>
+        <TableFrame label={words.stepPath}>
           <Table className="table" verticalSpacing={4} fz="xs">
             <Table.Thead>
               <Table.Tr>
@@ -272,7 +273,7 @@ function Path({ hashes, siblings, leafIndex, leafCount }: PathProps) {
               })}
             </Table.Tbody>
           </Table>
-        </div>
+        </TableFrame>
       </Folded>
     </>
   );

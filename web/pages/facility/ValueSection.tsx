@@ -8,6 +8,7 @@ import { Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
+import { TableFrame } from "../../components/TableFrame.tsx";
 import { useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 
@@ -52,7 +53,7 @@ function ValueTable({ value }: { value: FacilityValue }) {
   return (
     <Stack gap="md">
       <Parts parts={colored.map(({ label, exit, color }) => ({ label, size: exit, color }))} />
-      <div className="scrolls" role="region" aria-label={words.value} tabIndex={0}>
+      <TableFrame label={words.value}>
         <Table className="table figures" verticalSpacing={6}>
           <Table.Thead>
             <Table.Tr>
@@ -109,7 +110,7 @@ function ValueTable({ value }: { value: FacilityValue }) {
             </Table.Tr>
           </Table.Tfoot>
         </Table>
-      </div>
+      </TableFrame>
       <Group gap="xl" style={{ rowGap: 8 }}>
         <Aside label={words.hardwareAside}>
           <Money assets={parts.hardwareAssets} isShort />

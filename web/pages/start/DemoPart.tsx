@@ -1,7 +1,7 @@
 import { Button, Group, SimpleGrid, Stack, Text, Title } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { DEMO_ROLES, type DemoRole } from "../../../server/protocol/api/demo.ts";
-import { tell, useAnswer } from "../../api/api.tsx";
+import { useAnswer } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
@@ -18,12 +18,10 @@ import { useAttempt } from "./useAttempt.ts";
 export function DemoPart() {
   const words = useWords(startWords);
   const demo = useAnswer("/v1/demo");
-  const { account, demoRole, isOnChain, tryDemo, switchChain } = useWallet();
+  const { account, demoRole, chosenRole: role, isOnChain, tryDemo, tryOwn, switchChain } = useWallet();
   const { attempt, busyWith, failure } = useAttempt();
-  const [ownRole, setOwnRole] = useState<DemoRole>();
   const [isChosenHere, setChosenHere] = useState(false);
   const hasOwnWallet = account !== undefined && demoRole === undefined;
-  const role = hasOwnWallet ? ownRole : demoRole;
 
   const withDemoWallet = (chosen: DemoRole) =>
     attempt(`demo ${chosen}`, async () => {
@@ -33,8 +31,7 @@ export function DemoPart() {
   const withOwnWallet = (chosen: DemoRole) =>
     attempt(`own ${chosen}`, async () => {
       if (isOnChain === false) await switchChain();
-      await tell("POST", "/v1/demo/faucet", { address: account, role: chosen });
-      setOwnRole(chosen);
+      await tryOwn(chosen);
       setChosenHere(true);
     });
 

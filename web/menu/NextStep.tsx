@@ -1,0 +1,110 @@
+import { Text } from "@mantine/core";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { useAnswer } from "../api/api.tsx";
+import { useDemo } from "../demo/useDemo.ts";
+import { inBoth, useWords } from "../language.tsx";
+import type { PortalRole } from "../routes.tsx";
+import { useOwnViewer } from "./roles.ts";
+
+const stepWords = inBoth({
+  en: {
+    next: "Next step",
+    invest: "Choose a facility",
+    claim: "Claim what is paid",
+    hold: "Follow your holdings",
+    register: "Bring in your GPUs",
+    finish: "Finish the set-up",
+    lease: "Let your GPUs",
+    finance: "Get financing",
+    watch: "Watch your fleet",
+    attest: "Check a lot's inventory",
+    apply: "Propose a deal",
+    follow: "Follow your deal",
+    rent: "Find GPUs to rent",
+    use: "Use what you bought",
+    connect: "Open your rental",
+  },
+  ja: {
+    next: "次のステップ",
+    invest: "ファシリティを選ぶ",
+    claim: "分配金を受け取る",
+    hold: "保有状況を見る",
+    register: "GPUを登録する",
+    finish: "設定を完了する",
+    lease: "GPUをリースする",
+    finance: "資金を調達する",
+    watch: "設備の状況を見る",
+    attest: "棚卸表を照合する",
+    apply: "案件を申請する",
+    follow: "案件の進捗を見る",
+    rent: "借りるGPUを探す",
+    use: "購入した時間を使う",
+    connect: "借りたホストを見る",
+  },
+});
+
+interface Own {
+  address: string;
+}
+
+const STEPS = { investor: Investor, operator: Operator, auditor: Auditor, sponsor: Sponsor, buyer: Buyer };
+
+/** What the account does next in a role. It follows from the account's state, so it is the same in every browser. */
+export default function NextStep({ role }: { role: PortalRole }): ReactNode {
+  const viewer = useOwnViewer();
+  const OfRole = STEPS[role];
+  return viewer && <OfRole address={viewer.address} />;
+}
+
+function Step({ name, href }: { name: keyof (typeof stepWords)["en"]; href: string }) {
+  const words = useWords(stepWords);
+  return (
+    <Link href={href} className="surface card next-step" data-testid="next-step">
+      <Text size="xs" c="dimmed">
+        {words.next}
+      </Text>
+      {words[name]}
+    </Link>
+  );
+}
+
+function Investor({ address }: Own) {
+  const portfolio = useAnswer("/v1/accounts/:address/portfolio", { params: { address } }).data;
+  if (portfolio === undefined) return null;
+  if (portfolio.wealth.length === 0) return <Step name="invest" href="/" />;
+  const hasClaim = portfolio.positions.some(({ claimableAssets }) => claimableAssets !== "0");
+  return <Step name={hasClaim ? "claim" : "hold"} href="/portfolio" />;
+}
+
+/** The lot that has come furthest decides. */
+function Operator({ address }: Own) {
+  const lots = useAnswer("/v1/lots", { query: { operator: address, isRetired: "false" } }).data?.items;
+  if (lots === undefined) return null;
+  if (lots.some(({ lienHolder }) => lienHolder !== null)) return <Step name="watch" href="/operator" />;
+  if (lots.some(({ leaseId }) => leaseId !== null)) return <Step name="finance" href="/operator/financing" />;
+  if (lots.some(({ evidenceClass }) => evidenceClass > 0)) return <Step name="lease" href="/operator/leases" />;
+  return <Step name={lots.length === 0 ? "register" : "finish"} href="/operator/register" />;
+}
+
+function Auditor() {
+  const lotId = useDemo()?.waitingLotId;
+  return <Step name="attest" href={lotId ? `/audit/attest?lot=${lotId}` : "/audit/attest"} />;
+}
+
+function Sponsor({ address }: Own) {
+  const applications = useAnswer("/v1/applications").data?.items;
+  if (applications === undefined) return null;
+  const open = applications.find(({ sponsor, closing }) => sponsor === address && closing === null);
+  return open ? <Step name="follow" href={`/sponsor/${open.applicationId}`} /> : <Step name="apply" href="/sponsor" />;
+}
+
+function Buyer({ address }: Own) {
+  const allocations = useAnswer("/v1/compute/accounts/:address/allocations", { params: { address } }).data?.items;
+  const rights = useAnswer("/v1/compute/accounts/:address/rights", { params: { address } }).data?.items;
+  if (allocations === undefined || rights === undefined) return null;
+  const running = allocations.findLast(({ state, stop }) => stop === null && (state === "Ahead" || state === "Begun"));
+  if (running) return <Step name="connect" href={`/compute/allocations/${running.allocationId}`} />;
+  const hasHours = rights.some(({ state }) => state === "Ahead" || state === "Begun");
+  return hasHours ? <Step name="use" href="/compute/hours" /> : <Step name="rent" href="/compute" />;
+}

@@ -1,0 +1,48 @@
+import { useQuery } from "@tanstack/react-query";
+import { useLocation } from "wouter";
+import { ask } from "../api/api.tsx";
+import { PORTAL_ROLES, type PortalRole } from "../routes.tsx";
+import { useWallet } from "../wallet/wallet.tsx";
+
+const AGAIN_MS = 60_000;
+
+/** The session, if it is the connected account's. */
+export function useOwnViewer() {
+  const { account, viewer } = useWallet();
+  return viewer && viewer.address.toLowerCase() === account?.toLowerCase() ? viewer : undefined;
+}
+
+/** The roles of the connected account: the one chosen in the demo first, then those that it has. */
+export function useRoles(): { roles: PortalRole[]; isLoading: boolean } {
+  const { chosenRole } = useWallet();
+  const { address, roles: onChain = [] } = useOwnViewer() ?? {};
+  const [location] = useLocation();
+  // Roles seldom change, so they are requested for each page and minute, not for each block.
+  const { data: held, isLoading } = useQuery({
+    queryKey: ["roles", address, location],
+    queryFn: () => heldRoles(address!),
+    enabled: address !== undefined,
+    refetchInterval: AGAIN_MS,
+    gcTime: 0,
+    placeholderData: (last, query) => (query?.queryKey[1] === address ? last : undefined),
+  });
+  const had = PORTAL_ROLES.filter((role) => held?.[role] === true || onChain.some((one) => one === role));
+  return { roles: [...new Set(chosenRole === undefined ? had : [chosenRole, ...had])], isLoading };
+}
+
+/** The roles that follow from what an account holds. A part that the deployment lacks gives no role. */
+async function heldRoles(address: string): Promise<Partial<Record<PortalRole, boolean | undefined>>> {
+  const first = { params: { address }, query: { limit: 1 } };
+  const none = () => undefined;
+  const [portfolio, applications, ...hours] = await Promise.all([
+    ask("/v1/accounts/:address/portfolio", { params: { address } }).catch(none),
+    ask("/v1/applications").catch(none),
+    ask("/v1/compute/accounts/:address/rights", first).catch(none),
+    ask("/v1/compute/accounts/:address/allocations", first).catch(none),
+  ]);
+  return {
+    investor: portfolio && portfolio.wealth.length > 0,
+    sponsor: applications?.items.some(({ sponsor }) => sponsor === address),
+    buyer: hours.some((list) => list !== undefined && list.items.length > 0),
+  };
+}
