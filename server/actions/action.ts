@@ -62,6 +62,8 @@ export interface Plan {
   readonly effects: readonly Effect[];
   /** Facts that a person should know before agreeing. */
   readonly warnings?: readonly Text[];
+  /** Says how the price is far from the value. Nothing is signed or sent until the person has accepted this too. */
+  readonly farPrice?: Text;
   /** The effect for programs: `preview` in the JSON of a command. Amounts are in base units. */
   readonly preview?: object;
   /** The calls that the chain is asked about before anything is sent. By default, the first that is no approval. */
@@ -123,6 +125,8 @@ export interface Action<Of extends Fields = Fields> {
   readonly fields: Of;
   /** Gives the verb the flag `--api`. */
   readonly api?: "required" | "optional";
+  /** The plan can have a `farPrice`. Gives the verb the flag `--accept-price`. */
+  readonly hasPrice?: boolean;
   /** The plan holds only what is still to do, so the verb may go on after an interruption. */
   readonly isRepeatable?: boolean | ((texts: Readonly<Record<string, string>>) => boolean);
   /** Throws a `Refusal` if the action is not possible. */

@@ -8,6 +8,7 @@ import { demand, Refusal } from "../protocol/refusal.ts";
 import { assetFacts, type Unit } from "../protocol/refusals/telling.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
 import { CLASS_FIELDS, SHARES_FIELD } from "./classes.ts";
+import { priceCheck } from "./farPrice.ts";
 import { amountOf } from "./fields.ts";
 import { amount, percent, price, type Text } from "./figures.ts";
 import { paidRayOf } from "./paidPerShare.ts";
@@ -88,7 +89,9 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
   demandHeld(given, isBuying ? totalAssets : shares);
   const allowedUnits = isBuying ? limitAssets : shares;
   const pricePerShareWad = priceWad({ assets: priceAssets, shares });
+  const pricesWad = quotes.map((one) => priceWad({ assets: one.priceAssets + one.accruedAssets, shares: one.shares }));
   return {
+    ...(await priceCheck(context, { shareToken, asset, isBuying, pricesWad })),
     steps: [
       ...(await approvalSteps(context, given, allowedUnits, deployment.addresses.exchange, EXCHANGE)),
       ...quotes.map(({ step }) => step),
@@ -157,6 +160,7 @@ function trading(side: "buy" | "sell", title: Text) {
     title,
     about: `${side} shares now, with the best orders of the book`,
     api: "required",
+    hasPrice: true,
     fields: { ...CLASS_FIELDS, shares: SHARES_FIELD, limitPrice: priceField(WORDS.limitPrice, limit) },
     async plan(context, { class: { token }, shares, limitPrice }) {
       const { asks, bids } = await bookIn(context, token);

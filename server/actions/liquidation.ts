@@ -8,6 +8,7 @@ import type { Unit } from "../protocol/refusals/telling.ts";
 import { WAD } from "../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext } from "./action.ts";
 import { SHARES } from "./classes.ts";
+import { priceCheck } from "./farPrice.ts";
 import { addressField, amountField, optional, orAll } from "./fields.ts";
 import { change, price, time, type Figure } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
@@ -128,6 +129,7 @@ export const bidForCollateral = defineAction({
   name: "bid",
   title: { en: "Bid for collateral", ja: "担保への入札" },
   about: "buy the collateral of a loan that owes too much, at the asked price less the bonus",
+  hasPrice: true,
   fields: {
     ...MARKET_FIELDS,
     borrower: BORROWER_FIELD,
@@ -184,6 +186,8 @@ export const bidForCollateral = defineAction({
       WORDS.bid,
       contracts.markets.bid.populateTransaction(params, borrower, namedShares, 0n, maxPrice, paidRay),
     );
+    const pricesWad = [(sale.paidPrice * WAD) / PRICE_SCALE];
+    const trade = { shareToken: params.collateralToken, asset: params.loanToken, isBuying: true, pricesWad };
     return {
       steps: [...(await approvalSteps(context, cash, mostAssets, call.to, MARKETS_NAME)), call],
       effects: [
@@ -193,11 +197,11 @@ export const bidForCollateral = defineAction({
         sharesEffect(shares, isSent ? gotShares : 0n),
         { label: WORDS.debt, ...change(debtAssets, -earnedAssets - paidAssets, cash) },
       ],
-      warnings: [
+      ...(await priceCheck(context, trade, [
         ...(sale.paidPrice > prices.exitPrice ? [WORDS.aboveExit] : []),
         ...(earnedAssets > 0n ? [WORDS.incomeFirst] : []),
         ...(isSent ? [] : [WORDS.noSeat]),
-      ],
+      ])),
       preview: { market: id, borrower, buyer: account, paidAssets, gotShares, paidScaled: sale.paidPrice },
     };
   },

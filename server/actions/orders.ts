@@ -7,6 +7,7 @@ import { demand } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type PortalApi } from "./action.ts";
 import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
+import { priceCheck } from "./farPrice.ts";
 import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
 import { amount, change, figureText, percent, price, time } from "./figures.ts";
 import { EXCHANGE, FEE, priceField, quoteEffects, WITH_ACCRUED, type Quoter } from "./fills.ts";
@@ -110,6 +111,8 @@ export async function orderPlan(
     else demand(await token.canReceive(account), "ERC7943CannotReceive", { account });
   }
   const pricePerShareWad = priceWad(order);
+  const { accruedAssets } = await contracts.exchange.quote(order, shares);
+  const trade = { ...placement, isBuying: !isSell, pricesWad: [priceWad({ assets: assets + accruedAssets, shares })] };
   return {
     orderHash: orderHash(domain, order),
     steps: [
@@ -138,7 +141,7 @@ export async function orderPlan(
       { label: FEE, after: isSell ? `≤ ${figureText(percent(maxFeeBps)).replace(" ", "")}` : WORDS.none },
       { label: WORDS.expiresAt, after: time(expiresAt) },
     ],
-    warnings: isSell ? [WORDS.placeNote] : [WORDS.placeNote, WORDS.boundNote],
+    ...(await priceCheck(context, trade, isSell ? [WORDS.placeNote] : [WORDS.placeNote, WORDS.boundNote])),
     preview: {
       side: isSell ? "sell" : "buy",
       token: shareToken,
@@ -176,6 +179,7 @@ export const order = defineAction({
   title: { en: "Place an order", ja: "注文を出す" },
   about: "sign an order to sell or buy shares, which anyone can then fill",
   api: "required",
+  hasPrice: true,
   fields: {
     ...CLASS_FIELDS,
     side: choiceField(WORDS.side, "whether you sell or buy", ["sell", "buy"]),

@@ -1,9 +1,11 @@
+import { priceWad } from "../model/book.ts";
 import { answerOr } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import { demand } from "../protocol/refusal.ts";
 import { assetFacts } from "../protocol/refusals/telling.ts";
 import { defineAction, stepOf } from "./action.ts";
 import { CLASS_FIELDS, type ClassPlace } from "./classes.ts";
+import { priceCheck } from "./farPrice.ts";
 import { amountField, optional } from "./fields.ts";
 import { amount } from "./figures.ts";
 import { bidPaidRayOf } from "./paidPerShare.ts";
@@ -29,6 +31,7 @@ export const buyClaim = defineAction({
   name: "buy-claim",
   title: WORDS.buy,
   about: "buy all shares of a closed facility's class that the vault offers; `invest vault` shows the offers",
+  hasPrice: true,
   fields: {
     ...CLASS_FIELDS,
     maxPrice: optional(
@@ -71,6 +74,7 @@ export const buyClaim = defineAction({
     });
     demandHeld(cash, priceAssets);
     const claimAssets = (classClaimAssets * gotShares) / totalShares;
+    const pricesWad = gotShares === 0n ? [] : [priceWad({ assets: priceAssets, shares: gotShares })];
     return {
       steps: [
         ...(await approvalSteps(context, cash, maxAssets, address, WORDS.vault)),
@@ -83,7 +87,7 @@ export const buyClaim = defineAction({
         walletEffect(cash, -priceAssets),
         sharesEffect(held, gotShares),
       ],
-      warnings: [WORDS.risk],
+      ...(await priceCheck(context, { shareToken: token, asset, isBuying: true, pricesWad }, [WORDS.risk])),
       preview: { classToken: token, gotShares, claimAssets, priceAssets, maxAssets },
     };
   },

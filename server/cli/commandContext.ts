@@ -31,6 +31,7 @@ export interface SendingOptions extends PlaceOptions {
   readonly state: string;
   readonly confirmations: bigint | FinalTag;
   readonly dryRun?: boolean;
+  readonly acceptPrice?: boolean;
 }
 
 /** The open key and connections with which a verb works. */

@@ -88,6 +88,7 @@ export interface VerbContext extends KeyContext {
 }
 
 export const DRY_RUN = "dry run: nothing was sent";
+export const ACCEPT_PRICE = ["--accept-price", "go on although the price is far from the value of the shares"] as const;
 
 type Work<Context> = (context: Context) => VerbResult | Promise<VerbResult>;
 type Formats = Pick<VerbStyle, "sentences" | "titles">;
@@ -105,6 +106,7 @@ export function addAction(command: Command, style: VerbStyle, action: Action): C
   withFields(withKey(verb.aliases(action.aliases ?? []), style.whose, style.stateFile), action.fields);
   if (action.api !== undefined)
     verb.addOption(new Option("--api <url>", "address of the portal").makeOptionMandatory(action.api === "required"));
+  if (action.hasPrice === true) verb.option(...ACCEPT_PRICE);
   return verb.action((options: SendingOptions) => {
     const texts = textsOf(options, action.fields);
     const isRepeatable = typeof action.isRepeatable === "function" ? action.isRepeatable(texts) : action.isRepeatable;
@@ -175,7 +177,7 @@ export function runSending(
   return withKeyContext(options, command, async (keyed, openSender) => {
     const sender = keyed.isDryRun ? undefined : openSender(style.isRepeatable);
     await sender?.resume();
-    const context: VerbContext = { ...keyed, sender, carryOut: (plan) => carryOut(context, style, plan) };
+    const context: VerbContext = { ...keyed, sender, carryOut: (plan) => carryOut(context, style, plan, options) };
     await printed(context, style, work);
   });
 }
@@ -228,7 +230,12 @@ export function printVerbResult(
   if (isAmiss === true) process.exitCode = 1;
 }
 
-async function carryOut(context: VerbContext, style: VerbStyle, plan: Plan): Promise<VerbResult> {
+async function carryOut(
+  context: VerbContext,
+  style: VerbStyle,
+  plan: Plan,
+  options: SendingOptions,
+): Promise<VerbResult> {
   const { sender, signer } = context;
   const { preview = {} } = plan;
   const asset = await assetOfPlan(context, plan);
@@ -238,6 +245,10 @@ async function carryOut(context: VerbContext, style: VerbStyle, plan: Plan): Pro
   });
   const calls = callsOf(plan);
   await tryPlan(context, plan);
+  if (plan.farPrice !== undefined && options.acceptPrice !== true)
+    throw new Refusal("Invest_FarPrice", {
+      en: `${plan.farPrice.en} Nothing was signed or sent. If you mean this price, add --accept-price.`,
+    });
   await demandGas(context, calls, style.noGasCode);
   if (context.isJson) process.stderr.write(plainLines(warningLines(plan)));
   if (sender === undefined) {

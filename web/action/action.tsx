@@ -1,5 +1,5 @@
 import { useQueryClient } from "@tanstack/react-query";
-import { Alert, Button, Group, Modal, Stack, Table, Text, type ButtonProps } from "@mantine/core";
+import { Alert, Button, Checkbox, Group, Modal, Stack, Table, Text, type ButtonProps } from "@mantine/core";
 import type { TransactionReceipt, TransactionResponse } from "ethers";
 import { useEffect, useEffectEvent, useRef, useState, type ReactNode, type RefObject } from "react";
 import { Link } from "wouter";
@@ -13,6 +13,7 @@ import { returnFocus } from "../components/Opened.tsx";
 import { Loading } from "../components/States.tsx";
 import { Step, type StepState } from "../components/Step.tsx";
 import { WrongChain } from "../components/WrongChain.tsx";
+import { TableFrame } from "../components/TableFrame.tsx";
 import { demoWords } from "../demo/demoWords.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { useRefusalSentence } from "./refusal.ts";
@@ -48,6 +49,8 @@ export interface Plan {
   steps: ActionStep[];
   /** Facts that the visitor should know before confirming. */
   warnings?: readonly Label[];
+  /** Says how the price is far from the value. The visitor must accept it before confirming. */
+  farPrice?: Label | undefined;
   /** Called after the last step. */
   finish?: (() => Promise<void>) | undefined;
 }
@@ -150,7 +153,10 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
   const closeButton = useRef<HTMLButtonElement>(null);
   // A plan has nothing to do if its action must wait, as a bond does after its notice.
   const hasWork = (plan: Plan) => plan.steps.length > 0 || plan.finish !== undefined;
-  const canConfirm = stage.name === "planned" && hasWork(stage.plan) && isOnChain !== false;
+  // A new preview can have another price, so it is accepted anew.
+  const [accepted, setAccepted] = useState<Plan>();
+  const isAccepted = (plan: Plan) => plan.farPrice === undefined || plan === accepted;
+  const canConfirm = stage.name === "planned" && hasWork(stage.plan) && isAccepted(stage.plan) && isOnChain !== false;
   const isOver = stage.name === "done" || stage.name === "failed";
   useEffect(() => {
     if (isOver) closeButton.current?.focus(); // the button that had the focus is gone
@@ -189,6 +195,17 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
                 {warning}
               </Alert>
             ))}
+            {stage.name === "planned" && stage.plan.farPrice !== undefined && (
+              <Alert color="red" variant="light">
+                {say(stage.plan.farPrice)}
+                <Checkbox
+                  mt="sm"
+                  label={words.acceptPrice}
+                  checked={isAccepted(stage.plan)}
+                  onChange={(event) => setAccepted(event.currentTarget.checked ? stage.plan : undefined)}
+                />
+              </Alert>
+            )}
             {stage.name !== "planning" && stage.name !== "planned" && plan !== undefined && (
               <Steps stage={stage} plan={plan} />
             )}
@@ -296,7 +313,7 @@ export function Effects({ effects }: { effects: Effect[] }) {
   if (effects.length === 0) return null;
   const hasBefore = effects.some(({ before }) => before !== undefined);
   return (
-    <div className="scrolls" role="region" aria-label={words.effects} tabIndex={0}>
+    <TableFrame label={words.effects}>
       <Table className="table figures" verticalSpacing={6}>
         <Table.Thead>
           <Table.Tr>
@@ -325,7 +342,7 @@ export function Effects({ effects }: { effects: Effect[] }) {
           ))}
         </Table.Tbody>
       </Table>
-    </div>
+    </TableFrame>
   );
 }
 

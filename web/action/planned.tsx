@@ -53,6 +53,7 @@ export function planned(
       return {
         steps,
         warnings: plan.warnings ?? [],
+        farPrice: plan.farPrice,
         effects: plan.effects.map(({ before, after, ...effect }) => ({
           ...effect,
           before: before === undefined ? undefined : <FigureText figure={before} />,

@@ -26,6 +26,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { jsonText, tableLines } from "../printer.ts";
 import {
+  ACCEPT_PRICE,
   runSending,
   runWithKey,
   textsOf,
@@ -90,10 +91,12 @@ export function addOrders(invest: Command): void {
     )
     .option("--out <file>", "file for the signed order", "order.json")
     .option(API[0], "address of the portal; with it, the order is also published in the book")
+    .option(...ACCEPT_PRICE)
     .action(sending(place));
   verb("fill", "fill an order that somebody else signed")
     .requiredOption("--order <file>", "file with the signed order")
     .option("--shares <amount>", "how many shares to trade; default: all that the order still offers")
+    .option(...ACCEPT_PRICE)
     .action(sending(async (context, options) => context.carryOut(await fillPlan(context, options))));
   withFields(verb(cancel.name, cancel.about), cancel.fields)
     .addOption(new Option("--order <file>", "file with the signed order").conflicts(["hash", "all"]))

@@ -27,7 +27,12 @@ describe("an order that is placed", () => {
         account: signer.address,
         provider: s.ethers.provider,
         deployment: { addresses: { exchange } },
-        contracts: { exchange: s.exchange, classToken: (at: string) => s.senior.attach(at) },
+        contracts: {
+          exchange: s.exchange,
+          classToken: (at: string) => s.senior.attach(at),
+          facility: () => s.facility,
+          valuation: { classValue: () => Promise.resolve({ computedAt: 0n }) },
+        },
         api,
       } as unknown as ActionContext;
       const placement = { shareToken: token, asset, ...amountsAt(USD, 10n ** 18n, isSell, false), dayCount: 1n };
