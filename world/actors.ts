@@ -108,6 +108,13 @@ export function actorsOf(
     await send(own.markets.supplyCollateral(params, shares, borrower.address, "0x"));
     const price = await own.classPrice(params.oracle).price();
     const assets = (((shares * price) / PRICE_SCALE) * BORROW_BPS) / 10_000n;
+    const { totalSupplyAssets, totalBorrowAssets } = await own.markets.market(params.id);
+    // In the demo the lender keeps little idle money in the market. It adds the loan, and a ninth that stays free.
+    if (assets > totalSupplyAssets - totalBorrowAssets) {
+      const lentAssets = assets + assets / 9n;
+      await fund(context, cast.lender, addresses.markets, lentAssets);
+      await send(as(cast.lender).markets.supply(params, lentAssets, 0n, cast.lender.address, "0x"));
+    }
     await send(own.markets.borrow(params, assets, 0n, borrower.address, borrower.address));
     return `investor posts senior shares of ${dollars(shares)} and borrows ${dollars(assets)}`;
   };

@@ -45,6 +45,10 @@ export interface Cast {
   usher: Wallet;
   /** Hold senior shares until a visiting investor of the demo takes them over; hold no coins. */
   nominees: Wallet[];
+  /** Quotes shares in the demo. */
+  dealer: Wallet;
+  /** Keep loans open in the demo. */
+  borrowers: Wallet[];
 }
 
 const ORACLES = 4;
@@ -78,6 +82,8 @@ export function castOf(seed: string, lesseeCount: number): Cast {
     gridOperator: wallet("gridOperator"),
     usher: wallet("usher"),
     nominees: several("nominee", NOMINEES),
+    dealer: wallet("dealer"),
+    borrowers: several("borrower", 2),
   };
 }
 

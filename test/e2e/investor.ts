@@ -6,7 +6,7 @@ import { readSheet } from "read-excel-file/node";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 
 // A newcomer comes with a fresh browser, no wallet and no key. It reads about a facility, subscribes, claims income,
-// borrows and repays, sells to another newcomer, goes into the vault and out again, and saves its tax file. Each step
+// borrows and repays, trades, goes into the vault and out again, and saves its tax file. Each step
 // goes through the preview, and what the chain has afterwards is what the preview said.
 
 const SHOWN_MS = 120_000;
@@ -127,13 +127,43 @@ describe("investor's story", function () {
     expect((await contracts().markets.position(id, first.account)).borrowShares).to.equal(0n);
   });
 
+  it("buys from the simulated dealer and sells to it, from the head of the facility's page", async () => {
+    const [heldShares, before] = [await senior().balanceOf(first.account), await cash()];
+    for (const [side, addedShares] of [
+      ["Buy", 100n * UNIT],
+      ["Sell", 0n],
+    ] as const) {
+      await page.goto(`/facilities/${stage.performing}`);
+      await page.getByRole("group", { name: "RB1A", exact: true }).getByRole("link", { name: side }).click();
+      await page.getByRole("region", { name: "Asks" }).getByText("Simulated Dealer").waitFor();
+      await page.keyboard.type("100");
+      await act(`${side} RB1A`);
+      expect(await senior().balanceOf(first.account)).to.equal(heldShares + addedShares);
+    }
+    expect(before - (await cash()), "the spread").to.be.within(1n, UNIT);
+  });
+
+  it("must accept a price far from the value before it can confirm", async () => {
+    await page.goto(`/trade?class=${place().classTokens[0]!}&side=sell`);
+    await page.getByText("Place an order", { exact: true }).first().click();
+    await field("Shares").fill("40");
+    await field("Price per share").fill("0.099");
+    const { dialog } = await open("Place an order");
+    await dialog.getByText(/You would get 0\.099\d .* below its value, 0\.9\d+/).waitFor();
+    const confirm = dialog.getByRole("button", { name: "Confirm in the wallet" });
+    expect(await confirm.isEnabled()).to.equal(false);
+    await dialog.getByRole("checkbox").check();
+    expect(await confirm.isEnabled()).to.equal(true);
+    await dialog.getByRole("button", { name: "Cancel" }).click();
+  });
+
   it("offers shares; another newcomer sees both prices and the yield, and buys them", async () => {
     const path = `/trade?class=${place().classTokens[0]!}`;
     const before = await cash();
     await page.goto(path);
     await page.getByText("Sell", { exact: true }).first().click();
     await page.getByText("Place an order", { exact: true }).first().click();
-    await field("Shares").fill("40"); // all are bought, so the book is empty for the next story
+    await field("Shares").fill("40"); // all are bought, so only the dealer's orders stay
     await field("Price per share").fill("0.98");
     expect(await act("Place an order")).to.match(/You ask for[^]*39\.20/);
 
@@ -208,6 +238,6 @@ describe("investor's story", function () {
     const [titles, ...rows] = await readSheet(await saved("Excel"));
     const amounts = rows.map((row) => row[titles!.indexOf("Cash")]);
     expect(amounts).to.include.members([-10_000, 1_000, -5_000]);
-    expect((await saved("CoinTracking")).toString()).to.include("Trade,10000,RB2A,10000,tUSD");
+    expect((await saved("CoinTracking")).toString()).to.include("Trade,10000,RBND4,10000,tUSD");
   });
 });

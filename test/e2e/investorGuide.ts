@@ -53,9 +53,9 @@ describe("the guide for investors", function () {
 
     const raised = contracts.classToken(await contracts.facility(stage.raising).classToken(0));
     expect(await raised.balanceOf(account)).to.equal(10_000n * UNIT);
-    expect(givenShares - (await senior.balanceOf(account)), "60 sold, 10 sent").to.equal(70n * UNIT);
+    expect(givenShares - (await senior.balanceOf(account)), "50 bought, 110 sold, 10 sent").to.equal(70n * UNIT);
     expect(await senior.claimableAssets(account)).to.equal(0n);
-    expect(printed, "the book").to.match(/price +with interest +yield +shares\n +0\.9900 +0\.99\d\d +\d+\.\d\d % /);
+    expect(printed, "the book").to.match(/price +with interest +yield +shares\n.*\n +1\.0200 +1\.02\d\d +\d+\.\d\d % /);
     const [titles, ...rows] = await readSheet(readFileSync(join(folder, `rackbond-tax-${year}.xlsx`)));
     const done = rows.map((row) =>
       ["Product", "Activity"].map((title) => row[titles!.indexOf(title)] as string).join(" "),

@@ -51,10 +51,12 @@ interface AmountFieldProps {
   /** The label of the maximum. */
   mostLabel?: string;
   hint?: ReactNode;
+  /** The field has the focus when it appears. */
+  isFocused?: boolean;
 }
 
 /** A field for an amount, with its unit and the maximum. It says in words how it has read the amount. */
-export function AmountField({ label, input, unit, most, mostLabel, hint }: AmountFieldProps) {
+export function AmountField({ label, input, unit, most, mostLabel, hint, isFocused }: AmountFieldProps) {
   const signs = useSigns();
   const unitText = useUnitText();
   const words = useWords(fieldWords);
@@ -74,6 +76,7 @@ export function AmountField({ label, input, unit, most, mostLabel, hint }: Amoun
   return (
     <TextInput
       label={label}
+      autoFocus={isFocused}
       inputMode="decimal"
       autoComplete="off"
       spellCheck={false}

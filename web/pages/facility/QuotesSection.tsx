@@ -5,7 +5,6 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { TradeLinks } from "./actions/TradeLinks.tsx";
 import { useClassPlans } from "./classPlan.ts";
 import { facilityWords } from "./facilityWords.ts";
 
@@ -43,7 +42,6 @@ export function QuotesSection({ facility }: { facility: Facility }) {
   ];
   return (
     <Section title={words.quotes} lead={words.quotesLead}>
-      <TradeLinks facility={facility} />
       <DataTable
         caption={words.quotes}
         columns={columns}

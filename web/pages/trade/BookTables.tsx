@@ -1,8 +1,12 @@
 import { SimpleGrid, Table, Text } from "@mantine/core";
 import { priceWad, type Book } from "../../../server/model/book.ts";
+import { useProfile } from "../../api/profiles.ts";
+import { useWords } from "../../language.tsx";
+import { partsWords } from "../../words/parts.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { maxAccruedWadOf, type SignedOffer } from "../../../server/model/offers.ts";
 import type { TradeFormatter } from "./tradeFormatter.tsx";
+import { TableFrame } from "../../components/TableFrame.tsx";
 
 /** How many orders each side of the book shows. */
 const DEPTH = 12;
@@ -15,6 +19,18 @@ export function BookTables({ book, formatter }: { book: Book<SignedOffer>; forma
       <Side title={words.bids} empty={words.emptyBids} offers={book.bids} tone="good" formatter={formatter} />
       <Side title={words.asks} empty={words.emptyAsks} offers={book.asks} tone="bad" formatter={formatter} />
     </SimpleGrid>
+  );
+}
+
+/** The name that the maker of an order gave itself, if any. */
+function MakerName({ maker }: { maker: string }) {
+  const words = useWords(partsWords);
+  const profile = useProfile(maker);
+  if (profile === undefined) return null;
+  return (
+    <Text size="xs" c="var(--mantine-color-text)" title={maker} maw={140} style={{ whiteSpace: "normal" }}>
+      <bdi>{profile.name}</bdi> {words.selfDeclared}
+    </Text>
   );
 }
 
@@ -42,7 +58,7 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
           {empty}
         </Text>
       ) : (
-        <div className="scrolls" role="region" aria-label={title} tabIndex={0}>
+        <TableFrame label={title}>
           <Table className="table figures" verticalSpacing={5} horizontalSpacing={6}>
             <Table.Thead>
               <Table.Tr>
@@ -78,6 +94,7 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
                           {words.yours}
                         </Text>
                       )}
+                      <MakerName maker={order.maker} />
                     </Table.Td>
                     <Table.Td className="end">{quote === undefined ? "—" : price(quote.dirtyWad)}</Table.Td>
                     <Table.Td className="end">{formatter.yieldOf(quote)}</Table.Td>
@@ -88,7 +105,7 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
               })}
             </Table.Tbody>
           </Table>
-        </div>
+        </TableFrame>
       )}
     </div>
   );

@@ -61,7 +61,13 @@ export function TradeForm({ book, formatter }: FormProps) {
           { value: "later", label: words.later },
         ]}
       />
-      <AmountField label={words.amount} input={amount} unit={of.symbol} most={isBuying ? undefined : own?.heldShares} />
+      <AmountField
+        label={words.amount}
+        input={amount}
+        unit={of.symbol}
+        most={isBuying ? undefined : own?.heldShares}
+        isFocused={search.has("side")}
+      />
       <AmountField
         label={isNow ? words.limitPrice : words.orderPrice}
         input={price}
@@ -119,7 +125,7 @@ function FromBook({ book, formatter, amount, price, isBuying, own }: FromBookPro
           amount,
           price,
         )}
-        disabled={plan.shares === 0n}
+        disabled={plan.shares === 0n || (price.units === undefined && price.text.trim() !== "")}
         fullWidth
       >
         {title}

@@ -3,7 +3,7 @@ import { useEffect, useMemo } from "react";
 import { useSearchParams } from "wouter";
 import { bookOf, priceWad } from "../../../server/model/book.ts";
 import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
-import { useList } from "../../api/api.tsx";
+import { useAnswer, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -75,6 +75,7 @@ const BOOK_COUNT = 200;
 function TradedPlace({ of }: { of: TradedClass }) {
   const formatter = useTradeFormatter(of);
   const { words } = formatter;
+  const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
   const orders = useList("/v1/orders", "before", { query: { shareToken: of.token, limit: BOOK_COUNT } });
   // A page of the list may be short or empty if many of its orders cannot be filled. So more pages are read until the
   // book is full.
@@ -93,16 +94,16 @@ function TradedPlace({ of }: { of: TradedClass }) {
         bestBid={bestBid && priceWad(bestBid.order)}
       />
       <Grid gap="md" mb="xl">
+        <Grid.Col span={{ base: 12, md: 5 }}>
+          <Section title={`${words.buy} / ${words.sell}`} lead={hasDemo ? words.dealer : undefined}>
+            <TradeForm book={book} formatter={formatter} />
+          </Section>
+        </Grid.Col>
         <Grid.Col span={{ base: 12, md: 7 }}>
           <Section title={words.book} lead={words.bookLead}>
             <Answered of={orders} isEmpty={() => false}>
               {() => <BookTables book={book} formatter={formatter} />}
             </Answered>
-          </Section>
-        </Grid.Col>
-        <Grid.Col span={{ base: 12, md: 5 }}>
-          <Section title={`${words.buy} / ${words.sell}`}>
-            <TradeForm book={book} formatter={formatter} />
           </Section>
         </Grid.Col>
       </Grid>

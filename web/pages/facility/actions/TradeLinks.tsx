@@ -7,13 +7,21 @@ import { tradeWords } from "../../trade/tradeWords.ts";
 /** "Buy" and "Sell" for each class. They open the trading page with the class and the side chosen. */
 export function TradeLinks({ facility }: { facility: Facility }) {
   const words = useWords(tradeWords);
+  // During a raise one subscribes instead.
+  if (facility.state === "Raising") return null;
   return (
-    <Group gap="lg" mb="md">
+    <Group gap="lg" style={{ rowGap: 8 }}>
       {facility.classes.map(({ token, symbol }) => (
         <Group key={token} gap="xs" role="group" aria-label={symbol}>
           <strong>{symbol}</strong>
           {(["buy", "sell"] as const).map((side) => (
-            <Button key={side} component={Link} href={`/trade?class=${token}&side=${side}`} variant="default" size="xs">
+            <Button
+              key={side}
+              component={Link}
+              href={`/trade?class=${token}&side=${side}`}
+              variant={side === "buy" ? "filled" : "default"}
+              size="xs"
+            >
               {words[side]}
             </Button>
           ))}

@@ -1,0 +1,88 @@
+import type { Wallet } from "ethers";
+
+import { owedAssets, PRICE_SCALE } from "../../server/model/market.ts";
+import { min } from "../../server/model/waterfall.ts";
+import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
+import { Refusal } from "../../server/protocol/refusal.ts";
+import { BPS, DAY_SEC, RAY, YEAR_SEC } from "../../server/protocol/units.ts";
+import { AdaptiveRate__factory } from "../../types/factories/credit/AdaptiveRate__factory.ts";
+import { headAt } from "../blockTime.ts";
+import { fund } from "../seed.ts";
+import type { Scene } from "./scene.ts";
+import { enrolTrader } from "./traders.ts";
+
+// The simulated users of the lending market. Its rate falls towards zero while less than 90 % of its money is lent. So
+// borrowers keep loans open, and the lender leaves only as much in the market as all loans need.
+
+/** Each borrower's debt as a part of its collateral's value. */
+const LOAN_BPS = [4_500n, 5_500n];
+/** A borrower gets one part in so many of the first investor's shares. */
+const HOLDING_PARTS = 8n;
+/** A loan, and the market's money, may be off by one part in so many until somebody acts. */
+const [LOAN_PARTS, SUPPLY_PARTS] = [20n, 500n];
+
+/** The borrowers bring their loans to their size, and the lender its supply. Nobody borrows without a price. */
+export async function borrowAndLend(scene: Scene): Promise<void> {
+  const price = await answerOrRefusal(scene.as(scene.cast.lender).classPrice(marketOf(scene).oracle).price());
+  if (!(price instanceof Refusal))
+    for (const [place, wallet] of scene.cast.borrowers.entries()) await keepLoan(scene, wallet, place, price);
+  await keepSupply(scene, 0n);
+}
+
+function marketOf({ deployment }: Scene) {
+  return deployment.facilities[0]!.markets[0]!;
+}
+
+async function keepLoan(scene: Scene, wallet: Wallet, place: number, price: bigint): Promise<void> {
+  const market = marketOf(scene);
+  const { address } = wallet;
+  const { markets } = scene.as(wallet);
+  let position = await markets.position(market.id, address);
+  if (position.collateralShares === 0n) {
+    await enrolTrader(scene, wallet, `Simulated Borrower ${place + 1}`, scene.addresses.markets);
+    const holder = scene.cast.investors[0]!;
+    const token = scene.as(holder).classToken(market.collateralToken);
+    const shares = (await token.balanceOf(holder.address)) / HOLDING_PARTS;
+    if (shares === 0n) return;
+    if ((await token.balanceOf(address)) === 0n) await send(token.transfer(address, shares));
+    await send(markets.supplyCollateral(market, await token.balanceOf(address), address, "0x"));
+    position = await markets.position(market.id, address);
+  }
+  const wantedAssets = (position.collateralShares * price * LOAN_BPS[place]!) / (PRICE_SCALE * BPS);
+  const moreAssets = wantedAssets - owedAssets(await markets.market(market.id), position.borrowShares);
+  if (moreAssets > wantedAssets / LOAN_PARTS) {
+    await keepSupply(scene, moreAssets);
+    await send(markets.borrow(market, moreAssets, 0n, address, address));
+  } else if (-moreAssets > wantedAssets / LOAN_PARTS) await send(markets.repay(market, -moreAssets, 0n, address, "0x"));
+}
+
+/** The utilization that holds a yearly rate of 3 to 8 %, or leads back to it. */
+function utilizationBpsFor(rateBps: bigint): bigint {
+  if (rateBps < 300n) return 9_700n;
+  return rateBps > 800n ? 8_000n : 9_000n;
+}
+
+/** Without loans the lender takes all out, because the rate of an empty market stays as it is. */
+async function keepSupply(scene: Scene, comingAssets: bigint): Promise<void> {
+  const market = marketOf(scene);
+  const { lender } = scene.cast;
+  const { markets } = scene.as(lender);
+  const [totals, { supplyShares }, rateRay] = await Promise.all([
+    markets.market(market.id),
+    markets.position(market.id, lender.address),
+    AdaptiveRate__factory.connect(market.irm, scene.provider).rateAtTargetPerSecondRay(market.id),
+  ]);
+  const utilizationBps = utilizationBpsFor((rateRay * YEAR_SEC * BPS) / RAY);
+  const wantedAssets = ((totals.totalBorrowAssets + comingAssets) * BPS) / utilizationBps;
+  const moreAssets = wantedAssets - totals.totalSupplyAssets;
+  if (moreAssets > wantedAssets / SUPPLY_PARTS) {
+    await fund(scene, lender, scene.addresses.markets, moreAssets);
+    await send(markets.supply(market, moreAssets, 0n, lender.address, "0x"));
+  } else if (-moreAssets > wantedAssets / SUPPLY_PARTS && supplyShares > 0n) {
+    const shares = min(supplyShares, (-moreAssets * totals.totalSupplyShares) / totals.totalSupplyAssets);
+    await send(markets.withdraw(market, 0n, shares, lender.address, lender.address));
+  } else if (totals.totalBorrowAssets > 0n && BigInt(await headAt(scene.provider)) > totals.lastUpdateAt + DAY_SEC) {
+    // The stored rate moves only when interest is booked.
+    await send(markets.accrueInterest(market));
+  }
+}
