@@ -29,7 +29,11 @@ export async function settled(page: Page): Promise<void> {
 
 /** Runs in the page. Code may scroll sideways, and what is one pixel wide is there for screen readers. */
 const CLIPPED = `(async () => {
-  for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+  for (let frame = 0; frame < 3; frame++) {
+    // The page's margin slides when the window changes its size.
+    for (const moving of document.getAnimations()) if (moving instanceof CSSTransition) moving.finish();
+    await new Promise(requestAnimationFrame);
+  }
   const { clientWidth, scrollWidth } = document.documentElement;
   const isClipped = (element) => {
     if (!element.checkVisibility({ visibilityProperty: true, opacityProperty: true })) return false;

@@ -92,7 +92,7 @@ function Trend({ title, points, slotCount, most = Math.max(...points.map(({ valu
         <Text component="summary" size="xs" c="dimmed">
           {words.trendTable}
         </Text>
-        <div className="scrolls" role="region" aria-label={title} tabIndex={0}>
+        <TableFrame label={title}>
           <table className="figures">
             <tbody>
               {points.toReversed().map(({ when, shown }) => (
@@ -103,7 +103,7 @@ function Trend({ title, points, slotCount, most = Math.max(...points.map(({ valu
               ))}
             </tbody>
           </table>
-        </div>
+        </TableFrame>
       </details>
     </figure>
   );
