@@ -62,6 +62,7 @@ export function registryRoutes(app: Api, sources: Sources): void {
         siteId: givenNumber(query.siteId, "siteId"),
         lotId: givenNumber(query.lotId, "lotId"),
         isMissing: flagOf(query.isMissing),
+        isSilent: flagOf(query.isSilent),
       };
       return pageOf(
         query.limit,

@@ -38,6 +38,7 @@ export const SitesQuerySchema = Type.Object(
 
 /**
  * A node, and its newest reading on this server. `isMissing`: it sent no reading for the newest hour that was reported.
+ * `isSilent` says the same, and includes the nodes of lots that are in no report, such as new ones.
  */
 export const NodeSchema = Type.Object(
   {
@@ -54,6 +55,7 @@ export const NodeSchema = Type.Object(
     lastEpoch: orNull(U64),
     lastReceivedAt: orNull(UnixTime),
     isMissing: Type.Boolean(),
+    isSilent: Type.Boolean(),
   },
   strict,
 );
@@ -65,6 +67,7 @@ export const NodesQuerySchema = Type.Object(
     siteId: Type.Optional(U64),
     lotId: Type.Optional(U64),
     isMissing: Type.Optional(Flag),
+    isSilent: Type.Optional(Flag),
   },
   strict,
 );

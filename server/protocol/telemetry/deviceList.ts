@@ -198,7 +198,9 @@ export class DeviceListReader {
     if (nameColumns.length === 0) return fault("the list needs the column uuid or serial, or both");
     const [key, ...keys] = ["node_key", "node_point"].filter((name) => names.includes(name));
     if (key === undefined || keys.length > 0)
-      return fault("the list needs exactly one of the columns node_key and node_point");
+      return fault(
+        "the list needs exactly one of the columns node_key and node_point; `rackbond-agent enrol` prints a host's rows with its key",
+      );
     if (!names.includes("hostname")) return fault("the list needs the column hostname");
     const place = (name: string) => names.indexOf(name);
     this.#columns = {

@@ -54,6 +54,11 @@ export function readDeviceTable(bytes: Uint8Array, options: TableOptions): Devic
   return reader.end(unused);
 }
 
+/** Reads the rows of a file as they are. Its header has the list's own names where they were recognised. */
+export function readDeviceRows(bytes: Uint8Array, take: TakeRow): void {
+  readTable(bytes, COLUMNS, take);
+}
+
 /** The head of a file, for choosing its columns; undefined if the file is no table. */
 export function headOfTable(bytes: Uint8Array): TableHead | undefined {
   const rows: string[][] = [];

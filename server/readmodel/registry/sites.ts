@@ -137,6 +137,7 @@ export interface NodeFilter {
   readonly siteId?: bigint | undefined;
   readonly lotId?: bigint | undefined;
   readonly isMissing?: boolean | undefined;
+  readonly isSilent?: boolean | undefined;
 }
 
 /** Nodes by id. `directory` is the registry at the view's head; `waiting` has the nodes of lots that do not report. */
@@ -152,11 +153,13 @@ export async function nodesAfter(
   if (nodeIds?.length === 0) return [];
   const { lastEpoch } = await newestEpochs(view);
   const found: NodeRecord[] = [];
-  const limit = filter.isMissing === undefined ? page.limit : Math.max(page.limit, MIN_ROUND_COUNT);
+  const limit =
+    (filter.isMissing ?? filter.isSilent) === undefined ? page.limit : Math.max(page.limit, MIN_ROUND_COUNT);
   for (let after = page.after ?? -1n; found.length < page.limit;) {
     const rows = await nodeRows(view, { limit, after }, filter, nodeIds);
     for (const record of await shownNodes(view.db, directory, waiting, lastEpoch, rows)) {
       if (filter.isMissing !== undefined && record.isMissing !== filter.isMissing) continue;
+      if (filter.isSilent !== undefined && record.isSilent !== filter.isSilent) continue;
       found.push(record);
     }
     const last = rows.at(-1);
@@ -220,7 +223,7 @@ async function shownNodes(
   return rows.map(({ nodeId, at, ...row }) => {
     const place = places.get(nodeId) ?? waiting.get(nodeId);
     const last = newest.get(nodeId);
-    const isDue = place !== undefined && places.has(nodeId) && !row.isRevoked && reported.has(place.lotId);
+    const isSilent = place !== undefined && !row.isRevoked && (last === undefined || last.epoch < (lastEpoch ?? 0n));
     return {
       ...row,
       nodeId: String(nodeId),
@@ -230,7 +233,8 @@ async function shownNodes(
       deviceCount: place?.deviceCount ?? 0,
       lastEpoch: last === undefined ? null : String(last.epoch),
       lastReceivedAt: last === undefined ? null : String(last.receivedAt),
-      isMissing: isDue && lastEpoch !== null && (last === undefined || last.epoch < lastEpoch),
+      isMissing: isSilent && places.has(nodeId) && reported.has(place.lotId),
+      isSilent,
     };
   });
 }

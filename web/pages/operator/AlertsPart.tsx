@@ -1,6 +1,7 @@
 import { Group, Stack, Text } from "@mantine/core";
+import { Link } from "wouter";
 import type { Alert } from "../../../server/protocol/api/registry.ts";
-import type { ListAnswer } from "../../api/api.tsx";
+import type { Answer, ListAnswer } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -12,22 +13,32 @@ import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
 import { useMoney } from "./money.ts";
 import { useHostnames } from "./useHostnames.ts";
+import type { OpenStep } from "./way/attention.ts";
+import { wayOf } from "./way/steps.ts";
+import { wayWords } from "./way/wayWords.ts";
 
 const TONES = { critical: "bad", warning: "warn", notice: "plain" } as const;
 
-/** Alerts that need attention now, the most serious first. */
-export function AlertsPart({ alerts }: { alerts: ListAnswer<Alert> }) {
+/** What needs attention now: the alerts, the most serious first, then the steps that are open. */
+export function AlertsPart({ alerts, open }: { alerts: ListAnswer<Alert>; open: Answer<OpenStep[]> }) {
   const words = useWords(fleetWords);
   const hostnames = useHostnames(alerts.data);
   return (
     <Section title={words.alertsTitle}>
-      <Answered of={alerts} empty={<Calm />}>
+      <Answered of={alerts} isEmpty={() => false}>
         {(list) => (
-          <Stack gap="sm" component="ul" m={0} p={0} style={{ listStyle: "none" }} data-testid="alerts">
-            {list.map((alert) => (
-              <AlertLine key={alert.alertId} alert={alert} hostname={hostnames.get(alert.nodeId ?? "")} />
-            ))}
-          </Stack>
+          <Answered of={open} isEmpty={(steps) => list.length + steps.length === 0} empty={<Calm />}>
+            {(steps) => (
+              <Stack gap="sm" component="ul" m={0} p={0} style={{ listStyle: "none" }} data-testid="alerts">
+                {list.map((alert) => (
+                  <AlertLine key={alert.alertId} alert={alert} hostname={hostnames.get(alert.nodeId ?? "")} />
+                ))}
+                {steps.map((step) => (
+                  <StepLine key={`${step.kind} ${step.lotId}`} {...step} />
+                ))}
+              </Stack>
+            )}
+          </Answered>
         )}
       </Answered>
     </Section>
@@ -46,6 +57,24 @@ function Calm() {
         <Text span inherit c="dimmed">
           {words.noAlertsHint}
         </Text>
+      </Text>
+    </Group>
+  );
+}
+
+function StepLine({ kind, lotId }: OpenStep) {
+  const words = useWords(fleetWords);
+  const way = useWords(wayWords);
+  return (
+    <Group component="li" gap="sm" align="flex-start" wrap="nowrap">
+      <div style={{ minWidth: 84, flex: "none" }}>
+        <Mark tone={TONES.notice}>{words.notice}</Mark>
+      </div>
+      <Text size="sm">
+        <Text span inherit fw={600}>
+          {words[kind]}
+        </Text>{" "}
+        · <Link href={wayOf(lotId)}>{way.title(lotId)}</Link>
       </Text>
     </Group>
   );

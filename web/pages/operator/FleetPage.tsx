@@ -1,7 +1,8 @@
 import { Button, SegmentedControl } from "@mantine/core";
 import { Fragment, useState } from "react";
 import { Link } from "wouter";
-import { useAnswer, useList } from "../../api/api.tsx";
+import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
+import { useAnswer, useWholeList, type ListAnswer } from "../../api/api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -19,6 +20,8 @@ import { useMoney } from "./money.ts";
 import { NodesPart } from "./NodesPart.tsx";
 import { SitesPart } from "./SitesPart.tsx";
 import { TelemetryPart } from "./TelemetryPart.tsx";
+import { openSteps } from "./way/attention.ts";
+import { useFleet } from "./way/useFleet.ts";
 import { useIsOwn, useWhose } from "./whose.ts";
 
 /** An operator's hardware: what there is, what it reports, and what needs attention. */
@@ -28,9 +31,10 @@ export default function FleetPage() {
   const { isMine, operator, choose } = useWhose();
   const [chosenLotId, chooseLot] = useState<string>();
   const query = { operator, limit: 200 };
-  const lots = useList("/v1/lots", "after", { query });
-  const sites = useList("/v1/sites", "after", { query });
-  const alerts = useList("/v1/alerts", "after", { query });
+  const { lots, bonds, silent, rows } = useFleet(operator);
+  const sites = useWholeList("/v1/sites", "after", { query });
+  const alerts = useWholeList("/v1/alerts", "after", { query });
+  const open = { ...rows, data: rows.data && openSteps(rows.data, alerts.data) };
   const isOwn = useIsOwn();
   const money = useMoney();
   const firstLot = lots.data?.find(({ isRetired }) => !isRetired) ?? lots.data?.[0];
@@ -77,13 +81,14 @@ export default function FleetPage() {
         {(list) => (
           <>
             <Overview
-              operator={operator}
+              missing={silent}
+              isAllAttested={list.every(({ evidenceClass, isRetired }) => isRetired || evidenceClass > 0)}
               lotCount={list.filter(({ isRetired }) => !isRetired).length}
               gpuCount={list.reduce((sum, { gpuCount, isRetired }) => sum + (isRetired ? 0 : gpuCount), 0)}
               siteCount={sites.data?.length}
-              alertCount={alerts.data?.length}
+              alertCount={alerts.data && open.data && alerts.data.length + open.data.length}
             />
-            <AlertsPart alerts={alerts} />
+            <AlertsPart alerts={alerts} open={open} />
             <LotsPart lots={lots} query={query} chosenLotId={lotId} onChoose={chooseLot} />
             {lotId !== undefined && <TelemetryPart key={`telemetry ${lotId}`} lotId={lotId} />}
             {lot !== undefined && money !== undefined && (
@@ -93,7 +98,7 @@ export default function FleetPage() {
               </Fragment>
             )}
             <NodesPart operator={operator} />
-            <BondsPart operator={operator} />
+            <BondsPart bonds={bonds} operator={operator} />
           </>
         )}
       </Answered>
@@ -103,17 +108,18 @@ export default function FleetPage() {
 }
 
 interface OverviewProps {
-  operator: string | undefined;
+  missing: ListAnswer<NodeRecord>;
+  /** The list of all operators' nodes does not know those of a lot that waits for its auditor. */
+  isAllAttested: boolean;
   lotCount: number;
   gpuCount: number;
   siteCount: number | undefined;
   alertCount: number | undefined;
 }
 
-function Overview({ operator, lotCount, gpuCount, siteCount, alertCount }: OverviewProps) {
+function Overview({ missing, isAllAttested, lotCount, gpuCount, siteCount, alertCount }: OverviewProps) {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
-  const missing = useList("/v1/nodes", "after", { query: { operator, isMissing: "true", limit: 200 } });
   const summary = useAnswer("/v1/summary").data;
   const count = (value: number | undefined) => (value === undefined ? "…" : countText(value, language));
   const missingCount = missing.data?.length;
@@ -128,7 +134,7 @@ function Overview({ operator, lotCount, gpuCount, siteCount, alertCount }: Overv
           label={words.missingNodes}
           tone={missingCount === undefined ? undefined : missingCount > 0 ? "bad" : "good"}
           note={
-            hour === undefined || missingCount === undefined
+            hour === undefined || missingCount === undefined || (missingCount === 0 && !isAllAttested)
               ? undefined
               : (missingCount > 0 ? words.missingNote : words.allReported)(epochText(hour, language))
           }

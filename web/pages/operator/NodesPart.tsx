@@ -18,7 +18,7 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
   const [isMissingOnly, setMissingOnly] = useState(false);
-  const query = { operator, isMissing: isMissingOnly ? "true" : undefined };
+  const query = { operator, isSilent: isMissingOnly ? "true" : undefined };
   const nodes = useList("/v1/nodes", "after", { query });
   const hostnames = useHostnames(nodes.data);
   const only = (
@@ -77,10 +77,11 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   );
 }
 
-function NodeState({ node: { isRevoked, isMissing, lotId, lastEpoch } }: { node: NodeRecord }) {
+function NodeState({ node: { isRevoked, isMissing, isSilent, lotId, lastEpoch } }: { node: NodeRecord }) {
   const words = useWords(fleetWords);
   if (isRevoked) return <Mark tone="plain">{words.revoked}</Mark>;
   if (isMissing) return <Mark tone="bad">{words.missing}</Mark>;
   if (lotId === null) return <Mark tone="plain">{words.idle}</Mark>;
-  return lastEpoch === null ? <Mark tone="warn">{words.waits}</Mark> : <Mark tone="good">{words.reports}</Mark>;
+  if (isSilent) return <Mark tone="warn">{lastEpoch === null ? words.waits : words.missing}</Mark>;
+  return <Mark tone="good">{words.reports}</Mark>;
 }

@@ -1,13 +1,12 @@
-import { Button, Group, Stack, Text } from "@mantine/core";
+import { Alert, Button, Group, Text } from "@mantine/core";
 import { useRef, useState } from "react";
-import { Link } from "wouter";
+import { Link, useLocation, useSearchParams } from "wouter";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { LotTerms } from "../../../server/protocol/telemetry/enrolment.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useWholeList } from "../../api/api.tsx";
 import { useAmountInput } from "../../components/AmountField.tsx";
-import { Glyph } from "../../components/Glyph.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { countText } from "../../format.ts";
@@ -21,25 +20,41 @@ import type { EnrolledLot, Enrolling } from "./register/enrolAction.ts";
 import { LotPart, useDayOf, type LotFields } from "./register/LotPart.tsx";
 import { SitePart } from "./register/SitePart.tsx";
 import { useDeviceList } from "./register/useDeviceList.ts";
+import { openSteps } from "./way/attention.ts";
+import { EnrolPart } from "./way/EnrolPart.tsx";
+import { LotWay } from "./way/LotWay.tsx";
+import { StepList } from "./way/StepList.tsx";
+import { stepsOfList, wayOf } from "./way/steps.ts";
+import { useFleet } from "./way/useFleet.ts";
+import { wayWords } from "./way/wayWords.ts";
 
 const NOTHING: LotFields = { modelId: null, day: "" };
 
-/** Registers a site, its hosts and a lot, from a CSV that is read in the browser. */
+/** The way from hardware to its first reading. `?lot=` goes on with a lot that is registered. */
 export default function RegisterPage() {
+  const lotId = useSearchParams()[0].get("lot");
+  return lotId === null ? <NewLot /> : <LotWay lotId={lotId} />;
+}
+
+/** Registers a site, its hosts and a lot, from files that are read in the browser. */
+function NewLot() {
   const words = useWords(registerWords);
   const { account } = useWallet();
   const sites = useWholeList("/v1/sites", "after", account === undefined ? null : { query: { operator: account } });
   const models = useWholeList("/v1/models", "after");
   const money = useMoney();
-  const { reading, take, chooseColumns, clear } = useDeviceList();
+  const { reading, add, chooseColumns, clear } = useDeviceList();
   const [chosenSiteId, chooseSite] = useState<string | null>(null);
-  const [fields, setFields] = useState(NOTHING);
+  const [entered, setEntered] = useState(NOTHING);
   const cost = useAmountInput(money?.decimalCount ?? 0);
   const dayOf = useDayOf();
-  const [enrolled, setEnrolled] = useState<EnrolledLot>();
+  const [, navigate] = useLocation();
 
   const siteId = chosenSiteId ?? (sites.data?.length === 1 ? sites.data[0]!.siteId : null);
   const list = reading.kind === "read" && reading.list.faultCount === 0 ? reading.list : undefined;
+  const exported = list?.modelNames ?? [];
+  const named = exported.length > 1 ? undefined : models.data?.find(({ name }) => name === exported[0]);
+  const fields = { ...entered, modelId: entered.modelId ?? named?.modelId ?? null };
   const [costAssets, commissionedAt] = [money && cost.units, dayOf(fields.day)];
   const missing = [
     account === undefined && words.missingWallet,
@@ -54,23 +69,29 @@ export default function RegisterPage() {
       ? undefined
       : { siteId: BigInt(siteId), modelId: fields.modelId as Hex, costAssets, commissionedAt };
 
-  const restart = () => {
-    setEnrolled(undefined);
-    setFields(NOTHING);
-    cost.set("");
-    clear();
-  };
-  if (enrolled !== undefined) return <Enrolled lot={enrolled} onAnother={restart} />;
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
+      {account !== undefined && <Unfinished operator={account} />}
+      <StepList steps={stepsOfList(list !== undefined)} />
+      <EnrolPart onFiles={add} />
+      <DevicesPart reading={reading} onFiles={add} onColumns={chooseColumns} onClear={clear} />
       <SitePart account={account} sites={sites} siteId={siteId} onChoose={chooseSite} />
-      <LotPart fields={fields} cost={cost} models={models} money={money} onChange={setFields} />
-      <DevicesPart reading={reading} onFiles={(files) => void take(files)} onColumns={chooseColumns} onClear={clear} />
+      <LotPart
+        fields={fields}
+        cost={cost}
+        models={models}
+        money={money}
+        exported={exported}
+        onChange={(changed) => setEntered({ ...entered, ...changed })}
+      />
       <SendPart
         missing={missing}
         given={list === undefined || terms === undefined || account === undefined ? undefined : { list, terms }}
-        onEnrolled={setEnrolled}
+        onEnrolled={({ lotId }) => {
+          navigate(wayOf(String(lotId)));
+          window.scrollTo(0, 0);
+        }}
       />
     </>
   );
@@ -114,39 +135,22 @@ function SendPart({ missing, given, onEnrolled }: SendPartProps) {
   );
 }
 
-/** The next steps after a lot was registered. */
-function Enrolled({ lot, onAnother }: { lot: EnrolledLot; onAnother: () => void }) {
-  const words = useWords(registerWords);
-  const [href] = useState(() => URL.createObjectURL(lot.identities));
-  const id = String(lot.lotId);
+/** Leads back to the operator's lots that have steps left. */
+function Unfinished({ operator }: { operator: string }) {
+  const words = useWords(wayWords);
+  const rows = useFleet(operator).rows.data;
+  const lotIds = [...new Set(rows && openSteps(rows).map(({ lotId }) => lotId))];
   return (
-    <>
-      <PageHead title={words.done(id)} lead={words.doneLead} />
-      <Stack gap="md" align="flex-start" data-testid="enrolled" data-lot={id}>
-        <Button
-          component="a"
-          href={href}
-          download={`identities-lot-${id}.ndjson`}
-          variant="default"
-          leftSection={<Glyph name="download" size={14} />}
-        >
-          {words.identitiesFile}
-        </Button>
+    lotIds.length > 0 && (
+      <Alert variant="light" color="gray" role="note" title={words.unfinished} mb="md">
         <Group gap="xs">
-          <Button component={Link} href={`/operator/agent?lot=${id}`}>
-            {words.toAgent}
-          </Button>
-          <Button component={Link} href={`/operator/financing?lot=${id}`} variant="default">
-            {words.toFinancing}
-          </Button>
-          <Button component={Link} href="/operator" variant="default">
-            {words.toFleet}
-          </Button>
-          <Button variant="subtle" onClick={onAnother}>
-            {words.another}
-          </Button>
+          {lotIds.map((lotId) => (
+            <Button key={lotId} component={Link} href={wayOf(lotId)} size="xs" variant="default">
+              {words.title(lotId)}
+            </Button>
+          ))}
         </Group>
-      </Stack>
-    </>
+      </Alert>
+    )
   );
 }

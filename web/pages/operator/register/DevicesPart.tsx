@@ -1,7 +1,7 @@
 import { Alert, Button, FileButton, Group, Loader, Stack, Text } from "@mantine/core";
-import { useState, type DragEvent } from "react";
+import { useRef, useState, type DragEvent } from "react";
 import { someOf } from "../../../../server/protocol/files/records.ts";
-import type { DeviceList, LineFault, ListedHost } from "../../../../server/protocol/telemetry/deviceList.ts";
+import type { DeviceList, ListedHost } from "../../../../server/protocol/telemetry/deviceList.ts";
 import type { ColumnChoice } from "../../../../server/protocol/telemetry/deviceTable.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -10,9 +10,11 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { wayWords } from "../way/wayWords.ts";
 import { ColumnsPart } from "./ColumnsPart.tsx";
+import type { FileLineFault, JoinedList } from "./joinLists.ts";
 import { registerWords } from "./registerWords.ts";
-import type { Reading } from "./useDeviceList.ts";
+import { lacksKeys, type Reading } from "./useDeviceList.ts";
 
 const TEMPLATE = [
   "uuid,serial,hostname,node_point",
@@ -32,6 +34,7 @@ interface DevicesPartProps {
 /** The list of devices: the visitor drops a file, it is read row by row, and its faults are shown. */
 export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPartProps) {
   const words = useWords(registerWords);
+  const { steps } = useWords(wayWords);
   const template = (
     <Button
       component="a"
@@ -46,17 +49,23 @@ export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPar
     </Button>
   );
   return (
-    <Section title={words.listTitle} lead={words.listLead} actions={template} isBare>
+    <Section title={steps.upload} lead={words.listLead} actions={template} isBare>
       <Drop reading={reading} onFiles={onFiles} onClear={onClear} />
       {reading.kind === "refused" && (
         <Alert color="red" variant="light" role="alert" title={words.unreadable}>
           {reading.what === "files" ? words.notOneList : reading.detail}
         </Alert>
       )}
+      {lacksKeys(reading) && (
+        <Alert color="yellow" variant="light" role="alert" title={words.noKeys}>
+          {words.noKeysHint}
+        </Alert>
+      )}
       {"mapping" in reading && reading.mapping !== undefined && (
         <ColumnsPart {...reading.mapping} onChoose={onColumns} />
       )}
       {reading.kind === "read" &&
+        !lacksKeys(reading) &&
         (reading.list.faultCount > 0 ? <Faults list={reading.list} /> : <Sound list={reading.list} />)}
     </Section>
   );
@@ -66,6 +75,7 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const [isOver, setOver] = useState(false);
+  const reset = useRef<() => void>(null);
   const onDrop = (event: DragEvent) => {
     event.preventDefault();
     setOver(false);
@@ -108,7 +118,11 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
             </Button>
           )}
           <FileButton
-            onChange={onFiles}
+            resetRef={reset}
+            onChange={(files) => {
+              onFiles(files);
+              reset.current?.(); // so that a corrected file can be chosen again
+            }}
             accept=".csv,.tsv,.txt,.pem,text/csv"
             multiple
             inputProps={{ "aria-label": words.choose }}
@@ -126,7 +140,7 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
 }
 
 /** The faults of the list, as many as were kept. */
-function Faults({ list }: { list: DeviceList }) {
+function Faults({ list }: { list: JoinedList }) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const sentenceOf = (code: string) => (words as Record<string, unknown>)[code] as string | undefined;
@@ -143,11 +157,14 @@ function Faults({ list }: { list: DeviceList }) {
         {words.faultsLead}
       </Alert>
       <div className="surface" style={{ maxHeight: 420, overflow: "auto" }}>
-        <DataTable<LineFault>
+        <DataTable<FileLineFault>
           caption={words.faultsTitle(countText(faultCount, language))}
           rows={[...faults]}
-          rowKey={({ line, code, what }) => `${line} ${code} ${what}`}
+          rowKey={({ file = "", line, code, what }) => `${file} ${line} ${code} ${what}`}
           columns={[
+            ...(faults[0]?.file === undefined
+              ? []
+              : [{ key: "file", title: words.file, cell: ({ file }: FileLineFault) => file }]),
             { key: "line", title: words.line, isFigure: true, cell: ({ line }) => countText(line, language) },
             { key: "fault", title: words.fault, wraps: true, cell: ({ code }) => sentenceOf(code) ?? code },
             { key: "what", title: words.detail, wraps: true, cell: ({ what }) => <span className="mono">{what}</span> },

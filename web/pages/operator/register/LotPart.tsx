@@ -1,4 +1,4 @@
-import { Select, SimpleGrid, TextInput, type InputWrapperProps } from "@mantine/core";
+import { Alert, Select, SimpleGrid, TextInput, type InputWrapperProps } from "@mantine/core";
 import type { Model } from "../../../../server/protocol/api/registry.ts";
 import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
 import { AmountField, type AmountInput } from "../../../components/AmountField.tsx";
@@ -34,45 +34,50 @@ interface LotPartProps {
   fields: LotFields;
   cost: AmountInput;
   models: ListAnswer<Model>;
+  /** The models that the uploaded exports name. */
+  exported: readonly string[];
   money: Money | undefined;
-  onChange: (fields: LotFields) => void;
+  onChange: (changed: Partial<LotFields>) => void;
 }
 
 /** The form for what a lot is registered with, besides its devices. */
-export function LotPart({ fields, cost, models, money, onChange }: LotPartProps) {
+export function LotPart({ fields, cost, models, exported, money, onChange }: LotPartProps) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const dayOf = useDayOf();
+  const model = models.data?.find(({ modelId }) => modelId === fields.modelId);
   return (
     <Section title={words.lotTitle} lead={words.lotLead}>
       <Answered of={models} empty={<Empty title={words.noModels} />}>
-        {(list) => {
-          const model = list.find(({ modelId }) => modelId === fields.modelId);
-          return (
-            <SimpleGrid cols={{ base: 1, sm: 3 }} spacing="sm">
-              <Select
-                label={words.model}
-                description={model !== undefined && words.modelHint(countText(model.tdpW, language))}
-                inputWrapperOrder={BELOW}
-                data={list.map(({ modelId, name }) => ({ value: modelId, label: name }))}
-                value={fields.modelId}
-                onChange={(modelId) => onChange({ ...fields, modelId })}
-                allowDeselect={false}
-              />
-              <AmountField label={words.cost} input={cost} unit={money?.unit ?? ""} />
-              <TextInput
-                type="date"
-                label={words.commissioned}
-                description={words.commissionedHint}
-                inputWrapperOrder={BELOW}
-                value={fields.day}
-                onChange={(event) => onChange({ ...fields, day: event.currentTarget.value })}
-                error={fields.day !== "" && dayOf(fields.day) === undefined && words.badDay}
-              />
-            </SimpleGrid>
-          );
-        }}
+        {(list) => (
+          <SimpleGrid cols={{ base: 1, sm: 3 }} spacing="sm">
+            <Select
+              label={words.model}
+              description={model !== undefined && words.modelHint(countText(model.tdpW, language))}
+              inputWrapperOrder={BELOW}
+              data={list.map(({ modelId, name }) => ({ value: modelId, label: name }))}
+              value={fields.modelId}
+              onChange={(modelId) => onChange({ modelId })}
+              allowDeselect={false}
+            />
+            <AmountField label={words.cost} input={cost} unit={money?.unit ?? ""} />
+            <TextInput
+              type="date"
+              label={words.commissioned}
+              description={words.commissionedHint}
+              inputWrapperOrder={BELOW}
+              value={fields.day}
+              onChange={(event) => onChange({ day: event.currentTarget.value })}
+              error={fields.day !== "" && dayOf(fields.day) === undefined && words.badDay}
+            />
+          </SimpleGrid>
+        )}
       </Answered>
+      {exported.some((name) => name !== model?.name) && (
+        <Alert color="yellow" variant="light" mt="sm">
+          {words.otherModels(exported.slice(0, 5).join(", "))}
+        </Alert>
+      )}
     </Section>
   );
 }

@@ -24,8 +24,6 @@ import { HOSTS_PER_REQUEST } from "../useHostnames.ts";
 /** A lot that is registered, and whose identities the oracle has received. */
 export interface EnrolledLot {
   readonly lotId: bigint;
-  /** The published identities. */
-  readonly identities: Blob;
 }
 
 export interface Enrolling {
@@ -57,7 +55,7 @@ export async function planEnrolling(context: ActionContext, enrolling: Enrolling
       const hosts = enrolling.isSignedIn ? namedHosts(list, nodeIds) : [];
       for (let at = 0; at < hosts.length; at += HOSTS_PER_REQUEST)
         await tell("POST", "/v1/hosts", { hosts: hosts.slice(at, at + HOSTS_PER_REQUEST) });
-      enrolling.onEnrolled({ lotId: lotId ?? registeredId(context, "LotRegistered", receipts), identities });
+      enrolling.onEnrolled({ lotId: lotId ?? registeredId(context, "LotRegistered", receipts) });
       return undefined;
     },
   };

@@ -1,11 +1,11 @@
-import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
 import type { ColumnChoice, TableHead } from "../../../../server/protocol/telemetry/deviceTable.ts";
+import type { JoinedList } from "./joinLists.ts";
 
 // Reads the list in a worker: a million rows take seconds, and the page must stay responsive.
 
 /** The request from the page. */
 export interface ListQuestion {
-  readonly list: Blob;
+  readonly lists: readonly File[];
   readonly keyFiles: ReadonlyMap<string, Uint8Array>;
   readonly columns: ColumnChoice;
 }
@@ -13,7 +13,7 @@ export interface ListQuestion {
 /** The messages to the page: the progress, then the list, or why it could not be read at all. */
 export type ListReply =
   | { readonly kind: "progress"; readonly deviceCount: number }
-  | { readonly kind: "list"; readonly list: DeviceList; readonly head: TableHead | undefined }
+  | { readonly kind: "list"; readonly list: JoinedList; readonly head: TableHead | undefined }
   | { readonly kind: "failed"; readonly what: string };
 
 /** The part of a worker's scope that is used. */
@@ -30,17 +30,18 @@ scope.onmessage = ({ data }) => {
   );
 };
 
-async function answer({ list, keyFiles, columns }: ListQuestion): Promise<void> {
+async function answer({ lists, keyFiles, columns }: ListQuestion): Promise<void> {
   // This import is not at the top of the file. There the worker would wait for WebAssembly, and miss a message that
   // came meanwhile.
-  const { readListFile } = await import("./readList.ts");
-  const { headOfTable } = await import("../../../../server/protocol/telemetry/deviceTable.ts");
-  const bytes = new Uint8Array(await list.arrayBuffer());
-  const read = readListFile(
-    bytes,
-    keyFiles,
-    (deviceCount) => scope.postMessage({ kind: "progress", deviceCount }),
-    columns,
-  );
-  scope.postMessage({ kind: "list", list: read, head: headOfTable(bytes) });
+  const { readListFile, readListFiles } = await import("./readList.ts");
+  const { headOfTable, MAX_LIST_BYTES } = await import("../../../../server/protocol/telemetry/deviceTable.ts");
+  const byteCount = lists.reduce((sum, { size }) => sum + size, 0);
+  if (byteCount > MAX_LIST_BYTES)
+    throw new Error(`the files are too large: ${byteCount} B, of at most ${MAX_LIST_BYTES} B`);
+  const files = [];
+  for (const file of lists) files.push({ name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) });
+  const onProgress = (deviceCount: number) => scope.postMessage({ kind: "progress", deviceCount });
+  const only = files.length > 1 ? undefined : files[0]?.bytes;
+  const list = only ? readListFile(only, keyFiles, onProgress, columns) : readListFiles(files, keyFiles, onProgress);
+  scope.postMessage({ kind: "list", list, head: only && headOfTable(only) });
 }

@@ -1,7 +1,8 @@
 import { decodeText } from "../../../../server/protocol/files/text.ts";
-import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
+import type { DeviceList, ListOptions } from "../../../../server/protocol/telemetry/deviceList.ts";
 import { readDeviceTable, type ColumnChoice } from "../../../../server/protocol/telemetry/deviceTable.ts";
 import { pointOfPem } from "../../../../server/protocol/telemetry/nodePoint.ts";
+import { joinLists, type JoinedList, type ListFile } from "./joinLists.ts";
 
 // Reads a list of devices from a file that was dropped on the page. The hosts' keys come from the files dropped with
 // it.
@@ -16,8 +17,20 @@ export function readListFile(
   onProgress?: (deviceCount: number) => void,
   columns: ColumnChoice = {},
 ): DeviceList {
-  return readDeviceTable(list, {
-    columns,
+  return readDeviceTable(list, { ...optionsOf(keyFiles, onProgress), columns });
+}
+
+/** Reads several files as one list. */
+export function readListFiles(
+  files: readonly ListFile[],
+  keyFiles: ReadonlyMap<string, Uint8Array>,
+  onProgress?: (deviceCount: number) => void,
+): JoinedList {
+  return joinLists(files, optionsOf(keyFiles, onProgress));
+}
+
+function optionsOf(keyFiles: ReadonlyMap<string, Uint8Array>, onProgress: ListOptions["onProgress"]): ListOptions {
+  return {
     maxFaults: SHOWN_FAULTS,
     pointOfFile: (path) => {
       const name = path.split(/[\\/]/).at(-1)!;
@@ -26,5 +39,5 @@ export function readListFile(
       return pointOfPem(decodeText(pem));
     },
     ...(onProgress === undefined ? {} : { onProgress }),
-  });
+  };
 }

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "react";
-import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
 import type { ColumnChoice, TableHead } from "../../../../server/protocol/telemetry/deviceTable.ts";
 import { MAX_KEY_FILE_BYTES } from "../../../../server/protocol/telemetry/nodePoint.ts";
+import type { JoinedList } from "./joinLists.ts";
 import type { ListQuestion, ListReply } from "./listWorker.ts";
 
 /** The columns of the dropped file, and the visitor's choice among them. */
@@ -24,11 +24,23 @@ export type Reading =
       readonly kind: "read";
       readonly file: string;
       readonly keyFileCount: number;
-      readonly list: DeviceList;
+      readonly list: JoinedList;
       readonly mapping?: Mapping | undefined;
     };
 
-/** Reads a list of devices in a worker. One of the dropped files must be the list; the others are public keys. */
+const NAMED_COUNT = 5;
+const isKeyFile = ({ name }: File) => name.toLowerCase().endsWith(".pem");
+
+/** Whether the only file names boards and has no column of keys, as an export of nvidia-smi. */
+export function lacksKeys(reading: Reading): boolean {
+  if (reading.kind !== "read" || reading.mapping === undefined) return false;
+  const { head, columns } = reading.mapping;
+  const has = (column: keyof ColumnChoice) =>
+    column in columns ? columns[column] !== "" : head.header.includes(column);
+  return (has("uuid") || has("serial")) && !has("node_point") && !has("node_key");
+}
+
+/** Reads the dropped files as one list of devices, in a worker. */
 export function useDeviceList() {
   const [reading, setReading] = useState<Reading>({ kind: "none" });
   const worker = useRef<Worker>(undefined);
@@ -43,13 +55,15 @@ export function useDeviceList() {
     stop();
     dropped.current = files;
     const columns = mapping?.columns ?? {};
-    const keys = files.filter(({ name }) => name.toLowerCase().endsWith(".pem"));
-    const [list, ...others] = files.filter((file) => !keys.includes(file));
-    if (list === undefined || others.length > 0 || keys.some(({ size }) => size > MAX_KEY_FILE_BYTES)) {
+    const keys = files.filter(isKeyFile);
+    const lists = files.filter((one) => !isKeyFile(one));
+    const names = lists.slice(0, NAMED_COUNT).map(({ name }) => name);
+    const file = names.join(", ") + (lists.length > NAMED_COUNT ? ` + ${lists.length - NAMED_COUNT}` : "");
+    if (lists.length === 0 || keys.some(({ size }) => size > MAX_KEY_FILE_BYTES)) {
       setReading({ kind: "refused", what: "files" });
       return;
     }
-    setReading({ kind: "reading", file: list.name, deviceCount: 0, mapping });
+    setReading({ kind: "reading", file, deviceCount: 0, mapping });
     const keyFiles = await Promise.all(
       keys.map(async (file): Promise<[string, Uint8Array]> => [file.name, new Uint8Array(await file.arrayBuffer())]),
     );
@@ -58,19 +72,28 @@ export function useDeviceList() {
     worker.current = fresh;
     fresh.onerror = () => setReading({ kind: "refused", what: "unreadable" });
     fresh.onmessage = ({ data }: MessageEvent<ListReply>) => {
-      if (data.kind === "progress")
-        setReading({ kind: "reading", file: list.name, deviceCount: data.deviceCount, mapping });
+      if (data.kind === "progress") setReading({ kind: "reading", file, deviceCount: data.deviceCount, mapping });
       else if (data.kind === "failed") setReading({ kind: "refused", what: "unreadable", detail: data.what });
       else
         setReading({
           kind: "read",
-          file: list.name,
+          file,
           keyFileCount: keys.length,
           list: data.list,
           mapping: data.head && { head: data.head, columns },
         });
     };
-    fresh.postMessage({ list, keyFiles: new Map(keyFiles), columns } satisfies ListQuestion);
+    fresh.postMessage({ lists, keyFiles: new Map(keyFiles), columns } satisfies ListQuestion);
+  };
+
+  /** Adds files. One takes the place of an earlier file of its name, and a list that of a single list with faults. */
+  const add = (files: readonly File[]) => {
+    if (files.length === 0) return;
+    const isWrong = reading.kind === "read" && reading.mapping !== undefined && reading.list.faultCount > 0;
+    const isReplaced = isWrong && !lacksKeys(reading) && !files.every(isKeyFile);
+    const names = new Set(files.map(({ name }) => name));
+    const kept = dropped.current.filter((one) => !names.has(one.name) && (isKeyFile(one) || !isReplaced));
+    void take([...kept, ...files]);
   };
 
   /** Reads the same files again, with other columns. */
@@ -81,7 +104,8 @@ export function useDeviceList() {
 
   const clear = () => {
     stop();
+    dropped.current = [];
     setReading({ kind: "none" });
   };
-  return { reading, take, chooseColumns, clear };
+  return { reading, add, chooseColumns, clear };
 }

@@ -1,0 +1,75 @@
+import { expect } from "chai";
+import { concat } from "ethers";
+import { nodeKeyOf } from "../../world/cast.ts";
+import { madeUpUuid } from "../../world/exporter.ts";
+import { readListFile, readListFiles } from "../../web/pages/operator/register/readList.ts";
+import { openSteps } from "../../web/pages/operator/way/attention.ts";
+import { stepsOfLot } from "../../web/pages/operator/way/steps.ts";
+
+const file = (name: string, lines: string[], encoding: BufferEncoding = "utf8") => ({
+  name,
+  bytes: Buffer.from(lines.map((line) => `${line}\r\n`).join(""), encoding),
+});
+const enrolled = (host: string, boards: string[]) => {
+  const { x, y } = nodeKeyOf("way", host);
+  const rows = boards.map((board) => `${madeUpUuid(board).toUpperCase()},,${host},${concat([x, y])}`);
+  return file(`${host}.csv`, ["uuid,serial,hostname,node_point", ...rows]);
+};
+const [a, b] = [enrolled("a", ["1", "2"]), enrolled("b", ["3"])];
+const rows = ["1", "2", "3"].map((board) => `NVIDIA L4, [N/A], ${madeUpUuid(board)}, 23034 MiB`);
+const smi = file("all.csv", ["\ufeffname, serial, uuid, memory.total [MiB]", ...rows], "utf16le");
+const read = (...files: (typeof a)[]) => readListFiles(files, new Map());
+
+describe("portal: an operator's way", () => {
+  describe("several files", () => {
+    it("are the list that they would be as one file, in whatever order they are dropped", () => {
+      const { identityRoot } = readListFile(Buffer.concat([a.bytes, b.bytes]), new Map());
+      expect(read(b, smi, a)).to.deep.include({ identityRoot, faultCount: 0, modelNames: ["NVIDIA L4"] });
+    });
+
+    it("name an exported GPU whose host is not enrolled", () => {
+      const { faults } = read(a, smi);
+      expect(faults).to.have.length(1);
+      expect(faults[0]).to.include({ file: "all.csv", line: 4, code: "DeviceList_NotEnrolled" });
+    });
+
+    it("name both places of a repeated board, and the empty file of an enrolment that failed", () => {
+      const { faults } = read(a, b, enrolled("c", ["4", "3"]), file("d.csv", []));
+      expect(faults.map((one) => `${one.file} ${one.line} ${one.code}`)).to.deep.equal([
+        "c.csv 3 DeviceList_Doubled",
+        "d.csv 1 DeviceList_BadHeader",
+      ]);
+      expect(faults[0]!.what).to.contain("in line 2 of b.csv");
+    });
+  });
+
+  it("is not finished without the identities, or before every host has reported", () => {
+    expect(stepsOfLot({ evidenceClass: 0 }, { isMet: true }, [])).to.include({ register: "open", reading: "later" });
+    const readingOf = (lastEpoch: string | null) =>
+      stepsOfLot({ evidenceClass: 1 }, { isMet: true }, [{ lastEpoch: "7" }, { lastEpoch }]).reading;
+    expect([readingOf(null), readingOf("7")]).to.deep.equal(["open", "done"]);
+  });
+
+  it("needs attention for each row that is not in order, unless an alert names that row", () => {
+    const ids = ["1", "2", "3"];
+    const fleet = {
+      lots: ids.map((lotId) => ({
+        lotId,
+        evidenceClass: lotId === "1" ? 1 : 0,
+        isRetired: lotId === "3",
+        isFrozen: false,
+      })),
+      bonds: ids.map((lotId) => ({ lotId, isMet: lotId === "3" })),
+      nodes: ids.map((lotId) => ({ lotId, nodeId: `1${lotId}`, isSilent: lotId !== "3" })),
+    };
+    const alerts = [
+      { kind: "BondShort", lotId: "1", nodeId: null },
+      { kind: "MissingNode", lotId: "1", nodeId: "11" },
+    ] as const;
+    expect(openSteps(fleet, alerts).map(({ kind, lotId }) => `${kind} ${lotId}`)).to.deep.equal([
+      "NotAttested 2",
+      "BondShort 2",
+      "SilentNodes 2",
+    ]);
+  });
+});

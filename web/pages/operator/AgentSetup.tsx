@@ -1,0 +1,201 @@
+import { Alert, Button, Checkbox, Group, Select, Stack, Text, TextInput } from "@mantine/core";
+import { useState } from "react";
+import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
+import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import { useAnswer } from "../../api/api.tsx";
+import { Glyph } from "../../components/Glyph.tsx";
+import { Section } from "../../components/Section.tsx";
+import { useWords } from "../../language.tsx";
+import { agentWords } from "./agentWords.ts";
+import { CopyBlock } from "./CopyBlock.tsx";
+
+const START = `sudo systemctl daemon-reload
+sudo systemctl enable --now rackbond-agent
+curl -s http://127.0.0.1:9464/healthz
+`;
+
+interface AgentSetupProps {
+  lot: LotDetail;
+  /** With "auto", each host finds its node by its GPUs. */
+  nodeId: string;
+}
+
+/** The files with which an enrolled host runs its agent. */
+export function AgentSetup({ lot, nodeId }: AgentSetupProps) {
+  const words = useWords(agentWords);
+  const [exporter, setExporter] = useState("http://127.0.0.1:9400/metrics");
+  // nvidia-smi needs the GPUs' device files.
+  const unit = exporter.includes("nvidia-smi")
+    ? AGENT_UNIT.replace("PrivateDevices=true", "PrivateDevices=false")
+    : AGENT_UNIT;
+  return (
+    <>
+      <FilesPart lot={lot} />
+      <SettingsPart lot={lot} nodeId={nodeId} exporter={exporter} onExporter={setExporter} />
+      <Section title={words.unitTitle} lead={words.unitLead} isBare>
+        <CopyBlock
+          title={words.unit}
+          text={unit}
+          place="/etc/systemd/system/rackbond-agent.service"
+          file="rackbond-agent.service"
+        />
+        <CopyBlock title={words.start} text={START} />
+      </Section>
+    </>
+  );
+}
+
+function FilesPart({ lot }: { lot: LotDetail }) {
+  const words = useWords(agentWords);
+  return (
+    <Section title={words.filesTitle} isBare>
+      <div className="surface" style={{ padding: "14px 16px" }}>
+        <Stack gap="md">
+          <Group justify="space-between" gap="sm" align="flex-start">
+            <Stack gap={2}>
+              <Text size="sm" fw={600}>
+                {words.identitiesFile}{" "}
+                <Text span size="sm" c="dimmed" fw={400} className="mono">
+                  {AGENT_PLACES.devices}
+                </Text>
+              </Text>
+              <Text size="sm" c="dimmed">
+                {words.identitiesHint}
+              </Text>
+            </Stack>
+            <Button
+              component="a"
+              href={`/v1/files/identities/${lot.identityRoot}`}
+              download="identities.ndjson"
+              variant="default"
+              size="xs"
+              leftSection={<Glyph name="download" size={14} />}
+            >
+              {words.download}
+            </Button>
+          </Group>
+          <Stack gap={2}>
+            <Text size="sm" fw={600}>
+              {words.keyFile}{" "}
+              <Text span size="sm" c="dimmed" fw={400} className="mono">
+                {AGENT_PLACES.key}
+              </Text>
+            </Text>
+            <Text size="sm" c="dimmed">
+              {words.keyHint}
+            </Text>
+          </Stack>
+        </Stack>
+      </div>
+    </Section>
+  );
+}
+
+const LOOPBACK = /^https?:\/\/(?:localhost|127\.|\[::1\])/;
+
+interface SettingsPartProps extends AgentSetupProps {
+  exporter: string;
+  onExporter: (exporter: string) => void;
+}
+
+function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) {
+  const words = useWords(agentWords);
+  const deployment = useAnswer("/v1/deployment").data;
+  const here = window.location.origin;
+  const [oracles, setOracles] = useState(here);
+  const [isPrivate, setPrivate] = useState(LOOPBACK.test(here));
+  const [allocation, setAllocation] = useState("pod");
+  const [wallUrl, setWallUrl] = useState("");
+  const [wallMetric, setWallMetric] = useState("");
+  const written = environmentOf({
+    nodeId,
+    lotId: lot.lotId,
+    oracle: oracles.replace(/\s/g, ""),
+    exporter: exporter.trim(),
+    chainId: String(deployment?.chainId ?? ""),
+    telemetry: deployment?.addresses.telemetry ?? "",
+    key: `pem:${AGENT_PLACES.key}`,
+    devices: AGENT_PLACES.devices,
+    allocation,
+    allowPrivate: isPrivate ? "yes" : "no",
+    wallUrl: wallUrl.trim(),
+    wallMetric: wallMetric.trim(),
+  });
+  return (
+    <Section title={words.settingsTitle} lead={words.settingsLead} isBare>
+      <div className="surface" style={{ padding: "14px 16px" }}>
+        <Stack gap="sm">
+          <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
+            <TextInput
+              label={words.oracles}
+              description={words.oraclesHint}
+              value={oracles}
+              onChange={(event) => setOracles(event.currentTarget.value)}
+              miw={260}
+            />
+            <TextInput
+              label={words.exporter}
+              description={words.exporterHint}
+              value={exporter}
+              onChange={(event) => onExporter(event.currentTarget.value)}
+              miw={260}
+            />
+            <Select
+              label={words.allocation}
+              description={<code>--allocation</code>}
+              data={[
+                { value: "pod", label: words.pod },
+                { value: "dedicated", label: words.dedicated },
+              ]}
+              value={allocation}
+              onChange={(chosen) => setAllocation(chosen ?? "pod")}
+              allowDeselect={false}
+              miw={220}
+            />
+          </Group>
+          <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
+            <TextInput
+              label={words.wall}
+              description={words.wallHint}
+              value={wallUrl}
+              onChange={(event) => setWallUrl(event.currentTarget.value)}
+              miw={260}
+            />
+            <TextInput
+              label={words.wallMetric}
+              description={words.wallMetricHint}
+              value={wallMetric}
+              onChange={(event) => setWallMetric(event.currentTarget.value)}
+              miw={260}
+            />
+          </Group>
+          <Checkbox
+            label={words.isPrivate}
+            checked={isPrivate}
+            onChange={(event) => setPrivate(event.currentTarget.checked)}
+          />
+        </Stack>
+      </div>
+      {"text" in written ? (
+        <CopyBlock
+          title={words.environment}
+          text={written.text}
+          place={AGENT_PLACES.environment}
+          file={nodeId === "auto" ? "agent.env" : `agent-node-${nodeId}.env`}
+        />
+      ) : (
+        <Alert color="yellow" variant="light" role="alert">
+          {written.fault}
+        </Alert>
+      )}
+    </Section>
+  );
+}
+
+function environmentOf(given: Parameters<typeof agentEnvironment>[0]): { text: string } | { fault: string } {
+  try {
+    return { text: agentEnvironment(given) };
+  } catch (error) {
+    return { fault: error instanceof Error ? error.message : String(error) };
+  }
+}

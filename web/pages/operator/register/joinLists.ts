@@ -1,0 +1,114 @@
+import { FileFault } from "../../../../server/protocol/files/text.ts";
+import { nameInField } from "../../../../server/protocol/telemetry/boardNames.ts";
+import {
+  DeviceListReader,
+  type DeviceList,
+  type LineFault,
+  type ListOptions,
+} from "../../../../server/protocol/telemetry/deviceList.ts";
+import { headOfTable, readDeviceRows } from "../../../../server/protocol/telemetry/deviceTable.ts";
+import { counted } from "../../../../server/protocol/wording/plural.ts";
+
+// Makes one list of several files. Those with keys, as `rackbond-agent enrol` prints them, are the list. Those without,
+// such as exports of nvidia-smi, are compared with it, so that no host is forgotten.
+
+export interface ListFile {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
+
+export interface FileLineFault extends LineFault {
+  readonly file?: string;
+}
+
+export interface JoinedList extends DeviceList {
+  readonly faults: readonly FileLineFault[];
+  /** The GPU models that the exports name. */
+  readonly modelNames?: readonly string[];
+}
+
+const NAME_COLUMNS = ["uuid", "serial", "ueid"];
+const KEY_COLUMNS = ["node_point", "node_key"];
+const MODEL_NAME = /^(?:NVIDIA|Tesla) /;
+
+export function joinLists(given: readonly ListFile[], options: ListOptions): JoinedList {
+  // The order of the boards decides the identity root, so it must not depend on the order of the drop.
+  const files = given
+    .map((file) => ({ ...file, header: headOfTable(file.bytes)?.header ?? [] }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const keyColumn = KEY_COLUMNS.find((key) => files.some(({ header }) => header.includes(key))) ?? "node_point";
+  const columns = [...NAME_COLUMNS, "hostname", keyColumn];
+  const reader = new DeviceListReader(options);
+  reader.take(columns, 0);
+
+  // The reader counts lines through all files.
+  const starts: { file: string; line: number }[] = [];
+  let lastLine = 0;
+  const read = (file: (typeof files)[number], take: (cell: (column: string) => string, line: number) => boolean) => {
+    const { name, bytes, header } = file;
+    const start = lastLine++;
+    starts.push({ file: name, line: start });
+    try {
+      if (!NAME_COLUMNS.some((column) => header.includes(column))) {
+        reader.fault(lastLine, "DeviceList_BadHeader", "the file needs a header with the column uuid or serial");
+        return;
+      }
+      readDeviceRows(bytes, (row, line, titles) => {
+        lastLine = start + line;
+        if (titles !== undefined) return true;
+        if (row.length === header.length) return take((column) => row[header.indexOf(column)] ?? "", lastLine);
+        const what = `the line has ${counted(row.length, "field")}, but the header has ${header.length}`;
+        reader.fault(lastLine, "DeviceList_BadRow", what);
+        return true;
+      });
+    } catch (error) {
+      if (!(error instanceof FileFault)) throw error;
+      lastLine = Math.max(lastLine, start + (error.line ?? 1));
+      reader.fault(lastLine, "DeviceList_NotCsv", error.message);
+    }
+  };
+
+  const enrolled = new Set<string>();
+  const modelNames = new Set<string>();
+  const lists = files.filter(({ header }) => header.includes(keyColumn));
+  for (const file of lists)
+    read(file, (cell, line) => {
+      for (const name of namesIn(cell)) enrolled.add(name);
+      return reader.take(columns.map(cell), line);
+    });
+  for (const file of files.filter(({ header }) => !header.includes(keyColumn)))
+    read(file, (cell, line) => {
+      if (MODEL_NAME.test(cell("name"))) modelNames.add(cell("name"));
+      if (!namesIn(cell).some((name) => enrolled.has(name)))
+        reader.fault(line, "DeviceList_NotEnrolled", columns.map(cell).join(" ").trim().slice(0, 200));
+      return true;
+    });
+
+  const placeOf = (line: number) => {
+    const start = starts.findLast((one) => one.line < line)!;
+    return { file: start.file, line: line - start.line };
+  };
+  const list = reader.end([...new Set(lists.flatMap(({ header }) => header.filter((one) => !columns.includes(one))))]);
+  const faults = list.faults.map(({ line, code, what }) => ({
+    ...placeOf(line),
+    code,
+    what:
+      code !== "DeviceList_Doubled"
+        ? what
+        : what.replace(/in line (\d+)/, (_, other: string) => {
+            const place = placeOf(Number(other));
+            return `in line ${place.line} of ${place.file}`;
+          }),
+  }));
+  return { ...list, faults, modelNames: [...modelNames] };
+}
+
+function namesIn(cell: (column: string) => string): string[] {
+  return NAME_COLUMNS.flatMap((column) => {
+    try {
+      return nameInField(cell(column)) ?? [];
+    } catch {
+      return []; // a wrong name matches no board, and the reader reports it in a list
+    }
+  });
+}

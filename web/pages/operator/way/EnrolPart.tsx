@@ -1,0 +1,42 @@
+import { Button, Text } from "@mantine/core";
+import { AGENT_PLACES } from "../../../../server/protocol/agentSettings.ts";
+import { Section } from "../../../components/Section.tsx";
+import { WalletFailure } from "../../../components/WalletFailure.tsx";
+import { useDemo } from "../../../demo/useDemo.ts";
+import { useWords } from "../../../language.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
+import { useAttempt } from "../../start/useAttempt.ts";
+import { CopyBlock } from "../CopyBlock.tsx";
+import { wayWords } from "./wayWords.ts";
+
+const ENROL = `sudo useradd --system rackbond
+sudo install -d -o rackbond -m 0700 /etc/rackbond
+sudo -u rackbond ${AGENT_PLACES.program} enrol --key pem:${AGENT_PLACES.key} > "$(hostname).csv"
+`;
+
+/** The commands that give a host its key. They need no lot, no account and no chain. */
+export function EnrolPart({ onFiles }: { onFiles: (files: File[]) => void }) {
+  const words = useWords(wayWords);
+  const { account } = useWallet();
+  const hasSimulated = useDemo() !== undefined && account !== undefined;
+  const { attempt, busyWith, failure } = useAttempt();
+  const takeSimulated = async () => {
+    const response = await fetch(`/v1/demo/operators/${account}/devices`);
+    if (!response.ok) throw new Error(await response.text());
+    onFiles([new File([await response.blob()], "simulated-host.csv")]);
+  };
+  const simulated = (
+    <Button size="xs" variant="default" loading={busyWith === "host"} onClick={() => attempt("host", takeSimulated)}>
+      {words.simulated}
+    </Button>
+  );
+  return (
+    <Section title={words.steps.enrol} lead={words.enrolLead} actions={hasSimulated ? simulated : undefined} isBare>
+      {failure !== undefined && <WalletFailure error={failure.error} />}
+      <CopyBlock title={words.onEachHost} text={ENROL} />
+      <Text size="sm" c="dimmed">
+        {words.enrolHint}
+      </Text>
+    </Section>
+  );
+}

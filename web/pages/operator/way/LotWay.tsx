@@ -1,0 +1,161 @@
+import { Alert, Button, Group, Stack, Text } from "@mantine/core";
+import { useEffect } from "react";
+import { Link } from "wouter";
+import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { Bond, NodeRecord } from "../../../../server/protocol/api/registry.ts";
+import { useAnswer, useList, useWholeList } from "../../../api/api.tsx";
+import { Amount } from "../../../components/Amount.tsx";
+import { PageHead } from "../../../components/PageHead.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered } from "../../../components/States.tsx";
+import { useDemo } from "../../../demo/useDemo.ts";
+import { countText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { AgentSetup } from "../AgentSetup.tsx";
+import { PostButton } from "../BondsPart.tsx";
+import { CopyBlock } from "../CopyBlock.tsx";
+import { fleetWords } from "../fleetWords.ts";
+import { useMoney } from "../money.ts";
+import { useHostnames } from "../useHostnames.ts";
+import { useIsOwn } from "../whose.ts";
+import { StepList } from "./StepList.tsx";
+import { stepsOfLot } from "./steps.ts";
+import { wayWords } from "./wayWords.ts";
+
+const LOOK_MS = 10_000;
+const NODES_PER_PAGE = 200;
+const NAMED_COUNT = 10;
+
+/** The steps of a registered lot, up to the first reading of each host. */
+export function LotWay({ lotId }: { lotId: string }) {
+  const words = useWords(wayWords);
+  const { language } = useLanguage();
+  const lot = useAnswer("/v1/lots/:lotId", { params: { lotId } });
+  const bonds = useList("/v1/bonds", "after", { query: { lotId, kind: "lot" } });
+  const nodes = useWholeList("/v1/nodes", "after", { query: { lotId, limit: NODES_PER_PAGE } });
+  // Identities and readings arrive without a block, so nothing else would ask again.
+  const isAwaited = nodes.data?.length === 0 || nodes.data?.some(({ isSilent }) => isSilent) === true;
+  const pageCount = 1 + Math.floor((nodes.data?.length ?? 0) / NODES_PER_PAGE);
+  const { retry } = nodes;
+  useEffect(() => {
+    const timer = isAwaited ? setInterval(retry, LOOK_MS * pageCount) : undefined;
+    return () => clearInterval(timer);
+  }, [isAwaited, pageCount, retry]);
+  return (
+    <>
+      <PageHead
+        title={words.title(lotId)}
+        lead={lot.data && words.lead(countText(lot.data.gpuCount, language), lot.data.modelName)}
+        actions={
+          <Button component={Link} href="/operator/register" variant="default">
+            {words.another}
+          </Button>
+        }
+      />
+      <Answered of={lot}>
+        {(found) =>
+          found.isRetired || found.isFrozen ? (
+            <Alert color="yellow" variant="light">
+              {found.isRetired ? words.retired : words.frozen} <Link href="/operator">{words.toFleet}</Link>
+            </Alert>
+          ) : (
+            <Answered of={bonds}>
+              {([bond]) => (
+                <Answered of={nodes} isEmpty={() => false}>
+                  {(list) => <Way lot={found} bond={bond!} nodes={list.filter(({ isRevoked }) => !isRevoked)} />}
+                </Answered>
+              )}
+            </Answered>
+          )
+        }
+      </Answered>
+    </>
+  );
+}
+
+function Way({ lot, bond, nodes }: { lot: LotDetail; bond: Bond; nodes: NodeRecord[] }) {
+  const words = useWords(wayWords);
+  const fleet = useWords(fleetWords);
+  const money = useMoney();
+  const isDemo = useDemo() !== undefined;
+  const isOwn = useIsOwn()(lot.operator);
+  const steps = stepsOfLot(lot, bond, nodes);
+  const { lotId } = lot;
+  return (
+    <div data-testid="enrolled" data-lot={lotId}>
+      <StepList steps={steps} />
+      {steps.register === "open" && (
+        <Section title={words.steps.register}>
+          <Text size="sm">
+            {words.unpublished} <Link href="/operator/register">{fleet.register}</Link>
+          </Text>
+        </Section>
+      )}
+      <Section title={words.steps.attest}>
+        {steps.attest === "done" ? (
+          <Text size="sm">{words.attested(String(lot.evidenceClass))}</Text>
+        ) : (
+          <Stack gap="sm">
+            <Text size="sm">
+              {words.attestLead} {isDemo && isOwn && words.attestDemo}
+            </Text>
+            <CopyBlock title={words.auditorLink} text={`${window.location.origin}/audit/attest?lot=${lotId}`} />
+          </Stack>
+        )}
+      </Section>
+      <Section title={words.steps.bond} lead={fleet.bondsLead}>
+        <Group justify="space-between" gap="sm">
+          {money !== undefined && (
+            <Text size="sm" component="div">
+              {fleet.standing}: <Amount assets={bond.assets} {...money} /> · {fleet.required}:{" "}
+              <Amount assets={bond.requiredAssets} {...money} />
+            </Text>
+          )}
+          {isOwn && <PostButton bond={bond} />}
+        </Group>
+      </Section>
+      {steps.register === "done" && <ReadingPart lotId={lotId} nodes={nodes} />}
+      {steps.register === "done" && steps.reading !== "done" && <AgentSetup lot={lot} nodeId="auto" />}
+    </div>
+  );
+}
+
+function ReadingPart({ lotId, nodes }: { lotId: string; nodes: NodeRecord[] }) {
+  const words = useWords(wayWords);
+  const fleet = useWords(fleetWords);
+  const { language } = useLanguage();
+  const isDemo = useDemo() !== undefined;
+  const awaited = nodes.filter(({ lastEpoch }) => lastEpoch === null);
+  const named = awaited.slice(0, NAMED_COUNT);
+  const hostnames = useHostnames(named);
+  const names = named.map(({ nodeId }) => hostnames.get(nodeId) ?? fleet.ofNode(nodeId)).join(", ");
+  return (
+    <Section title={words.steps.reading} lead={awaited.length > 0 ? words.readingLead : undefined}>
+      <Stack gap="sm">
+        <Text size="sm" fw={600} role="status">
+          {words.reported(countText(nodes.length - awaited.length, language), countText(nodes.length, language))}
+        </Text>
+        {awaited.length > 0 && (
+          <Text size="sm">{words.awaited(awaited.length > named.length ? `${names}, …` : names)}</Text>
+        )}
+        {awaited.length > 0 && isDemo && (
+          <Text size="sm" c="dimmed">
+            {words.readingDemo}
+          </Text>
+        )}
+        <Group gap="xs">
+          {[
+            ["/operator", words.toFleet],
+            ["/operator/leases", words.toLeases],
+            [`/operator/financing?lot=${lotId}`, words.toFinancing],
+            [`/operator/agent?lot=${lotId}`, words.toAgent],
+          ].map(([href = "", label]) => (
+            <Button key={href} component={Link} href={href} size="xs" variant="default">
+              {label}
+            </Button>
+          ))}
+        </Group>
+      </Stack>
+    </Section>
+  );
+}
