@@ -109,7 +109,7 @@ describe("the sponsor's way", function () {
       printed += out;
     }
     expect(printed)
-      .to.contain("NVIDIA H200 is added for good")
+      .to.contain("NVIDIA GH200 is added for good")
       .and.contain("Class A: 360,000.00 tUSD of 360,000.00 tUSD");
     expect(printed).not.to.match(/differs from the deal file|was not drafted/);
     const { applicationId, facility, lotIds } = await kept(/^applicationId: (\d+)$/m.exec(printed)![1]!);
@@ -199,17 +199,17 @@ describe("the sponsor's way", function () {
 
     it("shows each office what it signs, and lets the platform complete the facility", async () => {
       const { operator, offices, lessees, admin } = job.world.cast;
-      const applicationId = await submit({ model: "NVIDIA L4" });
+      const applicationId = await submit({ model: "NVIDIA A2", tdpW: 60 });
       const of = `--application ${applicationId}`;
       expect(await run(offices.ISSUER, `sponsor approve ${of}`, 1)).to.contain("needs the role RISK");
-      expect(await run(offices.RISK, `sponsor approve ${of}`)).to.contain("design power of 72 W");
+      expect(await run(offices.RISK, `sponsor approve ${of}`)).to.contain("design power of 60 W");
       expect(await run(SPONSOR, `sponsor show ${of}`)).to.contain(`${offices.RISK.address} has proposed this`);
       expect(await run(offices.RISK, `sponsor approve ${of}`)).not.to.contain("sent in");
       await passDelay();
       await run(offices.RISK, `sponsor approve ${of}`);
 
       const { registry } = contractsAt(job.world.deployment.addresses, operator.connect(job.provider));
-      await send(registry.registerLot(1, id("NVIDIA L4"), 3, 100_000n * USD, await headAt(job.provider), id("L4")));
+      await send(registry.registerLot(1, id("NVIDIA A2"), 3, 100_000n * USD, await headAt(job.provider), id("A2")));
       const lotId = await registry.lotCount();
       await run(operator, `sponsor draft ${of} --lots ${lotId}`);
       expect(await run(offices.ISSUER, `sponsor approve ${of}`, 1)).to.contain("nothing to approve");
@@ -220,10 +220,10 @@ describe("the sponsor's way", function () {
         "It pays 8.25 % a year (30/360) on 23 dates",
         "pays 115,000.00 tUSD in all for 24 months",
         "0.00 tUSD from month 1, 5,000.00 tUSD from month 2.",
-        `Lot ${lotId}: 3 × NVIDIA L4`,
+        `Lot ${lotId}: 3 × NVIDIA A2`,
       ];
       const proposed = await run(offices.ISSUER, `sponsor approve ${of}`);
-      expect(proposed).to.contain(`Lot ${lotId} differs from the deal file, which has 4 × NVIDIA L4`);
+      expect(proposed).to.contain(`Lot ${lotId} differs from the deal file, which has 4 × NVIDIA A2`);
       for (const said of [proposed, await run(SPONSOR, "govern list")])
         for (const one of words) expect(said).to.contain(one);
       const rename = `sponsor draft ${of} --lots 1`;
