@@ -13,7 +13,7 @@ export function SeriesLink({ of }: { of: Omit<SeriesName, "modelName"> & { model
       <Anchor component={Link} href={`/compute/series/${of.seriesId}`} className="mono" size="sm">
         {seriesName(BigInt(of.seriesId))}
       </Anchor>
-      <span className="unit">
+      <span className="unit" style={{ whiteSpace: "inherit" }}>
         {of.modelName} {words.lotIn(of.lotId, of.country)}
       </span>
     </>
