@@ -3,9 +3,11 @@ import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
-import { numberFormat, timeText } from "../format.ts";
+import { numberFormat, timeText, withSigns } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
+import { useSigns, useUnitText } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
+import { TableFrame } from "./TableFrame.tsx";
 
 export interface Series {
   label: string;
@@ -37,13 +39,15 @@ export default function Plot({ label, times, series, height = 220, range }: Char
   const words = useWords(partsWords);
   const { language } = useLanguage();
   const scheme = useComputedColorScheme("light");
+  const signs = useSigns();
+  const unitText = useUnitText();
   const place = useRef<HTMLDivElement>(null);
 
   useEffect(() => {
     const element = place.current;
     if (element === null) return;
     const plot = new uPlot(
-      optionsOf(series, { width: element.clientWidth, height, range, isDark: scheme === "dark", language }),
+      optionsOf(series, { width: element.clientWidth, height, range, isDark: scheme === "dark", language, signs }),
       [times, ...series.map(({ values }) => values)],
       element,
     );
@@ -53,7 +57,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
       observer.disconnect();
       plot.destroy();
     };
-  }, [series, times, height, range, scheme, language]);
+  }, [series, times, height, range, scheme, language, signs]);
 
   return (
     <figure style={{ margin: 0 }} className="chart">
@@ -62,14 +66,14 @@ export default function Plot({ label, times, series, height = 220, range }: Char
         <Text component="summary" size="xs" c="dimmed" style={{ cursor: "pointer" }}>
           {words.chartTable}
         </Text>
-        <div className="scrolls" style={{ maxHeight: 260 }} role="region" aria-label={label} tabIndex={0}>
+        <TableFrame label={label} maxHeight={260}>
           <Table className="table figures" verticalSpacing={4}>
             <Table.Thead>
               <Table.Tr>
                 <Table.Th scope="col">{words.time}</Table.Th>
                 {series.map((one) => (
                   <Table.Th key={one.label} scope="col" className="end">
-                    {one.label} ({one.unit})
+                    {one.label} ({unitText(one.unit)})
                   </Table.Th>
                 ))}
               </Table.Tr>
@@ -87,7 +91,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
               ))}
             </Table.Tbody>
           </Table>
-        </div>
+        </TableFrame>
       </details>
     </figure>
   );
@@ -117,9 +121,10 @@ interface Appearance {
   range: [number, number] | undefined;
   isDark: boolean;
   language: Language;
+  signs: ReturnType<typeof useSigns>;
 }
 
-function optionsOf(series: Series[], { width, height, range, isDark, language }: Appearance): uPlot.Options {
+function optionsOf(series: Series[], { width, height, range, isDark, language, signs }: Appearance): uPlot.Options {
   const colors = isDark ? DARK : LIGHT;
   const ink = isDark ? "#9ba6ad" : "#56636b";
   const grid = { stroke: isDark ? "#242d32" : "#e8edee", width: 1 };
@@ -136,6 +141,8 @@ function optionsOf(series: Series[], { width, height, range, isDark, language }:
   const tickText = (at: number, incrementSec: number) =>
     (incrementSec >= MONTH_SEC ? month : incrementSec >= DAY_SEC || at % DAY_SEC === 0 ? day : clock).format(at * 1000);
   const stepped = uPlot.paths.stepped?.({ align: 1 });
+  // Without a cursor, the legend shows the newest row that has a value.
+  const newest = Math.max(...series.map(({ values }) => values.findLastIndex((value) => value !== null)));
   return {
     width,
     height,
@@ -152,7 +159,13 @@ function optionsOf(series: Series[], { width, height, range, isDark, language }:
       { ...axis, size: 56, values: (_plot, ticks) => ticks.map((tick) => compact.format(tick)) },
     ],
     series: [
-      { label: "UTC", value: (_plot, at) => (Number.isFinite(at) ? timeText(Math.round(at), language) : "—") },
+      {
+        label: "UTC",
+        value: (plot, _at, _series, row) => {
+          const at = plot.data[0][row ?? newest];
+          return at === undefined ? "—" : timeText(Math.round(at), language);
+        },
+      },
       ...series.map((one, place): uPlot.Series => {
         const stroke = colors[place % colors.length]!;
         return {
@@ -162,7 +175,8 @@ function optionsOf(series: Series[], { width, height, range, isDark, language }:
           points: { show: one.values.length === 1 },
           ...(one.isFilled === true && { fill: `${stroke}22` }),
           ...(one.isStepped === true && stepped !== undefined && { paths: stepped }),
-          value: (_plot, value: number | null) => `${figureText(value, language)} ${one.unit}`,
+          value: (_plot, _value, _series, row) =>
+            withSigns(`${figureText(one.values[row ?? newest] ?? null, language)} ${one.unit}`, signs),
         };
       }),
     ],

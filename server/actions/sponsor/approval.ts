@@ -14,7 +14,7 @@ import { clausesOf, type Clause } from "./callWords.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
 
 // An approval is an ordinary call of an office, with its delay. Each party derives the call from the application, so
-// the server stores none, and a changed list of lots is another call that must be proposed anew.
+// the server stores none, and refuses another list of lots while the issuer's proposal is open.
 
 export interface Request {
   readonly office: "risk" | "issuer";
@@ -107,7 +107,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
   const request = await requestOf(context, dossier);
   demand(request !== undefined, "Application_NotReady", {
     en: "There is nothing to approve until the operator has named the lots and opened their leases.",
-    ja: "運用者がロットを指定してリースを開始するまで、承認するものはありません。",
+    ja: "GPU事業者がロットを指定してリースを開始するまで、承認するものはありません。",
   });
   const { office, calls } = request;
   const { isMember, executionDelay } = await contracts.authority.hasRole(AUTHORITY_ROLES.indexOf(office), account);

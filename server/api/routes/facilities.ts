@@ -15,6 +15,7 @@ import {
 } from "../../protocol/api/facilities.ts";
 import { FacilityReceivablesQuerySchema, ReceivableSchema } from "../../protocol/api/leases.ts";
 import { FacilityListingSchema } from "../../protocol/api/listing.ts";
+import { PaymentFlowSchema, PaymentParamsSchema } from "../../protocol/api/paymentFlow.ts";
 import {
   AppraisalSchema,
   FacilityTelemetryQuerySchema,
@@ -27,6 +28,21 @@ import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { addressOf, numberOf, pageOf, rangeOf } from "./parameters.ts";
+
+const INVOICE_LISTS = [
+  {
+    list: "invoices",
+    hasPrepaid: true,
+    operationId: "listFacilityInvoices",
+    summary: "All invoices that are payable to the facility, paid or not, by lease and period",
+  },
+  {
+    list: "receivables",
+    hasPrepaid: false,
+    operationId: "listFacilityReceivables",
+    summary: "The facility's invoices that escrow did not pay at once, by lease and period",
+  },
+];
 
 /** Facilities, their classes and payment dates. */
 export function facilityRoutes(app: Api, sources: Sources): void {
@@ -107,6 +123,27 @@ export function facilityRoutes(app: Api, sources: Sources): void {
         async (limit) => known(await sources.payments(address, { limit, before }), address),
         (payment) => payment.paymentIndex,
       );
+    },
+  );
+
+  app.get(
+    "/v1/facilities/:address/payments/:paymentIndex/flow",
+    {
+      schema: {
+        operationId: "getPaymentFlow",
+        summary: "The sources of a payment date, lot by lot, and its uses",
+        description: "Both lists have the same sum. The reserve and the trapped cash appear with their change alone.",
+        tags: ["facilities"],
+        params: PaymentParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: PaymentFlowSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const address = addressOf(params.address, "address");
+      const flow = await sources.paymentFlow(address, numberOf(params.paymentIndex, "paymentIndex"));
+      if (flow === undefined) throw unknown("Payment", params);
+      return flow;
     },
   );
 
@@ -255,29 +292,29 @@ export function facilityRoutes(app: Api, sources: Sources): void {
     },
   );
 
-  app.get(
-    "/v1/facilities/:address/receivables",
-    {
-      schema: {
-        operationId: "listFacilityReceivables",
-        summary: "Amounts due on invoices of the facility's leases, paid or not, by lease and period",
-        tags: ["facilities"],
-        params: FacilityParamsSchema,
-        querystring: FacilityReceivablesQuerySchema,
-        response: answers({ 200: pageSchemaOf(ReceivableSchema) }, 404),
+  for (const { list, hasPrepaid, ...named } of INVOICE_LISTS)
+    app.get(
+      `/v1/facilities/:address/${list}`,
+      {
+        schema: {
+          ...named,
+          tags: ["facilities"],
+          params: FacilityParamsSchema,
+          querystring: FacilityReceivablesQuerySchema,
+          response: answers({ 200: pageSchemaOf(ReceivableSchema) }, 404),
+        },
       },
-    },
-    async ({ params, query }) => {
-      const payee = addressOf(params.address, "address");
-      const { after, state } = query;
-      known(await sources.facility(payee), payee);
-      return await pageOf(
-        query.limit,
-        (limit) => sources.receivables({ limit, after }, { payee, state }),
-        ({ key }) => key,
-      );
-    },
-  );
+      async ({ params, query }) => {
+        const payee = addressOf(params.address, "address");
+        const { after, state } = query;
+        known(await sources.facility(payee), payee);
+        return await pageOf(
+          query.limit,
+          (limit) => sources.receivables({ limit, after }, { payee, state, hasPrepaid }),
+          ({ key }) => key,
+        );
+      },
+    );
 }
 
 /** Returns the value that was found. If it is undefined, the address is no facility, and this throws a 404. */

@@ -1,4 +1,5 @@
 import type { Price, PriceGap, RentUse } from "../api/price.ts";
+import { counted } from "../wording/plural.ts";
 
 // The price of financing in words, for the portal, the command line and the preview of a pledge.
 
@@ -46,7 +47,7 @@ const en = {
   raising: "The raise reaches its targets now.",
   alone: "No other lot joins, and the draws end now. This lot bears all fees and the whole reserve.",
   pool: (count: number, draws: string) =>
-    `The draws end now, with ${draws} on the ${count} lots that are known. Payments are shared by the draws, but each lot secures the whole debt.`,
+    `The draws end now, with ${draws} on the ${counted(count, "lot that is", "lots that are")} known. Payments are shared by the draws, but each lot secures the whole debt.`,
   rentless: (count: number) => `Other lots without a fixed rent bring nothing. Their number is ${count}.`,
   paid: "Each month is invoiced at its end and paid in full when due. No lessee leaves, renews or buys, and no lot has credits or other income.",
   notRelet: "The lot earns nothing after its lease.",
@@ -73,7 +74,7 @@ const ja: typeof en = {
     principalAssets: "元本",
     reserveAssets: "準備金",
     residualAssets: "劣後持分",
-    backAssets: "運用者への還元",
+    backAssets: "GPU事業者への還元",
     otherLotsAssets: "他のロットの負担分",
   },
   gaps: {
@@ -85,9 +86,9 @@ const ja: typeof en = {
       "コストはファシリティが受け取る賃料で決まりますが、このロットには固定賃料のリースがありません。見込みの月額賃料を指定してください。",
   },
   noneBack: (rent) =>
-    `ファシリティは賃料の全額 ${rent} を受け取ります。手数料とシニアノートへの支払いの残りは劣後持分のものです。運用者は劣後持分を保有していないため、電気代や人件費に充てる資金は戻りません。`,
+    `ファシリティは賃料の全額 ${rent} を受け取ります。手数料とシニアノートへの支払いの残りは劣後持分のものです。GPU事業者は劣後持分を保有していないため、電気代や人件費に充てる資金は戻りません。`,
   someBack: (rent, back, stake) =>
-    `ファシリティは賃料の全額 ${rent} を受け取ります。劣後持分を保有し続ければ、運用者に ${back} が戻ります。その額面のうちこのロットの分 ${stake} は調達額から差し引いています。`,
+    `ファシリティは賃料の全額 ${rent} を受け取ります。劣後持分を保有し続ければ、GPU事業者に ${back} が戻ります。その額面のうちこのロットの分 ${stake} は調達額から差し引いています。`,
   unpaid: (day, pool, own) =>
     `賃料だけでは完済できません。${day} の時点で ${pool} が不足し、ロットが売却されるおそれがあります。コストにはこのロットの負担分 ${own} を含みますが、その後の利息、手数料、売却損は含みません。`,
   defaults: (day) =>
@@ -95,7 +96,7 @@ const ja: typeof en = {
   atCap: (cost, rate, free) => `指標金利が上限の場合、コストは ${cost}、年率は ${rate} です。担保の解除: ${free}。`,
   defaultsAtCap: (day) => `指標金利が上限の場合、${day} までに誰でも担保権を実行できるようになります。`,
   drawn: (draw) =>
-    `スポンサーは今 ${draw} を引き出し、全額を運用者に渡します。引き出しがこれより少なくても、ファシリティは賃料の全額を受け取ります。`,
+    `スポンサーは今 ${draw} を引き出し、全額をGPU事業者に渡します。引き出しがこれより少なくても、ファシリティは賃料の全額を受け取ります。`,
   raising: "募集は今、目標額に達します。",
   alone: "他のロットは加わらず、引き出しは今終了します。手数料と準備金はすべてこのロットが負担します。",
   pool: (count, draws) =>

@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the pages that search identities, list who may do what, and record statements. */
@@ -17,10 +18,10 @@ export const recordsWords = inBoth({
     unique: "Registered once",
     uniqueHint: "This GPU is in one active lot only.",
     uniqueSoFar: "No other active lot has this GPU under a name that is published here.",
-    claimed: (count: string) => `${count} active lots claim this GPU`,
+    claimed: (count: string) => `${counted(count, "active lot claims", "active lots claim")} this GPU`,
     claimedHint:
       "They registered it under different names, so the chain cannot prove it. Only names that operators published link the lots, and these names may be false: neither lot is at fault yet. An auditor should ask both operators for new attestation tokens of this GPU or look at it on site. For the lot that does not have it, the auditor can refuse the attestation, or revoke level 1 or 2.",
-    twice: (count: string) => `Registered in ${count} active lots at once`,
+    twice: (count: string) => `Registered in ${counted(count, "active lot")} at once`,
     twiceHint:
       "Anyone can prove this on the chain. The copy is then frozen, and its operator loses money from the bond.",
     toProof: "See what a proof would do",
@@ -31,9 +32,10 @@ export const recordsWords = inBoth({
       "The GPU may be registered under another of its names, or in a lot that could not be searched. Search for its other names too.",
     gone: "No longer registered",
     goneHint: "This GPU was registered in the past. See below.",
-    unsearched: (count: string) => `${count} lots could not be searched, because their lists are not published here.`,
+    unsearched: (count: string) =>
+      `${counted(count, "lot")} could not be searched, because ${plural(count, "its list is", "their lists are")} not published here.`,
     unnamed: (count: string) =>
-      `In ${count} lots, GPUs can be found only by the name that they are registered under. Their other names are not published here.`,
+      `In ${counted(count, "lot")}, GPUs can be found only by the name that they are registered under. Their other names are not published here.`,
     places: "Registrations",
     registeredAs: "Registered as",
     otherNames: "Other names",
@@ -110,7 +112,7 @@ export const recordsWords = inBoth({
     findings: "Findings",
     findingsHint:
       "This text becomes public. The chain records its hash (keccak256), and this server keeps and shows the text.",
-    tooLong: (count: string) => `The text may have ${count} characters. Name a longer report by its hash.`,
+    tooLong: (count: string) => `The text may have ${counted(count, "character")}. Name a longer report by its hash.`,
     handIn: "Hand in the text",
     otherText: "This file has another text than the one that was signed.",
     wholeText: "Show all",
@@ -147,9 +149,10 @@ export const recordsWords = inBoth({
     uniqueSoFar: "ここに公開されている名前の範囲では、この GPU を含む有効なロットはほかにありません。",
     claimed: (count: string) => `${count} 個の有効なロットが、この GPU を保有していると主張しています`,
     claimedHint:
-      "異なる名前で登録されているため、チェーン上では証明できません。ロット同士を結び付けているのは運用者が公開した名前だけで、誤りや虚偽の可能性があります。現時点では、どちらのロットにも問題があるとは判断できません。監査人は、双方の運用者にこの GPU の新しいアテステーション・トークンを求めるか、現地で確認してください。GPU を保有していないロットについては、証明を拒否するか、レベル1または2を取り消すことができます。",
+      "異なる名前で登録されているため、チェーン上では証明できません。ロット同士を結び付けているのはGPU事業者が公開した名前だけで、誤りや虚偽の可能性があります。現時点では、どちらのロットにも問題があるとは判断できません。監査人は、双方のGPU事業者にこの GPU の新しいアテステーション・トークンを求めるか、現地で確認してください。GPU を保有していないロットについては、証明を拒否するか、レベル1または2を取り消すことができます。",
     twice: (count: string) => `${count} 個の有効なロットに同時に登録されています`,
-    twiceHint: "誰でもチェーン上で証明できます。証明されると、複製のロットは凍結され、運用者の保証金が没収されます。",
+    twiceHint:
+      "誰でもチェーン上で証明できます。証明されると、複製のロットは凍結され、GPU事業者の保証金が没収されます。",
     toProof: "証明の結果を確認",
     nowhere: "登録されていません",
     nowhereHint: "この GPU は、公開されているどの一覧にもありません。",
@@ -166,7 +169,7 @@ export const recordsWords = inBoth({
     otherNames: "ほかの名前",
     foundBy: "検索の根拠",
     byRegistry: "登録名",
-    byWord: (lots: string) => `ロット ${lots} の運用者が公開した名前`,
+    byWord: (lots: string) => `ロット ${lots} のGPU事業者が公開した名前`,
     attested: "メーカーの証明あり",
     lot: "ロット",
     place: "位置",
@@ -178,8 +181,8 @@ export const recordsWords = inBoth({
     frozen: "凍結",
     from: "開始",
     until: "終了",
-    operator: "運用者",
-    evidence: "証拠クラス",
+    operator: "GPU事業者",
+    evidence: "証拠レベル",
     lien: "担保権",
     noLien: "なし",
     liens: "これらのロットの担保権",

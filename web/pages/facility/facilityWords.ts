@@ -1,8 +1,9 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 export const facilityWords = inBoth({
   en: {
-    lots: (lots: number, gpus: string) => `${gpus} GPUs in ${lots} ${lots === 1 ? "lot" : "lots"}`,
+    lots: (lots: number, gpus: string) => `${counted(gpus, "GPU")} in ${counted(lots, "lot")}`,
     sponsor: "Sponsor",
     address: "Facility",
     tabs: "Parts of this facility",
@@ -164,7 +165,7 @@ export const facilityWords = inBoth({
     ltvNote: (most: string) => `上限 ${most}`,
     related: "関連当事者賃料",
     relatedNote: "スポンサーの関連会社からの賃料の割合",
-    evidence: "証拠クラス",
+    evidence: "証拠レベル",
     trapped: "留保資金",
     trappedNote: "カバレッジが回復するまで留保",
     nextPayment: "次回支払日",
@@ -248,7 +249,7 @@ export const facilityWords = inBoth({
     afterClose: "終了後の支払額",
     fromPrincipal: "元本勘定からの支払額:",
     prepaid: "うち期限前返済:",
-    recourse: "最終ステップのうち、売却されたロットの運用者への返還額:",
+    recourse: "最終ステップのうち、売却されたロットのGPU事業者への返還額:",
     history: "過去の支払日",
     historyLead: "支払日ごとに、定められた順位で支払われます。行を開くと内訳が表示されます。",
     noPayments: "支払いはまだ行われていません",

@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 export const sponsorWords = inBoth({
@@ -38,7 +39,7 @@ export const sponsorWords = inBoth({
     asFile: "Edit as a file",
     asForm: "Drop the file, and use the form",
     save: "Save the deal file",
-    tooLong: (length: number) => `A deal file may have ${length} characters. Choose another file.`,
+    tooLong: (length: number) => `A deal file may have ${counted(length, "character")}. Choose another file.`,
     faults: "This deal cannot be used yet",
     simulation: "Simulation",
     simulationLead:
@@ -55,7 +56,7 @@ export const sponsorWords = inBoth({
     amount: "Amount",
     never: "no loss",
     residual: "Residual",
-    years: (count: string) => `${count} years`,
+    years: (count: string) => counted(count, "year"),
     aYear: (part: string) => `${part} a year`,
     definitions: "What the figures mean",
     submit: "Submit it",
@@ -129,8 +130,8 @@ export const sponsorWords = inBoth({
     aYear: (part) => `年 ${part}`,
     definitions: "数値の定義",
     submit: "申請する",
-    submitLead: "運用者は GPU を登録して運用します。ご自身でも構いません。各賃借人はリースへの署名を求められます。",
-    demoParties: "デモの運用者と賃借人が入力されています。GPU 256 基までの米ドル建て固定金利の案件に対応します。",
+    submitLead: "GPU事業者は GPU を登録して運用します。ご自身でも構いません。各賃借人はリースへの署名を求められます。",
+    demoParties: "デモのGPU事業者と賃借人が入力されています。GPU 256 基までの米ドル建て固定金利の案件に対応します。",
     noAddress: "0x で始まるアドレスを入力してください。",
     signInFirst: "続けるには、ウォレットを接続してサインインしてください。",
     progress: "進捗",

@@ -1,5 +1,6 @@
 import { SegmentedControl, Select, Stack, Switch, Text } from "@mantine/core";
 import { useState } from "react";
+import { useSearchParams } from "wouter";
 import { fillsPlan } from "../../../server/actions/fills.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
 import { planOf, priceWad, type Book } from "../../../server/model/book.ts";
@@ -25,7 +26,8 @@ interface FormProps {
 /** The form to buy and sell: from the book now, or by an order that waits. */
 export function TradeForm({ book, formatter }: FormProps) {
   const { words, of } = formatter;
-  const [isBuying, setBuying] = useState(true);
+  const [search] = useSearchParams();
+  const [isBuying, setBuying] = useState(search.get("side") !== "sell");
   const [isNow, setNow] = useState(true);
   const amount = useAmountInput(of.coin.decimalCount);
   const price = useAmountInput(WAD_DECIMALS);
@@ -59,7 +61,13 @@ export function TradeForm({ book, formatter }: FormProps) {
           { value: "later", label: words.later },
         ]}
       />
-      <AmountField label={words.amount} input={amount} unit={of.symbol} most={isBuying ? undefined : own?.heldShares} />
+      <AmountField
+        label={words.amount}
+        input={amount}
+        unit={of.symbol}
+        most={isBuying ? undefined : own?.heldShares}
+        isFocused={search.has("side")}
+      />
       <AmountField
         label={isNow ? words.limitPrice : words.orderPrice}
         input={price}
@@ -117,7 +125,7 @@ function FromBook({ book, formatter, amount, price, isBuying, own }: FromBookPro
           amount,
           price,
         )}
-        disabled={plan.shares === 0n}
+        disabled={plan.shares === 0n || (price.units === undefined && price.text.trim() !== "")}
         fullWidth
       >
         {title}

@@ -1,4 +1,5 @@
 import type { ORDER_STATUSES } from "../../../server/protocol/api/exchange.ts";
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 import { JAPANESE_STATUSES } from "../../words/refusals.ts";
 
@@ -50,6 +51,7 @@ export const tradeWords = inBoth({
     emptyAsks: "There are no sell orders",
     emptyBids: "There are no buy orders",
     yours: "yours",
+    dealer: "In this demo a simulated dealer quotes the classes of Rackbond One, and fills orders at fair prices.",
     buy: "Buy",
     sell: "Sell",
     now: "Trade now",
@@ -60,10 +62,10 @@ export const tradeWords = inBoth({
     orderPrice: "Price per share",
     orderPriceHint: "without accrued interest",
     expires: "Valid for",
-    days: (count: number) => (count === 1 ? "1 day" : `${String(count)} days`),
+    days: (count: number) => counted(count, "day"),
     accrued: "With accrued interest",
     accruedHint: "The buyer also pays the interest earned since the last payment date, at most 2 % of the price.",
-    plan: (count: number) => (count === 1 ? "1 order" : `${String(count)} orders`),
+    plan: (count: number) => counted(count, "order"),
     missing: (amount: string) => `${amount} are not available at this price now`,
     averagePrice: "Average price",
     priceAssets: "For the shares",
@@ -104,7 +106,7 @@ export const tradeWords = inBoth({
     none: "なし",
     asOf: "評価",
     priceStates: (state: "Usable" | "Stale" | "Held" | "None"): string =>
-      ({ Usable: "利用可", Stale: "期限切れ", Held: "急変により保留", None: "評価なし" })[state],
+      ({ Usable: "利用可", Stale: "更新待ち", Held: "急変により保留", None: "評価なし" })[state],
     book: "注文板",
     bookLead: "1口あたりの価格(経過利息を除く・含む)と、予定どおり支払われた場合の買い手の利回りです。",
     asks: "売り",
@@ -117,6 +119,7 @@ export const tradeWords = inBoth({
     emptyAsks: "売り注文はありません",
     emptyBids: "買い注文はありません",
     yours: "自分",
+    dealer: "このデモでは、模擬ディーラーが Rackbond One の各クラスに気配を提示し、適正な価格の注文を約定します。",
     buy: "買う",
     sell: "売る",
     now: "今すぐ取引",

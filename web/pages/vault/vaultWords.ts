@@ -1,3 +1,4 @@
+import { counted } from "../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the income vault. */
@@ -6,7 +7,7 @@ export const vaultWords = inBoth({
     currency: "Currency",
     title: "Income vault",
     lead: "One share gives you a part of several facilities. You get shares at once when you deposit. When you redeem, you wait in a queue until the vault has the cash.",
-    earned: (days: number) => `Earned in ${days} days`,
+    earned: (days: number) => `Earned in ${counted(days, "day")}`,
     earnedNote: (yearly: string, price: string, date: string) =>
       `${yearly} a year, net of losses; there is no fee. The exit price was ${price} on ${date}.`,
     earnedUnknown: "not known: the vault has no valid price for that day, or for today",
@@ -147,7 +148,7 @@ export const vaultWords = inBoth({
     stepsOf: (taken: number, needed: number) => `${needed}回中 ${taken}回`,
     nextStep: "次の引き下げ",
     older:
-      "このボールトは旧版のコントラクトです。申請はその時点のエグジット価格がどれほど低くても支払われ、運用者はその価格を下げることができます。",
+      "このボールトは旧版のコントラクトです。申請はその時点のエグジット価格がどれほど低くても支払われ、GPU事業者はその価格を下げることができます。",
     deposit: "預け入れる",
     in: "預入",
     redeem: "償還を申請",

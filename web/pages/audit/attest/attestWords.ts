@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the page that attests an inventory. */
@@ -23,11 +24,12 @@ export const attestWords = inBoth({
     unreadable: "The file cannot be read",
     unpublished: "The GPUs of this lot are not published here",
     unpublishedHint: "Ask its operator to publish them: rackbond operator publish.",
-    equal: (count: string) => `All ${count} GPUs of the lot are in your list`,
+    equal: (count: string) =>
+      plural(count, "The lot's GPU is in your list", `All ${counted(count, "GPU")} of the lot are in your list`),
     equalHint: "Your list has no others, and no other attested lot has one of them.",
     differs: (count: string) => `Differences: ${count}`,
     differsHint: (found: string, count: string) =>
-      `${found} of ${count} registered GPUs are in your list. Correct your list, or ask the operator to correct the lot.`,
+      `${found} of ${counted(count, "registered GPU")} ${plural(found, "is", "are")} in your list. Correct your list, or ask the operator to correct the lot.`,
     lacksUuids: "This lot registered its GPUs by UUID. Add the column uuid to your list; nvidia-smi -L shows them.",
     uncompared: (lots: string) => `Not compared with lots ${lots}, whose GPUs could not be read.`,
     differences: "Differences",
@@ -40,7 +42,8 @@ export const attestWords = inBoth({
     repeated: (line: string) => `already in line ${line} of your list`,
     registeredTwice: "registered twice in this lot",
     elsewhere: (lot: string) => `lot ${lot} was attested with it`,
-    more: (count: string) => `${count} more are not shown. The command rackbond auditor inventory lists them all.`,
+    more: (count: string) =>
+      `${counted(count, "more is", "more are")} not shown. The command rackbond auditor inventory lists them all.`,
     days: "Valid for (days)",
     daysBad: (most: string) => `Enter a whole number from 1 to ${most}`,
     attest: "Preview and attest",
@@ -50,12 +53,12 @@ export const attestWords = inBoth({
     title: "棚卸の証明",
     lead: "ご自身で確認した GPU の一覧を、ロットに登録された GPU と比較します。相違がなければ証拠レベル1を証明します。以後、そのロットの計測値が集計されます。",
     noLots: "ロットはまだありません",
-    noLotsHint: "運用者がロットを登録すると、ここに表示されます。",
+    noLotsHint: "GPU事業者がロットを登録すると、ここに表示されます。",
     lot: "ロット",
     lotOf: (id: string, count: string, model: string) => `ロット ${id} · ${count} × ${model}`,
     waits: "未証明",
-    operator: "運用者",
-    evidence: "証拠クラス",
+    operator: "GPU事業者",
+    evidence: "証拠レベル",
     site: "サイト",
     root: "識別子ルート",
     list: "監査人の一覧",
@@ -66,12 +69,12 @@ export const attestWords = inBoth({
     choose: "ファイルを選択",
     unreadable: "ファイルを読み込めません",
     unpublished: "このロットの GPU の一覧は、ここに公開されていません",
-    unpublishedHint: "運用者に公開を依頼してください: rackbond operator publish",
+    unpublishedHint: "GPU事業者に公開を依頼してください: rackbond operator publish",
     equal: (count: string) => `ロットの GPU ${count} 台はすべて一覧にあります`,
     equalHint: "一覧に余分な GPU はなく、ほかの証明済みロットとの重複もありません。",
     differs: (count: string) => `相違: ${count} 件`,
     differsHint: (found: string, count: string) =>
-      `登録された ${count} 台のうち ${found} 台が一覧にあります。一覧を修正するか、運用者にロットの修正を依頼してください。`,
+      `登録された ${count} 台のうち ${found} 台が一覧にあります。一覧を修正するか、GPU事業者にロットの修正を依頼してください。`,
     lacksUuids:
       "このロットは GPU を UUID で登録しています。一覧に uuid 列を追加してください。UUID は nvidia-smi -L で確認できます。",
     uncompared: (lots: string) => `ロット ${lots} は GPU の一覧を読み込めないため、比較していません。`,

@@ -1,3 +1,4 @@
+import { counted, plural } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the page of one series. The operator's form uses the same names for the terms. */
@@ -31,7 +32,8 @@ export const seriesWords = inBoth({
     between: (least: string, most: string) => `From ${least} to ${most}`,
 
     auction: "Auction",
-    auctionLead: (won: string, all: string) => `${won} of ${all} GPUs go to these bids.`,
+    auctionLead: (won: string, all: string) =>
+      `${won} of ${counted(all, "GPU")} ${plural(won, "goes", "go")} to these bids.`,
     noBids: "There are no bids",
     placedAt: "Placed",
     wins: "Wins",
@@ -113,7 +115,7 @@ export const seriesWords = inBoth({
     terms: "条件",
     seller: "売り手",
     devices: "ロット内のデバイス",
-    evidence: "証拠クラス",
+    evidence: "証拠レベル",
     energy: "GPU時間あたりの電力量",
     flexibility: "出力抑制の上限",
     refundCap: "返金上限",

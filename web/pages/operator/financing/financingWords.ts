@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about financing a lot, and about rent that waits. */
@@ -9,7 +10,7 @@ export const financingWords = inBoth({
     register: "Register hardware",
     lot: "Lot",
     ofLot: (id: string) => `Lot ${id}`,
-    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${gpus} GPUs`,
+    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${counted(gpus, "GPU")}`,
     noFacilities: "No facility takes lots now",
     noFacilitiesHint: "A facility takes lots from the end of its raise until it begins to pay its investors.",
     sponsor: "Sponsor",
@@ -103,9 +104,9 @@ export const financingWords = inBoth({
     priceDraw: "より少ない引き出し額で試算",
     priceRent: "固定賃料がない月の想定月額賃料",
     priceDates: (unit: string) => `支払日ごとの賃料の使途（${unit}）`,
-    offerStep: "運用者がロットを申し出る",
+    offerStep: "GPU事業者がロットを申し出る",
     offerHint: (evidenceClass: string) =>
-      `ファシリティには証拠クラス ${evidenceClass} が必要です。最初の引き出しまでは申し出を取り下げられます。`,
+      `ファシリティには証拠レベル ${evidenceClass} が必要です。最初の引き出しまでは申し出を取り下げられます。`,
     offer: "ロットを申し出る",
     offerTitle: (id: string, name: string) => `ロット ${id} を ${name} に申し出る`,
     withdrawOffer: "申し出を取り下げる",
@@ -117,7 +118,7 @@ export const financingWords = inBoth({
     },
     financed: (amount: string) => `このロットで ${amount} を調達しています。`,
     drawAmount: "引き出す額",
-    payOperator: "ロットの運用者に支払う",
+    payOperator: "ロットのGPU事業者に支払う",
     draw: "引き出す",
     drawTitle: (id: string) => `ロット ${id} で引き出す`,
     releaseStep: "ファシリティが担保を解除する",

@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 export const powerWords = inBoth({
@@ -59,7 +60,7 @@ export const powerWords = inBoth({
     offeredEnergy: "Offered",
     sameDay: "Same-day baseline",
     likeDays: "Like-day baseline",
-    likeDayCount: (count: number) => (count === 1 ? "1 day" : `${count} days`),
+    likeDayCount: (count: number) => counted(count, "day"),
     used: "Used",
     paidEnergy: "Paid for",
     income: "Income",
@@ -82,7 +83,7 @@ export const powerWords = inBoth({
     lead: "ロットが使わなかった電力を支払者が買い取ります。代金は前払いされ、供出量はロットのメーターで決まり、収益はロットの賃料の受取人に支払われます。",
     whose: "対象",
     mine: "このアカウント",
-    everyone: "全運用者",
+    everyone: "全GPU事業者",
     noContract: "この環境には電力プログラムがありません",
     noContractHint: "旧バージョンで構築された環境です。電力プログラムには、現在のバージョンで構築した環境が必要です。",
     kinds: { DemandResponse: "デマンドレスポンス", EnergySale: "売電", Mining: "マイニング" },
@@ -95,13 +96,13 @@ export const powerWords = inBoth({
 
     programmes: "プログラム",
     programmesLead:
-      "プログラムは、拠点の運用者が参加するまで効力を持ちません。名称は支払者が自由に付けられるため、支払者のアドレスを確認してください。",
+      "プログラムは、拠点のGPU事業者が参加するまで効力を持ちません。名称は支払者が自由に付けられるため、支払者のアドレスを確認してください。",
     noProgrammes: "プログラムはありません",
     noProgrammesHint: "電力会社、アグリゲーター、マイニング事業者が rackbond power open で拠点に提示します。",
     programme: "プログラム",
     payer: "支払者",
     cap: "上限単価(MWh あたり)",
-    evidence: "必要な証拠クラス",
+    evidence: "必要な証拠レベル",
     joined: "参加中",
     offered: "未参加",
     join: "参加する",
