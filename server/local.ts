@@ -34,6 +34,8 @@ import { openIdentityIntake } from "./ingest/identityIntake.ts";
 import { openNameIntake } from "./ingest/nameIntake.ts";
 import { namesDomain } from "./protocol/audit/signedNames.ts";
 import type { Peer } from "./oracle/peers.ts";
+import { archiveOf } from "./oracle/retention.ts";
+import { withArchive } from "./store/archive/archive.ts";
 import { openReadModel } from "./readmodel/readmodel.ts";
 import { openStore, type StoreOptions } from "./store/store.ts";
 import type { DemoContext } from "./protocol/api/demo.ts";
@@ -165,6 +167,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       deployment,
       rpcUrl: options.rpcUrl,
       filesFolder: join(dataDir, "files"),
+      archive: archiveOf(config),
       store: { databaseUrl, postgresDir, statementTimeoutMs, ...options.store },
       methodology: { factors: options.factors, exceptions: new Map() },
       peers: () => peers,
@@ -200,6 +203,9 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       closing.add(() => marked.close());
       return marked;
     });
+    const served = withArchive(files, oracleHost.archive);
+    const peerFile: Peer["file"] = async (kind, hash) =>
+      (await served.has(kind, hash)) ? served.open(kind, hash) : undefined;
     let oracles: Oracle[] = [];
     const startOracles = () => {
       oracles = markedSigners.map((signer, oracleId) =>
@@ -216,7 +222,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
           onError: (error) => (failed = error),
         }),
       );
-      peers = oracles.map(({ peer }) => peer);
+      peers = oracles.map(({ peer }) => ({ ...peer, file: peerFile }));
       for (const oracle of oracles) oracle.start(STEP_EVERY_MS);
     };
     const stopOracles = async () => {
@@ -282,6 +288,12 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     follower.start(FOLLOW_EVERY_MS, (error) =>
       app.log.warn({ err: error }, "cannot read new blocks from the chain; trying again"),
     );
+    const retention = oracleHost.openRetention(
+      { oracleIds: [...signers.keys()], retentionDays: config.retentionDays, log: app.log },
+      async () => (await sources.standing()).finalEpoch,
+    );
+    closing.add(() => retention.stop());
+    retention.start(config.archiveSec);
 
     /** Waits until the report of an epoch is on-chain, and returns it. */
     const reported = async (epoch: bigint): Promise<FiledReport> => {

@@ -23,6 +23,11 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations: { summary: "No hour was reported for two hours. Check the oracles and their gas." }
+      - alert: RackbondArchiveBehind
+        expr: rackbond_unarchived_epochs > 3
+        for: 1h
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} is behind with its archive, so its disk fills. Read its log." }
       - alert: RackbondServerErrors
         expr: increase(rackbond_http_server_errors_total[10m]) > 0
         labels: { severity: warning }

@@ -137,6 +137,11 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
     }),
     last: new Gauge({ name: "rackbond_epoch_last", help: "newest epoch on the chain, in Unix hours", registers }),
     final: new Gauge({ name: "rackbond_epoch_final", help: "newest final epoch, in Unix hours", registers }),
+    unarchived: new Gauge({
+      name: "rackbond_unarchived_epochs",
+      help: "final epochs after the newest archived one",
+      registers,
+    }),
     events: new Gauge({ name: "rackbond_events", help: "events that were processed", registers }),
     rollbacks: new Gauge({
       name: "rackbond_epoch_rollbacks",
@@ -152,6 +157,7 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       standing.time.set(Number(now.headAt));
       if (now.lastEpoch !== null) standing.last.set(Number(now.lastEpoch));
       if (now.finalEpoch !== null) standing.final.set(Number(now.finalEpoch));
+      standing.unarchived.set(Math.max(0, Number(now.finalEpoch) - Number(now.archivedEpoch ?? now.finalEpoch)));
       standing.events.set(Number(now.eventCount));
       standing.rollbacks.set(now.rollbackCount);
     } catch {

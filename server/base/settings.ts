@@ -51,6 +51,46 @@ export const SETTINGS = {
     default: undefined,
     secret: false,
   },
+  archive: {
+    env: "RACKBOND_ARCHIVE",
+    description:
+      "folder or S3 bucket for the readings of Final hours, the same for an oracle and its API; default: archive in the folder of the published files",
+    type: {
+      kind: "text",
+      pattern: /^(https?:\/\/[^\s/@?#]+(\/[\w.-]+)+\/?|(?!\w+:\/\/)[^\0]{1,4096})$/,
+      form: "path, or http(s)://host[:port]/bucket[/prefix]",
+    },
+    default: undefined,
+    secret: true,
+  },
+  archiveKeyFile: {
+    env: "RACKBOND_ARCHIVE_KEY_FILE",
+    description: "file (mode 0600) with the key of the archive's bucket, as ACCESS_KEY_ID:SECRET",
+    type: { kind: "text", pattern: /^[^\0]{1,4096}$/, form: "path" },
+    default: undefined,
+    secret: false,
+  },
+  archiveRegion: {
+    env: "RACKBOND_ARCHIVE_REGION",
+    description: "region of the archive's bucket",
+    type: { kind: "text", pattern: /^[\w-]{1,64}$/, form: "name of a region" },
+    default: "us-east-1",
+    secret: false,
+  },
+  archiveSec: {
+    env: "RACKBOND_ARCHIVE_SEC",
+    description: "seconds between two looks for hours to archive; 0 archives nothing and deletes nothing",
+    type: integer(0, 86_400),
+    default: 300,
+    secret: false,
+  },
+  retentionDays: {
+    env: "RACKBOND_RETENTION_DAYS",
+    description: "days for which archived readings also stay in the database and among the published files",
+    type: integer(8, 36_500),
+    default: 8,
+    secret: false,
+  },
   mode: {
     env: "RACKBOND_MODE",
     description:

@@ -3,6 +3,7 @@ import { Failure } from "../base/failure.ts";
 import { connectChain } from "../chain/provider.ts";
 import type { SwitchingProvider } from "../chain/rpc.ts";
 import { openRegistry, type Registry } from "../chain/registry.ts";
+import { openArchive, type Archive, type ArchivePlace } from "../store/archive/archive.ts";
 import { openFiles, type Files } from "../store/files.ts";
 import { startFollower, type Follower } from "../chain/follow.ts";
 import { telemetryHead, type TelemetryHead } from "../chain/telemetryHead.ts";
@@ -14,9 +15,11 @@ import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { keccakText } from "../protocol/keccak.ts";
 import { methodologyText, type Methodology } from "../protocol/telemetry/methodology.ts";
+import { readingDomain } from "../protocol/telemetry/reading.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { domainOf, type Domain } from "../protocol/typed.ts";
 import { startOracle, type Oracle, type OracleOptions } from "./oracle.ts";
+import { openRetention, type Retention, type RetentionOptions } from "./retention.ts";
 import type { Transmitter } from "../chain/transmit.ts";
 
 export interface FollowedOptions {
@@ -25,6 +28,8 @@ export interface FollowedOptions {
   readonly store: StoreOptions;
   /** The folder of the published files. */
   readonly filesFolder: string;
+  /** The archive's folder or bucket, if it is not among the published files. */
+  readonly archive?: ArchivePlace["elsewhere"];
 }
 
 /** The chain, the store of its events, and the published files: all that a program needs to serve them. */
@@ -33,6 +38,7 @@ export interface Followed {
   readonly provider: SwitchingProvider;
   readonly contracts: Contracts;
   readonly files: Files;
+  readonly archive: Archive;
   readonly follower: Follower;
   close(): Promise<void>;
 }
@@ -56,6 +62,11 @@ export interface OracleHost extends Followed {
   followedAt(): bigint;
   /** Starts an oracle in this process. After each of its transactions, the chain's new events are read at once. */
   startOracle(own: HostedOracleOptions): Oracle;
+  /** Opens the archiving and pruning for the oracles of this process. */
+  openRetention(
+    own: Pick<RetentionOptions, "oracleIds" | "retentionDays" | "log">,
+    finalEpoch: () => Promise<bigint | null>,
+  ): Retention;
 }
 
 type Shared = "store" | "files" | "registry" | "head" | "peers" | "chainId" | "telemetry" | "reportDomain";
@@ -76,9 +87,10 @@ export async function openFollowed(options: FollowedOptions): Promise<Followed> 
     closing.add(() => store.close());
     await claimStore(store, deployment);
     const files = await openFiles(options.filesFolder);
+    const archive = openArchive({ filesFolder: options.filesFolder, elsewhere: options.archive });
     const follower = startFollower({ store, provider, deployment });
     closing.add(() => follower.stop());
-    return { store, provider, files, follower, contracts: contractsAt(deployment.addresses, provider), close };
+    return { store, provider, files, archive, follower, contracts: contractsAt(deployment.addresses, provider), close };
   } catch (error) {
     await close();
     throw error;
@@ -130,6 +142,15 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       reportDomain,
       head,
       followedAt: () => kept?.head.block.time ?? 0n,
+      openRetention: (own, finalEpoch) =>
+        openRetention({
+          ...own,
+          db: store.db,
+          place: followed.archive.place,
+          domain: readingDomain(BigInt(chainId), addresses.telemetry),
+          maxDelaySec,
+          epochs: async () => ({ firstEpoch: (await head()).firstEpoch, finalEpoch: await finalEpoch() }),
+        }),
       startOracle: (own) =>
         startOracle({
           ...own,

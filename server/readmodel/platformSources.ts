@@ -12,6 +12,7 @@ import { headBlock, type View } from "../chain/events.ts";
 import type { Follower } from "../chain/follow.ts";
 import { isEnded, keepEnded } from "../store/sessions.ts";
 import type { Store } from "../store/store.ts";
+import { archivedEpochOf } from "../store/archive/pruning.ts";
 import type { InView } from "./views.ts";
 
 /** A provider that counts what it asks. */
@@ -37,6 +38,8 @@ export interface Standing {
   /** Whether the follower reached the chain's head at its newest attempt. */
   readonly isCurrent: boolean;
   readonly rollbackCount: number;
+  /** How far the oracle of this database has archived; undefined if there is none. */
+  readonly archivedEpoch?: string | undefined;
 }
 
 export type PlatformSources = ReturnType<typeof platformSources>;
@@ -96,6 +99,7 @@ export function platformSources({ store, follower, deployment, provider, view }:
         isCurrent: follower.isCurrent(),
         ...(await newestEpochs(now)),
         ...(await countsOf(now)),
+        archivedEpoch: await archivedEpochOf(now.db),
       })),
 
     deployment(): PublicDeployment {

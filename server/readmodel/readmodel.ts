@@ -8,11 +8,12 @@ import { readingDomain } from "../protocol/telemetry/reading.ts";
 import { contractsAfter } from "../chain/contractsAt.ts";
 import { openRegistry, type Registry } from "../chain/registry.ts";
 import type { BlockRow, View } from "../chain/events.ts";
+import { codeOf } from "../base/failure.ts";
+import { withArchive, type Archive } from "../store/archive/archive.ts";
 import type { Files } from "../store/files.ts";
 import type { Follower } from "../chain/follow.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
-import type { ProofIndex } from "./telemetry/proofIndex.ts";
 import { openProofs, type Proofs } from "./telemetry/proofIndexes.ts";
 import { auditSources } from "./audit/auditSources.ts";
 import { computeSources } from "./compute/sources.ts";
@@ -35,14 +36,8 @@ import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { powerSources } from "./power/sources.ts";
 import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
 import { profilesAfter } from "./registry/profiles.ts";
-import {
-  absenceProofIn,
-  deviceProofIn,
-  indexFor,
-  lotHourIn,
-  lotProofLines,
-  type PlacedReport,
-} from "./telemetry/proofs.ts";
+import type { PlacedReport } from "./telemetry/proofs.ts";
+import { proveIn, type ProvenHour } from "./telemetry/provenHour.ts";
 import { factSources } from "./registrySources.ts";
 import { openPastPrices } from "./facility/appraisals.ts";
 import { openTokens, type TokenFacts } from "./tokens.ts";
@@ -53,6 +48,7 @@ interface Opened extends ChainOptions {
   readonly follower: Pick<Follower, "isCurrent" | "version" | "afterEach">;
   readonly provider: ChainOptions["provider"] & Pick<JsonRpcProvider, "call"> & RequestCounts;
   readonly files: Files;
+  readonly archive?: Archive;
   /** The registry of the oracles, if they run in this process. */
   readonly registry?: Registry;
 }
@@ -74,19 +70,19 @@ const NO_FACTORS = { overheadE4: 10_000n, pueE4: 10_000n, cfeBps: 0n, gCO2ePerKW
 
 /** The read model of a program that follows a deployment. */
 export function openReadModel(opened: Omit<Opened, "deployment">, deployment: Deployment): Sources {
-  const { store, follower, provider, files } = opened;
+  const { store, follower, provider, files, archive } = opened;
   const { chainId, addresses, identities } = deployment;
   const methodology = { factors: NO_FACTORS, exceptions: new Map() };
   return readModel({
     store,
     follower,
     provider,
-    files,
+    files: archive === undefined ? files : withArchive(files, archive),
     deployment,
     registry:
       opened.registry ??
       openRegistry({ db: store.db, files, identities, methodology, version: () => follower.version() }),
-    proofs: openProofs({ files, domain: readingDomain(BigInt(chainId), addresses.telemetry) }),
+    proofs: openProofs({ files, archive, domain: readingDomain(BigInt(chainId), addresses.telemetry) }),
     contractsAfter: (block) => contractsAfter(provider, addresses, block),
   });
 }
@@ -116,18 +112,13 @@ export function readModel(options: ReadModelOptions) {
     });
 
   /** Proves something from the readings of a report; undefined if the report or its readings are missing. */
-  const proven = async <T>(
-    epoch: bigint,
-    prove: (index: ProofIndex, report: PlacedReport) => T,
-  ): Promise<T | undefined> => {
+  const proven = async <T>(epoch: bigint, prove: (hour: ProvenHour) => T | Promise<T>): Promise<T | undefined> => {
     const report = await reportAt(epoch);
-    const index = report && (await indexFor(options.proofs, report));
-    return index && prove(index, report);
+    return report && (await proveIn(options.proofs, report, prove));
   };
-  const deviceProof = (epoch: bigint, deviceId: Hex) =>
-    proven(epoch, (index, report) => deviceProofIn(index, report, deviceId));
+  const deviceProof = (epoch: bigint, deviceId: Hex) => proven(epoch, (hour) => hour.deviceProof(deviceId));
   const absenceProof = (epoch: bigint, lotId: bigint, deviceIndex: number) =>
-    proven(epoch, (index, report) => absenceProofIn(index, report, lotId, deviceIndex));
+    proven(epoch, (hour) => hour.absenceProof(lotId, deviceIndex));
 
   const platform = platformSources({ ...options, view });
   const { takesSignature } = platform;
@@ -215,7 +206,11 @@ export function readModel(options: ReadModelOptions) {
       const found = await view((now) => epochAt(now, epoch));
       if (found === undefined) return undefined;
       const { detail, args } = found;
-      const file = args && (await options.files.find("readings", args.dataHash as Hex));
+      const unlessAway = (error: unknown) => {
+        if (codeOf(error) !== "Archive_Away") throw error;
+        return undefined; // the report is shown without its file
+      };
+      const file = args && (await options.files.find("readings", args.dataHash as Hex).catch(unlessAway));
       const path = `/v1/files/readings/${args?.dataHash}`;
       return { ...detail, readings: file ? { path, storedByteCount: String(file.storedByteCount) } : null };
     },
@@ -225,9 +220,8 @@ export function readModel(options: ReadModelOptions) {
     deviceProof,
     absenceProof,
     ...auditSources({ ...options, view, tokens, deviceProof, absenceProof }),
-    lotProof: (epoch: bigint, lotId: bigint): Promise<Iterable<string> | undefined> =>
-      proven(epoch, (index, report) => lotProofLines(index, report, lotId)),
-    lotHour: (epoch: bigint, lotId: bigint) => proven(epoch, (index) => lotHourIn(index, lotId)),
+    lotProof: (epoch: bigint, lotId: bigint) => proven(epoch, (hour) => hour.lotProof(lotId)),
+    lotHour: (epoch: bigint, lotId: bigint) => proven(epoch, (hour) => hour.lotHour(lotId)),
   };
 
   function chainNow({ head }: View): { chainId: string; blockCount: string } {

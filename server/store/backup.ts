@@ -168,7 +168,7 @@ export async function copyFiles(from: string, to: string, { renewsNames }: { ren
         count += 1;
       } catch (error) {
         if (error instanceof Failure && error.code === "Files_NotWritten") throw error;
-        damaged.push(join(from, kind, name));
+        if (await source.has(kind, hash)) damaged.push(join(from, kind, name)); // else its retention has just ended
       }
     }
   }

@@ -8,6 +8,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import { linesOf } from "../protocol/lines.ts";
 import { FILE_LIMITS, type FileKind } from "../protocol/telemetry/publication.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { openArchive, withArchive } from "./archive/archive.ts";
 import { filesIn } from "./files.ts";
 
 // Published files from sources that are not trusted: oracles by their address, or folders. A file is accepted only if
@@ -68,7 +69,7 @@ export async function fileSources(options: FileSourcesOptions): Promise<FileSour
       () => false,
     );
     if (!isFolder) throw new Failure("Config_NoFolder", `${folder} is neither an address nor a folder`);
-    const files = filesIn(folder);
+    const files = withArchive(filesIn(folder), openArchive({ filesFolder: folder }));
     return async (kind, hash) => {
       const file = await files.find(kind, hash);
       byteCount += file?.storedByteCount ?? 0;

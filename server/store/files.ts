@@ -16,6 +16,8 @@ import { Refusal, demand } from "../protocol/refusal.ts";
 /** A published file: lines of text, stored compressed (zstd). It never changes. */
 export interface PublishedFile {
   readonly storedByteCount: number;
+  /** The file is made from the archive on request, so `stored` may have another length than it once had. */
+  readonly isRebuilt?: boolean;
   /** The compressed bytes. */
   stored(): Readable;
   plain(): Readable;
@@ -122,6 +124,17 @@ export async function openFiles(folder: string): Promise<Files> {
   };
 }
 
+/** A file that is made from its lines whenever it is read. */
+export function rebuiltFile(lines: () => AsyncIterable<string>, storedByteCount: number): PublishedFile {
+  const plain = () => Readable.from(piecesOf(lines()), { objectMode: false });
+  const stored = () => connect(plain(), createZstdCompress(COMPRESSION), () => undefined);
+  return { storedByteCount, isRebuilt: true, plain, stored };
+}
+
+export async function removeFile(folder: string, kind: FileKind, hash: Hex): Promise<void> {
+  await rm(pathOf(folder, kind, hash), { force: true });
+}
+
 function pathOf(folder: string, kind: FileKind, hash: Hex): string {
   demand(FILE_KINDS.includes(kind), "Files_UnknownKind", { kind: kind.slice(0, 40) });
   return join(folder, kind, `${bytes32(hash, "hash")}.ndjson.zst`);
@@ -150,7 +163,9 @@ async function removeAbandoned(path: string): Promise<void> {
 }
 
 /** Joins lines to pieces that are large enough for one write. */
-async function* piecesOf(lines: AsyncIterable<string> | Iterable<string>): AsyncGenerator<Buffer, void, undefined> {
+export async function* piecesOf(
+  lines: AsyncIterable<string> | Iterable<string>,
+): AsyncGenerator<Buffer, void, undefined> {
   let text = "";
   for await (const line of lines) {
     demand(!line.includes("\n"), "Files_NoLine", { line: line.slice(0, 200) });
@@ -164,5 +179,5 @@ async function* piecesOf(lines: AsyncIterable<string> | Iterable<string>): Async
 
 /** Decompresses a stream. If the data ends too early, that is an error, and both streams are closed. */
 function decompressed(stored: Readable): Readable {
-  return connect(stored, createZstdDecompress(), () => undefined);
+  return connect(stored, createZstdDecompress({ chunkSize: 4 * PIECE_LENGTH }), () => undefined);
 }

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { Readable } from "node:stream";
 import { Type } from "typebox";
 
@@ -16,6 +17,7 @@ import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
+import { piecesOf } from "../../store/files.ts";
 import { numberOf } from "./parameters.ts";
 
 const LINES_TYPE = "application/x-ndjson";
@@ -51,18 +53,21 @@ export function proofRoutes(app: Api, sources: Sources): void {
       const { kind, hash } = params;
       const file = await sources.file(kind, hash as Hex);
       if (file === undefined) throw unknown("File", { kind, hash });
+      const etag = `"${hash}"`;
+      const caching =
+        kind === "boards"
+          ? { "cache-control": "no-cache" } // the operator can replace them
+          : { etag, "cache-control": "public, max-age=31536000, immutable" };
       reply.header("vary", "accept-encoding");
-      if (kind === "boards") {
-        reply.header("cache-control", "no-cache"); // the operator can replace them
-      } else {
-        const etag = `"${hash}"`;
-        reply.header("etag", etag).header("cache-control", "public, max-age=31536000, immutable");
-        if (namesTag(headers["if-none-match"], etag)) return await reply.code(304).send(null);
-      }
-      reply.type(LINES_TYPE);
-      if (!acceptsCoding(headers["accept-encoding"], "zstd")) return await reply.send(file.plain());
-      reply.header("content-encoding", "zstd").header("content-length", file.storedByteCount);
-      return await reply.send(file.stored());
+      if (kind !== "boards" && namesTag(headers["if-none-match"], etag))
+        return await reply.code(304).headers(caching).send(null);
+      const isZstd = acceptsCoding(headers["accept-encoding"], "zstd");
+      const body = isZstd ? file.stored() : file.plain();
+      // An archive that fails at once must give a plain error, which no cache keeps for a year.
+      if (file.isRebuilt === true) await once(body, "readable");
+      else if (isZstd) reply.header("content-length", file.storedByteCount);
+      if (isZstd) reply.header("content-encoding", "zstd");
+      return await reply.type(LINES_TYPE).headers(caching).send(body);
     },
   );
 
@@ -150,17 +155,4 @@ export function proofRoutes(app: Api, sources: Sources): void {
       return await reply.send(Readable.from(piecesOf(proof)));
     },
   );
-}
-
-const PIECE_LENGTH = 1 << 16;
-
-function* piecesOf(list: Iterable<string>): Generator<string> {
-  let text = "";
-  for (const line of list) {
-    text += `${line}\n`;
-    if (text.length < PIECE_LENGTH) continue;
-    yield text;
-    text = "";
-  }
-  if (text !== "") yield text;
 }

@@ -5,6 +5,7 @@ import { startBar } from "../../base/bar.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { openFollowed, type Followed } from "../../oracle/oracleHost.ts";
+import { archiveOf } from "../../oracle/retention.ts";
 import { openReadModel } from "../../readmodel/readmodel.ts";
 import { paceOf } from "../../chain/pace.ts";
 import { rebuild } from "../../chain/rebuild.ts";
@@ -51,6 +52,7 @@ function openWith(config: Config, statementTimeoutMs = config.statementTimeoutMs
     rpcUrl: required(config, "rpcUrls"),
     store: { ...storeOf(config), statementTimeoutMs },
     filesFolder: filesFolderOf(config),
+    archive: archiveOf(config),
   });
 }
 

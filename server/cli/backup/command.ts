@@ -7,6 +7,10 @@ import { loadConfig, type Config } from "../../base/config.ts";
 import { replaceFileSync } from "../../base/disk.ts";
 import { Failure } from "../../base/failure.ts";
 import { claimStore } from "../../oracle/oracleHost.ts";
+import { archiveOf } from "../../oracle/retention.ts";
+import type { ArchivePlace } from "../../store/archive/archive.ts";
+import { copyArchive } from "../../store/archive/copying.ts";
+import { setProgress } from "../../store/archive/pruning.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
 import { markOf } from "../../store/queries.ts";
 import { openStore, type Store } from "../../store/store.ts";
@@ -52,7 +56,7 @@ async function save(folder: string, { json = false }: Flags): Promise<void> {
     return await saveRows(store, folder, id);
   });
   copyMade(config.dataDir, folder);
-  const fileCount = await copyFiles(filesFolderOf(config), join(folder, "files"), { renewsNames: true });
+  const fileCount = await copyAll(placeOf(config), { filesFolder: join(folder, "files") }, false);
   printResult({ folder, isUpdate, rowCount, fileCount }, json);
 }
 
@@ -65,15 +69,27 @@ async function restore(folder: string, { json = false }: Flags): Promise<void> {
   const rowCount = await withStore(config, async (store) => {
     await claimStore(store, deployment);
     copyMade(folder, dataDir);
+    await setProgress(store.db, {}); // restored sets are archived and pruned like the others
     return await restoreRows(store, folder);
   });
-  const fileCount = await copyFiles(join(folder, "files"), filesFolderOf(config), { renewsNames: false });
+  const fileCount = await copyAll({ filesFolder: join(folder, "files") }, placeOf(config), true);
   const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !existsSync(join(dataDir, MARK_FILE));
   printResult({ rowCount, fileCount, isMarkLost }, json);
   if (isMarkLost)
     process.stderr.write(
       "The oracle's high-water mark is lost, so it needs a new report key (docs/guide/running/keys.md).\n",
     );
+}
+
+function placeOf(config: Config): ArchivePlace {
+  return { filesFolder: filesFolderOf(config), elsewhere: archiveOf(config) };
+}
+
+/** Copies the files, then the archive, even if a file is damaged. A set that is pruned meanwhile is in the archive. */
+async function copyAll(from: ArchivePlace, to: ArchivePlace, isRestore: boolean): Promise<number> {
+  const files = copyFiles(from.filesFolder, to.filesFolder, { renewsNames: !isRestore });
+  await Promise.allSettled([files]);
+  return (await copyArchive(from, to, { repairs: isRestore })) + (await files);
 }
 
 async function withStore<T>(config: Config, work: (store: Store) => Promise<T>): Promise<T> {

@@ -28,6 +28,7 @@ import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { buildReport, reportDigestOf } from "../../protocol/telemetry/report.ts";
 import { structOf } from "../../protocol/typed.ts";
 import { epochEndAt } from "../../protocol/units.ts";
+import { measureArchive, measureProof, type ArchiveSize } from "./archive.ts";
 import { watchMemory, type MemoryWatch } from "./memory.ts";
 
 // Measures this machine as an oracle with an invented fleet. The code is the oracle's own. The readings come from
@@ -70,6 +71,19 @@ export function measureCommand(): Command {
       .option("--threads <n>", "threads that verify readings", count, 2);
   return new Command("measure")
     .description("measure how fast this machine is as an oracle; prints one JSON object per line")
+    .addCommand(
+      new Command("archive")
+        .description("days of archiving and pruning, with the archive away for an hour; fails if a target is missed")
+        .option("--gpus <n>", "number of GPUs", count, 10_000)
+        .option("--days <n>", "number of days, at least 12", count, 90)
+        .action((size: ArchiveSize) => measureArchive(size, print)),
+    )
+    .addCommand(
+      new Command("proof")
+        .description("size of an archived hour, and time for its first proof; fails if a target is missed")
+        .option("--gpus <n>", "number of GPUs", count, 1_000_000)
+        .action(({ gpus }: ArchiveSize) => measureProof(gpus, print)),
+    )
     .addCommand(
       sized("ingest", "readings verified and stored per second, compared with signature checks alone", 20_000).action(
         (options: MeasureOptions) => measureIngest(options, print),

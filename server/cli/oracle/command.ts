@@ -12,6 +12,8 @@ import { Failure } from "../../base/failure.ts";
 import { openEvidenceIntake } from "../../ingest/evidenceIntake.ts";
 import { openIntake } from "../../ingest/intake.ts";
 import { openOracleHost } from "../../oracle/oracleHost.ts";
+import { archiveOf } from "../../oracle/retention.ts";
+import { withArchive } from "../../store/archive/archive.ts";
 import { epochOfCall } from "../../oracle/filing.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { finalityOf } from "../../chain/finality.ts";
@@ -79,6 +81,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     rpcUrl: required(config, "rpcUrls"),
     store: storeOf(config),
     filesFolder: filesFolderOf(config),
+    archive: archiveOf(config),
     methodology: readMethodology(config),
     peers: () => peers,
   });
@@ -145,7 +148,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   const app = await buildApp({
     config,
     sources: { ...sources, readings: intake, identities, names, evidence },
-    peers: { peer: oracle.peer, files },
+    peers: { peer: oracle.peer, files: withArchive(files, oracleHost.archive) },
     isOracle: true,
   });
   closing.add(() => app.close());
@@ -161,6 +164,12 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   follower.start(pace.followMs, warn("cannot read new blocks from the chain; trying again"));
   transmitter.start(pace.outboxMs);
   oracle.start(STEP_EVERY_MS);
+  const retention = oracleHost.openRetention(
+    { oracleIds: [ORACLE_ID], retentionDays: config.retentionDays, log: app.log },
+    async () => (await sources.standing()).finalEpoch,
+  );
+  closing.add(() => retention.stop());
+  retention.start(config.archiveSec);
   return url;
 }
 

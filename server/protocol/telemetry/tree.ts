@@ -135,16 +135,19 @@ function climb(
  * The siblings that are needed to compute the root from the leaves `firstIndex` to `lastIndex`, in the order of their
  * use.
  */
-export function rangeProofOf(tree: Tree, firstIndex: number, lastIndex: number): Hex[] {
-  const { count, nodes } = tree;
+export function rangeProofOf({ count, nodes }: Tree, firstIndex: number, lastIndex: number): Hex[] {
+  return rangeNodesOf(count, firstIndex, lastIndex).map((node) => hexOf(nodes.subarray(32 * node, 32 * node + 32)));
+}
+
+/** The numbers of the nodes that `rangeProofOf` returns. */
+export function rangeNodesOf(count: number, firstIndex: number, lastIndex: number): number[] {
   const isWithin = Number.isInteger(firstIndex) && Number.isInteger(lastIndex) && firstIndex >= 0 && lastIndex < count;
   demand(isWithin && firstIndex <= lastIndex, "Tree_NoRange", { firstIndex, lastIndex, count });
-  const proof: Hex[] = [];
+  const siblings: number[] = [];
   climb(count, firstIndex, lastIndex, (node, isPair) => {
-    const sibling = 32 * siblingOf(node);
-    if (!isPair) proof.push(hexOf(nodes.subarray(sibling, sibling + 32)));
+    if (!isPair) siblings.push(siblingOf(node));
   });
-  return proof;
+  return siblings;
 }
 
 /** Whether a tree of `count` leaves with that root has these leaf hashes from `firstIndex` on. */

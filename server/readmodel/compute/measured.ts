@@ -1,20 +1,18 @@
 import { LRUCache } from "lru-cache";
 
 import type { AllocationHour, HourProof } from "../../protocol/api/compute/allocation.ts";
-import { parseLeaf } from "../../protocol/audit/proof.ts";
 import { hexOf } from "../../protocol/bytes.ts";
 import { deviceLeafBytes } from "../../protocol/telemetry/leaf.ts";
 import { unpackMeter } from "../../protocol/telemetry/meter.ts";
 import { metersHashOf, metersOfWords } from "../../protocol/telemetry/report.ts";
-import { proofOf } from "../../protocol/telemetry/tree.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
-import type { View } from "../../chain/events.ts";
+import { inTurn, type View } from "../../chain/events.ts";
 import type { PageBefore } from "../pages.ts";
 import { filedSql, isStanding } from "../telemetry/epochs.ts";
-import { leavesBefore, readerOf, type ProofIndex } from "../telemetry/proofIndex.ts";
 import type { Proofs } from "../telemetry/proofIndexes.ts";
-import { indexFor, type PlacedReport } from "../telemetry/proofs.ts";
+import type { PlacedReport } from "../telemetry/proofs.ts";
+import { proveIn, seek, type ProvenHour } from "../telemetry/provenHour.ts";
 import { reportsUpTo } from "../telemetry/telemetry.ts";
 import type { StoredAllocation } from "./allocations.ts";
 import { smallest, type MarketNow } from "./marketNow.ts";
@@ -73,20 +71,18 @@ export async function filedHoursBefore(view: View, allocation: StoredAllocation,
 }
 
 /** The time that an allocation's devices were missing in a report, and the leaves that show it. */
-function missingIn(index: ProofIndex, { series, deviceIndexes }: StoredAllocation) {
+async function missingIn(hour: ProvenHour, { series, deviceIndexes }: StoredAllocation) {
   const lotId = BigInt(series.terms.lotId);
-  const reader = readerOf(index);
   const leafIndexes = new Set<number>();
   let missingGpuSec = 0n;
   for (const deviceIndex of deviceIndexes) {
-    const next = leavesBefore(index, lotId, deviceIndex);
-    const isThere = index.lotIds[next] === lotId && index.deviceIndexes[next] === deviceIndex;
-    const missingSec = HOUR_SEC - (isThere ? parseLeaf(reader.leafAt(next)).device.availableSec : 0n);
+    const { leafIndex: next, leaf } = await seek(hour, lotId, deviceIndex);
+    const missingSec = HOUR_SEC - (leaf?.device.availableSec ?? 0n);
     if (missingSec <= 0n) continue;
     missingGpuSec += missingSec;
-    for (const leafIndex of isThere ? [next] : [next - 1, next]) leafIndexes.add(leafIndex);
+    for (const leafIndex of leaf ? [next] : [next - 1, next]) leafIndexes.add(leafIndex);
   }
-  const inTree = [...leafIndexes].filter((leafIndex) => leafIndex >= 0 && leafIndex < index.tree.count);
+  const inTree = [...leafIndexes].filter((leafIndex) => leafIndex >= 0 && leafIndex < hour.leafCount);
   return { missingGpuSec, leafIndexes: inTree.sort((a, b) => a - b) };
 }
 
@@ -97,8 +93,8 @@ export function openMeasuring(proofs: Proofs) {
   const missingGpuSecOf = async (allocation: StoredAllocation, report: PlacedReport): Promise<bigint | undefined> => {
     const key = `${report.reportHash} ${allocation.assignedHash} ${allocation.allocationId}`;
     if (!kept.has(key)) {
-      const index = await indexFor(proofs, report);
-      if (index !== undefined) kept.set(key, missingIn(index, allocation).missingGpuSec);
+      const missing = await proveIn(proofs, report, (hour) => missingIn(hour, allocation));
+      if (missing !== undefined) kept.set(key, missing.missingGpuSec);
     }
     return kept.get(key);
   };
@@ -128,21 +124,20 @@ export function openMeasuring(proofs: Proofs) {
     /** Undefined if the hour has no report, or its readings are not stored here. */
     async proofOf(allocation: StoredAllocation, { hourAt, report }: FiledHour): Promise<HourProof | undefined> {
       if (report === undefined || report === null) return undefined;
-      const index = await indexFor(proofs, report);
-      if (index === undefined) return undefined;
-      const { missingGpuSec, leafIndexes } = missingIn(index, allocation);
       const { meterWords, ...header } = report.args;
-      const reader = readerOf(index);
-      return {
-        hourAt: String(hourAt),
-        missingGpuSec: String(missingGpuSec),
-        header: { ...header, metersHash: metersHashOf(metersOfWords(meterWords)), submittedAt: report.submittedAt },
-        leaves: leafIndexes.map((leafIndex) => {
-          const bytes = deviceLeafBytes(parseLeaf(reader.leafAt(leafIndex)));
-          const words = [0, 32, 64, 96].map((at) => hexOf(bytes.subarray(at, at + 32)));
-          return { words, proof: proofOf(index.tree, leafIndex) };
-        }),
-      };
+      return await proveIn(proofs, report, async (hour) => {
+        const { missingGpuSec, leafIndexes } = await missingIn(hour, allocation);
+        return {
+          hourAt: String(hourAt),
+          missingGpuSec: String(missingGpuSec),
+          header: { ...header, metersHash: metersHashOf(metersOfWords(meterWords)), submittedAt: report.submittedAt },
+          leaves: await inTurn(leafIndexes, async (leafIndex) => {
+            const bytes = deviceLeafBytes(await hour.leafAt(leafIndex));
+            const words = [0, 32, 64, 96].map((at) => hexOf(bytes.subarray(at, at + 32)));
+            return { words, proof: await hour.pathOf(leafIndex) };
+          }),
+        };
+      });
     },
   };
 }

@@ -93,7 +93,7 @@ export async function buildProofIndex(domain: Hex, dataHash: Hex, lines: AsyncIt
   return { epoch, dataTree, chunks, activities, ...placed(leaves.bytes(), readingOf) };
 }
 
-function withDevice(sum: LotActivity, { smActiveMilliSec, flagsBitmap }: DeviceHour): LotActivity {
+export function withDevice(sum: LotActivity, { smActiveMilliSec, flagsBitmap }: DeviceHour): LotActivity {
   const isFromEngine = (flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0;
   return {
     reportingCount: sum.reportingCount + 1,

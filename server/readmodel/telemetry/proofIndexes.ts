@@ -4,6 +4,8 @@ import { RetryLater as Busy } from "../../base/retryLater.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { openQueue } from "../../base/queue.ts";
+import type { Archive } from "../../store/archive/archive.ts";
+import type { ArchivedSet } from "../../store/archive/archivedSet.ts";
 import type { Files } from "../../store/files.ts";
 import { buildProofIndex, sizeOf, type ProofIndex } from "./proofIndex.ts";
 
@@ -11,10 +13,13 @@ import { buildProofIndex, sizeOf, type ProofIndex } from "./proofIndex.ts";
 export interface Proofs {
   /** Undefined if the set is not stored here. */
   indexOf(dataHash: Hex): Promise<ProofIndex | undefined>;
+  /** The set in the archive; undefined if it is not there, or if `indexOf` is quick. */
+  archivedOf?(dataHash: Hex): Promise<{ set: ArchivedSet; domain: Hex } | undefined>;
 }
 
 export interface ProofsOptions {
   readonly files: Files;
+  readonly archive?: Archive | undefined;
   /** The domain separator that readings are signed with. */
   readonly domain: Hex;
   /** Bytes of memory that the kept indexes may take together. The newest one is kept in any case. */
@@ -31,7 +36,7 @@ const WAITING_COUNT = 16;
 const RETRY_MS = 5_000;
 
 /** Keeps the indexes that were used last. Only one is built at a time, since that takes a core and its set's memory. */
-export function openProofs({ files, domain, keptBytes = KEPT_BYTES }: ProofsOptions): Proofs {
+export function openProofs({ files, archive, domain, keptBytes = KEPT_BYTES }: ProofsOptions): Proofs {
   const kept = new Map<Hex, ProofIndex>();
   const building = new Map<Hex, Promise<ProofIndex>>();
   const queue = openQueue();
@@ -57,6 +62,14 @@ export function openProofs({ files, domain, keptBytes = KEPT_BYTES }: ProofsOpti
   };
 
   return {
+    async archivedOf(dataHash) {
+      if (kept.has(dataHash)) return undefined;
+      const file = await files.find("readings", dataHash);
+      const set =
+        file !== undefined && file.storedByteCount <= THREAD_BYTES ? undefined : await archive?.setOf(dataHash);
+      return set && { set, domain };
+    },
+
     async indexOf(dataHash) {
       const found = kept.get(dataHash);
       if (found !== undefined) {

@@ -104,7 +104,7 @@ export function* lotProofLines(index: ProofIndex, report: PlacedReport, lotId: b
 }
 
 /** SM activity of a lot's boards in the epoch; all zeros if none of them reported. */
-export function lotHourIn({ epoch, activities }: ProofIndex, lotId: bigint): LotHour {
+export function lotHourIn({ epoch, activities }: Pick<ProofIndex, "epoch" | "activities">, lotId: bigint): LotHour {
   const { reportingCount, smActiveMilliSec, engineBusyCount, engineBusyMilliSec } =
     activities.get(lotId) ?? NO_ACTIVITY;
   return {

@@ -100,7 +100,7 @@ describe("api", () => {
       );
       const lot = await app.inject("/v1/epochs/490001/lots/1/proof");
       expect(lot.headers["content-type"]).to.equal("application/x-ndjson");
-      expect(lot.body.split("\n")).to.deep.equal([...(await sources.lotProof(490_001n, 1n))!, ""]);
+      expect(lot.body.split("\n")).to.deep.equal([...((await sources.lotProof(490_001n, 1n)) as string[]), ""]);
     });
 
     it("gives published files as they are, packed for who takes that, and once", async () => {

@@ -25,6 +25,7 @@ const CASES = {
   RackbondServerErrors: ["rackbond_http_server_errors_total", "1x180", "0x175 1x5"],
   RackbondNodeMissing: ["rackbond_node_missing", "1x100 stale", "1x180"],
   RackbondLotDark: ["rackbond_lot_reporting_gpus", "8x180", "0x180"],
+  RackbondArchiveBehind: ["rackbond_unarchived_epochs", "1x180", "4x180"],
   RackbondBondShort: ['rackbond_alerts{kind="BondShort"}', "0x180", "1x180"],
   RackbondEvidenceExpiring: ['rackbond_alerts{kind="EvidenceExpiring"}', "0x180", "1x180"],
   RackbondLotContested: ['rackbond_alerts{kind="Frozen"}', "0x180", "1x180"],

@@ -1,0 +1,58 @@
+import { Failure } from "../../base/failure.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { storesOf, type ArchivePlace } from "./archive.ts";
+import { partsOf, topIn, topKey, zipped } from "./layout.ts";
+import { getChecked, putChecked, unlessDamaged, type Objects } from "./objects.ts";
+import { unreportedIn } from "./unreported.ts";
+
+/**
+ * Copies the hours that an archive lacks, and returns the number of objects written. With `repairs`, it also reads the
+ * hours that are there, and replaces their damaged objects. What is damaged in the source is thrown after the rest.
+ */
+export async function copyArchive(
+  from: ArchivePlace,
+  to: ArchivePlace,
+  { repairs }: { repairs: boolean },
+): Promise<number> {
+  const [target] = storesOf(to);
+  const done = new Set(repairs ? [] : [...(await target.keysIn("tops")), ...(await target.keysIn("unreported"))]);
+  const damaged: string[] = [];
+  let count = 0;
+
+  const copy = async (source: Objects, { key, sha256 }: { key: string; sha256: string }) => {
+    if (done.has(key)) return;
+    if ((await getChecked(target, key, sha256).catch(unlessDamaged)) === undefined) {
+      await putChecked(target, key, await getChecked(source, key, sha256));
+      count++;
+    }
+    done.add(key);
+  };
+
+  const copyHour = async (source: Objects, dataHash: Hex) => {
+    const top = await topIn(source, dataHash);
+    if (top === undefined) return;
+    for (const part of await partsOf(source, top)) await copy(source, part);
+    if (JSON.stringify(await topIn(target, dataHash).catch(unlessDamaged)) !== JSON.stringify(top)) {
+      await putChecked(target, topKey(dataHash), zipped(JSON.stringify(top)));
+      count++;
+    }
+    done.add(topKey(dataHash));
+  };
+
+  for (const source of storesOf(from)) {
+    const note = (key: string) => (error: unknown) => {
+      unlessDamaged(error);
+      damaged.push(`${source.name}/${key}`);
+    };
+    for (const key of await source.keysIn("tops")) {
+      const dataHash = /0x[0-9a-f]{64}/.exec(key)?.[0] as Hex | undefined;
+      if (dataHash !== undefined && !done.has(key)) await copyHour(source, dataHash).catch(note(key));
+    }
+    for (const file of await unreportedIn(source)) await copy(source, file).catch(note(file.key));
+  }
+  if (damaged.length === 0) return count;
+  throw new Failure(
+    "Backup_Damaged",
+    `all is copied but these damaged hours of the archive; take them from another oracle: ${damaged.join(", ")}`,
+  );
+}

@@ -1,0 +1,62 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+
+import retry from "p-retry";
+
+import { freePort } from "../../../server/base/freePort.ts";
+import { objectsAt, type Bucket } from "../../../server/store/archive/bucket.ts";
+
+export const HAS_SEAWEED = (process.env["PATH"] ?? "").split(delimiter).some((one) => existsSync(join(one, "weed")));
+
+/** Without these flags, SeaweedFS listens on the machine's outer address and reports to its makers. */
+const LOOPBACK = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-s3.port.iceberg=0"];
+
+/** An S3 store on loopback. It keeps its objects from one start to the next. */
+export async function seaweedIn(folder: string) {
+  const credentials = [{ accessKey: "oracle", secretKey: "a/secret+of:the-test" }] as const;
+  mkdirSync(folder);
+  writeFileSync(
+    join(folder, "s3.json"),
+    JSON.stringify({ identities: [{ name: "oracle", credentials, actions: ["Admin"] }] }),
+  );
+  const names = ["s3", "master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]);
+  const ports = await Promise.all(names.map(freePort));
+  const flags = [
+    ...LOOPBACK,
+    ...names.map((name, at) => `-${name}=${ports[at]}`),
+    "-master.volumeSizeLimitMB=16",
+    "-volume.max=32",
+    "-master.peers=none",
+    "-master.electionTimeout=1s",
+  ];
+  const bucket: Bucket = {
+    url: `http://127.0.0.1:${ports[0]}/rackbond`,
+    region: "us-east-1",
+    accessKeyId: credentials[0].accessKey,
+    secretAccessKey: credentials[0].secretKey,
+  };
+  let stop = () => Promise.resolve<unknown>(undefined);
+  return {
+    bucket,
+    async start() {
+      const env = { PATH: process.env["PATH"], AWS_EC2_METADATA_DISABLED: "true" };
+      const args = [`-logdir=${folder}`, "server", `-dir=${folder}`, "-s3", "-s3.config=s3.json", ...flags];
+      const child = spawn("weed", args, { cwd: folder, env, stdio: "ignore" });
+      const ended = once(child, "exit");
+      stop = () => (child.kill("SIGKILL"), ended);
+      await retry(() => objectsAt(bucket).put("ready", Buffer.from("yes")), {
+        retries: 300,
+        factor: 1,
+        minTimeout: 250,
+      });
+    },
+    async stop() {
+      await stop();
+      // It leaves a socket for each port, in a folder that cannot be chosen.
+      for (const [at, name] of names.entries())
+        rmSync(`/tmp/seaweedfs-${name.replace(".port", "").replace(".", "-")}-${ports[at]}.sock`, { force: true });
+    },
+  };
+}

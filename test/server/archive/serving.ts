@@ -1,0 +1,74 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { expect } from "chai";
+import retry from "p-retry";
+
+import type { EpochDetail } from "../../../server/protocol/api/api.ts";
+import type { Hex } from "../../../server/protocol/bytes.ts";
+import { openArchive } from "../../../server/store/archive/archive.ts";
+import { filesIn } from "../../../server/store/files.ts";
+import { startJob, type Job } from "../../../world/job.ts";
+import { runHere } from "../../worlds/commands.ts";
+import { copyMonth, optionsIn } from "../../worlds/month.ts";
+import { all, damage, filesBelow } from "./hours.ts";
+
+describe("the main job with an archive", function () {
+  this.timeout(600_000);
+  let folder: string;
+  let job: Job | undefined;
+  const at = (path: string) => join(folder, path);
+  const get = (path: string, coding = "identity") =>
+    fetch(`${job!.program.apiUrl}${path}`, { headers: { "accept-encoding": coding } });
+
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), "rackbond-serving-"));
+    await copyMonth(folder);
+    process.env["RACKBOND_ARCHIVE_SEC"] = "1";
+    job = await startJob(optionsIn(folder), () => undefined).finally(() => delete process.env["RACKBOND_ARCHIVE_SEC"]);
+  });
+  after(async () => {
+    await job?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it("answers for a pruned hour as before, goes on reporting, and has the hour in its backup", async () => {
+    const { telemetry } = job!.program.contracts;
+    const epoch = (await telemetry.queryFilter(telemetry.filters.Opened()))[0]!.args.epoch + 5n;
+    const hashOf = async (one: bigint) =>
+      ((await (await get(`/v1/epochs/${one}`)).json()) as EpochDetail).report!.dataHash as Hex;
+    const [dataHash, unread, files] = [await hashOf(epoch), await hashOf(epoch - 1n), filesIn(at("files"))];
+    const text = `${(await all(files.open("readings", dataHash))).join("\n")}\n`;
+    const detail: unknown = await (await get(`/v1/epochs/${epoch}`)).json();
+    const isPruned = async () => expect(await files.has("readings", dataHash)).to.equal(false);
+    await retry(isPruned, { retries: 3_000, factor: 1, minTimeout: 100 });
+
+    await job!.passHour();
+    expect(await (await get(`/v1/epochs/${epoch}`)).json()).to.deep.equal(detail);
+    for (const coding of ["identity", "zstd"]) {
+      const answer = await get(`/v1/files/readings/${dataHash}`, coding);
+      expect([answer.headers.get("etag"), await answer.text()]).to.deep.equal([`"${dataHash}"`, text]);
+    }
+    const deviceId = /"deviceId":"(\w+)"/.exec(text)![1]!;
+    for (const path of [`devices/${deviceId}/proof`, "lots/1/proof"])
+      expect(await (await get(`/v1/epochs/${epoch}/${path}`)).text()).to.contain(deviceId);
+    expect(await (await get("/metrics")).text()).to.match(/^rackbond_unarchived_epochs [1-9]/m);
+
+    rmSync(filesBelow(at("files/archive/devices")).find((path) => path.includes(unread))!);
+    const { status, headers } = await get(`/v1/files/readings/${unread}`, "zstd");
+    expect([status, headers.get("cache-control")?.includes("immutable") ?? false]).to.deep.equal([500, false]);
+
+    await job!.stop();
+    job = undefined;
+    // Two hours are enough for the backup: a whole one and the damaged one.
+    for (const path of [...filesBelow(at("files/readings")), ...filesBelow(at("files/archive/tops"))])
+      if (!path.includes(dataHash) && !path.includes(unread)) rmSync(path);
+    const env = { PATH: process.env["PATH"], RACKBOND_DEPLOYMENT: at("deployment.json"), RACKBOND_DATA: folder };
+    expect((await runHere(folder, env, ["backup", "save", at("saved")])).said).to.contain(unread);
+    damage(at("files/archive/readings"));
+    expect(await runHere(folder, env, ["backup", "restore", at("saved")])).to.include({ code: 0 });
+    const set = await openArchive({ filesFolder: at("files") }).setOf(dataHash);
+    expect(`${(await all(set!.lines())).join("\n")}\n`).to.equal(text);
+  });
+});
