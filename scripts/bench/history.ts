@@ -19,10 +19,12 @@ const TARGET_MS = 300;
 /** The quickest of several requests counts, because the system does other work beside them. */
 const TRIES = 3;
 const MOVES_AT_ONCE = 100_000;
+/** Working papers are made beside the main thread, one at a time. The target is for their share of that thread. */
+const PAPERS = ["papers.pdf", "papers.zip"];
 
 type Log = (line: string) => void;
 
-/** The three slowest read routes after a long history. */
+/** The three slowest read routes after a long history, and the working papers. */
 export async function historyRows(log: Log, data: string | undefined): Promise<Row[]> {
   return await inSystem(data, async (job, folder) => {
     const [pid = "", , , port = ""] = readFileSync(join(folder, "postgres/postmaster.pid"), "utf8").split("\n");
@@ -117,22 +119,25 @@ async function measured(job: Job, databasePid: number, log: Log): Promise<Row[]>
   const cookie = await signIn(program.apiUrl, world.cast.auditor);
   // The first investor has shares, a loan and a history of its own.
   const paths = await readPaths(program.apiUrl, log, { cookie, account: world.cast.investors[0]!.address });
-  const rows: { path: string; milliSec: number }[] = [];
-  for (const path of paths) {
-    let milliSec = Infinity;
+  const timesOf = async (path: string) => {
+    let [milliSec, mainMilliSec] = [Infinity, Infinity];
     for (let attempt = 0; attempt < TRIES; attempt++) {
       await provider.send("evm_mine", []);
       await program.follow();
-      const before = cpuMicroSec(databasePid);
+      const [before, mainBefore] = [cpuMicroSec(databasePid), process.threadCpuUsage()];
       const { status } = await fetch(program.apiUrl + path, { headers: { cookie } });
       if (status !== 200) throw new Error(`${path} answers ${status}`);
-      milliSec = Math.min(milliSec, (cpuMicroSec(databasePid) - before) / 1000);
+      const { user, system } = process.threadCpuUsage(mainBefore);
+      mainMilliSec = Math.min(mainMilliSec, Math.round((user + system) / 1000));
+      milliSec = Math.min(milliSec, Math.round((cpuMicroSec(databasePid) - before) / 1000));
     }
-    rows.push({ path, milliSec: Math.round(milliSec) });
-  }
-  rows.sort((a, b) => b.milliSec - a.milliSec);
-  for (const { path, milliSec } of rows) log(`${milliSec} ms ${path}`);
-  return rows.slice(0, 3).map(({ path, milliSec }) =>
+    return { path, milliSec, mainMilliSec };
+  };
+  const times: { path: string; milliSec: number }[] = [];
+  for (const path of paths) if (!PAPERS.some((name) => path.endsWith(name))) times.push(await timesOf(path));
+  times.sort((a, b) => b.milliSec - a.milliSec);
+  for (const { path, milliSec } of times) log(`${milliSec} ms ${path}`);
+  const rows = times.slice(0, 3).map(({ path, milliSec }) =>
     rowOf({
       name: `new block, ${path.slice(0, 60)}`,
       unit: "ms of processor time",
@@ -140,4 +145,12 @@ async function measured(job: Job, databasePid: number, log: Log): Promise<Row[]>
       target: TARGET_MS,
     }),
   );
+  for (const file of PAPERS) {
+    const { milliSec, mainMilliSec } = await timesOf(
+      `/v1/facilities/${world.deployment.facilities[0]!.address}/${file}`,
+    );
+    const name = `${file}, ${milliSec} ms with threads and database`;
+    rows.push(rowOf({ name, unit: "ms of the main thread", value: mainMilliSec, target: TARGET_MS }));
+  }
+  return rows;
 }

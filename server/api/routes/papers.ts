@@ -8,11 +8,11 @@ import {
 } from "../../protocol/api/papers.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
+import { openApart } from "../../base/apart.ts";
 import { RetryLater } from "../../base/retryLater.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
-import { papersPdf } from "../papers/papersPdf.ts";
-import { papersZip } from "../papers/papersZip.ts";
+import type { PapersJobs } from "../papers/papersThread.ts";
 import { HttpProblem, unknown } from "../problems.ts";
 import { openTurns } from "../turns.ts";
 import { addressOf } from "./parameters.ts";
@@ -22,10 +22,9 @@ const FORMS = [
     ending: "zip",
     id: "getPapers",
     type: "application/zip",
-    make: papersZip,
     has: "a PDF, CSV files, a workbook, proofs and statements",
   },
-  { ending: "pdf", id: "getPapersPdf", type: "application/pdf", make: papersPdf, has: "the PDF alone" },
+  { ending: "pdf", id: "getPapersPdf", type: "application/pdf", has: "the PDF alone" },
 ] as const;
 
 // Papers read the readings of up to a hundred hours, so they are made one after the other, and few may wait.
@@ -37,8 +36,10 @@ const BUSY = "the server is making other working papers; try again in a moment";
 /** An auditor's working papers, and the texts of statements. */
 export function paperRoutes(app: Api, sources: Sources): void {
   const inTurn = openTurns(MAX_WAITING_COUNT, () => new RetryLater("Papers_Busy", BUSY, false, RETRY_MS));
+  const thread = openApart<PapersJobs>(new URL("../papers/papersThread.ts", import.meta.url));
+  app.addHook("onClose", () => thread.stop());
 
-  for (const { ending, id, type, make, has } of FORMS)
+  for (const { ending, id, type, has } of FORMS)
     app.get(
       `/v1/facilities/:address/papers.${ending}`,
       {
@@ -67,7 +68,7 @@ export function paperRoutes(app: Api, sources: Sources): void {
         const { papers, file } = await inTurn(async () => {
           const found = await sources.papers(address, query);
           if (found === undefined) throw unknown("Facility", { address });
-          return { papers: found, file: await make(found) };
+          return { papers: found, file: Buffer.from(await thread.run(ending, found)) };
         });
         const name = `working-papers-${address.slice(2, 10).toLowerCase()}-${papers.fromDay}-to-${papers.toDay}.${ending}`;
         reply.type(type).headers({

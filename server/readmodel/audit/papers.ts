@@ -1,11 +1,12 @@
 import { isError } from "ethers";
 
 import { settledBlock, type BlockRow, type View } from "../../chain/events.ts";
+import { openApart } from "../../base/apart.ts";
 import { codeOf } from "../../base/failure.ts";
 import { min } from "../../model/waterfall.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Statement } from "../../protocol/api/access.ts";
-import type { HistoryEvent, Reserve } from "../../protocol/api/history.ts";
+import type { Reserve } from "../../protocol/api/history.ts";
 import { SAMPLE_COUNT, type PapersQuery } from "../../protocol/api/papers.ts";
 import { exactText } from "../../protocol/audit/exactAmounts.ts";
 import type { LotSpan } from "../../protocol/audit/sample.ts";
@@ -17,11 +18,11 @@ import { DAY_SEC, epochEndAt, epochStartAt } from "../../protocol/units.ts";
 import { statementsBefore } from "../access/statements.ts";
 import { arrearsHistory, arrearsOf } from "../facility/arrears.ts";
 import { createdAt, type Created } from "../facility/deals.ts";
-import { historyAfter } from "../facility/history.ts";
 import { reservesAfter, reservesOf } from "../facility/reserves.ts";
 import { ALL } from "../pages.ts";
 import type { Tokens } from "../tokens.ts";
 import type { InView } from "../views.ts";
+import type { BooksJobs } from "./booksThread.ts";
 import { incomeTable, remittancesTo } from "./incomeTable.ts";
 import {
   NOT_COMPARED,
@@ -33,14 +34,12 @@ import {
 } from "./moneyTables.ts";
 import { columnsOf, dayText, type Checked, type PaperPeriod, type Papers, type PaperTable } from "./paperTable.ts";
 import { partiesOf, partiesTable, statementsTable } from "./partyTables.ts";
-import { periodBooks } from "./periodBooks.ts";
+import { paperEventsOf } from "./paperEvents.ts";
 import { populationOf, populationTable, sampleTable, type SampleSources } from "./sampleTables.ts";
 
 // The working papers of a facility for a period (docs/reference/formats.md). They have public data only.
 
-/** The most events of a facility that papers are made from. */
-const MAX_EVENT_COUNT = 300_000;
-const PAGE_COUNT = 10_000;
+const booksThread = openApart<BooksJobs>(new URL("./booksThread.ts", import.meta.url));
 
 export interface PapersOptions {
   readonly view: InView;
@@ -68,7 +67,7 @@ export async function papersOf(
     return name === "" ? short : `${name} (${short})`;
   };
 
-  const books = periodBooks(events, period, await tokens.isOlder(address, head));
+  const books = await booksThread.run("books", facts.pages, period, await tokens.isOlder(address, head));
   const dates = books.replayed.dates.filter(({ paidAt }) => paidAt >= period.fromAt);
   const attachments = new Map<string, string>();
   const drawing = {
@@ -145,7 +144,7 @@ async function factsOf(now: View, deployment: PapersOptions["deployment"], addre
     head: now.head,
     lastBlock: await settledBlock(now.db, min(period.untilAt - 1n, now.head.time)),
     arrears: await arrearsHistory(now, created),
-    events: await eventsUntil(now, address, period.untilAt),
+    ...(await paperEventsOf(now, created, period.untilAt)),
     remittances: await remittancesTo(now, address, created.settings.asset),
     spans: await populationOf(now, address, period),
     parties: await partiesOf(now, created, period.untilAt, statements),
@@ -167,21 +166,6 @@ function startOf(day: string): bigint {
   const isDay = !Number.isNaN(startMs) && dayText(BigInt(startMs / 1000)) === day;
   demand(isDay, "Papers_NoDay", { day, remedy: "name a day of the calendar, as 2026-01-31" });
   return BigInt(startMs / 1000);
-}
-
-async function eventsUntil(now: View, address: string, untilAt: bigint): Promise<HistoryEvent[]> {
-  const events: HistoryEvent[] = [];
-  for (;;) {
-    const after = events.length === 0 ? undefined : BigInt(events.at(-1)!.eventId);
-    const page = (await historyAfter(now, address, { limit: PAGE_COUNT, after })) ?? [];
-    const inside = page.filter(({ blockAt }) => BigInt(blockAt) < untilAt);
-    events.push(...inside);
-    demand(events.length <= MAX_EVENT_COUNT, "Papers_TooManyEvents", {
-      maxCount: MAX_EVENT_COUNT,
-      remedy: "choose an earlier last day, or check the payments with: rackbond auditor payments",
-    });
-    if (inside.length < PAGE_COUNT) return events;
-  }
 }
 
 /** Statements about the facility or the telemetry whose hours touch the period, the oldest first. */

@@ -50,7 +50,8 @@ export function periodBooks(events: readonly FacilityEvent[], { fromAt }: PaperP
   const opening = booksOf(replay(earlier).facility);
   const movements = new Map<string, Movement>();
   let last = opening.ledger;
-  const replayed = replay(events, ({ name, blockAt }, facility) => {
+  const replayed = replay(events, (event: FacilityEvent & { eventCount?: number }, facility) => {
+    const { name, blockAt } = event;
     if (BigInt(blockAt) < fromAt) return;
     const [before, now] = [last, ledgerOf(facility)];
     last = now;
@@ -59,7 +60,7 @@ export function periodBooks(events: readonly FacilityEvent[], { fromAt }: PaperP
     const key = `${dayAt} ${name}`;
     const known = movements.get(key);
     const change = LEDGER_PARTS.map((part) => [part, (known?.change[part] ?? 0n) + now[part] - before[part]]);
-    const eventCount = (known?.eventCount ?? 0) + 1;
+    const eventCount = (known?.eventCount ?? 0) + (event.eventCount ?? 1);
     movements.set(key, { dayAt, eventName: name, eventCount, change: Object.fromEntries(change) as Ledger });
   });
   return { replayed, opening, closing: booksOf(replayed.facility), movements: [...movements.values()] };

@@ -25,6 +25,7 @@ export async function historyAfter(
   view: View,
   address: string,
   { limit, after }: PageAfter<bigint>,
+  without: readonly EventName<"classToken">[] = [],
 ): Promise<HistoryEvent[] | undefined> {
   const created = await createdAt(view, address);
   if (created === undefined) return undefined;
@@ -36,6 +37,7 @@ export async function historyAfter(
     `with places as (
        select own.* from unnest($1::text[]) a(address) cross join lateral (
          select e.block, e.log_index from events e where e.address = a.address and not ${IS_LEFT_OUT}
+           and (e.contract <> 'classToken' or e.name <> all ($9::text[]))
            and (e.block, e.log_index) > ($2, $3) and (e.block, e.log_index) > ($4, $5)
          order by e.block, e.log_index limit $6) own
        union all select e.block, e.log_index from events e
@@ -59,6 +61,7 @@ export async function historyAfter(
       limit,
       address,
       indexIdsOf(created),
+      without,
     ],
   );
   const debt = rows.find(({ name }) => name === "DebtTermsSet");

@@ -162,6 +162,29 @@ describe("a facility in arrears", () => {
     expect(await firstLine("all")).to.equal("Arrears: none at the end of the period, but some during it");
   });
 
+  it("sums the holders' claims of a day in its working papers, which then match the contract", async () => {
+    const token = program.contracts.classToken(world.deployment.facilities[0]!.classTokens[0]!);
+    const holders = world.cast.investors.map(({ address }) => address);
+    for (const holder of holders) if ((await token.claimableAssets(holder)) > 0n) await send(token.claimFor(holder));
+    await program.follow();
+    const claims = (await token.queryFilter(token.filters.Claimed())).map(({ args }) => args.assets);
+    expect(claims.length).to.be.greaterThan(1);
+    const tableOf = async (name: string, query = "") =>
+      parse(strFromU8(unzipSync(await fileOf(`/papers.zip${query}`))[`${name}.csv`]!), { bom: true });
+    const isClaim = (row: string[]) => row[1] === "Claimed by holders";
+    expect((await tableOf("movements")).filter(isClaim).map((row) => [row[2], row.at(-1)])).to.deep.equal([
+      [
+        String(claims.length),
+        `-${formatAssets(
+          claims.reduce((sum, assets) => sum + assets),
+          6,
+        )}`,
+      ],
+    ]);
+    expect((await tableOf("movements", "?to=2026-02-28")).filter(isClaim)).to.deep.equal([]);
+    expect((await tableOf("summary")).flat()).to.contain("compared with the contract and its tokens; no exceptions");
+  });
+
   it("begins the working papers with them, and does not call an unpaid step paid", async function () {
     const papersOf = async (query: string) => {
       const files = unzipSync(await fileOf(`/papers.zip?${query}`));
