@@ -60,6 +60,7 @@ export function openRetention(options: RetentionOptions): Retention {
   const keptCount = BigInt(Math.max(24 * retentionDays, Number((options.maxDelaySec + DAY_SEC) / EPOCH_SEC)));
   const stopping = new AbortController();
   const filedAt = async (epoch: bigint) => (await filedReports(db, epoch, epoch)).at(0);
+  const isArchived = async (dataHash: Hex) => (await findTop(stores, dataHash).catch(unlessDamaged)) !== undefined;
 
   const run: typeof thread.run = (name, ...args) => {
     stopping.signal.throwIfAborted();
@@ -122,12 +123,16 @@ export function openRetention(options: RetentionOptions): Retention {
     if (archived && (await filedAt(BigInt(archived.epoch)))?.reportHash !== archived.reportHash) progress = {};
     // This starts the count of waiting hours, also for an archive that never works.
     if (progress.archived === undefined) await setProgress(db, { prunedEpoch: String(firstEpoch - 1n) });
+    if (archived?.formerHash !== undefined && !(await isArchived(archived.formerHash)))
+      log.warn(
+        `earlier hours are not in the archive ${stores[0].name}; check ${SETTINGS.archive.env}, or restore a backup`,
+      );
 
     await stepThrough(after(progress.archived?.epoch), finalEpoch, async (epoch) => {
       const filed = await filedAt(epoch);
       if (filed === undefined) return false;
       const { report, reportHash } = filed;
-      const isThere = (await findTop(stores, report.dataHash).catch(unlessDamaged)) !== undefined;
+      const isThere = await isArchived(report.dataHash);
       let formerHash = progress.archived?.formerHash;
       if (isThere || (await archive(report, formerHash))) formerHash = report.dataHash;
       progress = { ...progress, archived: { epoch: String(epoch), reportHash, formerHash } };

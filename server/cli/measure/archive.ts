@@ -180,7 +180,7 @@ async function whileAway(folder: string, work: () => Promise<unknown>): Promise<
 
 /** The size of the whole database after a plain vacuum. Autovacuum cannot keep pace with days that pass in seconds. */
 async function vacuumedMiB(db: Db): Promise<number> {
-  await db.query("vacuum (analyze, truncate false) readings, reports, kv");
+  await db.query("vacuum (truncate false) readings, reports, kv");
   const { rows } = await db.query<{ size: bigint }>("select pg_database_size(current_database()) size");
   return mibOf(Number(rows[0]!.size));
 }

@@ -1,7 +1,8 @@
-import { setImmediate as breathe } from "node:timers/promises";
+import { setImmediate } from "node:timers/promises";
 
 import { LRUCache } from "lru-cache";
 
+import { openQueue } from "../../base/queue.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { DROP_REASONS, type Drops } from "../../protocol/telemetry/drops.ts";
 import { readingLeafHash, type DeviceLeaf } from "../../protocol/telemetry/leaf.ts";
@@ -33,8 +34,9 @@ export function keptPieces(): Pieces {
 
 /** The memory that a row group of either table takes at most. */
 const GROUP_BYTES = 768 << 10;
-/** Other requests get their turn after so many devices were read. */
+/** Other requests get their turn after so many devices were read, however many sets are being read. */
 const TURN_COUNT = 1_024;
+const turns = openQueue();
 
 export function archivedSetOf(objects: ObjectSource, top: Top, pieces = keptPieces()): ArchivedSet {
   const epoch = BigInt(top.epoch);
@@ -65,7 +67,7 @@ export function archivedSetOf(objects: ObjectSource, top: Top, pieces = keptPiec
 
   let readCount = 0;
   const deviceIn = async (group: Columns<typeof DEVICES>, at: number): Promise<DeviceHour> => {
-    if (++readCount % TURN_COUNT === 0) await breathe();
+    if (++readCount % TURN_COUNT === 0) await turns.run(setImmediate);
     const deviceIndex = group.deviceIndex[at]!;
     const energyStartMJ = group.energyStartMJ[at]!;
     return {

@@ -39,7 +39,9 @@ export async function parquetOf<Of extends Table>(table: Of, values: Columns<Of>
   }));
   const writer = new ByteWriter();
   const schema = [{ name: "root", num_children: columns.length }, ...elements];
-  const file = new ParquetWriter({ writer, schema, codec: "ZSTD", compressors: { ZSTD: zipped } });
+  // A block of zstd then has the same byte of all values of a group, and gets a code table of its own.
+  const ZSTD = (bytes: Uint8Array) => zipped(bytes, Math.log2(table.groupCount));
+  const file = new ParquetWriter({ writer, schema, codec: "ZSTD", compressors: { ZSTD } });
   for (let start = 0; start < rows.length; start += table.groupCount) {
     const group = [...rows.subarray(start, start + table.groupCount)];
     const columnData = columns.map(([name, type]) => {

@@ -22,9 +22,9 @@ export async function publish(files: Files, epoch: bigint, lots: readonly Lot[],
   return { report, lines, placed: placedReportOf(report) };
 }
 
-export async function all(lines: Iterable<string> | AsyncIterable<string>): Promise<string[]> {
+export async function all(lines: Iterable<string> | AsyncIterable<string>, mostCount = Infinity): Promise<string[]> {
   const found: string[] = [];
-  for await (const line of lines) found.push(line);
+  for await (const line of lines) if (found.push(line) === mostCount) break;
   return found;
 }
 

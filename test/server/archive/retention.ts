@@ -133,7 +133,7 @@ describe("retention of readings", function () {
       await turn(hour + KEPT);
       expect(await whereIs(old), part).to.equal("archive");
     }
-    expect(warnings[0]).to.contain("was written again");
+    expect(warnings.join()).to.contain("was written again").and.contain("earlier hours are not in the archive");
   });
 
   it("archives the report that replaces one which was rolled back", async () => {
@@ -172,10 +172,13 @@ describe("retention of readings", function () {
       useBucket("away");
       const old = await file(0n, 1);
       await turn(0n);
-      await seaweed!.stop();
+      const isKilled = process.env["SUITE_DEEP"] === "true"; // a second start takes half a minute
+      if (isKilled) await seaweed!.stop();
+      else seaweed!.freeze(true);
       const fresh = await file(KEPT);
       expect(await turn(KEPT).catch(codeOf)).to.equal("Archive_Away");
-      await seaweed!.start();
+      if (isKilled) await seaweed!.start();
+      else seaweed!.freeze(false);
       expect([await whereIs(old), await whereIs(fresh)]).to.deep.equal(["3 rows, file, archive", "3 rows, file"]);
       await turn(KEPT);
       expect([await whereIs(old), await whereIs(fresh)]).to.deep.equal(["archive", "3 rows, file, archive"]);

@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
@@ -37,23 +37,25 @@ export async function seaweedIn(folder: string) {
     accessKeyId: credentials[0].accessKey,
     secretAccessKey: credentials[0].secretKey,
   };
-  let stop = () => Promise.resolve<unknown>(undefined);
+  let child: ChildProcess | undefined;
+  let ended: Promise<unknown> | undefined;
   return {
     bucket,
     async start() {
       const env = { PATH: process.env["PATH"], AWS_EC2_METADATA_DISABLED: "true" };
       const args = [`-logdir=${folder}`, "server", `-dir=${folder}`, "-s3", "-s3.config=s3.json", ...flags];
-      const child = spawn("weed", args, { cwd: folder, env, stdio: "ignore" });
-      const ended = once(child, "exit");
-      stop = () => (child.kill("SIGKILL"), ended);
+      child = spawn("weed", args, { cwd: folder, env, stdio: "ignore" });
+      ended = once(child, "exit");
       await retry(() => objectsAt(bucket).put("ready", Buffer.from("yes")), {
         retries: 300,
         factor: 1,
         minTimeout: 250,
       });
     },
+    freeze: (isFrozen: boolean) => child?.kill(isFrozen ? "SIGSTOP" : "SIGCONT"),
     async stop() {
-      await stop();
+      child?.kill("SIGKILL");
+      await ended;
       // It leaves a socket for each port, in a folder that cannot be chosen.
       for (const [at, name] of names.entries())
         rmSync(`/tmp/seaweedfs-${name.replace(".port", "").replace(".", "-")}-${ports[at]}.sock`, { force: true });

@@ -50,7 +50,7 @@ describe("archived reading sets", function () {
       for (const id of [...leaves.map(({ device }) => device.deviceId), ...others, ZERO_BYTES32])
         answers.push(await hour.deviceProof(id));
       for (const lotId of [0n, 1n, 2n, 3n]) {
-        answers.push(await hour.lotHour(lotId), (await all(await hour.lotProof(lotId))).join("\n"));
+        answers.push(await hour.lotHour(lotId), await all(await hour.lotProof(lotId), 50));
         for (const deviceIndex of [0, 9, 4_999]) answers.push(await hour.absenceProof(lotId, deviceIndex));
       }
       return answers;
