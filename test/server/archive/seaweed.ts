@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 
 import retry from "p-retry";
@@ -56,9 +57,11 @@ export async function seaweedIn(folder: string) {
     async stop() {
       child?.kill("SIGKILL");
       await ended;
-      // It leaves a socket for each port, in a folder that cannot be chosen.
+      // It leaves a socket for each port.
       for (const [at, name] of names.entries())
-        rmSync(`/tmp/seaweedfs-${name.replace(".port", "").replace(".", "-")}-${ports[at]}.sock`, { force: true });
+        rmSync(join(tmpdir(), `seaweedfs-${name.replace(".port", "").replace(".", "-")}-${ports[at]}.sock`), {
+          force: true,
+        });
     },
   };
 }
