@@ -1,7 +1,7 @@
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 
 /** The groups of measurements; each gives a set of rows. */
-export const GROUPS = ["gas", "ingest", "epoch", "api", "history"] as const;
+export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "scale"] as const;
 
 export type Group = (typeof GROUPS)[number];
 
@@ -11,6 +11,14 @@ export interface BenchOptions {
   json: boolean;
   /** For `api` and `history`: the folder of a running system, used instead of a newly made one. */
   data: string | undefined;
+  /** For `scale`: the sizes of the fleets, and the oracles' grace. */
+  gpus?: number[];
+  graceSec?: number;
+}
+
+function whole(text: string, step: number): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) % step === 0) return Number(text);
+  throw new InvalidArgumentError(`Give a positive multiple of ${step}, in digits.`);
 }
 
 /** Reads the command line; a wrong one ends the program with an error message. */
@@ -19,11 +27,25 @@ export function readBenchOptions(args: string[]): BenchOptions {
     .description(
       "Measures the speed and cost that the design promises, and compares them with other projects. Exits with 1 if a target is missed.",
     )
-    .addOption(new Option("--only <groups...>", "measure only these groups").choices(GROUPS).default([...GROUPS]))
+    .addOption(
+      new Option("--only <groups...>", "measure only these groups")
+        .choices(GROUPS)
+        .default(GROUPS.filter((group) => group !== "scale")),
+    )
     .option("--json", "print only the results on standard output, as JSON", false)
     .option(
       "--data <folder>",
       "for api and history: the data folder of npm start -- --once --months 1 --data FOLDER; it is copied, not changed",
+    )
+    .option(
+      "--gpus <counts...>",
+      "for scale: the sizes of the fleets (default: 250000)",
+      (text, before: number[] | undefined) => [...(before ?? []), whole(text, 10_000)],
+    )
+    .option(
+      "--grace-sec <n>",
+      "for scale: the oracles' grace (default: 120 for each 100000 GPUs, at least 120)",
+      (text) => whole(text, 1),
     )
     .showHelpAfterError()
     .parse(args, { from: "user" })

@@ -38,8 +38,8 @@ export interface SimLot {
 
 const TDP_W = 700;
 
-/** Lots with nodes of two to four boards each. All of it follows from the seed. */
-export function simulateFleet(seed: string, lotCount: number, nodesPerLot: number): SimLot[] {
+/** Lots with nodes of `boardCount` boards, or else of two to four. All of it follows from the seed. */
+export function simulateFleet(seed: string, lotCount: number, nodesPerLot: number, boardCount?: number): SimLot[] {
   const dice = diceOf(seed, "fleet");
   let nodeId = 0n;
   return Array.from({ length: lotCount }, (_, lot) => {
@@ -47,7 +47,7 @@ export function simulateFleet(seed: string, lotCount: number, nodesPerLot: numbe
     const nodes = Array.from({ length: nodesPerLot }, () => {
       nodeId += 1n;
       const hostname = `chaos-${nodeId}`;
-      const boards = Array.from({ length: dice.between(2, 4) }, () => {
+      const boards = Array.from({ length: boardCount ?? dice.between(2, 4) }, () => {
         const name = uuidOf(`${seed}/${lot}/${deviceIndex}`);
         const energyMJ = BigInt(dice.between(0, 1_000_000_000));
         return { deviceIndex: deviceIndex++, name, deviceId: identityAnchor(name), energyMJ };

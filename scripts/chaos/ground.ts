@@ -58,6 +58,7 @@ const COINS = 10n ** 24n;
  * spare.
  */
 const CONNECTIONS = 120;
+const NODES_PER_CALL = 400;
 const EVIDENCE_CLASS = 2;
 const MODEL = "NVIDIA H100 80GB HBM3";
 
@@ -122,12 +123,10 @@ async function build(chain: LocalChain, seed: string, fleet: readonly SimLot[], 
     await send(operator.registerSite("0x5553", encodeBytes32String("US-ERCOT")));
     const identities: Deployment["identities"] = [];
     for (const { lotId, nodes } of fleet) {
-      await send(
-        operator.registerNodes(
-          1,
-          nodes.map(({ x, y }) => ({ x, y })),
-        ),
-      );
+      for (let from = 0; from < nodes.length; from += NODES_PER_CALL) {
+        const points = nodes.slice(from, from + NODES_PER_CALL).map(({ x, y }) => ({ x, y }));
+        await send(operator.registerNodes(1, points, { gasLimit: 16_000_000 }));
+      }
       const devices = nodes.flatMap(({ nodeId, x, y, boards }) =>
         boards.map(({ name, deviceId }) => ({ name, nodeId, anchor: deviceId, nodeKeyHash: nodeKeyHash(x, y) })),
       );

@@ -1,5 +1,7 @@
 import { messageOf } from "../base/failure.ts";
 import { ask, type OutboundAnswer } from "../base/outbound.ts";
+import { SPREAD_HEADER } from "../base/hourPace.ts";
+import { PACKED_TYPE, packSigned } from "../protocol/telemetry/packed.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 
 /** An oracle's answer for one reading: it has the reading, will never accept it, or cannot accept it now. */
@@ -8,21 +10,29 @@ export type Verdict =
   | { readonly kind: "rejected"; readonly code: string; readonly detail: string }
   | { readonly kind: "later"; readonly reason: string; readonly retryAfterMs: number | undefined };
 
+/** What any answer says about time: the oracle's clock minus ours, and the spread that it asks for. */
+export interface Timing {
+  readonly skewSec?: number | undefined;
+  readonly spreadSec?: number | undefined;
+}
+
 /**
  * The result of one message: a verdict on each reading, or none because the message must be sent in another form or
  * later.
  */
-export type Delivery = { readonly skewSec?: number | undefined } & (
-  | { readonly kind: "judged"; readonly verdicts: readonly Verdict[] }
-  | { readonly kind: "noBatch" }
-  | { readonly kind: "tooLarge" }
-  | { readonly kind: "failed"; readonly reason: string; readonly retryAfterMs: number | undefined }
-);
+export type Delivery = Timing & { readonly takesPacked?: boolean } & (
+    | { readonly kind: "judged"; readonly verdicts: readonly Verdict[] }
+    | { readonly kind: "noBatch" }
+    | { readonly kind: "tooLarge" }
+    | { readonly kind: "failed"; readonly reason: string; readonly retryAfterMs: number | undefined }
+  );
 
 interface PostOptions {
   readonly timeoutMs: number;
   readonly isPrivateAllowed: boolean;
   readonly isBatch: boolean;
+  /** Whether the oracle's last answer said that it takes packed batches. */
+  readonly takesPacked?: boolean;
   readonly nowMs: number;
 }
 
@@ -40,8 +50,7 @@ const PASSING_CODES =
 export async function post(base: URL, readings: readonly SignedReadingJson[], options: PostOptions): Promise<Delivery> {
   const { timeoutMs, isPrivateAllowed, isBatch } = options;
   const url = new URL(isBatch ? "v1/readings/batch" : "v1/readings", base);
-  const type = isBatch ? "application/x-ndjson" : "application/json";
-  const body = isBatch ? readings.map((one) => `${JSON.stringify(one)}\n`).join("") : JSON.stringify(readings[0]);
+  const [type, body] = bodyOf(readings, options);
   let answer: OutboundAnswer;
   try {
     answer = await ask(url, {
@@ -55,8 +64,18 @@ export async function post(base: URL, readings: readonly SignedReadingJson[], op
   } catch (error) {
     return { kind: "failed", reason: messageOf(error), retryAfterMs: undefined };
   }
-  const skewSec = skewOf(answer, options.nowMs);
-  return { skewSec, ...judge(answer, readings.length, isBatch) };
+  const takesPacked = answer.headers["accept-post"]?.includes(PACKED_TYPE) === true;
+  return { takesPacked, ...timingOf(answer, options.nowMs), ...judge(answer, readings.length, isBatch) };
+}
+
+function bodyOf(readings: readonly SignedReadingJson[], options: PostOptions): [type: string, body: string | Buffer] {
+  if (!options.isBatch) return ["application/json", JSON.stringify(readings[0])];
+  try {
+    if (options.takesPacked === true) return [PACKED_TYPE, Buffer.concat(readings.flatMap(packSigned))];
+  } catch {
+    // What cannot be packed goes as JSON, so that the oracle names the fault and takes the other readings.
+  }
+  return ["application/x-ndjson", readings.map((one) => `${JSON.stringify(one)}\n`).join("")];
 }
 
 function judge(answer: OutboundAnswer, count: number, isBatch: boolean): Delivery {
@@ -114,18 +133,27 @@ function retryAfterOf({ headers }: OutboundAnswer): number | undefined {
 }
 
 /** How far an oracle's clock is ahead of ours, in seconds; undefined if the oracle does not answer. */
-export async function skewNow(
+export async function skewNow(...args: Parameters<typeof timingNow>): Promise<number | undefined> {
+  return (await timingNow(...args)).skewSec;
+}
+
+/** Asks an oracle for its timing; empty if it does not answer. */
+export async function timingNow(
   url: URL,
   { timeoutMs, isPrivateAllowed, nowMs }: { timeoutMs: number; isPrivateAllowed: boolean; nowMs: () => number },
-): Promise<number | undefined> {
+): Promise<Timing> {
   try {
-    return skewOf(await ask(url, { timeoutMs, limitBytes: ANSWER_LIMIT_BYTES, isPrivateAllowed }), nowMs());
+    return timingOf(await ask(url, { timeoutMs, limitBytes: ANSWER_LIMIT_BYTES, isPrivateAllowed }), nowMs());
   } catch {
-    return undefined; // the next message to this oracle reports the error
+    return {}; // the next message to this oracle reports the error
   }
 }
 
-function skewOf({ headers }: OutboundAnswer, nowMs: number): number | undefined {
+function timingOf({ headers }: OutboundAnswer, nowMs: number): Timing {
   const dateMs = Date.parse(headers.date ?? "");
-  return Number.isNaN(dateMs) ? undefined : Math.round((dateMs - nowMs) / 1000);
+  const spreadSec = Number(headers[SPREAD_HEADER]);
+  return {
+    skewSec: Number.isNaN(dateMs) ? undefined : Math.round((dateMs - nowMs) / 1000),
+    ...(spreadSec >= 0 && { spreadSec }),
+  };
 }

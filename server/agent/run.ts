@@ -103,6 +103,7 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
     }));
     const sender = startSender({
       spool: host.spool,
+      nodeId: node.nodeId,
       folder: join(folder, "sent"),
       oracles: settings.oracles,
       isPrivateAllowed,

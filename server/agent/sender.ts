@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { Failure, messageOf } from "../base/failure.ts";
 import { outboundUrl } from "../base/outbound.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
-import { post, skewNow, type Verdict } from "./delivery.ts";
+import { sendDelayMs } from "../base/hourPace.ts";
+import { post, skewNow, timingNow, type Verdict } from "./delivery.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import type { Spool } from "./spool.ts";
 
@@ -16,6 +17,8 @@ export interface SenderOptions {
   /** The oracles' addresses. */
   readonly oracles: readonly string[];
   readonly isPrivateAllowed: boolean;
+  /** The node whose turn a new reading waits for, within the spread that an oracle asks for. A gateway has none. */
+  readonly nodeId?: bigint;
   /** The most readings in one message. */
   readonly batchCount: number;
   readonly timeoutMs: number;
@@ -107,9 +110,11 @@ function startLane(text: string, options: SenderOptions, rejectedFolder: string,
   let isStopping = false;
   let isUp: boolean | undefined;
   let skewSec: number | undefined;
+  let spreadSec: number | undefined;
   let failureCount = 0;
   let batchCount = options.batchCount;
   let isBatchServed = true;
+  let takesPacked = false;
   let ring: () => void = () => undefined;
   let isRung = true;
 
@@ -154,9 +159,12 @@ function startLane(text: string, options: SenderOptions, rejectedFolder: string,
       timeoutMs,
       isPrivateAllowed,
       isBatch: isBatchServed,
+      takesPacked,
       nowMs: options.nowMs(),
     });
+    takesPacked = answer.takesPacked === true;
     if (answer.skewSec !== undefined) skewSec = answer.skewSec;
+    spreadSec = answer.spreadSec ?? spreadSec;
     if (answer.kind === "noBatch") isBatchServed = false;
     else if (answer.kind === "tooLarge") batchCount = Math.max(1, Math.floor(readings.length / 2));
     else if (answer.kind === "failed") await fail(answer.reason, answer.retryAfterMs);
@@ -187,7 +195,10 @@ function startLane(text: string, options: SenderOptions, rejectedFolder: string,
     failureCount = 0;
   };
 
-  const ready = skewNow(url, options).then((asked) => (skewSec ??= asked));
+  const ready = timingNow(url, options).then((asked) => {
+    skewSec ??= asked.skewSec;
+    spreadSec ??= asked.spreadSec;
+  });
 
   const run = async () => {
     while (!isStopping) {
@@ -199,6 +210,8 @@ function startLane(text: string, options: SenderOptions, rejectedFolder: string,
           if (lastClose >= cursor.closeIndex) moveTo({ closeIndex: lastClose + 1, lineIndex: 0 });
           onMoved();
           await pause(Infinity);
+          const delayMs = sendDelayMs(options.nodeId ?? 0n, spreadSec ?? 0);
+          if (delayMs > 0) await pause(delayMs);
         }
       } catch (error) {
         await fail(messageOf(error), undefined);

@@ -54,8 +54,9 @@ import { sessionRoutes } from "./routes/session.ts";
 import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
 import { vaultOutlookRoutes, vaultRoutes } from "./routes/vault.ts";
-import type { Sinks } from "../ingest/sinks.ts";
+import type { ReadingSink, Sinks } from "../ingest/sinks.ts";
 import type { DemoContext } from "../protocol/api/demo.ts";
+import { SPREAD_HEADER, spreadSecOf } from "../base/hourPace.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 
 const PORTAL = fileURLToPath(new URL("../../web/dist", import.meta.url));
@@ -85,6 +86,8 @@ export interface AppOptions {
   readonly sources: Sources & Sinks;
   /** Answers the requests of the other oracles, if the program is one of several. */
   readonly peers?: PeerSources;
+  /** The failed requests to each oracle, in the order of the signers. */
+  readonly peerFailures?: (() => readonly number[]) | undefined;
   /** An oracle has no routes for orders, drafts and the like: what it stored would reach nobody who uses the portal. */
   readonly isOracle?: boolean;
   /** The demo, which only the main job has. */
@@ -93,8 +96,7 @@ export interface AppOptions {
   readonly logTo?: { write(line: string): void };
 }
 
-/** Builds the API, ready to listen or to take injected requests. */
-export async function buildApp(options: AppOptions): Promise<Api> {
+function newApp(options: Pick<AppOptions, "config" | "logTo"> & { readonly sources: Sinks }): Api {
   const { config, sources } = options;
   const app = Fastify({
     // No value is converted, dropped or added, except for the defaults that a schema has. Input that does not match is
@@ -122,22 +124,16 @@ export async function buildApp(options: AppOptions): Promise<Api> {
 
   app.addHook("onRequest", async (request, reply) => {
     reply.header("x-request-id", request.id);
+    const nodeCount = sources.readings?.nodeCount?.();
+    if (nodeCount !== undefined) reply.header(SPREAD_HEADER, spreadSecOf(nodeCount, config.graceSec));
     const encoding = request.headers["content-encoding"];
     if (encoding !== undefined && encoding !== "identity")
       throw new HttpProblem(415, "Request_UnsupportedType", "the body must be application/json without compression");
   });
-  const isSecure = config.publicUrl?.startsWith("https:") === true;
-  await app.register(helmet, {
-    contentSecurityPolicy: { useDefaults: false, directives: { ...POLICY, ...(isSecure && HTTPS_ONLY) } },
-    hsts: isSecure,
-  });
-  await app.register(cors, {
-    origin: config.corsOrigins === "*" ? "*" : (config.corsOrigins?.split(",") ?? false),
-    methods: ["GET", "HEAD"], // private answers and changes are for this site only
-    exposedHeaders: ["etag", "link", "x-block-number", "x-request-id", "retry-after"],
-    maxAge: 600,
-  });
-  await app.register(compress, { threshold: 1_400, encodings: ["gzip"], globalDecompression: false });
+  return app;
+}
+
+async function limitLoad(app: Api, config: Config): Promise<void> {
   await app.register(underPressure, {
     maxEventLoopDelay: config.maxEventLoopDelayMs,
     pressureHandler(_request, reply, _type, value) {
@@ -156,6 +152,48 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     },
   });
   bodyBudget(app, config.ingestBytes);
+}
+
+/** Builds a server for readings alone. It lacks what only browsers need, so a request costs less. */
+export async function buildIntakeApp(
+  config: Config,
+  readings: ReadingSink,
+  checkReady: () => Promise<unknown>,
+): Promise<Api> {
+  const app = newApp({ config, sources: { readings } });
+  await limitLoad(app, config);
+  problems(app);
+  await openapi(app, VERSION);
+  const probe = { config: { rateLimit: false, pressureHandler: () => undefined } } as const;
+  app.get("/health", probe, () => ({ status: "ok" }));
+  app.get("/ready", probe, async () => {
+    await checkReady().catch(() => {
+      throw new HttpProblem(503, "Server_NotReady", "the database is not available; try again later");
+    });
+    return { status: "ready" };
+  });
+  await readingRoutes(app, { readings }, config);
+  await app.ready();
+  return app;
+}
+
+/** Builds the API, ready to listen or to take injected requests. */
+export async function buildApp(options: AppOptions): Promise<Api> {
+  const { config, sources, peerFailures } = options;
+  const app = newApp(options);
+  const isSecure = config.publicUrl?.startsWith("https:") === true;
+  await app.register(helmet, {
+    contentSecurityPolicy: { useDefaults: false, directives: { ...POLICY, ...(isSecure && HTTPS_ONLY) } },
+    hsts: isSecure,
+  });
+  await app.register(cors, {
+    origin: config.corsOrigins === "*" ? "*" : (config.corsOrigins?.split(",") ?? false),
+    methods: ["GET", "HEAD"], // private answers and changes are for this site only
+    exposedHeaders: ["etag", "link", "x-block-number", "x-request-id", "retry-after"],
+    maxAge: 600,
+  });
+  await app.register(compress, { threshold: 1_400, encodings: ["gzip"], globalDecompression: false });
+  await limitLoad(app, config);
   const pages = await portal(app, config.portalDir ?? PORTAL);
   problems(app, pages);
   await openapi(app, VERSION);
@@ -165,7 +203,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     maxCount: config.maxStreams,
     maxPerClient: Math.ceil(config.maxStreams / 10),
   });
-  metricsRoutes(app, metrics(app, { sources, answers: kept, streams, version: VERSION }));
+  metricsRoutes(app, metrics(app, { sources, answers: kept, streams, peerFailures, version: VERSION }));
   streamRoutes(app, streams);
   sessionRoutes(app, await sessions(app, { config, sources, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config, options.demo !== undefined);

@@ -13,6 +13,8 @@ export interface MetricsOptions {
   readonly sources: Pick<PlatformSources, "standing" | "chainRequests">;
   readonly answers: () => AnswerCounts;
   readonly streams: Pick<Streams, "count" | "broadcastCount">;
+  /** The failed requests to each oracle, in the order of the signers. */
+  readonly peerFailures?: (() => readonly number[]) | undefined;
   readonly version: string;
 }
 
@@ -122,6 +124,20 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       for (const [method, count] of sources.chainRequests()) this.inc({ method }, count);
     },
   });
+
+  const { peerFailures } = options;
+  if (peerFailures !== undefined) {
+    new Counter({
+      name: "rackbond_peer_failures_total",
+      help: "requests to an oracle that failed or timed out, by its index among the signers",
+      labelNames: ["peer"],
+      registers,
+      collect() {
+        this.reset();
+        for (const [peer, count] of peerFailures().entries()) this.inc({ peer }, count);
+      },
+    });
+  }
 
   const standing = {
     up: new Gauge({

@@ -16,58 +16,73 @@ export interface Apart<Own extends Jobs> {
 }
 
 const IDLE_MS = 60_000;
+const ENDED: Answer = { code: "Thread_Ended", message: "a worker thread ended before its answer", facts: undefined };
+
+/** For a thread that keeps state: it stays until it is stopped, and a call does not wait for earlier ones. */
+export interface Resident {
+  /** The thread's `workerData`. */
+  readonly data: unknown;
+  /** Gets what the thread passes to `noteApart`. */
+  readonly onNote: (note: never) => void;
+}
 
 /** Opens the jobs that the module at `url` passes to `serveApart`. */
-export function openApart<Own extends Jobs>(url: URL): Apart<Own> {
+export function openApart<Own extends Jobs>(url: URL, resident?: Resident): Apart<Own> {
   const queue = openQueue();
+  const open = new Map<number, (answer: Answer) => void>();
+  let callCount = 0;
   let thread: Worker | undefined;
   let idle: NodeJS.Timeout | undefined;
-  let settle: (answer: Answer) => void;
 
-  const stop = async () => {
-    const ending = thread;
+  const end = async (ending: Worker | undefined, answer = ENDED) => {
+    if (ending !== thread) return;
     thread = undefined;
-    if (ending === undefined) return;
-    settle({ code: "Thread_Ended", message: "a worker thread ended before its answer", facts: undefined });
-    await ending.terminate();
+    for (const settle of open.values()) settle(answer);
+    await ending?.terminate();
   };
+  const stop = () => end(thread);
 
   const start = () => {
-    const worker = new Worker(url);
-    const ifCurrent = (answer: Answer | undefined, isEnd: boolean) => {
-      if (thread !== worker) return;
-      if (answer !== undefined) settle(answer);
-      if (isEnd) void stop();
-    };
-    worker.on("message", (answer: Answer) => ifCurrent(answer, false));
-    worker.on("error", (error) => ifCurrent(answerOf(error), true));
-    return worker.on("exit", () => ifCurrent(undefined, true));
+    const worker = new Worker(url, { workerData: resident?.data });
+    worker.on("message", (message: (Answer & { id: number }) | { note: unknown }) => {
+      if ("note" in message) resident?.onNote(message.note as never);
+      else open.get(message.id)?.(message);
+    });
+    worker.on("error", (error) => void end(worker, answerOf(error)));
+    return worker.on("exit", () => void end(worker));
   };
 
   const call = async (name: PropertyKey, args: unknown[]): Promise<unknown> => {
     clearTimeout(idle);
     const worker = (thread ??= start());
     worker.ref();
+    const id = callCount++;
     const answer = await new Promise<Answer>((resolve) => {
-      settle = resolve;
-      worker.postMessage({ name, args });
+      open.set(id, resolve);
+      worker.postMessage({ id, name, args });
     }).finally(() => {
-      thread?.unref();
-      idle = setTimeout(() => void stop(), IDLE_MS).unref();
+      open.delete(id);
+      if (open.size === 0) thread?.unref();
+      if (resident === undefined) idle = setTimeout(() => void stop(), IDLE_MS).unref();
     });
     if ("result" in answer) return answer.result;
     throw answer.facts ? new Refusal(answer.code, answer.facts) : new Failure(answer.code, answer.message);
   };
 
-  return { run: (name, ...args) => queue.run(() => call(name, args)) as never, stop };
+  return { run: (name, ...args) => (resident ? call(name, args) : queue.run(() => call(name, args))) as never, stop };
 }
 
 /** Answers the calls of `openApart`, in the thread. */
 export function serveApart(jobs: Jobs): void {
-  parentPort?.on("message", ({ name, args }: { name: string; args: never[] }) => {
-    const answer = async () => parentPort?.postMessage({ result: await jobs[name]!(...args) });
-    answer().catch((error: unknown) => parentPort?.postMessage(answerOf(error)));
+  parentPort?.on("message", ({ id, name, args }: { id: number; name: string; args: never[] }) => {
+    const answer = async () => parentPort?.postMessage({ id, result: await jobs[name]!(...args) });
+    answer().catch((error: unknown) => parentPort?.postMessage({ id, ...answerOf(error) }));
   });
+}
+
+/** Tells the main thread something, from a resident thread. */
+export function noteApart(note: unknown): void {
+  parentPort?.postMessage({ note });
 }
 
 function answerOf(error: unknown): Answer {

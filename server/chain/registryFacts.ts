@@ -96,7 +96,14 @@ export function apply({ sites, nodes, firstNodes, lots }: Facts, event: Registry
     const [publicX, publicY] = [args.publicX as Hex, args.publicY as Hex];
     const place = { nodeId: BigInt(args.nodeId), siteId: BigInt(args.siteId), publicX, publicY, isRevoked: false };
     const keyHash = nodeKeyHash(publicX, publicY);
-    nodes.set(place.nodeId, { ...place, keyHash, key: keyOfPoint(publicX, publicY) });
+    nodes.set(place.nodeId, {
+      ...place,
+      keyHash,
+      // A key object takes 2 kB, and is needed only for readings that did not pass the intake.
+      get key() {
+        return keyOfPoint(publicX, publicY);
+      },
+    });
     const known = `${sites.get(place.siteId)} ${keyHash}`;
     if (!firstNodes.has(known)) firstNodes.set(known, place.nodeId);
   } else if (name === "NodeRevoked") {

@@ -96,10 +96,15 @@ export class Budget {
    * The limits for a batch of this address; `settle` then counts what it used. Batches at the same time can exceed the
    * limits together. The address then has to wait longer.
    */
-  lease(from: string, nowMs: number): Lease {
+  lease(from: string, nowMs: number, maxReadingCount = Infinity): Lease {
     const { failures, trusted } = this.#addressOf(from, nowMs);
     const left = Math.floor(Math.min(failures.left(nowMs), this.#failures.left(nowMs)));
-    return { failureCount: Math.max(0, left), trustedNodes: Int32Array.from(trusted) };
+    // Trust matters only to a batch that can use up its failures, and a large site's list is slow to copy.
+    return { failureCount: Math.max(0, left), trustedNodes: Int32Array.from(maxReadingCount < left ? [] : trusted) };
+  }
+
+  trustedCount(from: string): number {
+    return this.#addresses.get(from)?.trusted.size ?? 0;
   }
 
   settle(

@@ -50,6 +50,8 @@ export interface Ingest {
   takeReadings(readings: readonly SignedReadingJson[], from: string): Promise<Taken[]>;
   /** Checks readings against another state of the registry from now on. */
   useRoster(roster: Roster): void;
+  /** The number of nodes whose valid readings came from this address. */
+  trustedCount(from: string): number;
   /** Figures for the metrics. */
   figures(): { waitingBytes: number; takenCount: number; refusedCount: number; failedSignatureCount: number };
 }
@@ -57,6 +59,10 @@ export interface Ingest {
 export const QUEUE_LIMITS: QueueLimits = { waitingBytes: 64 * 1024 * 1024, batchesPerAddress: 64 };
 /** Waiting batches are stored together, up to this many rows in one transaction. */
 const GROUP_COUNT = 4_000;
+/** An address may have one more batch under way for this many nodes behind it. */
+const NODES_PER_BATCH = 4;
+/** A signed reading has at least its signature and the hash of the previous one. */
+const MIN_READING_BYTES = 96;
 const RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 15_000;
 
@@ -144,10 +150,11 @@ export function startIngest(options: IngestOptions): Ingest {
         true,
         waitMs,
       );
-    if ((inFlight.get(from) ?? 0) >= limits.batchesPerAddress)
+    const batchCount = limits.batchesPerAddress + Math.floor(budget.trustedCount(from) / NODES_PER_BATCH);
+    if ((inFlight.get(from) ?? 0) >= batchCount)
       throw new RetryLater(
         "Ingest_TooManyAtOnce",
-        `more than ${limits.batchesPerAddress} batches from this address at the same time; wait for an answer first`,
+        `more than ${batchCount} batches from this address at the same time; wait for an answer first`,
         true,
         1000,
       );
@@ -174,7 +181,7 @@ export function startIngest(options: IngestOptions): Ingest {
         );
       });
       const nowAt = now();
-      const lease = budget.lease(from, performance.now());
+      const lease = budget.lease(from, performance.now(), bytes.length / MIN_READING_BYTES);
       const { domain, window } = options;
       const answer = await verifiers
         .verify({ rosterId, bytes, form, domain, window, nowAt, ...lease })
@@ -242,6 +249,7 @@ export function startIngest(options: IngestOptions): Ingest {
       rosterId = verifiers.use(roster);
       budget.forgetNodes();
     },
+    trustedCount: (from) => budget.trustedCount(from),
     figures: () => ({ ...figures }),
   };
 }

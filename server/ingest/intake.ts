@@ -22,6 +22,8 @@ export interface IntakeOptions {
   readonly window: Window;
   /** The clock, unix seconds; asked once per batch. */
   readonly now: () => bigint | Promise<bigint>;
+  /** The time of the newest block that `registry` knows of, if the database can be ahead of it. */
+  readonly followedAt?: () => bigint;
   readonly threadCount: number;
   readonly readingsPerMinute: number;
   readonly nodeBurstCount?: number | undefined;
@@ -63,9 +65,9 @@ export function openIntake(options: IntakeOptions): Intake {
    * A reading may be refused only because this oracle does not know the newest registry or identities yet. The refusal
    * is then replaced by `Ingest_Behind`, so that the sender tries again.
    */
-  const soften = async (all: Taken[]): Promise<Taken[]> => {
+  const soften = async (all: Taken[], knownAt: bigint | undefined): Promise<Taken[]> => {
     if (!all.some(isOfRegistry)) return all;
-    const followedAt = (await headBlock(store.db))?.time ?? 0n;
+    const followedAt = knownAt ?? (await headBlock(store.db))?.time ?? 0n;
     const isLacking = [...(known?.lots.values() ?? [])].some(
       ({ attestedAt, devices }) => attestedAt !== undefined && devices.length === 0,
     );
@@ -81,10 +83,13 @@ export function openIntake(options: IntakeOptions): Intake {
   };
 
   return {
+    nodeCount: () => known?.nodes.size,
+    trustedCount: (from) => ingests[0]?.trustedCount(from) ?? 0,
     admit(from, byteCount) {
       for (const ingest of ingests) ingest.admit(from, byteCount);
     },
     async take(bytes, form, from) {
+      const knownAt = options.followedAt?.();
       try {
         await refresh();
       } catch (error) {
@@ -94,6 +99,7 @@ export function openIntake(options: IntakeOptions): Intake {
       const [first = [], ...others] = await Promise.all(ingests.map((ingest) => ingest.take(bytes, form, from)));
       return await soften(
         first.map((taken, place) => others.reduce((worst, other) => heavier(worst, other[place]), taken)),
+        knownAt,
       );
     },
     stop: () => verifiers.stop(),

@@ -11,14 +11,18 @@ export interface ReadingReceipt {
   readonly readingHash: Hex;
 }
 
-/** How the readings are written in a request's body: one per line (NDJSON), in a JSON array, or a single one. */
-export type BatchForm = "lines" | "array" | "single";
+/** How the readings are written in a request's body: one per line (NDJSON), in a JSON array, a single one, or packed. */
+export type BatchForm = "lines" | "array" | "single" | "packed";
 
 /** The result for one reading. It is stored unless it was refused. */
 export type Taken = ReadingReceipt | { readonly outcome: "refused"; readonly refusal: Refusal };
 
 /** Accepts signed readings. Both functions throw `RetryLater` if nothing can be accepted now. */
 export interface ReadingSink {
+  /** The number of nodes that may report, once it is known. */
+  nodeCount?(): number | undefined;
+  /** The number of nodes whose valid readings came from this address. */
+  trustedCount?(from: string): number;
   /** Must be called before a body of this size is read. */
   admit(from: string, byteCount: number): void;
   /** Stores the valid readings. A refused reading does not affect the others. */

@@ -41,6 +41,8 @@ export interface InstanceOptions {
   readonly reportStruct: TypedStruct;
   readonly peers: readonly Peer[];
   readonly roundMs: number;
+  /** The time that each wait allows for making and judging a report, beyond `roundMs`. */
+  readonly workMs?: number;
   /** Makes the value that this oracle proposes in its round. A skip has no report. */
   readonly propose: () => Promise<{ readonly value: Hex; readonly report: Report | undefined }>;
   readonly judge: (value: Hex, report: Report | undefined) => Promise<Judgement>;
@@ -184,7 +186,8 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   };
 
   const scheduleTimeout = (step: Step, round: number) => {
-    const delayMs = Math.min(options.roundMs * (1 + round / 2), MAX_ROUND_MS);
+    const { roundMs, workMs = 0 } = options;
+    const delayMs = Math.min((roundMs + workMs) * (1 + round / 2), MAX_ROUND_MS + workMs);
     after(delayMs, () => void apply(() => machine.expire(step, round)));
   };
 

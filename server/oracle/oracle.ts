@@ -3,7 +3,7 @@ import { getAddress } from "ethers";
 import type { Clock } from "../base/clock.ts";
 import type { MarkedSigner } from "../keys/marks.ts";
 import { forgetBallots, saveDecisionSignatures } from "../store/ballots.ts";
-import type { Registry } from "../chain/registry.ts";
+import { reportedLots, type Registry } from "../chain/registry.ts";
 import type { Files } from "../store/files.ts";
 import type { OracleConfig, TelemetryHead } from "../chain/telemetryHead.ts";
 import type { Peer } from "./peers.ts";
@@ -20,9 +20,9 @@ import { readingDomain, readingJson, type SignedReadingJson } from "../protocol/
 import { Refusal } from "../protocol/refusal.ts";
 import type { Domain } from "../protocol/typed.ts";
 import { epochEndAt } from "../protocol/units.ts";
-import { startDrafts } from "./reportDrafts.ts";
+import { workMsOf } from "../base/hourPace.ts";
+import { openDesk, type Desk } from "./desk.ts";
 import { REPORT_STRUCT, skipHashOf, startFiling } from "./filing.ts";
-import { startHistory } from "./reportedSets.ts";
 import { startInstance, type RunningInstance } from "./instance.ts";
 import { startReadings, type Ingested } from "./readings.ts";
 import type { Outgoing, Transmitter } from "../chain/transmit.ts";
@@ -38,6 +38,8 @@ export interface OracleOptions {
   readonly head: () => Promise<TelemetryHead>;
   /** All oracles in the order of the signers, this one included. */
   readonly peers: () => readonly Peer[];
+  /** Makes and judges reports; by default in this thread. The oracle closes it. */
+  readonly desk?: Desk;
   readonly transmitter: Transmitter;
   readonly clock: Clock;
   readonly chainId: bigint;
@@ -87,8 +89,7 @@ export function startOracle(options: OracleOptions): Oracle {
   const domain = readingDomain(options.chainId, options.telemetry);
   const ballots = ballotDomain(options.chainId, options.telemetry);
   const readings = startReadings({ ...options, readingDomain: domain });
-  const history = startHistory({ ...options, readings, readingDomain: domain });
-  const drafts = startDrafts({ ...options, history, readings, reportStruct: REPORT_STRUCT, now: () => clock.now() });
+  const desk = options.desk ?? openDesk({ ...options, readings, readingDomain: domain, now: () => clock.now() });
   const filing = startFiling(options);
 
   let running: RunningInstance | undefined;
@@ -122,9 +123,16 @@ export function startOracle(options: OracleOptions): Oracle {
     return clock.now() >= endAt + options.graceSec || isCalled ? { configDigest, epoch, kind: 0 } : undefined;
   };
 
+  const deviceCountOf = async (epoch: bigint): Promise<number> => {
+    const endAt = epochEndAt(epoch);
+    const lots = reportedLots(await options.registry.at(endAt), endAt);
+    return lots.reduce((sum, { gpuCount }) => sum + Number(gpuCount), 0);
+  };
+
   const begin = async (instance: Instance): Promise<RunningInstance> => {
     const { config, selfIndex } = current!;
     const { configDigest } = instance;
+    const workMs = instance.kind === 0 ? workMsOf(await deviceCountOf(instance.epoch)) : 0;
     const started = await startInstance({
       oracleId,
       store,
@@ -136,14 +144,15 @@ export function startOracle(options: OracleOptions): Oracle {
       sign: (preimage) => signer.signMessage(preimage),
       peers: peersOf(selfIndex),
       roundMs: options.roundMs,
+      workMs,
       async propose() {
         const { head } = current!;
-        if (instance.kind === 0) return await drafts.propose(head, configDigest);
+        if (instance.kind === 0) return await desk.propose(head, configDigest, (options.roundMs + workMs) / 2);
         return { value: skipHashOf(head, configDigest), report: undefined };
       },
       async judge(value, report) {
         const { head } = current!;
-        if (report !== undefined) return await drafts.judge(report, head, configDigest);
+        if (report !== undefined) return await desk.judge(report, head, configDigest);
         const own = skipHashOf(head, configDigest);
         if (value === own) return { verdict: "valid" };
         const reason = new Refusal("Oracle_SkipDiffers", { epoch: instance.epoch, own, proposed: value });
@@ -216,7 +225,7 @@ export function startOracle(options: OracleOptions): Oracle {
     const kept = await signaturesOf(store.db, oracleId, instance.epoch, value);
     const before = kept.find((row) => row.signer === own);
     try {
-      if (report !== undefined) await history.set(report.dataHash); // the reading set is published first
+      if (report !== undefined) await desk.hold(report.dataHash); // the reading set is published first
       const signature = before?.signature ?? (await filing.sign(instance, config, preimage));
       const whole = { signerIndex: selfIndex, value, signature };
       await saveDecisionSignatures(store.db, oracleId, instance.epoch, config.signers, [whole]);
@@ -239,7 +248,7 @@ export function startOracle(options: OracleOptions): Oracle {
     if (current?.head.lastEpoch !== head.lastEpoch) {
       callers.clear();
       isRefused = undefined;
-      history.stateAt(head).catch(options.onError); // early, because new readings are checked against it
+      desk.follow(head).catch(options.onError); // early, because new readings are checked against it
       if (head.lastEpoch % 24n === 0n) await forgetBallots(store.db, oracleId, head.lastEpoch - BURIED_COUNT);
     }
     current = { head, config, selfIndex };
@@ -338,7 +347,7 @@ export function startOracle(options: OracleOptions): Oracle {
     address: getAddress(signer.address),
     ingest: (batch, receivedAt) => readings.ingest(batch, receivedAt),
     async catchUp() {
-      await history.stateAt(await options.head());
+      await desk.follow(await options.head());
     },
     peer,
     step,
@@ -356,7 +365,7 @@ export function startOracle(options: OracleOptions): Oracle {
       await bringing;
       if (running !== undefined) end(running); // the last step may have started one
       await ending;
-      await history.settled();
+      await desk.close();
     },
   };
 }

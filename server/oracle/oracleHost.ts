@@ -7,7 +7,7 @@ import { openArchive, type Archive, type ArchivePlace } from "../store/archive/a
 import { openFiles, type Files } from "../store/files.ts";
 import { startFollower, type Follower } from "../chain/follow.ts";
 import { telemetryHead, type TelemetryHead } from "../chain/telemetryHead.ts";
-import type { Peer } from "./peers.ts";
+import { identitiesFrom, type Peer } from "./peers.ts";
 import { markOf, setMark } from "../store/queries.ts";
 import { openStore, type Store, type StoreOptions } from "../store/store.ts";
 import type { Hex } from "../protocol/bytes.ts";
@@ -16,7 +16,6 @@ import type { Deployment } from "../protocol/deployment.ts";
 import { keccakText } from "../protocol/keccak.ts";
 import { methodologyText, type Methodology } from "../protocol/telemetry/methodology.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
-import { Refusal } from "../protocol/refusal.ts";
 import { domainOf, type Domain } from "../protocol/typed.ts";
 import { startOracle, type Oracle, type OracleOptions } from "./oracle.ts";
 import { openRetention, type Retention, type RetentionOptions } from "./retention.ts";
@@ -117,7 +116,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       methodology,
       identities: deployment.identities,
       version: () => follower.version(),
-      fetchIdentities: (root) => firstFile(options.peers(), root),
+      fetchIdentities: (root) => identitiesFrom(options.peers(), root),
     });
 
     let kept: { version: number; head: TelemetryHead } | undefined;
@@ -171,18 +170,6 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
     await followed.close();
     throw error;
   }
-}
-
-async function firstFile(peers: readonly Peer[], root: Hex): Promise<AsyncIterable<string> | undefined> {
-  for (const peer of peers) {
-    try {
-      const lines = await peer.file("identities", root);
-      if (lines !== undefined) return lines;
-    } catch (error) {
-      if (!(error instanceof Failure || error instanceof Refusal)) throw error;
-    }
-  }
-  return undefined;
 }
 
 /** Marks a database as this deployment's. Rows do not name their deployment, so a database can hold only one. */

@@ -15,6 +15,8 @@ export interface PeerClientOptions {
   readonly url: string;
   /** Time limit of a message or an inventory. A file may take `FILE_FACTOR` times as long. */
   readonly timeoutMs: number;
+  /** Called for each request that fails, also in the middle of its answer. */
+  readonly onFailure?: (line: string) => void;
 }
 
 const MESSAGE_LIMIT_BYTES = 1 << 22;
@@ -22,7 +24,28 @@ const READINGS_LIMIT_BYTES = 1 << 25;
 const FILE_FACTOR = 30;
 
 /** Another oracle over HTTP. Its answers are limited in time and size; the caller must check their content. */
-export function peerClient({ url, timeoutMs }: PeerClientOptions): Peer {
+export function peerClient(options: PeerClientOptions): Peer {
+  const peer = overHttp(options);
+  const failed = (what: string) => (error: unknown) => {
+    options.onFailure?.(`asking a peer for ${what} failed: ${messageOf(error)}`);
+    throw error;
+  };
+  async function* watched(lines: AsyncIterable<string>) {
+    try {
+      yield* lines;
+    } catch (error) {
+      failed("a file")(error);
+    }
+  }
+  return {
+    exchange: (bundle) => peer.exchange(bundle).catch(failed("its votes")),
+    inventory: (epoch) => peer.inventory(epoch).catch(failed("its inventory")),
+    readings: (epoch, hashes) => peer.readings(epoch, hashes).catch(failed("readings")),
+    file: (kind, hash) => peer.file(kind, hash).then((lines) => lines && watched(lines), failed("a file")),
+  };
+}
+
+function overHttp({ url, timeoutMs }: PeerClientOptions): Peer {
   const base = url.replace(/\/+$/, "");
 
   const ask = async (path: string, limitMs: number, body?: unknown): Promise<Response> => {

@@ -1,3 +1,6 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { messageOf } from "../base/failure.ts";
 import { reportedLots, type Directory, type Registry } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
 import { READINGS_AT_ONCE, type Peer } from "./peers.ts";
@@ -27,6 +30,7 @@ export interface DraftOptions {
   readonly reportStruct: TypedStruct;
   readonly graceSec: bigint;
   readonly now: () => bigint;
+  readonly log?: (line: string) => void;
 }
 
 /** A report and its hash, the value that oracles vote on. */
@@ -45,12 +49,15 @@ export interface Judgement {
 export interface Drafts {
   /**
    * Makes the report of the next epoch from all valid readings that this oracle and its peers hold, and publishes its
-   * reading set.
+   * reading set. A peer that fails is asked again until `patienceMs` have passed.
    */
-  propose(head: TelemetryHead, configDigest: Hex): Promise<Draft>;
+  propose(head: TelemetryHead, configDigest: Hex, patienceMs?: number): Promise<Draft>;
   /** Recomputes a report from its published reading set. Throws if the set cannot be read now. */
   judge(report: Report, head: TelemetryHead, configDigest: Hex): Promise<Judgement>;
 }
+
+const MAX_TRIES = 4;
+const MAX_PAUSE_MS = 1_000;
 
 export function startDrafts(options: DraftOptions): Drafts {
   const { history, readings, registry, reportStruct } = options;
@@ -74,30 +81,45 @@ export function startDrafts(options: DraftOptions): Drafts {
    * The readings that peers hold of nodes of which this oracle has none. If a node has two, the one with the lower
    * hash.
    */
-  const fromPeers = async (epoch: bigint, own: readonly HeldReading[]): Promise<VerifiedReading[]> => {
+  const fromPeers = async (epoch: bigint, own: readonly HeldReading[], untilMs: number): Promise<VerifiedReading[]> => {
     const known = new Set(own.map(({ reading }) => reading.nodeId));
     const { nodes } = await registry.at(epochEndAt(epoch));
+    if (known.size === nodes.size) return [];
     const found = new Map<bigint, VerifiedReading>();
-    await Promise.all(
-      options.peers().map(async (peer) => {
-        try {
-          const held = (await peer.inventory(epoch)).filter(({ nodeId }) => !known.has(nodeId) && nodes.has(nodeId));
-          for (let from = 0; from < held.length; from += READINGS_AT_ONCE) {
-            const asked = held.slice(from, from + READINGS_AT_ONCE).map(({ readingHash }) => readingHash);
-            const given = (await peer.readings(epoch, asked)).filter(({ reading }) => reading.epoch === String(epoch));
-            const valid = await readings.adopt(given.slice(0, asked.length), options.now());
-            for (const one of valid) {
-              const { nodeId } = one.reading;
-              const other = found.get(nodeId);
-              if (other === undefined || one.readingHash < other.readingHash) found.set(nodeId, one);
-            }
-            if (valid.length < asked.length) return; // the peer did not send what it listed, so stop asking it
-          }
-        } catch {
-          // A peer that does not answer, or answers nonsense, is asked for no more.
+    const ask = async (peer: Peer) => {
+      const held = (await peer.inventory(epoch)).filter(
+        ({ nodeId, readingHash }) =>
+          !known.has(nodeId) && nodes.has(nodeId) && found.get(nodeId)?.readingHash !== readingHash,
+      );
+      for (let from = 0; from < held.length; from += READINGS_AT_ONCE) {
+        const asked = held.slice(from, from + READINGS_AT_ONCE).map(({ readingHash }) => readingHash);
+        const given = (await peer.readings(epoch, asked)).filter(({ reading }) => reading.epoch === String(epoch));
+        const valid = await readings.adopt(given.slice(0, asked.length), options.now());
+        for (const one of valid) {
+          const { nodeId } = one.reading;
+          const other = found.get(nodeId);
+          if (other === undefined || one.readingHash < other.readingHash) found.set(nodeId, one);
         }
-      }),
-    );
+        if (valid.length < asked.length) return "it did not send valid readings for all that it listed";
+      }
+      return undefined;
+    };
+    /** Returns why the peer's readings are incomplete, if they are. */
+    const insist = async (peer: Peer, tryCount: number): Promise<string | undefined> => {
+      try {
+        return await ask(peer);
+      } catch (error) {
+        const leftMs = untilMs - performance.now();
+        if (leftMs <= 0 || tryCount === MAX_TRIES) return messageOf(error);
+        await sleep(Math.min(leftMs / 8, MAX_PAUSE_MS));
+        return await insist(peer, tryCount + 1);
+      }
+    };
+    const faults = await Promise.all(options.peers().map((peer) => insist(peer, 1)));
+    for (const [index, fault] of faults.entries()) {
+      if (fault !== undefined)
+        options.log?.(`the proposal for epoch ${epoch} may lack readings of oracle ${index}: ${fault}`);
+    }
     return [...found.values()];
   };
 
@@ -131,11 +153,12 @@ export function startDrafts(options: DraftOptions): Drafts {
   };
 
   return {
-    async propose(head, configDigest) {
+    async propose(head, configDigest, patienceMs = 0) {
+      const untilMs = performance.now() + patienceMs;
       const epoch = head.lastEpoch + 1n;
       await history.stateAt(head); // readings are checked against those that were reported before
       const own = await readings.valid(epoch);
-      const all = distinctReadings<VerifiedReading>([...own, ...(await fromPeers(epoch, own))]);
+      const all = distinctReadings<VerifiedReading>([...own, ...(await fromPeers(epoch, own, untilMs))]);
       const { report, aggregation } = await compute(head, configDigest, all);
       await history.publish(report.dataHash, { epoch, state: aggregation.state, readings: all });
       return { value: reportHashOf(reportStruct, report), report };

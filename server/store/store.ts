@@ -17,6 +17,8 @@ export interface StoreOptions {
   /** The folder of the embedded server's programs. If it is not given, they are searched for. */
   postgresDir?: string;
   statementTimeoutMs?: number;
+  /** The most connections that are open at once. */
+  connectionCount?: number;
   log?: (line: string) => void;
   /** The folder of the migrations, with a slash at its end. */
   migrations?: URL;
@@ -51,7 +53,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
   const settings: pg.PoolConfig = {
     ...(embedded === undefined ? remote : connectionTo(embedded)),
     application_name: "rackbond",
-    max: 12,
+    max: options.connectionCount ?? 12,
     connectionTimeoutMillis: 10_000,
     onConnect: limitsOf(statementTimeoutMs),
     // The server cannot report its own timeout over a dead connection, so the client needs one too.
@@ -169,6 +171,11 @@ export async function openStore(options: StoreOptions): Promise<Store> {
 function limitsOf(statementTimeoutMs: number): (client: pg.ClientBase) => unknown {
   const limits = `set statement_timeout = ${statementTimeoutMs}; set idle_in_transaction_session_timeout = ${IDLE_MS}`;
   return (client) => client.query(limits);
+}
+
+/** The URL at which another thread opens the embedded server. */
+export function urlOfEmbedded({ host, port, user, password, database }: EmbeddedPostgres): string {
+  return `postgres://${user}:${encodeURIComponent(password)}@${host}:${port}/${database}?sslmode=disable`;
 }
 
 function connectionTo({ host, port, user, password, database }: EmbeddedPostgres): pg.PoolConfig {

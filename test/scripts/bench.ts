@@ -97,7 +97,10 @@ describe("npm run bench", () => {
   });
 
   for (const [args, said] of [
-    [["--only", "gas", "speed", "--json"], "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history."],
+    [
+      ["--only", "gas", "speed", "--json"],
+      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, scale.",
+    ],
     [["--only"], "argument missing"],
     [["--fast"], "unknown option '--fast'"],
   ] as const) {

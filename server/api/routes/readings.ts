@@ -3,16 +3,30 @@ import { Type } from "typebox";
 import type { Config } from "../../base/config.ts";
 import { NoQuerySchema, ReceiptSchema } from "../../protocol/api/api.ts";
 import { SignedReadingSchema } from "../../protocol/telemetry/reading.ts";
+import { PACKED_TYPE } from "../../protocol/telemetry/packed.ts";
 import { BatchResultsSchema, type BatchResult } from "../../protocol/api/readings.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, refusalStatus } from "../problems.ts";
 import type { BatchForm, ReadingSink, Sinks, Taken } from "../../ingest/sinks.ts";
 
-const FORMS: Readonly<Record<string, BatchForm>> = { "application/x-ndjson": "lines", "application/json": "array" };
+const FORMS: Readonly<Record<string, BatchForm>> = {
+  "application/x-ndjson": "lines",
+  "application/json": "array",
+  [PACKED_TYPE]: "packed",
+};
+const BATCH_TYPES = Object.keys(FORMS).join(", ");
+
+/** Each node that delivered a valid reading from an address adds this many requests a minute to its limit. */
+const REQUESTS_PER_NODE = 4;
 
 /** Accepts signed readings, one or many at a time. All of them go through the same intake. */
 export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Promise<void> {
+  const rateLimit = {
+    max: ({ ip }: FastifyRequest) =>
+      config.requestsPerMinute + REQUESTS_PER_NODE * (sinks.readings?.trustedCount?.(ip) ?? 0),
+    timeWindow: 60_000,
+  };
   await app.register((scope: Api, _options, done) => {
     const sink = (): ReadingSink => {
       if (sinks.readings !== undefined) return sinks.readings;
@@ -30,6 +44,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
     scope.post(
       "/v1/readings",
       {
+        config: { rateLimit },
         bodyLimit: config.bodyLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {
@@ -66,6 +81,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
     scope.post(
       "/v1/readings/batch",
       {
+        config: { rateLimit },
         bodyLimit: config.batchLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {
@@ -78,12 +94,16 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
             content: {
               "application/x-ndjson": { schema: { type: "string", description: "one SignedReading per line" } },
               "application/json": { schema: Type.Array(SignedReadingSchema, { minItems: 1 }) },
+              [PACKED_TYPE]: {
+                schema: { type: "string", description: "bytes: each packed reading, then its signature" },
+              },
             },
           } as never,
           response: answers({ 200: BatchResultsSchema }, 413, 415),
         },
       },
-      async (request) => {
+      async (request, reply) => {
+        void reply.header("accept-post", BATCH_TYPES);
         const taken = await sink().take(request.body as Buffer, formOf(request), request.ip);
         return { results: taken.map(resultOf) };
       },

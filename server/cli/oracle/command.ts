@@ -1,18 +1,17 @@
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 
 import { Command } from "commander";
 
 import { buildApp, listen } from "../../api/app.ts";
-import { chainClock, systemClock } from "../../base/clock.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import { Failure } from "../../base/failure.ts";
+import { outlasting } from "../../base/outage.ts";
+import { openDeskApart } from "../../oracle/deskApart.ts";
+import type { DeskNote } from "../../oracle/deskThread.ts";
+import { urlOfEmbedded } from "../../store/store.ts";
 import { openEvidenceIntake } from "../../ingest/evidenceIntake.ts";
-import { openIntake } from "../../ingest/intake.ts";
-import { openOracleHost } from "../../oracle/oracleHost.ts";
-import { archiveOf } from "../../oracle/retention.ts";
 import { withArchive } from "../../store/archive/archive.ts";
 import { epochOfCall } from "../../oracle/filing.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
@@ -25,29 +24,18 @@ import { openSigner } from "../../keys/signer.ts";
 import { openIdentityIntake } from "../../ingest/identityIntake.ts";
 import { openNameIntake } from "../../ingest/nameIntake.ts";
 import { namesDomain } from "../../protocol/audit/signedNames.ts";
-import { peerClient } from "../../oracle/peerClient.ts";
 import { openReadModel } from "../../readmodel/readmodel.ts";
-import { parseMethodology, type Methodology } from "../../protocol/telemetry/methodology.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";
-import {
-  MARK_FILE,
-  deploymentOf,
-  filesFolderOf,
-  readText,
-  required,
-  running,
-  settingsHelp,
-  storeOf,
-} from "../service.ts";
+import { MARK_FILE, deploymentOf, filesFolderOf, required, running, settingsHelp } from "../service.ts";
+import { setMark } from "../../store/queries.ts";
+import { ORACLE_ID, ORACLE_MARK, clockOf, hostOf, intakeOf, readMethodology } from "./parts.ts";
 
 const NEEDED = ["deploymentFile", "rpcUrls", "reportKey", "gasKey", "peerUrls"] as const;
 const USUAL = ["passwordFile", "host", "port", "dataDir", "databaseUrl", "methodologyFile", "mode"] as const;
 const STEP_EVERY_MS = 500;
 /** How often an outbox without open calls looks whether a re-org took an old one back. */
 const IDLE_MS = 600_000;
-/** Rows in the database name their oracle by number. This process runs only one. */
-const ORACLE_ID = 0;
 
 /** `rackbond oracle`: runs one of the n oracles until the process is stopped. */
 export function oracleCommand(): Command {
@@ -60,7 +48,15 @@ export function oracleCommand(): Command {
 }
 
 async function run(): Promise<void> {
-  await running("oracle", NEEDED, startServing);
+  await running("oracle", NEEDED, (config, closing) =>
+    outlasting(
+      () => startServing(config, closing),
+      async (line) => {
+        process.stderr.write(`rackbond: the oracle waits: ${line}\n`);
+        await closing.close();
+      },
+    ),
+  );
 }
 
 async function startServing(config: Config, closing: Closing): Promise<string> {
@@ -72,28 +68,22 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   closing.add(() => gas.close());
   if (gas.address === report.address)
     throw new Failure("Config_SameKey", `the report key and the gas key are both ${gas.address}; use two keys`);
-  const peers = required(config, "peerUrls")
-    .split(",")
-    .map((url) => peerClient({ url, timeoutMs: config.roundMs }));
+  const peerUrls = required(config, "peerUrls").split(",");
+  const peerFailures = new Map(peerUrls.map((url) => [url, 0]));
+  const onNote = ({ line, peerUrl }: DeskNote) => {
+    if (peerUrl !== undefined) peerFailures.set(peerUrl, peerFailures.get(peerUrl)! + 1);
+    app.log.warn({ peer: peerUrl }, line);
+  };
   const { dataDir } = config;
-  const oracleHost = await openOracleHost({
-    deployment,
-    rpcUrl: required(config, "rpcUrls"),
-    store: storeOf(config),
-    filesFolder: filesFolderOf(config),
-    archive: archiveOf(config),
-    methodology: readMethodology(config),
-    peers: () => peers,
-  });
+  const oracleHost = await hostOf(config, deployment, onNote);
   closing.add(() => oracleHost.close());
   const { store, provider, contracts, follower, files } = oracleHost;
 
   const separator = domainSeparator(domainOf(await contracts.telemetry.eip712Domain()));
   const marked = markedSigner(report, join(dataDir, MARK_FILE), separator);
   closing.add(() => marked.close());
-  const offsetSec = Number(config.clockOffsetSec);
-  const clock =
-    config.clock === "chain" ? chainClock(() => oracleHost.followedAt(), offsetSec) : systemClock(offsetSec);
+  await setMark(store.db, ORACLE_MARK, report.address);
+  const clock = clockOf(config, oracleHost);
   const pace = await paceOf(provider, deployment.chainId, config.pollSec);
   const transmitter = startTransmitter(store, new GasSigner(gas, provider), provider, {
     ...feeRulesOf(config),
@@ -104,7 +94,24 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     log: (line) => app.log.warn(line),
   });
   const warn = (what: string) => (error: unknown) => app.log.warn({ err: error }, what);
+  const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
+  const databaseUrl = config.databaseUrl ?? urlOfEmbedded(store.embedded!);
+  const deskSettings = {
+    oracleId: ORACLE_ID,
+    store: { dataDir, databaseUrl, statementTimeoutMs: config.statementTimeoutMs },
+    filesFolder: filesFolderOf(config),
+    identities: deployment.identities,
+    methodology: readMethodology(config),
+    methodologyHash: oracleHost.methodologyHash,
+    peerUrls,
+    peerTimeoutMs: config.roundMs,
+    readingDomain: domain,
+    maxDelaySec: oracleHost.maxDelaySec,
+    skewSec: BigInt(config.skewSec),
+    graceSec: BigInt(config.graceSec),
+  };
   const oracle = oracleHost.startOracle({
+    desk: openDeskApart(deskSettings, clock, onNote),
     oracleId: ORACLE_ID,
     signer: marked,
     clock,
@@ -116,7 +123,6 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     onRefusal: (refusal) => app.log.warn({ code: refusal.code, facts: shown(refusal.facts) }, refusal.message),
     onError: (error) => warn("a step of the oracle failed; trying again")(error),
   });
-  const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
   const sources = openReadModel(oracleHost, deployment);
   const identities = openIdentityIntake({ db: store.db, files });
   const names = openNameIntake({
@@ -131,24 +137,13 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     formerFolder: join(dataDir, "evidence"),
     domain,
   });
-  const intake = openIntake({
-    store,
-    registry: oracleHost.registry,
-    oracleIds: [ORACLE_ID],
-    domain,
-    now: () => clock.now(),
-    window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: BigInt(config.skewSec) },
-    threadCount: config.ingestThreads,
-    readingsPerMinute: config.readingsPerMinute,
-    nodeBurstCount: config.nodeBurstCount,
-    waitingBytes: config.ingestBytes,
-    log: (line) => app.log.warn(line),
-  });
+  const intake = intakeOf(config, oracleHost, domain, (line) => app.log.warn(line));
   closing.add(() => intake.stop());
   const app = await buildApp({
     config,
     sources: { ...sources, readings: intake, identities, names, evidence },
     peers: { peer: oracle.peer, files: withArchive(files, oracleHost.archive) },
+    peerFailures: () => [...peerFailures.values()],
     isOracle: true,
   });
   closing.add(() => app.close());
@@ -171,13 +166,6 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   closing.add(() => retention.stop());
   retention.start(config.archiveSec);
   return url;
-}
-
-function readMethodology(config: Config): Methodology {
-  const file = config.methodologyFile ?? join(dirname(required(config, "deploymentFile")), "methodology.json");
-  if (!existsSync(file))
-    throw new Failure("Config_Missing", `set ${SETTINGS.methodologyFile.env}, or add the missing file ${file}`);
-  return parseMethodology(readText(file, SETTINGS.methodologyFile.env).trim());
 }
 
 function shown(facts: Readonly<Record<string, unknown>>): Record<string, string> {

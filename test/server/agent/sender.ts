@@ -58,6 +58,31 @@ describe("agent sender", () => {
     for (const close of closing.splice(0).reverse()) await close();
   });
 
+  it("waits for its node's turn only at an oracle that asks for a spread", async () => {
+    const cameMs: number[] = [];
+    const oracles = await Promise.all(
+      [{}, { "rackbond-spread-sec": "2" }].map((headers, index) =>
+        serve((request, response) => {
+          if (request.method === "POST") cameMs[index] = performance.now();
+          response.writeHead(200, headers).end(JSON.stringify({ results: [{ status: 202 }] }));
+        }),
+      ),
+    );
+    closing.push(...oracles.map(({ close }) => close));
+    const place = await spoolOf();
+    const { sender } = send(
+      place,
+      oracles.map(({ url }) => url),
+      { nodeId: 1n },
+    );
+    await sender.ready;
+    await place.spool.commit({ states: new Map(), readings: readingsOf(1), dropped: [] });
+    const fromMs = performance.now();
+    sender.wake();
+    await until(isDone(sender), "both have it");
+    expect(cameMs.map((ms) => ms - fromMs > 1200)).to.deep.equal([false, true]);
+  });
+
   it("sends every reading to every oracle, oldest first and in batches, and deletes those that all have", async () => {
     const readings = readingsOf(8);
     const place = await spoolOf(readings.slice(0, 5), readings.slice(5, 6));

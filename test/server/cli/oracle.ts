@@ -1,4 +1,6 @@
 import { writeFileSync } from "node:fs";
+import { connect, createServer, type AddressInfo } from "node:net";
+import { pipeline } from "node:stream";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
@@ -22,7 +24,7 @@ describe("rackbond oracle", function () {
   });
   after(() => world.stop());
 
-  async function startOracle() {
+  async function startOracle(changed: Record<string, string> = {}) {
     const { cast, folder } = world;
     const variables = {
       DATABASE_URL: await databaseOf(join(folder, "oracle")),
@@ -36,7 +38,7 @@ describe("rackbond oracle", function () {
       RACKBOND_REPORT_KEY: `plain:${cast.oracles[0]!.privateKey}`,
       RACKBOND_GAS_KEY: `plain:${cast.transmitter.privateKey}`,
     };
-    return await startService(folder, variables, "oracle");
+    return await startService(folder, { ...variables, ...changed }, "oracle");
   }
 
   it("offers no more for gas than RACKBOND_MAX_FEE_GWEI, and more of it after RACKBOND_BUMP_AFTER_SEC", async () => {
@@ -68,6 +70,26 @@ describe("rackbond oracle", function () {
       expect([...offered], printed.said).to.deep.equal([27n * 10n ** 8n, 297n * 10n ** 7n]);
     } finally {
       expect((await stop()).code, printed.said).to.equal(0);
+    }
+  });
+
+  it("waits for a database that drops its first connections", async () => {
+    const database = new URL(await databaseOf(join(world.folder, "oracle")));
+    const port = Number(database.port);
+    let count = 0;
+    const relay = createServer((socket) => {
+      if (count++ < 2) socket.destroy();
+      else pipeline(socket, connect(port, "127.0.0.1"), socket, () => undefined);
+    }).unref();
+    await new Promise<void>((resolve) => relay.listen(0, "127.0.0.1", resolve));
+    database.port = String((relay.address() as AddressInfo).port);
+    const { url, printed, stop } = await startOracle({ DATABASE_URL: database.href });
+    try {
+      expect(printed.said).to.include("the oracle waits: the database does not answer");
+      expect(await (await fetch(`${url}/metrics`)).text()).to.include('rackbond_peer_failures_total{peer="0"}');
+    } finally {
+      await stop();
+      relay.close();
     }
   });
 

@@ -5,6 +5,8 @@ import { gzipSync } from "node:zlib";
 
 import { expect } from "chai";
 
+import { post as deliver } from "../../../server/agent/delivery.ts";
+import { PACKED_TYPE, packSigned } from "../../../server/protocol/telemetry/packed.ts";
 import { buildApp } from "../../../server/api/app.ts";
 import type { SettingName } from "../../../server/base/config.ts";
 import type { BatchResult } from "../../../server/protocol/api/readings.ts";
@@ -50,6 +52,32 @@ describe("the intake of readings", () => {
     const { outcome, code } = answer.json<{ outcome?: string; code?: string }>();
     return [answer.statusCode, code ?? outcome ?? ""];
   };
+
+  it("takes packed readings from an agent as it takes their JSON, and none with a changed byte", async () => {
+    const own = await startIngestBench();
+    try {
+      const sink = own.start();
+      const app = await build({}, sink);
+      const url = new URL(await app.listen({ host: "127.0.0.1", port: 0 }));
+      const types: unknown[] = [];
+      app.server.on("request", ({ headers }) => types.push(headers["content-type"]));
+      const options = { timeoutMs: 9000, isPrivateAllowed: true, isBatch: true, nowMs: 0 };
+      const { takesPacked = false } = await deliver(url, [own.signed(0)], options);
+      await deliver(url, [own.signed(1), own.signed(2)], { ...options, takesPacked });
+      expect(types).to.deep.equal([NDJSON["content-type"], PACKED_TYPE]);
+      expect(outcomesOf(await takeLines(sink, [own.line(1), own.line(2)]))).to.deep.equal(["duplicate", "duplicate"]);
+      const bytes = Buffer.concat(packSigned(own.signed(3)));
+      for (let at = 4; at < bytes.length; at++) {
+        const [taken] = await sink.take(bytes.with(at, bytes[at]! ^ 1), "packed", `sender ${at}`);
+        expect(taken!.outcome, `byte ${at}`).to.equal("refused");
+      }
+      expect(await refusalOf(app, post(bytes.subarray(0, -1), { "content-type": PACKED_TYPE }))).to.equal(
+        "400 Batch_NotPacked",
+      );
+    } finally {
+      await own.stop();
+    }
+  });
 
   it("judges a reading that is sent alone as it would in a batch", async () => {
     const app = await build();
@@ -129,6 +157,18 @@ describe("the intake of readings", () => {
       "415 Request_UnsupportedType",
     );
     expect(await refusalOf(app, post("{}\n".repeat(5_001)))).to.equal("413 Batch_TooMany");
+  });
+
+  it("lets an address send more requests for each node behind it, and a stranger no more", async () => {
+    const app = await build({ requestsPerMinute: "2" }, bench.start());
+    const statusesOf = async (remoteAddress: string, bodies: string[]) => {
+      const statuses = [];
+      for (const body of bodies) statuses.push((await app.inject({ ...post(body), remoteAddress })).statusCode);
+      return statuses;
+    };
+    const lines = [0, 1, 0, 1].map((node) => bench.line(node));
+    expect(await statusesOf("203.0.113.8", lines)).to.deep.equal([200, 200, 200, 200]);
+    expect(await statusesOf("203.0.113.9", ["{}", "{}", "{}"])).to.deep.equal([200, 200, 429]);
   });
 
   it("tells an address that sent false ones when to come again, before it reads more", async () => {

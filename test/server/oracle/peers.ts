@@ -42,6 +42,7 @@ type Twist = (honest: Peer) => Peer;
 describe("oracles over HTTP", function () {
   let stage: Stage;
   let oracles: Oracle[] = [];
+  const failures: string[] = [];
   let apps: Api[] = [];
 
   before(async () => {
@@ -69,7 +70,9 @@ describe("oracles over HTTP", function () {
           return app;
         }),
       );
-      return apps.map((app) => peerClient({ url: urlOf(app), timeoutMs: ROUND_MS }));
+      return apps.map((app) =>
+        peerClient({ url: urlOf(app), timeoutMs: ROUND_MS, onFailure: (line) => failures.push(line) }),
+      );
     };
     oracles = await stage.startOracles({ roundMs: ROUND_MS, ...overrides, peers });
   };
@@ -123,6 +126,26 @@ describe("oracles over HTTP", function () {
     const hours = [0, 1, 2].map((n) => wire(readingOf(stage, n, E)));
     await Promise.all(hours.map((signed, n) => oracles[n]!.ingest([signed], NOW)));
     await closesWell();
+  });
+
+  it("ask a peer again that failed, so that the first proposal has its readings", async () => {
+    const holder = Number((E + 1n) % 4n);
+    let askedCount = 0;
+    const shaky: Twist = (peer) => ({
+      ...peer,
+      inventory: async (epoch) => {
+        if (askedCount++ === 0) await sleep(2 * ROUND_MS);
+        return await peer.inventory(epoch);
+      },
+    });
+    await start(new Map([[holder, shaky]]), { roundMs: 10 * ROUND_MS });
+    await oracles[holder]!.ingest(
+      [0, 1, 2].map((n) => wire(readingOf(stage, n, E))),
+      NOW,
+    );
+    failures.length = 0;
+    await closesWell();
+    expect(failures.join()).to.match(/its inventory failed: .*timeout/);
   });
 
   it("a peer that lies about what it holds costs its requests and nothing more", async () => {

@@ -1,0 +1,50 @@
+import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { SPREAD_HEADER, sendDelayMs } from "../../server/base/hourPace.ts";
+
+// The traffic of many agents behind one address, with their default waits. Bare sockets leave the cores to the oracles.
+
+const SCRAPE_MS = 15_000;
+const TIMEOUT_MS = 5_000;
+const BACKOFF_MS = 1_000;
+
+/** Sends one line on a new connection. Returns the whole answer, or nothing. */
+export function postLine(port: number, line: string, timeoutMs = TIMEOUT_MS): Promise<string> {
+  return new Promise((resolve) => {
+    let text = "";
+    const socket = connect(port, "127.0.0.1").setTimeout(timeoutMs, () => socket.destroy());
+    socket.on("data", (piece: Buffer) => (text += piece.toString("latin1")));
+    socket.on("error", () => undefined).on("close", () => resolve(text));
+    socket.write(
+      "POST /v1/readings/batch HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n" +
+        `content-type: application/x-ndjson\r\ncontent-length: ${line.length}\r\n\r\n${line}`,
+    );
+  });
+}
+
+const headerOf = (answer: string, name: string) => Number(new RegExp(`${name}: (\\d+)`).exec(answer)?.[1] ?? 0);
+
+/** Sends each node's line to each oracle until it is taken or the time is up. Returns the failures by their code. */
+export async function sendAsAgents(ports: readonly number[], lines: readonly string[], untilMs: number) {
+  const spreadSec = headerOf(await postLine(ports[0]!, lines[0]!), SPREAD_HEADER);
+  const failures: Record<string, number> = {};
+  const deliver = async (port: number, line: string) => {
+    for (let tryCount = 0; Date.now() < untilMs; tryCount++) {
+      const answer = await postLine(port, line);
+      if (/"outcome":"(?:inserted|duplicate)"/.test(answer)) return;
+      const code = /"code":"(\w+)"/.exec(answer)?.[1] ?? "no answer";
+      failures[code] = (failures[code] ?? 0) + 1;
+      const backoffMs = BACKOFF_MS * 2 ** tryCount * (0.5 + Math.random() / 2);
+      const waitMs = Math.max(backoffMs, 1000 * headerOf(answer, "retry-after"));
+      await sleep(Math.max(0, Math.min(waitMs, untilMs - Date.now())));
+    }
+  };
+  await Promise.all(
+    lines.map(async (line, index) => {
+      await sleep(Math.floor(Math.random() * SCRAPE_MS) + sendDelayMs(BigInt(index + 1), spreadSec));
+      await Promise.all(ports.map((port) => deliver(port, line)));
+    }),
+  );
+  return failures;
+}

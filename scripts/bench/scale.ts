@@ -1,0 +1,172 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { openClosing, toldToEnd, type Closing } from "../../server/base/closing.ts";
+import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
+import { identityLines, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
+import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
+import { epochEndAt } from "../../server/protocol/units.ts";
+import { openFiles } from "../../server/store/files.ts";
+import { diceOf } from "../chaos/dice.ts";
+import { readingOf, signed, simulateFleet } from "../chaos/fleet.ts";
+import { layGround, type Ground } from "../chaos/ground.ts";
+import { seatPort } from "../chaos/oracles.ts";
+import { askChain } from "../chaos/pace.ts";
+import { postLine, sendAsAgents } from "./agents.ts";
+import { rowOf, type Row } from "./rows.ts";
+
+// One hour of a fleet, from single agents through the vote of four oracle processes to the chain. It needs Linux.
+
+const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
+const SEED = "scale";
+const BOARDS = 8;
+const LOT_GPUS = 10_000;
+/** An oracle may take 1 GiB for this many GPUs. */
+const GIB_GPUS = 250_000;
+/** Ten times the GPUs may cost twelve times as much. */
+const GROWTH = 1.2;
+const PATIENCE_MS = 900_000;
+
+type Log = (line: string) => void;
+type Hour = Awaited<ReturnType<typeof measureHour>>;
+
+/** The rows of each size, and the growth from each size to the next. */
+export async function scaleRows(log: Log, sizes = [GIB_GPUS], givenGraceSec?: number): Promise<Row[]> {
+  const rows: Row[] = [];
+  const stopped = toldToEnd().then(() => Promise.reject(new Error("the measurement was stopped")));
+  let before: Hour | undefined;
+  for (const gpus of sizes.toSorted((a, b) => a - b)) {
+    const graceSec = givenGraceSec ?? Math.max(120, (120 * gpus) / 100_000);
+    const closing = openClosing();
+    const hour = await Promise.race([measureHour(gpus, graceSec, closing, log), stopped]).finally(() =>
+      closing.close(),
+    );
+    log(JSON.stringify(hour));
+    const add = (what: string, unit: string, value: number, target: number) =>
+      rows.push(rowOf({ name: `${gpus.toLocaleString("en-US")} GPUs, ${what}`, unit, value, target }));
+    add("all delivered after", "s", hour.deliveredSec, graceSec);
+    add("decided in", "round", hour.round, 0);
+    add("not counted", "GPUs", gpus - hour.countedGpus, 0);
+    add("memory of an oracle", "MiB", hour.peakMiB, 1024 * Math.max(1, gpus / GIB_GPUS));
+    if (before !== undefined) {
+      const most = (GROWTH * gpus) / before.gpus;
+      add("growth of processor time", "times", hour.cpuSec / before.cpuSec, most);
+      add("growth of memory", "times", hour.peakMiB / before.peakMiB, most);
+    }
+    before = hour;
+  }
+  return rows;
+}
+
+async function measureHour(gpus: number, graceSec: number, closing: Closing, log: Log) {
+  const { ground, lines } = await layFleet(gpus, closing);
+  log(`${lines.length} hosts are registered`);
+  const ports = await Promise.all(ground.reportKeys.map(() => seatPort()));
+  const oracles = ports.map((_, index) => startOracle(ground, index, ports, graceSec, closing));
+  /** Waits until a query has a row at every oracle, and returns each one's `value`. */
+  const fromAll = async (query: string): Promise<number[]> => {
+    for (const untilMs = Date.now() + PATIENCE_MS; Date.now() < untilMs; await sleep(1000)) {
+      if (oracles.some((child) => (child.exitCode ?? child.signalCode) !== null)) throw new Error("an oracle ended");
+      const all = await Promise.all(oracles.map((_, index) => ground.postgres.run(index, query).catch(() => [])));
+      if (all.every((rows) => rows.length > 0)) return all.map(([row]) => Number(row!["value"]));
+    }
+    throw new Error(`not every oracle has a row for: ${query}`);
+  };
+  const mine = (at: number) => askChain(ground.chain.url, "evm_mine", [at]);
+  const endAt = Number(epochEndAt(ground.startEpoch));
+  await mine(endAt);
+  await fromAll(`select 1 as value from blocks where time >= ${endAt}`);
+  // An oracle loads the registry once after its start. That is no part of a usual hour.
+  await Promise.all(ports.map((port) => postLine(port, lines[0]!, PATIENCE_MS)));
+  const usedSec = () => oracles.reduce((sum, child) => sum + cpuSecOf(child.pid!), 0) / oracles.length;
+  for (let last = 0; usedSec() - last > 0.2; await sleep(2000)) last = usedSec();
+  log("the hour ends");
+
+  // The chain's time stands while the agents send, for the grace at most, and then jumps to the cut-off.
+  const [endMs, idleSec] = [Date.now(), usedSec()];
+  const failures = await sendAsAgents(ports, lines, endMs + 1000 * graceSec);
+  const [cutOffMs, sentSec] = [Date.now(), usedSec()];
+  log("the vote begins");
+  await mine(endAt + graceSec);
+  const counted = await fromAll("select body::json ->> 'devicesReportingCount' as value from reports");
+  const decisions = await Promise.all(
+    oracles.map((_, index) => ground.postgres.run(index, "select quorum -> 0 ->> 'round' as round from decisions")),
+  );
+  return {
+    gpus,
+    graceSec,
+    failures,
+    deliveredSec: (cutOffMs - endMs) / 1000,
+    round: Math.max(...decisions.flat().map(({ round }) => Number(round))),
+    countedGpus: Math.min(...counted),
+    notedAfterSec: (Date.now() - cutOffMs) / 1000,
+    ingestCpuSec: Number((sentSec - idleSec).toFixed(1)),
+    cpuSec: Number((usedSec() - idleSec).toFixed(1)),
+    peakMiB: Math.max(...oracles.map((child) => peakMiBOf(child.pid!))),
+  };
+}
+
+/** Registers a fleet, publishes its identities as files, and signs its first hour. */
+async function layFleet(gpus: number, closing: Closing): Promise<{ ground: Ground; lines: string[] }> {
+  const folder = mkdtempSync(join(tmpdir(), "rackbond-scale-"));
+  closing.add(() => rmSync(folder, { recursive: true, force: true }));
+  const fleet = simulateFleet(SEED, gpus / LOT_GPUS, LOT_GPUS / BOARDS, BOARDS);
+  const ground = await layGround(folder, SEED, fleet);
+  closing.add(() => ground.close());
+  const { deployment, startEpoch } = ground;
+  writeFileSync(ground.deploymentFile, JSON.stringify({ ...deployment, identities: [] }));
+  const files = await openFiles(join(folder, "files"));
+  const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
+  const dice = diceOf(SEED, "readings");
+  const lines: string[] = [];
+  for (const { nodes } of fleet) {
+    const devices = nodes.flatMap(({ nodeId, x, y, boards }) =>
+      boards.map(({ name, deviceId }) => ({ name, nodeId, anchor: deviceId, nodeKeyHash: nodeKeyHash(x, y) })),
+    );
+    await files.put("identities", identityRootOf(devices), identityLines(devices));
+    lines.push(
+      ...nodes.map((node) => JSON.stringify(signed(domain, readingOf(node, startEpoch, dice), node.key).json)),
+    );
+  }
+  return { ground, lines };
+}
+
+function startOracle(ground: Ground, index: number, ports: readonly number[], graceSec: number, closing: Closing) {
+  const data = join(ground.folder, `oracle${index}`);
+  cpSync(join(ground.folder, "files"), join(data, "files"), { recursive: true });
+  const env = {
+    RACKBOND_CLOCK: "chain",
+    RACKBOND_GRACE_SEC: String(graceSec),
+    RACKBOND_DEPLOYMENT: ground.deploymentFile,
+    RACKBOND_RPC_URL: ground.chain.url,
+    RACKBOND_REPORT_KEY: `plain:${ground.reportKeys[index]!.privateKey}`,
+    RACKBOND_GAS_KEY: `plain:${ground.gasKeys[index]!.privateKey}`,
+    RACKBOND_PEERS: ports.map((port) => `http://127.0.0.1:${port}`).join(","),
+    RACKBOND_DATA: data,
+    DATABASE_URL: ground.postgres.urlOf(index, ground.postgres.port),
+    RACKBOND_HOST: "127.0.0.1",
+    RACKBOND_PORT: String(ports[index]),
+  };
+  const child = spawn(process.execPath, [PROGRAM, "oracle"], { env, stdio: ["ignore", "ignore", "inherit"] });
+  const ended = once(child, "exit");
+  closing.add(async () => {
+    child.kill("SIGKILL");
+    await ended;
+  });
+  return child;
+}
+
+function cpuSecOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, "latin1")
+    .replace(/^.*\) /s, "")
+    .split(" ");
+  return (Number(fields[11]) + Number(fields[12])) / 100;
+}
+
+function peakMiBOf(pid: number): number {
+  return Math.round(Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "latin1"))![1]) / 1024);
+}

@@ -1,0 +1,76 @@
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+import { chainClock, systemClock, type Clock } from "../../base/clock.ts";
+import { openIntake, type Intake } from "../../ingest/intake.ts";
+import { openOracleHost, type OracleHost } from "../../oracle/oracleHost.ts";
+import type { DeskNote } from "../../oracle/deskThread.ts";
+import { archiveOf } from "../../oracle/retention.ts";
+import { peerClient } from "../../oracle/peerClient.ts";
+import { parseMethodology, type Methodology } from "../../protocol/telemetry/methodology.ts";
+import type { Config } from "../../base/config.ts";
+import { Failure } from "../../base/failure.ts";
+import { SETTINGS } from "../../base/settings.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import type { Deployment } from "../../protocol/deployment.ts";
+import { filesFolderOf, readText, required, storeOf } from "../service.ts";
+
+// The parts that an oracle and its intakes make from the same settings.
+
+/** Rows in the database name their oracle by number. This process runs only one. */
+export const ORACLE_ID = 0;
+/** An oracle sets this mark in its database. Readings in any other database would reach no report. */
+export const ORACLE_MARK = "oracle";
+
+export async function hostOf(
+  config: Config,
+  deployment: Deployment,
+  onNote?: (note: DeskNote) => void,
+): Promise<OracleHost> {
+  const peers = required(config, "peerUrls")
+    .split(",")
+    .map((url) =>
+      peerClient({ url, timeoutMs: config.roundMs, onFailure: (line) => onNote?.({ line, peerUrl: url }) }),
+    );
+  const methodology = readMethodology(config);
+  return await openOracleHost({
+    deployment,
+    rpcUrl: required(config, "rpcUrls"),
+    store: storeOf(config),
+    filesFolder: filesFolderOf(config),
+    archive: archiveOf(config),
+    methodology,
+    peers: () => peers,
+  });
+}
+
+export function clockOf(config: Config, oracleHost: OracleHost): Clock {
+  const offsetSec = Number(config.clockOffsetSec);
+  return config.clock === "chain" ? chainClock(() => oracleHost.followedAt(), offsetSec) : systemClock(offsetSec);
+}
+
+export function intakeOf(config: Config, oracleHost: OracleHost, domain: Hex, log: (line: string) => void): Intake {
+  const { store } = oracleHost;
+  const clock = clockOf(config, oracleHost);
+  return openIntake({
+    store,
+    registry: oracleHost.registry,
+    oracleIds: [ORACLE_ID],
+    domain,
+    now: () => clock.now(),
+    window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: BigInt(config.skewSec) },
+    followedAt: () => oracleHost.followedAt(),
+    threadCount: config.ingestThreads,
+    readingsPerMinute: config.readingsPerMinute,
+    nodeBurstCount: config.nodeBurstCount,
+    waitingBytes: config.ingestBytes,
+    log,
+  });
+}
+
+export function readMethodology(config: Config): Methodology {
+  const file = config.methodologyFile ?? join(dirname(required(config, "deploymentFile")), "methodology.json");
+  if (!existsSync(file))
+    throw new Failure("Config_Missing", `set ${SETTINGS.methodologyFile.env}, or add the missing file ${file}`);
+  return parseMethodology(readText(file, SETTINGS.methodologyFile.env).trim());
+}

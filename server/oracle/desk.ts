@@ -1,0 +1,30 @@
+import type { TelemetryHead } from "../chain/telemetryHead.ts";
+import type { Hex } from "../protocol/bytes.ts";
+import { REPORT_STRUCT } from "./filing.ts";
+import { startDrafts, type DraftOptions, type Drafts } from "./reportDrafts.ts";
+import { startHistory, type HistoryOptions } from "./reportedSets.ts";
+
+/** The work of an oracle that grows with the fleet. A desk has no key and casts no vote. */
+export interface Desk extends Drafts {
+  /** Notes the readings of the head's newest report. Later readings are checked against them. */
+  follow(head: TelemetryHead): Promise<void>;
+  /** Resolves when the reading set with this hash is among the published files. */
+  hold(dataHash: Hex): Promise<void>;
+  /** Nothing is written after this has resolved. */
+  close(): Promise<void>;
+}
+
+/** Opens a desk in this thread. */
+export function openDesk(options: HistoryOptions & Omit<DraftOptions, "history" | "reportStruct">): Desk {
+  const history = startHistory(options);
+  return {
+    ...startDrafts({ ...options, history, reportStruct: REPORT_STRUCT }),
+    async follow(head) {
+      await history.stateAt(head);
+    },
+    async hold(dataHash) {
+      await history.set(dataHash);
+    },
+    close: () => history.settled(),
+  };
+}

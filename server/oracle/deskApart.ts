@@ -1,0 +1,20 @@
+import { openApart } from "../base/apart.ts";
+import type { Clock } from "../base/clock.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import type { Desk } from "./desk.ts";
+import type { DeskJobs, DeskNote, DeskSettings } from "./deskThread.ts";
+
+/** Opens a desk in a worker thread. A thread that dies is replaced, and continues from the database. */
+export function openDeskApart(settings: DeskSettings, clock: Clock, onNote: (note: DeskNote) => void): Desk {
+  const thread = openApart<DeskJobs>(new URL("./deskThread.ts", import.meta.url), { data: settings, onNote });
+  return {
+    follow: (head) => thread.run("follow", head),
+    hold: (dataHash) => thread.run("hold", dataHash),
+    propose: (head, configDigest, patienceMs) => thread.run("propose", clock.now(), head, configDigest, patienceMs),
+    async judge(report, head, configDigest) {
+      const { verdict, reason } = await thread.run("judge", report, head, configDigest);
+      return reason === undefined ? { verdict } : { verdict, reason: new Refusal(reason.code, reason.facts) };
+    },
+    close: () => thread.stop(),
+  };
+}

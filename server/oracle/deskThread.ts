@@ -1,0 +1,84 @@
+import { workerData } from "node:worker_threads";
+
+import { noteApart, serveApart } from "../base/apart.ts";
+import { openRegistry, type DirectoryOptions } from "../chain/registry.ts";
+import type { TelemetryHead } from "../chain/telemetryHead.ts";
+import type { Hex } from "../protocol/bytes.ts";
+import type { Window } from "../protocol/telemetry/rules.ts";
+import { openFiles } from "../store/files.ts";
+import { openStore, type StoreOptions } from "../store/store.ts";
+import { openDesk, type Desk } from "./desk.ts";
+import { peerClient } from "./peerClient.ts";
+import { identitiesFrom } from "./peers.ts";
+import { startReadings } from "./readings.ts";
+
+// The thread of `openDeskApart`. It reads the database, the files and the peers itself, so no reading is copied.
+
+export interface DeskSettings extends Window, Pick<DirectoryOptions, "identities" | "methodology"> {
+  readonly oracleId: number;
+  readonly store: Pick<StoreOptions, "dataDir" | "statementTimeoutMs"> & { readonly databaseUrl: string };
+  readonly filesFolder: string;
+  readonly peerUrls: readonly string[];
+  readonly peerTimeoutMs: number;
+  readonly readingDomain: Hex;
+  readonly methodologyHash: Hex;
+  readonly graceSec: bigint;
+}
+
+/** A line for the log, with the peer's address if a request to a peer failed. */
+export interface DeskNote {
+  readonly line: string;
+  readonly peerUrl?: string;
+}
+
+const CONNECTION_COUNT = 2;
+const settings = workerData as DeskSettings;
+const note: (note: DeskNote) => void = noteApart;
+let nowAt = 0n;
+
+async function open() {
+  const log = (line: string) => note({ line });
+  const files = await openFiles(settings.filesFolder);
+  const store = await openStore({ ...settings.store, connectionCount: CONNECTION_COUNT, log });
+  const peers = settings.peerUrls.map((url) =>
+    peerClient({ url, timeoutMs: settings.peerTimeoutMs, onFailure: (line) => note({ line, peerUrl: url }) }),
+  );
+  let version = 0; // the follower is in another thread, so the database is asked for changes each time
+  const registry = openRegistry({
+    ...settings,
+    db: store.db,
+    files,
+    version: () => version++,
+    fetchIdentities: (root) => identitiesFrom(peers, root),
+  });
+  const shared = { ...settings, store, files, registry, log, peers: () => peers, now: () => nowAt };
+  return { registry, desk: openDesk({ ...shared, readings: startReadings(shared) }) };
+}
+
+let opening: ReturnType<typeof open> | undefined;
+const opened = () =>
+  (opening ??= open().catch((error: unknown) => {
+    opening = undefined;
+    throw error;
+  }));
+
+const jobs = {
+  async follow(head: TelemetryHead) {
+    const { desk, registry } = await opened();
+    await desk.follow(head);
+    await registry.at(head.block.time); // the next vote then finds the identities loaded
+  },
+  hold: async (dataHash: Hex) => await (await opened()).desk.hold(dataHash),
+  async propose(at: bigint, ...args: Parameters<Desk["propose"]>) {
+    nowAt = at;
+    return await (await opened()).desk.propose(...args);
+  },
+  async judge(...args: Parameters<Desk["judge"]>) {
+    const { verdict, reason } = await (await opened()).desk.judge(...args);
+    return { verdict, reason: reason && { code: reason.code, facts: reason.facts } };
+  },
+};
+
+export type DeskJobs = typeof jobs;
+
+serveApart(jobs);
