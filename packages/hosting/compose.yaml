@@ -18,9 +18,21 @@ x-server: &server
     databases: { condition: service_completed_successfully }
 
 x-oracle-settings: &oracle-settings
-  RACKBOND_PEERS: http://oracle-0:3000,http://oracle-1:3000,http://oracle-2:3000,http://oracle-3:3000
+  RACKBOND_PEERS: &peers http://oracle-0:3000,http://oracle-1:3000,http://oracle-2:3000,http://oracle-3:3000
   RACKBOND_REPORT_KEY: keystore:/dev/shm/rackbond/report.json
   RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
+  RACKBOND_ARCHIVE_KEY_FILE: /dev/shm/rackbond/archive
+  RACKBOND_PROXIES: "1"
+
+x-replica: &replica
+  <<: *server
+  profiles: [replicas]
+  deploy: { replicas: 2 }
+  tmpfs: [/tmp, "/var/lib/rackbond/data:uid=1000"]
+
+x-intake-settings: &intake-settings
+  RACKBOND_PEERS: *peers
+  RACKBOND_FILES: /var/lib/rackbond/data/files
   RACKBOND_PROXIES: "1"
 
 services:
@@ -32,6 +44,7 @@ services:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_0_RPC_URL:?set it in .env}
       DATABASE_URL: postgres://oracle_0@postgres/oracle_0
+      RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-0}
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-0:/run/secrets/rackbond:ro
@@ -47,6 +60,7 @@ services:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_1_RPC_URL:?set it in .env}
       DATABASE_URL: postgres://oracle_1@postgres/oracle_1
+      RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-1}
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-1:/run/secrets/rackbond:ro
@@ -62,6 +76,7 @@ services:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_2_RPC_URL:?set it in .env}
       DATABASE_URL: postgres://oracle_2@postgres/oracle_2
+      RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-2}
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-2:/run/secrets/rackbond:ro
@@ -77,6 +92,7 @@ services:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_3_RPC_URL:?set it in .env}
       DATABASE_URL: postgres://oracle_3@postgres/oracle_3
+      RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-3}
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-3:/run/secrets/rackbond:ro
@@ -99,12 +115,14 @@ services:
     <<: *server
     command: [api]
     ports: ["127.0.0.1:3000:3000"]
-    environment:
+    environment: &api-settings
       RACKBOND_RPC_URL: ${API_RPC_URL:?set it in .env}
       RACKBOND_PUBLIC_URL: ${PUBLIC_URL:?set it in .env}
       RACKBOND_SESSION_KEY_FILE: /dev/shm/rackbond/session
       RACKBOND_PROXIES: "1"
       DATABASE_URL: postgres://api@postgres/api
+      RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-0}
+      RACKBOND_ARCHIVE_KEY_FILE: /dev/shm/rackbond/archive
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/api:/run/secrets/rackbond:ro
@@ -112,11 +130,81 @@ services:
       - api:/var/lib/rackbond/data
       - files-0:/var/lib/rackbond/files:ro
 
+  intake-0:
+    <<: *replica
+    command: [intake]
+    environment:
+      <<: *intake-settings
+      RACKBOND_RPC_URL: ${ORACLE_0_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://oracle_0@postgres/oracle_0
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-0/pgpass:/run/secrets/rackbond/pgpass:ro
+
+  intake-1:
+    <<: *replica
+    command: [intake]
+    environment:
+      <<: *intake-settings
+      RACKBOND_RPC_URL: ${ORACLE_1_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://oracle_1@postgres/oracle_1
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-1/pgpass:/run/secrets/rackbond/pgpass:ro
+
+  intake-2:
+    <<: *replica
+    command: [intake]
+    environment:
+      <<: *intake-settings
+      RACKBOND_RPC_URL: ${ORACLE_2_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://oracle_2@postgres/oracle_2
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-2/pgpass:/run/secrets/rackbond/pgpass:ro
+
+  intake-3:
+    <<: *replica
+    command: [intake]
+    environment:
+      <<: *intake-settings
+      RACKBOND_RPC_URL: ${ORACLE_3_RPC_URL:?set it in .env}
+      DATABASE_URL: postgres://oracle_3@postgres/oracle_3
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/oracle-3/pgpass:/run/secrets/rackbond/pgpass:ro
+
+  api-replica:
+    <<: *replica
+    command: [api]
+    environment: *api-settings
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/api:/run/secrets/rackbond:ro
+      - files-0:/var/lib/rackbond/files:ro
+
+  balancer:
+    image: docker.io/library/haproxy:lts
+    profiles: [replicas]
+    restart: unless-stopped
+    ports: ["127.0.0.1:3020:3020", "127.0.0.1:3030-3033:3030-3033"]
+    volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
+
+  # Only its S3 server is open to the other containers.
+  objects:
+    image: docker.io/chrislusf/seaweedfs:4.18
+    profiles: [objects]
+    restart: unless-stopped
+    command: >-
+      server -dir=/data -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false
+      -s3 -s3.ip.bind=0.0.0.0 -s3.port.iceberg=0 -s3.config=/etc/s3.json
+    volumes: ["objects:/data", "./secrets/s3.json:/etc/s3.json:ro"]
+
   postgres:
     image: docker.io/library/postgres:18
     restart: unless-stopped
     shm_size: 256mb
-    command: [postgres, -c, max_connections=150]
+    command: [postgres, -c, max_connections=450]
     environment:
       POSTGRES_USER: rackbond
       POSTGRES_PASSWORD_FILE: /run/secrets/postgres
@@ -156,6 +244,7 @@ volumes:
   files-1:
   files-2:
   files-3:
+  objects:
   keeper:
   api:
   postgres:

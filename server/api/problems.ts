@@ -55,6 +55,7 @@ const REFUSAL_STATUS: Record<string, number> = {
   Reading_TooManyFailures: 429,
   Batch_Empty: 400,
   Batch_NotArray: 400,
+  Batch_NotPacked: 400,
   Batch_TooDeep: 400,
   Batch_TooMany: 413,
   Ingest_Behind: 503,

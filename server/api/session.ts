@@ -2,7 +2,6 @@ import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import cookie from "@fastify/cookie";
 import { hashMessage } from "ethers";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { LRUCache } from "lru-cache";
 import { SiweMessage } from "siwe";
 import type { Config } from "../base/config.ts";
 import type { Challenge } from "../protocol/api/session.ts";
@@ -15,14 +14,12 @@ import type { Api } from "./http.ts";
 
 // Signing in with Ethereum (ERC-4361). The nonce of a challenge has its time and a seal over the account and the site
 // that it is for. The session is a sealed cookie. The account's roles are read from the chain at each request. The
-// database stores which sessions were signed out, until they would have expired. Used nonces are remembered by this
-// process only, for as long as their challenges could be valid. So it refuses the challenges of other processes, even
-// of an earlier one with the same secret.
+// database stores used nonces and sessions that were signed out, until they would have expired. So all processes with
+// the same secret and database act as one.
 
 const COOKIE = "rackbond_session";
 const SESSION_SEC = 12 * 3600;
 const CHALLENGE_SEC = 600;
-const USED_COUNT = 100_000;
 const STATEMENT = "Sign in to Rackbond. This sends no transaction and costs nothing.";
 // A nonce has the time at which it was made, eight random bytes, and the seal.
 const TIME_LENGTH = 10;
@@ -48,7 +45,7 @@ interface Sealed {
 export interface SessionOptions {
   readonly config: Pick<Config, "publicUrl" | "host">;
   readonly sources: PlatformSources;
-  /** Seals the cookies of sessions. */
+  /** Seals challenges and the cookies of sessions. */
   readonly secret: Buffer;
   readonly now?: () => number;
 }
@@ -65,14 +62,13 @@ export interface Sessions {
 export async function sessions(app: Api, options: SessionOptions): Promise<Sessions> {
   const { config, sources, secret } = options;
   const nowSec = () => Math.floor((options.now ?? Date.now)() / 1000);
-  const used = new LRUCache<string, true>({ max: USED_COUNT, ttl: CHALLENGE_SEC * 1000 });
   await app.register(cookie, { secret });
   app.decorateRequest("viewer", undefined);
   const isSecure = config.publicUrl?.startsWith("https:") === true;
   const attributes = { path: "/", httpOnly: true, sameSite: "strict", secure: isSecure, signed: true } as const;
 
-  const ownSecret = randomBytes(32);
-  const sealOf = (text: string) => createHmac("sha256", ownSecret).update(text).digest("hex").slice(0, 32);
+  const challengeKey = createHmac("sha256", secret).update("challenges").digest();
+  const sealOf = (text: string) => createHmac("sha256", challengeKey).update(text).digest("hex").slice(0, 32);
 
   const placeOf = ({ headers, protocol }: FastifyRequest): Place => {
     if (config.publicUrl !== undefined) return { domain: new URL(config.publicUrl).host, uri: config.publicUrl };
@@ -142,14 +138,14 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
       demand(isOurs, "Session_UnknownChallenge", { nonce });
       const expiresAt = issuedAtOf(head) + CHALLENGE_SEC;
       demand(nowSec() < expiresAt, "Session_ChallengeExpired", { expiresAt });
-      demand(!used.has(nonce), "Session_ChallengeUsed", { nonce });
       const digest = hashMessage(text) as Hex;
       if (signerOf(digest, signature) !== address) {
         const isTaken = await sources.takesSignIn(address, digest, signature as Hex);
         demand(isTaken, "Session_BadSignature", { address });
-        demand(!used.has(nonce), "Session_ChallengeUsed", { nonce }); // it may have been used in the meantime
       }
-      used.set(nonce, true);
+      // The nonce is kept beyond its end, because the clock of another process may be behind.
+      const isFirst = await sources.useNonce(nonce, BigInt(expiresAt + SESSION_SEC), BigInt(nowSec()));
+      demand(isFirst, "Session_ChallengeUsed", { nonce });
       const endsAt = nowSec() + SESSION_SEC;
       const sessionId = randomBytes(16).toString("hex");
       reply.setCookie(COOKIE, `${address}.${endsAt}.${sessionId}`, { ...attributes, maxAge: SESSION_SEC });

@@ -20,7 +20,7 @@ const WAITING_BYTES = 1 << 20;
 const LAST_LOG = 0x7fff_ffff;
 
 export interface StreamOptions {
-  readonly sources: Pick<PlatformSources, "head" | "happenings">;
+  readonly sources: Pick<PlatformSources, "head" | "happenings" | "newestOrder">;
   /** How many streams may be open at once: of all clients, and of one. */
   readonly maxCount: number;
   readonly maxPerClient: number;
@@ -43,6 +43,7 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
   /** The address of each client, from its request until its connection is closed. */
   const addresses = new Map<ServerResponse, string>();
   let seen: BlockMark | undefined;
+  let seenOrder: bigint | undefined;
   let broadcastCount = 0;
   let looking: Promise<void> | undefined;
 
@@ -53,6 +54,9 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
 
   /** Sends the events since the last look to all clients. */
   const look = async (): Promise<void> => {
+    const order = await sources.newestOrder();
+    if (order > (seenOrder ?? order)) broadcast(eventText("order", { name: "Offered" }, undefined));
+    seenOrder = order;
     const head = await sources.head();
     if (head === undefined || head.hash === seen?.hash) return;
     const news = await newsAfter(seen ?? head, LAST_LOG);
@@ -85,11 +89,6 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
     for (const client of clients) client.write(": still here\n\n");
   }, BEAT_EVERY_MS).unref();
 
-  app.addHook("onResponse", (request, reply, done) => {
-    const isOffer = request.method === "POST" && request.routeOptions.url === "/v1/orders";
-    if (isOffer && reply.statusCode === 201) broadcast(eventText("order", { name: "Offered" }, undefined));
-    done();
-  });
   app.addHook("preClose", async () => {
     clearInterval(lookTimer);
     clearInterval(beatTimer);
@@ -112,6 +111,7 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
       if (head === undefined)
         throw new HttpProblem(503, "Server_NotReady", "the server has not read any block yet; try again later");
       const begin = await newsAfter(place ?? head, place?.logIndex ?? LAST_LOG);
+      const order = await sources.newestOrder();
       reply.hijack();
       if (!addresses.has(raw)) return; // the client left before the answer was ready
       raw.writeHead(200, {
@@ -131,6 +131,7 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
       };
       raw.on("close", () => clients.delete(client)).on("error", () => clients.delete(client));
       client.write(`retry: ${RETRY_MS}\n\n${begin.text}`);
+      if (clients.size === 0) seenOrder = order;
       clients.add(client);
       if (seen === undefined) seen = begin.head;
       else if (seen.number > begin.head.number) client.write((await newsAfter(begin.head, LAST_LOG)).text);

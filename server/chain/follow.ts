@@ -62,6 +62,8 @@ export interface Follower {
   afterEach(work: () => Promise<void>): void;
   /** Whether the newest attempt reached the chain's head. */
   isCurrent(): boolean;
+  /** Looks whether another process has stored blocks, without asking the chain. Each turn does so too. */
+  notice(): Promise<void>;
   /** Changes whenever the stored events change. */
   version(): number;
   /** Ends the timer and waits for the work under way. */
@@ -120,6 +122,14 @@ export function startFollower(options: FollowOptions): Follower {
   };
 
   let version = 0;
+  let knownHash: Hex | undefined;
+  /** The newest stored block. Another process on this database may have stored it. */
+  const storedHead = async (): Promise<BlockRow | undefined> => {
+    const head = await headBlock(store.db);
+    if (head?.hash !== knownHash) version += 1;
+    knownHash = head?.hash;
+    return head;
+  };
   /** All stored blocks below this one are needed. */
   let prunedTo = 0n;
 
@@ -191,6 +201,7 @@ export function startFollower(options: FollowOptions): Follower {
       await insertBlocks(tx, blocks);
       await insertEvents(tx, events);
     });
+    knownHash = blocks.at(-1)?.hash;
     version += 1;
   };
 
@@ -335,7 +346,7 @@ export function startFollower(options: FollowOptions): Follower {
     await returnToNewVaults();
     for (let attempt = 1; ; attempt++) {
       const target = await headerAt("latest");
-      const stored = (await headBlock(store.db)) ?? (await placeBase());
+      const stored = (await storedHead()) ?? (await placeBase());
       if (target !== undefined && (target.hash === stored.hash || (await isLate(stored, target)))) return;
       let head: BlockRow | undefined = stored;
       if (target !== undefined && attempt === 1 && target.rpc.parentHash === stored.hash)
@@ -352,6 +363,18 @@ export function startFollower(options: FollowOptions): Follower {
       const isStill = everyMs !== undefined || (await headerAt(head?.number ?? 0n))?.hash === head?.hash;
       if (head !== undefined && target !== undefined && isStill) return;
       demand(attempt < ATTEMPTS, "Follow_ChainMoves", { attempts: attempt, block: target?.number ?? -1n });
+    }
+  };
+
+  /** If another process stores the same blocks first, this one goes on from there. */
+  const catchUpBesideOthers = async (everyMs?: number): Promise<void> => {
+    for (;;) {
+      try {
+        return await catchUp(everyMs);
+      } catch (error) {
+        if (!(error instanceof Refusal) || error.code !== "Follow_HeadMoved") throw error;
+        if (Number(error.facts["current"]) <= Number(error.facts["block"])) throw error;
+      }
     }
   };
 
@@ -379,7 +402,7 @@ export function startFollower(options: FollowOptions): Follower {
     waitingCount += 1;
     return queue.run(async () => {
       try {
-        await catchUp(everyMs);
+        await catchUpBesideOthers(everyMs);
         isCurrent = true;
       } catch (error) {
         isCurrent = false;
@@ -402,6 +425,7 @@ export function startFollower(options: FollowOptions): Follower {
     },
     afterEach: (work) => void works.push(work),
     isCurrent: () => isCurrent,
+    notice: async () => void (await storedHead()),
     version: () => version,
     async stop() {
       clearInterval(timer);

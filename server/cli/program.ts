@@ -16,6 +16,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   facility: async () => (await import("./deploy/command.ts")).facilityCommand(),
   gateway: async () => (await import("./gateway/command.ts")).gatewayCommand(),
   govern: async () => (await import("./govern/command.ts")).governCommand(),
+  intake: async () => (await import("./intake/command.ts")).intakeCommand(),
   invest: async () => (await import("./invest/command.ts")).investCommand(),
   keeper: async () => (await import("./keeper/command.ts")).keeperCommand(),
   measure: async () => (await import("./measure/command.ts")).measureCommand(),

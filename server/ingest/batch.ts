@@ -1,4 +1,5 @@
 import { Refusal, demand } from "../protocol/refusal.ts";
+import { packedEnd } from "../protocol/telemetry/packed.ts";
 import type { BatchForm } from "./sinks.ts";
 import { MAX_READING_BYTES } from "./verifyReading.ts";
 
@@ -14,20 +15,22 @@ const [QUOTE, BACKSLASH, COMMA] = [34, 92, 44];
 const [OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [91, 93, 123, 125];
 
 /**
- * The text of each reading, or the reason why it is refused. Refuses the whole batch if it is not a list, or has too
+ * The text or the packed bytes of each reading, or the reason why it is refused. Refuses the whole batch if it is not a list, or has too
  * many readings.
  */
-export function textsOf(bytes: Buffer, form: BatchForm): (string | Refusal)[] {
-  const texts: (string | Refusal)[] = [];
+export function textsOf(bytes: Buffer, form: BatchForm): (string | Buffer | Refusal)[] {
+  const texts: (string | Buffer | Refusal)[] = [];
   const take = (from: number, until: number) => {
     demand(texts.length < MAX_BATCH_COUNT, "Batch_TooMany", { maxCount: MAX_BATCH_COUNT });
     const byteCount = until - from;
     const isLong = byteCount > MAX_READING_BYTES;
     const facts = { byteCount, maxBytes: MAX_READING_BYTES };
-    texts.push(isLong ? new Refusal("Reading_TooLarge", facts) : bytes.toString("utf8", from, until));
+    if (isLong) texts.push(new Refusal("Reading_TooLarge", facts));
+    else texts.push(form === "packed" ? bytes.subarray(from, until) : bytes.toString("utf8", from, until));
   };
   if (form === "single") take(0, bytes.length);
   else if (form === "lines") takeLines(bytes, take);
+  else if (form === "packed") for (let from = 0; from < bytes.length;) take(from, (from = packedEnd(bytes, from)));
   else takeElements(bytes, take);
   demand(texts.length > 0, "Batch_Empty", { byteCount: bytes.length });
   return texts;

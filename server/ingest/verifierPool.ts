@@ -79,7 +79,7 @@ export function verifyBatch(verifier: ReadingVerifier, roster: Roster, job: Batc
       return verifier.verify(text, context, allowance);
     });
     if ("code" in verdict) refused.set(place, verdict);
-    else passed.push({ ...verdict, place });
+    else passed.push(Object.assign(verdict, { place }));
   });
   return { ...answerOf(texts.length, passed, refused), jobId, whole: null, failedCount: failed.count, falseNodes };
 }
@@ -194,7 +194,7 @@ export function openVerifierPool(threadCount: number): VerifierPool {
       }
       return new Promise((resolve, reject) => {
         thread.jobs.set(jobId, { resolve, reject });
-        const bytes = Uint8Array.from(job.bytes); // a copy, because sending a view would send its whole buffer
+        const bytes = new Uint8Array(job.bytes); // a copy, because sending a view would send its whole buffer
         thread.worker.postMessage({ ...job, bytes, jobId }, [bytes.buffer]);
       });
     },

@@ -1,10 +1,11 @@
-import type { KeyObject } from "node:crypto";
+import { verify, type KeyObject } from "node:crypto";
 
-import { isSignedBy } from "../attestation/nodekey.ts";
+import { LRUCache } from "lru-cache";
+
 import { isDeviceOf, keyAt, lotAt, searchId, type Roster } from "../chain/roster.ts";
-import { bytesOf, type Hex } from "../protocol/bytes.ts";
+import type { Hex } from "../protocol/bytes.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
-import { packReading, packedIdAt } from "../protocol/telemetry/packed.ts";
+import { SIGNATURE_BYTES, packReading, packedIdAt, parsePacked } from "../protocol/telemetry/packed.ts";
 import { readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
@@ -41,9 +42,11 @@ export interface Passed {
 /** The largest size of one reading: 256 boards, with room for white space. */
 export const MAX_READING_BYTES = 131_072;
 
-/** Checks readings against one roster, cheap checks first. Each node's key object is made once. */
+/** This thread's key objects by their point, so that they outlive a roster. Making one costs half a verification. */
+const keys = new LRUCache<string, KeyObject>({ maxSize: 250_000, sizeCalculation: () => 1 });
+
+/** Checks readings against one roster, cheap checks first. */
 export class ReadingVerifier {
-  readonly #keys = new Map<number, KeyObject>();
   readonly #lots: Lot[];
   readonly #roster: Roster;
 
@@ -53,11 +56,15 @@ export class ReadingVerifier {
   }
 
   /**
-   * Checks the text of a reading. If it returns, the node signed the reading, and its time and figures are within
+   * Checks a reading, as text or packed. If it returns, the node signed the reading, and its time and figures are within
    * bounds.
    */
-  verify(text: string, context: ReadingContext, allowance: Allowance & { readonly failed: { count: number } }): Passed {
-    const { reading, signature } = signedReadingOf(text);
+  verify(
+    sent: string | Buffer,
+    context: ReadingContext,
+    allowance: Allowance & { readonly failed: { count: number } },
+  ): Passed {
+    const { reading, signature, packed } = typeof sent === "string" ? signedReadingOf(sent) : packedReadingOf(sent);
     const roster = this.#roster;
     const { nodeId, lotId, epoch } = reading;
     const node = searchId(roster.nodeIds, nodeId);
@@ -66,7 +73,7 @@ export class ReadingVerifier {
     demand(place >= 0, "Reading_WrongLot", { nodeId, lotId, epoch });
     requireOpen(reading, context);
     checkReading(reading, epoch, this.#lots[place]!);
-    const body = packReading(reading);
+    const body = packed ?? packReading(reading);
     // Boards may have been swapped since an earlier hour. Which node had them then is checked when that hour's report
     // is made.
     const isNewest = epochEndAt(epoch) + EPOCH_SEC > context.nowAt;
@@ -77,25 +84,42 @@ export class ReadingVerifier {
     if (allowance.failed.count >= allowance.failureCount && !allowance.trustedNodes.has(node))
       throw new Refusal("Reading_TooManyFailures", { nodeId, epoch });
     const hash = readingHash(context.domain, reading);
-    if (!isSignedBy(this.#keyOf(node), hash, signature)) {
+    const hashBytes = Buffer.from(hash.slice(2), "hex");
+    if (!verify("sha256", hashBytes, { key: this.#keyOf(node), dsaEncoding: "ieee-p1363" }, signature)) {
       allowance.failed.count++;
       allowance.trustedNodes.delete(node);
       allowance.falseNodes.add(node);
       throw new Refusal("Reading_BadSignature", { nodeId, epoch, readingHash: hash });
     }
-    return { node, body, readingHash: bytesOf(hash), signature: bytesOf(signature) };
+    return { node, body, readingHash: hashBytes, signature };
   }
 
   #keyOf(node: number): KeyObject {
-    const known = this.#keys.get(node);
+    const { buffer, byteOffset } = this.#roster.points;
+    const point = Buffer.from(buffer, byteOffset + 64 * node, 64).toString("latin1");
+    const known = keys.get(point);
     if (known !== undefined) return known;
     const key = keyAt(this.#roster, node);
-    this.#keys.set(node, key);
+    keys.set(point, key);
     return key;
   }
 }
 
-function signedReadingOf(text: string): { reading: Reading; signature: Hex } {
+/** A well-formed reading, with a signature in its one allowed form. */
+interface Parsed {
+  readonly reading: Reading;
+  readonly signature: Uint8Array;
+  readonly packed?: Uint8Array;
+}
+
+function packedReadingOf(sent: Buffer): Parsed {
+  const [packed, signature] = [sent.subarray(0, -SIGNATURE_BYTES), sent.subarray(-SIGNATURE_BYTES)];
+  const reading = parsePacked(packed, (at) => `0x${packed.toString("hex", at, at + 32)}`);
+  parseNodeSignature(`0x${signature.toString("hex")}`);
+  return { reading, signature, packed };
+}
+
+function signedReadingOf(text: string): Parsed {
   let json: unknown;
   try {
     json = JSON.parse(text);
@@ -112,7 +136,7 @@ function signedReadingOf(text: string): { reading: Reading; signature: Hex } {
   });
   const signed = parseSigned({ reading: fields, signature });
   parseNodeSignature(signed.signature);
-  return signed;
+  return { reading: signed.reading, signature: Buffer.from(signed.signature.slice(2), "hex") };
 }
 
 /** Refuses a reading if its epoch is not over yet, or was over too long ago. */

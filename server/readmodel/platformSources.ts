@@ -10,7 +10,7 @@ import { happeningsAfter } from "./stream.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import { headBlock, type View } from "../chain/events.ts";
 import type { Follower } from "../chain/follow.ts";
-import { isEnded, keepEnded } from "../store/sessions.ts";
+import { isEnded, keepEnded, useUp } from "../store/sessions.ts";
 import type { Store } from "../store/store.ts";
 import { archivedEpochOf } from "../store/archive/pruning.ts";
 import type { InView } from "./views.ts";
@@ -127,6 +127,15 @@ export function platformSources({ store, follower, deployment, provider, view }:
       const data = deployAndAsk(undeployed, address, questionOf(digest, undeployed.signature));
       return await isAccepted({ data, gasLimit: DEPLOYING_GAS_UNITS });
     },
+
+    /** The place of the newest order, whichever program on this database took it. */
+    async newestOrder(): Promise<bigint> {
+      const { rows } = await store.db.query<{ place: bigint | null }>("select max(place) as place from orders");
+      return rows[0]?.place ?? 0n;
+    },
+
+    /** Uses up the nonce of a challenge; false if a program on this database has done so before. */
+    useNonce: (nonce: string, endsAt: bigint, nowAt: bigint) => useUp(store.db, nonce, endsAt, nowAt),
 
     /** Ends a session for every program on this database; `endsAt` is when it would expire anyway. */
     endSession: (sessionId: string, endsAt: bigint, nowAt: bigint) => keepEnded(store.db, sessionId, endsAt, nowAt),

@@ -39,11 +39,12 @@ interface Compose {
   volumes: Record<string, { external?: boolean }>;
 }
 
-export function composeContainers(rpcUrl: string): Container[] {
+export function composeContainers(rpcUrl: string, variables: Record<string, string> = {}): Container[] {
   const names = ["ORACLE_0", "ORACLE_1", "ORACLE_2", "ORACLE_3", "KEEPER", "API"];
   const env = {
     PATH: process.env["PATH"],
     PUBLIC_URL,
+    ...variables,
     ...Object.fromEntries(names.map((name) => [`${name}_RPC_URL`, rpcUrl])),
   };
   const text = execFileSync("docker-compose", ["config", "--format", "json"], { cwd: HOSTING, env, encoding: "utf8" });
@@ -73,13 +74,17 @@ interface Pod {
       volumeMounts: { name: string; mountPath: string; readOnly?: boolean }[];
     },
   ];
-  volumes: { name: string; persistentVolumeClaim?: { claimName: string }; secret?: { secretName: string } }[];
+  volumes: {
+    name: string;
+    persistentVolumeClaim?: { claimName: string };
+    secret?: { secretName: string; items?: { key: string }[] };
+  }[];
 }
 
 interface Manifest {
   kind: string;
   metadata: { name: string; annotations?: Record<string, string> };
-  spec: { accessModes?: string[]; template: { spec: Pod } };
+  spec: { replicas?: number; accessModes?: string[]; template: { spec: Pod } };
 }
 
 export function manifestsOf(...args: string[]): Manifest[] {
@@ -102,7 +107,10 @@ export function chartContainers(rpcUrl: string, ...args: string[]): Container[] 
       const mounts = container.volumeMounts.map(({ name, mountPath, readOnly: isReadOnly = false }) => {
         const volume = volumes.find((one) => one.name === name)!;
         const source =
-          volume.persistentVolumeClaim?.claimName ?? volume.secret?.secretName ?? `${metadata.name}/${name}`;
+          volume.persistentVolumeClaim?.claimName ??
+          volume.secret?.items?.map(({ key }) => key).join() ??
+          volume.secret?.secretName ??
+          `${metadata.name}/${name}`;
         return [
           mountPath,
           { source, isKept: kept.some((claim) => claim.metadata.name === source), isReadOnly },

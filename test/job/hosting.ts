@@ -119,6 +119,30 @@ describe("hosting", function () {
         });
     });
 
+  it("has replicas and an object store in both forms, and gives intakes no key", () => {
+    const url = "https://s3.example/own";
+    const values = ["--set", `intake.replicas=2,api.replicas=3,archive.url=${url}`];
+    for (const all of [
+      composeContainers(world.rpcUrl, { COMPOSE_PROFILES: "replicas,objects", ARCHIVE_URL: url }),
+      chartContainers(world.rpcUrl, ...values),
+    ]) {
+      const running = (verb: string) => all.filter(({ args }) => args[0] === verb);
+      expect(running("intake")).to.have.length(4);
+      for (const { env, mounts } of running("intake")) {
+        expect(loadConfig(env).reportKey).to.equal(undefined);
+        expect((mounts.get(SECRETS) ?? mounts.get(`${SECRETS}/pgpass`))!.source).to.match(/(^|\/)pgpass$/);
+      }
+      for (const { env } of [running("oracle")[0]!, ...running("api")])
+        expect(env["RACKBOND_ARCHIVE"]).to.equal(`${url}-oracle-0`);
+    }
+    expect(
+      manifestsOf(...values)
+        .flatMap(({ spec }) => spec.replicas ?? [])
+        .sort()
+        .join(""),
+    ).to.equal("1111122223");
+  });
+
   it("gives each program of the compose file its own database alone, also one that the superuser has filled", async function () {
     needs(this, spawnSync("psql", ["--version"]).status === 0, "install PostgreSQL's psql, version 15 or later");
     const { username, password, port } = new URL(postgres.urlOf(0, postgres.port));

@@ -28,6 +28,19 @@ oracle:
     RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
     RACKBOND_PROXIES: "1"
 
+# Processes that take readings, for each oracle that runs here. They get its database, and none of its keys.
+intake:
+  replicas: 0
+  resources: { requests: { cpu: 500m, memory: 512Mi } }
+  settings:
+    RACKBOND_FILES: /var/lib/rackbond/data/files
+    RACKBOND_PROXIES: "1"
+
+# An S3 store. With https://s3.example/rackbond, the bucket of oracle-0 is rackbond-oracle-0. Empty: the volume of files.
+archive:
+  url: ""
+  region: us-east-1
+
 keeper:
   enabled: true
   secret: keeper
@@ -39,6 +52,7 @@ keeper:
 api:
   enabled: true
   secret: api
+  replicas: 1
   # The address at which browsers reach it. Required.
   publicUrl: ""
   resources: { requests: { cpu: 250m, memory: 512Mi } }

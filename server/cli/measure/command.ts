@@ -1,9 +1,8 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, openSync, readFileSync, readSync, closeSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { deserialize } from "node:v8";
 import { Worker } from "node:worker_threads";
 
 import { Command, InvalidArgumentError } from "commander";
@@ -13,37 +12,41 @@ import { Telemetry__factory } from "../../../types/factories/telemetry/Telemetry
 import { cpuMicroSec } from "../../base/cpuTime.ts";
 import { openClosing } from "../../base/closing.ts";
 import { Failure } from "../../base/failure.ts";
-import { BUDGET_LIMITS } from "../../ingest/budget.ts";
-import { startIngest } from "../../ingest/ingest.ts";
-import { openVerifierPool } from "../../ingest/verifierPool.ts";
+import { openVerifierPool, type VerifierPool } from "../../ingest/verifierPool.ts";
 import { openFiles } from "../../store/files.ts";
 import { readingsOf } from "../../store/queries.ts";
-import { lotAt, type Roster } from "../../chain/roster.ts";
-import { openStore, type Store } from "../../store/store.ts";
+import { lotAt } from "../../chain/roster.ts";
+import { openStore, urlOfEmbedded, type Store } from "../../store/store.ts";
 import { aggregate, initialState } from "../../protocol/telemetry/aggregate.ts";
 import { ZERO_BYTES32 } from "../../protocol/bytes.ts";
-import { readingOfBody } from "../../protocol/telemetry/packed.ts";
+import { packSigned, readingOfBody } from "../../protocol/telemetry/packed.ts";
 import { readingSetLines } from "../../protocol/telemetry/publication.ts";
-import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import type { SignedReadingJson } from "../../protocol/telemetry/reading.ts";
 import { buildReport, reportDigestOf } from "../../protocol/telemetry/report.ts";
 import { structOf } from "../../protocol/typed.ts";
-import { epochEndAt } from "../../protocol/units.ts";
 import { measureArchive, measureProof, type ArchiveSize } from "./archive.ts";
+import {
+  CHAIN_ID,
+  DOMAIN,
+  EPOCH,
+  ORACLE_ID,
+  TELEMETRY,
+  ingestOf,
+  linesIn,
+  readFleet,
+  type Fleet,
+} from "./madeFleet.ts";
+import { sendToReplicas } from "./replicas.ts";
 import { watchMemory, type MemoryWatch } from "./memory.ts";
 
 // Measures this machine as an oracle with an invented fleet. The code is the oracle's own. The readings come from
 // files, in the form in which agents send them.
 
-const EPOCH = 490_000n;
-const TELEMETRY = `0x${"11".repeat(20)}`;
-const CHAIN_ID = 31_337n;
-const DOMAIN = readingDomain(CHAIN_ID, TELEMETRY);
-const ORACLE_ID = 0;
 /** Batches that are sent at the same time. */
 const AT_ONCE = 6;
+const WARM_UP_COUNT = 3;
+const GRACE_SEC = 120;
 const BARE_MS = 2_000;
-// One gateway sends all readings, so only the limits on false signatures apply.
-const BUDGET = { ...BUDGET_LIMITS, readingsPerMinute: 1e9 };
 
 export interface MeasureOptions {
   readonly nodes: number;
@@ -53,11 +56,6 @@ export interface MeasureOptions {
 }
 
 type Print = (row: Record<string, unknown>) => void;
-
-interface Fleet {
-  readonly roster: Roster;
-  readonly batches: () => Generator<Buffer>;
-}
 
 /** `rackbond measure`: how many readings per second this machine accepts, and how long an epoch takes. */
 export function measureCommand(): Command {
@@ -90,6 +88,13 @@ export function measureCommand(): Command {
       ),
     )
     .addCommand(
+      sized(
+        "replicas",
+        "single requests to two intakes, one of which is killed; fails if a target is missed",
+        125_000,
+      ).action((options: MeasureOptions) => measureReplicas(options, print)),
+    )
+    .addCommand(
       sized("epoch", "time for one epoch: verify, store, aggregate, publish, sign", 125_000).action(
         (options: MeasureOptions) => measureEpoch(options, print),
       ),
@@ -113,6 +118,8 @@ export async function measureIngest(options: MeasureOptions, print: Print, bareM
     const fromCpu = cpuOf();
     const taken = await takeAll(options, fleet, store);
     const cpuMicroSecPerReading = Math.round((cpuOf() - fromCpu) / taken.count);
+    const peak = memory.phase();
+    const packed = await takePacked(options, fleet, store);
     const after = await bareRate(options.threads, bareMs);
     const barePerSec = (before.perSec + after.perSec) / 2;
     const bareCpuMicroSec = Math.round((before.cpuMicroSec + after.cpuMicroSec) / 2);
@@ -130,7 +137,11 @@ export async function measureIngest(options: MeasureOptions, print: Print, bareM
       cpuMicroSecPerReading,
       bareCpuMicroSec,
       shareOfBareCpu: Number((bareCpuMicroSec / cpuMicroSecPerReading).toFixed(3)),
-      ...memory.phase(),
+      packedReadingsPerSec: Math.round(packed.perSec),
+      packedShareOfBare: Number((packed.perSec / barePerSec).toFixed(3)),
+      packedCpuMicroSecPerReading: Math.round(packed.cpuMicroSec),
+      packedShareOfBareCpu: Number((bareCpuMicroSec / packed.cpuMicroSec).toFixed(3)),
+      ...peak,
     });
   });
 }
@@ -154,13 +165,7 @@ export async function measureEpoch(options: MeasureOptions, print: Print): Promi
     };
     memory.phase();
     const { count: takenCount } = await phase("verify and store", () => takeAll(options, fleet, store));
-    const verified = await phase("load", async () =>
-      (await readingsOf(store.db, ORACLE_ID, EPOCH)).map(({ body, readingHash, signature }) => ({
-        reading: readingOfBody(body),
-        readingHash,
-        signature,
-      })),
-    );
+    const verified = await phase("load", () => storedReadings(store, ORACLE_ID));
     const lots = Array.from(fleet.roster.lotIds, (_, place) => lotAt(fleet.roster, place));
     const aggregation = await phase("aggregate and trees", () => aggregate(EPOCH, initialState(EPOCH), lots, verified));
     await phase("publish", async () => {
@@ -186,11 +191,70 @@ export async function measureEpoch(options: MeasureOptions, print: Print): Promi
   });
 }
 
+/** Takes the readings packed, on threads that have seen the nodes before, as those of a running oracle have. */
+async function takePacked(options: MeasureOptions, { roster, batches }: Fleet, store: Store) {
+  const all = Array.from(batches(), (batch) =>
+    Buffer.concat(linesIn(batch).flatMap((line) => packSigned(JSON.parse(line) as SignedReadingJson))),
+  );
+  const fleet: Fleet = {
+    roster,
+    *batches() {
+      yield* all;
+    },
+  };
+  const pool = openVerifierPool(options.threads);
+  let oracleId = ORACLE_ID; // under another number, the same readings are new rows
+  const pass = () => takeAll(options, fleet, store, { oracleId: ++oracleId, form: "packed", pool });
+  try {
+    for (let i = 0; i < WARM_UP_COUNT; i++) await pass();
+    const [fromCpu, fromMs] = [cpuMicroSec(store.embedded?.pid()), performance.now()];
+    await pass();
+    return {
+      perSec: (1000 * options.nodes) / (performance.now() - fromMs),
+      cpuMicroSec: (cpuMicroSec(store.embedded?.pid()) - fromCpu) / options.nodes,
+    };
+  } finally {
+    await pool.stop();
+  }
+}
+
+/** Compares the report from two intakes, one of which is killed, with the report from one process. */
+export async function measureReplicas(options: MeasureOptions, print: Print): Promise<void> {
+  await withFleet(options, print, async ({ fleet, store, folder }) => {
+    const sent = await sendToReplicas(fleet, folder, urlOfEmbedded(store.embedded!), options.threads);
+    await takeAll(options, fleet, store, { oracleId: ORACLE_ID + 1 });
+    const lots = Array.from(fleet.roster.lotIds, (_, place) => lotAt(fleet.roster, place));
+    const reportOf = async (oracleId: number) => {
+      const stored = await storedReadings(store, oracleId);
+      return {
+        lostCount: options.nodes - stored.length,
+        reportHash: digestOf(aggregate(EPOCH, initialState(EPOCH), lots, stored)),
+      };
+    };
+    const [two, one] = [await reportOf(ORACLE_ID), await reportOf(ORACLE_ID + 1)];
+    print({ measure: "replicas", nodes: options.nodes, ...sent, ...two, reportHashOfOne: one.reportHash });
+    if (two.lostCount > 0 || two.reportHash !== one.reportHash || sent.seconds > GRACE_SEC)
+      throw new Failure(
+        "Measure_ReplicasMissed",
+        `a target is missed: all readings within ${GRACE_SEC} s, and equal hashes`,
+      );
+  });
+}
+
+async function storedReadings({ db }: Store, oracleId: number) {
+  const rows = await readingsOf(db, oracleId, EPOCH);
+  return rows.map(({ body, readingHash, signature }) => ({ reading: readingOfBody(body), readingHash, signature }));
+}
+
 function signReport(aggregation: Parameters<typeof buildReport>[0]): string {
+  return new SigningKey(`0x${"42".repeat(32)}`).sign(digestOf(aggregation)).compactSerialized;
+}
+
+function digestOf(aggregation: Parameters<typeof buildReport>[0]): string {
   const report = buildReport(aggregation, ZERO_BYTES32, ZERO_BYTES32, ZERO_BYTES32);
   const struct = structOf(Telemetry__factory.abi, "submit", "report");
   const domain = { name: "Rackbond Telemetry", version: "1", chainId: CHAIN_ID, verifyingContract: TELEMETRY };
-  return new SigningKey(`0x${"42".repeat(32)}`).sign(reportDigestOf(struct, domain, report)).compactSerialized;
+  return reportDigestOf(struct, domain, report);
 }
 
 function secondsSince(fromMs: number): number {
@@ -232,66 +296,31 @@ async function withFleet(options: MeasureOptions, print: Print, work: (bench: Be
   }
 }
 
-function readFleet(folder: string): Fleet {
-  const plain = deserialize(readFileSync(join(folder, "roster"))) as Roster;
-  const roster: Roster = { ...plain };
-  for (const [name, values] of Object.entries(plain) as [string, Roster[keyof Roster]][]) {
-    const buffer = new SharedArrayBuffer(values.byteLength);
-    new Uint8Array(buffer).set(new Uint8Array(values.buffer, values.byteOffset, values.byteLength));
-    const Values = values.constructor as new (from: SharedArrayBuffer) => typeof values;
-    Object.assign(roster, { [name]: new Values(buffer) });
-  }
-  const ends = JSON.parse(readFileSync(join(folder, "ends.json"), "utf8")) as number[];
-  return {
-    roster,
-    *batches() {
-      const file = openSync(join(folder, "readings.ndjson"), "r");
-      try {
-        let from = 0;
-        for (const end of ends) {
-          const bytes = Buffer.allocUnsafeSlow(end - from);
-          readSync(file, bytes, 0, bytes.length, from);
-          from = end;
-          yield bytes;
-        }
-      } finally {
-        closeSync(file);
-      }
-    },
-  };
-}
-
 /** Passes all readings to an oracle's ingest, a few batches at a time, as a gateway does. */
 async function takeAll(
   { nodes, threads }: MeasureOptions,
   { roster, batches }: Fleet,
   store: Store,
+  {
+    oracleId = ORACLE_ID,
+    form = "lines",
+    pool,
+  }: { oracleId?: number; form?: "lines" | "packed"; pool?: VerifierPool } = {},
 ): Promise<{ count: number; seconds: number }> {
-  const verifiers = openVerifierPool(threads);
-  const window = { maxDelaySec: 259_200n, skewSec: 120n };
-  const now = () => epochEndAt(EPOCH) + 60n;
-  const ingest = startIngest({
-    oracleId: ORACLE_ID,
-    store,
-    roster,
-    domain: DOMAIN,
-    verifiers,
-    window,
-    now,
-    budget: BUDGET,
-  });
+  const verifiers = pool ?? openVerifierPool(threads);
+  const ingest = ingestOf(roster, store, verifiers, oracleId);
   const fromMs = performance.now();
   let takenCount = 0;
   const source = batches();
   const lane = async () => {
     for (const bytes of source) {
-      const taken = await ingest.take(bytes, "lines", "gateway");
+      const taken = await ingest.take(bytes, form, "gateway");
       takenCount += taken.filter(({ outcome }) => outcome === "inserted").length;
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, lane));
   const seconds = secondsSince(fromMs);
-  await verifiers.stop();
+  if (pool === undefined) await verifiers.stop();
   if (takenCount !== nodes)
     throw new Failure("Measure_NotTaken", `only ${takenCount} of ${nodes} readings were accepted`);
   return { count: takenCount, seconds };

@@ -1,7 +1,15 @@
-import { hexOf, type Hex } from "../bytes.ts";
+import { bytesOf, hexOf, type Hex } from "../bytes.ts";
 import { DROP_REASONS, type Drops } from "./drops.ts";
 import type { Field } from "./fields.ts";
-import { DEVICE_FIELDS, parseReading, type DeviceHour, type Reading } from "./reading.ts";
+import {
+  DEVICE_FIELDS,
+  FLAGS_MASK,
+  MAX_DEVICES,
+  parseReading,
+  type DeviceHour,
+  type Reading,
+  type SignedReadingJson,
+} from "./reading.ts";
 import { Refusal, demand } from "../refusal.ts";
 import { epochEndAt, epochStartAt } from "../units.ts";
 
@@ -243,4 +251,68 @@ export function readingOfBody(body: Uint8Array): Reading {
 /** A stored reading in its packed form, whichever form it was stored in. */
 export function packedBody(body: Uint8Array): Uint8Array {
   return body[0] === BRACE ? packReading(readingOfBody(body)) : body;
+}
+
+/** The media type of a batch in which each packed reading is followed by its signature. */
+export const PACKED_TYPE = "application/vnd.rackbond.readings";
+export const SIGNATURE_BYTES = 64;
+
+/** The bytes of a reading and of its signature in a packed batch. */
+export function packSigned({ reading, signature }: SignedReadingJson): Uint8Array[] {
+  demand(signature.length === 2 + 2 * SIGNATURE_BYTES, "Signature_Malformed", { text: signature.slice(0, 140) });
+  return [packReading(parseReading(reading)), bytesOf(signature)];
+}
+
+/** The end of the signed reading that begins at `from` in a packed batch. */
+export function packedEnd(batch: Uint8Array, from: number): number {
+  const count = 256 * (batch[from + 2] ?? 0) + (batch[from + 3] ?? 0);
+  const end = from + HEADER_BYTES + count * DEVICE_BYTES + SIGNATURE_BYTES;
+  demand(batch[from] === FORM && end <= batch.length, "Batch_NotPacked", { byteIndex: from });
+  return end;
+}
+
+/**
+ * Decodes a packed reading from outside, all at once. Refuses what JSON could not carry, and bytes that the signature
+ * does not cover. `idAt` gives the 32 bytes at an offset as text.
+ */
+export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): Reading {
+  const { nodeId, lotId, epoch, sequenceIndex, periodStartAt, periodEndAt, itEnergy, drops } = unpackReading(bytes);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const check = (isMet: boolean, at: string, rule: string) => demand(isMet, "Reading_Malformed", { at, rule });
+  const isUnmetered = bytes[1] === 0 && (view.getBigUint64(68) | view.getBigUint64(76)) === 0n;
+  check(bytes[1] === 1 || isUnmetered, "/isItMetered", "must be 1, or 0 with counters of 0");
+  check((nodeId | lotId | epoch | sequenceIndex) >> 63n === 0n, "", "ids, epoch and sequence must fit 63 bits");
+  check(view.getUint16(2) <= MAX_DEVICES, "/devices", `must not have more than ${MAX_DEVICES} items`);
+  const devices: DeviceHour[] = [];
+  for (let at = HEADER_BYTES; at < bytes.length; at += DEVICE_BYTES)
+    devices.push({
+      deviceIndex: view.getUint32(at + AT.deviceIndex),
+      deviceId: idAt(at + AT.deviceId),
+      energyStartMJ: view.getBigUint64(at + AT.energyStartMJ),
+      energyEndMJ: view.getBigUint64(at + AT.energyEndMJ),
+      availableSec: BigInt(view.getUint32(at + AT.availableSec)),
+      allocatedSec: BigInt(view.getUint32(at + AT.allocatedSec)),
+      smActiveMilliSec: BigInt(view.getUint32(at + AT.smActiveMilliSec)),
+      curtailedSec: BigInt(view.getUint32(at + AT.curtailedSec)),
+      workUnits: BigInt(view.getUint32(at + AT.workUnits)),
+      flagsBitmap: view.getUint32(at + AT.flagsBitmap),
+      droppedCount: view.getUint32(at + AT.droppedCount),
+    });
+  check(
+    devices.every(({ flagsBitmap }) => flagsBitmap <= FLAGS_MASK),
+    "/devices",
+    "must have only known flags",
+  );
+  return {
+    nodeId,
+    lotId,
+    epoch,
+    sequenceIndex,
+    prevReadingHash: idAt(36),
+    periodStartAt,
+    periodEndAt,
+    itEnergy,
+    drops,
+    devices,
+  };
 }

@@ -54,20 +54,62 @@ export function checkDevice(
   periodSec: bigint,
 ): void {
   const { deviceIndex, energyStartMJ, energyEndMJ, availableSec, allocatedSec, curtailedSec } = device;
-  const at = { nodeId, epoch, deviceIndex };
-  demand(BigInt(deviceIndex) < lot.gpuCount, "Reading_IndexBeyondLot", { ...at, gpuCount: lot.gpuCount });
-  demand(energyEndMJ >= energyStartMJ, "Reading_CounterFell", { ...at, energyStartMJ, energyEndMJ });
+  demand(BigInt(deviceIndex) < lot.gpuCount, "Reading_IndexBeyondLot", {
+    nodeId,
+    epoch,
+    deviceIndex,
+    gpuCount: lot.gpuCount,
+  });
+  demand(energyEndMJ >= energyStartMJ, "Reading_CounterFell", {
+    nodeId,
+    epoch,
+    deviceIndex,
+    energyStartMJ,
+    energyEndMJ,
+  });
   const usedSec = availableSec + curtailedSec;
-  demand(usedSec <= periodSec, "Reading_TimeBeyondPeriod", { ...at, availableSec, curtailedSec, periodSec });
-  demand(allocatedSec <= availableSec, "Reading_AllocatedBeyondAvailable", { ...at, allocatedSec, availableSec });
+  demand(usedSec <= periodSec, "Reading_TimeBeyondPeriod", {
+    nodeId,
+    epoch,
+    deviceIndex,
+    availableSec,
+    curtailedSec,
+    periodSec,
+  });
+  demand(allocatedSec <= availableSec, "Reading_AllocatedBeyondAvailable", {
+    nodeId,
+    epoch,
+    deviceIndex,
+    allocatedSec,
+    availableSec,
+  });
   const activeMilliSec = device.smActiveMilliSec;
   const isActiveWithin = activeMilliSec <= availableSec * MILLI;
-  demand(isActiveWithin, "Reading_ActiveBeyondAvailable", { ...at, smActiveMilliSec: activeMilliSec, availableSec });
+  demand(isActiveWithin, "Reading_ActiveBeyondAvailable", {
+    nodeId,
+    epoch,
+    deviceIndex,
+    smActiveMilliSec: activeMilliSec,
+    availableSec,
+  });
   const { workUnits } = device;
-  demand(workUnits <= MAX_WORK_UNITS, "Reading_WorkImplausible", { ...at, workUnits, boundUnits: MAX_WORK_UNITS });
+  demand(workUnits <= MAX_WORK_UNITS, "Reading_WorkImplausible", {
+    nodeId,
+    epoch,
+    deviceIndex,
+    workUnits,
+    boundUnits: MAX_WORK_UNITS,
+  });
   const energyMJ = energyEndMJ - energyStartMJ;
   const boundMJ = energyBoundMJ(lot.tdpW, 1n, periodSec);
-  demand(energyMJ <= boundMJ, "Reading_EnergyImplausible", { ...at, energyMJ, boundMJ, tdpW: lot.tdpW });
+  demand(energyMJ <= boundMJ, "Reading_EnergyImplausible", {
+    nodeId,
+    epoch,
+    deviceIndex,
+    energyMJ,
+    boundMJ,
+    tdpW: lot.tdpW,
+  });
 }
 
 /** IT energy above the bound is no reason to refuse the boards' hours: it is capped when readings are added up. */

@@ -120,18 +120,19 @@ describe("session", () => {
     expect(await open(app, fresh.message)).to.equal("422 Session_ChallengeUsed");
   });
 
-  it("after a restart with the same secret takes its sessions, and no challenge that may have been used before", async () => {
+  it("after a restart with the same secret takes its sessions, and no challenge that was used before", async () => {
     const folder = mkdtempSync(join(tmpdir(), "rackbond-session-"));
     try {
       const sessionKeyFile = join(folder, "key");
       writeFileSync(sessionKeyFile, "5a".repeat(32), { mode: 0o600 });
-      const before = await build({}, { sessionKeyFile });
+      const { useNonce } = sampleSources();
+      const before = await build({ useNonce }, { sessionKeyFile });
       const { message } = await challenge(before);
       const sent = post("/v1/session", { message, signature: await wallet.signMessage(message) });
       const cookie = cookieOf((await before.inject(sent)).headers["set-cookie"]);
-      const restarted = await build({}, { sessionKeyFile });
+      const restarted = await build({ useNonce }, { sessionKeyFile });
       expect((await viewerOf(restarted, cookie))?.address).to.equal(wallet.address);
-      expect(await refusalOf(restarted, sent)).to.equal("422 Session_UnknownChallenge");
+      expect(await refusalOf(restarted, sent)).to.equal("422 Session_ChallengeUsed");
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -300,8 +300,12 @@ describe("around the API's routes", () => {
         receivedAt: "1",
       };
       let isNew = true;
-      const putOrder = () => Promise.resolve({ isNew, order: kept });
-      const { open, app } = await stream({}, { putOrder });
+      let place = 0n;
+      const putOrder = () => {
+        if (isNew) place++;
+        return Promise.resolve({ isNew, order: kept });
+      };
+      const { open, app } = await stream({}, { putOrder, newestOrder: () => Promise.resolve(place) });
       const client = await open();
       await until(client, "event: head");
       const post = async () => (await app.inject({ method: "POST", url: "/v1/orders", payload: signed })).statusCode;

@@ -139,6 +139,17 @@ describe("follower", () => {
   });
 
   describe("two followers of one database", () => {
+    it("both reach the head, and notice what the other has stored", async () => {
+      const [one, other] = [follower(), follower()];
+      await registerSite("both");
+      await Promise.all([one.catchUp(), other.catchUp()]);
+      const version = other.version();
+      await registerSite("one");
+      await one.catchUp();
+      await other.catchUp();
+      expect(other.version()).to.be.above(version);
+    });
+
     it("never leave a gap: one whose head the other has deleted writes nothing", async () => {
       await follower().catchUp();
       await registerSite("gap");

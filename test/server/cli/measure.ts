@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import { measureEpoch, measureIngest } from "../../../server/cli/measure/command.ts";
+import { measureEpoch, measureIngest, measureReplicas } from "../../../server/cli/measure/command.ts";
 
 describe("measure", () => {
   const options = { nodes: 60, boards: 3, lots: 4, threads: 1 };
@@ -22,6 +22,13 @@ describe("measure", () => {
     expect(rows.at(-1)!["dataHash"]).to.match(/^0x[0-9a-f]{64}$/);
     for (const { seconds } of rows) expect(seconds).to.be.a("number");
     for (const row of rows.slice(1)) expect(row["processMiB"]).to.be.greaterThan(50);
+  });
+
+  it("loses no reading when one of two intakes is killed", async () => {
+    const rows: Record<string, unknown>[] = [];
+    await measureReplicas({ ...options, nodes: 800 }, (row) => rows.push(row));
+    expect(rows.at(-1)).to.include({ lostCount: 0, reportHash: rows.at(-1)!["reportHashOfOne"] });
+    expect(rows.at(-1)!["repeatedCount"]).to.be.above(0);
   });
 
   it("counts readings a second beside bare signatures", async () => {

@@ -5,8 +5,13 @@ mount the data volume. So neither a second release nor a second replica runs the
 {{- define "rackbond.program" }}
 {{- $values := .root.Values }}
 {{- $own := get $values .verb }}
-{{- $name := printf "rackbond-%s" .secret }}
-{{- $hasKey := ne .verb "api" }}
+{{- $isIntake := eq .verb "intake" }}
+{{- $name := printf "rackbond-%s%s" .secret (ternary "-intake" "" $isIntake) }}
+{{- $hasKey := has .verb (list "oracle" "keeper") }}
+{{- $archive := dict }}
+{{- if and .filesOf $values.archive.url }}
+  {{- $archive = dict "RACKBOND_ARCHIVE" (printf "%s-%s" $values.archive.url .filesOf) "RACKBOND_ARCHIVE_REGION" $values.archive.region "RACKBOND_ARCHIVE_KEY_FILE" "/dev/shm/rackbond/archive" }}
+{{- end }}
 {{- $serves := ne .verb "keeper" }}
 {{- if $hasKey }}
   {{- include "rackbond.volume" (dict "root" .root "name" (print $name "-data") "mode" "ReadWriteOncePod" "size" $own.dataSize) }}
@@ -30,7 +35,7 @@ kind: Deployment
 metadata:
   name: {{ quote $name }}
 spec:
-  replicas: 1
+  replicas: {{ ternary 1 $own.replicas $hasKey }}
   strategy: { type: Recreate }
   selector:
     matchLabels: { app.kubernetes.io/instance: {{ quote $name }} }
@@ -39,7 +44,7 @@ spec:
       labels:
         app.kubernetes.io/name: rackbond-{{ .verb }}
         app.kubernetes.io/instance: {{ quote $name }}
-        {{- if $serves }}
+        {{- if .filesOf }}
         rackbond/files: {{ quote .filesOf }}
         {{- end }}
     spec:
@@ -55,7 +60,7 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      {{- if $serves }}
+      {{- if .filesOf }}
       affinity:
         # Pods that share a volume of files must be on one node.
         podAffinity:
@@ -86,7 +91,7 @@ spec:
             - name: DATABASE_URL
               valueFrom: { secretKeyRef: { name: {{ quote .secret }}, key: database-url } }
             {{- end }}
-            {{- range $setting, $value := merge .settings $own.settings }}
+            {{- range $setting, $value := merge (dict) .settings $own.settings $archive }}
             - name: {{ quote $setting }}
               value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
             {{- end }}
@@ -94,7 +99,7 @@ spec:
           ports: [{ name: http, containerPort: 3000 }]
           # An oracle that is behind must still hear its peers. No probe restarts a pod: a first start may read for hours.
           readinessProbe:
-            httpGet: { port: http, path: {{ eq .verb "api" | ternary "/ready" "/health" }} }
+            httpGet: { port: http, path: {{ ternary "/health" "/ready" $hasKey }} }
             timeoutSeconds: 5
           {{- end }}
           volumeMounts:
@@ -102,20 +107,27 @@ spec:
             - { name: secret, mountPath: /run/secrets/rackbond, readOnly: true }
             - { name: memory, mountPath: /tmp }
             - { name: data, mountPath: /var/lib/rackbond/data }
-            {{- if $serves }}
+            {{- if .filesOf }}
             - { name: files, mountPath: /var/lib/rackbond/files, readOnly: {{ eq .verb "api" }} }
             - { name: backup, mountPath: /backup }
             {{- end }}
       volumes:
         - { name: deployment, configMap: { name: {{ quote $values.deploymentConfigMap }} } }
-        - { name: secret, secret: { secretName: {{ quote .secret }}, defaultMode: 288 } } # 0440
+        - name: secret
+          secret:
+            secretName: {{ quote .secret }}
+            defaultMode: 288 # 0440
+            {{- if $isIntake }}
+            optional: true
+            items: [{ key: pgpass, path: pgpass }]
+            {{- end }}
         - { name: memory, emptyDir: { medium: Memory } }
         {{- if $hasKey }}
         - { name: data, persistentVolumeClaim: { claimName: {{ print $name "-data" | quote }} } }
         {{- else }}
         - { name: data, emptyDir: {} }
         {{- end }}
-        {{- if $serves }}
+        {{- if .filesOf }}
         - { name: files, persistentVolumeClaim: { claimName: {{ printf "rackbond-%s-files" .filesOf | quote }} } }
         - { name: backup, emptyDir: {} }
         {{- end }}

@@ -13,6 +13,10 @@
   {{- if .secret }}
     {{- $settings := merge (dict "RACKBOND_PEERS" (join "," $peers)) (.settings | default dict) }}
     {{- include "rackbond.program" (dict "root" $ "verb" "oracle" "secret" .secret "filesOf" .secret "settings" $settings) }}
+    {{- if $.Values.intake.replicas }}
+      {{- $shared := omit (merge (dict) $settings $.Values.intake.settings $.Values.oracle.settings) "RACKBOND_REPORT_KEY" "RACKBOND_GAS_KEY" "RACKBOND_FILES" }}
+      {{- include "rackbond.program" (dict "root" $ "verb" "intake" "secret" .secret "settings" $shared) }}
+    {{- end }}
   {{- end }}
 {{- end }}
 
