@@ -69,7 +69,9 @@ async function measureHour(gpus: number, graceSec: number, closing: Closing, log
   const oracles = ports.map((_, index) => startOracle(ground, index, ports, graceSec, closing));
   /** Waits until a query has a row at every oracle, and returns each one's `value`. */
   const fromAll = async (query: string): Promise<number[]> => {
-    for (const untilMs = Date.now() + PATIENCE_MS; Date.now() < untilMs; await sleep(1000)) {
+    const untilMs = Date.now() + PATIENCE_MS;
+    while (Date.now() < untilMs) {
+      await sleep(1000);
       if (oracles.some((child) => (child.exitCode ?? child.signalCode) !== null)) throw new Error("an oracle ended");
       const all = await Promise.all(oracles.map((_, index) => ground.postgres.run(index, query).catch(() => [])));
       if (all.every((rows) => rows.length > 0)) return all.map(([row]) => Number(row!["value"]));
@@ -83,7 +85,10 @@ async function measureHour(gpus: number, graceSec: number, closing: Closing, log
   // An oracle loads the registry once after its start. That is no part of a usual hour.
   await Promise.all(ports.map((port) => postLine(port, lines[0]!, PATIENCE_MS)));
   const usedSec = () => oracles.reduce((sum, child) => sum + cpuSecOf(child.pid!), 0) / oracles.length;
-  for (let last = 0; usedSec() - last > 0.2; await sleep(2000)) last = usedSec();
+  for (let last = 0; usedSec() - last > 0.2;) {
+    last = usedSec();
+    await sleep(2000);
+  }
   log("the hour ends");
 
   // The chain's time stands while the agents send, for the grace at most, and then jumps to the cut-off.
