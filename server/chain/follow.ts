@@ -370,7 +370,8 @@ export function startFollower(options: FollowOptions): Follower {
   const catchUpBesideOthers = async (everyMs?: number): Promise<void> => {
     for (;;) {
       try {
-        return await catchUp(everyMs);
+        await catchUp(everyMs);
+        return;
       } catch (error) {
         if (!(error instanceof Refusal) || error.code !== "Follow_HeadMoved") throw error;
         if (Number(error.facts["current"]) <= Number(error.facts["block"])) throw error;
@@ -425,7 +426,7 @@ export function startFollower(options: FollowOptions): Follower {
     },
     afterEach: (work) => void works.push(work),
     isCurrent: () => isCurrent,
-    notice: async () => void (await storedHead()),
+    notice: () => storedHead().then(() => undefined),
     version: () => version,
     async stop() {
       clearInterval(timer);

@@ -55,7 +55,7 @@ describe("replicas behind a balancer", function () {
 
   async function start(verb: string, variables: Record<string, string>) {
     const service = await startService(world.folder, variables, verb);
-    closing.add(async () => void (await service.stop()));
+    closing.add(() => service.stop().then(() => undefined));
     return service;
   }
 

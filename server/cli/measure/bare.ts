@@ -9,9 +9,11 @@ const message = createHash("sha256").update("measured").digest();
 const signature = sign("sha256", message, { key: privateKey, dsaEncoding: "ieee-p1363" });
 const key = { key: publicKey, dsaEncoding: "ieee-p1363" } as const;
 let done = 0;
+const fromCpu = process.threadCpuUsage(); // the start of the thread is no part of a verification
 const startMs = performance.now();
 while (performance.now() - startMs < durationMs) {
   for (let n = 0; n < 50; n++) verify("sha256", message, key, signature);
   done += 50;
 }
-parentPort!.postMessage({ done, tookMs: performance.now() - startMs });
+const { user, system } = process.threadCpuUsage(fromCpu);
+parentPort!.postMessage({ done, usedMicroSec: user + system, tookMs: performance.now() - startMs });

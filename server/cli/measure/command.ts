@@ -330,11 +330,10 @@ async function takeAll(
  * The signatures per second that all threads together verify if they do nothing else, and the processor time of one.
  */
 async function bareRate(threads: number, durationMs: number): Promise<{ perSec: number; cpuMicroSec: number }> {
-  const fromCpu = cpuMicroSec(undefined);
   const counts = await Promise.all(
     Array.from({ length: threads }, () => {
       const worker = new Worker(new URL("bare.ts", import.meta.url), { workerData: { durationMs } });
-      return new Promise<{ done: number; tookMs: number }>((resolve, reject) => {
+      return new Promise<{ done: number; usedMicroSec: number; tookMs: number }>((resolve, reject) => {
         worker.once("error", reject);
         worker.once("message", resolve);
       });
@@ -342,5 +341,5 @@ async function bareRate(threads: number, durationMs: number): Promise<{ perSec: 
   );
   const done = counts.reduce((sum, one) => sum + one.done, 0);
   const perSec = counts.reduce((sum, one) => sum + (1000 * one.done) / one.tookMs, 0);
-  return { perSec, cpuMicroSec: (cpuMicroSec(undefined) - fromCpu) / done };
+  return { perSec, cpuMicroSec: counts.reduce((sum, one) => sum + one.usedMicroSec, 0) / done };
 }
