@@ -6,14 +6,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { openClosing, toldToEnd, type Closing } from "../../server/base/closing.ts";
-import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
-import { identityLines, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
-import { openFiles } from "../../server/store/files.ts";
 import { diceOf } from "../chaos/dice.ts";
 import { readingOf, signed, simulateFleet } from "../chaos/fleet.ts";
-import { layGround, type Ground } from "../chaos/ground.ts";
+import { layGround, publishIdentities, type Ground } from "../chaos/ground.ts";
 import { seatPort } from "../chaos/oracles.ts";
 import { askChain } from "../chaos/pace.ts";
 import { postLine, sendAsAgents } from "./agents.ts";
@@ -124,19 +121,12 @@ async function layFleet(gpus: number, closing: Closing): Promise<{ ground: Groun
   closing.add(() => ground.close());
   const { deployment, startEpoch } = ground;
   writeFileSync(ground.deploymentFile, JSON.stringify({ ...deployment, identities: [] }));
-  const files = await openFiles(join(folder, "files"));
+  await publishIdentities(join(folder, "files"), fleet);
   const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
   const dice = diceOf(SEED, "readings");
-  const lines: string[] = [];
-  for (const { nodes } of fleet) {
-    const devices = nodes.flatMap(({ nodeId, x, y, boards }) =>
-      boards.map(({ name, deviceId }) => ({ name, nodeId, anchor: deviceId, nodeKeyHash: nodeKeyHash(x, y) })),
-    );
-    await files.put("identities", identityRootOf(devices), identityLines(devices));
-    lines.push(
-      ...nodes.map((node) => JSON.stringify(signed(domain, readingOf(node, startEpoch, dice), node.key).json)),
-    );
-  }
+  const lines = fleet.flatMap(({ nodes }) =>
+    nodes.map((node) => JSON.stringify(signed(domain, readingOf(node, startEpoch, dice), node.key).json)),
+  );
   return { ground, lines };
 }
 

@@ -6,12 +6,13 @@ import pg from "pg";
 
 import { openClosing, type Closing } from "../../server/base/closing.ts";
 import { connectChain } from "../../server/local.ts";
+import { openFiles } from "../../server/store/files.ts";
 import { startPostgres } from "../../server/store/postgres.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
-import { identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
+import { identityLines, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
 import type { SiteFactors } from "../../server/protocol/telemetry/lot.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
 import { castOf } from "../../world/cast.ts";
@@ -61,6 +62,17 @@ const CONNECTIONS = 120;
 const NODES_PER_CALL = 400;
 const EVIDENCE_CLASS = 2;
 const MODEL = "NVIDIA H100 80GB HBM3";
+
+/** Writes the identities of a fleet's lots to a folder of published files. */
+export async function publishIdentities(folder: string, fleet: readonly SimLot[]): Promise<void> {
+  const files = await openFiles(folder);
+  for (const { nodes } of fleet) {
+    const devices = nodes.flatMap(({ nodeId, x, y, boards }) =>
+      boards.map(({ name, deviceId }) => ({ name, nodeId, anchor: deviceId, nodeKeyHash: nodeKeyHash(x, y) })),
+    );
+    await files.put("identities", identityRootOf(devices), identityLines(devices));
+  }
+}
 
 export async function layGround(folder: string, seed: string, fleet: readonly SimLot[]): Promise<Ground> {
   mkdirSync(folder, { recursive: true });
