@@ -79,6 +79,8 @@ export class Budget {
   readonly #limits: BudgetLimits;
   readonly #failures: Bucket;
   readonly #nodes = new Map<number, Bucket>();
+  readonly #homes = new Map<bigint, string>();
+  readonly #homeCounts = new Map<string, number>();
 
   constructor(limits: BudgetLimits, nowMs: number) {
     this.#limits = limits;
@@ -103,8 +105,21 @@ export class Budget {
     return { failureCount: Math.max(0, left), trustedNodes: Int32Array.from(maxReadingCount < left ? [] : trusted) };
   }
 
+  /** The number of nodes whose last new reading came from this address. */
   trustedCount(from: string): number {
-    return this.#addresses.get(from)?.trusted.size ?? 0;
+    return Math.min(this.#homeCounts.get(from) ?? 0, MAX_TRUSTED);
+  }
+
+  /** Notes where a new reading came from. A known one says nothing: readings are published, so anyone can repeat it. */
+  noteNew(from: string, nodeId: bigint): void {
+    const former = this.#homes.get(nodeId);
+    if (former === from) return;
+    this.#homes.set(nodeId, from);
+    this.#homeCounts.set(from, (this.#homeCounts.get(from) ?? 0) + 1);
+    if (former === undefined) return;
+    const left = this.#homeCounts.get(former)! - 1;
+    if (left === 0) this.#homeCounts.delete(former);
+    else this.#homeCounts.set(former, left);
   }
 
   settle(

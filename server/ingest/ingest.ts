@@ -50,7 +50,7 @@ export interface Ingest {
   takeReadings(readings: readonly SignedReadingJson[], from: string): Promise<Taken[]>;
   /** Checks readings against another state of the registry from now on. */
   useRoster(roster: Roster): void;
-  /** The number of nodes whose valid readings came from this address. */
+  /** The number of nodes whose last new reading came from this address. */
   trustedCount(from: string): number;
   /** Figures for the metrics. */
   figures(): { waitingBytes: number; takenCount: number; refusedCount: number; failedSignatureCount: number };
@@ -233,7 +233,9 @@ export function startIngest(options: IngestOptions): Ingest {
     outcomes.forEach((outcome, i) => {
       const { nodeId, epoch, readingHash } = rows[i]!;
       results[places[i]!] = { outcome, nodeId, epoch, readingHash: hexOf(readingHash) };
-      if (outcome === "inserted") chains.follow(rows[i]!);
+      if (outcome !== "inserted") return;
+      chains.follow(rows[i]!);
+      budget.noteNew(from, nodeId);
     });
     figures.takenCount += outcomes.length;
     return results;

@@ -21,7 +21,7 @@ export type Taken = ReadingReceipt | { readonly outcome: "refused"; readonly ref
 export interface ReadingSink {
   /** The number of nodes that may report, once it is known. */
   nodeCount?(): number | undefined;
-  /** The number of nodes whose valid readings came from this address. */
+  /** The number of nodes whose last new reading came from this address. */
   trustedCount?(from: string): number;
   /** Must be called before a body of this size is read. */
   admit(from: string, byteCount: number): void;

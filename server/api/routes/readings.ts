@@ -17,7 +17,7 @@ const FORMS: Readonly<Record<string, BatchForm>> = {
 };
 const BATCH_TYPES = Object.keys(FORMS).join(", ");
 
-/** Each node that delivered a valid reading from an address adds this many requests a minute to its limit. */
+/** Each node whose last new reading came from an address adds this many requests a minute to its limit. */
 const REQUESTS_PER_NODE = 4;
 
 /** Accepts signed readings, one or many at a time. All of them go through the same intake. */

@@ -160,15 +160,21 @@ describe("the intake of readings", () => {
   });
 
   it("lets an address send more requests for each node behind it, and a stranger no more", async () => {
-    const app = await build({ requestsPerMinute: "2" }, bench.start());
+    const own = await startIngestBench();
+    const app = await build({ requestsPerMinute: "2" }, own.start());
     const statusesOf = async (remoteAddress: string, bodies: string[]) => {
       const statuses = [];
       for (const body of bodies) statuses.push((await app.inject({ ...post(body), remoteAddress })).statusCode);
       return statuses;
     };
-    const lines = [0, 1, 0, 1].map((node) => bench.line(node));
-    expect(await statusesOf("203.0.113.8", lines)).to.deep.equal([200, 200, 200, 200]);
-    expect(await statusesOf("203.0.113.9", ["{}", "{}", "{}"])).to.deep.equal([200, 200, 429]);
+    const lines = [0, 1, 0, 1].map((node) => own.line(node));
+    try {
+      expect(await statusesOf("203.0.113.8", lines)).to.deep.equal([200, 200, 200, 200]);
+      expect(await statusesOf("203.0.113.9", ["{}", "{}", "{}"])).to.deep.equal([200, 200, 429]);
+      expect(await statusesOf("203.0.113.10", lines), "repeated readings").to.deep.equal([200, 200, 429, 429]);
+    } finally {
+      await own.stop();
+    }
   });
 
   it("tells an address that sent false ones when to come again, before it reads more", async () => {
